@@ -44,10 +44,17 @@ const COMMANDS = {
     operands: '[PART…]',
     options: {
       quick: 'the edit loop: unit tests and scenarios; the operands are crates, like raft',
-      long: 'the second tier, which CI runs after npm test',
-      all: 'also the slow parts, and every case of the other parts',
+      long: 'the second tier',
+      ci: 'both tiers, in one queue',
+      'public FOLDER': 'also the checks on public data',
     },
     load: () => import('./test/index.mjs'),
+  },
+  'release-job': {
+    about: 'Run one job of the tests before a release',
+    operands: 'JOB',
+    options: { list: 'print the jobs as JSON' },
+    load: () => import('./test/release-jobs.mjs'),
   },
   fuzz: {
     about: 'Fuzz all targets, starting from fuzz/corpus (default: 60 s)',

@@ -76,12 +76,9 @@ export async function ensureComponent(component, subcommand) {
 export async function ensureNodeModules() {
   if (nodeModulesAreFresh()) return;
   const args = ['ci', '--ignore-scripts', '--no-audit', '--no-fund'];
-  await announced('Installing the Node.js packages of package-lock.json (npm ci)', () => {
-    const npm = process.env['npm_execpath'];
-    if (npm?.endsWith('.js')) return must('npm ci', process.execPath, [npm, ...args], { mode: 'capture' });
-    if (process.platform === 'win32') return must('npm ci', 'cmd', ['/c', 'npm', ...args], { mode: 'capture' });
-    return must('npm ci', 'npm', args, { mode: 'capture' });
-  });
+  await announced('Installing the Node.js packages of package-lock.json (npm ci)', () =>
+    must('npm ci', 'npm', args, { mode: 'capture' }),
+  );
 }
 
 /** Whether node_modules holds the versions of package-lock.json; packages for other systems may be absent. */

@@ -50,9 +50,19 @@ export async function collected(task) {
  * @param {string[]} args
  */
 export function locked([subcommand = '', ...args]) {
-  // cargo-fuzz, which runs as `cargo +nightly fuzz`, has no such flag.
-  const isNone = subcommand.startsWith('-') || subcommand.startsWith('+') || args.includes('--version');
+  // `cargo fmt` and cargo-fuzz, which runs as `cargo +nightly fuzz`, have no such flag.
+  const isNone = /^([-+]|fmt$)/.test(subcommand) || args.includes('--version');
   return isNone ? [subcommand, ...args] : [subcommand, '--locked', ...args];
+}
+
+/** @param {string} program @param {string[]} args @returns {[string, string[]]} */
+function invocation(program, args) {
+  if (program === 'cargo') return [program, locked(args)];
+  if (program !== 'npm') return [program, args];
+  const script = process.env['npm_execpath'];
+  if (script?.endsWith('npm-cli.js')) return [process.execPath, [script, ...args]];
+  // On Windows npm is a batch file, which only a shell can start.
+  return process.platform === 'win32' ? ['cmd', ['/c', 'npm', ...args]] : [program, args];
 }
 
 /**
@@ -71,7 +81,7 @@ export function run(program, args, { mode = 'inherit', env = {}, cwd = ROOT, isB
   const show = (/** @type {string} */ text) => (held ? held.push(text) : process.stdout.write(text));
   const shown = held ? 'pipe' : 'inherit';
   return new Promise((resolve) => {
-    const child = spawn(program, program === 'cargo' ? locked(args) : args, {
+    const child = spawn(...invocation(program, args), {
       cwd,
       env: { ...process.env, ...env },
       stdio: ['ignore', mode === 'inherit' ? shown : 'pipe', mode === 'capture' ? 'pipe' : shown],

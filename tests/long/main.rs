@@ -1,5 +1,5 @@
 //! The library's searches and random runs, which `npm run test:long` runs. They have typed copies of the simulator and
-//! the checker, which are slow to compile. Select a module by name: `cargo native-test --test long swarm::`.
+//! the checker, which are slow to compile. Select a module by name: `cargo native-test --test long swarm:: -- --ignored`.
 #![cfg(not(target_arch = "wasm32"))]
 
 #[path = "../native/runs.rs"]
@@ -17,7 +17,7 @@ mod replay;
 mod swarm;
 mod sweep;
 
-/// Whether the tests run under `npm run test:all`, as in xtask/test/tier.mjs.
+/// Whether the tests run under `npm run test:release`, as in xtask/test/tier.mjs.
 fn is_full_tier() -> bool {
     std::env::var("CONSENSUS_LAB_TESTS").is_ok_and(|tier| tier == "all")
 }

@@ -1,7 +1,7 @@
 //! After any user action at any frame of a scenario, the exported script replays the run frame by frame, for every
 //! protocol and transport.
 //!
-//! Each scenario gets actions at one of its first frames, or under `npm run test:all` at all of them, and at random
+//! Each scenario gets actions at one of its first frames, or under `npm run test:release` at all of them, and at random
 //! later ones; `CONSENSUS_LAB_SEED=7` picks others.
 
 use std::collections::BTreeSet;

@@ -112,7 +112,7 @@ const CALLS = {
   'sweep of the shard that the environment names': [0, ['sweep', '--protocol', 'raft', '--seeds', '4', '--shard', '2']],
 };
 
-/** What CI compares. The program of its quick build is not optimised, so the others are left to `npm run test:all`. */
+/** What CI compares. The program of its quick build is not optimised, so the others are left to `npm run test:release`. */
 const SAMPLE = [
   'version',
   'run with tables',

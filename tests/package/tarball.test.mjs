@@ -31,7 +31,7 @@ describe('a tarball packed in the root', () => {
   });
 });
 
-// npm's hook builds with the profile `dist`, which only `npm run test:all` has compiled.
+// npm's hook builds with the profile `dist`, which only `npm run test:release` has compiled.
 for (const folder of ['pkg', '.']) {
   fullTest(`npm pack in ${folder} replaces a stale program`, async () => {
     writeFileSync(path.join(ROOT, 'pkg', PROGRAM), 'stale');

@@ -1,9 +1,13 @@
-// The build queue, and the summary of a test run.
+// The queues of the build and of the tests, and the summary of a test run.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { workQueue } from '../../xtask/build/queue.mjs';
-import { summary } from '../../xtask/test/results.mjs';
+import { PARTS } from '../../xtask/test/parts.mjs';
+import { runQueue } from '../../xtask/test/queue.mjs';
+import { countLibtest, countTap, slowest, summary } from '../../xtask/test/results.mjs';
 
 test('a requested job goes first', async () => {
   const order = [];
@@ -48,4 +52,46 @@ test('a part that did not run is not reported as passed', () => {
   }
   assert.match(of({ passed: 1, failed: 0, notRun: 'no data' }).text, /partly not run: no data/);
   assert.equal(of({ passed: 0, failed: 1, notRun: 'no data' }).status, 1);
+});
+
+test('a free slot takes the first job that is ready and whose lock is free', async () => {
+  const ends = new Map();
+  let build;
+  const job = (name, lock, ready) => ({ lock, ready, run: () => new Promise((end) => ends.set(name, end)) });
+  const late = job('late', undefined, new Promise((_, fail) => (build = fail)));
+  const done = runQueue([late, job('a', 'cargo'), job('b', 'cargo'), job('c'), job('d')], 2);
+  const startedAfter = async (action) => {
+    action();
+    await setImmediate().then(() => setImmediate());
+    return [...ends.keys()].join(' ');
+  };
+  assert.equal(await startedAfter(() => {}), 'a c');
+  assert.equal(await startedAfter(build), 'a c');
+  assert.equal(await startedAfter(ends.get('c')), 'a c late');
+  assert.equal(await startedAfter(ends.get('late')), 'a c late d');
+  assert.equal(await startedAfter(ends.get('a')), 'a c late d b');
+  for (const end of ends.values()) end();
+  await done;
+});
+
+test('the slowest tests are listed across parts, without their suites', () => {
+  const tap = '# Subtest: links\n    # Subtest: firefox\n      duration_ms: 1500.2\n  duration_ms: 9000\n';
+  const libtest = 'test a::quick ... ok <0.100s>\ntest a::slow ... ok <2.000s>\n';
+  const text = slowest([
+    { name: 'e2e', count: countTap(tap, 0) },
+    { name: 'rust', count: countLibtest(libtest, 0) },
+  ]);
+  assert.equal(text.replace(/ +/g, ' '), ' 2.0 s rust a::slow\n 1.5 s e2e links: firefox\n 0.1 s rust a::quick\n');
+});
+
+test('an ignored test fails a run unless another run has it', () => {
+  const output = 'test result: ok. 3 passed; 0 failed; 2 ignored';
+  assert.deepEqual([countLibtest(output, 0).failed, countLibtest(output, 0, { mayIgnore: true }).failed], [2, 0]);
+});
+
+test('the workflow’s jobs have each part of CI once', () => {
+  const workflow = readFileSync(new URL('../../.github/workflows/ci.yml', import.meta.url), 'utf8');
+  const listed = [...workflow.matchAll(/^ +parts: (.*)$/gm)].flatMap(([, names]) => names.split(' '));
+  const inCi = Object.keys(PARTS).filter((name) => PARTS[name].tiers.length > 0);
+  assert.deepEqual(listed.sort(), inCi.sort());
 });

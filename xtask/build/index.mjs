@@ -55,6 +55,10 @@ export async function buildRelease({ profile = 'dist' } = {}) {
   await Promise.all([buildProgram(profile), buildPackage({ isQuick: profile === 'page' })]);
   // The published program is there anyway, and the quick one would be too slow.
   await buildHandbook(profile === 'dist' ? LAUNCHER : undefined);
+  await writeNotices();
+}
+
+export async function writeNotices() {
   writeFileSync(NOTICES, await thirdPartyNotices());
 }
 

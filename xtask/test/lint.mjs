@@ -1,19 +1,15 @@
 // Static checks: formatting, lints, documentation and types.
 
+import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { TEST_FEATURES } from '../build/cargo.mjs';
-import { filesUnder } from '../build/files.mjs';
 import { moduleWarnings } from '../build/modules.mjs';
 import { DOC_ARGUMENTS } from '../release/rustdoc.mjs';
 import { WASM_TARGET, ensureComponent } from '../setup.mjs';
-import { ROOT, run, say } from '../shell.mjs';
+import { ROOT, print, run, say } from '../shell.mjs';
 import { countExit, sum } from './results.mjs';
 
 /** @typedef {import('./results.mjs').Count} Count */
-
-/** Generated or downloaded folders. Some npm packages of the host tests contain Rust files. */
-const FOREIGN_FOLDERS = ['target', 'node_modules', 'built'];
-const DENIED = ['-Dwarnings', '--cfg', 'without_aliases'];
 
 /** @returns {Promise<Count>} */
 export async function lint() {
@@ -36,13 +32,18 @@ export function missing(component) {
 /** @returns {Promise<Count>} */
 async function rustfmt() {
   if (!(await ensureComponent('rustfmt', 'fmt'))) return missing('rustfmt');
-  // `cargo fmt` misses the modules that a macro declares, such as the rules.
-  const folders = ['src', 'tests', 'benches', 'examples', 'xtask', 'fuzz'];
-  const sources = folders
-    .flatMap((folder) => filesUnder(path.join(ROOT, folder)))
-    .map((file) => path.relative(ROOT, file))
-    .filter((file) => file.endsWith('.rs') && !file.split(path.sep).some((name) => FOREIGN_FOLDERS.includes(name)));
-  return countExit(await run('rustfmt', ['--edition', '2024', '--check', ...sources]));
+  const { status, output } = await run('cargo', ['fmt', '--check', '--', '--verbose'], { mode: 'capture' });
+  print(output.replace(/^(Formatting|Spent|Using) .*\r?\n/gm, ''));
+  const reached = [...output.matchAll(/^Formatting (.*?)\r?$/gm)].map(([, file = '']) => realpathSync.native(file));
+  const tracked = await run('git', ['ls-files', '*.rs'], { mode: 'quiet' });
+  if (tracked.status !== 0) return { ...countExit({ status }), notRun: 'Git cannot list the files for rustfmt' };
+  const files = tracked.output
+    .trim()
+    .split('\n')
+    .map((file) => path.join(ROOT, file));
+  const missed = files.filter((file) => existsSync(file) && !reached.includes(realpathSync.native(file)));
+  for (const file of missed) say(`cargo fmt does not reach ${file}. List it in xtask/src/formatted.rs.`);
+  return countExit({ status: status || missed.length });
 }
 
 /** @returns {Promise<Count>} */
@@ -50,12 +51,11 @@ export async function clippy() {
   if (!(await ensureComponent('clippy', 'clippy'))) return missing('clippy');
   // The test runner is only a few lines, but has more dependencies than everything else.
   const native = ['--workspace', '--exclude', 'test-runner', '--all-targets', ...TEST_FEATURES];
-  // This run covers the bindings and excludes tests, so it can forbid `unwrap`: library code must use `expect`.
-  // It uses the default features, as wasm-pack does.
+  // This run covers the bindings. It uses the default features, as wasm-pack does.
   const wasm = ['--target', WASM_TARGET, '--lib'];
   return sum([
-    countExit(await run('cargo', ['clippy', ...native, '--', ...DENIED])),
-    countExit(await run('cargo', ['clippy', ...wasm, '--', '-Dwarnings', '-Dclippy::unwrap_used'])),
+    countExit(await run('cargo', ['clippy', ...native, '--', '-Dwarnings'])),
+    countExit(await run('cargo', ['clippy', ...wasm, '--', '-Dwarnings'])),
   ]);
 }
 

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { TEST_FEATURES, commandLine, workspace } from '../build/cargo.mjs';
+import { ROOT_PACKAGE, TEST_FEATURES, commandLine, workspace } from '../build/cargo.mjs';
 import { ROOT, Stop, must, run } from '../shell.mjs';
 import { countExit, countLibtest, sum } from './results.mjs';
 import { runsLong, runsShort } from './tier.mjs';
@@ -10,13 +10,9 @@ import { runsLong, runsShort } from './tier.mjs';
 /** @typedef {import('./results.mjs').Count} Count */
 
 const PREFIX = 'consensus-lab-';
-/** The JavaScript bindings have no native tests. Theirs are tests/web*.rs. */
-const BINDINGS = 'consensus-lab-wasm';
 /** The scenario folders whose name differs from their protocol's crate. @type {Record<string, string>} */
 const SCENARIO_FOLDERS = { sockets: 'pocket' };
 
-/** The module of tests/cli that searches for the planted bugs, which takes minutes. */
-const PLANTED = 'planted::';
 /** The module of tests/native that the browser tests depend on. */
 const FRAMES = 'same_everywhere::';
 
@@ -26,38 +22,44 @@ const UNOPTIMISED =
     ? { RUSTC_WRAPPER: process.env['RUSTC_WRAPPER'] ?? '' }
     : { RUSTC_WRAPPER: path.join(ROOT, 'xtask', 'test', 'quick-rustc.sh') };
 
-/** @param {string[]} args @param {Record<string, string>} [env] @returns {Promise<Count>} */
-async function cargoTest(args, env = UNOPTIMISED) {
-  const { status, output } = await run('cargo', ['test', '--no-fail-fast', ...args], { mode: 'tee', env });
-  return countLibtest(output, status);
+/** libtest's option for times is unstable. The runner unlocks it for the test programs alone, not for the compiler. */
+const TIMED =
+  process.platform === 'win32'
+    ? ['--']
+    : [
+        '--config',
+        `target.'cfg(unix)'.runner=["env","RUSTC_BOOTSTRAP=1"]`,
+        '--',
+        '-Zunstable-options',
+        '--report-time',
+      ];
+
+/** @param {string[]} args @returns {Promise<Count>} */
+async function cargoTest(args) {
+  const { status, output } = await run('cargo', ['test', '--no-fail-fast', ...args], { mode: 'tee', env: UNOPTIMISED });
+  return countLibtest(output, status, { mayIgnore: !runsLong() });
 }
 
-/** @param {string} option @param {string[]} values */
-const each = (option, values) => values.flatMap((value) => [option, value]);
-
-/** @returns {Promise<Count>} */
+/** The short tier has the tests of a plain `cargo test`, and the long tier those that it ignores. @returns {Promise<Count>} */
 export async function nativeTests() {
-  const members = (await packagesOf([])).filter((name) => name !== BINDINGS);
-  const crates = [...TEST_FEATURES, ...each('--package', ['consensus-lab', ...members])];
-  const roots = ['consensus-lab', 'own-protocol'];
-  // Listed from the workspace, so that a new test program runs without being named here.
-  const programs = (await workspace()).packages
-    .filter(({ name }) => roots.includes(name))
-    .flatMap(({ targets }) => targets.filter(({ kind }) => kind.includes('test')).map(({ name }) => name));
-  const quick = programs.filter((name) => name !== 'long');
-
-  const counts = [];
+  const filter = ['--skip', FRAMES];
+  if (runsLong()) filter.push(runsShort() ? '--include-ignored' : '--ignored');
+  const root = (await workspace()).packages.find(({ name }) => name === 'consensus-lab');
+  // All tests of tests/long are ignored, so the short tier need not compile it.
+  const programs = (root?.targets ?? [])
+    .filter(({ kind, name }) => kind.includes('test') && (name !== 'long' || runsLong()))
+    .flatMap(({ name }) => ['--test', name]);
+  const counts = [
+    await cargoTest([...TEST_FEATURES, '--lib', '--bins', '--examples', ...programs, ...TIMED, ...filter]),
+  ];
   if (runsShort()) {
-    const integration = [...TEST_FEATURES, ...each('--package', roots), '--examples', ...each('--test', quick)];
-    counts.push(await cargoTest([...crates, '--lib']));
-    counts.push(await cargoTest([...integration, '--', ...each('--skip', [PLANTED, FRAMES])]));
     counts.push(await writeNativeFrames());
+    // Naming the root package gives it the features that it has above, so it is compiled once.
+    counts.push(
+      await cargoTest([...TEST_FEATURES, ...ROOT_PACKAGE, '--package', 'own-protocol', '--test', 'commands']),
+    );
   }
-  if (runsLong()) {
-    counts.push(await cargoTest([...TEST_FEATURES, '--test', 'long'], {}));
-    counts.push(await cargoTest([...TEST_FEATURES, '--test', 'cli', PLANTED]));
-    counts.push(await cargoTest([...crates, '--doc']));
-  }
+  if (runsLong()) counts.push(await cargoTest([...TEST_FEATURES, '--doc']));
   return sum(counts);
 }
 

@@ -4,20 +4,20 @@ import { copyFileSync, mkdirSync, renameSync } from 'node:fs';
 import path from 'node:path';
 import { PROGRAM_VARIABLE, commandLine, targetFolder } from '../build/cargo.mjs';
 import { buildExample } from '../build/example.mjs';
-import { buildPackage, buildProgram, buildRelease, buildWasm } from '../build/index.mjs';
+import { buildPackage, buildProgram, buildRelease, buildWasm, writeNotices } from '../build/index.mjs';
 import { buildHandbook } from '../docs/handbook.mjs';
 import { WASI_TARGET, ensureNodeModules, ensureRust, ensureTarget, ensureWasmTarget } from '../setup.mjs';
 import { announced, say } from '../shell.mjs';
-import { ensureBrowsers } from './browsers.mjs';
+import { BROWSER_NAMES, ensureBrowsers } from './browsers.mjs';
 import { AUDIT_VARIABLE, auditProgram, writeNativeFrames } from './native.mjs';
-import { isFull } from './tier.mjs';
+import { isFull, runsLong } from './tier.mjs';
 
 /**
  * `program` is the native command line, and `frames` are its frames for the browsers to compare theirs with. `bundle` is
- * the element and the page, and `wasi` the command line of the npm package. With `release`, all that is packed is built
+ * the element and the page, and `package` all that is packed. With `release`, and in a release job, that is built
  * as it is published. `auditor` is the test program that checks the explanations of Go failures.
  * @typedef {'rust' | 'target' | 'packages' | 'browsers' | 'program' | 'frames' | 'modules' | 'bundle' | 'example'
- *   | 'auditor' | 'wasi' | 'release'} Need
+ *   | 'handbook' | 'auditor' | 'package' | 'release'} Need
  */
 
 /** @type {Promise<number> | undefined} */
@@ -30,16 +30,15 @@ export const handbook = () => (chapterCount ??= buildHandbook());
  * @returns {(need: Need) => Promise<unknown>} waits for a need
  */
 export function prepare(wanted) {
-  const isRelease = wanted.has('release') || (wanted.has('wasi') && isFull());
+  const isRelease = wanted.has('release') || isFull();
   /** @type {Record<Need, () => Promise<unknown>>} */
   const steps = {
     rust: ensureRust,
     target: () => ready('rust').then(ensureWasmTarget),
     packages: ensureNodeModules,
     async browsers() {
-      const { chromium, firefox } = await ensureBrowsers();
-      Object.assign(process.env, { CHROME_BIN: chromium, FIREFOX_BIN: firefox });
-      say(`Browsers: ${chromium}, ${firefox}`);
+      const found = await ensureBrowsers(runsLong() ? BROWSER_NAMES : ['chromium']);
+      say(`Browsers: ${Object.values(found).join(', ')}`);
     },
     program: () => ready('rust').then(setProgramAside),
     frames: () => ready('program').then(writeNativeFrames),
@@ -50,12 +49,18 @@ export function prepare(wanted) {
       await (isRelease ? buildRelease() : buildPackage({ isQuick: true }));
     },
     example: () => ready('bundle').then(buildExample),
-    async wasi() {
+    async handbook() {
+      // Compressing the bundle reads all of pkg/, where the handbook is written.
+      await Promise.all([ready('bundle'), ready('program')]);
+      // An invalid chapter is reported by the part `handbook`, and must not keep other tests from running.
+      await handbook().catch(() => {});
+    },
+    async package() {
       await ready('target');
       if (isRelease) return ready('release');
       await ensureTarget(WASI_TARGET);
       await ready('modules');
-      await buildProgram('page');
+      await Promise.all([buildProgram('page'), ready('handbook').then(handbook).then(writeNotices)]);
     },
     release: () => ready('bundle'),
   };

@@ -3,6 +3,7 @@
 # optimised libraries, where the time is spent. Cargo's profiles cannot say this: they apply to a whole package.
 # It needs bash: dash drops variables such as CARGO_BIN_EXE_consensus-lab, whose names have a hyphen.
 case " $* " in
+  *" --crate-name long "*) exec "$@" ;; # It spends its time in its own typed copies of the simulator.
   *" --test "*) exec "$@" -C opt-level=0 -C debug-assertions=on ;;
   *) exec "$@" ;;
 esac

@@ -5,20 +5,32 @@
  * @property {number} passed
  * @property {number} failed
  * @property {string} [notRun]  why the part, or some of it, could not run
+ * @property {Timing[]} [timings]
  */
 
+/** @typedef {{name: string, ms: number}} Timing */
+/** @typedef {{name: string, count: Count, time: string}} Result  of one part */
+
+const SLOWEST_SHOWN = 15;
+
 /**
- * Adds up libtest's closing lines. An ignored test counts as failed, and so does a failure that no line reports.
+ * Adds up libtest's closing lines. A failure that no line reports counts too.
  * @param {string} output
  * @param {number} status
+ * @param {{mayIgnore?: boolean}} [options]  another run has the ignored tests; otherwise they count as failed
  * @returns {Count}
  */
-export function countLibtest(output, status) {
+export function countLibtest(output, status, { mayIgnore = false } = {}) {
   const lines = [...output.matchAll(/^test result: .*?(\d+) passed; (\d+) failed; (\d+) ignored/gm)];
   const { passed, failed } = sum(
-    lines.map(([, passed, failed, ignored]) => ({ passed: Number(passed), failed: Number(failed) + Number(ignored) })),
+    lines.map(([, passed, failed, ignored]) => ({
+      passed: Number(passed),
+      failed: Number(failed) + (mayIgnore ? 0 : Number(ignored)),
+    })),
   );
-  return { passed, failed: failed === 0 && status !== 0 ? 1 : failed };
+  const timed = [...output.matchAll(/^test (\S+) .*<([\d.]+)s>$/gm)];
+  const timings = timed.map(([, name = '', s]) => ({ name, ms: Number(s) * 1000 }));
+  return { passed, failed: failed === 0 && status !== 0 ? 1 : failed, timings };
 }
 
 /**
@@ -30,7 +42,33 @@ export function countLibtest(output, status) {
 export function countTap(tap, status) {
   const number = (/** @type {string} */ word) => Number(new RegExp(`^# ${word} (\\d+)$`, 'm').exec(tap)?.[1] ?? 0);
   const failed = number('fail') + number('cancelled') + number('skipped') + number('todo');
-  return { passed: number('pass'), failed: failed === 0 && status !== 0 ? 1 : failed };
+  return { passed: number('pass'), failed: failed === 0 && status !== 0 ? 1 : failed, timings: tapTimings(tap) };
+}
+
+/** The time of each innermost test, named after its suite and itself. @param {string} tap @returns {Timing[]} */
+function tapTimings(tap) {
+  const timings = [];
+  /** @type {string[]} */
+  const open = [];
+  let isInnermost = false;
+  for (const [, name, ms] of tap.matchAll(/^ *(?:# Subtest: (.*)|duration_ms: ([\d.]+))$/gm)) {
+    if (name === undefined) {
+      if (isInnermost) timings.push({ name: open.slice(-2).join(': '), ms: Number(ms) });
+      open.pop();
+    } else open.push(name);
+    isInnermost = name !== undefined;
+  }
+  return timings;
+}
+
+/** The slowest tests of a run, a line each. @param {Result[]} results */
+export function slowest(results) {
+  return results
+    .flatMap(({ name: part, count }) => (count.timings ?? []).map((timing) => ({ part, ...timing })))
+    .sort((one, other) => other.ms - one.ms)
+    .slice(0, SLOWEST_SHOWN)
+    .map(({ part, name, ms }) => `${(ms / 1000).toFixed(1).padStart(7)} s  ${part.padEnd(9)} ${name}\n`)
+    .join('');
 }
 
 /** Counts a program as one check. @param {{status: number}} outcome @returns {Count} */
@@ -42,11 +80,12 @@ export function countExit({ status }) {
 export function sum(counts) {
   const notRun = counts.flatMap((count) => count.notRun ?? []).join('; ');
   const total = (/** @type {'passed' | 'failed'} */ key) => counts.reduce((all, count) => all + count[key], 0);
-  return { passed: total('passed'), failed: total('failed'), ...(notRun ? { notRun } : {}) };
+  const timings = counts.flatMap((count) => count.timings ?? []);
+  return { passed: total('passed'), failed: total('failed'), timings, ...(notRun ? { notRun } : {}) };
 }
 
 /**
- * @param {{name: string, count: Count, time: string}[]} results - of the selected parts
+ * @param {Result[]} results - of the selected parts
  * @param {string[]} leftOut - the parts that were not selected, and how to run them
  * @returns {{text: string, status: number}} `status`: 1 if something failed, else 2 if something could not run
  */

@@ -1,4 +1,4 @@
-// Runs `consensus-lab swarm` with seeds derived from the commit hash: each commit tests new seeds, reproducibly.
+// Runs `consensus-lab swarm` on every protocol. The seeds are fixed, so a commit fails only for what it has changed.
 
 import os from 'node:os';
 import path from 'node:path';
@@ -8,6 +8,8 @@ import { sum } from './results.mjs';
 
 /** A failure is saved here, where the native tests replay it from then on. */
 const KEPT = path.join('tests', 'swarm', 'kept');
+/** Beyond the seeds of the native tests. */
+const FIRST_SEED = 1_000_000;
 const BUILT_IN = ['raft', 'watercraft', 'itchain', 'pocket'];
 const PLUGINS = ['paxos', '2pc', 'vr'];
 /** About 230 runs in all. Runs over sockets and of plug-ins are slower, so they get fewer seeds. */
@@ -22,23 +24,19 @@ const BATCHES = [
 
 /** @returns {Promise<import('./results.mjs').Count>} */
 export async function swarmTests() {
-  const commit = await run('git', ['rev-parse', 'HEAD'], { mode: 'capture' });
-  const from = commit.status === 0 ? Number.parseInt(commit.output.slice(0, 10), 16) : 0;
   const program = await commandLine();
   /** @type {import('./results.mjs').Count[]} */
   const counts = [];
   await inParallel(BATCHES, os.availableParallelism(), async (batch) => {
     const { output, status } = await run(
       program,
-      ['swarm', '--threads=1', `--from=${from}`, '--save', KEPT, ...batch],
+      ['swarm', '--threads=1', `--from=${FIRST_SEED}`, '--save', KEPT, ...batch],
       {
         mode: 'tee',
       },
     );
     const [, passed = 0, failed = 0] = (/^# (\d+) passed, (\d+) failed/m.exec(output) ?? []).map(Number);
-    // A batch this small can be vacuous by chance. The tests with fixed seeds require that runs are not.
-    const isVacuous = status === 1 && / was not tested: no (request|run had)/.test(output);
-    counts.push({ passed, failed: failed === 0 && status !== 0 && !isVacuous ? 1 : failed });
+    counts.push({ passed, failed: failed === 0 && status !== 0 ? 1 : failed });
   });
   return sum(counts);
 }

@@ -2,8 +2,8 @@
 //
 //   short    `npm test`
 //   long     `npm run test:long`, which has what CI runs beyond `npm test`
-//   (unset)  both of those, as when a part is named or a file is given to `node --test`
-//   all      `npm run test:all`: both, and every case in both browsers
+//   (unset)  both of those, as in CI, or when a part is named or a file is given to `node --test`
+//   all      `npm run test:release`: both, and every case in both browsers
 
 import { test } from 'node:test';
 
@@ -13,7 +13,7 @@ export const runsShort = () => process.env['CONSENSUS_LAB_TESTS'] !== 'long';
 export const runsLong = () => process.env['CONSENSUS_LAB_TESTS'] !== 'short';
 
 /**
- * The cases of an exhaustive test: all of them under `npm run test:all`, otherwise a sample.
+ * The cases of an exhaustive test: all of them under `npm run test:release`, otherwise a sample.
  * @template T
  * @param {readonly T[]} cases
  * @param {(one: T, index: number) => boolean} isInSample
@@ -23,7 +23,7 @@ export function sampled(cases, isInSample) {
 }
 
 /**
- * A test that only `npm run test:all` runs.
+ * A test that only `npm run test:release` runs.
  * @param {string} name
  * @param {import('node:test').TestFn} body
  */

@@ -16,7 +16,7 @@ async function hasActionlint() {
 
 /** @returns {Promise<import('./results.mjs').Count>} */
 export async function lintWorkflows() {
-  const isInstalled = await ensureProgram({ name: 'actionlint', spec: 'actionlint', works: hasActionlint });
+  const isInstalled = await ensureProgram({ name: 'actionlint', spec: 'actionlint=1.7', works: hasActionlint });
   if (!isInstalled) return { passed: 0, failed: 0, notRun: NO_ACTIONLINT };
   // Without file names it would need a Git repository to find them.
   return countExit(await run('actionlint', filesUnder(WORKFLOWS)));

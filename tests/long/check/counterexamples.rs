@@ -15,7 +15,7 @@ use crate::shipped::{read, registry};
 const STATES_MAX: u64 = 150_000;
 /// Nor is a search repeated that needed more random runs than this.
 const RANDOM_RUNS_MAX: u64 = 100;
-/// Only `npm run test:all` repeats a search that needed more states or more runs with injected faults than these.
+/// Only `npm run test:release` repeats a search that needed more states or more runs with injected faults than these.
 const QUICK_STATES_MAX: u64 = 50_000;
 const QUICK_RUNS_MAX: u64 = 100;
 /// The maximum number of rules whose scenario violates a property although the search finds no counterexample.
