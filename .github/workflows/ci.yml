@@ -15,24 +15,48 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
+  # Together these are the parts of .ci/run, which a unit test checks.
   test:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: lints
+            parts: lint clippy rustdoc workflows wasm
+          - name: native
+            parts: rust swarm wasmtime
+          - name: browsers
+            parts: e2e webkit
+          - name: package
+            parts: modules types handbook unit compat go package
     # This image has rustup, Chrome, Firefox, and conda, which installs actionlint.
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: ./.github/actions/tools
         with:
-          # The oldest version that the package supports.
-          node-version: 20
-      - uses: actions/setup-go@v6
+          cache: ${{ matrix.name }}
+      - run: npm test -- ${{ matrix.parts }}
+        env:
+          CONSENSUS_LAB_REQUIRE_GO: '1'
+
+  # What a Rust developer types, with nothing built or installed by npm.
+  cargo:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
         with:
-          go-version: stable
-          cache: false
-      - run: rustup update --no-self-update stable
-      - run: .ci/run
+          persist-credentials: false
+      - uses: ./.github/actions/tools
+        with:
+          cache: cargo
+      - run: cargo test --locked
+      - run: cargo clippy --locked --all-targets -- -Dwarnings
 
   pack:
     runs-on: ubuntu-24.04
@@ -41,10 +65,9 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: ./.github/actions/tools
         with:
-          node-version: 20
-      - run: rustup update --no-self-update stable
+          cache: dist
       - run: npm pack ./pkg
       - uses: actions/upload-artifact@v6
         with:
@@ -55,7 +78,7 @@ jobs:
       - if: github.ref_type == 'tag'
         run: npm run site -- target/site
       - if: github.ref_type == 'tag'
-        uses: actions/upload-pages-artifact@v4
+        uses: actions/upload-pages-artifact@v5
         with:
           path: target/site
 
@@ -64,7 +87,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
+        os: [ubuntu-24.04, macos-15, windows-2025]
+        # The oldest supported version, and the current one.
+        node: [20, 26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 20
     steps:
@@ -73,10 +98,10 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: lts/*
+          node-version: ${{ matrix.node }}
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: '1.26'
           cache: false
       - uses: actions/download-artifact@v7
         with:
