@@ -126,3 +126,21 @@ eachBrowser('a failure in a recording is explained, with the rule that prevents 
   assert.deepEqual(rules, ['durable_log']);
   assert.ok(chain.some(({ text }) => text.includes('crash')));
 });
+
+eachBrowser('a served recording opens at its failure', async ({ open }) => {
+  const page = await open('/pkg/page/?src=/tests/fixture/real-time/lost-write.txt');
+  const { frame, failure } = await ask(page, ({ frame, lab }) => ({ frame, failure: lab.mainFailure() }));
+  assert.ok(frame > 0);
+  assert.equal(frame, failure);
+  await eventually(() => page.$eval('#scenario', (field) => !field.disabled));
+  assert.doesNotMatch(await page.$eval('#scenario', (field) => field.value + field.textContent), /Live cluster/);
+});
+
+eachBrowser('a served saved run opens with its branches', async ({ open }) => {
+  const page = await open('/pkg/page/?src=/tests/released/605524bd/records/raft-branches.txt');
+  const outcome = await page.waitForFunction(() => {
+    const { hidden, textContent } = document.querySelector('#diagnostic');
+    return hidden ? document.querySelector('consensus-lab:not([hidden])').status?.branches.length > 1 : textContent;
+  });
+  assert.equal(await outcome.jsonValue(), true);
+});

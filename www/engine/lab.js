@@ -178,6 +178,13 @@ async function openWith(script, options) {
     setup.protocol.title = plugin.card.title;
   }
   const { columns } = setup;
+  // A recording has no `run` line. It ends at the time of its last step.
+  const recordedMs = Number(
+    setup.script
+      .match(/\n> \d+/g)
+      ?.at(-1)
+      ?.slice(3),
+  );
   drive = createDrive(core);
   const bus = await createBus(drive, loaded, setup, options);
   drive.bus = bus;
@@ -198,7 +205,7 @@ async function openWith(script, options) {
     shrinker: async () => loaded.glue.nextTrial ?? (await loadCore('')).glue.nextTrial,
     ...queries(core),
     ...explaining(core, plugin?.tools),
-    ...actions(drive, setup.endMs),
+    ...actions(drive, setup.endMs ?? (recordedMs || null)),
     compute(conditions) {
       guarded(() => core.compute(conditions.join('\n')));
       setup.columns = [...columns, ...conditions.map(computedColumn)];

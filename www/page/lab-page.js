@@ -34,6 +34,7 @@ import { createPicker } from './picker.js';
 import { createPlugins } from './plugins.js';
 import { createRuns } from './runs.js';
 import { nodesOf, withTransport } from '../engine/script-head.js';
+import { readText } from '../engine/text-file.js';
 import { createSharing } from './sharing.js';
 import { createSources } from './sources.js';
 import { sendCommand } from '../view/guide.js';
@@ -321,7 +322,7 @@ function scenarioOf(scenarios, setup) {
     scenarios.find((one) => one.text === setup.script) ??
     scenarios.find((one) => one.title === setup.title && one.protocol === setup.protocol.key);
   if (found && !isEdited) return found.id;
-  return element.isFree && !isEdited ? '' : OWN;
+  return element.isFree && !isEdited && !element.src ? '' : OWN;
 }
 
 /** Fills the menu. */
@@ -429,6 +430,18 @@ async function openFile(text, name) {
 function stopAtFailure(element) {
   const command = /** @type {const} */ ({ do: 'pause-on', pause: 'failure', isOn: true });
   element.addEventListener('lab-ready', () => void sendCommand(element, command), { once: true });
+}
+
+/**
+ * The element has refused the file of `?src=`. It may be a saved run, which only the page reads.
+ * @param {Parameters<typeof editor.showError>[0]} refusal
+ */
+async function openServedRun(refusal) {
+  const text = await fetch(shown().src)
+    .then((response) => readText(response, shown().src))
+    .catch(() => '');
+  if (!isSavedRun(text)) return editor.showError(refusal);
+  await openSavedRun(text).catch(({ message }) => editor.showError({ message, detail: null }));
 }
 
 /** @param {string} text */
@@ -622,7 +635,8 @@ document.addEventListener('lab-error', (event) => {
     shown().replaceChildren();
     scenarioMenu.show(OWN, '');
     editor.show('', runs.shown().draft, false);
-  } else editor.showError(/** @type {CustomEvent} */ (event).detail);
+  } else if (shown().src) void openServedRun(/** @type {CustomEvent} */ (event).detail);
+  else editor.showError(/** @type {CustomEvent} */ (event).detail);
   for (const id of ['scenario', 'set-up', 'edit']) byId(id).removeAttribute('disabled');
   void listScenarios();
 });
