@@ -29,11 +29,13 @@ export interface Store {
   append(entry: string): void | Promise<void>;
   /** Replaces all entries by this one. */
   replace(entry: string): void | Promise<void>;
+  /** Called when the node of `runNode`, or the whole cluster, has stopped. A later start calls `read` again. */
+  close?(): void | Promise<void>;
 }
 
 /** A store that outlives a node and its worker, but not the page. */
 export function memoryStore(): Store;
-/** A store in the IndexedDB database of this name. Each node needs its own. */
+/** A store in the IndexedDB database of this name. A node does not start while another, in any tab, uses it. */
 export function indexedDbStore(database: string): Store;
 /** A transport between the tabs and workers of one origin that use this channel. */
 export function broadcastTransport(channel: string): Transport;

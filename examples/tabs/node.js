@@ -12,6 +12,7 @@ function showCells({ cells: { host, knows, register } }) {
 }
 
 async function start() {
+  postMessage({ status: 'Joining …' });
   const node = await runNode({
     protocol: 'watercraft',
     name: self.name,
@@ -23,7 +24,7 @@ async function start() {
   self.onmessage = ({ data }) => {
     node.request(data).then(({ status, text }) => postMessage({ status: `${status}: ${text}` }), showError);
   };
-  postMessage({ name: node.name });
+  postMessage({ name: node.name, status: '' });
 }
 
 start().catch(showError);

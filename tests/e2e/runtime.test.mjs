@@ -83,3 +83,35 @@ eachBrowser('without durability, each of those three checks fails', async ({ ope
   assert.notDeepEqual(missing, []);
   assert.match(replayed, /The simulator differs from the recording/);
 });
+
+eachBrowser('a database serves one node at a time, in any tab', async ({ open }) => {
+  const first = await open(EMPTY);
+  const second = await first.browserContext().newPage();
+  await second.goto(first.url());
+  const start = (page, how, request) =>
+    page.evaluate(
+      async (how, request) => {
+        const runtime = await import('/pkg/runtime/index.js');
+        const { QUICK_RAFT, insist } = await import('/tests/fixture/real-time.mjs');
+        const options = { protocol: 'raft', members: ['a'], params: QUICK_RAFT };
+        const store = runtime.indexedDbStore('shop');
+        if (how === 'cluster') {
+          window.running = await runtime.startCluster({ ...options, store: () => store });
+          return insist(() => running.request('a', request));
+        }
+        window.running = await runtime.runNode({ ...options, name: 'a', transport: runtime.createBus(), store });
+        return insist(() => running.request(request));
+      },
+      how,
+      request,
+    );
+  await start(first, 'cluster', 'write x=1');
+  await assert.rejects(start(second, 'cluster', 'write x=2'), /database shop is in use/);
+  await assert.rejects(start(first, 'node', 'write x=3'), /database shop is in use/);
+  await first.evaluate(() => running.stop());
+  assert.equal(await start(second, 'node', 'read x'), '1');
+  await second.evaluate(() => running.stop());
+  assert.equal(await start(first, 'cluster', 'read x'), '1');
+  await first.reload();
+  assert.equal(await start(first, 'cluster', 'read x'), '1');
+});

@@ -47,7 +47,8 @@ export class WorkerCluster {
   #shared;
   /** @type {Map<string, {store: Store, handle: WorkerHandle}>} */
   #nodes = new Map();
-  #isStopped = false;
+  /** @type {Promise<void> | undefined} */
+  #stopping;
 
   /** @param {import('./protocol.js').Program} program @param {Options} options @param {Preamble} preamble */
   constructor(program, options, { script, version }) {
@@ -143,7 +144,7 @@ export class WorkerCluster {
   async restart(name, options = {}) {
     checkObject('options', options, ['contact']);
     const node = this.#node(name);
-    if (this.#isStopped) throw new Error('The cluster has stopped.');
+    if (this.#stopping) throw new Error('The cluster has stopped.');
     if (node.handle.status !== 'down') throw new Error(`${name} is running. Crash it before you restart it.`);
     const handle = new WorkerHandle(name, node.store, this.#shared, node.handle.terminate());
     node.handle = handle;
@@ -161,9 +162,14 @@ export class WorkerCluster {
     return this.head + this.recorder.lines.map((line) => `${line}\n`).join('');
   }
 
-  async stop() {
-    this.#isStopped = true;
+  stop() {
+    this.#stopping ??= this.#shutDown();
+    return this.#stopping;
+  }
+
+  async #shutDown() {
     if (this.recorder) this.recorder.isClosed = true;
     await Promise.all([...this.#nodes.values()].map(({ handle }) => handle.terminate()));
+    await Promise.all([...this.#nodes.values()].map(({ store }) => store.close?.()));
   }
 }

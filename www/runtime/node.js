@@ -82,6 +82,8 @@ class Runner {
   #node;
   /** @type {Awaited<ReturnType<typeof openDisk>>['disk'] | undefined} */
   #disk;
+  /** Set once the store is in use. @type {(() => Promise<void>) | undefined} */
+  #closeStore;
   /** @type {Endpoint | undefined} */
   #endpoint;
   /** The peers to tell when it stops; null until it runs. @type {string[] | null} */
@@ -123,9 +125,12 @@ class Runner {
     checkMethods('result of open()', endpoint, ['send', 'close']);
     this.#endpoint = endpoint;
     const found = await this.#admission.join(joinMs);
+    if (this.#end) throw this.#end.error;
     const owner = { protocol: protocol.name, name, members };
     // A node that has lost its store must not repeat the numbers of its last connections.
-    const stored = await openDisk(store, owner, this.#hosting.firstAttempt ?? between(0, 0xffff));
+    const opening = openDisk(store, owner, this.#hosting.firstAttempt ?? between(0, 0xffff));
+    this.#closeStore = () => Promise.allSettled([opening]).then(() => store.close?.());
+    const stored = await opening;
     if (this.#end) throw this.#end.error;
     this.#disk = stored.disk;
     const nowMs = this.#hosting.startMs ?? this.#nowMs();
@@ -163,6 +168,9 @@ class Runner {
     if (error && this.#peers) this.#report('stopped', `${this.#name} has stopped. ${error.message}`);
     // The name stays taken until a write in progress has ended.
     await this.#inbox.close();
+    await this.#closeStore?.().catch((thrown) => {
+      this.#report('stopped', `${this.#name} could not close its store: ${messageOf(thrown)}`);
+    });
     try {
       await this.#endpoint?.close();
     } catch (thrown) {

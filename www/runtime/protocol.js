@@ -143,10 +143,10 @@ export class WasmNode {
   }
 
   /** @template T @param {(binding: Binding) => T} call */
-  #call(call) {
+  #call(call, lead = '') {
     const binding = this.#binding;
     if (!binding) throw new Error('The node has been freed.');
-    return inWasm(() => call(binding));
+    return inWasm(() => call(binding), lead);
   }
 
   /** @param {NodeEvent} event */
@@ -187,7 +187,7 @@ export class WasmNode {
 
   /** A request as its `reply` will name it. @param {string} request */
   canonical(request) {
-    return this.#call((binding) => binding.canonical(request));
+    return this.#call((binding) => binding.canonical(request), `Invalid request “${request}”. `);
   }
 
   free() {

@@ -20,6 +20,8 @@ export function memoryStore() {
 }
 
 const ENTRIES = 'entries';
+/** After a reload, the browser takes a moment to release the locks of the page before. */
+const LOCK_WAIT_MS = 3000;
 
 /**
  * It uses IndexedDB directly, because idb-keyval cannot ask for strict durability.
@@ -29,8 +31,11 @@ const ENTRIES = 'entries';
 export function indexedDbStore(database) {
   checkText('name of the database', database);
   if (!globalThis.indexedDB) throw new Error('There is no IndexedDB here. Use another store.');
+  if (!navigator.locks) throw new Error('This store needs Web Locks, so the page has to be on HTTPS or localhost.');
   /** @type {IDBDatabase | undefined} */
   let connection;
+  /** @type {(() => void) | undefined} */
+  let unlock;
 
   /** @template T @param {IDBTransactionMode} mode @param {(entries: IDBObjectStore) => IDBRequest<T>} work @returns {Promise<T>} */
   async function transact(mode, work) {
@@ -46,7 +51,8 @@ export function indexedDbStore(database) {
   }
 
   return {
-    read() {
+    async read() {
+      unlock ??= await lock(database);
       // Only a start may reconnect. A node whose database was deleted must fail, and not continue in an empty one.
       connection?.close();
       connection = undefined;
@@ -61,7 +67,28 @@ export function indexedDbStore(database) {
         return entries.add(entry);
       });
     },
+    close() {
+      connection?.close();
+      unlock?.();
+      unlock = undefined;
+    },
   };
+}
+
+/**
+ * Takes a database for one node. Two would overwrite each other's acknowledged writes.
+ * @param {string} database
+ * @returns {Promise<() => void>} releases it
+ */
+function lock(database) {
+  return new Promise((resolve, reject) => {
+    const signal = AbortSignal.timeout(LOCK_WAIT_MS);
+    const hold = () => new Promise((release) => resolve(() => release(undefined)));
+    navigator.locks.request(`consensus-lab store ${database}`, { signal }, hold).catch((error) => {
+      const inUse = `The database ${database} is in use by another node, in this tab or another.`;
+      reject(signal.aborted ? new Error(inUse) : error);
+    });
+  });
 }
 
 /** @param {string} database @returns {Promise<IDBDatabase>} */

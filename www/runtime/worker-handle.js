@@ -72,8 +72,10 @@ export class WorkerHandle {
 
   /** Reads the store and loads the worker, so that `start` is quick. @returns {Promise<boolean>} whether the store is empty */
   async prepare() {
-    await this.#pending;
-    this.#entries = checkTexts('result of read()', await this.#store.read());
+    const reading = this.#pending.then(() => this.#store.read());
+    // A read may take a lock, so the store must not be closed before it has ended.
+    this.#pending = Promise.allSettled([reading]).then(() => {});
+    this.#entries = checkTexts('result of read()', await reading);
     const onMessage = (/** @type {FromWorker} */ message) => this.status !== 'down' && this.#onMessage(message);
     this.#worker = await spawnWorker(stepFile('worker'), onMessage, (reason) => this.#fail(reason));
     if (this.status === 'down') this.#worker.terminate();

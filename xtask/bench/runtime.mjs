@@ -68,7 +68,7 @@ async function messagePairs({ entry, params }, count) {
   const cluster = await startCluster({ protocol: 'raft', members: ['a', 'b'], params });
   while ((await cluster.request('a', 'write x=1')).status !== 'done')
     await new Promise((wake) => setTimeout(wake, 100));
-  const follower = (await cluster.cells('a'))?.['role']?.text === 'leader' ? 'b' : 'a';
+  const follower = (await cluster.cells('a'))?.['role']?.values[0] === 'leader' ? 'b' : 'a';
   const own = async () => {
     for (let read = 0; read < READS; read += 1) {
       if ((await cluster.request(follower, 'read x')).text !== '1') throw new Error('A read has failed.');
