@@ -7,7 +7,6 @@ import { Stop, announced, run } from '../shell.mjs';
 
 /** @typedef {'chromium' | 'firefox'} BrowserName */
 /** @typedef {import('puppeteer-core').Browser} Browser */
-/** @typedef {Record<BrowserName, string>} BrowserPaths  the executable of each browser */
 
 /** @type {BrowserName[]} */
 export const BROWSER_NAMES = ['chromium', 'firefox'];
@@ -84,12 +83,17 @@ export function findBrowser(name) {
       `${variable} is ${named}, which is not an executable file. Correct it, or unset it to search the usual places.`,
     );
   }
+  return findOnPath(programs) ?? files.find(isProgram);
+}
+
+/** The path of the first of these programs that is on the PATH. @param {string[]} programs */
+export function findOnPath(programs) {
   const folders = (process.env['PATH'] ?? '').split(path.delimiter).filter((folder) => folder !== '');
   const endings = process.platform === 'win32' ? ['.exe'] : [''];
   const onPath = programs.flatMap((program) =>
     folders.flatMap((folder) => endings.map((ending) => path.join(folder, program + ending))),
   );
-  return [...onPath, ...files].find(isProgram);
+  return onPath.find(isProgram);
 }
 
 /** @param {string} file */
@@ -103,16 +107,20 @@ function isProgram(file) {
 }
 
 /**
- * Finds both browsers, and installs missing ones if apt can run without a password.
- * @returns {Promise<BrowserPaths>}
+ * Finds browsers, and installs missing ones if apt can run without a password. Calls may overlap.
+ * @template {BrowserName} [Name=BrowserName]
+ * @param {readonly Name[]} [names]
+ * @returns {Promise<Record<Name, string>>} the executable of each
  */
-export async function ensureBrowsers() {
-  const missing = BROWSER_NAMES.filter((name) => !findBrowser(name));
-  if (missing.length > 0) {
-    const apt = await aptGet();
-    if (apt) await installWithApt(apt, missing);
+export async function ensureBrowsers(names = /** @type {Name[]} */ (BROWSER_NAMES)) {
+  const paths = /** @type {Record<Name, string>} */ ({});
+  for (const name of names) {
+    const { title, packages } = PLACES[name];
+    const alternatives = packages.map((one) => [one]);
+    await ensureWithApt({ title, alternatives, isInstalled: () => findBrowser(name) !== undefined });
+    paths[name] = found(name);
   }
-  return { chromium: found('chromium'), firefox: found('firefox') };
+  return paths;
 }
 
 /**
@@ -138,27 +146,50 @@ async function aptGet() {
 }
 
 /**
- * @param {string[]} apt
- * @param {BrowserName[]} missing
+ * @typedef {object} AptSoftware
+ * @property {string} title
+ * @property {string[][]} alternatives  sets of packages, tried in order, because distributions name them differently
+ * @property {() => boolean} isInstalled
  */
-async function installWithApt([program = 'apt-get', ...prefix], missing) {
-  const titles = missing.map((name) => PLACES[name].title).join(' and ');
-  await announced(`Installing ${titles} with apt-get (about 100 MB each)`, async () => {
-    /** @param {string[]} words */
-    const apt = (...words) =>
-      run(program, [...prefix, '-o', 'DPkg::Lock::Timeout=300', ...words], {
-        mode: 'capture',
-        env: { DEBIAN_FRONTEND: 'noninteractive' },
-      });
-    let log = (await apt('update')).output;
-    for (const name of missing) {
-      for (const candidate of PLACES[name].packages) {
-        log += (await apt('install', '--yes', '--no-install-recommends', candidate)).output;
-        if (findBrowser(name)) break;
-      }
-      if (!findBrowser(name))
-        throw new Stop(`apt-get could not install ${PLACES[name].title}. Its output:\n${log.slice(-3000)}`);
+
+/** Installations take turns, because apt-get waits for only one of its locks. @type {Promise<unknown>} */
+let lastInstallation = Promise.resolve();
+let isAptUpdated = false;
+
+/**
+ * Installs software if it is missing. Throws a `Stop` if apt-get runs and fails.
+ * @param {AptSoftware} software
+ * @returns {Promise<boolean>} false if it is missing and apt-get cannot run without a password
+ */
+export async function ensureWithApt(software) {
+  // While apt-get runs, a program may be there before its libraries are, so the check waits for its turn too.
+  const installation = lastInstallation.then(() => software.isInstalled() || installWithApt(software));
+  lastInstallation = installation.catch(() => {});
+  return installation;
+}
+
+/** @param {AptSoftware} software */
+async function installWithApt({ title, alternatives, isInstalled }) {
+  const [program, ...prefix] = (await aptGet()) ?? [];
+  if (!program) return false;
+  /** @param {string[]} args */
+  const apt = (...args) =>
+    run(program, [...prefix, '-o', 'DPkg::Lock::Timeout=600', ...args], {
+      mode: 'capture',
+      env: { DEBIAN_FRONTEND: 'noninteractive' },
+    });
+  return announced(`Installing ${title} with apt-get (about 100 MB)`, async () => {
+    let log = '';
+    if (!isAptUpdated) {
+      const { status, output } = await apt('update');
+      isAptUpdated = status === 0;
+      log += output;
     }
+    for (const packages of alternatives) {
+      log += (await apt('install', '--yes', '--no-install-recommends', ...packages)).output;
+      if (isInstalled()) return true;
+    }
+    throw new Stop(`apt-get could not install ${title}. Its output:\n${log.slice(-3000)}`);
   });
 }
 
