@@ -2,10 +2,10 @@
 // Content Security Policy, and runs from a file URL.
 
 import assert from 'node:assert/strict';
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { temporaryFolderFor } from '../../xtask/test/browsers.mjs';
 import { eachBrowser } from './harness.mjs';
 import { ask, early, until } from './lab.mjs';
 
@@ -212,8 +212,8 @@ eachBrowser(
   { allowed: [/404/] },
 );
 
-eachBrowser.short('the single-file build runs from a file URL', async ({ open }) => {
-  const folder = mkdtempSync(path.join(tmpdir(), 'consensus-lab-'));
+eachBrowser.short('the single-file build runs from a file URL', async ({ open, browserName }) => {
+  const folder = temporaryFolderFor(browserName);
   try {
     const html = path.join(folder, 'page.html');
     copyFileSync(

@@ -1,6 +1,16 @@
 // Finds Chromium and Firefox for the tests, installs them with apt if permitted, and launches them with puppeteer.
 
-import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
+import {
+  accessSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { Stop, announced, run } from '../shell.mjs';
@@ -193,6 +203,31 @@ async function installWithApt({ title, alternatives, isInstalled }) {
   });
 }
 
+/** A larger program is not a shell script, and is not read. */
+const WRAPPER_BYTES_MAX = 1 << 16;
+
+/**
+ * The name of the snap that a program starts, if any. Ubuntu's /usr/bin/firefox is a script that runs
+ * /snap/bin/firefox, which is a link to the program `snap`.
+ * @param {string} program
+ */
+function snapOf(program) {
+  if (path.basename(realpathSync(program)) === 'snap') return path.basename(program);
+  if (statSync(program).size > WRAPPER_BYTES_MAX) return undefined;
+  return /\bexec \/snap\/bin\/([\w-]+)/.exec(readFileSync(program, 'utf8'))?.[1];
+}
+
+/**
+ * Creates a temporary folder that a browser can read and write; a snap has a /tmp of its own. The caller removes it.
+ * @param {BrowserName} name
+ */
+export function temporaryFolderFor(name) {
+  const snap = snapOf(found(name));
+  const parent = snap ? path.join(os.homedir(), 'snap', snap, 'common') : os.tmpdir();
+  mkdirSync(parent, { recursive: true });
+  return mkdtempSync(path.join(parent, 'consensus-lab-'));
+}
+
 /**
  * Launches a headless browser.
  * @param {BrowserName} name
@@ -202,11 +237,15 @@ async function installWithApt({ title, alternatives, isInstalled }) {
 export async function launch(name, options = {}) {
   const { default: puppeteer } = await import('puppeteer-core');
   const executablePath = found(name);
+  // Puppeteer would create the profile in /tmp, and removes only a profile that it has created.
+  const userDataDir = snapOf(executablePath) && temporaryFolderFor(name);
+  if (userDataDir) process.once('exit', () => rmSync(userDataDir, { recursive: true, force: true, maxRetries: 5 }));
   try {
     return await puppeteer.launch({
       browser: name === 'firefox' ? 'firefox' : 'chrome',
       executablePath,
       headless: true,
+      userDataDir,
       ...options,
       // A copy, because puppeteer mutates the array.
       args: name === 'firefox' ? [] : [...CHROMIUM_FLAGS, ...(options.args ?? [])],
