@@ -26,14 +26,27 @@ const OLD_UNWRITTEN = 'consensus-lab.last';
 /** @type {Promise<{library: typeof import('idb-keyval'), store: import('idb-keyval').UseStore}> | null} */
 let opening = null;
 
-/** @template T @param {(opened: Awaited<NonNullable<typeof opening>>) => Promise<T>} work */
-async function withStore(work) {
+/**
+ * Runs one transaction, and resolves when it is complete.
+ * @template T
+ * @param {IDBTransactionMode} mode
+ * @param {(runs: IDBObjectStore) => T} request - makes all its requests at once
+ * @returns {Promise<T>}
+ */
+async function transact(mode, request) {
   try {
     opening ??= import('idb-keyval').then((library) => ({
       library,
       store: library.createStore('consensus-lab', 'runs'),
     }));
-    return await work(await opening);
+    const { library, store } = await opening;
+    return await store(mode, async (runs) => {
+      const requests = request(runs);
+      // WebKit freezes a page that is left. A transaction that still waits for it would block every later page.
+      runs.transaction.commit();
+      await library.promisifyRequest(runs.transaction);
+      return requests;
+    });
   } catch (error) {
     // The next operation opens a new connection.
     opening = null;
@@ -46,10 +59,10 @@ export const isUsed = () => setting(STORED) !== null;
 /** All entries by key, the latest first. @returns {Promise<Map<string, Entry>>} */
 export async function load() {
   const unwritten = unwrittenEntries();
-  const found = await withTimeout(withStore(({ library, store }) => library.entries(store)));
-  const entries = new Map(
-    found.flatMap(([key, value]) => (value === null ? [] : [[String(key), entryOf(String(key), value)]])),
-  );
+  const reading = transact('readonly', (runs) => ({ keys: runs.getAllKeys(), values: runs.getAll() }));
+  const { keys, values } = await withTimeout(reading);
+  const found = keys.result.map((key, index) => ({ key: String(key), value: values.result[index] }));
+  const entries = new Map(found.flatMap(({ key, value }) => (value === null ? [] : [[key, entryOf(key, value)]])));
   const newer = unwritten.filter(([key, { savedAt }]) => savedAt >= (entries.get(key)?.savedAt ?? 0));
   for (const [key, entry] of newer) entries.set(key, entry);
   if (newer.length > 0) await put(Object.fromEntries(newer));
@@ -91,15 +104,12 @@ function entryOf(key, value) {
  */
 export function put(entries) {
   setSetting(STORED, 'yes');
-  return withStore(({ library, store }) =>
-    store('readwrite', (runs) => {
-      for (const [key, entry] of Object.entries(entries)) {
-        if (entry) runs.put(entry, key);
-        else runs.delete(key);
-      }
-      return library.promisifyRequest(runs.transaction);
-    }),
-  );
+  return transact('readwrite', (runs) => {
+    for (const [key, entry] of Object.entries(entries)) {
+      if (entry) runs.put(entry, key);
+      else runs.delete(key);
+    }
+  });
 }
 
 /** Writes an entry synchronously, for the next `load`. @param {string} key @param {Entry} entry */
@@ -110,7 +120,7 @@ export function putWhileClosing(key, entry) {
 export function empty() {
   setSetting(STORED, null);
   for (const [key] of unwrittenEntries()) setSetting(UNWRITTEN + key, null);
-  return withStore(({ library, store }) => library.clear(store));
+  return transact('readwrite', (runs) => void runs.clear());
 }
 
 /** @param {string} name @param {'localStorage' | 'sessionStorage'} [area] */
