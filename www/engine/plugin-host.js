@@ -150,7 +150,11 @@ export async function sourceOf(files, name) {
 /** Starts a plug-in in a node's worker. @param {Program} program */
 export async function startProgram({ glue: url, module, engine, code }) {
   const glue = await instantiate(url, module);
-  glue.loadPlugin(runtime, engine, code);
+  // The page takes the same step, and its stack may be larger. It would only see that the results differ.
+  const message = 'stack overflow: calls are nested too deeply for this browser';
+  const onOverflow = () => self.postMessage({ type: 'failed', message });
+  const start = (/** @type {WebAssembly.Module} */ guest) => runtime.instantiate(guest, onOverflow);
+  glue.loadPlugin({ ...runtime, instantiate: start }, engine, code);
   return glue;
 }
 

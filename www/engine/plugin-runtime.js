@@ -5,6 +5,9 @@
 
 /** The global in which a module counts down the fuel of a request. */
 const FUEL = 'lab:fuel';
+/** The global that says why a module trapped, and its value for a stack overflow (`src/plugin/meter.rs`). */
+const REASON = 'lab:reason';
+const OUT_OF_STACK = 1;
 const WAKE = 'lab_wake';
 /** A call is heavy if it burns this much fuel, which an ordinary step does not. */
 const HEAVY_FUEL = 2_000_000;
@@ -29,11 +32,13 @@ class Instance {
   #exports;
   #memory;
   #fuel;
+  #onOverflow;
   /** @type {any[]} */
   #found = [];
 
-  /** @param {WebAssembly.Instance} instance */
-  constructor({ exports }) {
+  /** @param {WebAssembly.Instance} instance @param {() => void} [onOverflow] - of the engine's own stack */
+  constructor({ exports }, onOverflow) {
+    this.#onOverflow = onOverflow;
     this.#exports = exports;
     const { memory, [FUEL]: fuel } = this.#exports;
     if (!(memory instanceof WebAssembly.Memory)) throw new Error('the module exports no memory');
@@ -50,14 +55,28 @@ class Instance {
   /** @param {number} index @param {number} a @param {number} b @param {number} c @param {number} d */
   call(index, a, b, c, d) {
     // A WASI program's ordinary calls are heavy, and no link can bring one.
-    if (WAKE in this.#exports) return this.#found[index](a, b, c, d) | 0;
+    if (WAKE in this.#exports) return this.#invoke(index, a, b, c, d);
     if (blockedMs > BLOCKED_MS_MAX) this.#fuel.value = Math.min(this.#fuel.value, HEAVY_FUEL);
     const [fuel, beganMs] = [this.#fuel.value, performance.now()];
     try {
-      // Throws here, where the caller catches it, if a module returns something else than a number.
-      return this.#found[index](a, b, c, d) | 0;
+      return this.#invoke(index, a, b, c, d);
     } finally {
       if (fuel - this.#fuel.value >= HEAVY_FUEL) noteBlocked(performance.now() - beganMs);
+    }
+  }
+
+  /** @param {number} index @param {number} a @param {number} b @param {number} c @param {number} d */
+  #invoke(index, a, b, c, d) {
+    try {
+      // Throws here, where the caller catches it, if a module returns something else than a number.
+      return this.#found[index](a, b, c, d) | 0;
+    } catch (error) {
+      // The engine's stack may end before the module's own limit does. Firefox has its own name for that error.
+      if (error instanceof Error && ['RangeError', 'InternalError'].includes(error.name)) {
+        this.set(this.find(REASON), OUT_OF_STACK);
+        this.#onOverflow?.();
+      }
+      throw error;
     }
   }
 
@@ -88,7 +107,8 @@ class Instance {
 
 export const runtime = {
   compile: (/** @type {Uint8Array<ArrayBuffer>} */ bytes) => new WebAssembly.Module(bytes),
-  instantiate: (/** @type {WebAssembly.Module} */ module) => new Instance(new WebAssembly.Instance(module, {})),
+  /** @param {WebAssembly.Module} module @param {() => void} [onOverflow] */
+  instantiate: (module, onOverflow) => new Instance(new WebAssembly.Instance(module, {}), onOverflow),
 };
 
 /**
