@@ -14,7 +14,7 @@ const isPlugin = (/** @type {File} */ { name }) => /\.(m?js|wasm)$/i.test(name);
 
 /**
  * @param {object} options
- * @param {HTMLInputElement} options.field - the file input
+ * @param {HTMLInputElement} options.field - the file input; without `accept`, since iOS disables unknown extensions
  * @param {(text: string, name: string) => Promise<void>} options.onFile - rejects if the file is invalid
  * @param {(file: File) => Promise<unknown>} options.onPlugin
  * @param {() => Promise<unknown>} options.untilOpen - waits for the shown run
