@@ -325,3 +325,26 @@ eachBrowser('no column is clipped beside the picture, on a laptop or a large dis
     assert.ok(over <= 1, `${isLargeDisplay ? 'wall' : 'laptop'}: ${over} px are cut off`);
   }
 });
+
+eachBrowser(
+  'on a touch screen no field has text under 16 px, on which iOS would zoom in',
+  async ({ open }) => {
+    const page = await open(LIVE, { before: (one) => one.setViewport({ width: 390, height: 800, hasTouch: true }) });
+    await untilHead(page);
+    await pauseLed(page);
+    const sizes = await ask(page, ({ shadowRoot }) =>
+      [document, shadowRoot].map((root) =>
+        [...root.querySelectorAll('input, select, textarea')].map((field) =>
+          Number.parseFloat(getComputedStyle(field).fontSize),
+        ),
+      ),
+    );
+    assert.deepEqual(
+      sizes.map((all) => Math.min(...all)),
+      [16, 16],
+    );
+    assert.equal(await pageOverflow(page), 0);
+  },
+  // Puppeteer emulates a coarse pointer only in Chromium.
+  { browsers: ['chromium'] },
+);

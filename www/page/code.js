@@ -169,8 +169,10 @@ const theme = EditorView.theme({
     background: 'color-mix(in srgb, var(--page-accent) 16%, transparent)',
     boxShadow: 'inset 3px 0 0 var(--page-accent)',
   },
-  '.cm-line .error': { textDecoration: 'underline wavy var(--page-failed)' },
-  '.cm-line .warning': { textDecoration: 'underline wavy var(--page-accent)' },
+  // WebKit rejects a style or a colour in the shorthand.
+  '.cm-line .error, .cm-line .warning': { textDecorationLine: 'underline', textDecorationStyle: 'wavy' },
+  '.cm-line .error': { textDecorationColor: 'var(--page-failed)' },
+  '.cm-line .warning': { textDecorationColor: 'var(--page-accent)' },
   '.cm-tooltip': { color: 'var(--page-fg)', background: 'var(--page-bg)', border: '1px solid var(--page-line)' },
   '.cm-tooltip.cm-tooltip-autocomplete > ul': { font: `.875rem/1.5 ${MONO}`, maxWidth: 'min(44rem, 90vw)' },
   '.cm-tooltip.cm-tooltip-autocomplete > ul > li[aria-selected]': {
