@@ -92,7 +92,8 @@ async function aimAt(_, selector, text) {
   const part = findPart(selector, text);
   if (!part || part.disabled) return null;
   await document.fonts.ready;
-  part.scrollIntoView({ block: 'nearest', behavior: 'instant' });
+  // No sticky bar covers the centre.
+  part.scrollIntoView({ block: 'center', behavior: 'instant' });
   const { left, top, width, height } = part.getClientRects()[0];
   const [x, y] = [Math.round(left + width / 2), Math.round(top + height / 2)];
   for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);

@@ -160,7 +160,8 @@ webkitTest('a real-time cluster elects a leader and commits a write', async (pag
     rules -random_timers
     params heartbeat=1s no_leader=1s stagger=6s
     every 3s write x={n} to a
-    every 3s write y={n} to b`;
+    every 3s write y={n} to b
+    every 3s write z={n} to c`;
   await page.ask(embed, { script, realTime: true });
   await page.see('.state .tone-leader');
   await page.until(async ({ lab }) => (await lab.clients()).some(({ standing }) => standing === 'done'));
