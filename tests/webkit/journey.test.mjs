@@ -120,7 +120,7 @@ webkitTest('the checker finds a failure, which is played and explained', async (
   await page.screenshot('failure');
 });
 
-webkitTest('a plug-in runs in workers, and overflowing the engine’s stack is a clear error', async (page) => {
+webkitTest('a plug-in runs in workers, and endless recursion on a small stack is a clear error', async (page) => {
   // The second request recurses without end.
   const js = toy('const down = (n) => n && down(n - 1) + 1; s.n = down(s.n === 0 ? 100 : Infinity)');
   await page.ask(embed, { pluginCode: { js }, script: 'protocol toy\nnodes a\nseed 1\n' });
@@ -134,9 +134,13 @@ webkitTest('a plug-in runs in workers, and overflowing the engine’s stack is a
     return { engine: lab.engine, n: lab.frame().rows[0].cells[0].text, failure: lab.pluginFailure()?.message ?? '' };
   };
   assert.deepEqual(await page.ask(poke), { engine: 'workers', n: '100', failure: '' });
-  // Both the page and the worker take the step.
   assert.match((await page.ask(poke)).failure, /^stack overflow/);
-  assert.match(await page.see('.notice'), /calls are nested too deeply for this browser/);
+  // The JIT tier decides which limit the worker reaches first: the lab's, or the engine's, which ends the worker.
+  const { status, notices } = await page.ask(({ lab }) => ({
+    status: lab.frame().rows[0].status,
+    notices: lab.status().notices.join(),
+  }));
+  assert.match(notices, status === 'crashed' ? /calls are nested too deeply for this browser/ : /^$/);
   await page.screenshot('plug-in');
 });
 
