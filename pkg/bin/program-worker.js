@@ -16,7 +16,7 @@ const PANIC_STATUS = 101;
 const QUICKJS = fileURLToPath(new URL('../plugin/quickjs.wasm', import.meta.url));
 
 const data = /** @type {import('./program.js').ProgramData} */ (workerData);
-const { module: file, args, columns, isCaught, isInterrupted, lane } = data;
+const { module: file, args, columns, isDone, isInterrupted, lane } = data;
 const module = new WebAssembly.Module(readFileSync(file));
 const environment = {
   CONSENSUS_LAB_QUICKJS: QUICKJS,
@@ -27,10 +27,25 @@ const environment = {
   ...(lane && { CONSENSUS_LAB_IS_LANE: '1' }),
   COLUMNS: columns,
 };
+
+/**
+ * Returns when the main thread has carried out the request. Otherwise the program could read from the console, or start
+ * another program on it, before its own output has appeared there.
+ * @param {import('./program.js').Request} request
+ */
+function ask(request) {
+  // Signals and the console belong to the first instance.
+  if (lane) return;
+  Atomics.store(isDone, 0, 0);
+  parentPort?.postMessage(request);
+  // The notification for the previous request may arrive late.
+  while (Atomics.load(isDone, 0) === 0) Atomics.wait(isDone, 0, 0);
+}
+
 const host = new WasiHost([file, ...args], { ...environment, ...process.env });
 // A Windows console reads bytes in its own code page. Only the main thread's streams convert UTF-8 for it.
 if (process.platform === 'win32' && !lane) {
-  for (const fd of [1, 2].filter(isatty)) host.writers.set(fd, (bytes) => parentPort?.postMessage({ fd, bytes }));
+  for (const fd of [1, 2].filter(isatty)) host.writers.set(fd, (bytes) => ask({ fd, bytes }));
 }
 const memory = () => /** @type {WebAssembly.Memory} */ (instance.exports['memory']);
 /** @type {WebAssembly.Instance} */
@@ -38,11 +53,8 @@ const instance = new WebAssembly.Instance(module, {
   wasi_snapshot_preview1: host.importsFor(module),
   // Declared in src/host/system.rs.
   consensus_lab: {
-    catch_interrupt() {
-      parentPort?.postMessage('catch-interrupt');
-      Atomics.wait(isCaught, 0, 0);
-    },
-    release_interrupt: () => parentPort?.postMessage('release-interrupt'),
+    catch_interrupt: () => ask('catch-interrupt'),
+    release_interrupt: () => ask('release-interrupt'),
     is_interrupted: () => Atomics.load(isInterrupted, 0),
   },
   consensus_lab_plugins: pluginImports(memory),

@@ -17,10 +17,15 @@ const STACK_MB = 32;
  * @property {string} module  path of the WebAssembly module
  * @property {string[]} args
  * @property {string} columns  the terminal's width; empty for a pipe
- * @property {Int32Array} isCaught  a shared flag: the main thread has installed its handler for Ctrl-C
+ * @property {Int32Array} isDone  a shared flag: the main thread has carried out the last request
  * @property {Int32Array} isInterrupted  a shared flag: Ctrl-C or SIGTERM has arrived
  * @property {import('./lanes.js').Lane} [lane]  set in an instance that helps the first
  * @property {Uint8Array} [shared]  what the first instance has sent for the others
+ */
+
+/**
+ * What only the main thread can do for the program: handle signals, and write to a Windows console.
+ * @typedef {'catch-interrupt' | 'release-interrupt' | {fd: number, bytes: Uint8Array}} Request
  */
 
 /**
@@ -29,12 +34,12 @@ const STACK_MB = 32;
  */
 export async function runProgram(args) {
   requireBuilt(MODULE);
-  const isCaught = new Int32Array(new SharedArrayBuffer(4));
+  const isDone = new Int32Array(new SharedArrayBuffer(4));
   const isInterrupted = new Int32Array(new SharedArrayBuffer(4));
   // Touching `process.stdout` would make a pipe non-blocking.
   const columns = isatty(1) ? String(process.stdout.columns) : '';
   const worker = new Worker(new URL('program-worker.js', import.meta.url), {
-    workerData: /** @satisfies {ProgramData} */ ({ module: MODULE, args, columns, isCaught, isInterrupted }),
+    workerData: /** @satisfies {ProgramData} */ ({ module: MODULE, args, columns, isDone, isInterrupted }),
     resourceLimits: { stackSizeMb: STACK_MB },
     // The program writes to the file descriptors itself. Forwarding the worker's streams would make them non-blocking.
     stdout: true,
@@ -42,19 +47,21 @@ export async function runProgram(args) {
   });
   // Ctrl-C kills the process until the program asks to catch it, as it does natively.
   const interrupt = () => Atomics.store(isInterrupted, 0, 1);
-  worker.on('message', (message) => {
-    if (typeof message === 'object') {
-      // Output for a Windows console.
-      const stream = message.fd === 1 ? process.stdout : process.stderr;
-      stream.write(message.bytes);
+  const done = () => {
+    Atomics.store(isDone, 0, 1);
+    Atomics.notify(isDone, 0);
+  };
+  worker.on('message', (/** @type {Request} */ request) => {
+    if (typeof request === 'object') {
+      const stream = request.fd === 1 ? process.stdout : process.stderr;
+      stream.write(request.bytes, done);
       return;
     }
     for (const signal of ['SIGINT', 'SIGTERM']) {
       process.off(signal, interrupt);
-      if (message === 'catch-interrupt') process.on(signal, interrupt);
+      if (request === 'catch-interrupt') process.on(signal, interrupt);
     }
-    Atomics.store(isCaught, 0, 1);
-    Atomics.notify(isCaught, 0);
+    done();
   });
   const [status] = await once(worker, 'exit');
   return status;
