@@ -4,8 +4,7 @@
 //! For a rule without a counterexample, the table states the rule's purpose and measures its effect in a scenario that
 //! the rule fixes. If that scenario violates a property, the table notes that the search missed a counterexample.
 
-use std::fs;
-use std::io::{self, Write};
+use std::io::Write;
 use std::path::{self, Component, Path, PathBuf};
 
 use consensus_lab_api::module::{Module, Transport};
@@ -17,7 +16,7 @@ use consensus_lab_engine::scenario::Scenario;
 use super::files::{find_files, read_file};
 use super::search_options::SearchOptions;
 use super::supervisor::{Stop, Supervisor};
-use super::system::cannot_write;
+use super::system::{cannot_write, portable, shown, write_with_folders};
 use super::{CallError, Context, SEED, Status};
 
 /// The default limits for each rule.
@@ -140,7 +139,7 @@ impl Counterexamples {
         texts.sort_by_key(|(text, _)| text.len());
         let read = |(text, path): (String, PathBuf)| match cx.read(&text, None) {
             Ok(scenario) => Ok((path, scenario)),
-            Err(error) => Err(CallError::Usage(format!("{}: {error}", path.display()))),
+            Err(error) => Err(CallError::Usage(format!("{}: {error}", shown(&path)))),
         };
         texts.into_iter().map(read).collect()
     }
@@ -238,7 +237,7 @@ fn cell(text: &str) -> String {
 fn link(folder: &Path, target: &Path) -> String {
     let names = |path: &Path| {
         let mut names = Vec::new();
-        for component in path::absolute(path).unwrap_or_else(|_| path.to_owned()).components() {
+        for component in path::absolute(portable(path)).unwrap_or_else(|_| path.to_owned()).components() {
             match component {
                 Component::Normal(name) => names.push(name.to_string_lossy().replace(' ', "%20")),
                 Component::ParentDir => drop(names.pop()),
@@ -254,7 +253,5 @@ fn link(folder: &Path, target: &Path) -> String {
 }
 
 fn write_file(path: &Path, text: &str) -> Result<(), CallError> {
-    let unwritable = |error: io::Error| CallError::Usage(cannot_write(path, &error));
-    path.parent().map_or(Ok(()), fs::create_dir_all).map_err(unwritable)?;
-    fs::write(path, text).map_err(unwritable)
+    write_with_folders(path, text).map_err(|error| CallError::Usage(cannot_write(path, &error)))
 }

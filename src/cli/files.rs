@@ -14,7 +14,7 @@ use walkdir::{DirEntry, WalkDir};
 
 use super::CallError;
 use super::file_kind::FileKind;
-use super::system::{cannot_read, reason};
+use super::system::{cannot_read, reason, shown};
 
 /// The path that stands for the standard input.
 const STDIN: &str = "-";
@@ -65,7 +65,7 @@ pub fn read_only_script(path: &Path) -> Result<String, CallError> {
 
 /// The error that ends a command whose only input cannot be read.
 pub fn refused(path: &Path, error: &Diagnostic) -> CallError {
-    CallError::Usage(format!("{}: {error}", path.display()))
+    CallError::Usage(format!("{}: {error}", shown(path)))
 }
 
 /// Reads a script in NFC.

@@ -15,6 +15,7 @@ use super::files::{find_files, read_only_script, read_script};
 use super::report::{JSON_VERSION, to_json, total_json};
 use super::search_options::{SearchOptions, TuningOptions};
 use super::supervisor::{Stop, Supervisor};
+use super::system::shown;
 use super::{CallError, Context, SEED, Status, args, explanation, lanes};
 
 /// The width at which the text of a report is wrapped.
@@ -176,7 +177,7 @@ fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Status,
     let texts: Vec<_> = files.iter().map(|path| (path, read_script(path))).collect();
     let supervisor = Supervisor::new(check.time_limit_ms)?;
     for (path, text) in texts {
-        let file = path.display().to_string();
+        let file = shown(path);
         let checked = text.and_then(|text| check_one(cx, &text, &file, check.tuning.get(), &supervisor));
         let (status, report, stopped) = checked.unwrap_or_else(|diagnostic| {
             let mut report = Report::default();

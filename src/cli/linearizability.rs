@@ -9,6 +9,7 @@ use consensus_lab_trace::fenced_history;
 use super::file_kind::FileKind;
 use super::files::{find_by_extension, read_log};
 use super::output::fitted;
+use super::system::shown;
 use super::{CallError, Status};
 
 const JSON_EXTENSIONS: [&str; 3] = ["json", "jsonl", "ndjson"];
@@ -50,7 +51,7 @@ impl Linearizability {
                 Err(message) => (Status::Invalid, message),
             };
             done = done.max(status);
-            write!(out, "{}", fitted(&format!("{}: {report}\n", path.display())))?;
+            write!(out, "{}", fitted(&format!("{}: {report}\n", shown(path))))?;
             out.flush()?;
         }
         match files.len() - good - bad {
@@ -87,7 +88,7 @@ fn find_histories(path: &Path) -> Result<Vec<PathBuf>, CallError> {
     if files.is_empty() {
         return Err(CallError::Usage(format!(
             "There is no .edn, .log or .txt file in {}, and no history as JSON.",
-            path.display()
+            shown(path)
         )));
     }
     Ok(files)

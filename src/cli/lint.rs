@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use super::files::{find_files, read_script};
 use super::output::fitted;
+use super::system::shown;
 use super::{CallError, Context, Status};
 
 /// List the lines of scenarios that have no effect on the verdict
@@ -34,7 +35,7 @@ impl Lint {
             done = done.max(of);
             lines += diagnostics.len();
             for diagnostic in diagnostics {
-                write!(out, "{}", fitted(&format!("{}: {diagnostic}\n", path.display())))?;
+                write!(out, "{}", fitted(&format!("{}: {diagnostic}\n", shown(path))))?;
             }
             out.flush()?;
         }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use super::files::read_file;
 use super::report::JSON_VERSION;
 use super::sweep::{Counts, Line, Total};
+use super::system::shown;
 use super::{CallError, Status};
 
 /// Combine the shards of a sweep into one report
@@ -32,7 +33,7 @@ struct ShardOutput {
 
 impl ShardOutput {
     fn read(path: &Path) -> Result<Self, CallError> {
-        let name = path.display();
+        let name = shown(path);
         let text = read_file(path)?;
         let truncated =
             || CallError::Usage(format!("{name} is truncated: it has no total line. Run this shard again."));
@@ -62,7 +63,7 @@ impl ShardOutput {
     fn shard(&self) -> Result<(u64, u64), CallError> {
         let numbers =
             self.total.shard.split_once('/').and_then(|(one, all)| Some((one.parse().ok()?, all.parse().ok()?)));
-        numbers.ok_or_else(|| CallError::Usage(format!("{} has an invalid shard number.", self.path.display())))
+        numbers.ok_or_else(|| CallError::Usage(format!("{} has an invalid shard number.", shown(&self.path))))
     }
 }
 
@@ -91,15 +92,15 @@ fn check(parts: &[ShardOutput]) -> Result<(), CallError> {
     let count = parts[0].shard()?.1;
     let mut numbers: Vec<(u64, &ShardOutput)> = Vec::new();
     for part in parts {
-        let one = first.path.display();
-        let other = part.path.display();
+        let one = shown(&first.path);
+        let other = shown(&part.path);
         let (number, of) = part.shard()?;
         let reason = if part.total.program != first.total.program {
             format!("{one} and {other} come from different builds of this program: all shards must use the same build.")
         } else if (&part.total.asked, of) != (&first.total.asked, count) {
             format!("{one} and {other} are shards of different sweeps.")
         } else if let Some((_, twice)) = numbers.iter().find(|(known, _)| *known == number) {
-            format!("Shard {number}/{count} is given twice: {} and {other}.", twice.path.display())
+            format!("Shard {number}/{count} is given twice: {} and {other}.", shown(&twice.path))
         } else {
             numbers.push((number, part));
             continue;

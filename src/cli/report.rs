@@ -10,6 +10,7 @@ use super::files::as_script;
 use super::output::{fitted, one_line};
 use super::run::Run;
 use super::saved_run::{self, Replayed, Summary};
+use super::system::shown;
 use super::{Context, NAME, SEED, Status, explanation, tables};
 use consensus_lab_api::erased::Erased;
 use consensus_lab_api::view::Outcome;
@@ -128,7 +129,7 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         is_warning: true,
         ..why
     }));
-    Report { file: path.display().to_string(), done, tables, outcome, others, saved: None }
+    Report { file: shown(path), done, tables, outcome, others, saved: None }
 }
 
 /// An explanation plays the run again, so it is only sought where there is a failure.
@@ -210,7 +211,7 @@ struct Total {
 impl Report {
     /// The report on a file that cannot be played.
     pub fn refused(path: &Path, error: Diagnostic) -> Self {
-        let file = path.display().to_string();
+        let file = shown(path);
         Self { file, done: Status::Invalid, tables: None, outcome: Err(error), others: Vec::new(), saved: None }
     }
 

@@ -8,7 +8,7 @@ use consensus_lab_api::module::Transport;
 
 use super::files::{find_files, read_text};
 use super::output::{fitted, write_styled};
-use super::system::cannot_write;
+use super::system::{cannot_write, shown};
 use super::table_layout::Layout;
 use super::{CallError, Context, Plugins, Status, args, report, trace};
 
@@ -72,7 +72,7 @@ impl Run {
             let before = files.len();
             find_files(path, &mut files)?;
             if files.len() == before {
-                return Err(CallError::Usage(format!("There is no .txt file in {}.", path.display())));
+                return Err(CallError::Usage(format!("There is no .txt file in {}.", shown(path))));
             }
         }
         let unwritable = |path: &Path, error: io::Error| CallError::Usage(cannot_write(path, &error));

@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 use super::files::read_only_script;
 use super::report::{JSON_VERSION, to_json};
 use super::shard::Shard;
-use super::system::{Interrupt, cannot_write, portable};
+use super::system::{Interrupt, cannot_write, portable, write_with_folders};
 use super::tally::{Tally, Tested};
 use super::{CallError, Context, Status, args, explanation, lanes};
 
@@ -392,8 +392,7 @@ impl Swarm {
         }
         if let Some(folder) = &self.save {
             let path = folder.join(format!("{}-{seed}.txt", source.name));
-            let saved = std::fs::create_dir_all(folder).and_then(|()| std::fs::write(&path, script));
-            saved.map_err(|error| CallError::Usage(cannot_write(&path, &error)))?;
+            write_with_folders(&path, script).map_err(|error| CallError::Usage(cannot_write(&path, &error)))?;
         }
         Ok(out.flush()?)
     }

@@ -12,7 +12,7 @@ use consensus_lab_trace::{BYTES_MAX, STATES_MAX, UNTITLED, first_state_number, i
 use super::file_kind::FileKind;
 use super::files::{as_script, read_log, read_text, refused};
 use super::output::{fitted, write_styled};
-use super::system::{cannot_write, portable};
+use super::system::{cannot_write, portable, shown};
 use super::table_layout::{Candidate, Layout};
 use super::tables::{TABLES_MAX, name_width, state_table, text_width};
 use super::{CallError, Context, Status, saved_run};
@@ -51,7 +51,7 @@ pub fn write_itf(
     let text = match script.and_then(|script| cx.to_itf(&script, seed)) {
         Ok(text) => text,
         Err(diagnostic) => {
-            writeln!(out, "{}: {diagnostic}", path.display())?;
+            writeln!(out, "{}: {diagnostic}", shown(path))?;
             return Ok(Status::Invalid);
         }
     };
@@ -62,7 +62,7 @@ pub fn write_itf(
         let megabytes = BYTES_MAX >> 20;
         writeln!(out, "warning: the lab itself opens only traces of up to {megabytes} MB and {STATES_MAX} states")?;
     }
-    writeln!(out, "{}: {states} states", itf.display())?;
+    writeln!(out, "{}: {states} states", shown(itf))?;
     Ok(Status::Passed)
 }
 
@@ -83,7 +83,7 @@ impl Trace {
             match opened {
                 Ok((mut lab, first)) => done = done.max(print(lab.as_mut(), first, path, self, out)?),
                 Err(why) => {
-                    write!(out, "{}", fitted(&format!("{}: {why}\n", path.display())))?;
+                    write!(out, "{}", fitted(&format!("{}: {why}\n", shown(path))))?;
                     done = Status::Invalid;
                 }
             }
@@ -110,8 +110,8 @@ fn print(
     let status = lab.status();
     let is_stdin = path.as_os_str() == "-";
     let title = match portable(path).file_name() {
-        _ if is_one_of_several && setup.title == UNTITLED => path.display().to_string(),
-        _ if is_one_of_several => format!("{}: {}", path.display(), setup.title),
+        _ if is_one_of_several && setup.title == UNTITLED => shown(path),
+        _ if is_one_of_several => format!("{}: {}", shown(path), setup.title),
         Some(name) if !is_stdin && setup.title == UNTITLED => name.to_string_lossy().into_owned(),
         _ => setup.title.clone(),
     };

@@ -6,6 +6,7 @@ use std::path::Path;
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::scenario::read_with;
 use consensus_lab_host::args::DEFAULT_SEED;
+use consensus_lab_host::system::shown;
 use serde::Serialize;
 
 use crate::faults::Faults;
@@ -101,9 +102,9 @@ impl Finding {
             answers: record.answers[record.answers.len().saturating_sub(ANSWERS_MAX)..].to_vec(),
             explanation,
             script: script.clone(),
-            script_file: folder.join(SCRIPT).display().to_string(),
-            module_file: folder.join(MODULE).display().to_string(),
-            sources_file: sources_file.is_file().then(|| sources_file.display().to_string()),
+            script_file: shown(&folder.join(SCRIPT)),
+            module_file: shown(&folder.join(MODULE)),
+            sources_file: sources_file.is_file().then(|| shown(&sources_file)),
         }
     }
 

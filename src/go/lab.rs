@@ -7,6 +7,7 @@ use std::time::Instant;
 use consensus_lab_api::registry::Registry;
 use consensus_lab_host::lanes;
 use consensus_lab_host::output::print_error;
+use consensus_lab_host::system::shown;
 use serde::{Deserialize, Serialize};
 
 use crate::finding::Finding;
@@ -230,7 +231,7 @@ fn limit_error(failure: &Failure, folder: &Path, warnings: &[String]) -> String 
     let text = &failure.violation().text;
     let advice = advice.iter().find(|(sign, _)| text.contains(sign)).map_or("", |(_, advice)| advice);
     let warnings: String = warnings.iter().map(|warning| format!("warning: {warning}\n")).collect();
-    let [module, script] = [saved::MODULE, saved::SCRIPT].map(|name| folder.join(name).display().to_string());
+    let [module, script] = [saved::MODULE, saved::SCRIPT].map(|name| shown(&folder.join(name)));
     format!(
         "{warnings}The lab cannot go on with this code: {}{advice}\nThis is no verdict on your code. To see the run up to there:\n  {}",
         text.trim_start_matches("The plug-in failed: "),

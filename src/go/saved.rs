@@ -10,7 +10,7 @@ use crate::faults::Faults;
 use crate::play::{Record, Signature, Stage, Violation, replay};
 use crate::scope::Part;
 use crate::sources::SOURCES;
-use consensus_lab_host::system::{cannot_read, cannot_write};
+use consensus_lab_host::system::{cannot_read, cannot_write, shown, write_with_folders};
 use consensus_lab_host::to_json;
 
 /// Version 1 has no sources, `failed` or `signature`, and its adapter drew other random numbers.
@@ -86,12 +86,11 @@ impl Failure {
         let read = |file: PathBuf| fs::read(&file).map_err(|error| cannot_read(&file, &error));
         let module = read(stage.built.module())?;
         let sources = read(stage.built.work.join(SOURCES))?;
-        fs::create_dir_all(folder).map_err(|error| cannot_write(folder, &error))?;
         for (name, bytes) in
             [(MODULE, &module[..]), (SOURCES, &sources), (SCRIPT, self.script.as_bytes()), (FACTS, facts.as_bytes())]
         {
             let file = folder.join(name);
-            fs::write(&file, bytes).map_err(|error| cannot_write(&file, &error))?;
+            write_with_folders(&file, bytes).map_err(|error| cannot_write(&file, &error))?;
         }
         Ok(())
     }
@@ -209,8 +208,7 @@ fn with_other_seed(stage: Stage<'_>, script: &str, is_liveness: bool, frames: u6
 fn play(stage: Stage<'_>, folder: &Path) -> Result<(Facts, String, Record), String> {
     let read = |name| fs::read_to_string(folder.join(name)).map_err(|error| cannot_read(&folder.join(name), &error));
     let facts = serde_json::from_str(&read(FACTS)?).ok().filter(|facts: &Facts| (1..=VERSION).contains(&facts.version));
-    let facts =
-        facts.ok_or_else(|| format!("{} is damaged, or from a newer version.", folder.join(FACTS).display()))?;
+    let facts = facts.ok_or_else(|| format!("{} is damaged, or from a newer version.", shown(&folder.join(FACTS))))?;
     if facts.part > stage.scope.part {
         return Err(format!("it needs --part {}.", facts.part.word()));
     }

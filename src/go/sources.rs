@@ -5,7 +5,7 @@ use std::fmt::{self, Write};
 use std::fs;
 use std::path::Path;
 
-use consensus_lab_host::system::cannot_read;
+use consensus_lab_host::system::{cannot_read, shown};
 use serde::{Deserialize, Serialize};
 
 /// The file in which `adapter/prepare` keeps them, and from which the page shows them.
@@ -46,7 +46,7 @@ impl Sources {
         let file = work.join(SOURCES);
         let text = fs::read_to_string(&file).map_err(|error| cannot_read(&file, &error))?;
         serde_json::from_str(&text)
-            .map_err(|error| format!("{} is damaged ({error}). Run the command again.", file.display()))
+            .map_err(|error| format!("{} is damaged ({error}). Run the command again.", shown(&file)))
     }
 
     /// Each `FILE:LINE` of a text whose file is one of these, in order.

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::Go;
 use crate::scope::Part;
 use consensus_lab_host::process::{self, Program};
-use consensus_lab_host::system::cannot_write;
+use consensus_lab_host::system::{cannot_write, write_with_folders};
 
 /// Windows needs the extension, and no other system minds it.
 const TOOL: &str = "prepare.exe";
@@ -144,9 +144,8 @@ impl Toolchain {
         for (name, text) in ADAPTER {
             let file = adapter.join(name);
             if fs::read_to_string(&file).ok().as_deref() != Some(text) {
-                let written =
-                    fs::create_dir_all(file.parent().unwrap_or(&adapter)).and_then(|()| fs::write(&file, text));
-                written.map_err(|error| cannot_write(&file, &error) + " Set CONSENSUS_LAB_CACHE to another folder.")?;
+                write_with_folders(&file, text)
+                    .map_err(|error| cannot_write(&file, &error) + " Set CONSENSUS_LAB_CACHE to another folder.")?;
             }
         }
         if !adapter.join(TOOL).is_file() {

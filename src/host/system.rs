@@ -1,6 +1,7 @@
 //! What differs between the native program and the WASI build that the npm package runs: Ctrl-C, the working
 //! directory, paths, the terminal's size and the text of file errors. `pkg/bin/wasi.js` is the host of the WASI build.
 
+use std::fs;
 use std::io::{self, ErrorKind, IsTerminal};
 use std::path::{Path, PathBuf};
 #[cfg(not(target_arch = "wasm32"))]
@@ -87,10 +88,24 @@ pub fn is_windows() -> bool {
 }
 
 fn with_slashes(path: &Path, has_backslashes: bool) -> PathBuf {
-    match path.to_str() {
-        Some(text) if has_backslashes => text.replace('\\', "/").into(),
-        _ => path.to_owned(),
+    let Some(text) = path.to_str().filter(|_| has_backslashes) else { return path.to_owned() };
+    // WASI's C library would shorten `//server/share` to `/server/share`.
+    let (network, rest) = text.split_at(if text.starts_with(r"\\") { 2 } else { 0 });
+    [network, &rest.replace('\\', "/")].concat().into()
+}
+
+/// A path as it is printed. On Windows, one that has both kinds of separators gets backslashes only.
+pub fn shown(path: &Path) -> String {
+    let text = path.to_string_lossy();
+    if is_windows() && text.contains('\\') { text.replace('/', r"\") } else { text.into_owned() }
+}
+
+/// Writes a file, and creates the folders above it that are missing.
+pub fn write_with_folders(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
+    if let Some(folder) = portable(path).parent() {
+        fs::create_dir_all(folder)?;
     }
+    fs::write(path, contents)
 }
 
 /// The width of the standard output in characters, if it is a terminal. `COLUMNS` overrides it.
@@ -122,12 +137,12 @@ pub fn program_path() -> io::Result<PathBuf> {
 
 /// The message for a file that cannot be read.
 pub fn cannot_read(path: &Path, error: &io::Error) -> String {
-    format!("{} cannot be read: {}.", path.display(), reason(error))
+    format!("{} cannot be read: {}.", shown(path), reason(error))
 }
 
 /// The message for a file that cannot be written.
 pub fn cannot_write(path: &Path, error: &io::Error) -> String {
-    format!("{} cannot be written: {}.", path.display(), reason(error))
+    format!("{} cannot be written: {}.", shown(path), reason(error))
 }
 
 /// The error's text without its number, which differs between systems.
@@ -145,5 +160,10 @@ mod tests {
         let folder = |has_backslashes| with_slashes(Path::new(r"docs\part\ch.md"), has_backslashes);
         assert_eq!(folder(true).parent(), Some(Path::new("docs/part")));
         assert_eq!(folder(false), Path::new(r"docs\part\ch.md"));
+    }
+
+    #[test]
+    fn a_network_path_keeps_its_prefix() {
+        assert_eq!(with_slashes(Path::new(r"\\server\share\a"), true).as_os_str(), r"\\server/share/a");
     }
 }
