@@ -19,8 +19,8 @@ use super::system::{cannot_read, reason, shown};
 /// The path that stands for the standard input.
 const STDIN: &str = "-";
 const BYTES_MAX: u64 = 256 << 20;
-/// The most files that one call finds in folders.
-const FILES_MAX: usize = 10_000;
+/// The most files that one call finds in folders, or for a pattern.
+pub const FILES_MAX: usize = 10_000;
 
 /// Appends a file itself, or all `.txt` files below a folder.
 pub fn find_files(path: &Path, files: &mut Vec<PathBuf>) -> Result<(), CallError> {

@@ -46,7 +46,7 @@ pub struct Find {
 pub struct Check {
     /// Scenario files, or folders of .txt files
     #[arg(required = true, value_name = "FILE")]
-    paths: Vec<PathBuf>,
+    pub paths: Vec<PathBuf>,
     /// Print JSON lines: one per file, then the total
     #[arg(long = "json")]
     is_json: bool,

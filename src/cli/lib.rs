@@ -32,6 +32,7 @@ mod table_layout;
 mod tables;
 mod tally;
 mod trace;
+mod wildcards;
 
 use std::io::{self, IsTerminal, Write};
 use std::path::PathBuf;
@@ -110,6 +111,19 @@ impl Command {
         Ok((Self::from_arg_matches(&matches)?, plugins::files(&matches)))
     }
 
+    fn expand_wildcards(&mut self) -> Result<(), CallError> {
+        if let Self::Run(run::Run { paths, .. })
+        | Self::Lint(lint::Lint { paths, .. })
+        | Self::Linearizability(linearizability::Linearizability { paths, .. })
+        | Self::Trace(trace::Trace { paths, .. })
+        | Self::Check(find::Check { paths, .. })
+        | Self::Merge(merge::Merge { paths, .. }) = self
+        {
+            *paths = wildcards::expand(paths)?;
+        }
+        Ok(())
+    }
+
     fn execute(self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         match self {
             Self::Run(command) => command.execute(cx, plugins, out),
@@ -146,7 +160,7 @@ pub fn run(registry: &Registry) -> ExitCode {
 /// Like [`run`], with `--plugin` and `new`. If a plug-in fails, that is printed last and the exit status is 2.
 pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode {
     system::enter_working_directory();
-    let (command, files) = Command::from_process_args().unwrap_or_else(|error| error.exit());
+    let (mut command, files) = Command::from_process_args().unwrap_or_else(|error| error.exit());
     let mut stdout = io::stdout().lock();
     // A document that is piped through `render --blocks` keeps every byte of its own text.
     let is_verbatim = matches!(command, Command::Render(_)) && !stdout.is_terminal();
@@ -160,6 +174,7 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
         plugins.expect_search();
     }
     let done = plugins.register(registry, &files).map_err(CallError::Usage).and_then(|registry| {
+        command.expand_wildcards()?;
         let done = command.execute(&Context::new(&registry), plugins, out);
         if is_go {
             return done;

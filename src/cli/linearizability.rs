@@ -21,7 +21,7 @@ const JSON_EXTENSIONS: [&str; 3] = ["json", "jsonl", "ndjson"];
 pub struct Linearizability {
     /// Jepsen, Maelstrom or Knossos histories (history.edn, history.txt, jepsen.log, JSON), or folders; - is standard input
     #[arg(required = true, value_name = "FILE")]
-    paths: Vec<PathBuf>,
+    pub paths: Vec<PathBuf>,
     /// The initial value of every key, as EDN [default: nil]
     #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
     initial: Option<String>,

@@ -15,7 +15,7 @@ use super::{CallError, Context, Status};
 pub struct Lint {
     /// Scenario files, or folders of .txt files
     #[arg(required = true, value_name = "FILE")]
-    paths: Vec<PathBuf>,
+    pub paths: Vec<PathBuf>,
 }
 
 impl Lint {

@@ -17,7 +17,7 @@ use super::{CallError, Status};
 pub struct Merge {
     /// The output of `sweep --json` for each shard
     #[arg(required = true, value_name = "FILE")]
-    paths: Vec<PathBuf>,
+    pub paths: Vec<PathBuf>,
     /// Print JSON lines, as `sweep --json` does
     #[arg(long = "json")]
     is_json: bool,

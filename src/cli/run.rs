@@ -19,7 +19,7 @@ use super::{CallError, Context, Plugins, Status, args, report, trace};
 pub struct Run {
     /// Scenario files, or folders of .txt files; - is the standard input
     #[arg(required = true, value_name = "FILE")]
-    paths: Vec<PathBuf>,
+    pub paths: Vec<PathBuf>,
     /// Print the state table of every key frame, and the changed rows of the protocol's other tables
     #[arg(long = "tables")]
     pub has_tables: bool,

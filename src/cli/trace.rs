@@ -22,7 +22,7 @@ use super::{CallError, Context, Status, saved_run};
 pub struct Trace {
     /// ITF traces (Quint, Apalache), TLC's output as text or from -dumpTrace json, logs of etcd's raft, or Jepsen histories
     #[arg(required = true, value_name = "FILE")]
-    paths: Vec<PathBuf>,
+    pub paths: Vec<PathBuf>,
     #[command(flatten)]
     layout: Layout,
 }

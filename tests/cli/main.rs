@@ -19,10 +19,11 @@ mod system_model;
 mod tlc;
 mod traces;
 mod verdicts;
+mod wildcards;
 
 use std::fs;
 use std::io::Write;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 const GOOD: &str = "\
@@ -47,6 +48,12 @@ fn folder(test: &str, files: &[(&str, &str)]) -> PathBuf {
 
 fn call(args: &[&str]) -> Output {
     Command::new(env!("CARGO_BIN_EXE_consensus-lab")).args(args).output().expect("the program starts")
+}
+
+/// Runs the program in a folder, with arguments that are separated by spaces.
+fn call_in(folder: &Path, args: &str) -> Output {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_consensus-lab"));
+    command.current_dir(folder).args(args.split(' ')).output().expect("the program starts")
 }
 
 fn out(output: &Output) -> String {
