@@ -56,6 +56,7 @@ const instance = new WebAssembly.Instance(module, {
     catch_interrupt: () => ask('catch-interrupt'),
     release_interrupt: () => ask('release-interrupt'),
     is_interrupted: () => Atomics.load(isInterrupted, 0),
+    same_file: host.isSameFile.bind(host),
   },
   consensus_lab_plugins: pluginImports(memory),
   consensus_lab_processes: processImports(memory),

@@ -95,6 +95,19 @@ export class WasiHost {
     /** @type {() => void} */ (exports['_start'])();
   }
 
+  /**
+   * Whether two paths, as the user typed them, lead to the same existing file.
+   * @param {number} one @param {number} oneLength @param {number} other @param {number} otherLength
+   */
+  isSameFile(one, oneLength, other, otherLength) {
+    try {
+      return identityOf(this.#bytes(one, oneLength)) === identityOf(this.#bytes(other, otherLength));
+    } catch (error) {
+      if (codeOf(error) === undefined) throw error;
+      return false;
+    }
+  }
+
   /** @param {number} status */
   proc_exit(status) {
     throw new Exit(status);
@@ -370,6 +383,13 @@ function openFlags(oflags, rights, fdflags) {
   if (oflags & OFLAGS.truncate) flags |= O_TRUNC;
   if (fdflags & FDFLAGS_APPEND) flags |= O_APPEND;
   return flags;
+}
+
+/** @param {Buffer} file */
+function identityOf(file) {
+  const { dev, ino } = fs.statSync(file, { bigint: true });
+  // Some network drives have no inode numbers.
+  return ino === 0n ? fs.realpathSync(file) : `${dev}:${ino}`;
 }
 
 /** @param {fs.Stats} stats */

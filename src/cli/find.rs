@@ -12,6 +12,7 @@ use consensus_lab_engine::scenario::{CheckLines, Diagnostic, Shortest};
 use serde::Serialize;
 
 use super::files::{find_files, read_only_script, read_script};
+use super::output_file::OutputOption;
 use super::report::{JSON_VERSION, to_json, total_json};
 use super::search_options::{SearchOptions, TuningOptions};
 use super::supervisor::{Stop, Supervisor};
@@ -28,10 +29,12 @@ const COLUMNS: usize = 116;
 pub struct Find {
     /// Start at the end of this scenario instead of at one of the protocol's start states
     #[arg(value_name = "FILE")]
-    script: Option<PathBuf>,
+    pub script: Option<PathBuf>,
     /// Print the result as a JSON object
     #[arg(long = "json")]
     is_json: bool,
+    #[command(flatten)]
+    pub output: OutputOption,
     /// The seed of the random timed runs and the wide walks
     #[arg(long, value_name = "N", value_parser = args::seed, default_value_t = SEED)]
     seed: u64,

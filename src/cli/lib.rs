@@ -15,6 +15,7 @@ mod go;
 mod linearizability;
 mod lint;
 mod merge;
+mod output_file;
 mod plugins;
 mod render;
 mod report;
@@ -124,6 +125,20 @@ impl Command {
         Ok(())
     }
 
+    /// The file that `--output` names. It must be none of the command's inputs.
+    fn output_file(&self, plugin_files: &[PathBuf]) -> Result<Option<PathBuf>, CallError> {
+        let (option, inputs) = match self {
+            Self::Find(command) => (&command.output, command.script.as_slice()),
+            Self::Swarm(command) => (&command.output, command.file.as_slice()),
+            Self::Sweep(command) => (&command.output, [].as_slice()),
+            Self::Merge(command) => (&command.output, command.paths.as_slice()),
+            _ => return Ok(None),
+        };
+        let Some(file) = option.file() else { return Ok(None) };
+        output_file::protect_inputs(&file, &[inputs, plugin_files].concat())?;
+        Ok(Some(file))
+    }
+
     fn execute(self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         match self {
             Self::Run(command) => command.execute(cx, plugins, out),
@@ -175,14 +190,21 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
     }
     let done = plugins.register(registry, &files).map_err(CallError::Usage).and_then(|registry| {
         command.expand_wildcards()?;
-        let done = command.execute(&Context::new(&registry), plugins, out);
-        if is_go {
-            return done;
+        let file = command.output_file(&files)?;
+        let execute = |out: &mut dyn Write| {
+            let done = command.execute(&Context::new(&registry), plugins, out);
+            if is_go {
+                return done;
+            }
+            for warning in &plugins.warnings() {
+                output::print_error(warning);
+            }
+            plugins.failure().map_or(done, |failure| Err(CallError::Usage(failure)))
+        };
+        match file {
+            Some(file) => output_file::redirect(&file, out, execute),
+            None => execute(out),
         }
-        for warning in &plugins.warnings() {
-            output::print_error(warning);
-        }
-        plugins.failure().map_or(done, |failure| Err(CallError::Usage(failure)))
     });
     match done {
         Ok(done) => done.into(),

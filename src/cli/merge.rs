@@ -5,6 +5,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use super::files::read_file;
+use super::output_file::OutputOption;
 use super::report::JSON_VERSION;
 use super::sweep::{Counts, Line, Total};
 use super::system::shown;
@@ -21,6 +22,8 @@ pub struct Merge {
     /// Print JSON lines, as `sweep --json` does
     #[arg(long = "json")]
     is_json: bool,
+    #[command(flatten)]
+    pub output: OutputOption,
 }
 
 /// The output of one shard.

@@ -8,6 +8,7 @@ use consensus_lab_api::module::Transport;
 
 use super::files::{find_files, read_text};
 use super::output::{fitted, write_styled};
+use super::output_file::protect_inputs;
 use super::system::{cannot_write, shown};
 use super::table_layout::Layout;
 use super::{CallError, Context, Plugins, Status, args, report, trace};
@@ -61,7 +62,10 @@ impl Run {
     pub fn execute(&self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         match (&self.itf, &self.paths[..]) {
             (None, _) => self.play_all(cx, plugins, out),
-            (Some(itf), [path]) => trace::write_itf(cx, itf, path, self.seed, out),
+            (Some(itf), [path]) => {
+                protect_inputs(itf, &self.paths)?;
+                trace::write_itf(cx, itf, path, self.seed, out)
+            }
             (Some(_), _) => Err(CallError::Usage("--itf takes exactly one scenario.".to_owned())),
         }
     }
@@ -74,6 +78,9 @@ impl Run {
             if files.len() == before {
                 return Err(CallError::Usage(format!("There is no .txt file in {}.", shown(path))));
             }
+        }
+        if let Some(junit) = &self.junit {
+            protect_inputs(junit, &files)?;
         }
         let unwritable = |path: &Path, error: io::Error| CallError::Usage(cannot_write(path, &error));
         let junit = self.junit.as_deref().map(|path| match fs::File::create(path) {

@@ -16,6 +16,7 @@ use consensus_lab_engine::scenario::coverage::Coverage;
 use serde::{Deserialize, Serialize};
 
 use super::files::read_only_script;
+use super::output_file::OutputOption;
 use super::report::{JSON_VERSION, to_json};
 use super::shard::Shard;
 use super::system::{Interrupt, cannot_write, portable, write_with_folders};
@@ -34,7 +35,7 @@ const SOCKETS_PERIOD: usize = 10;
 pub struct Swarm {
     /// Vary this scenario instead: another seed, jitter and a few faults
     #[arg(conflicts_with_all = ["protocol", "transport", "profile"])]
-    file: Option<PathBuf>,
+    pub file: Option<PathBuf>,
     /// Only this protocol
     #[arg(long, value_name = "NAME")]
     protocol: Option<String>,
@@ -78,6 +79,8 @@ pub struct Swarm {
     /// Print JSON lines: one per failure, then the total
     #[arg(long = "json", conflicts_with = "is_show")]
     is_json: bool,
+    #[command(flatten)]
+    pub output: OutputOption,
 }
 
 #[derive(Serialize)]

@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use serde::{Deserialize, Serialize};
 
+use super::output_file::OutputOption;
 use super::report::{JSON_VERSION, to_json};
 use super::shard::Shard;
 use super::swarm::{RECOVERY, RECOVERY_HELP};
@@ -43,6 +44,8 @@ pub struct Sweep {
     /// Print JSON lines: one per run, then the total
     #[arg(long = "json")]
     is_json: bool,
+    #[command(flatten)]
+    pub output: OutputOption,
 }
 
 /// A value of `--faults`.

@@ -5,7 +5,8 @@ use std::fs;
 use std::io::{self, ErrorKind, IsTerminal};
 use std::path::{Path, PathBuf};
 #[cfg(not(target_arch = "wasm32"))]
-use std::sync::{Arc, atomic::AtomicBool, atomic::Ordering};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Ctrl-C or SIGTERM, caught so that a search can report what it has proved before it ends.
 pub struct Interrupt {
@@ -39,7 +40,7 @@ impl Interrupt {
     }
 }
 
-// WASI has no signals, so the host catches them.
+// What WASI lacks, such as signals, the host provides.
 #[cfg(target_arch = "wasm32")]
 #[link(wasm_import_module = "consensus_lab")]
 #[expect(unsafe_code, reason = "importing a function needs the keyword; all are safe to call")]
@@ -47,6 +48,7 @@ unsafe extern "C" {
     safe fn catch_interrupt();
     safe fn release_interrupt();
     safe fn is_interrupted() -> i32;
+    safe fn same_file(one: *const u8, one_len: usize, other: *const u8, other_len: usize) -> i32;
 }
 
 #[cfg(target_arch = "wasm32")]
@@ -108,6 +110,30 @@ pub fn write_with_folders(path: &Path, contents: impl AsRef<[u8]>) -> io::Result
     fs::write(path, contents)
 }
 
+/// Whether two paths lead to the same existing file.
+#[cfg(not(target_arch = "wasm32"))]
+pub fn is_same_file(one: &Path, other: &Path) -> bool {
+    same_file::is_same_file(one, other).unwrap_or(false)
+}
+
+/// Whether two paths lead to the same existing file. Stable Rust has no inode numbers under WASI, so the host decides.
+#[cfg(target_arch = "wasm32")]
+pub fn is_same_file(one: &Path, other: &Path) -> bool {
+    let [one, other] = [one, other].map(|path| path.as_os_str().as_encoded_bytes());
+    same_file(one.as_ptr(), one.len(), other.as_ptr(), other.len()) != 0
+}
+
+static IS_TERMINAL_IGNORED: AtomicBool = AtomicBool::new(false);
+
+/// From now on, output is laid out as for a pipe, because it goes to a file.
+pub fn ignore_terminal() {
+    IS_TERMINAL_IGNORED.store(true, Ordering::Relaxed);
+}
+
+fn is_terminal() -> bool {
+    io::stdout().is_terminal() && !IS_TERMINAL_IGNORED.load(Ordering::Relaxed)
+}
+
 /// The width of the standard output in characters, if it is a terminal. `COLUMNS` overrides it.
 pub fn terminal_width() -> Option<usize> {
     const USUAL: usize = 80;
@@ -117,13 +143,13 @@ pub fn terminal_width() -> Option<usize> {
     #[cfg(target_arch = "wasm32")]
     let measured = None;
     let named = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok()).filter(|width| *width > 0);
-    io::stdout().is_terminal().then(|| named.or(measured).unwrap_or(USUAL))
+    is_terminal().then(|| named.or(measured).unwrap_or(USUAL))
 }
 
 /// Whether the standard output gets colours: it is a terminal, and `NO_COLOR` is unset or empty (no-color.org).
 pub fn has_colour() -> bool {
     let is_off = std::env::var_os("NO_COLOR").is_some_and(|it| !it.is_empty());
-    io::stdout().is_terminal() && !is_off && std::env::var_os("TERM").is_none_or(|it| it != "dumb")
+    is_terminal() && !is_off && std::env::var_os("TERM").is_none_or(|it| it != "dumb")
 }
 
 /// The file that this program was loaded from. The WASI host passes it as the first argument.

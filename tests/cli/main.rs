@@ -10,6 +10,7 @@ mod invariants;
 mod language;
 mod linearizable;
 mod other_files;
+mod output_file;
 mod planted;
 mod plugins;
 mod random_histories;
