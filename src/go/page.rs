@@ -11,10 +11,15 @@ use consensus_lab_host::system::is_windows;
 /// Without this option, npx would download whatever has the package's name.
 const ARGUMENTS_OF_NPX: [&str; 2] = ["--no-install", "consensus-lab"];
 
+/// PowerShell would take a plain `npx` for `npx.ps1`, which its default policy refuses to run.
+fn npx() -> &'static str {
+    if is_windows() { "npx.cmd" } else { "npx" }
+}
+
 /// The command as a user would type it.
 pub fn command(module: &str, script: &str) -> String {
     let [module, script] = [module, script].map(|path| quoted(path, is_windows()));
-    format!("npx {} serve --open --plugin {module} {script}", ARGUMENTS_OF_NPX.join(" "))
+    format!("{} {} serve --open --plugin {module} {script}", npx(), ARGUMENTS_OF_NPX.join(" "))
 }
 
 fn quoted(path: &str, is_windows: bool) -> String {
@@ -45,7 +50,7 @@ pub fn open(finding: &Finding) {
     let own = env::var("CONSENSUS_LAB_NODE").ok().zip(env::var("CONSENSUS_LAB_LAUNCHER").ok());
     let (name, mut args) = match &own {
         Some((node, launcher)) => (node.as_str(), vec![launcher.as_str()]),
-        None => (if is_windows() { "npx.cmd" } else { "npx" }, ARGUMENTS_OF_NPX.to_vec()),
+        None => (npx(), ARGUMENTS_OF_NPX.to_vec()),
     };
     args.extend(["serve", "--open", "--plugin", &finding.module_file, &finding.script_file]);
     if let Err(why) = process::run(&Program { name, args: &args, env: &[], is_interactive: true }) {
