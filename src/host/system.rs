@@ -99,7 +99,8 @@ fn with_slashes(path: &Path, has_backslashes: bool) -> PathBuf {
 /// A path as it is printed. On Windows, one that has both kinds of separators gets backslashes only.
 pub fn shown(path: &Path) -> String {
     let text = path.to_string_lossy();
-    if is_windows() && text.contains('\\') { text.replace('/', r"\") } else { text.into_owned() }
+    // WASI adds a slash even to a folder that ends in a backslash.
+    if is_windows() && text.contains('\\') { text.replace(r"\/", "/").replace('/', r"\") } else { text.into_owned() }
 }
 
 /// Writes a file, and creates the folders above it that are missing.
