@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { CHECKS } from './windows/checks.mjs';
 
 const TESTS = fileURLToPath(new URL('..', import.meta.url));
 const GO_MINOR_MIN = 24;
@@ -24,7 +25,8 @@ if (!tarball || others.length > 0 || !existsSync(tarball)) {
 
 // Users' folders have spaces and accents.
 const project = mkdtempSync(path.join(tmpdir(), 'consensus lab é-'));
-const options = { cwd: project, env: { ...process.env, CONSENSUS_LAB_CACHE: path.join(project, 'cache') } };
+const options = { cwd: project, env: { ...process.env, CONSENSUS_LAB_CACHE: path.join(project, 'new', 'cache') } };
+const launcher = path.join(project, 'node_modules', 'consensus-lab', 'bin', 'consensus-lab.js');
 
 /**
  * Runs a command that must succeed, and returns its output. It needs a shell, because npm is a batch file on Windows.
@@ -58,10 +60,22 @@ function checkFind() {
   assert.match(lab('find --protocol raft --off vote_once'), /election.safety/i);
 }
 
+function checkFilesAndConsole() {
+  for (const [name, check] of Object.entries(CHECKS)) {
+    console.log(`> ${name}`);
+    check({ launch: [launcher], cwd: mkdtempSync(path.join(project, 'check-')), sep: path.sep });
+  }
+}
+
+/** What docs/install.md recommends for PowerShell's default policy. */
+function checkPowerShell() {
+  const command = 'npx.cmd --offline --no-install consensus-lab --version';
+  assert.match(succeed(`powershell -NoProfile -ExecutionPolicy Restricted -Command ${command}`), /^consensus-lab \d/);
+}
+
 async function checkServe() {
   console.log('> consensus-lab serve');
   // Without npx, so that there is only one process to stop.
-  const launcher = path.join(project, 'node_modules', 'consensus-lab', 'bin', 'consensus-lab.js');
   const stdio = ['ignore', 'pipe', 'inherit'];
   const server = spawn(process.execPath, [launcher, 'serve', '--port', '0'], { ...options, stdio });
   const closed = once(server, 'close');
@@ -103,6 +117,8 @@ try {
   install();
   checkRun();
   checkFind();
+  checkFilesAndConsole();
+  if (process.platform === 'win32') checkPowerShell();
   await checkServe();
   checkGo();
   console.log(`The tarball works on ${process.platform} ${process.arch} with Node.js ${process.versions.node}.`);
