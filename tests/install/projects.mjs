@@ -1,7 +1,7 @@
 // Users' projects in a temporary folder outside the checkout, and the environments that their commands run in.
 
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync } from 'node:fs';
 import { realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -13,6 +13,7 @@ import { ROOT } from '../../xtask/shell.mjs';
 
 /** @typedef {{cwd: string, env?: NodeJS.ProcessEnv, input?: string}} CallOptions */
 
+const IS_WINDOWS = process.platform === 'win32';
 const SCRATCH = realpathSync(mkdtempSync(path.join(tmpdir(), 'consensus-lab-install-')));
 process.on('exit', () => rmSync(SCRATCH, { recursive: true, force: true }));
 
@@ -38,17 +39,24 @@ export function lazy(compute) {
 }
 
 /** A user's shell on a machine that has every program of this one except Rust's. */
-export const withoutRust = lazy(() => {
+export const withoutRust = lazy(() => ({ ...USER_ENV, PATH: pathWithoutRust(), CARGO_HOME: createFolder('no-cargo') }));
+
+function pathWithoutRust() {
+  const isKept = (/** @type {string} */ name) => !/^(cargo|rust|consensus-lab)/.test(name);
+  const folders = (process.env['PATH'] ?? '')
+    .split(path.delimiter)
+    .filter((folder) => existsSync(folder) && !folder.includes('node_modules'));
+  // There a link needs a privilege, and Rust has a folder of its own.
+  if (IS_WINDOWS) return folders.filter((folder) => readdirSync(folder).every(isKept)).join(path.delimiter);
   const bin = createFolder('bin');
-  for (const folder of (process.env['PATH'] ?? '').split(path.delimiter).filter(existsSync)) {
-    if (folder.includes('node_modules')) continue;
-    for (const name of readdirSync(folder).filter((name) => !/^(cargo|rust|consensus-lab)/.test(name))) {
+  for (const folder of folders) {
+    for (const name of readdirSync(folder).filter(isKept)) {
       const [program, link] = [path.resolve(folder, name), path.join(bin, name)];
       if (existsSync(program) && !existsSync(link)) symlinkSync(program, link);
     }
   }
-  return { ...USER_ENV, PATH: bin, CARGO_HOME: createFolder('no-cargo') };
-});
+  return bin;
+}
 
 /**
  * @param {string} name  the start of the folder's name
@@ -79,11 +87,21 @@ export function createProject() {
  * @param {CallOptions} options
  */
 export function start([program = '', ...args], { cwd, env = USER_ENV }) {
-  const child = spawn(program, args, { cwd, env, detached: true });
+  // On Windows, npm and the launchers that it installs are batch files, which only a shell can run.
+  const isBatchFile = IS_WINDOWS && ['npm', 'npx', 'consensus-lab'].includes(path.basename(program));
+  const quoted = (/** @type {string} */ word) => (/^[\w-]+$/.test(word) ? word : `"${word}"`);
+  const child = isBatchFile
+    ? spawn([program, ...args].map(quoted).join(' '), { cwd, env, shell: true })
+    : spawn(program, args, { cwd, env, detached: !IS_WINDOWS });
   const closed = once(child, 'close');
-  /** Signals the whole group, as a terminal does on Ctrl-C. @param {NodeJS.Signals} signal */
+  /**
+   * Signals the whole group, as a terminal does on Ctrl-C. Windows has no signals, so there the processes are ended.
+   * @param {NodeJS.Signals} signal
+   */
   const signalAll = (signal) => {
-    if (child.pid && child.exitCode === null && child.signalCode === null) process.kill(-child.pid, signal);
+    if (!child.pid || child.exitCode !== null || child.signalCode !== null) return;
+    if (IS_WINDOWS) spawnSync('taskkill', ['/pid', String(child.pid), '/t', '/f']);
+    else process.kill(-child.pid, signal);
   };
   const killAll = () => signalAll('SIGKILL');
   process.on('exit', killAll);

@@ -49,7 +49,7 @@ const workplace = lazy(async () => {
     // `counterexamples` looks for scenarios here.
     'tests/scenarios/watercraft/two.txt': 'protocol watercraft\nnodes b c\nrun 3s\nverdict holds\n',
   });
-  symlinkSync(path.join(folder, 'Zoé’s runs', 'deep'), path.join(folder, 'link'));
+  symlinkSync(path.join(folder, 'Zoé’s runs', 'deep'), path.join(folder, 'link'), 'junction');
   return folder;
 });
 
@@ -162,7 +162,7 @@ fullTest('merge accepts the shards of a sweep, which name the build that made th
   assert.match(await succeed([...NPX, 'merge', '1.json', '2.json'], { cwd }), /[1-9]\d* passed, 0 failed/);
 });
 
-describe('Ctrl-C', () => {
+describe('Ctrl-C', { skip: process.platform === 'win32' && 'Node.js cannot send Ctrl-C on Windows' }, () => {
   /** Interrupts a command once it has printed something. @param {string[]} args */
   async function interrupt(args) {
     const cwd = await workplace();

@@ -17,7 +17,7 @@ async function installGlobally() {
     cwd: await publishedProject(),
     env: withoutRust(),
   });
-  return path.join(prefix, 'bin', 'consensus-lab');
+  return path.join(prefix, process.platform === 'win32' ? '' : 'bin', 'consensus-lab');
 }
 
 test('npx consensus-lab go reports a failure, and how to open it', async (t) => {

@@ -14,7 +14,8 @@ for (const folder of ['www', 'pkg/wasm', '.git']) mkdirSync(path.join(root, fold
 for (const file of ['www/index.html', 'www/a.js', 'pkg/wasm/core.wasm', 'secret.txt', '.git/config', 'www/.hidden']) {
   writeFileSync(path.join(root, file), file);
 }
-symlinkSync(os.tmpdir(), path.join(root, 'www', 'way-out'));
+// On Windows, a junction needs no privilege. Other systems ignore the type.
+symlinkSync(os.tmpdir(), path.join(root, 'www', 'way-out'), 'junction');
 
 const server = await serve({ root });
 after(async () => {

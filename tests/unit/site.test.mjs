@@ -22,7 +22,12 @@ function write(files, folder = mkdtempSync(path.join(scratch, 'folder-'))) {
 }
 
 const read = (folder) =>
-  Object.fromEntries(filesUnder(folder).map((file) => [path.relative(folder, file), readFileSync(file, 'utf8')]));
+  Object.fromEntries(
+    filesUnder(folder).map((file) => [
+      path.relative(folder, file).replaceAll(path.sep, '/'),
+      readFileSync(file, 'utf8'),
+    ]),
+  );
 
 /** A package with the real manifest. */
 const packageWith = (files) =>
