@@ -14,13 +14,13 @@ use walkdir::{DirEntry, WalkDir};
 
 use super::CallError;
 use super::file_kind::FileKind;
-use super::system::{cannot_read, reason};
+use super::system::{cannot_read, reason, shown};
 
 /// The path that stands for the standard input.
 const STDIN: &str = "-";
 const BYTES_MAX: u64 = 256 << 20;
-/// The most files that one call finds in folders.
-const FILES_MAX: usize = 10_000;
+/// The most files that one call finds in folders, or for a pattern.
+pub const FILES_MAX: usize = 10_000;
 
 /// Appends a file itself, or all `.txt` files below a folder.
 pub fn find_files(path: &Path, files: &mut Vec<PathBuf>) -> Result<(), CallError> {
@@ -65,7 +65,7 @@ pub fn read_only_script(path: &Path) -> Result<String, CallError> {
 
 /// The error that ends a command whose only input cannot be read.
 pub fn refused(path: &Path, error: &Diagnostic) -> CallError {
-    CallError::Usage(format!("{}: {error}", path.display()))
+    CallError::Usage(format!("{}: {error}", shown(path)))
 }
 
 /// Reads a script in NFC.

@@ -12,9 +12,11 @@ use consensus_lab_engine::scenario::{CheckLines, Diagnostic, Shortest};
 use serde::Serialize;
 
 use super::files::{find_files, read_only_script, read_script};
+use super::output_file::OutputOption;
 use super::report::{JSON_VERSION, to_json, total_json};
 use super::search_options::{SearchOptions, TuningOptions};
 use super::supervisor::{Stop, Supervisor};
+use super::system::shown;
 use super::{CallError, Context, SEED, Status, args, explanation, lanes};
 
 /// The width at which the text of a report is wrapped.
@@ -27,10 +29,12 @@ const COLUMNS: usize = 116;
 pub struct Find {
     /// Start at the end of this scenario instead of at one of the protocol's start states
     #[arg(value_name = "FILE")]
-    script: Option<PathBuf>,
+    pub script: Option<PathBuf>,
     /// Print the result as a JSON object
     #[arg(long = "json")]
     is_json: bool,
+    #[command(flatten)]
+    pub output: OutputOption,
     /// The seed of the random timed runs and the wide walks
     #[arg(long, value_name = "N", value_parser = args::seed, default_value_t = SEED)]
     seed: u64,
@@ -45,7 +49,7 @@ pub struct Find {
 pub struct Check {
     /// Scenario files, or folders of .txt files
     #[arg(required = true, value_name = "FILE")]
-    paths: Vec<PathBuf>,
+    pub paths: Vec<PathBuf>,
     /// Print JSON lines: one per file, then the total
     #[arg(long = "json")]
     is_json: bool,
@@ -176,7 +180,7 @@ fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Status,
     let texts: Vec<_> = files.iter().map(|path| (path, read_script(path))).collect();
     let supervisor = Supervisor::new(check.time_limit_ms)?;
     for (path, text) in texts {
-        let file = path.display().to_string();
+        let file = shown(path);
         let checked = text.and_then(|text| check_one(cx, &text, &file, check.tuning.get(), &supervisor));
         let (status, report, stopped) = checked.unwrap_or_else(|diagnostic| {
             let mut report = Report::default();

@@ -15,6 +15,7 @@ mod go;
 mod linearizability;
 mod lint;
 mod merge;
+mod output_file;
 mod plugins;
 mod render;
 mod report;
@@ -32,6 +33,7 @@ mod table_layout;
 mod tables;
 mod tally;
 mod trace;
+mod wildcards;
 
 use std::io::{self, IsTerminal, Write};
 use std::path::PathBuf;
@@ -110,6 +112,33 @@ impl Command {
         Ok((Self::from_arg_matches(&matches)?, plugins::files(&matches)))
     }
 
+    fn expand_wildcards(&mut self) -> Result<(), CallError> {
+        if let Self::Run(run::Run { paths, .. })
+        | Self::Lint(lint::Lint { paths, .. })
+        | Self::Linearizability(linearizability::Linearizability { paths, .. })
+        | Self::Trace(trace::Trace { paths, .. })
+        | Self::Check(find::Check { paths, .. })
+        | Self::Merge(merge::Merge { paths, .. }) = self
+        {
+            *paths = wildcards::expand(paths)?;
+        }
+        Ok(())
+    }
+
+    /// The file that `--output` names. It must be none of the command's inputs.
+    fn output_file(&self, plugin_files: &[PathBuf]) -> Result<Option<PathBuf>, CallError> {
+        let (option, inputs) = match self {
+            Self::Find(command) => (&command.output, command.script.as_slice()),
+            Self::Swarm(command) => (&command.output, command.file.as_slice()),
+            Self::Sweep(command) => (&command.output, [].as_slice()),
+            Self::Merge(command) => (&command.output, command.paths.as_slice()),
+            _ => return Ok(None),
+        };
+        let Some(file) = option.file() else { return Ok(None) };
+        output_file::protect_inputs(&file, &[inputs, plugin_files].concat())?;
+        Ok(Some(file))
+    }
+
     fn execute(self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         match self {
             Self::Run(command) => command.execute(cx, plugins, out),
@@ -146,7 +175,7 @@ pub fn run(registry: &Registry) -> ExitCode {
 /// Like [`run`], with `--plugin` and `new`. If a plug-in fails, that is printed last and the exit status is 2.
 pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode {
     system::enter_working_directory();
-    let (command, files) = Command::from_process_args().unwrap_or_else(|error| error.exit());
+    let (mut command, files) = Command::from_process_args().unwrap_or_else(|error| error.exit());
     let mut stdout = io::stdout().lock();
     // A document that is piped through `render --blocks` keeps every byte of its own text.
     let is_verbatim = matches!(command, Command::Render(_)) && !stdout.is_terminal();
@@ -160,14 +189,22 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
         plugins.expect_search();
     }
     let done = plugins.register(registry, &files).map_err(CallError::Usage).and_then(|registry| {
-        let done = command.execute(&Context::new(&registry), plugins, out);
-        if is_go {
-            return done;
+        command.expand_wildcards()?;
+        let file = command.output_file(&files)?;
+        let execute = |out: &mut dyn Write| {
+            let done = command.execute(&Context::new(&registry), plugins, out);
+            if is_go {
+                return done;
+            }
+            for warning in &plugins.warnings() {
+                output::print_error(warning);
+            }
+            plugins.failure().map_or(done, |failure| Err(CallError::Usage(failure)))
+        };
+        match file {
+            Some(file) => output_file::redirect(&file, out, execute),
+            None => execute(out),
         }
-        for warning in &plugins.warnings() {
-            output::print_error(warning);
-        }
-        plugins.failure().map_or(done, |failure| Err(CallError::Usage(failure)))
     });
     match done {
         Ok(done) => done.into(),

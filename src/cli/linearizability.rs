@@ -9,6 +9,7 @@ use consensus_lab_trace::fenced_history;
 use super::file_kind::FileKind;
 use super::files::{find_by_extension, read_log};
 use super::output::fitted;
+use super::system::shown;
 use super::{CallError, Status};
 
 const JSON_EXTENSIONS: [&str; 3] = ["json", "jsonl", "ndjson"];
@@ -20,7 +21,7 @@ const JSON_EXTENSIONS: [&str; 3] = ["json", "jsonl", "ndjson"];
 pub struct Linearizability {
     /// Jepsen, Maelstrom or Knossos histories (history.edn, history.txt, jepsen.log, JSON), or folders; - is standard input
     #[arg(required = true, value_name = "FILE")]
-    paths: Vec<PathBuf>,
+    pub paths: Vec<PathBuf>,
     /// The initial value of every key, as EDN [default: nil]
     #[arg(long, value_name = "VALUE", allow_negative_numbers = true)]
     initial: Option<String>,
@@ -50,7 +51,7 @@ impl Linearizability {
                 Err(message) => (Status::Invalid, message),
             };
             done = done.max(status);
-            write!(out, "{}", fitted(&format!("{}: {report}\n", path.display())))?;
+            write!(out, "{}", fitted(&format!("{}: {report}\n", shown(path))))?;
             out.flush()?;
         }
         match files.len() - good - bad {
@@ -87,7 +88,7 @@ fn find_histories(path: &Path) -> Result<Vec<PathBuf>, CallError> {
     if files.is_empty() {
         return Err(CallError::Usage(format!(
             "There is no .edn, .log or .txt file in {}, and no history as JSON.",
-            path.display()
+            shown(path)
         )));
     }
     Ok(files)

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use super::files::{find_files, read_script};
 use super::output::fitted;
+use super::system::shown;
 use super::{CallError, Context, Status};
 
 /// List the lines of scenarios that have no effect on the verdict
@@ -14,7 +15,7 @@ use super::{CallError, Context, Status};
 pub struct Lint {
     /// Scenario files, or folders of .txt files
     #[arg(required = true, value_name = "FILE")]
-    paths: Vec<PathBuf>,
+    pub paths: Vec<PathBuf>,
 }
 
 impl Lint {
@@ -34,7 +35,7 @@ impl Lint {
             done = done.max(of);
             lines += diagnostics.len();
             for diagnostic in diagnostics {
-                write!(out, "{}", fitted(&format!("{}: {diagnostic}\n", path.display())))?;
+                write!(out, "{}", fitted(&format!("{}: {diagnostic}\n", shown(path))))?;
             }
             out.flush()?;
         }

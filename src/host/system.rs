@@ -1,10 +1,12 @@
 //! What differs between the native program and the WASI build that the npm package runs: Ctrl-C, the working
 //! directory, paths, the terminal's size and the text of file errors. `pkg/bin/wasi.js` is the host of the WASI build.
 
+use std::fs;
 use std::io::{self, ErrorKind, IsTerminal};
 use std::path::{Path, PathBuf};
 #[cfg(not(target_arch = "wasm32"))]
-use std::sync::{Arc, atomic::AtomicBool, atomic::Ordering};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Ctrl-C or SIGTERM, caught so that a search can report what it has proved before it ends.
 pub struct Interrupt {
@@ -38,7 +40,7 @@ impl Interrupt {
     }
 }
 
-// WASI has no signals, so the host catches them.
+// What WASI lacks, such as signals, the host provides.
 #[cfg(target_arch = "wasm32")]
 #[link(wasm_import_module = "consensus_lab")]
 #[expect(unsafe_code, reason = "importing a function needs the keyword; all are safe to call")]
@@ -46,6 +48,7 @@ unsafe extern "C" {
     safe fn catch_interrupt();
     safe fn release_interrupt();
     safe fn is_interrupted() -> i32;
+    safe fn same_file(one: *const u8, one_len: usize, other: *const u8, other_len: usize) -> i32;
 }
 
 #[cfg(target_arch = "wasm32")]
@@ -87,10 +90,49 @@ pub fn is_windows() -> bool {
 }
 
 fn with_slashes(path: &Path, has_backslashes: bool) -> PathBuf {
-    match path.to_str() {
-        Some(text) if has_backslashes => text.replace('\\', "/").into(),
-        _ => path.to_owned(),
+    let Some(text) = path.to_str().filter(|_| has_backslashes) else { return path.to_owned() };
+    // WASI's C library would shorten `//server/share` to `/server/share`.
+    let (network, rest) = text.split_at(if text.starts_with(r"\\") { 2 } else { 0 });
+    [network, &rest.replace('\\', "/")].concat().into()
+}
+
+/// A path as it is printed. On Windows, one that has both kinds of separators gets backslashes only.
+pub fn shown(path: &Path) -> String {
+    let text = path.to_string_lossy();
+    // WASI adds a slash even to a folder that ends in a backslash.
+    if is_windows() && text.contains('\\') { text.replace(r"\/", "/").replace('/', r"\") } else { text.into_owned() }
+}
+
+/// Writes a file, and creates the folders above it that are missing.
+pub fn write_with_folders(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
+    if let Some(folder) = portable(path).parent() {
+        fs::create_dir_all(folder)?;
     }
+    fs::write(path, contents)
+}
+
+/// Whether two paths lead to the same existing file.
+#[cfg(not(target_arch = "wasm32"))]
+pub fn is_same_file(one: &Path, other: &Path) -> bool {
+    same_file::is_same_file(one, other).unwrap_or(false)
+}
+
+/// Whether two paths lead to the same existing file. Stable Rust has no inode numbers under WASI, so the host decides.
+#[cfg(target_arch = "wasm32")]
+pub fn is_same_file(one: &Path, other: &Path) -> bool {
+    let [one, other] = [one, other].map(|path| path.as_os_str().as_encoded_bytes());
+    same_file(one.as_ptr(), one.len(), other.as_ptr(), other.len()) != 0
+}
+
+static IS_TERMINAL_IGNORED: AtomicBool = AtomicBool::new(false);
+
+/// From now on, output is laid out as for a pipe, because it goes to a file.
+pub fn ignore_terminal() {
+    IS_TERMINAL_IGNORED.store(true, Ordering::Relaxed);
+}
+
+fn is_terminal() -> bool {
+    io::stdout().is_terminal() && !IS_TERMINAL_IGNORED.load(Ordering::Relaxed)
 }
 
 /// The width of the standard output in characters, if it is a terminal. `COLUMNS` overrides it.
@@ -102,13 +144,13 @@ pub fn terminal_width() -> Option<usize> {
     #[cfg(target_arch = "wasm32")]
     let measured = None;
     let named = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok()).filter(|width| *width > 0);
-    io::stdout().is_terminal().then(|| named.or(measured).unwrap_or(USUAL))
+    is_terminal().then(|| named.or(measured).unwrap_or(USUAL))
 }
 
 /// Whether the standard output gets colours: it is a terminal, and `NO_COLOR` is unset or empty (no-color.org).
 pub fn has_colour() -> bool {
     let is_off = std::env::var_os("NO_COLOR").is_some_and(|it| !it.is_empty());
-    io::stdout().is_terminal() && !is_off && std::env::var_os("TERM").is_none_or(|it| it != "dumb")
+    is_terminal() && !is_off && std::env::var_os("TERM").is_none_or(|it| it != "dumb")
 }
 
 /// The file that this program was loaded from. The WASI host passes it as the first argument.
@@ -122,12 +164,12 @@ pub fn program_path() -> io::Result<PathBuf> {
 
 /// The message for a file that cannot be read.
 pub fn cannot_read(path: &Path, error: &io::Error) -> String {
-    format!("{} cannot be read: {}.", path.display(), reason(error))
+    format!("{} cannot be read: {}.", shown(path), reason(error))
 }
 
 /// The message for a file that cannot be written.
 pub fn cannot_write(path: &Path, error: &io::Error) -> String {
-    format!("{} cannot be written: {}.", path.display(), reason(error))
+    format!("{} cannot be written: {}.", shown(path), reason(error))
 }
 
 /// The error's text without its number, which differs between systems.
@@ -145,5 +187,10 @@ mod tests {
         let folder = |has_backslashes| with_slashes(Path::new(r"docs\part\ch.md"), has_backslashes);
         assert_eq!(folder(true).parent(), Some(Path::new("docs/part")));
         assert_eq!(folder(false), Path::new(r"docs\part\ch.md"));
+    }
+
+    #[test]
+    fn a_network_path_keeps_its_prefix() {
+        assert_eq!(with_slashes(Path::new(r"\\server\share\a"), true).as_os_str(), r"\\server/share/a");
     }
 }
