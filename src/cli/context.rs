@@ -1,5 +1,7 @@
 //! The protocols that this program knows. Every call that looks a protocol up by name goes through [`Context`].
 
+use std::path::{Path, PathBuf};
+
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::registry::Registry;
 use consensus_lab_api::view::Setup;
@@ -10,13 +12,29 @@ use consensus_lab_engine::scenario::{self, CheckLines, Diagnostic, Scenario};
 use super::{CallError, SEED};
 
 /// The registered protocols, passed to every command.
+#[derive(Clone)]
 pub struct Context {
     pub registry: Registry,
+    /// The registry without any plug-in.
+    pub built_in: Registry,
+    /// The files of the user's plug-ins, in the registry's order.
+    pub plugin_files: Vec<PathBuf>,
 }
 
 impl Context {
     pub fn new(registry: &Registry) -> Self {
-        Self { registry: registry.clone() }
+        Self { registry: registry.clone(), built_in: registry.clone(), plugin_files: Vec::new() }
+    }
+
+    /// `registry` is what [`Plugins::register`](super::Plugins::register) has returned for `files`.
+    pub fn with_plugins(self, registry: Registry, files: &[PathBuf]) -> Self {
+        Self { registry, plugin_files: files.to_vec(), ..self }
+    }
+
+    /// The file that a protocol was loaded from, unless it is built in or shipped.
+    pub fn plugin_file(&self, protocol: &str) -> Option<&Path> {
+        let index = self.registry.keys().skip(self.built_in.keys().count()).position(|key| key == protocol)?;
+        self.plugin_files.get(index).map(PathBuf::as_path)
     }
 
     /// The modules that match the options `--protocol` and `--transport`.

@@ -121,8 +121,8 @@ impl Command {
             Self::Find(command) => command.execute(cx, out),
             Self::Check(command) => command.execute(cx, out),
             Self::Counterexamples(command) => command.execute(cx, out),
-            Self::Render(command) => command.execute(cx, out),
-            Self::Mdbook(command) => command.execute(cx, out),
+            Self::Render(command) => command.execute(cx, plugins, out),
+            Self::Mdbook(command) => command.execute(cx, plugins, out),
             Self::Swarm(command) => command.execute(cx, out),
             Self::Sweep(command) => command.execute(cx, out),
             Self::Merge(command) => command.execute(out),
@@ -159,8 +159,8 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
     if is_long || is_go || matches!(command, Command::Find(_) | Command::Check(_) | Command::Counterexamples(_)) {
         plugins.expect_search();
     }
-    let done = plugins.register(registry, &files).map_err(CallError::Usage).and_then(|registry| {
-        let done = command.execute(&Context::new(&registry), plugins, out);
+    let done = plugins.register(registry, &files).map_err(CallError::Usage).and_then(|loaded| {
+        let done = command.execute(&Context::new(registry).with_plugins(loaded, &files), plugins, out);
         if is_go {
             return done;
         }

@@ -16,7 +16,7 @@ const WITHOUT_PLUGINS: [&str; 6] = ["go", "linearizability", "trace", "new", "se
 
 /// Loads protocols at run time. Errors are sentences for the user.
 pub trait Plugins {
-    /// The registry with the plug-ins in these files, and those that are shipped.
+    /// The registry with the plug-ins in these files appended in order, and then those that are shipped.
     ///
     /// # Errors
     /// A file cannot be read or loaded.

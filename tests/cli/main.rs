@@ -4,6 +4,7 @@
 mod aliases;
 mod authoring;
 mod explanations;
+mod figures;
 mod histories;
 mod inputs;
 mod invariants;
@@ -535,7 +536,7 @@ fn an_mdbook_is_returned_with_its_figures() {
     assert!(content.starts_with("# Hosts\n\n<div") && content.contains("<consensus-lab frame="), "{content}");
     let output = call_with(&["mdbook"], &book(&chapter.replace("is b", "is c")));
     assert_eq!((output.status.code(), out(&output).as_str()), (Some(1), ""));
-    assert!(errors(&output).contains("hosts.md:3: declared to hold"), "{}", errors(&output));
+    assert!(errors(&output).contains("src/hosts.md:3: declared to hold"), "{}", errors(&output));
     let output = call_with(&["mdbook"], &book(&chapter.replace("# Hosts", "This run breaks.")));
     assert_eq!((output.status.code(), out(&output).as_str()), (Some(1), ""));
     assert!(errors(&output).contains("one verdict before “Two nodes”: This run holds."), "{}", errors(&output));

@@ -19,7 +19,7 @@ use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 
 use super::super::files::read_text;
 use super::figure::FigureError;
-use super::{Context, FigureOptions, draw, warn};
+use super::{FigureOptions, Protocols, draw, warn};
 
 const LANGUAGE: &str = "consensus-lab";
 
@@ -124,13 +124,13 @@ fn place(out: &mut String, figure: &str, fence: &str, next_line: Option<&str>) {
     }
 }
 
-/// Returns the document with its blocks rendered. `defaults` holds the default options of a block, and `src=` paths are
-/// relative to `folder`.
+/// Returns the document with its blocks rendered. `defaults` holds the default options of a block, and the files that it
+/// names are relative to `folder`.
 ///
 /// # Errors
 /// The line number and error of every block that could not be rendered.
 pub fn render_blocks(
-    cx: &Context,
+    protocols: &mut Protocols,
     name: &str,
     text: &str,
     defaults: &FigureOptions,
@@ -166,8 +166,8 @@ pub fn render_blocks(
             out.extend(lines[first..next].iter().copied());
             continue;
         }
-        warn(cx, name, first + 1, &block.content);
-        match figure_of(cx, words, &block.content, &mem::take(&mut prose), defaults.clone(), folder) {
+        let fence = Fence { file: name, line: first + 1, folder };
+        match figure_of(protocols, &fence, words, &block.content, &mem::take(&mut prose), defaults.clone()) {
             Ok(figure) => place(&mut out, &figure, line, lines.get(next).copied()),
             Err(error) => errors.push((first + 1, error)),
         }
@@ -175,13 +175,20 @@ pub fn render_blocks(
     if errors.is_empty() { Ok(out) } else { Err(errors) }
 }
 
+/// Where a block starts.
+struct Fence<'d> {
+    file: &'d str,
+    line: usize,
+    folder: &'d Path,
+}
+
 fn figure_of<'w>(
-    cx: &Context,
+    protocols: &mut Protocols,
+    fence: &Fence,
     options: impl Iterator<Item = &'w str>,
     script: &str,
     prose: &str,
     mut defaults: FigureOptions,
-    folder: &Path,
 ) -> Result<String, FigureError> {
     let invalid = |words: String| FigureError::Invalid(Diagnostic::plain(words));
     for option in options {
@@ -190,12 +197,17 @@ fn figure_of<'w>(
         };
         defaults.set(name, value.trim_matches('"')).map_err(invalid)?;
     }
-    let Some(source) = defaults.source.take() else { return draw(cx, script, &defaults, prose) };
-    let path = folder.join(source);
+    let plugins = protocols.plugins;
+    let cx = protocols.context(defaults.plugin.take().map(|file| fence.folder.join(file)))?;
+    let Some(source) = defaults.source.take() else {
+        warn(cx, fence.file, fence.line, script);
+        return draw(cx, plugins, script, fence.line, &defaults, prose);
+    };
+    let path = fence.folder.join(source);
     let script = read_text(&path).map_err(|error| invalid(format!("{}: {error}", path.display())))?;
     warn(cx, &path.display().to_string(), 0, &script);
     // Line numbers in these errors refer to the script's file, not to the document.
-    draw(cx, &script, &defaults, prose).map_err(|error| match error {
+    draw(cx, plugins, &script, 0, &defaults, prose).map_err(|error| match error {
         FigureError::Invalid(diagnostic) => invalid(format!("{}: {diagnostic}", path.display())),
         FigureError::Mismatch(words) => FigureError::Mismatch(format!("{}: {words}", path.display())),
     })
@@ -206,12 +218,15 @@ mod tests {
     use consensus_lab_api::registry::Registry;
 
     use super::*;
+    use crate::Context;
+    use crate::plugins::NoPlugins;
 
     const SCRIPT: &str = "protocol watercraft\n\nnodes    b c\nrun      3s\nexpect   host everyone is b\n";
 
     fn rendered(text: &str) -> Result<String, Vec<(usize, FigureError)>> {
         let registry = Registry::new().with_registration(consensus_lab_watercraft::registration());
-        render_blocks(&Context::new(&registry), "-", text, &FigureOptions::default(), Path::new(""))
+        let mut protocols = Protocols::new(&Context::new(&registry), &NoPlugins);
+        render_blocks(&mut protocols, "-", text, &FigureOptions::default(), Path::new(""))
     }
 
     #[test]

@@ -11,8 +11,8 @@ use super::{FigureOptions, View};
 const HOW: &str = "How it happened:";
 
 /// The element with a static figure inside, which shows in print, without JavaScript, and until the element has loaded.
-/// It contains no blank line, so it can be embedded in Markdown.
-pub fn html(figure: &Figure, options: &FigureOptions) -> String {
+/// It contains no blank line, so it can be embedded in Markdown. `plugin` is a URL, or empty.
+pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
     let mut out = String::new();
     let view = options.view();
     let first = figure.moments.first().map_or(0, |capture| capture.frame.frame);
@@ -22,7 +22,9 @@ pub fn html(figure: &Figure, options: &FigureOptions) -> String {
     let frames: Vec<String> = figure.moments.iter().map(|capture| capture.frame.frame.to_string()).collect();
     let frames = if frames.len() > 1 { frames.join(",") } else { String::new() };
     let controls = options.controls.as_deref().unwrap_or_default();
-    for (name, value) in [("frames", frames.as_str()), ("view", view.word()), ("controls", controls)] {
+    for (name, value) in
+        [("frames", frames.as_str()), ("view", view.word()), ("controls", controls), ("plugin", plugin)]
+    {
         if !value.is_empty() {
             let _ = write!(attributes, " {name}=\"{}\"", escape_html(value));
         }

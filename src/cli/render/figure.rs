@@ -83,16 +83,17 @@ struct Object<'f> {
 }
 
 impl Figure {
-    /// Plays a script to its end and captures the given moments. `seed` applies if the script has none.
+    /// Plays a script to its end and captures the given moments. `seed` applies if the script has none. The script
+    /// starts after line `offset` of its file.
     ///
     /// # Errors
     /// The script is invalid, the run does not end as declared, or a moment does not exist in the run.
-    pub fn of(cx: &Context, text: &str, moments: &[Moment], seed: u64) -> Result<Self, FigureError> {
+    pub fn of(cx: &Context, text: &str, moments: &[Moment], seed: u64, offset: usize) -> Result<Self, FigureError> {
         let scenario = cx.read(text, None)?;
         let seed = scenario.seed.unwrap_or(seed);
         let (measured, remarks) = measure_fully(&scenario, seed)?;
         if !measured.is_as_declared {
-            return Err(FigureError::Mismatch(measured.words));
+            return Err(FigureError::Mismatch(mismatch_in_file(&measured, offset)));
         }
         let mut lab = cx.open(text, Some(&seed.to_string()))?;
         let limits = Limits { until_ms: scenario.end_ms(), events_max: FRAMES_MAX };
@@ -184,6 +185,16 @@ impl Figure {
     pub fn place(&self, frame: &Frame) -> String {
         format!("frame {} of {} · {}", frame.frame, self.frames, clock(frame.time_ms))
     }
+}
+
+/// Why a run does not end as declared, with the failed expectation's line counted from the start of the file.
+fn mismatch_in_file(measured: &Measured, offset: usize) -> String {
+    let moved = measured.given.expectations.iter().find_map(|expected| {
+        let cited = |offset: usize| format!("line {}, “{}”", offset + expected.line as usize, expected.text);
+        let (before, after) = measured.words.split_once(&cited(0))?;
+        Some(format!("{before}{}{after}", cited(offset)))
+    });
+    moved.unwrap_or_else(|| measured.words.clone())
 }
 
 /// The sentence that a document may claim about a run that ended as declared.

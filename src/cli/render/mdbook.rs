@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::super::files::{read_text, refused, without_lone_cr};
 use super::figure::FigureError;
-use super::{CallError, Context, FigureOptions, Status, blocks, report_errors};
+use super::{CallError, Context, FigureOptions, Plugins, Protocols, Status, blocks, report_errors};
 
 /// Render the consensus-lab blocks of all chapters, as an mdBook preprocessor
 #[derive(clap::Args)]
@@ -27,7 +27,7 @@ enum Query {
 
 impl Book {
     /// Prints the processed book, or its chapters' errors on standard error.
-    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Status, CallError> {
+    pub fn execute(&self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         if let Some(Query::Supports { renderer }) = &self.query {
             return Ok(if renderer == "html" { Status::Passed } else { Status::Failed });
         }
@@ -39,7 +39,7 @@ impl Book {
         let chapters = context["config"]["book"]["src"].as_str().unwrap_or("src");
         let folder = Path::new(context["root"].as_str().unwrap_or_default()).join(chapters);
         let mut refused = Vec::new();
-        draw_chapters(cx, &mut book, &folder, &mut refused);
+        draw_chapters(&mut Protocols::new(cx, plugins), &mut book, &folder, &mut refused);
         if refused.is_empty() {
             writeln!(out, "{book}")?;
             return Ok(Status::Passed);
@@ -51,31 +51,34 @@ impl Book {
 
 /// Renders every chapter. Walks the whole JSON tree, because its layout differs between mdBook versions.
 fn draw_chapters(
-    cx: &Context,
+    protocols: &mut Protocols,
     value: &mut Value,
     folder: &Path,
     refused: &mut Vec<(String, Vec<(usize, FigureError)>)>,
 ) {
     match value {
-        Value::Array(values) => values.iter_mut().for_each(|value| draw_chapters(cx, value, folder, refused)),
+        Value::Array(values) => values.iter_mut().for_each(|value| draw_chapters(protocols, value, folder, refused)),
         Value::Object(fields) => {
-            let path = fields.get("path").and_then(Value::as_str).unwrap_or_default().to_owned();
+            // In `path`, mdBook renames README.md to index.md.
+            let path = ["source_path", "path"].iter().find_map(|key| fields.get(*key)?.as_str());
+            let path = path.unwrap_or_default().to_owned();
             if let Some(Value::String(content)) = fields.get_mut("content") {
                 let file = crate::system::portable(&folder.join(&path));
+                let name = file.display().to_string();
                 let text = without_lone_cr(content.clone());
                 match blocks::render_blocks(
-                    cx,
-                    &path,
+                    protocols,
+                    &name,
                     &text,
                     &FigureOptions::default(),
                     file.parent().unwrap_or(folder),
                 ) {
                     Ok(rendered) => *content = rendered,
-                    Err(errors) => refused.push((path, errors)),
+                    Err(errors) => refused.push((name, errors)),
                 }
             }
             for value in fields.values_mut() {
-                draw_chapters(cx, value, folder, refused);
+                draw_chapters(protocols, value, folder, refused);
             }
         }
         _ => {}

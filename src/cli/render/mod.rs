@@ -8,19 +8,22 @@ mod claim;
 mod document;
 mod figure;
 mod mdbook;
+mod plugin;
 mod switched;
 
+use std::fs;
 use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::{Path, PathBuf, absolute};
 
 use clap::ValueEnum;
 use consensus_lab_engine::lab::{BareNumber, Moment};
 use consensus_lab_engine::scenario::Diagnostic;
 
 use super::files::{as_script, composed, read_document, read_text, refused};
-use super::system::portable;
-use super::{CallError, Context, SEED, Status, args};
+use super::system::{cannot_write, portable};
+use super::{CallError, Context, Plugins, SEED, Status, args};
 use figure::{Figure, FigureError};
+use plugin::Protocols;
 
 pub use mdbook::Book;
 
@@ -80,6 +83,9 @@ struct FigureOptions {
     /// The file with the script, if the block itself is empty.
     #[arg(skip)]
     source: Option<PathBuf>,
+    /// The file with a block's protocol.
+    #[arg(skip)]
+    plugin: Option<PathBuf>,
 }
 
 fn moments(list: &str) -> Result<Vec<Moment>, String> {
@@ -107,6 +113,7 @@ impl Default for FigureOptions {
             controls: None,
             seed: SEED,
             source: None,
+            plugin: None,
         }
     }
 }
@@ -133,6 +140,8 @@ impl FigureOptions {
             "controls" => return Err(invalid("expected mini, full or none")),
             "seed" => self.seed = args::seed(value).map_err(|why| invalid(&why))?,
             "rules" => self.rules = Some(rules(value).map_err(|why| invalid(&why))?),
+            "src" | "plugin" if value.is_empty() => return Err(invalid("expected a file")),
+            "plugin" => self.plugin = Some(value.into()),
             "src" => self.source = Some(value.into()),
             _ => return Err(format!("There is no option “{name}”: {OPTIONS}.")),
         }
@@ -141,12 +150,20 @@ impl FigureOptions {
 }
 
 /// The end of the error message for an unknown option.
-const OPTIONS: &str = "expected at, frames, as, view, controls, rules, seed or src";
+const OPTIONS: &str = "expected at, frames, as, view, controls, rules, seed, src or plugin";
 /// The maximum number of frames that the element's `frames` attribute accepts.
 const MOMENTS_MAX: usize = 100;
 
-/// Renders the figure of a script. `prose` is the document's text before the figure.
-fn draw(cx: &Context, script: &str, options: &FigureOptions, prose: &str) -> Result<String, FigureError> {
+/// Renders the figure of a script that starts after line `offset` of its file. `prose` is the document's text before
+/// the figure.
+fn draw(
+    cx: &Context,
+    plugins: &dyn Plugins,
+    script: &str,
+    offset: usize,
+    options: &FigureOptions,
+    prose: &str,
+) -> Result<String, FigureError> {
     if options.form == Format::Markdown && options.view() != View::Table {
         let words = format!("Markdown has tables only: the view “{}” needs svg or html.", options.view().word());
         return Err(Diagnostic::plain(words).into());
@@ -154,10 +171,19 @@ fn draw(cx: &Context, script: &str, options: &FigureOptions, prose: &str) -> Res
     let script = &composed(&script.replace("\r\n", "\n"));
     let switched =
         options.rules.as_deref().map(|rules| switched::script(cx, script, rules, options.seed)).transpose()?;
-    let figure = Figure::of(cx, switched.as_deref().unwrap_or(script), &options.moments, options.seed)?;
+    let failures = plugins.failure_count();
+    let figure = Figure::of(cx, switched.as_deref().unwrap_or(script), &options.moments, options.seed, offset);
+    if plugins.failure_count() > failures {
+        // The program prints the failure itself when it ends.
+        return Err(Diagnostic::plain("The plug-in fails in this run.").into());
+    }
+    let figure = figure?;
     claim::check(prose, &figure)?;
     match options.form {
-        Format::Html => Ok(document::html(&figure, options)),
+        Format::Html => {
+            let plugin = cx.plugin_file(figure.setup.protocol.key).map(plugin::data_url).transpose()?;
+            Ok(document::html(&figure, options, &plugin.unwrap_or_default()))
+        }
         Format::Markdown => Ok(document::markdown(&figure)),
         Format::Svg => Ok(document::svg(&figure, options.view())),
         Format::Json => Ok(format!("{}\n", figure.json())),
@@ -180,28 +206,31 @@ pub struct Render {
     /// Print nothing, and fail unless this file equals the output
     #[arg(long, value_name = "FILE")]
     check: Option<PathBuf>,
+    /// Write to this file instead of the standard output
+    #[arg(long, value_name = "FILE", conflicts_with = "check")]
+    output: Option<PathBuf>,
 }
 
 impl Render {
     /// Prints the figure, or its errors on standard error.
-    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Status, CallError> {
+    pub fn execute(&self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         let text = read_document(&self.path).map_err(|error| refused(&self.path, &error))?;
         let name = self.path.display().to_string();
         let path = portable(&self.path);
         let folder = path.parent().unwrap_or(Path::new(""));
         let drawn = if self.has_blocks {
-            blocks::render_blocks(cx, &name, &text, &self.options, folder)
+            blocks::render_blocks(&mut Protocols::new(cx, plugins), &name, &text, &self.options, folder)
         } else {
             as_script(&text).map_err(|error| refused(&self.path, &error))?;
             warn(cx, &name, 0, &text);
-            draw(cx, &text, &self.options, "").map_err(|error| vec![(0, error)])
+            draw(cx, plugins, &text, 0, &self.options, "").map_err(|error| vec![(0, error)])
         };
         let drawn = match drawn {
             Ok(drawn) => drawn,
             Err(errors) => return Ok(report_errors(&name, &errors)),
         };
         let Some(expected) = &self.check else {
-            write!(out, "{drawn}")?;
+            self.write(cx, &drawn, out)?;
             return Ok(Status::Passed);
         };
         let is_same = read_text(expected).is_ok_and(|found| found == drawn.replace("\r\n", "\n"));
@@ -212,6 +241,18 @@ impl Render {
             ));
         }
         Ok(if is_same { Status::Passed } else { Status::Failed })
+    }
+
+    fn write(&self, cx: &Context, drawn: &str, out: &mut dyn Write) -> Result<(), CallError> {
+        let Some(file) = self.output.as_ref().filter(|file| file.as_os_str() != "-") else {
+            return Ok(write!(out, "{drawn}")?);
+        };
+        let place = |path: &Path| absolute(portable(path)).ok();
+        if cx.plugin_files.iter().chain([&self.path]).any(|input| place(input) == place(file)) {
+            let file = file.display();
+            return Err(CallError::Usage(format!("{file} is also an input. Name another file for the output.")));
+        }
+        fs::write(file, drawn).map_err(|error| CallError::Usage(cannot_write(file, &error)))
     }
 }
 

@@ -1,0 +1,75 @@
+//! Figures of plug-ins. The element carries its plug-in in a `data:` URL, so readers run the code that was checked, and
+//! no site generator has to copy a file or leave source text intact.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use consensus_lab_engine::scenario::Diagnostic;
+
+use super::super::system::cannot_read;
+use super::{Context, Plugins};
+
+const ADVICE: &str = "If it is a plug-in, give the block the option plugin=FILE.";
+
+/// The protocols that the blocks of a document can name.
+pub struct Protocols<'p> {
+    pub plugins: &'p dyn Plugins,
+    /// For blocks without `plugin=`.
+    default: Context,
+    /// Each file has a registry of its own, so a document can show several versions of one protocol.
+    by_file: BTreeMap<PathBuf, Result<Context, String>>,
+}
+
+impl<'p> Protocols<'p> {
+    pub fn new(cx: &Context, plugins: &'p dyn Plugins) -> Self {
+        let mut default = cx.clone();
+        // A program that cannot load plug-ins gives no advice about them.
+        if !cx.registry.advice().is_empty() {
+            default.registry = default.registry.with_advice(ADVICE);
+        }
+        Self { plugins, default, by_file: BTreeMap::new() }
+    }
+
+    /// The context of a block that names this plug-in, or none.
+    pub fn context(&mut self, file: Option<PathBuf>) -> Result<&Context, Diagnostic> {
+        let Some(file) = file else { return Ok(&self.default) };
+        let built_in = &self.default.built_in;
+        let loaded = self.by_file.entry(file).or_insert_with_key(|file| {
+            let files = std::slice::from_ref(file);
+            let registry = self.plugins.register(built_in, files)?.with_advice(ADVICE);
+            Ok(Context::new(built_in).with_plugins(registry, files))
+        });
+        loaded.as_ref().map_err(|message| Diagnostic::plain(message.clone()))
+    }
+}
+
+/// A plug-in's file as the value of the element's `plugin` attribute.
+pub fn data_url(file: &Path) -> Result<String, Diagnostic> {
+    let code = fs::read(file).map_err(|error| Diagnostic::plain(cannot_read(file, &error)))?;
+    Ok(format!("data:application/octet-stream;base64,{}", base64(&code)))
+}
+
+/// RFC 4648 §4.
+fn base64(bytes: &[u8]) -> String {
+    const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+    let mut out = String::new();
+    for chunk in bytes.chunks(3) {
+        let bits: usize = chunk.iter().zip([16, 8, 0]).map(|(byte, shift)| usize::from(*byte) << shift).sum();
+        for (index, shift) in [18, 12, 6, 0].into_iter().enumerate() {
+            out.push(if index <= chunk.len() { char::from(DIGITS[(bits >> shift) & 63]) } else { '=' });
+        }
+    }
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn base64_pads_each_length() {
+        let inputs: [&[u8]; 5] = [b"", b"foob", b"fooba", b"foobar", b"\0\xff\xfe"];
+        assert_eq!(inputs.map(base64), ["", "Zm9vYg==", "Zm9vYmE=", "Zm9vYmFy", "AP/+"]);
+    }
+}

@@ -1,0 +1,83 @@
+//! `render`: the lines of its errors, figures of plug-ins, and `--output`.
+
+use std::fs;
+use std::process::Output;
+
+use super::plugins::{POKE, assert_fails_with, assert_passes, toy};
+use super::{GOOD, call, call_with, errors, folder, out};
+
+fn block(options: &str, script: &str) -> String {
+    format!("```consensus-lab {options}\n{script}```\n")
+}
+
+fn render_page(test: &str, page: &str, files: &[(&str, &str)]) -> Output {
+    let folder = folder(test, &[files, &[("page.md", page)]].concat());
+    call(&["render", "--blocks", &folder.join("page.md").to_string_lossy()])
+}
+
+/// The first three bytes of each element's plug-in, in base64.
+fn carried(output: &Output) -> Vec<String> {
+    assert_passes(output);
+    let html = out(output);
+    html.split(" plugin=\"data:application/octet-stream;base64,").skip(1).map(|code| code[..4].to_owned()).collect()
+}
+
+#[test]
+fn a_failed_expectation_has_the_line_of_the_file_that_it_is_in() {
+    let wrong = GOOD.replace("is b", "is c");
+    let page = format!("Text\n\n{}{}", block("", &wrong), block("src=wrong.txt", ""));
+    let errors = errors(&render_page("figure-lines", &page, &[("wrong.txt", &wrong)]));
+    assert!(errors.contains("page.md:3: declared to hold, but broken: line 9, "), "{errors}");
+    assert!(errors.contains("wrong.txt: declared to hold, but broken: line 6, "), "{errors}");
+}
+
+#[test]
+fn each_block_runs_and_carries_its_own_plugin() {
+    let figure = |file, n| block(&format!("plugin={file}"), &format!("{POKE}expect n b is {n}\n"));
+    let page = [figure("1.js", 1), figure("2.js", 2), block("", GOOD), figure("1.js", 1)].concat();
+    let files = [("1.js", &*toy("//1", "s.n = 1", "")), ("2.js", &toy("//2", "s.n = 2", ""))];
+    assert_eq!(carried(&render_page("figure-plugins", &page, &files)), ["Ly8x", "Ly8y", "Ly8x"]);
+}
+
+#[test]
+fn of_several_plugins_a_figure_carries_the_one_that_it_runs() {
+    let files = [("1.js", &*toy("//1", "", "").replace("'toy'", "'paxos'")), ("2.js", &toy("//2", "", ""))];
+    let folder = folder("figure-plugin-option", &files);
+    let [one, two] = ["1.js", "2.js"].map(|name| folder.join(name).display().to_string());
+    let render = |script: &str| carried(&call_with(&["render", "--plugin", &one, "--plugin", &two, "-"], script));
+    assert_eq!(render(&POKE.replace("toy", "paxos")), ["Ly8x"]);
+    assert_eq!(render(&format!("{POKE}transport sockets\n")), ["Ly8y"]);
+    assert!(render("protocol 2pc\nnodes a b\nrun 1s\n").is_empty());
+}
+
+#[test]
+fn a_bad_plugin_is_reported_at_its_block() {
+    let files = [("throws.js", &*toy("", "throw new Error('oops')", "")), ("syntax.js", "export default {")];
+    for (options, line, message) in [
+        ("", 3, "plugin=FILE"),
+        ("plugin=", 2, "expected a file"),
+        ("plugin=missing.js", 2, "missing.js cannot be read"),
+        ("plugin=syntax.js", 2, "syntax.js: "),
+        ("plugin=throws.js", 2, "oops"),
+    ] {
+        let output = render_page("figure-bad-plugins", &format!("\n{}", block(options, POKE)), &files);
+        assert_fails_with(&output, &format!("page.md:{line}: "));
+        assert_fails_with(&output, message);
+        assert_eq!(out(&output), "");
+    }
+}
+
+#[test]
+fn only_a_correct_figure_replaces_the_output_file() {
+    let folder = folder("figure-output", &[("good.txt", GOOD), ("out.html", "old")]);
+    let [script, file, lost] = ["good.txt", "out.html", "no/out"].map(|name| folder.join(name).display().to_string());
+    let written = || fs::read_to_string(&file).expect("the file exists");
+    assert_eq!(call(&["render", "--at", "9999", "--output", &file, &script]).status.code(), Some(1));
+    assert_eq!(written(), "old");
+    assert_eq!(out(&call(&["render", "--output", &file, &script])), "");
+    assert_eq!(written(), out(&call(&["render", "--output", "-", &script])));
+    assert_passes(&call(&["render", "--check", &file, &script]));
+    assert_fails_with(&call(&["render", "--output", &script, &script]), "is also an input");
+    assert_fails_with(&call(&["render", "--output", &lost, &script]), "cannot be written");
+    assert_fails_with(&call(&["render", "--output", &file, "--check", &file, &script]), "cannot be used with");
+}
