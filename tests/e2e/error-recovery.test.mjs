@@ -52,7 +52,9 @@ for (const [what, response] of /** @type {[string, {status: number, contentType:
     async ({ open, intercept }) => {
       const restore = failResponse(intercept, '.wasm', response);
       const page = await open(PLAIN);
-      assert.match(await panelOf(page), /^Raft could not be loaded\. Check your connection\. ?Try again Details/);
+      const isCutOff = response.contentType === 'application/wasm';
+      const cause = isCutOff ? 'Check your connection' : 'The site did not send its module';
+      assert.match(await panelOf(page), new RegExp(`^Raft could not be loaded\\. ${cause}\\. ?Try again Details`));
       restore();
       await choose(page, 'Try again');
       await until(page, (element) => (element.status?.frames ?? 0) > 0);

@@ -122,8 +122,11 @@ async function load(key) {
   if (!core) throw new Error('The lab was built without a protocol.');
   // `npm start` adds this while the module is still compiling.
   await /** @type {{built?: () => Promise<unknown>}} */ (core).built?.();
-  const parts = Promise.all([core.glue(), compile(core.module)]);
   const title = protocols.find((one) => one.key === key)?.card.title ?? 'The trace viewer';
+  const parts = Promise.all([core.glue(), compile(core.module)]).catch((error) => {
+    if (!(error instanceof NotServedError)) throw error;
+    throw new EngineError(`${title} could not be loaded. The site did not send its module.`, error);
+  });
   const [glue, module] = await withTimeout(parts, `${title} could not be loaded. Check your connection.`);
   await glue.default({ module_or_path: module });
   return { glue, module };
@@ -194,15 +197,18 @@ export function resetCore({ glue, url }) {
   }
 }
 
+/** The server has answered, but not with the module. */
+class NotServedError extends Error {}
+
 /** @param {URL} url */
 async function compile(url) {
   const response = await fetchFile(url, { signal: AbortSignal.timeout(LOAD_TIMEOUT_MS) });
-  if (!response.ok) throw new Error(`${url} answered ${response.status}.`);
+  if (!response.ok) throw new NotServedError(`${url} answered ${response.status}.`);
   if (response.headers.get('content-type')?.startsWith('application/wasm'))
     return WebAssembly.compileStreaming(response);
   const bytes = await response.arrayBuffer();
   if (new Uint32Array(bytes.slice(0, 4))[0] !== 0x6d736100) {
-    throw new Error(`${url} is not a WebAssembly module. A bundler may have moved it.`);
+    throw new NotServedError(`${url} is not a WebAssembly module. A bundler may have moved it.`);
   }
   return WebAssembly.compile(bytes);
 }
