@@ -12,7 +12,7 @@ import { Stop, say } from './shell.mjs';
 const RECORD = '.consensus-lab-site';
 
 /** What the package has for Node.js, for compilers and editors, and for readers of the package. */
-const NOT_FOR_BROWSERS = ['bin', '**/*.d.ts', 'custom-elements.json', 'CHANGELOG.md'];
+const NOT_FOR_BROWSERS = ['adapters', 'bin', '**/*.d.ts', 'custom-elements.json', 'CHANGELOG.md'];
 
 /** A refresh alone would drop the query and the fragment, which name the run. */
 const INDEX = `<!doctype html>

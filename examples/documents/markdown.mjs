@@ -1,18 +1,39 @@
-// For remark and markdown-it: draws each fenced block of the language consensus-lab.
-// Install the npm package consensus-lab in the site's project first.
-//
-//   Astro         markdown: { remarkPlugins: [remarkLab] }
-//   Docusaurus    remarkPlugins: [[remarkLab, { jsx: true }]]
-//   VitePress     markdown: { config: (md) => md.use(markdownItLab) }
+// `consensus-lab/markdown`: renders each fenced block of the language consensus-lab for remark, markdown-it and Astro.
+// markdown.d.ts documents the exports. Sites may have a copy of this file, so it imports only Node's own modules.
 
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/**
+ * @typedef {object} Block
+ * @property {string} prose - the text since the previous figure
+ * @property {string} options
+ * @property {string} script
+ * @property {number} line - of its fence in the parsed text, from 1
+ */
+/** @typedef {{file?: string, text: string}} Page - `text` is what the site generator has given to its parser */
+/**
+ * @typedef {{type: string, value?: string, lang?: string, meta?: string, children?: MdastNode[],
+ *   position?: {start: {line: number}}}} MdastNode
+ */
+/** @typedef {{type: string, info: string, content: string, map: number[] | null}} Token */
 
 const LANGUAGE = 'consensus-lab';
+/** A figure contains its plug-in, which can be a large wasm module. */
+const FIGURE_BYTES_MAX = 256 << 20;
 
-/** The command line of the npm package nearest to a file, or else the program on PATH. */
+/**
+ * The command of this package, or else of the package nearest to a file, or else the program on PATH.
+ * @param {string} file
+ * @returns {[string, ...string[]]}
+ */
 function findProgram(file) {
+  const own = fileURLToPath(new URL('../bin/consensus-lab.js', import.meta.url));
+  if (existsSync(own)) return [process.execPath, own];
   const require = createRequire(path.resolve(file));
   try {
     const manifest = require.resolve('consensus-lab/package.json');
@@ -22,43 +43,186 @@ function findProgram(file) {
   }
 }
 
-/** Renders a block as HTML. Throws if the run contradicts its own verdict or the prose before it. */
-function draw(prose, options, script, file = 'index.md') {
-  const input = `> ${prose.replace(/\s+/g, ' ')}\n~~~~~~${LANGUAGE} ${options}\n${script.trimEnd()}\n~~~~~~\n`;
-  const [program, ...args] = [...findProgram(file), 'render', '--blocks', '-'];
-  const text = execFileSync(program, args, { input, encoding: 'utf8', cwd: path.dirname(file) });
-  return text.slice(text.indexOf('\n') + 1);
+/**
+ * The line of a block in its file. Generators remove front matter and expand includes before they parse, so this looks
+ * for the block's text. A block that is not in the file keeps the parser's line.
+ * @param {Block} block
+ * @param {Page} page
+ */
+function lineInFile({ line, script }, { file, text }) {
+  if (!file || !existsSync(file)) return line;
+  const linesOf = (/** @type {string} */ whole) => whole.split(/\r\n?|\n/).map((one) => one.trim());
+  const parsed = linesOf(text);
+  const wanted = parsed.slice(line - 1, line + linesOf(script.trimEnd()).length);
+  const startsIn = (/** @type {string[]} */ lines) =>
+    lines.flatMap((_, start) => (wanted.every((one, index) => one === lines[start + index]) ? [start + 1] : []));
+  return startsIn(linesOf(readFileSync(file, 'utf8')))[startsIn(parsed).indexOf(line)] ?? line;
 }
 
-/** MDX does not accept raw HTML, so this builds `<div dangerouslySetInnerHTML={{ __html: html }} />`. */
+/**
+ * Renders a block as HTML. Throws if it is invalid, or if its run contradicts its verdict or the prose before it.
+ * @param {Block} block
+ * @param {Page} page
+ */
+function draw(block, page) {
+  const { file = '<markdown>' } = page;
+  // The block keeps its line numbers, so those in the command's messages are the file's.
+  const line = lineInFile(block, page);
+  const above = `> ${block.prose.replace(/\s+/g, ' ')}\n`;
+  const linesAbove = Math.max(line - 1, block.prose ? 1 : 0);
+  const head = linesAbove > 0 ? above + '\n'.repeat(linesAbove - 1) : '';
+  const input = `${head}~~~~~~${LANGUAGE} ${block.options}\n${block.script.trimEnd()}\n~~~~~~\n`;
+  const [program, ...args] = [...findProgram(file), 'render', '--blocks', '-'];
+  const cwd = path.dirname(file);
+  const done = spawnSync(program, args, { input, encoding: 'utf8', cwd, maxBuffer: FIGURE_BYTES_MAX });
+  const messages = (done.stderr ?? '').replace(/^-:/gm, () => `${file}:`).trim();
+  if (done.status !== 0) {
+    throw new Error(messages || `${file}:${line}: consensus-lab could not run in ${cwd}: ${done.error ?? done.signal}`);
+  }
+  if (messages) console.warn(messages);
+  return done.stdout.split('\n').slice(linesAbove).join('\n');
+}
+
+/**
+ * Renders the blocks of a syntax tree.
+ * @param {MdastNode} tree
+ * @param {Page} page
+ * @param {(node: MdastNode, html: string) => void} replace
+ */
+function drawTree(tree, page, replace) {
+  /** @type {string[]} */
+  const texts = [];
+  const visit = (/** @type {MdastNode} */ node) => {
+    for (const child of node.children ?? []) visit(child);
+    const { type, value = '' } = node;
+    if (type === 'text' || type === 'inlineCode') texts.push(value);
+    else if (!['emphasis', 'strong', 'link'].includes(type)) texts.push(' ');
+    if (type !== 'code' || node.lang !== LANGUAGE) return;
+    const prose = texts.splice(0).join('').trim();
+    replace(node, draw({ prose, options: node.meta ?? '', script: value, line: node.position?.start.line ?? 1 }, page));
+  };
+  visit(tree);
+}
+
+/** A JSX `div`. @param {Record<string, unknown>} values - of its attributes */
+function jsxDiv(values) {
+  const attributes = Object.entries(values).map(([name, value]) => ({ type: 'mdxJsxAttribute', name, value }));
+  return { type: 'mdxJsxFlowElement', name: 'div', attributes, children: [], data: {} };
+}
+
+/** Builds `<div dangerouslySetInnerHTML={{ __html: html }} />`. @param {string} html */
 function asJsx(html) {
   const [key, value] = ['__html', html].map((text) => ({ type: 'Literal', value: text }));
   const expression = { type: 'ObjectExpression', properties: [{ type: 'Property', kind: 'init', key, value }] };
   const estree = { type: 'Program', body: [{ type: 'ExpressionStatement', expression }] };
-  const inner = { type: 'mdxJsxAttributeValueExpression', data: { estree } };
-  const attributes = [{ type: 'mdxJsxAttribute', name: 'dangerouslySetInnerHTML', value: inner }];
-  return { type: 'mdxJsxFlowElement', name: 'div', attributes, children: [], data: {} };
+  return jsxDiv({ dangerouslySetInnerHTML: { type: 'mdxJsxAttributeValueExpression', data: { estree } } });
 }
 
+/** @param {{jsx?: boolean}} [options] @returns {(tree: MdastNode, file: {path?: string}) => void} */
 export function remarkLab({ jsx = false } = {}) {
-  const visit = (node, file, prose) => {
-    for (const child of node.children ?? []) visit(child, file, prose);
-    if (node.type === 'text' || node.type === 'inlineCode') prose.push(node.value);
-    if (node.type !== 'code' || node.lang !== LANGUAGE) return;
-    const html = draw(prose.splice(0).join(' '), node.meta ?? '', node.value, file.path);
-    Object.assign(node, jsx ? asJsx(html) : { type: 'html', value: html });
-  };
-  return (tree, file) => visit(tree, file, []);
+  return (tree, file) =>
+    drawTree(tree, { file: file.path, text: String(file) }, (node, html) => {
+      Object.assign(node, jsx ? asJsx(html) : { type: 'html', value: html });
+    });
 }
 
+/** @param {any} md - a MarkdownIt */
 export function markdownItLab(md) {
+  /** The text that each list of tokens was parsed from. @type {WeakMap<Token[], string>} */
+  const texts = new WeakMap();
+  md.core.ruler.push(LANGUAGE, (/** @type {{tokens: Token[], src: string}} */ { tokens, src }) => {
+    texts.set(tokens, src);
+  });
+  const wordsOf = (/** @type {Token} */ { info }) => info.trim().split(/\s+/);
+  const isFigure = (/** @type {Token} */ token) => token.type === 'fence' && wordsOf(token)[0] === LANGUAGE;
   const usual = md.renderer.rules.fence;
-  md.renderer.rules.fence = (tokens, at, settings, env, ...rest) => {
-    const [language, ...options] = tokens[at].info.trim().split(/\s+/);
-    if (language !== LANGUAGE) return usual(tokens, at, settings, env, ...rest);
-    const last = tokens.slice(0, at).findLastIndex(({ type, info }) => type === 'fence' && info.trim().startsWith(LANGUAGE));
-    const prose = tokens.slice(last + 1, at).flatMap(({ type, content }) => (type === 'inline' ? content : []));
+  /**
+   * @param {Token[]} tokens
+   * @param {number} at
+   * @param {[settings: unknown, env?: {path?: string, realPath?: string}]} rest
+   */
+  md.renderer.rules.fence = (tokens, at, ...rest) => {
+    const token = tokens[at];
+    if (!token || !isFigure(token)) return usual(tokens, at, ...rest);
+    const since = tokens.slice(tokens.slice(0, at).findLastIndex(isFigure) + 1, at);
+    const block = {
+      prose: since.flatMap(({ type, content }) => (type === 'inline' ? content : [])).join(' '),
+      options: wordsOf(token).slice(1).join(' '),
+      script: token.content,
+      line: (token.map?.[0] ?? 0) + 1,
+    };
+    // After one of VitePress's `rewrites`, only `realPath` exists on the disk.
+    const [, env] = rest;
+    const html = draw(block, { file: env?.realPath ?? env?.path, text: texts.get(tokens) ?? '' });
     // VitePress compiles pages as Vue templates. Without v-pre, Vue would treat the element as an unknown component.
-    return `<div v-pre>${draw(prose.join(' '), options.join(' '), tokens[at].content, env?.path)}</div>\n`;
+    return `<div v-pre>${html}</div>\n`;
   };
+}
+
+/**
+ * The plugins for Astro's two Markdown processors, remark and Sätteri.
+ * @param {(error: unknown) => void} onError - is called before the error is thrown
+ */
+function astroPlugins(onError) {
+  /** @param {MdastNode} tree @param {Page} page @param {(node: MdastNode, figure: object) => void} replace */
+  const drawPage = (tree, page, replace) => {
+    // The class keeps Starlight's styles for prose out of the figure.
+    const figureOf = (/** @type {string} */ html) =>
+      page.file?.endsWith('.mdx')
+        ? jsxDiv({ class: 'not-content', 'set:html': html })
+        : { type: 'html', value: `<div class="not-content">${html}</div>` };
+    try {
+      drawTree(tree, page, (node, html) => replace(node, figureOf(html)));
+    } catch (error) {
+      onError(error);
+      throw error;
+    }
+  };
+  // Astro reuses a rendered page until its text or the configuration changes. It would miss a changed script or
+  // plug-in, and Astro 5 even reuses a page that has failed. So each start has a different configuration.
+  const id = randomUUID();
+  /** @type {ReturnType<typeof remarkLab>} */
+  const transform = (tree, file) => drawPage(tree, { file: file.path, text: String(file) }, Object.assign);
+  return {
+    remark: [() => transform, { id }],
+    satteri: {
+      name: LANGUAGE,
+      id,
+      options: { position: true },
+      /**
+       * @param {MdastNode} tree
+       * @param {{fileURL?: URL, source: string, replaceNode: (node: MdastNode, figure: object) => void}} context
+       */
+      before(tree, context) {
+        const page = { file: context.fileURL && fileURLToPath(context.fileURL), text: context.source };
+        drawPage(tree, page, (node, figure) => context.replaceNode(node, figure));
+      },
+    },
+  };
+}
+
+export function astroLab() {
+  /** @type {unknown} */
+  let firstError;
+  const hooks = {
+    /** @param {{config: any, updateConfig: (more: object) => void, injectScript: (...args: string[]) => void}} astro */
+    'astro:config:setup'({ config, updateConfig, injectScript }) {
+      const { remark, satteri } = astroPlugins((error) => (firstError ??= error));
+      const { processor } = config.markdown;
+      if (!processor) updateConfig({ markdown: { remarkPlugins: [remark] } });
+      else if (processor.name === 'unified') processor.options.remarkPlugins.unshift(remark);
+      else if (processor.name === 'satteri') processor.options.mdastPlugins.unshift(satteri);
+      else throw new Error(`consensus-lab needs the Markdown processor unified or satteri, not ${processor.name}.`);
+      // Before Vite 8, pre-bundling separates the element from its wasm modules.
+      updateConfig({ vite: { optimizeDeps: { exclude: ['consensus-lab'] } } });
+      injectScript('page', "import 'consensus-lab';");
+      // In Astro 7 this does not reach the pages of other integrations, such as Starlight's.
+      injectScript('page-ssr', "import 'consensus-lab/embed.css';");
+    },
+    // Astro 5 only logs an error in a content collection, and would publish the page empty.
+    'astro:build:start'() {
+      if (firstError) throw firstError;
+    },
+  };
+  return { name: LANGUAGE, hooks };
 }

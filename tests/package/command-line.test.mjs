@@ -203,7 +203,7 @@ test('serve refuses bad arguments', async () => {
   }
 });
 
-test('the Markdown adapter draws with the installed package', async () => {
+test('the Markdown adapter draws with the installed package, and so does a copy of it', async () => {
   const cwd = await workplace();
   cpSync(path.join(ROOT, 'examples', 'documents', 'markdown.mjs'), path.join(cwd, 'markdown.mjs'));
   const draw = `import { remarkLab } from './markdown.mjs';
@@ -212,4 +212,6 @@ remarkLab()({ children: [block] }, { path: 'src/chapter.md' });
 console.log(block.value);`;
   const html = await succeed(['node', '--input-type=module', '--eval', draw], { cwd, env: withoutRust() });
   assert.match(html, /<consensus-lab .*<th scope="row">Jean</s);
+  const shipped = draw.replace('./markdown.mjs', 'consensus-lab/markdown');
+  assert.equal(await succeed(['node', '--input-type=module', '--eval', shipped], { cwd, env: withoutRust() }), html);
 });

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { compressFile, isCompressed, isCompressible } from '../../pkg/bin/compress.js';
 import { FRAMEWORK_TYPES, elementTypes, manifest } from '../docs/element-docs.mjs';
 import { ROOT, must } from '../shell.mjs';
+import { readText, writeIfChanged } from './files.mjs';
 
 /** The lab's data types. TypeScript generates declarations from this file's JSDoc; shapes.d.ts is copied as it is. */
 const SHAPES = path.join('www', 'engine', 'messages.js');
@@ -36,6 +37,14 @@ export function writeCores(folder, keys) {
     const beside = readFileSync(path.join(folder, 'wasm', key, 'core.js'), 'utf8');
     const moved = beside.replace(/(?<=')\.\.?\/[\w.]+/g, (file) => path.posix.join('../wasm', key, file));
     writeFileSync(path.join(folder, 'core', `${key}.js`), moved);
+  }
+}
+
+/** Copies the adapters for documentation tools. @param {string} folder - their place in the package */
+export function writeAdapters(folder) {
+  mkdirSync(folder, { recursive: true });
+  for (const file of ['markdown.mjs', 'mkdocs_hook.py', 'sphinx_lab.py', 'rustdoc/build.rs']) {
+    writeIfChanged(path.join(folder, path.basename(file)), readText(path.join(ROOT, 'examples', 'documents', file)));
   }
 }
 

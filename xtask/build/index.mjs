@@ -7,7 +7,7 @@ import { WASI_TARGET, ensureRust, ensureTarget } from '../setup.mjs';
 import { ROOT, Stop, announced, heading, must, say } from '../shell.mjs';
 import { ROOT_PACKAGE, targetFolder } from './cargo.mjs';
 import { SINGLE, buildElement } from './element.mjs';
-import { compress } from './extras.mjs';
+import { compress, writeAdapters } from './extras.mjs';
 import { PKG, filesUnder, sizeOf } from './files.mjs';
 import { ALL, buildWasm, folderOf } from './modules.mjs';
 import { thirdPartyNotices } from './notices.mjs';
@@ -27,6 +27,7 @@ const LAUNCHER = path.join(BIN, 'consensus-lab.js');
 const UNOPTIMISED = ['--config', 'profile.page.opt-level=0'];
 /** The same as a native main thread has. The linker's default is 1 MiB. */
 const PROGRAM_STACK_BYTES = 8 << 20;
+const ADAPTERS = path.join(PKG, 'adapters');
 const NOTICES = path.join(PKG, 'THIRD-PARTY-NOTICES.txt');
 
 /**
@@ -36,8 +37,9 @@ const NOTICES = path.join(PKG, 'THIRD-PARTY-NOTICES.txt');
 export async function buildPackage({ isQuick = false } = {}) {
   await buildElement();
   await buildPage();
+  writeAdapters(ADAPTERS);
   // The single-file bundle's payload is already compressed, and a preview is only a packet or two.
-  const skipped = [SINGLE, folderOf(ALL), PREVIEWS, BIN];
+  const skipped = [SINGLE, folderOf(ALL), PREVIEWS, BIN, ADAPTERS];
   const served = filesUnder(PKG).filter((file) => !skipped.some((start) => file.startsWith(start)));
   await announced('Compressing what is served', () => compress(served, { isQuick, marker: path.join(PKG, '.quick') }));
 }

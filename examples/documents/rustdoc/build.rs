@@ -8,7 +8,8 @@ fn main() {
     println!("cargo::rerun-if-changed=hosts.txt");
     // The npm package's command line in the nearest node_modules, or else the program on PATH.
     let here = env::current_dir().expect("cargo starts this in the crate's folder");
-    let mut installed = here.ancestors().map(|folder| folder.join("node_modules/.bin/consensus-lab"));
+    let launcher = if cfg!(windows) { "consensus-lab.cmd" } else { "consensus-lab" };
+    let mut installed = here.ancestors().map(|folder| folder.join("node_modules/.bin").join(launcher));
     let program = installed.find(|file| file.exists()).unwrap_or_else(|| "consensus-lab".into());
     let done = Command::new(program).args(["render", "--at", "end", "hosts.txt"]).output();
     let done = done.expect("consensus-lab is installed, with npm or cargo");
