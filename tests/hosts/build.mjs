@@ -1,13 +1,15 @@
 // Builds each framework app in apps/ into a page in built/.
 
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { compile } from 'svelte/compiler';
+import { BUILT, installPackage } from './projects.mjs';
 
 const HERE = path.dirname(fileURLToPath(import.meta.url));
-const BUILT = path.join(HERE, 'built');
+/** The URL path of the installed package. */
+export const PACKAGE = '/tests/hosts/built/frameworks/node_modules/consensus-lab/';
 
 /** The element must work whichever of the page's two scripts loads first. */
 const PAGE = `<!doctype html>
@@ -19,14 +21,14 @@ const PAGE = `<!doctype html>
   <script type="module">
     const asked = new URLSearchParams(location.search);
     window.first = JSON.parse(asked.get('first'));
-    const [element, app] = ['/pkg/element.js', './NAME.js'];
+    const [element, app] = ['${PACKAGE}element.js', './NAME.js'];
     for (const script of asked.get('order') === 'before' ? [element, app] : [app, element]) await import(script);
   </script>
 </html>
 `;
 
 export async function buildApps() {
-  mkdirSync(BUILT, { recursive: true });
+  installPackage(path.join(BUILT, 'frameworks'));
   await build({
     entryPoints: { react: 'react.jsx', vue: 'vue.js', svelte: 'svelte.js' },
     absWorkingDir: path.join(HERE, 'apps'),

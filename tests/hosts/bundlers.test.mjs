@@ -7,6 +7,7 @@ import { before } from 'node:test';
 import { ONLY_RAFT_MAX_KB } from '../../xtask/bench/sizes.mjs';
 import { filesUnder } from '../../xtask/build/files.mjs';
 import { eachBrowser } from '../e2e/harness.mjs';
+import { textOf, untilLed } from '../e2e/lab.mjs';
 import { assertCost } from './costs.mjs';
 import { BUILT, assertLive, fetched, installPackage, succeed, writeProject } from './projects.mjs';
 
@@ -73,6 +74,52 @@ for (const { name, build, imported = 'consensus-lab' } of BUNDLERS) {
       assert.ok(!texts.join().includes('data:application/json'), 'no other stands in the code');
     }
     assertCost(`${name} `, await fetched(page, '/tests/'));
+  });
+}
+
+const REAL_TIME_PAGE = PAGE.replace(
+  'scenario="raft/fig-8">',
+  'real-time controls="full"><script type="text/consensus-lab">protocol watercraft\nnodes a b</script>',
+);
+
+/** Runs in the page: asks a built-in protocol and a plug-in, which need different files, until each has answered. */
+async function askClusters() {
+  const js =
+    "export default { name: 'echo', init: () => ({}), requests: { hi: (ctx, s, a, to) => ctx.reply(to, 'ho') } }";
+  const insist = async (cluster, request) => {
+    for (;;) {
+      const { status, text } = await cluster.request('a', request);
+      if (status === 'done') return text;
+      await new Promise((again) => setTimeout(again, 100));
+    }
+  };
+  const params = { heartbeat: '100ms', no_leader: '500ms', spread: '500ms' };
+  const raft = await window.startCluster({ protocol: 'raft', members: ['a', 'b'], params });
+  await insist(raft, 'write x=7');
+  const echo = await window.startCluster({ protocol: { js }, members: ['a'] });
+  return [await insist(raft, 'read x'), await insist(echo, 'hi')];
+}
+
+// The other bundlers copy no workers or modules, and the single file does not contain the runtime's.
+for (const { name, build } of BUNDLERS.filter(({ imported }) => !imported)) {
+  const files = {
+    'package.json': '{"private": true}',
+    'main.js': `import 'consensus-lab';
+import { startCluster } from 'consensus-lab/runtime';
+window.startCluster = startCluster;`,
+    'build.mjs': build,
+    'index.html': REAL_TIME_PAGE,
+    'dist/index.html': REAL_TIME_PAGE,
+  };
+  let isBuilt = false;
+  eachBrowser(`${name} bundles a real-time lab and the runtime`, async ({ open }) => {
+    if (!isBuilt) succeed('node build.mjs', writeProject(path.join(FOLDER, `${name}-real-time`), files));
+    isBuilt = true;
+    const page = await open(`/tests/hosts/built/bundlers/${name}-real-time/dist/`);
+    assert.deepEqual(await page.evaluate(askClusters), ['7', 'ho']);
+    await page.$eval('consensus-lab', (element) => element.ready.then(() => {}));
+    await untilLed(page);
+    assert.match(await textOf(page, '.run-mode span'), /^Real time/);
   });
 }
 

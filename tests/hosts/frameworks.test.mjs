@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { before } from 'node:test';
 import { readFileSync } from 'node:fs';
 import { eachBrowser } from '../e2e/harness.mjs';
-import { buildApps } from './build.mjs';
+import { PACKAGE, buildApps } from './build.mjs';
 import { assertCost, kilobytes } from './costs.mjs';
 import { fetched } from './projects.mjs';
 
@@ -85,10 +85,10 @@ eachBrowser('a page downloads little until the lab is in view', async ({ open })
     `/tests/hosts/built/react.html?${new URLSearchParams({ order: 'before', first: JSON.stringify(hidden) })}`,
   );
   await page.waitForFunction(() => customElements.get('consensus-lab'));
-  assertCost('React 19, Vue 3, Svelte 5', await fetched(page, '/pkg/'));
-  assertCost('any page', await fetched(page, '/pkg/'));
-  assertCost('a `file://` page', kilobytes(readFileSync(new URL('../../pkg/consensus-lab.js', import.meta.url))));
+  assertCost('React 19, Vue 3, Svelte 5', await fetched(page, PACKAGE));
+  assertCost('any page', await fetched(page, PACKAGE));
+  assertCost('a `file://` page', kilobytes(readFileSync(new URL(`../..${PACKAGE}consensus-lab.js`, import.meta.url))));
   await page.evaluate(() => /** @type {any} */ (window).change({ shown: true }));
   await page.waitForSelector('consensus-lab[ready]');
-  assertCost('a visible lab', await fetched(page, '/pkg/'));
+  assertCost('a visible lab', await fetched(page, PACKAGE));
 });

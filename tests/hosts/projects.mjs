@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ROOT } from '../../xtask/shell.mjs';
@@ -11,7 +11,7 @@ import { kilobytes } from './costs.mjs';
 
 export const BUILT = fileURLToPath(new URL('built', import.meta.url));
 
-/** @param {string} line - for a shell @param {string} cwd */
+/** @param {string} line - for a shell, without which Windows cannot start npm @param {string} cwd */
 export function attempt(line, cwd) {
   const { status, stdout, stderr } = spawnSync(line, { cwd, encoding: 'utf8', shell: true });
   return { status, stdout, words: `${stdout}${stderr}` };
@@ -34,18 +34,22 @@ export function writeProject(folder, files) {
   return folder;
 }
 
-/** Puts the tarball's files where the projects below a folder find them. @param {string} folder */
-export function installPackage(folder) {
+/**
+ * Installs the tarball with npm, where the projects below a folder find it.
+ * @param {string} folder
+ * @param {Record<string, string>} [tools] - other packages and their versions
+ * @returns {string} the package's folder
+ */
+export function installPackage(folder, tools = {}) {
   const place = path.join(folder, 'node_modules', 'consensus-lab');
-  writeProject(place, { 'package.json': '{}' });
+  // npm would keep an earlier build with the same version.
+  rmSync(place, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(path.join(folder, 'package.json'), JSON.stringify({ private: true, dependencies: tools }));
   // The package is built already, and several test files pack it at once.
-  const name = succeed(`npm pack --silent --ignore-scripts "${path.join(ROOT, 'pkg')}"`, place).stdout.trim();
-  succeed(`tar -xzf ${name} --strip-components=1`, place);
-  rmSync(path.join(place, name));
-  const link = path.join(folder, 'node_modules', '.bin', 'consensus-lab');
-  mkdirSync(path.dirname(link), { recursive: true });
-  rmSync(link, { force: true });
-  symlinkSync(path.join(place, 'bin', 'consensus-lab.js'), link);
+  const name = succeed(`npm pack --silent --ignore-scripts "${path.join(ROOT, 'pkg')}"`, folder).stdout.trim();
+  succeed(`npm install --no-save --no-audit --no-fund ./${name}`, folder);
+  rmSync(path.join(folder, name));
   return place;
 }
 

@@ -1,31 +1,32 @@
-// Builds sites with VitePress, Astro and Docusaurus as docs/embedding.md describes: the figure is in the HTML, becomes
-// interactive in a browser, and a wrong verdict fails the build. They need 1,500 packages, so they are in no lock file.
+// Builds sites from the tarball as docs/embedding.md describes: the figure is in the HTML, becomes interactive in a
+// browser, and a wrong verdict fails the build. The generators need 1,500 packages, so they are in no lock file.
 
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { before } from 'node:test';
+import { test } from 'node:test';
 import { eachBrowser } from '../e2e/harness.mjs';
 import { assertCost, kilobytes } from './costs.mjs';
+import { PLUGIN, PLUGIN_BLOCK, assertPluginLive, assertRejected, assertStyled } from './figures.mjs';
 import { BUILT, assertLive, attempt, installPackage, succeed, writeProject } from './projects.mjs';
 
-const FOLDER = path.join(BUILT, 'sites');
-const TOOLS = {
-  '@docusaurus/core': '3.10.2',
-  '@docusaurus/preset-classic': '3.10.2',
-  astro: '5.18.2',
-  react: '19.3.1',
-  'react-dom': '19.3.1',
-  vitepress: '1.6.4',
-};
-const ADAPTER = readFileSync(new URL('../../examples/documents/markdown.mjs', import.meta.url), 'utf8');
+process.env['ASTRO_TELEMETRY_DISABLED'] = '1';
+
+const ASTRO_5 = { astro: '5.18.2', '@astrojs/starlight': '0.37.7' };
+/** Astro 7 has another Markdown processor, and needs Node.js 22. */
+const NEWEST_ASTRO =
+  Number.parseInt(process.versions.node, 10) >= 22 ? { astro: '7.5.3', '@astrojs/starlight': '0.43.3' } : ASTRO_5;
 const IMPORTS = "import 'consensus-lab'; import 'consensus-lab/embed.css';";
 
 /**
  * A script with syntax that templates and Markdown interpret: braces, a tag and an empty line.
  * @param {string} leader
  */
-const chapter = (leader) => `# Leaders
+const chapter = (leader) => `---
+title: Leaders
+---
+
+This run **holds**.
 
 ~~~consensus-lab at=end
 title    {{ one. }} <leader>
@@ -38,68 +39,124 @@ run      5s
 expect   role ${leader} is leader
 verdict  holds
 ~~~
-`;
 
-/** @type {Record<string, (base: string, text: string) => {line: string, files: Record<string, string>}>} */
+${PLUGIN_BLOCK}`;
+
+/**
+ * @typedef {object} Site
+ * @property {Record<string, string>} tools - the generator comes first
+ * @property {string} line - builds into dist/
+ * @property {string} page - the chapter's file
+ * @property {(base: string) => Record<string, string>} files
+ */
+
+/** @type {Record<string, Site>} */
 const SITES = {
-  VitePress: (base, text) => ({
+  VitePress: {
+    tools: { vitepress: '1.6.4' },
     line: 'vitepress build --outDir dist',
-    files: {
-      'index.md': text,
+    page: 'guide/start.md',
+    files: (base) => ({
       '.vitepress/theme/index.js': `${IMPORTS} export { default } from 'vitepress/theme';`,
-      '.vitepress/config.mjs': `import { markdownItLab } from '../markdown.mjs';
-export default { base: '${base}', markdown: { config: (md) => md.use(markdownItLab) } };`,
-    },
-  }),
-  Astro: (base, text) => ({
+      '.vitepress/config.mjs': `import { markdownItLab } from 'consensus-lab/markdown';
+export default {
+  base: '${base}', rewrites: { 'guide/start.md': 'index.md' },
+  markdown: { config: (md) => md.use(markdownItLab) }, vite: { optimizeDeps: { exclude: ['consensus-lab'] } },
+};`,
+    }),
+  },
+  Astro: {
+    tools: ASTRO_5,
     line: 'astro build',
-    files: {
-      'src/pages/index.md': `---\nlayout: ../Page.astro\n---\n${text}`,
-      'src/Page.astro': `<html><head><meta charset="utf-8"></head><body><slot /><script>${IMPORTS}</script></body></html>`,
-      'astro.config.mjs': `import { remarkLab } from './markdown.mjs';
-export default { base: '${base}', markdown: { remarkPlugins: [remarkLab] } };`,
+    page: 'src/pages/index.md',
+    files: (base) => ({
+      'astro.config.mjs': `import { astroLab } from 'consensus-lab/markdown';
+export default { base: '${base}', integrations: [astroLab()] };`,
+    }),
+  },
+  Starlight: {
+    tools: NEWEST_ASTRO,
+    line: 'astro build',
+    page: 'src/content/docs/index.md',
+    files: (base) => ({
+      'public/favicon.svg': '<svg xmlns="http://www.w3.org/2000/svg"/>',
+      'src/content/docs/mdx.mdx': chapter('b').replace(PLUGIN_BLOCK, ''),
+      'src/content.config.js': `import { defineCollection } from 'astro:content';
+import { docsLoader } from '@astrojs/starlight/loaders';
+import { docsSchema } from '@astrojs/starlight/schema';
+export const collections = { docs: defineCollection({ loader: docsLoader(), schema: docsSchema() }) };`,
+      'astro.config.mjs': `import starlight from '@astrojs/starlight';
+import { astroLab } from 'consensus-lab/markdown';
+const docs = starlight({ title: 'Leaders', pagefind: false, customCss: ['consensus-lab/embed.css'] });
+export default { base: '${base}', integrations: [docs, astroLab()] };`,
+    }),
+  },
+  Docusaurus: {
+    tools: {
+      '@docusaurus/core': '3.10.2',
+      '@docusaurus/preset-classic': '3.10.2',
+      react: '19.3.1',
+      'react-dom': '19.3.1',
     },
-  }),
-  Docusaurus: (base, text) => ({
     line: 'docusaurus build --out-dir dist',
-    files: {
-      'src/pages/index.md': text,
+    page: 'src/pages/index.md',
+    files: (base) => ({
       'lab.js': IMPORTS,
-      'docusaurus.config.mjs': `import { remarkLab } from './markdown.mjs';
+      'docusaurus.config.mjs': `import { remarkLab } from 'consensus-lab/markdown';
 export default {
   title: 'Leaders', url: 'http://localhost', baseUrl: '${base}', clientModules: ['./lab.js'],
   presets: [['classic', { docs: false, blog: false, pages: { remarkPlugins: [[remarkLab, { jsx: true }]] } }]],
 };`,
-    },
-  }),
+    }),
+  },
 };
 
-before(() => {
-  const programs = [path.join(FOLDER, 'node_modules', '.bin'), process.env['PATH']];
-  Object.assign(process.env, { PATH: programs.join(path.delimiter), ASTRO_TELEMETRY_DISABLED: '1' });
-  mkdirSync(FOLDER, { recursive: true });
-  writeFileSync(path.join(FOLDER, 'package.json'), JSON.stringify({ private: true, dependencies: TOOLS }));
-  succeed('npm install --no-audit --no-fund', FOLDER);
-  installPackage(FOLDER);
-});
+/** The folders in which tools have been installed. @type {Set<string>} */
+const installed = new Set();
+
+/**
+ * Builds a site with a wrong figure, and then with the right one.
+ * @param {Site} site
+ * @param {string} folder
+ * @param {string} base
+ */
+function build({ tools, line, page, files }, folder, base) {
+  const parent = path.dirname(folder);
+  if (!installed.has(parent)) installPackage(parent, tools);
+  installed.add(parent);
+  const manifest = JSON.stringify({ private: true, dependencies: tools, scripts: { build: line } });
+  const plugin = path.join(page, '..', '_mine.js');
+  writeProject(folder, { ...files(base), 'package.json': manifest, [plugin]: PLUGIN, [page]: chapter('c') });
+  assertRejected(attempt('npm run build', folder), page, chapter('c'));
+  writeFileSync(path.join(folder, page), chapter('b'));
+  succeed('npm run build', folder);
+}
 
 for (const [name, site] of Object.entries(SITES)) {
-  const base = `/tests/hosts/built/sites/${name}/dist/`;
-  const build = (/** @type {string} */ leader) => {
-    const { line, files } = site(base, chapter(leader));
-    const all = { ...files, 'markdown.mjs': ADAPTER, 'package.json': '{"private": true}' };
-    return attempt(line, writeProject(path.join(FOLDER, name), all));
-  };
-  let built;
-  eachBrowser(`${name} renders a figure that becomes live, and rejects a false claim`, async ({ open }) => {
-    built ??= { bad: build('c'), good: build('b') };
-    assert.equal(built.good.status, 0, built.good.words);
-    assert.notEqual(built.bad.status, 0);
-    assert.match(built.bad.words, /declared to hold, but broken/);
-    const html = readFileSync(path.join(FOLDER, name, 'dist', 'index.html'), 'utf8');
-    const [figure = ''] = /<consensus-lab[\s\S]*<\/consensus-lab>/.exec(html) ?? [];
+  const [version] = Object.values(site.tools);
+  const base = `/tests/hosts/built/sites/${version}/${name}/dist/`;
+  const folder = path.join(BUILT, 'sites', version, name);
+  let isBuilt = false;
+  eachBrowser(`${name} renders figures that become live, and rejects a false claim`, async ({ open }) => {
+    if (!isBuilt) build(site, folder, base);
+    isBuilt = true;
+    const html = readFileSync(path.join(folder, 'dist', 'index.html'), 'utf8');
+    const [figure = ''] = /<consensus-lab[\s\S]*?<\/consensus-lab>/.exec(html) ?? [];
     assert.match(figure, /<th scope="?row"?>b</);
-    await assertLive(await open(base));
+    const page = await open(base);
+    await assertLive(page);
+    await assertPluginLive(page);
+    await assertStyled(page);
+    if (name === 'Starlight') await assertLive(await open(`${base}mdx/`));
     assertCost(name, kilobytes(figure));
+  });
+  if (name !== 'Starlight') continue;
+  test(`${name} checks a cached page again when its plug-in has changed`, () => {
+    if (!isBuilt) build(site, folder, base);
+    isBuilt = true;
+    writeFileSync(path.join(folder, site.page, '..', '_mine.js'), PLUGIN.replace('42', '41'));
+    const { status, words } = attempt('npm run build', folder);
+    assert.notEqual(status, 0, words);
+    assert.match(words, /declared to hold, but broken: .*level a is 42/);
   });
 }

@@ -1,4 +1,4 @@
-// The published types work in Vue and Svelte templates. tests/e2e covers plain modules and JSX.
+// The published types work in Vue and Svelte templates and with Markdown tools. tests/e2e covers plain modules and JSX.
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -7,10 +7,25 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { OPTIONS, createProject } from '../fixture/author.mjs';
+import { installPackage } from './projects.mjs';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const PLACE = path.join(HERE, 'built', 'types');
 const { check } = createProject(PLACE, path.join(HERE, 'node_modules'));
+installPackage(PLACE);
+
+test('the adapters’ types fit those of remark and markdown-it', () => {
+  const config = (/** @type {string} */ options) => `import markdownIt from 'markdown-it';
+import { remark } from 'remark';
+import { markdownItLab, remarkLab } from 'consensus-lab/markdown';
+markdownIt().use(markdownItLab);
+remark().use(remarkLab).use(remarkLab, ${options});`;
+  const look = (/** @type {string} */ options) =>
+    check('typescript/bin/tsc', { 'config.ts': config(options) }, { skipLibCheck: true });
+  const good = look('{ jsx: true }');
+  assert.equal(good.status, 0, good.words);
+  assert.match(look('{ jsx: 1 }').words, /config\.ts\(5,/);
+});
 
 test('attributes are typed in Vue templates', () => {
   const vue = (/** @type {string} */ attributes) =>
