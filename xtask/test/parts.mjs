@@ -14,6 +14,7 @@ import { countExit } from './results.mjs';
 import { swarmTests } from './swarm.mjs';
 import { wasmTests } from './wasm-tests.mjs';
 import { wasmtimeTests } from './wasmtime.mjs';
+import { webkitTests } from './webkit.mjs';
 import { lintWorkflows } from './workflows.mjs';
 
 /** @typedef {import('./results.mjs').Count} Count */
@@ -96,6 +97,7 @@ export const PARTS = {
     run: () => nodeTests('tests/compat'),
   },
   rustdoc: { title: 'rustdoc', tiers: ['long'], needs: ['rust'], lock: 'cargo', run: rustdoc },
+  webkit: { title: 'A journey in WebKit', tiers: ['long'], needs: ['bundle'], run: webkitTests },
   swarm: { title: 'Random runs of every protocol', tiers: ['long'], needs: ['program'], run: swarmTests },
   workflows: { title: 'actionlint', tiers: ['long'], needs: ['rust'], run: lintWorkflows },
   sweep: {

@@ -19,7 +19,7 @@ use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 
 use super::super::files::read_text;
 use super::figure::FigureError;
-use super::{FigureOptions, Protocols, draw, warn};
+use super::{FigureOptions, Protocols, draw, shown, warn};
 
 const LANGUAGE: &str = "consensus-lab";
 
@@ -204,12 +204,12 @@ fn figure_of<'w>(
         return draw(cx, plugins, script, fence.line, &defaults, prose);
     };
     let path = fence.folder.join(source);
-    let script = read_text(&path).map_err(|error| invalid(format!("{}: {error}", path.display())))?;
-    warn(cx, &path.display().to_string(), 0, &script);
+    let script = read_text(&path).map_err(|error| invalid(format!("{}: {error}", shown(&path))))?;
+    warn(cx, &shown(&path), 0, &script);
     // Line numbers in these errors refer to the script's file, not to the document.
     draw(cx, plugins, &script, 0, &defaults, prose).map_err(|error| match error {
-        FigureError::Invalid(diagnostic) => invalid(format!("{}: {diagnostic}", path.display())),
-        FigureError::Mismatch(words) => FigureError::Mismatch(format!("{}: {words}", path.display())),
+        FigureError::Invalid(diagnostic) => invalid(format!("{}: {diagnostic}", shown(&path))),
+        FigureError::Mismatch(words) => FigureError::Mismatch(format!("{}: {words}", shown(&path))),
     })
 }
 

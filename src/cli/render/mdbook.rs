@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::super::files::{read_text, refused, without_lone_cr};
 use super::figure::FigureError;
-use super::{CallError, Context, FigureOptions, Plugins, Protocols, Status, blocks, report_errors};
+use super::{CallError, Context, FigureOptions, Plugins, Protocols, Status, blocks, report_errors, shown};
 
 /// Render the consensus-lab blocks of all chapters, as an mdBook preprocessor
 #[derive(clap::Args)]
@@ -64,7 +64,7 @@ fn draw_chapters(
             let path = path.unwrap_or_default().to_owned();
             if let Some(Value::String(content)) = fields.get_mut("content") {
                 let file = crate::system::portable(&folder.join(&path));
-                let name = file.display().to_string();
+                let name = shown(&file);
                 let text = without_lone_cr(content.clone());
                 match blocks::render_blocks(
                     protocols,

@@ -13,14 +13,15 @@ mod switched;
 
 use std::fs;
 use std::io::Write;
-use std::path::{Path, PathBuf, absolute};
+use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
 use consensus_lab_engine::lab::{BareNumber, Moment};
 use consensus_lab_engine::scenario::Diagnostic;
 
 use super::files::{as_script, composed, read_document, read_text, refused};
-use super::system::{cannot_write, portable};
+use super::output_file::protect_inputs;
+use super::system::{cannot_write, portable, shown};
 use super::{CallError, Context, Plugins, SEED, Status, args};
 use figure::{Figure, FigureError};
 use plugin::Protocols;
@@ -215,7 +216,7 @@ impl Render {
     /// Prints the figure, or its errors on standard error.
     pub fn execute(&self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         let text = read_document(&self.path).map_err(|error| refused(&self.path, &error))?;
-        let name = self.path.display().to_string();
+        let name = shown(&self.path);
         let path = portable(&self.path);
         let folder = path.parent().unwrap_or(Path::new(""));
         let drawn = if self.has_blocks {
@@ -237,7 +238,7 @@ impl Render {
         if !is_same {
             crate::output::print_error(&format!(
                 "{} differs from the output for {name}: render it again.",
-                expected.display()
+                shown(expected)
             ));
         }
         Ok(if is_same { Status::Passed } else { Status::Failed })
@@ -247,11 +248,7 @@ impl Render {
         let Some(file) = self.output.as_ref().filter(|file| file.as_os_str() != "-") else {
             return Ok(write!(out, "{drawn}")?);
         };
-        let place = |path: &Path| absolute(portable(path)).ok();
-        if cx.plugin_files.iter().chain([&self.path]).any(|input| place(input) == place(file)) {
-            let file = file.display();
-            return Err(CallError::Usage(format!("{file} is also an input. Name another file for the output.")));
-        }
+        protect_inputs(file, &[cx.plugin_files.as_slice(), std::slice::from_ref(&self.path)].concat())?;
         fs::write(file, drawn).map_err(|error| CallError::Usage(cannot_write(file, &error)))
     }
 }

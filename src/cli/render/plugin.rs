@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use base64::prelude::{BASE64_STANDARD, Engine};
 use consensus_lab_engine::scenario::Diagnostic;
 
 use super::super::system::cannot_read;
@@ -47,29 +48,5 @@ impl<'p> Protocols<'p> {
 /// A plug-in's file as the value of the element's `plugin` attribute.
 pub fn data_url(file: &Path) -> Result<String, Diagnostic> {
     let code = fs::read(file).map_err(|error| Diagnostic::plain(cannot_read(file, &error)))?;
-    Ok(format!("data:application/octet-stream;base64,{}", base64(&code)))
-}
-
-/// RFC 4648 §4.
-fn base64(bytes: &[u8]) -> String {
-    const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    let mut out = String::new();
-    for chunk in bytes.chunks(3) {
-        let bits: usize = chunk.iter().zip([16, 8, 0]).map(|(byte, shift)| usize::from(*byte) << shift).sum();
-        for (index, shift) in [18, 12, 6, 0].into_iter().enumerate() {
-            out.push(if index <= chunk.len() { char::from(DIGITS[(bits >> shift) & 63]) } else { '=' });
-        }
-    }
-    out
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn base64_pads_each_length() {
-        let inputs: [&[u8]; 5] = [b"", b"foob", b"fooba", b"foobar", b"\0\xff\xfe"];
-        assert_eq!(inputs.map(base64), ["", "Zm9vYg==", "Zm9vYmE=", "Zm9vYmFy", "AP/+"]);
-    }
+    Ok(format!("data:application/octet-stream;base64,{}", BASE64_STANDARD.encode(code)))
 }
