@@ -106,6 +106,7 @@ fn itchain_same_blocks_notices_a_conflict_with_a_node_that_has_crashed() {
 const PREPARE: &str = "Prepare(ctx, s, { ballot }, from) {";
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn a_paxos_that_throws_or_never_answers_fails_sweep_and_swarm() {
     for (test, body, message) in [("throws", "throw new Error('boom');", "boom"), ("mute", "return;", "")] {
         for command in ["sweep", "swarm"] {

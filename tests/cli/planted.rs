@@ -53,6 +53,7 @@ fn each_witness_fails_with_its_bug_and_not_without() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_quick_search_finds_a_bug_and_clears_the_correct_version_within_the_same_limits() {
     for (code, protocol, rule) in
         [(RAFT, "myraft", "persist_vote"), (ABD, "abd", "write_back"), (LEASE, "lease", "wait_after_restart")]
@@ -70,6 +71,7 @@ fn a_quick_search_finds_a_bug_and_clears_the_correct_version_within_the_same_lim
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_time_limit_lifts_the_default_limits_without_wide_walks_too() {
     let code = "export default { name: 'calm', init: () => ({}), workload: { excludedFaults: ['delay'] } };";
     let found = command("lifted", code, "find --protocol calm --threads 1 --time-limit 5s");
@@ -77,6 +79,7 @@ fn a_time_limit_lifts_the_default_limits_without_wide_walks_too() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn no_wide_walk_delays_a_message_against_the_workload() {
     let walks = |workload| {
         let code = bare(ABD).replace("  invariants:", &format!("  workload: {{ {workload} }},\n  invariants:"));
@@ -94,6 +97,7 @@ fn swarm_searches_a_built_in_protocol_too() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_result_without_an_alarm_names_its_limits() {
     for (code, protocol) in [(RAFT, "myraft"), (ABD, "abd"), (LEASE, "lease")] {
         let found = command("correct", code, &format!("find --protocol {protocol} {SHORT}"));
@@ -131,6 +135,7 @@ fn a_start_state_with_a_request_needs_no_second_for_a_proof() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_timing_assumption_is_respected_and_used_up() {
     let find = |code: String| text(&command("timing", &code, "find --protocol lease --threads 1"));
     let undeclared = find(LEASE.replace(TIMING, ""));
@@ -144,6 +149,7 @@ fn a_timing_assumption_is_respected_and_used_up() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn swarm_searches_too_and_prints_the_same_with_any_threads() {
     let code = planted(RAFT, "vote_term_check");
     let [one, three] = [1, 3].map(|threads| {

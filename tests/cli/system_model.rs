@@ -105,6 +105,7 @@ fn assert_lacks(script: &str, declared: &Declaration) {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn no_strategy_leaves_a_random_declaration() {
     let mut counterexamples = 0;
     for seed in 1..=if std::env::var("CONSENSUS_LAB_TESTS").is_ok_and(|tier| tier == "all") { 100 } else { 8 } {

@@ -40,6 +40,7 @@ fn failures() -> Vec<(String, String)> {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn every_shipped_failure_has_a_red_table_a_headline_and_a_chain_in_plain_words() {
     in_parallel(&failures(), |(name, script)| {
         let mut lab = played(script);

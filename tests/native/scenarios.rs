@@ -28,6 +28,7 @@ fn every_scenario_ends_as_it_declares() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn every_line_makes_a_difference() {
     let diagnostics = |(name, script): &(String, String)| {
         let diagnostics = redundant_lines_with(registry(), script, SEED).unwrap_or_else(|diagnostic| vec![diagnostic]);

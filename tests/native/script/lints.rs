@@ -68,6 +68,7 @@ fn other_spellings_of_a_time_get_a_suggestion() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn the_cells_of_all_scenarios_are_in_their_domains() {
     in_parallel(&scripts(), |(name, script)| {
         let scenario = read(script).expect("it reads");

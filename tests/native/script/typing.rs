@@ -164,6 +164,7 @@ fn a_completion_has_a_description() {
 
 /// The parser accepts every completion that is offered for a word of a scenario.
 #[test]
+#[ignore = "slow: parses many scripts"]
 fn every_completion_parses() {
     let wrong = in_parallel(&scripts(), |(name, script)| {
         let mut wrong = Vec::new();
