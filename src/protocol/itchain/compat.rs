@@ -3,7 +3,7 @@
 use super::ledger::block::{Block, Height};
 use super::ledger::chain::Chain;
 use super::rules::Rules;
-use crate::node::RuleBook;
+use crate::node::RuleSet;
 
 pub use super::bus::TOPICS_MAX;
 pub use super::bus::topic::TopicName;

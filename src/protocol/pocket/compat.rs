@@ -3,7 +3,7 @@
 use super::net::{Net, QueuedWrite, Recent, WriteReason};
 use super::rules::Rules;
 use super::wire::domain_message::DomainMessage;
-use crate::node::RuleBook;
+use crate::node::RuleSet;
 
 pub use super::adapter::null_sink::NullSink as Tap;
 pub use super::adapter::socketed::Observer as Witness;

@@ -1,7 +1,7 @@
 //! Public names of earlier releases. They keep working, and the documentation does not show them.
 
 use crate::collections::SortedSet;
-use crate::node::{NodeId, RuleBook};
+use crate::node::{NodeId, RuleSet};
 use crate::{Entry, Index, Membership, Message, Params, Rules, State, Store, Term, Timer};
 
 pub use super::numbers::INDEX_MAX;

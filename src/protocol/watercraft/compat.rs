@@ -3,7 +3,7 @@
 use super::hosts::replaced::Replaced;
 use super::params::Params;
 use super::rules::Rules;
-use crate::node::{Delay, RuleBook};
+use crate::node::{Delay, RuleSet};
 
 pub use super::addresses::address::REFUSALS_MAX;
 pub use super::addresses::redial::{REDIAL_TICKS, REDIALS_MAX};
