@@ -124,6 +124,7 @@ export class PageBus {
   #isUp(from, to) {
     const groups = this.#groups;
     const isTogether = !groups || from === to || (groups.has(from) && groups.get(from) === groups.get(to));
+    if (this.#overrides.size === 0) return isTogether;
     return this.#overrides.get(keyOf(from, to)) ?? isTogether;
   }
 
@@ -132,6 +133,7 @@ export class PageBus {
     const { latencyMs, jitterMs, loss } = this.conditions;
     if (!this.#isUp(from, to)) return this.watcher?.onLoss(packet, from, 'cut');
     if (Math.random() < loss) return this.watcher?.onLoss(packet, from, 'chance');
+    if (latencyMs + jitterMs === 0 && this.#links.size === 0) return this.#deliver(from, to, packet);
     const flight = { packet, dueMs: performance.now() + latencyMs + Math.random() * jitterMs };
     const link = this.#links.get(keyOf(from, to));
     if (!link) {
@@ -152,11 +154,16 @@ export class PageBus {
         return;
       }
       link.flights.shift();
-      const receive = this.#receivers.get(to);
-      if (receive && this.#isUp(from, to)) receive(packet);
-      else this.watcher?.onLoss(packet, from, receive ? 'cut' : 'down');
+      this.#deliver(from, to, packet);
     }
     this.#links.delete(keyOf(from, to));
+  }
+
+  /** @param {string} from @param {string} to @param {string} packet */
+  #deliver(from, to, packet) {
+    const receive = this.#receivers.get(to);
+    if (receive && this.#isUp(from, to)) receive(packet);
+    else this.watcher?.onLoss(packet, from, receive ? 'cut' : 'down');
   }
 
   /** A bus that nobody uses keeps no timer. @param {string} name */

@@ -5,8 +5,13 @@ import { DELAY_MS_MAX } from './checks.js';
 /** @import { NodeEvent } from '../../pkg/step.js' */
 
 export class Timers {
-  /** @type {Map<string, {id?: ReturnType<typeof setTimeout>}>} */
+  /** `dueMs` is infinite once the node has been told. @type {Map<string, {dueMs: number, fire: () => NodeEvent}>} */
   #running = new Map();
+  /**
+   * The platform's one timer. Most steps postpone a timeout, and to wake in vain is cheaper than to set it each time.
+   * @type {{id: ReturnType<typeof setTimeout>, atMs: number} | null}
+   */
+  #wake = null;
   #onDue;
 
   /**
@@ -19,29 +24,42 @@ export class Timers {
 
   /** @param {string} name @param {number} afterMs @param {() => NodeEvent} fire */
   set(name, afterMs, fire) {
-    this.cancel(name);
     const dueMs = performance.now() + afterMs;
-    const take = () => {
-      if (this.#running.get(name) !== timer) return null;
-      this.#running.delete(name);
-      return fire();
-    };
-    const check = () => {
-      const leftMs = dueMs - performance.now();
-      if (leftMs > 0) timer.id = setTimeout(check, Math.min(Math.ceil(leftMs), DELAY_MS_MAX));
-      else this.#onDue(take);
-    };
-    const timer = { id: setTimeout(check, Math.min(afterMs, DELAY_MS_MAX)) };
-    this.#running.set(name, timer);
+    this.#running.set(name, { dueMs, fire });
+    this.#wakeBy(dueMs);
   }
 
   /** @param {string} name */
   cancel(name) {
-    clearTimeout(this.#running.get(name)?.id);
     this.#running.delete(name);
   }
 
   cancelAll() {
-    for (const name of this.#running.keys()) this.cancel(name);
+    this.#running.clear();
+    clearTimeout(this.#wake?.id);
+    this.#wake = null;
+  }
+
+  /** @param {number} atMs */
+  #wakeBy(atMs) {
+    if (atMs >= (this.#wake?.atMs ?? Infinity)) return;
+    clearTimeout(this.#wake?.id);
+    const leftMs = Math.max(0, Math.ceil(atMs - performance.now()));
+    this.#wake = { id: setTimeout(() => this.#reportDue(), Math.min(leftMs, DELAY_MS_MAX)), atMs };
+  }
+
+  #reportDue() {
+    this.#wake = null;
+    const nowMs = performance.now();
+    const due = [...this.#running].filter(([, { dueMs }]) => dueMs <= nowMs);
+    for (const [name, timer] of due.sort(([, one], [, other]) => one.dueMs - other.dueMs)) {
+      timer.dueMs = Infinity;
+      this.#onDue(() => {
+        if (this.#running.get(name) !== timer) return null;
+        this.#running.delete(name);
+        return timer.fire();
+      });
+    }
+    for (const { dueMs } of this.#running.values()) this.#wakeBy(dueMs);
   }
 }

@@ -1,8 +1,9 @@
 // The real-time runtime in Chromium: a message between workers, the download, and memory over time.
 //
-// A message is measured with two Raft nodes, by reads at the follower. Each takes four messages in a row, and a fifth
-// passage through the page for the request and its answer. The bare relay makes the same five passages with a string of
-// a packet's size, so the difference is the runtime and Raft's steps. The two take turns, and the median pair counts.
+// A message is measured with two Raft nodes, by reads at the follower. Each takes six passages through the page, in a
+// row: four messages, the write of the follower's ticket to its store, and the request with its answer. The bare relay
+// makes as many passages with a string of a packet's size, so the difference is the runtime and Raft's steps. The two
+// take turns, and the median pair counts.
 //
 // Memory is the JavaScript heap of the page and of each worker after a garbage collection, with its buffers, and the
 // workers' wasm memories.
@@ -62,7 +63,7 @@ export async function runtimeRows(quick) {
 /** Runs in the page. @param {typeof SETTINGS} settings @param {number} count */
 async function messagePairs({ entry, params }, count) {
   const READS = 500;
-  const PASSAGES = 5;
+  const PASSAGES = 6;
   /** @type {typeof import('../../pkg/runtime.js')} */
   const { startCluster } = await import(entry);
   const cluster = await startCluster({ protocol: 'raft', members: ['a', 'b'], params });
@@ -74,6 +75,16 @@ async function messagePairs({ entry, params }, count) {
       if ((await cluster.request(follower, 'read x')).text !== '1') throw new Error('A read has failed.');
     }
   };
+  const { postMessage } = Worker.prototype;
+  let posted = 0;
+  Worker.prototype.postMessage = function (message) {
+    posted += 1;
+    postMessage.call(this, message);
+  };
+  await own();
+  Worker.prototype.postMessage = postMessage;
+  // Heartbeats add a few.
+  if (Math.floor(posted / READS) !== PASSAGES) throw new Error(`A read takes ${posted / READS} passages.`);
   const echo = URL.createObjectURL(new Blob(['onmessage = ({ data }) => postMessage(data)']));
   const workers = [new Worker(echo), new Worker(echo)];
   const bare = () =>
