@@ -19,19 +19,18 @@ eachBrowser('a hidden element loads only its shell', async ({ open }) => {
   await page.waitForSelector('#two[ready]');
 });
 
-eachBrowser('an off-screen element requests only its shell', async ({ open }) => {
-  const requested = [];
+eachBrowser('an off-screen element requests only its shell', async ({ open, asked }) => {
   const page = await open(EMBED, {
     height: 400,
     async before(page) {
-      // This reports a request when it starts, however long the answer takes.
-      page.on('request', (request) => requested.push(new URL(request.url()).pathname));
       await early(countTimers)(page);
       await early(() => addEventListener('DOMContentLoaded', () => document.querySelector('#one')?.remove()))(page);
     },
   });
   await untilIdle(page);
-  const files = requested.filter((name) => name.startsWith('/www/') || name.startsWith('/pkg/'));
+  // A round trip, for the requests that are on their way to the server.
+  await page.evaluate(async () => void (await fetch(location.href, { cache: 'no-store', priority: 'low' })));
+  const files = asked.filter((name) => name.startsWith('/www/') || name.startsWith('/pkg/'));
   // The bundle has these in one file, which contains no other part of the lab.
   const shell = [
     'element.js',

@@ -5,7 +5,11 @@
  */
 export function countTimers() {
   const pending = new Set();
-  Object.assign(window, { pendingTimers: () => pending.size });
+  Object.assign(window, {
+    pendingTimers: () => pending.size,
+    // The workers' watchdog is an interval, which never ends.
+    isIdle: () => [...pending].every((timer) => timer.startsWith('setInterval')),
+  });
   const once = /** @type {const} */ ([
     ['setTimeout', 'clearTimeout'],
     ['requestAnimationFrame', 'cancelAnimationFrame'],
@@ -37,6 +41,6 @@ export function untilIdle(page) {
     do {
       await new Promise(requestAnimationFrame);
       await new Promise(requestAnimationFrame);
-    } while (window.pendingTimers() > 0);
+    } while (!window.isIdle());
   });
 }
