@@ -125,13 +125,13 @@ class Runner {
     checkMethods('result of open()', endpoint, ['send', 'close']);
     this.#endpoint = endpoint;
     const found = await this.#admission.join(joinMs);
-    if (this.#end) throw this.#end.error;
+    this.#throwIfEnded();
     const owner = { protocol: protocol.name, name, members };
     // A node that has lost its store must not repeat the numbers of its last connections.
     const opening = openDisk(store, owner, this.#hosting.firstAttempt ?? between(0, 0xffff));
     this.#closeStore = () => Promise.allSettled([opening]).then(() => store.close?.());
     const stored = await opening;
-    if (this.#end) throw this.#end.error;
+    this.#throwIfEnded();
     this.#disk = stored.disk;
     const nowMs = this.#hosting.startMs ?? this.#nowMs();
     const contact = wanted === undefined ? found : wanted;
@@ -140,6 +140,10 @@ class Runner {
     if (this.#end) throw await this.stopped;
     this.#peers = members.filter((member) => member !== name);
     this.#inbox.open();
+  }
+
+  #throwIfEnded() {
+    if (this.#end) throw this.#end.error;
   }
 
   cells() {
