@@ -170,7 +170,7 @@ test('the site has the tarball’s files for the browser, and neither has compre
   const onlyIn = (one, other) => [...one.keys()].filter((name) => !other.has(name)).sort();
   assert.deepEqual(onlyIn(site, installed), ['.consensus-lab-site', '.nojekyll', 'index.html']);
   assert.deepEqual(
-    onlyIn(installed, site).filter((name) => !/^bin\/|\.d\.ts$/.test(name)),
+    onlyIn(installed, site).filter((name) => !/^(bin|adapters)\/|\.d\.ts$/.test(name)),
     ['CHANGELOG.md', 'README.md', 'custom-elements.json', 'package.json'],
   );
 });
