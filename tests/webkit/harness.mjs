@@ -65,7 +65,10 @@ function instrumentHtml(pathname) {
 function instrument() {
   const record = (/** @type {string} */ text) =>
     sessionStorage.setItem('test.errors', `${sessionStorage.getItem('test.errors') ?? ''}${text}\n`);
-  addEventListener('error', ({ message, filename }) => record(`${message} (${filename})`));
+  addEventListener('error', ({ message, filename }) => {
+    // This is no exception: an observer has changed the layout, and the browser reports that in the next frame.
+    if (!message.startsWith('ResizeObserver loop')) record(`${message} (${filename})`);
+  });
   addEventListener('unhandledrejection', ({ reason }) => record(`${reason} (${reason?.stack})`));
   /** The first visible match in the page or in its element. @param {string} selector @param {string} [text] */
   window.findPart = (selector, text = '') =>
