@@ -9,6 +9,7 @@ import { buildHandbook } from '../docs/handbook.mjs';
 import { WASI_TARGET, ensureNodeModules, ensureRust, ensureTarget, ensureWasmTarget } from '../setup.mjs';
 import { announced, say } from '../shell.mjs';
 import { BROWSER_NAMES, ensureBrowsers } from './browsers.mjs';
+import { ensureGo } from './go.mjs';
 import { AUDIT_VARIABLE, auditProgram, writeNativeFrames } from './native.mjs';
 import { isFull, runsLong } from './tier.mjs';
 
@@ -17,7 +18,7 @@ import { isFull, runsLong } from './tier.mjs';
  * the element and the page, and `package` all that is packed. With `release`, and in a release job, that is built
  * as it is published. `auditor` is the test program that checks the explanations of Go failures.
  * @typedef {'rust' | 'target' | 'packages' | 'browsers' | 'program' | 'frames' | 'modules' | 'bundle' | 'example'
- *   | 'handbook' | 'auditor' | 'package' | 'release'} Need
+ *   | 'go' | 'handbook' | 'auditor' | 'package' | 'release'} Need
  */
 
 /** @type {Promise<number> | undefined} */
@@ -40,6 +41,8 @@ export function prepare(wanted) {
       const found = await ensureBrowsers(runsLong() ? BROWSER_NAMES : ['chromium']);
       say(`Browsers: ${Object.values(found).join(', ')}`);
     },
+    // Two parts use Go, and must not both install it. Each reports it if Go is still missing.
+    go: () => ready('rust').then(ensureGo),
     program: () => ready('rust').then(setProgramAside),
     frames: () => ready('program').then(writeNativeFrames),
     auditor: () => ready('program').then(async () => (process.env[AUDIT_VARIABLE] = await auditProgram())),

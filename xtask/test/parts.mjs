@@ -65,13 +65,13 @@ export const PARTS = {
   go: {
     title: 'WASI programs and the command go',
     tiers: ['short', 'long'],
-    needs: ['bundle', 'program', 'auditor', 'browsers'],
+    needs: ['bundle', 'program', 'auditor', 'browsers', 'go'],
     run: goTests,
   },
   package: {
     title: 'The tarball, installed and run with npx',
     tiers: ['long'],
-    needs: ['package', 'program', 'browsers'],
+    needs: ['package', 'program', 'browsers', 'go'],
     run: () => nodeTests('tests/package', { entry: 'all.mjs' }),
   },
   wasmtime: {
