@@ -84,7 +84,7 @@ eachBrowser('a page downloads little until the lab is in view', async ({ open })
   const page = await open(
     `/tests/hosts/built/react.html?${new URLSearchParams({ order: 'before', first: JSON.stringify(hidden) })}`,
   );
-  await page.waitForFunction(() => customElements.get('consensus-lab'));
+  await page.waitForFunction(() => customElements.get('consensus-lab') && window.change !== undefined);
   assertCost('React 19, Vue 3, Svelte 5', await fetched(page, PACKAGE));
   assertCost('any page', await fetched(page, PACKAGE));
   assertCost('a `file://` page', kilobytes(readFileSync(new URL(`../..${PACKAGE}consensus-lab.js`, import.meta.url))));
