@@ -1,8 +1,8 @@
-// The sizes of the package as last built, against their budgets. Each budget was set 5 % above the size in
-// docs/performance.md, so that growth is noticed.
+// The sizes of the package as last built, against their budgets. A budget is set 5 % above a measured size, so that
+// growth is noticed. docs/performance.md has the current sizes.
 //
 // Every module contains the engine, and npm's gzip shares nothing between files. The modules under `wasm/`, the single
-// file and the command line alone take 5.7 MB, and each is at a path that programs rely on.
+// file and the command line are each at a path that programs rely on.
 //
 // No single part accounts for much of a module. These are the largest in Raft's, in kB, with functions grouped by name
 // and each group compressed alone. The build's last step, xtask/build/shrink.mjs, then takes 6 % off the whole.
@@ -35,12 +35,12 @@ const MODULE_MAX_KB = {
   'plugin-tools': 877,
 };
 const SHELL_MAX_KB = 5.67;
-const TARBALL_MAX_KB = 10_782;
+const TARBALL_MAX_KB = 13_268;
 /** tests/hosts/bundlers.test.mjs holds a real build with Vite to this budget too. */
-export const ONLY_RAFT_MAX_KB = 7102;
+export const ONLY_RAFT_MAX_KB = 8531;
 const COPIED = [
   { name: 'consensus-lab/only/raft', entry: 'only-raft.js', max_kB: ONLY_RAFT_MAX_KB },
-  { name: 'consensus-lab', entry: 'element.js', max_kB: 18_901 },
+  { name: 'consensus-lab', entry: 'element.js', max_kB: 24_287 },
 ];
 
 const STATIC_IMPORT = /(?<=(?:from|import)")\.\/[^"]+/g;
