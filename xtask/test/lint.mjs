@@ -1,8 +1,9 @@
 // Static checks: formatting, lints, documentation and types.
 
-import { existsSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import path from 'node:path';
 import { TEST_FEATURES } from '../build/cargo.mjs';
+import { filesUnder } from '../build/files.mjs';
 import { moduleWarnings } from '../build/modules.mjs';
 import { DOC_ARGUMENTS } from '../release/rustdoc.mjs';
 import { WASM_TARGET, ensureComponent } from '../setup.mjs';
@@ -29,19 +30,24 @@ export function missing(component) {
   return { passed: 0, failed: 0, notRun: `${component} is missing (rustup component add ${component})` };
 }
 
+/** Generated or downloaded folders. Some npm packages of the host tests contain Rust files. */
+const FOREIGN_FOLDERS = ['target', 'node_modules', 'built'];
+
+/** Our own Rust files, relative to the root. */
+function rustFiles() {
+  return ['src', 'tests', 'benches', 'examples', 'xtask', 'fuzz']
+    .flatMap((folder) => filesUnder(path.join(ROOT, folder)))
+    .map((file) => path.relative(ROOT, file))
+    .filter((file) => file.endsWith('.rs') && !file.split(path.sep).some((name) => FOREIGN_FOLDERS.includes(name)));
+}
+
 /** @returns {Promise<Count>} */
 async function rustfmt() {
   if (!(await ensureComponent('rustfmt', 'fmt'))) return missing('rustfmt');
   const { status, output } = await run('cargo', ['fmt', '--check', '--', '--verbose'], { mode: 'capture' });
   print(output.replace(/^(Formatting|Spent|Using) .*\r?\n/gm, ''));
   const reached = [...output.matchAll(/^Formatting (.*?)\r?$/gm)].map(([, file = '']) => realpathSync.native(file));
-  const tracked = await run('git', ['ls-files', '*.rs'], { mode: 'quiet' });
-  if (tracked.status !== 0) return { ...countExit({ status }), notRun: 'Git cannot list the files for rustfmt' };
-  const files = tracked.output
-    .trim()
-    .split('\n')
-    .map((file) => path.join(ROOT, file));
-  const missed = files.filter((file) => existsSync(file) && !reached.includes(realpathSync.native(file)));
+  const missed = rustFiles().filter((file) => !reached.includes(realpathSync.native(path.join(ROOT, file))));
   for (const file of missed) say(`cargo fmt does not reach ${file}. List it in xtask/src/formatted.rs.`);
   return countExit({ status: status || missed.length });
 }
