@@ -178,13 +178,7 @@ async function openWith(script, options) {
     setup.protocol.title = plugin.card.title;
   }
   const { columns } = setup;
-  // A recording has no `run` line. It ends at the time of its last step.
-  const recordedMs = Number(
-    setup.script
-      .match(/\n> \d+/g)
-      ?.at(-1)
-      ?.slice(3),
-  );
+  const endMs = setup.endMs ?? recordingEndMs(setup.script);
   drive = createDrive(core);
   const bus = await createBus(drive, loaded, setup, options);
   drive.bus = bus;
@@ -205,7 +199,7 @@ async function openWith(script, options) {
     shrinker: async () => loaded.glue.nextTrial ?? (await loadCore('')).glue.nextTrial,
     ...queries(core),
     ...explaining(core, plugin?.tools),
-    ...actions(drive, setup.endMs ?? (recordedMs || null)),
+    ...actions(drive, endMs),
     compute(conditions) {
       guarded(() => core.compute(conditions.join('\n')));
       setup.columns = [...columns, ...conditions.map(computedColumn)];
@@ -216,6 +210,12 @@ async function openWith(script, options) {
     },
     dispose: () => dispose(drive),
   };
+}
+
+/** The time of a recording's last step, which stands for its `run` line; null if no time was recorded. @param {string} script */
+function recordingEndMs(script) {
+  const last = script.match(/\n> \d+/g)?.at(-1) ?? '';
+  return Number(last.replace('>', '')) || null;
 }
 
 /**

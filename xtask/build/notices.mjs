@@ -5,6 +5,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { WASI_TARGET, WASM_TARGET } from '../setup.mjs';
 import { ROOT, Stop, must } from '../shell.mjs';
+import { ROOT_PACKAGE } from './cargo.mjs';
 
 /**
  * The fields of `cargo metadata` that are used here.
@@ -42,8 +43,14 @@ export async function thirdPartyNotices() {
   const ask = async (/** @type {string[]} */ ...args) =>
     (await must('Asking cargo for the dependencies', 'cargo', [...args, '--quiet'], { mode: 'quiet' })).output;
   // Only `cargo tree` knows what is linked: the graph of `cargo metadata` has the features that tests enable too.
-  const edges = ['--package', 'consensus-lab', '--edges', 'normal,no-proc-macro', '--prefix', 'none'];
-  const tree = await ask('tree', '--all-features', ...edges, ...targets.map((one) => `--target=${one}`));
+  const edges = ['--edges', 'normal,no-proc-macro', '--prefix', 'none'];
+  const tree = await ask(
+    'tree',
+    ...ROOT_PACKAGE,
+    '--all-features',
+    ...edges,
+    ...targets.map((one) => `--target=${one}`),
+  );
   const linked = new Set(tree.match(/^\S+ v\S+/gm));
   const platforms = targets.map((one) => `--filter-platform=${one}`);
   /** @type {{packages: Crate[]}} */
