@@ -22,7 +22,7 @@ from mkdocs.utils.meta import get_data
 
 PACKAGE = Path(__file__).resolve().parent.parent
 LAUNCHER = PACKAGE / "bin" / "consensus-lab.js"
-# What the element may load.
+# What the element may load. sphinx_lab.py has the same list, because sites copy each file alone.
 ASSETS = ("*.js", "*.json", "*.css", "*.txt", "LICENSE-*",
           "checker/*", "plugin*/*", "previews/**/*", "runtime/**/*", "wasm/**/*")
 

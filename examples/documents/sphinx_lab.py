@@ -26,7 +26,7 @@ from sphinx.util.docutils import SphinxDirective
 OPTIONS = ("at", "frames", "view", "controls", "rules", "seed", "src", "plugin")
 PACKAGE = Path(__file__).resolve().parent.parent
 LAUNCHER = PACKAGE / "bin" / "consensus-lab.js"
-# What the element may load.
+# What the element may load. mkdocs_hook.py has the same list, because sites copy each file alone.
 ASSETS = ("*.js", "*.json", "*.css", "*.txt", "LICENSE-*",
           "checker/*", "plugin*/*", "previews/**/*", "runtime/**/*", "wasm/**/*")
 
