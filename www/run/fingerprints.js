@@ -25,6 +25,8 @@
 const SAMPLES_MAX = 512;
 /** In a large cluster it has fewer, so that writing a link stays quick: frames times nodes. */
 const ROWS_MAX = 4096;
+/** Each call of the core replays from a checkpoint and back to the shown frame, so frames this close share a call. */
+const BATCH_FRAMES = 32;
 /** Short, because the user may be interacting with the run. */
 const PREPARE_SLICE_MS = 8;
 /** Long, because the user is waiting for the run, and a background tab runs only one slice per second. */
@@ -68,12 +70,23 @@ export function createFingerprints(lab) {
     async prepare() {
       const { branch, frames } = lab.status();
       const yieldIfDue = slicer(PREPARE_SLICE_MS);
-      for (const frame of sampledFrames(stepFor(frames), frames)) {
-        compute(branch, [frame]);
+      const step = stepFor(frames);
+      for (const batch of batches(sampledFrames(step, frames), step)) {
+        compute(branch, batch);
         await yieldIfDue();
       }
     },
   };
+}
+
+/**
+ * @template T
+ * @param {T[]} samples
+ * @param {number} step - their distance in frames
+ */
+function* batches(samples, step) {
+  const size = Math.ceil(BATCH_FRAMES / step);
+  for (let start = 0; start < samples.length; start += size) yield samples.slice(start, start + size);
 }
 
 /** @param {number} sliceMs @returns {() => Promise<void>} yields to the event loop once a slice is used up */
@@ -119,11 +132,18 @@ export async function firstDifference(lab, branch, { columns, frames, trail, sho
   if (shown) checks.unshift(shown);
   let first = 1;
   const yieldIfDue = slicer(VERIFY_SLICE_MS);
-  for (const { frame, fingerprint } of checks.sort((one, other) => one.frame - other.frame)) {
-    if (!columns || !lab.viewFingerprints || !fingerprint || frame > reached) continue;
-    const found = toHex(lab.viewFingerprints(branch, columns, [frame]), fingerprint.length);
-    if (found !== fingerprint) return { first: Math.min(first, frame), last: frame };
-    first = frame + 1;
+  const comparable = checks
+    .filter(({ frame, fingerprint }) => fingerprint && frame <= reached)
+    .sort((one, other) => one.frame - other.frame);
+  for (const batch of batches(comparable, trail?.step ?? 1)) {
+    if (!columns || !lab.viewFingerprints) break;
+    const numbers = batch.map(({ frame }) => frame);
+    const found = lab.viewFingerprints(branch, columns, numbers);
+    for (const [index, { frame, fingerprint = '' }] of batch.entries()) {
+      const isSame = toHex(found.slice(index, index + 1), fingerprint.length) === fingerprint;
+      if (!isSame) return { first: Math.min(first, frame), last: frame };
+      first = frame + 1;
+    }
     await yieldIfDue();
     signal.throwIfAborted();
   }
