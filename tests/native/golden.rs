@@ -132,6 +132,7 @@ fn record<P: Presentation>(name: String, scenario: Scenario) -> Recorded {
     let end_ms = timeline.world().now_ms();
     let (mut chain, mut marks) = (Fingerprint::default(), String::new());
     let (mut block, mut said) = (Fingerprint::default(), BTreeSet::new());
+    let mut seen = BTreeSet::new();
     timeline.seek(0);
     let mut before = timeline.world().clone();
     for frame in 0..=frames {
@@ -145,8 +146,12 @@ fn record<P: Presentation>(name: String, scenario: Scenario) -> Recorded {
         if let Some(step) = timeline.step() {
             let (sentence, reasons) = explain(step, world);
             let names: Vec<&str> = world.roster().ids().map(|node| world.roster().name(node)).collect();
-            said.insert(pattern(&sentence, &names));
-            said.extend(reasons.iter().map(|reason| pattern(&reason.text, &names)));
+            for text in reasons.iter().map(|reason| &reason.text).chain([&sentence]) {
+                // Most captions recur, and finding a pattern takes longer than the step.
+                if seen.insert((names.len(), text.clone())) {
+                    said.insert(pattern(text, &names));
+                }
+            }
         }
         if (frame + 1) % every == 0 || frame == frames {
             let place = usize::try_from(std::mem::take(&mut block).finish() % 64).expect("less than 64");

@@ -22,6 +22,9 @@ const UNOPTIMISED =
     ? { RUSTC_WRAPPER: process.env['RUSTC_WRAPPER'] ?? '' }
     : { RUSTC_WRAPPER: path.join(ROOT, 'xtask', 'test', 'quick-rustc.sh') };
 
+/** In the profile of the command line, whose build of the root library the tests then share. */
+const CARGO_TEST = ['test', '--profile', 'dev'];
+
 /** libtest's option for times is unstable. The runner unlocks it for the test programs alone, not for the compiler. */
 const TIMED =
   process.platform === 'win32'
@@ -36,7 +39,10 @@ const TIMED =
 
 /** @param {string[]} args @returns {Promise<Count>} */
 async function cargoTest(args) {
-  const { status, output } = await run('cargo', ['test', '--no-fail-fast', ...args], { mode: 'tee', env: UNOPTIMISED });
+  const { status, output } = await run('cargo', [...CARGO_TEST, '--no-fail-fast', ...args], {
+    mode: 'tee',
+    env: UNOPTIMISED,
+  });
   return countLibtest(output, status, { mayIgnore: !runsLong() });
 }
 
@@ -70,7 +76,7 @@ export const AUDIT_VARIABLE = 'CONSENSUS_LAB_AUDIT_PROGRAM';
 export async function auditProgram() {
   const built = process.env[AUDIT_VARIABLE];
   if (built) return built;
-  const args = ['test', '--quiet', '--no-run', '--message-format', 'json', ...TEST_FEATURES, '--test', 'audit'];
+  const args = [...CARGO_TEST, '--quiet', '--no-run', '--message-format', 'json', ...TEST_FEATURES, '--test', 'audit'];
   const { output } = await must('Compiling the audit', 'cargo', args, { mode: 'quiet', env: UNOPTIMISED });
   const messages = output.split('\n').filter((line) => line.startsWith('{'));
   const artifact = messages
