@@ -39,13 +39,9 @@ for (const name of ['react', 'vue', 'svelte']) {
       /** @param {Record<string, unknown>} changed */
       const change = async (changed) => {
         await page.evaluate(async (state) => {
-          const element = /** @type {any} */ (document.querySelector('consensus-lab'));
-          const before = element?.lab;
-          /** @type {any} */ (window).change(state);
-          // Frameworks render asynchronously.
-          await new Promise((drawn) => setTimeout(drawn, 100));
-          await /** @type {any} */ (document.querySelector('consensus-lab'))?.ready;
-          return before;
+          // It resolves when the framework has rendered.
+          await window.change(state);
+          await document.querySelector('consensus-lab')?.ready;
         }, changed);
       };
       await page.waitForSelector('consensus-lab[ready]');

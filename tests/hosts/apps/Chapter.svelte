@@ -1,8 +1,13 @@
 <script>
   // Typical usage in Svelte.
+  import { tick } from 'svelte';
+
   let { first } = $props();
   let current = $state({ ...first });
-  window.change = (changed) => Object.assign(current, changed);
+  window.change = (changed) => {
+    Object.assign(current, changed);
+    return tick();
+  };
 </script>
 
 <main>

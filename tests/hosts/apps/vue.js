@@ -1,9 +1,12 @@
 // Typical usage in Vue, with a template compiled like a page's.
 
-import { createApp, reactive } from 'vue/dist/vue.esm-bundler.js';
+import { createApp, nextTick, reactive } from 'vue/dist/vue.esm-bundler.js';
 
 const state = reactive(window.first);
-window.change = (changed) => Object.assign(state, changed);
+window.change = (changed) => {
+  Object.assign(state, changed);
+  return nextTick();
+};
 
 const app = createApp({
   setup: () => ({ state }),
