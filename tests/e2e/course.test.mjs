@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { findTour, guideAddress, splitAddress } from '../../www/run/address.js';
 import { allMissions } from '../../xtask/build/missions.mjs';
 import { allTours } from '../../xtask/build/tours.mjs';
+import { sampled } from '../../xtask/test/tier.mjs';
 import { publishedAddresses } from '../fixture/addresses.mjs';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import { ask, drop, press, reload, until, untilHead, untilToast } from './lab.mjs';
@@ -54,8 +55,10 @@ async function copiedAddress(page) {
 }
 
 for (const key of new Set(tours.map(({ id }) => id.split('/')[0]))) {
-  eachBrowser(`every address of ${key} opens its card`, async ({ open }) => {
-    const addresses = publishedAddresses().filter(({ address }) => address.startsWith(`#${key}/`));
+  eachBrowser(`the addresses of ${key} open their cards`, async ({ open }) => {
+    const all = publishedAddresses().filter(({ address }) => address.startsWith(`#${key}/`));
+    // The unit tests resolve every address and play every chapter, without a browser.
+    const addresses = sampled(all, (_, index) => index % 5 === 0);
     const page = await open(PAGE + addresses[0].address, STILL);
     for (const [index, { address }] of addresses.entries()) {
       const { id, chapter } = splitAddress(address.slice(1));

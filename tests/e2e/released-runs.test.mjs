@@ -21,7 +21,10 @@ async function assertOpens(page, fixture) {
   assert.deepEqual(await textsOf(page, '.notice span'), notices, fixture.name);
 }
 
-for (const { release, links, records } of releases) {
+/** These builds have no format that 2f2802f5 lacks. */
+const isSuperseded = ({ release }) => ['0.2.0', '2d1ef95b'].includes(release);
+
+for (const { release, links, records } of sampled(releases, (one) => !isSuperseded(one))) {
   eachBrowser(`the links and downloaded runs of ${release} open as they were`, async ({ open }) => {
     const [first, ...others] = sampled(links, isInSample);
     const page = await open(PAGE + first.fragment);

@@ -18,6 +18,8 @@ const RANDOM_RUNS_MAX: u64 = 100;
 /// Only `npm run test:release` repeats a search that needed more states or more runs with injected faults than these.
 const QUICK_STATES_MAX: u64 = 50_000;
 const QUICK_RUNS_MAX: u64 = 100;
+/// Of the other rows, CI searches one in this many. It replays the counterexamples of all.
+const QUICK_ROWS_APART: usize = 3;
 /// The maximum number of rules whose scenario violates a property although the search finds no counterexample.
 const GAPS_MAX: usize = 1;
 
@@ -98,7 +100,7 @@ fn quick_counterexamples_are_found_and_proved_again() {
     let mut stale = Vec::new();
     // A plug-in's rows need the limits of the command `counterexamples`. The command line's tests repeat one for Paxos.
     for (module, rows) in tables().into_iter().filter(|(module, _)| protocol::KEYS.contains(&module.protocol)) {
-        for Row { rule, found, .. } in &rows {
+        for Row { rule, found, .. } in rows.iter().step_by(if is_full_tier() { 1 } else { QUICK_ROWS_APART }) {
             let Some((lines, proof)) = found else { continue };
             let effort = |unit: &str| proof.rsplit_once('(')?.1.split_once(unit)?.0.parse::<u64>().ok();
             let (states, random_runs) = (effort(" states"), effort(" random runs"));
