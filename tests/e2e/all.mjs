@@ -1,11 +1,11 @@
 // All end-to-end tests in one process, so that they share browsers.
 
 import { readdirSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { describe } from 'node:test';
-import { isFull } from '../../xtask/test/tier.mjs';
 
-/** A page waits about as long as it works, so four pages keep two cores busy. In a full run each test has two. */
-const AT_ONCE = isFull() ? 2 : 4;
+/** A page keeps playing while its test waits for a processor, so more tests than processors only add work. */
+const AT_ONCE = Math.min(4, availableParallelism());
 
 const here = new URL('./', import.meta.url);
 const files = readdirSync(here).filter((name) => name.endsWith('.test.mjs'));

@@ -9,7 +9,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { isFull, runsLong, runsShort } from '../../xtask/test/tier.mjs';
-import { BROWSER_NAMES, FRAME_RATE, UNWATCHED, launch } from '../../xtask/test/browsers.mjs';
+import { BROWSER_NAMES, FRAME_RATE, UNWATCHED, findHeadlessShell, launch } from '../../xtask/test/browsers.mjs';
 import { resolve, serve } from '../../xtask/serve.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { limitFrameRate } from './frame-rate.mjs';
@@ -17,6 +17,7 @@ import { limitFrameRate } from './frame-rate.mjs';
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../xtask/test/browsers.mjs').BrowserName} BrowserName */
 /** @typedef {import('../../xtask/test/browsers.mjs').Browser} Browser */
+/** @typedef {BrowserName | 'shell'} Program */
 
 /**
  * @typedef {object} Scene
@@ -34,6 +35,7 @@ import { limitFrameRate } from './frame-rate.mjs';
  * @typedef {object} Options
  * @property {RegExp[]} [allowed]  errors that this test provokes on purpose
  * @property {BrowserName[]} [browsers]  restricts the test to these browsers; give the reason in a comment
+ * @property {boolean} [needsWindows]  runs it in the full Chromium, and not in the headless shell
  * @property {number} [takesMs]  how long it runs on purpose
  */
 
@@ -62,25 +64,26 @@ const browsers = [];
 
 /**
  * Idle browsers. Tests never share one, because Firefox would hide one test's page behind the other's.
- * @type {Record<BrowserName, Browser[]>}
+ * @type {Record<Program, Browser[]>}
  */
-const idle = { chromium: [], firefox: [] };
+const idle = { chromium: [], shell: [], firefox: [] };
 
 after(async () => {
   for (const browser of browsers) await browser.close();
 });
 
 /**
- * A test that `npm run test:long` runs in Chromium, and `npm run test:release` in both browsers at the same time.
+ * A test that `npm run test:long` runs in Chromium's headless shell if that is installed, and otherwise in Chromium.
+ * `npm run test:release` runs it in both full browsers at the same time.
  * @param {string} name  a statement
  * @param {(scene: Scene) => Promise<void>} body
  * @param {Options} [options]
  */
 export function eachBrowser(name, body, options) {
-  if (runsLong()) registerUsual(name, body, options);
+  if (runsLong()) registerUsual(name, body, { needsWindows: isFull(), ...options });
 }
 
-/** The same, but `npm test` runs it. Each part of the page has one. @type {typeof register} */
+/** The same, but `npm test` runs it, in the full Chromium. Each part of the page has one. @type {typeof register} */
 eachBrowser.short = (name, body, options) => {
   if (runsShort()) registerUsual(name, body, options);
 };
@@ -107,22 +110,28 @@ eachBrowser.slow = (name, body, options) => {
  * @param {(scene: Scene) => Promise<void>} body
  * @param {Options} [options]
  */
-function register(name, body, { allowed = [], browsers: names = BROWSER_NAMES, takesMs = 0 } = {}) {
+function register(
+  name,
+  body,
+  { allowed = [], browsers: names = BROWSER_NAMES, takesMs = 0, needsWindows = true } = {},
+) {
   describe(name, { concurrency: names.length }, () => {
     for (const browserName of names) {
-      it(browserName, { timeout: TEST_HANG_MS + takesMs }, ({ signal }) => play(browserName, body, allowed, signal));
+      const program = browserName === 'chromium' && !needsWindows && findHeadlessShell() ? 'shell' : browserName;
+      it(program, { timeout: TEST_HANG_MS + takesMs }, ({ signal }) => play(program, body, allowed, signal));
     }
   });
 }
 
 /**
- * @param {BrowserName} browserName
+ * @param {Program} program
  * @param {(scene: Scene) => Promise<void>} body
  * @param {RegExp[]} allowed
  * @param {AbortSignal} signal  aborted when the test times out
  */
-async function play(browserName, body, allowed, signal) {
-  const browser = idle[browserName].pop() ?? (await started(browserName));
+async function play(program, body, allowed, signal) {
+  const browserName = program === 'shell' ? 'chromium' : program;
+  const browser = idle[program].pop() ?? (await started(browserName, program === 'shell'));
   /** @type {import('puppeteer-core').BrowserContext[]} */
   const contexts = [];
   /** @type {string[]} */
@@ -158,7 +167,7 @@ async function play(browserName, body, allowed, signal) {
     signal.removeEventListener('abort', leave);
     await leave();
     await close();
-    if (browser.connected) idle[browserName].push(browser);
+    if (browser.connected) idle[program].push(browser);
   }
   const unexpected = errors.filter((error) => !allowed.some((pattern) => pattern.test(error)));
   assert.deepEqual(unexpected, [], `errors in the page (${browserName})`);
@@ -202,12 +211,13 @@ function recordToasts() {
   });
 }
 
-/** @param {BrowserName} name */
-async function started(name) {
+/** @param {BrowserName} name @param {boolean} isShell */
+async function started(name, isShell) {
   const browser = await launch(name, {
     // The server sees every request anyway, and Firefox's network events add a fifth to a page's cost.
     networkEnabled: false,
     ...UNWATCHED[name],
+    ...(isShell && { executablePath: findHeadlessShell(), headless: 'shell' }),
   });
   browsers.push(browser);
   return browser;

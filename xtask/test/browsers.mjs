@@ -66,7 +66,7 @@ const CHROMIUM_FLAGS = [
 ];
 
 /** Frames per second of a page that is not timed. Without a GPU, a playing page at 60 keeps a core busy. */
-export const FRAME_RATE = 20;
+export const FRAME_RATE = 10;
 
 /**
  * Options that save CPU time when rendering is neither inspected nor timed.
@@ -131,6 +131,22 @@ export async function ensureBrowsers(names = /** @type {Name[]} */ (BROWSER_NAME
     paths[name] = found(name);
   }
   return paths;
+}
+
+/** Chromium without windows, in which a test takes about 30 % less CPU time. Debian has it, and Ubuntu does not. */
+const HEADLESS_SHELL = 'chromium-headless-shell';
+
+/** The path of the headless shell, unless the user has chosen a Chromium. */
+export function findHeadlessShell() {
+  return process.env[PLACES.chromium.variable] ? undefined : findOnPath([HEADLESS_SHELL]);
+}
+
+/** Installs the headless shell if apt has it. Otherwise its tests run in the full browser. */
+export async function tryInstallingHeadlessShell() {
+  const { status } = await run('apt-cache', ['show', HEADLESS_SHELL], { mode: 'capture' });
+  if (status !== 0 || process.env[PLACES.chromium.variable]) return;
+  const isInstalled = () => findHeadlessShell() !== undefined;
+  await ensureWithApt({ title: 'Chromium’s headless shell', alternatives: [[HEADLESS_SHELL]], isInstalled });
 }
 
 /**
@@ -236,7 +252,7 @@ export function temporaryFolderFor(name) {
  */
 export async function launch(name, options = {}) {
   const { default: puppeteer } = await import('puppeteer-core');
-  const executablePath = found(name);
+  const executablePath = options.executablePath ?? found(name);
   // Puppeteer would create the profile in /tmp, and removes only a profile that it has created.
   const userDataDir = snapOf(executablePath) && temporaryFolderFor(name);
   if (userDataDir) process.once('exit', () => rmSync(userDataDir, { recursive: true, force: true, maxRetries: 5 }));

@@ -8,7 +8,7 @@ import { buildPackage, buildProgram, buildRelease, buildWasm, writeNotices } fro
 import { buildHandbook } from '../docs/handbook.mjs';
 import { WASI_TARGET, ensureNodeModules, ensureRust, ensureTarget, ensureWasmTarget } from '../setup.mjs';
 import { announced, say } from '../shell.mjs';
-import { BROWSER_NAMES, ensureBrowsers } from './browsers.mjs';
+import { BROWSER_NAMES, ensureBrowsers, tryInstallingHeadlessShell } from './browsers.mjs';
 import { ensureGo } from './go.mjs';
 import { AUDIT_VARIABLE, auditProgram, writeNativeFrames } from './native.mjs';
 import { isFull, runsLong } from './tier.mjs';
@@ -40,6 +40,7 @@ export function prepare(wanted) {
     async browsers() {
       const found = await ensureBrowsers(runsLong() ? BROWSER_NAMES : ['chromium']);
       say(`Browsers: ${Object.values(found).join(', ')}`);
+      if (runsLong() && !isFull()) await tryInstallingHeadlessShell();
     },
     // Two parts use Go, and must not both install it. Each reports it if Go is still missing.
     go: () => ready('rust').then(ensureGo),
