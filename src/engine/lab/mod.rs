@@ -275,6 +275,13 @@ pub trait Lab {
         Err(Diagnostic::plain("A trace has only the state table."))
     }
 
+    /// The current frame's table alone. A whole frame also needs the one before it, and going back is a replay.
+    #[doc(hidden)]
+    fn bare_table(&mut self) -> stored::BareTable {
+        let Frame { frame, time_ms, rows, .. } = self.frame(None);
+        stored::BareTable { frame, time_ms: time_ms as u64, rows }
+    }
+
     /// What a [view fingerprint](stored::view_fingerprints) covers in place of the text of a cell with these values.
     #[doc(hidden)]
     fn stored_text(&self, _column: usize, _values: &[String]) -> Option<String> {

@@ -9,6 +9,7 @@ use super::drawings::Drawings;
 use super::key_frames::{FailedAssertion, KeyFrames, failed_assertions};
 use super::listing::{compare, fill_sheet};
 use super::session::{Limits, Progress, Session};
+use super::stored::BareTable;
 use super::words::{explain, mark_word};
 use super::{Caption, Explainer, Found, Job, Lab, MarkLabel, Unit, VERSION, WorkerCommand};
 use super::{caption, frame, messages, node_id, tables};
@@ -327,6 +328,14 @@ impl Lab for SimulatedLab {
 
     fn styled_messages(&mut self, count: usize) -> Vec<(EnvelopeInfo, MessageStyle)> {
         messages::messages(&mut self.session.timeline, count.min(ROWS_MAX))
+    }
+
+    fn bare_table(&mut self) -> BareTable {
+        let timeline = &self.session.timeline;
+        let world = timeline.world();
+        let now = frame::contents(world);
+        let rows = frame::rows::<Erased>(world, &now, &now, &[], None);
+        BareTable { frame: timeline.position().frame, time_ms: world.now_ms(), rows }
     }
 
     fn stored_text(&self, column: usize, values: &[String]) -> Option<String> {

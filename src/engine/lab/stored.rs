@@ -8,12 +8,20 @@ use std::hash::Hasher;
 use siphasher::sip::SipHasher13;
 
 use super::{Diagnostic, Lab};
-use crate::view::Frame;
+use crate::view::Row;
 
 pub use crate::scenario::{DEEDS, RestoredScript, restore_script_with, settings_with};
 
 /// Terminates each hashed text. This byte never occurs in UTF-8.
 const TERMINATOR: u8 = 0xff;
+
+/// The part of a frame that a view fingerprint covers.
+#[doc(hidden)]
+pub struct BareTable {
+    pub(super) frame: usize,
+    pub(super) time_ms: u64,
+    pub(super) rows: Vec<Row>,
+}
 
 /// The fingerprints of some frames of a branch: each covers the time, and every node's name, status and cells in the
 /// columns with these ids. Columns that are added or reordered later do not affect it. The current frame is unchanged.
@@ -35,25 +43,25 @@ pub fn view_fingerprints(
     let shown = lab.status();
     let at = |&number: &usize| {
         lab.seek(number, Some(branch))?;
-        let frame = lab.frame(Some(number));
-        if frame.frame != number {
+        let table = lab.bare_table();
+        if table.frame != number {
             return Err(Diagnostic::plain(format!("The run ends before frame {number}.")));
         }
-        Ok(fingerprint(lab, &frame, &indices))
+        Ok(fingerprint(lab, &table, &indices))
     };
     let fingerprints = frames.iter().map(at).collect();
     lab.seek(shown.frame, Some(shown.branch))?;
     fingerprints
 }
 
-fn fingerprint(lab: &dyn Lab, frame: &Frame, columns: &[usize]) -> u32 {
+fn fingerprint(lab: &dyn Lab, table: &BareTable, columns: &[usize]) -> u32 {
     let mut hasher = SipHasher13::new();
     let mut add = |text: &str| {
         hasher.write(text.as_bytes());
         hasher.write(&[TERMINATOR]);
     };
-    add(&(frame.time_ms as u64).to_string());
-    for row in &frame.rows {
+    add(&table.time_ms.to_string());
+    for row in &table.rows {
         add(&row.name);
         add(row.status);
         for column in columns {
