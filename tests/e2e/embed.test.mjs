@@ -50,6 +50,11 @@ eachBrowser('removing the element ends its workers and timers, and moving it doe
   await ask(page, () => undefined);
   const found = await page.evaluate(async () => {
     const pending = /** @type {any} */ (window).pendingTimers;
+    // A view may put off one piece of work by two frames and a task. A loop or a long timer outlasts that.
+    const settle = async () => {
+      for (let frames = 0; frames < 3; frames += 1) await new Promise(requestAnimationFrame);
+      await new Promise((done) => setTimeout(done));
+    };
     const element = /** @type {any} */ (document.querySelector('#one'));
     const { lab } = element;
     await lab.advance({ untilMs: 1000, eventsMax: 1000 });
@@ -57,12 +62,12 @@ eachBrowser('removing the element ends its workers and timers, and moving it doe
     await element.step(1, { key: false });
     const { frame } = element;
     document.querySelector('#gap')?.before(element);
-    await new Promise((done) => setTimeout(done, 50));
+    await settle();
     const moved = { alive: lab.alive(), isSame: element.lab === lab, frame: element.frame === frame };
     await element.play();
     const playing = pending() > 0;
     element.remove();
-    await new Promise((done) => setTimeout(done, 50));
+    await settle();
     const gone = { alive: lab.alive(), playing, timers: pending() };
     document.querySelector('#gap')?.before(element);
     await element.ready;
