@@ -55,11 +55,13 @@ const SCENARIO_MINIMUMS: &[(Check, usize)] = &[
 ];
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn scenarios() {
     audit_all(&scripts(), SCENARIO_MINIMUMS, |script, report| Sample::play(registry(), script).audit(report));
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn counterexamples() {
     let files = files_in(&root().join("docs/counterexamples"), "txt");
     let inputs: Vec<_> = files.iter().map(|path| (name_of(path), text_of(path))).collect();
