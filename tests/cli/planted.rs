@@ -99,10 +99,12 @@ fn swarm_searches_a_built_in_protocol_too() {
 #[test]
 #[ignore = "slow: searches"]
 fn a_result_without_an_alarm_names_its_limits() {
-    let found = command("correct", LEASE, &format!("find --protocol lease {SHORT}"));
-    assert_eq!(found.status.code(), Some(1), "{}", out(&found));
-    for limit in ["500 states (--states)", "the wide walks at 5,000 moves (--moves)", "3,000 events (--events)"] {
-        assert!(text(&found).contains(limit), "{limit} in {}", out(&found));
+    for (code, protocol) in [(RAFT, "myraft"), (ABD, "abd"), (LEASE, "lease")] {
+        let found = command("correct", code, &format!("find --protocol {protocol} {SHORT}"));
+        assert_eq!(found.status.code(), Some(1), "{}", out(&found));
+        for limit in ["500 states (--states)", "the wide walks at 5,000 moves (--moves)", "3,000 events (--events)"] {
+            assert!(text(&found).contains(limit), "{limit} in {}", out(&found));
+        }
     }
 }
 

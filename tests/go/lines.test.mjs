@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { UNORDERED, UNSHRUNK, check, files, lab, placeOf, student, toy, write } from './student.mjs';
+import { UNORDERED, check, files, lab, placeOf, student, toy, write } from './student.mjs';
 
 const SEARCH = ['--runs', '80'];
 const COPY = 'rf.log = args.Entries';
@@ -13,7 +13,7 @@ test('a change in a helper has its caller, and both have their code', () => {
   const truncates = [COPY, 'rf.setLog(args.Entries[:len(args.Entries)*(1-min(len(rf.log), 1))])'];
   const helper = 'func (rf *Raft) setLog(l []Entry) { rf.log = l }\n';
   const source = toy('raft/raft.go', truncates) + helper;
-  const { failure } = check(write({ ...files(), 'src/raft/raft.go': source }), ...SEARCH, ...UNSHRUNK, '--part', 'log');
+  const { failure } = check(write({ ...files(), 'src/raft/raft.go': source }), ...SEARCH, '--part', 'log');
   assert.ok(failure.hints[0].text.includes(`(raft.go:${END}, called from ${placeOf(COPY)};`), failure.hints[0].text);
   const [own, caller] = failure.code.slice(failure.code.findIndex(({ line }) => line === END));
   assert.match(own.text, new RegExp(`> +${END}  func \\(rf \\*Raft\\) setLog`));
@@ -23,7 +23,7 @@ test('a change in a helper has its caller, and both have their code', () => {
 
 test('a commit index that goes back within a step gets a hint with that line', () => {
   const rewinds = ['rf.covered = index', 'rf.covered, rf.commitIndex = index, index'];
-  const { failure } = check(student(rewinds), ...SEARCH, ...UNSHRUNK);
+  const { failure } = check(student(rewinds), ...SEARCH);
   assert.match(failure.hints[0].text, new RegExp(`lowers commitIndex from \\d+ to \\d+ \\(${placeOf(rewinds[0])}`));
 });
 
@@ -80,7 +80,7 @@ test('--keep-going reports a bug for each line, and says which is gone after a f
   const first = ['rf.commitIndex = rf.covered', '$&; if len(peers) == 5 { panic("five") }'];
   const second = ['reply.Success = true', 'if len(args.Entries) > 2 { panic("more") }'];
   const folder = student(first, second);
-  const search = ['--keep-going', '--part', 'log', '--runs', '16', ...UNSHRUNK];
+  const search = ['--keep-going', '--part', 'log', '--runs', '16'];
   const linesOf = ({ failures }) => failures.map(({ place }) => `${place.file}:${place.line}`);
   const both = check(folder, ...search);
   assert.deepEqual(linesOf(both).sort(), [placeOf(first[0]), placeOf(second[0])]);

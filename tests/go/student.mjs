@@ -58,8 +58,6 @@ export const UNORDERED = ['applyCh <- message', 'go func() { applyCh <- message 
 
 /** Lets shrinking finish, so that its result does not depend on the machine's speed. */
 export const UNHURRIED = ['--shrink-limit', '1h'];
-/** For a test of what the search finds, where shrinking would take most of the time. */
-export const UNSHRUNK = ['--shrink-limit', '0s'];
 
 export function lab(args, options) {
   const limit = args[0] === 'go' && !args.includes('--shrink-limit') ? UNHURRIED : [];
