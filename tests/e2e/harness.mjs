@@ -35,7 +35,7 @@ import { limitFrameRate } from './frame-rate.mjs';
  * @typedef {object} Options
  * @property {RegExp[]} [allowed]  errors that this test provokes on purpose
  * @property {BrowserName[]} [browsers]  restricts the test to these browsers; give the reason in a comment
- * @property {boolean} [needsWindows]  runs it in the full Chromium, and not in the headless shell
+ * @property {boolean} [needsFullBrowser]  runs it in the full Chromium, and not in the headless shell
  * @property {number} [takesMs]  how long it runs on purpose
  */
 
@@ -80,7 +80,7 @@ after(async () => {
  * @param {Options} [options]
  */
 export function eachBrowser(name, body, options) {
-  if (runsLong()) registerUsual(name, body, { needsWindows: isFull(), ...options });
+  if (runsLong()) registerUsual(name, body, { needsFullBrowser: isFull(), ...options });
 }
 
 /** The same, but `npm test` runs it, in the full Chromium. Each part of the page has one. @type {typeof register} */
@@ -113,11 +113,11 @@ eachBrowser.slow = (name, body, options) => {
 function register(
   name,
   body,
-  { allowed = [], browsers: names = BROWSER_NAMES, takesMs = 0, needsWindows = true } = {},
+  { allowed = [], browsers: names = BROWSER_NAMES, takesMs = 0, needsFullBrowser = true } = {},
 ) {
   describe(name, { concurrency: names.length }, () => {
     for (const browserName of names) {
-      const program = browserName === 'chromium' && !needsWindows && findHeadlessShell() ? 'shell' : browserName;
+      const program = browserName === 'chromium' && !needsFullBrowser && findHeadlessShell() ? 'shell' : browserName;
       it(program, { timeout: TEST_HANG_MS + takesMs }, ({ signal }) => play(program, body, allowed, signal));
     }
   });

@@ -133,7 +133,7 @@ export async function ensureBrowsers(names = /** @type {Name[]} */ (BROWSER_NAME
   return paths;
 }
 
-/** Chromium without windows, in which a test takes about 30 % less CPU time. Debian has it, and Ubuntu does not. */
+/** Chromium without windows, in which a test takes about 30 % less CPU time. Debian has a package. */
 const HEADLESS_SHELL = 'chromium-headless-shell';
 
 /** The path of the headless shell, unless the user has chosen a Chromium. */
