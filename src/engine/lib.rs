@@ -12,7 +12,12 @@ use consensus_lab_history as history;
 use consensus_lab_sim::{network, schedule, timeline, world};
 use consensus_lab_trace as trace;
 
+mod checker;
+mod explanation;
+mod figure;
 pub mod lab;
 pub mod scenario;
+mod swarm;
 #[cfg(test)]
 mod testing;
+mod timed;

@@ -9,16 +9,16 @@ use crate::view::{Phrase, Tense, Voice, count_of, list_of, say};
 use crate::world::{Action, CLOCK_NOMINAL, CrashCause, Step, World};
 
 /// The maximum number of characters of a message's content or a request that a sentence quotes.
-pub(super) const CONTENT_CHARS_MAX: usize = 120;
+pub(crate) const CONTENT_CHARS_MAX: usize = 120;
 
 /// The groups of a partition are named in a cluster of up to this many nodes.
 const NAMED_NODES_MAX: usize = 9;
 
 /// A phrase and the node that its `@` stands for, if it has one.
-pub(super) type Description = (Option<NodeId>, Phrase);
+pub(crate) type Description = (Option<NodeId>, Phrase);
 
 /// Describes what a step did. `world` is the world after it.
-pub(super) fn describe_step<P: Presentation>(step: &Step<P>, world: &World<P>) -> Description {
+pub(crate) fn describe_step<P: Presentation>(step: &Step<P>, world: &World<P>) -> Description {
     let roster = &**world.roster();
     let lost = step.lost.first().filter(|_| step.node.is_none());
     let about = |template, detail: &str| match &step.envelope {
@@ -52,7 +52,7 @@ pub(super) fn describe_step<P: Presentation>(step: &Step<P>, world: &World<P>) -
 }
 
 /// Describes an action without its step, and so without the message that it is about. `roster` must have its nodes.
-pub(super) fn describe_action<P: Presentation>(action: &Action<P>, world: &World<P>, roster: &Roster) -> Description {
+pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World<P>, roster: &Roster) -> Description {
     let by = |node: &NodeId, phrase| (Some(*node), phrase);
     let title =
         |cards: Vec<ParamInfo>, id: &str| cards.iter().find(|card| card.id == id).map_or("?", |card| card.title);
@@ -224,13 +224,13 @@ fn describe_settings<P: Presentation>(settings: &[Action<P>], world: &World<P>, 
 }
 
 /// Describes the loss of a message.
-pub(super) fn describe_loss<P: Presentation>(envelope: &Envelope<P::Message>, cause: Cause) -> Phrase {
+pub(crate) fn describe_loss<P: Presentation>(envelope: &Envelope<P::Message>, cause: Cause) -> Phrase {
     let template =
         if cause == Cause::Chance { "$0 from $1 to $2 ^be lost at random" } else { "$0 from $1 to $2 ^be lost: $3" };
     say(template, &[&envelope_kind::<P>(envelope), &envelope.from, &envelope.to, &cause.to_string()])
 }
 
-pub(super) fn request_text<P: Presentation>(request: &P::Request, roster: &Roster) -> String {
+pub(crate) fn request_text<P: Presentation>(request: &P::Request, roster: &Roster) -> String {
     beginning(&P::write_request(request, roster), CONTENT_CHARS_MAX)
 }
 

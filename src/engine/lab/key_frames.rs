@@ -39,7 +39,7 @@ pub struct MarkLabel {
 
 /// An assertion of the script that fails.
 #[derive(Clone, Debug)]
-pub(super) struct FailedAssertion {
+pub(crate) struct FailedAssertion {
     pub frame: usize,
     pub expectation: Expectation,
     /// What was found instead.
@@ -93,7 +93,7 @@ impl FailedAssertion {
 
 /// The failed assertions worth reporting, sorted by frame, and the gravest first within one. An assertion is about the
 /// script's own run, so one that fails after a manual action is omitted.
-pub(super) fn failed_assertions(
+pub(crate) fn failed_assertions(
     script: &str,
     scenario: &Scenario,
     outcome: &Outcome,
@@ -151,7 +151,7 @@ pub(super) fn failed_assertions(
 
 /// The key frames of a timeline's branch, with the assertions that fail on it.
 #[derive(Clone, Copy)]
-pub(super) struct KeyFrames<'a> {
+pub(crate) struct KeyFrames<'a> {
     pub timeline: &'a Timeline<Erased>,
     pub failed: &'a [FailedAssertion],
 }

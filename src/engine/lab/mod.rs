@@ -2,23 +2,19 @@
 //!
 //! It accepts scripts, action lines, seeks and replies from remote nodes, and returns the types of [`crate::view`].
 
-mod actions;
+pub(crate) mod actions;
 mod active_faults;
 mod branch_progress;
-mod caption;
-pub mod checker;
+pub(crate) mod caption;
 mod clients;
 #[cfg(any(test, not(clippy)))]
 mod compat;
 mod difference;
 mod drawings;
-mod explanation;
-mod fault_kinds;
-pub mod figure;
 pub mod frame;
 pub mod itf;
 mod job;
-mod key_frames;
+pub(crate) mod key_frames;
 pub mod listing;
 mod messages;
 mod moment;
@@ -28,13 +24,11 @@ mod remote_calls;
 mod session;
 #[cfg(all(test, feature = "typescript"))]
 mod shapes;
-mod simulated;
+pub(crate) mod simulated;
 pub mod slice;
 pub mod stored;
-pub mod swarm;
 mod tables;
 mod task;
-mod timing_note;
 mod trace_lab;
 mod trace_search;
 pub mod transcript;
@@ -51,17 +45,17 @@ use crate::view::{Choice, EnvelopeInfo, Frame, Grid, KeyMoment, LabStatus, Listi
 
 #[doc(hidden)]
 pub use crate::check::shrink;
+#[doc(hidden)]
+pub use crate::explanation::RequestWitness;
+#[doc(hidden)]
+pub use crate::explanation::statement as chain_statement;
+#[doc(hidden)]
+pub use crate::explanation::{ChainEvent, Explainer, Explanation};
 pub use crate::remote::{BATCH_BYTES_MAX, Host, RemoteError};
 pub use crate::scenario::{Completion, Diagnostic, complete_with};
 pub use caption::Caption;
 #[doc(hidden)]
 pub use caption::statement as caption_statement;
-#[doc(hidden)]
-pub use explanation::RequestWitness;
-#[doc(hidden)]
-pub use explanation::statement as chain_statement;
-#[doc(hidden)]
-pub use explanation::{ChainEvent, Explainer, Explanation};
 pub use job::{Difference, Found, Job};
 pub use key_frames::MarkLabel;
 pub use moment::{BareNumber, Moment};
@@ -72,6 +66,21 @@ pub use session::{Limits, Progress};
 #[doc(hidden)]
 #[cfg(any(test, not(clippy)))]
 pub use compat::*;
+
+/// The checker without type parameters: a search for a counterexample, the alternatives at a frame, or what nodes know.
+pub mod checker {
+    pub use crate::checker::*;
+}
+
+/// Static figures of a run.
+pub mod figure {
+    pub use crate::figure::*;
+}
+
+/// The random driver: it turns a seed into a script, plays the script, and shrinks it if it fails.
+pub mod swarm {
+    pub use crate::swarm::*;
+}
 
 /// The version of the core. Frames of different versions are not compared.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");

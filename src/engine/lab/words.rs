@@ -42,7 +42,7 @@ pub fn mark_words<P: Exhibit>(key: &Key, line: Option<&str>, roster: &Roster) ->
     describe_mark(&ProtocolInfo::of::<P>(), key, line, roster)
 }
 
-pub(super) fn describe_mark(info: &ProtocolInfo, key: &Key, line: Option<&str>, roster: &Roster) -> String {
+pub(crate) fn describe_mark(info: &ProtocolInfo, key: &Key, line: Option<&str>, roster: &Roster) -> String {
     let who = key.node.map(|node| roster.name(node));
     let title = |property: usize| info.properties.get(property).map_or("?", |property| property.title);
     match (key.kind, line, who) {

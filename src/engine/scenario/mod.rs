@@ -84,7 +84,7 @@ mod vocabulary;
 mod watch;
 mod write_script;
 
-pub use crate::lab::checker::explorer::sweep::{NetworkFault, Trial};
+pub use crate::checker::explorer::sweep::{NetworkFault, Trial};
 pub use act::{envelope_kind, read_line, trap_words, write_action, write_envelope};
 pub use check_lines::{CheckLines, Shortest, read_asked_with};
 pub use completion::Completion;

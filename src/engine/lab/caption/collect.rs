@@ -133,12 +133,7 @@ fn silent_payload(step: &Step<Erased>) -> Option<Phrase> {
 }
 
 /// The answer to a client. `None` if it only confirms a request that the step's notes have acknowledged.
-pub(in crate::lab) fn reply_phrase(
-    request: &Value,
-    answer: &Answer,
-    is_acknowledged: bool,
-    roster: &Roster,
-) -> Option<Phrase> {
+pub(crate) fn reply_phrase(request: &Value, answer: &Answer, is_acknowledged: bool, roster: &Roster) -> Option<Phrase> {
     let (asked, is_read) = (request_text::<Erased>(request, roster), Erased::is_read(request));
     let text = beginning(answer.text().trim_end_matches('.'), CONTENT_CHARS_MAX);
     let template = match answer.kind() {

@@ -263,7 +263,7 @@ fn date(time: Time, opening: String) -> String {
 }
 
 /// A time as the page's clock shows it: "4.12 s", "2 min 03.5 s".
-pub(in crate::lab) fn clock(time_ms: u64) -> String {
+pub(crate) fn clock(time_ms: u64) -> String {
     match time_ms {
         0..60_000 => format!("{}.{:02} s", (time_ms + 5) / 1_000, (time_ms + 5) % 1_000 / 10),
         _ => format!("{} min {:02}.{} s", time_ms / 60_000, time_ms % 60_000 / 1_000, time_ms % 1_000 / 100),

@@ -29,9 +29,9 @@ use crate::node::{Importance, NodeId, Roster};
 use crate::timeline::Timeline;
 use crate::view::{Arg, Phrase, Tense, Voice, say};
 
-pub(super) use collect::reply_phrase;
-pub(super) use english::clock;
-pub(super) use recorded::of_recording;
+pub(crate) use collect::reply_phrase;
+pub(crate) use english::clock;
+pub(crate) use recorded::of_recording;
 
 /// The maximum number of steps to replay, counted from the end. Earlier steps contribute only their key frames.
 const STEPS_MAX: usize = 300;
@@ -42,8 +42,8 @@ const LABEL_WORDS_MAX: usize = 4;
 const LABEL_CHARS_MAX: usize = 32;
 
 /// The templates of a sentence that a protocol wrote itself, with and without the node's name at its start.
-pub(super) const QUOTED_OF_NODE: &str = "@$0";
-pub(super) const QUOTED: &str = "$0$1";
+pub(crate) const QUOTED_OF_NODE: &str = "@$0";
+pub(crate) const QUOTED: &str = "$0$1";
 
 /// What happened between two frames.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
@@ -144,7 +144,7 @@ enum Origin {
 }
 
 /// The caption of a frame of the timeline's branch. The timeline is left at that frame.
-pub(super) fn of_run(
+pub(crate) fn of_run(
     timeline: &mut Timeline<Erased>,
     failed: &[FailedAssertion],
     since: usize,
@@ -174,7 +174,7 @@ pub(super) fn of_run(
 
 /// Phrases of one moment as sentences in the present tense, after `opening`. All are told, in their order, and
 /// neighbours of one kind share a clause.
-pub(super) fn sentences_of(described: Vec<Description>, opening: &str, roster: &Roster) -> String {
+pub(crate) fn sentences_of(described: Vec<Description>, opening: &str, roster: &Roster) -> String {
     let mut found = collect::Found::default();
     for description in described {
         let item = found.add(description, Source::Input, Importance::Key);
@@ -201,7 +201,7 @@ pub(super) fn sentences_of(described: Vec<Description>, opening: &str, roster: &
 }
 
 /// The protocol's phrase for a note, or else its sentence as a quotation.
-pub(super) fn phrase_of(note: &Value, node: NodeId, state: Option<&Memory>, roster: &Roster) -> Phrase {
+pub(crate) fn phrase_of(note: &Value, node: NodeId, state: Option<&Memory>, roster: &Roster) -> Phrase {
     Erased::narrate(note, state, roster).unwrap_or_else(|| {
         let sentence = beginning(Erased::explain(note, node, roster).trim_end_matches('.'), HEADLINE_CHARS_MAX);
         match sentence.strip_prefix(roster.name(node)).filter(|rest| rest.starts_with([' ', ':'])) {
@@ -212,7 +212,7 @@ pub(super) fn phrase_of(note: &Value, node: NodeId, state: Option<&Memory>, rost
 }
 
 /// The phrase's label, or else the first words of its event. Lists of nodes are replaced by their count.
-pub(super) fn label_of(phrase: &Phrase, subjects: &[NodeId], roster: &Roster) -> String {
+pub(crate) fn label_of(phrase: &Phrase, subjects: &[NodeId], roster: &Roster) -> String {
     let template = if phrase.label.is_empty() { phrase.parts()[0] } else { phrase.label };
     let mut template = template.to_owned();
     let mut count = |mark: &str, nodes: &[NodeId]| {
@@ -230,7 +230,7 @@ pub(super) fn label_of(phrase: &Phrase, subjects: &[NodeId], roster: &Roster) ->
 }
 
 /// The first words of a text, as a label.
-pub(super) fn shorten(text: &str) -> String {
+pub(crate) fn shorten(text: &str) -> String {
     const DANGLING: [&str; 13] =
         ["a", "an", "the", "to", "of", "for", "from", "and", "in", "at", "with", "now", "becomes"];
     let clause = text.split_once("; ").map_or(text, |(first, _)| first);

@@ -8,7 +8,7 @@ use crate::view::StoryLine;
 const NARRATED_MAX: usize = 3;
 
 /// Builds a caption using only the methods that every [`Lab`] has. The current frame is unchanged.
-pub(in crate::lab) fn of_recording<L: Lab + ?Sized>(lab: &mut L, since: usize, frame: usize) -> Caption {
+pub(crate) fn of_recording<L: Lab + ?Sized>(lab: &mut L, since: usize, frame: usize) -> Caption {
     let shown = lab.neighbour(0, Unit::All);
     let frame = frame.min(lab.neighbour(i64::MAX, Unit::All));
     let since = since.min(frame.saturating_sub(1));

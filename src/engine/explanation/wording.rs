@@ -1,8 +1,5 @@
 //! Writes the English of an explanation from its [`Statements`]. Nothing is chosen or counted here.
 
-use super::super::actions::Description;
-use super::super::caption::{clock, sentences_of};
-use super::super::words::{beginning, envelope_words};
 use super::acts::{fault_noun, is_bare};
 use super::failure::Failure;
 use super::phrases::{negated, of_acts, shown_change};
@@ -11,6 +8,9 @@ use super::statement::{Act, Difference, Line, Needs, Remark, Statements, StepFac
 use super::{ChainEvent, Explanation};
 use crate::collections::sort_by_key;
 use crate::erased::Erased;
+use crate::lab::actions::Description;
+use crate::lab::caption::{clock, sentences_of};
+use crate::lab::words::{beginning, envelope_words};
 use crate::model::Presentation;
 use crate::network::Cause;
 use crate::node::NodeId;

@@ -1,12 +1,12 @@
 //! The phrases of [`Act`]s, and their negations.
 
-use super::super::actions::{Description, describe_step, request_text};
-use super::super::caption::{phrase_of, reply_phrase};
 use super::failure::Failure;
 use super::record::Record;
 use super::statement::{Act, Field};
 use crate::collections::sort_by_key;
 use crate::erased::Erased;
+use crate::lab::actions::{Description, describe_step, request_text};
+use crate::lab::caption::{phrase_of, reply_phrase};
 use crate::model::Presentation;
 use crate::node::NodeId;
 use crate::view::{Content, Phrase, Tense, Voice, list_of, say};

@@ -1,10 +1,10 @@
 //! What a seed of the recovery test draws: the cluster, its network and the faults, within the protocol's fault model.
 
-use super::super::template::{chance, expand, pick};
 use super::super::{Swarm, head, line, node_name, targets};
-use crate::lab::fault_kinds;
 use crate::network::SimRng;
 use crate::system_model::{FaultKind, Part};
+use crate::timed::fault_kinds;
+use crate::timed::template::{chance, expand, pick};
 
 const NODES_MIN: u8 = 3;
 const NODES_MAX: u8 = 7;

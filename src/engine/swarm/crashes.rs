@@ -1,9 +1,9 @@
 //! Crashes for a protocol whose restarted nodes stay faulty for a while. A `chaos` line counts a node as up once it has
 //! restarted, so at a fast pace it soon leaves a majority recovering, and the rest of the run tests nothing.
 
-use super::template::pick;
 use super::{Plan, draw_nodes};
 use crate::network::SimRng;
+use crate::timed::template::pick;
 
 /// The longest time for which a node stays down, and for which all stay up.
 const DOWN_MS_MAX: u64 = 100;

@@ -20,12 +20,12 @@ use super::start_point::{StartPoint, Violation};
 use crate::check::{RandomSearch, Scope};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
-use crate::lab::fault_kinds;
-use crate::lab::swarm::draw_request;
 use crate::model::Presentation;
 use crate::network::SimRng;
 use crate::node::Roster;
+use crate::swarm::draw_request;
 use crate::system_model::FaultSet;
+use crate::timed::fault_kinds;
 
 const SLICE_MOVES: u64 = 200;
 /// One slice in this many goes to the start states after the first.

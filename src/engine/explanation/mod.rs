@@ -44,12 +44,12 @@ use std::task::{Context, Poll, Waker};
 
 use serde::Serialize;
 
-use super::caption::clock;
-use super::key_frames::KeyFrames;
-use super::simulated::Open;
-use super::{Limits, Progress};
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
+use crate::lab::caption::clock;
+use crate::lab::key_frames::KeyFrames;
+use crate::lab::simulated::Open;
+use crate::lab::{Limits, Progress};
 use crate::scenario::Scenario;
 use crate::timeline::Timeline;
 use chain::Findings;

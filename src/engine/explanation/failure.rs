@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use super::super::key_frames::{FailedAssertion, KeyFrames};
 use super::Explanation;
 use crate::erased::Erased;
 use crate::info::{PropertyInfo, PropertyKind, ProtocolInfo};
+use crate::lab::key_frames::{FailedAssertion, KeyFrames};
 use crate::model::{Model, Presentation};
 use crate::node::{Finding, NodeId, Roster};
 use crate::scenario::{Amount, Claim, Expectation, Scenario, When, offending_cells};

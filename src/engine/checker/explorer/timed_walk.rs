@@ -8,10 +8,10 @@
 
 use super::faults::Faults;
 use super::player::Player;
-use crate::lab::fault_kinds::{HEAL, REBOOT, REQUEST, TIMEOUT, WIPE};
-use crate::lab::swarm::template::{chance, pick};
 use crate::network::{DELAY_MS_MAX, EnvelopeId, SimRng};
 use crate::node::NodeId;
+use crate::timed::fault_kinds::{HEAL, REBOOT, REQUEST, TIMEOUT, WIPE};
+use crate::timed::template::{chance, pick};
 use crate::world::Action;
 
 /// The lengths of walks, in moves, and the events after which one ends early. Many short walks find more than a few

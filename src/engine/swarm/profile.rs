@@ -1,7 +1,7 @@
 //! Named fault profiles: what the network and the machines do to a cluster during a random run.
 
-use super::template::{chance, expand};
 use crate::network::SimRng;
+use crate::timed::template::{chance, expand};
 
 /// The network, the faults and the load of a random run. The texts are templates as in a
 /// [`Workload`](crate::view::Workload), in which `{size}` is the number of nodes and `{minority}` less than half of it.

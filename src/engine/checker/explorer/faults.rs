@@ -5,14 +5,14 @@ use super::player::Player;
 use crate::collections::SortedSet;
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
-use crate::lab::fault_kinds::{self, COMMAND, Kind, REQUEST};
-use crate::lab::swarm::targets::redirected;
-use crate::lab::swarm::template::{chance, expand, pick};
-use crate::lab::swarm::{actions_of, request_values};
 use crate::model::{Model, Presentation};
 use crate::network::SimRng;
 use crate::node::{NodeId, write_duration_ms};
 use crate::scenario::{envelope_kind, write_envelope};
+use crate::swarm::{actions_of, request_values};
+use crate::timed::fault_kinds::{self, COMMAND, Kind, REQUEST};
+use crate::timed::targets::redirected;
+use crate::timed::template::{chance, expand, pick};
 use crate::world::Status;
 
 /// The faults and requests that runs of one protocol may have.

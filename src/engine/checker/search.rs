@@ -19,14 +19,14 @@ use super::shares::{Shares, Strategy};
 use super::start_point::StartPoint;
 use super::start_search::{Effort, StartSearch, merges_states, narrow, step_cost};
 use super::status::{Ending, SearchStatus};
+use super::timing_note;
 use super::wide::Wide;
 use crate::check::Tuning;
 use crate::info::{PropertyKind, ProtocolInfo};
-use crate::lab::fault_kinds::depends_on_time;
-use crate::lab::timing_note;
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultSet;
+use crate::timed::fault_kinds::depends_on_time;
 
 /// The events that the explorer plays in a slice: few while the systematic strategies are likely to succeed, and many
 /// after `SYSTEMATIC_SLICES`. They find nearly all of their counterexamples for the built-in protocols by then.

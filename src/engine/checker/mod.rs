@@ -25,6 +25,7 @@ mod start_search;
 mod status;
 #[cfg(test)]
 mod tests;
+pub(crate) mod timing_note;
 mod wide;
 
 pub use alternatives::{Alternative, AlternativeList, Alternatives};

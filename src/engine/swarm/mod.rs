@@ -1,6 +1,6 @@
 //! The random driver: it turns a seed into a script, plays the script, and shrinks it if it fails.
 //!
-//! Everything here works on the text of scripts and on [`Lab`](super::Lab), so it is compiled once and serves every
+//! Everything here works on the text of scripts and on [`Lab`](crate::lab::Lab), so it is compiled once and serves every
 //! protocol. A [`Workload`] describes the clients, a [`Profile`] the network and the machines, and the faults
 //! themselves are drawn by the script's `chaos` line. The same seed gives the same script on every platform.
 
@@ -10,29 +10,28 @@ mod profile;
 mod recovery;
 mod searched;
 mod shrink;
-pub(super) mod targets;
-pub(super) mod template;
 mod variation;
 
 use consensus_lab_api::loaded::WorkloadVariant;
 
 use crate::info::{PropertyInfo, PropertyKind, ProtocolInfo};
-use crate::lab::fault_kinds;
 use crate::module::{Module, Transport};
 use crate::network::SimRng;
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultKind;
+use crate::timed::fault_kinds;
 use crate::view::Workload;
 
 #[doc(hidden)]
-pub use super::timing_note::timing_note;
+pub use crate::checker::timing_note::timing_note;
+use crate::timed::targets;
+use crate::timed::template::{chance, expand, pick};
 pub use play::{Report, Violation, run};
 pub use profile::Profile;
 #[doc(hidden)]
 pub use recovery::Recovery;
 pub use shrink::{shrink, shrink_by};
-use template::{chance, expand, pick};
 pub use variation::vary;
 
 /// Marks a line that the shrinker must keep: without it, a liveness failure would not be the protocol's fault.

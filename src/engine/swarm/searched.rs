@@ -2,8 +2,8 @@
 //! its messages seldom outlive an election, so by itself it misses most bugs that need a rare order of events.
 
 use super::{Profile, Swarm, head, line, node_name};
+use crate::checker::{Query, Search};
 use crate::info::PropertyKind;
-use crate::lab::checker::{Query, Search};
 use crate::module::Transport;
 use crate::registry::Registry;
 

@@ -2,12 +2,12 @@
 
 use super::play::open;
 use super::shrink::{is_body, joined};
-use super::template::{chance, pick};
 use super::{Profile, line};
 use crate::lab::Diagnostic;
 use crate::network::SimRng;
 use crate::node::read_duration_ms;
 use crate::registry::Registry;
+use crate::timed::template::{chance, pick};
 
 /// The faults that half of the variations get.
 const LIGHT: Profile = Profile {

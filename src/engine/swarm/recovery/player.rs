@@ -1,12 +1,10 @@
 //! Plays a plan of the recovery test, judges it, and writes the script that replays it.
 
-use super::super::template::{chance, expand, pick};
 use super::super::{READY_MS, Swarm, Violation, draw_nodes, draw_request, line, targets};
 use super::Recovery;
 use super::plan::{Act, Move, Plan};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
-use crate::lab::fault_kinds;
 use crate::model::{Model, Presentation};
 use crate::network::SimRng;
 use crate::node::{Finding, NodeId, write_duration_ms};
@@ -14,6 +12,8 @@ use crate::registry::Registry;
 use crate::scenario::coverage::Coverage;
 use crate::scenario::stepper::Stepper;
 use crate::scenario::{Condition, Diagnostic, config_warnings, read_with};
+use crate::timed::fault_kinds;
+use crate::timed::template::{chance, expand, pick};
 use crate::timeline::FRAMES_MAX;
 use crate::view::Proof;
 use crate::world::{Action, World};

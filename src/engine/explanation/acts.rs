@@ -2,12 +2,12 @@
 
 use std::cmp::Reverse;
 
-use super::super::caption::phrase_of;
 use super::failure::Failure;
 use super::record::{Change, Kind, Record};
 use super::statement::{Act, Difference, StepFacts};
 use crate::collections::sort_by_key;
 use crate::erased::{Erased, Value};
+use crate::lab::caption::phrase_of;
 use crate::model::{Model, Presentation};
 use crate::network::Treatment;
 use crate::node::{AnswerKind, Importance, NodeId};

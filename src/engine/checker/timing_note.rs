@@ -1,9 +1,9 @@
 //! The sentence of a report that says what a counterexample does to timers and clocks.
 
-use super::fault_kinds::drift_percent;
 use crate::info::ProtocolInfo;
 use crate::registry::Registry;
 use crate::scenario::read_with;
+use crate::timed::fault_kinds::drift_percent;
 
 /// The actions that take a timer out of step with real time, each with what it does.
 const UNTIMELY: [(&str, &str); 4] = [

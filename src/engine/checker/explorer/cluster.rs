@@ -6,14 +6,14 @@ use std::rc::Rc;
 use super::super::start_point::StartPoint;
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
-use crate::lab::fault_kinds::declared_sizes;
-use crate::lab::swarm::template::{chance, expand, pick};
-use crate::lab::swarm::{head, line};
 use crate::module::Module;
 use crate::network::SimRng;
 use crate::node::{read_duration_ms, write_duration_ms};
 use crate::scenario::Fix;
+use crate::swarm::{head, line};
 use crate::system_model::FaultKind;
+use crate::timed::fault_kinds::declared_sizes;
+use crate::timed::template::{chance, expand, pick};
 
 pub const NAMES: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
 /// The largest generated cluster. It leaves one name out, so that a newcomer can have the smallest.

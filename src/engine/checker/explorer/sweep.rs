@@ -5,13 +5,14 @@
 use super::super::{SearchConfig, start_point::StartPoint};
 use super::{Faults, Player, Scheduler, cluster::NAMES};
 use crate::info::PropertyKind;
-use crate::lab::fault_kinds::{BLACKOUT, CUT, declared_sizes, tolerated_network};
-use crate::lab::swarm::{draw_request, head, line, targets::receivers, template::expand};
 use crate::module::Module;
 use crate::network::SimRng;
 use crate::node::write_duration_ms;
 use crate::registry::Registry;
 use crate::scenario::{Diagnostic, Measured, measure, read_with};
+use crate::swarm::{draw_request, head, line};
+use crate::timed::fault_kinds::{BLACKOUT, CUT, declared_sizes, tolerated_network};
+use crate::timed::{targets::receivers, template::expand};
 
 const NODES_MAX: u64 = 5;
 /// The earliest time at which links are cut. The cluster has formed by then.

@@ -20,10 +20,10 @@
 
 use super::faults::Faults;
 use super::player::Player;
-use crate::lab::fault_kinds::{FILTER, HEAL, REQUEST, TIMEOUT};
-use crate::lab::swarm::template::{chance, pick};
 use crate::network::{EnvelopeId, SimRng};
 use crate::node::NodeId;
+use crate::timed::fault_kinds::{FILTER, HEAL, REQUEST, TIMEOUT};
+use crate::timed::template::{chance, pick};
 
 use crate::world::Action;
 
