@@ -130,6 +130,18 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
         None
     }
 
+    /// The id of the property that checks those operations.
+    #[doc(hidden)]
+    fn client_property(&self) -> Option<&'static str> {
+        None
+    }
+
+    /// Whether that property compares the answer to this request with the model's.
+    #[doc(hidden)]
+    fn judges_answer(&self, _request: &str) -> bool {
+        false
+    }
+
     /// The configurations that random runs try besides that of its workload.
     #[doc(hidden)]
     fn workload_variants(&self) -> Vec<WorkloadVariant> {

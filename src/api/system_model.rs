@@ -54,7 +54,7 @@ impl FaultKind {
 }
 
 /// A set of kinds of faults.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct FaultSet(u16);
 
 impl FaultSet {

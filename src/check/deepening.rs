@@ -6,6 +6,7 @@
 //! the scope that the counterexample uses is searched first.
 
 use super::event_search::EventSearch;
+use super::intern::Requests;
 use super::question::Question;
 use super::replay::Witness;
 use super::requests::RequestRows;
@@ -160,6 +161,12 @@ impl<P: Model> DeepeningSearch<P> {
     #[doc(hidden)]
     pub fn has_news(&self) -> bool {
         self.search.space.interner.has_news
+    }
+
+    /// The distinct requests that nodes have got so far, and those that they have answered as done.
+    #[doc(hidden)]
+    pub fn client_traffic(&self) -> (&Requests<P>, &Requests<P>) {
+        (&self.search.space.interner.asked, &self.search.space.interner.done)
     }
 
     /// Whether it has seen a running timer that it may fire early.

@@ -55,6 +55,9 @@ struct Observation<P: Model> {
     measured: Vec<u64>,
 }
 
+/// Requests, each with its node.
+pub type Requests<P> = Vec<(NodeId, <P as Model>::Request)>;
+
 pub(super) struct Interner<P: Model> {
     pub tables: Tables,
     pub machines: Vec<InternedMachine<P>>,
@@ -68,6 +71,9 @@ pub(super) struct Interner<P: Model> {
     pub coverage: Coverage,
     /// Whether any step has changed what the invariants see of a running node, or has carried out a request.
     pub has_news: bool,
+    /// The distinct requests that nodes have got, and those that they have answered as done.
+    pub asked: Requests<P>,
+    pub done: Requests<P>,
     /// Whether any machine has had a running timer that may be fired, and one that only time fires.
     pub has_free_timers: bool,
     pub has_timed_timers: bool,
@@ -100,6 +106,8 @@ impl<P: Model> Interner<P> {
             observations: Vec::new(),
             coverage: Coverage::default(),
             has_news: false,
+            asked: Vec::new(),
+            done: Vec::new(),
             has_free_timers: false,
             has_timed_timers: false,
             tried: FaultSet::NONE,
@@ -362,6 +370,17 @@ impl<P: Model> Interner<P> {
             Some(Event::Request(request)) => Some(request),
             _ => None,
         };
+        let remember = |all: &mut Requests<P>, request: &P::Request| {
+            if !all.iter().any(|known| known.0 == node && known.1 == *request) {
+                all.push((node, request.clone()));
+            }
+        };
+        if let Some(request) = &request {
+            remember(&mut self.asked, request);
+        }
+        for (request, _) in step.replies.iter().filter(|(_, answer)| matches!(answer, Answer::Done(_))) {
+            remember(&mut self.done, request);
+        }
         let [before, after] = [cause.machine, machine].map(|id| self.tables.machines[id as usize]);
         // The two fingerprints of a machine differ only if the protocol declares what its observer sees.
         let looks_the_same = before.observed == after.observed && after.observed != after.fingerprint;

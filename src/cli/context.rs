@@ -61,19 +61,6 @@ impl Context {
         }
     }
 
-    /// Whether clients can ask a protocol anything, not counting the requests of its transport.
-    pub fn takes_requests(&self, module: &Module) -> bool {
-        self.registry.info(module.protocol).is_some_and(|info| !info.requests.is_empty())
-    }
-
-    /// Whether a protocol has a property of its own that `is_checked` accepts. Those of the lab and of the sockets hold
-    /// whatever it does.
-    pub fn has_own_property(&self, module: &Module, is_checked: impl Fn(&str) -> bool) -> bool {
-        let Some(info) = self.registry.info(module.protocol) else { return true };
-        let is_the_labs = |id: &str| info.loaded.is_some() && info.workload.robust_properties.contains(&id);
-        info.properties.iter().any(|property| !is_the_labs(property.id) && is_checked(property.id))
-    }
-
     /// The summary and the rules of a [selected](Self::select) module.
     pub fn setup(&self, module: &Module) -> Result<Setup, CallError> {
         let card = self.registry.card(module.key).expect("the module comes from this context");

@@ -3,17 +3,18 @@
 use std::io::Write;
 use std::path::PathBuf;
 
-use consensus_lab_check::{Budget, Conclusion, Coverage, Tuning, slice_size};
+use consensus_lab_check::{Budget, Coverage, Tuning, slice_size};
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::lab::checker::{
-    Bounds, Ending, Injection, Report, Sampling, Search, SearchConfig, StartState, scope, search,
+    Bounds, Ending, Injection, Report, Sampling, Search, SearchConfig, StartState, outcome_of, scope, search,
 };
+use consensus_lab_engine::lab::swarm::{Outcome, Tally};
 use consensus_lab_engine::scenario::{CheckLines, Diagnostic, Shortest};
 use serde::Serialize;
 
 use super::files::{find_files, read_only_script, read_script};
 use super::output_file::OutputOption;
-use super::report::{JSON_VERSION, to_json, total_json};
+use super::report::{JSON_VERSION, label, to_json, total_json};
 use super::search_options::{SearchOptions, TuningOptions};
 use super::supervisor::{Stop, Supervisor};
 use super::system::shown;
@@ -98,15 +99,15 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
     let help = |lane, send: &dyn Fn(String) -> bool| {
         let Ok(mut search) = start() else { return };
         search.set_lane(lane);
-        while !search.advance() && send(search.lane_report()) {}
-        send(search.lane_report());
+        while !search.advance() && send(to_json(&search.lane_report())) {}
+        send(to_json(&search.lane_report()));
         std::mem::forget(search);
     };
     let stopped = lanes::run(count, &help, |receive| {
         supervisor.finish_search("Searching", &mut search, |search| {
             for lane in 1..count {
-                while let Some(report) = receive(lane, false) {
-                    search.merge_lane(lane, &report);
+                while let Some(report) = receive(lane, false).and_then(|text| serde_json::from_str(&text).ok()) {
+                    search.merge_lane(lane, report);
                 }
             }
             search.advance()
@@ -175,40 +176,36 @@ fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Status,
         return Err(CallError::Usage("There is no .txt file to check.".to_owned()));
     }
     let mut done = Status::Passed;
-    let mut passed = 0;
+    let mut tally = Tally::default();
     // Signals are caught only after reading, so that Ctrl-C ends a wait for the standard input.
     let texts: Vec<_> = files.iter().map(|path| (path, read_script(path))).collect();
     let supervisor = Supervisor::new(check.time_limit_ms)?;
     for (path, text) in texts {
         let file = shown(path);
         let checked = text.and_then(|text| check_one(cx, &text, &file, check.tuning.get(), &supervisor));
-        let (status, report, stopped) = checked.unwrap_or_else(|diagnostic| {
+        let (outcome, report, stopped) = checked.unwrap_or_else(|diagnostic| {
             let mut report = Report::default();
             report.summary = diagnostic.to_string();
-            (Status::Invalid, report, None)
+            done = Status::Invalid;
+            (Outcome::Violated(()), report, None)
         });
-        done = done.max(status);
-        let is_passed = status == Status::Passed;
-        passed += usize::from(is_passed);
+        let is_passed = matches!(outcome, Outcome::Held(_));
+        done = done.max(if is_passed { Status::Passed } else { Status::Failed });
+        tally.count(&outcome);
         if check.is_json {
             let words = report.to_line().trim_end().to_owned();
-            let basis = Basis::new(&report, stopped);
+            let basis = Basis { outcome: outcome.word(), ..Basis::new(&report, stopped) };
             let line = CheckLine { version: JSON_VERSION, kind: "check", file, passed: is_passed, words, basis };
             writeln!(out, "{}", to_json(&line))?;
         } else {
-            writeln!(out, "{}  {file}: {}", if is_passed { "passed" } else { "FAILED" }, report.summary)?;
+            writeln!(out, "{}  {file}: {}", label(&outcome), report.summary)?;
             for detail in &report.details {
                 write_wrapped(out, "        ", detail)?;
             }
         }
         out.flush()?;
     }
-    let failed = files.len() - passed;
-    if check.is_json {
-        writeln!(out, "{}", total_json(passed, failed))?;
-    } else {
-        writeln!(out, "{passed} passed, {failed} failed")?;
-    }
+    writeln!(out, "{}", if check.is_json { total_json(&tally) } else { tally.to_string() })?;
     Ok(done)
 }
 
@@ -219,7 +216,7 @@ fn check_one(
     file: &str,
     tuning: Tuning,
     supervisor: &Supervisor,
-) -> Result<(Status, Report, Option<Stop>), Diagnostic> {
+) -> Result<(Outcome, Report, Option<Stop>), Diagnostic> {
     let (scenario, config) = cx.read_asked(text, &Budget::ALL.map(Budget::word))?;
     let nothing = "The script has no “check” line. Add one like: check property ID timers 3";
     let CheckLines { properties, steps, requests, reach, expected } =
@@ -233,27 +230,22 @@ fn check_one(
         |search| search.advance(slice_size(search.progress().states)).is_some(),
         |search| format!("{file}: {} states", search.progress().states),
     );
-    let conclusion = search.judge();
     let mut report = Report::of(&*search, scope);
     report.details.extend(stopped.map(Stop::describe));
-    let steps = search.finds().found.as_ref().map(|found| found.lines.len() as u32);
-    let (is_passed, expectation) = match expected {
-        Some(Shortest::Lines(expected)) => {
-            (conclusion == Conclusion::Shortest && steps == Some(expected), format!("expected shortest {expected}: "))
-        }
-        Some(Shortest::None) => (conclusion == Conclusion::None, "expected none: ".to_owned()),
-        None => (steps.is_none() && conclusion != Conclusion::Differs, String::new()),
-    };
-    if !is_passed {
-        report.summary.insert_str(0, &expectation);
+    let outcome = outcome_of(&*search, expected);
+    match expected.filter(|_| !matches!(outcome, Outcome::Held(_))) {
+        Some(Shortest::Lines(steps)) => report.summary.insert_str(0, &format!("expected shortest {steps}: ")),
+        Some(Shortest::None) => report.summary.insert_str(0, "expected none: "),
+        None => {}
     }
-    Ok((if is_passed { Status::Passed } else { Status::Failed }, report, stopped))
+    Ok((outcome, report, stopped))
 }
 
 /// The assumptions that a result depends on. Part of both commands' JSON.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Basis<'r> {
+    outcome: &'static str,
     other_rules: &'r [String],
     bounds: Option<&'r Bounds>,
     injection: Option<&'r Injection>,
@@ -266,6 +258,7 @@ impl<'r> Basis<'r> {
     fn new(report: &'r Report, stopped: Option<Stop>) -> Self {
         let Report { other_rules, bounds, injection, sampling, untried, .. } = report;
         Self {
+            outcome: report.outcome,
             other_rules,
             bounds: bounds.as_ref(),
             injection: injection.as_ref(),

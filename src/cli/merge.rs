@@ -29,8 +29,7 @@ pub struct Merge {
 /// The output of one shard.
 struct ShardOutput {
     path: PathBuf,
-    /// Each original line with its parsed form.
-    runs: Vec<(String, Line)>,
+    runs: Vec<Line>,
     total: Total,
 }
 
@@ -53,10 +52,10 @@ impl ShardOutput {
             let words = format!("{name} has JSON version {}: expected version {JSON_VERSION}.", total.version);
             return Err(CallError::Usage(words));
         }
-        let read = |line: &str| serde_json::from_str::<Line>(line).map(|run| (line.to_owned(), run)).ok();
-        let runs: Vec<(String, Line)> = lines.iter().filter_map(|line| read(line)).collect();
-        let passed = runs.iter().filter(|(_, run)| run.passed).count() as u64;
-        if runs.len() != lines.len() || passed != total.passed || runs.len() as u64 != total.passed + total.failed {
+        let runs: Vec<Line> = lines.iter().filter_map(|line| serde_json::from_str(line).ok()).collect();
+        let passed = runs.iter().filter(|run| run.passed).count() as u64;
+        let tally = &total.totals.tally;
+        if runs.len() != lines.len() || passed != tally.passed() || runs.len() as u64 != tally.runs() {
             return Err(CallError::Usage(format!("{name} is corrupt: its runs do not match its total line.")));
         }
         Ok(Self { path: path.to_owned(), runs, total })
@@ -77,13 +76,14 @@ impl Merge {
         check(&parts)?;
         let mut total = parts[0].total.clone();
         total.shard = "1/1".to_owned();
-        let mut runs: Vec<(String, Line)> = parts.into_iter().flat_map(|part| part.runs).collect();
+        let mut runs: Vec<Line> = parts.into_iter().flat_map(|part| part.runs).collect();
         // All runs of a seed are in the same shard, so a stable sort restores the original order.
-        runs.sort_by_key(|(_, run)| run.seed.parse::<u64>().unwrap_or(u64::MAX));
+        runs.sort_by_key(|run| run.seed.parse::<u64>().unwrap_or(u64::MAX));
         let mut counts = Counts::default();
-        for (line, run) in &runs {
+        for run in &mut runs {
+            run.migrate();
             counts.add(run);
-            if self.is_json { writeln!(out, "{line}")? } else { run.write_if_failed(out)? }
+            run.write(self.is_json, out)?;
         }
         counts.finish(total, true, self.is_json, out)
     }

@@ -14,7 +14,7 @@ use super::system::shown;
 use super::{Context, NAME, SEED, Status, explanation, tables};
 use consensus_lab_api::erased::Erased;
 use consensus_lab_api::view::Outcome;
-use consensus_lab_engine::lab::Explanation;
+use consensus_lab_engine::lab::{Explanation, swarm};
 use consensus_lab_engine::scenario::{
     Claim, Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play,
     without_impossible_actions,
@@ -160,6 +160,7 @@ struct Line<'r> {
     kind: &'static str,
     file: &'r str,
     passed: bool,
+    outcome: &'static str,
     words: String,
     /// The first error in the script. If it is present, the fields of `run` are absent.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -201,11 +202,11 @@ struct RunOf<'r> {
 }
 
 #[derive(Serialize)]
-struct Total {
+struct Total<T> {
     version: u32,
     kind: &'static str,
-    passed: usize,
-    failed: usize,
+    #[serde(flatten)]
+    counts: T,
 }
 
 impl Report {
@@ -223,9 +224,20 @@ impl Report {
         }
     }
 
+    /// Whether the script has ended as it declares. An invalid one counts as failed.
+    pub fn result(&self) -> swarm::Outcome {
+        match (&self.outcome, self.done) {
+            (Ok(played), Status::Passed) => played.measured.held(),
+            (Ok(played), Status::Failed) if played.remarks.is_undecided => {
+                swarm::Outcome::Undecided(swarm::Reason::GaveUp)
+            }
+            _ => swarm::Outcome::Violated(()),
+        }
+    }
+
     /// The report as human-readable text.
     pub fn line(&self) -> String {
-        let standing = if self.done == Status::Passed { "passed" } else { "FAILED" };
+        let standing = label(&self.result());
         let details = match &self.outcome {
             Ok(Played { measured, seed_label, .. }) => format!(" ({} frames{seed_label})", measured.frames),
             Err(_) => String::new(),
@@ -270,6 +282,7 @@ impl Report {
             kind: "scenario",
             file: &self.file,
             passed: self.done == Status::Passed,
+            outcome: self.result().word(),
             words: self.words(),
             error: self.outcome.as_ref().err(),
             others: &self.others,
@@ -298,12 +311,22 @@ fn fix_of(scenario: &Scenario) -> Option<&Fix> {
     }
 }
 
-/// The final JSON line, with the totals.
-pub fn total_json(passed: usize, failed: usize) -> String {
-    to_json(&Total { version: JSON_VERSION, kind: "total", passed, failed })
+/// The word before the result of a file.
+pub fn label(outcome: &swarm::Outcome) -> &'static str {
+    match outcome {
+        swarm::Outcome::Held(_) => "passed",
+        swarm::Outcome::Violated(()) => "FAILED",
+        swarm::Outcome::Undecided(_) => "UNDECIDED",
+    }
 }
 
-/// A JUnit report with one test case per file. An invalid script is an error, and a wrong outcome is a failure.
+/// The final JSON line, with the totals.
+pub fn total_json(counts: impl Serialize) -> String {
+    to_json(&Total { version: JSON_VERSION, kind: "total", counts })
+}
+
+/// A JUnit report with one test case per file. An invalid script is an error, a wrong outcome is a failure, and an
+/// undecided one is skipped.
 pub fn junit(reports: &[Report]) -> String {
     // XML forbids these two characters, and quick-junit lets them through.
     let valid = |text: &str| text.replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}");
@@ -311,6 +334,7 @@ pub fn junit(reports: &[Report]) -> String {
     for report in reports {
         let mut status = match report.done {
             Status::Passed => TestCaseStatus::success(),
+            Status::Failed if report.result().reason().is_some() => TestCaseStatus::skipped(),
             Status::Failed => TestCaseStatus::non_success(NonSuccessKind::Failure),
             Status::Invalid => TestCaseStatus::non_success(NonSuccessKind::Error),
         };

@@ -5,6 +5,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use consensus_lab_api::module::Transport;
+use consensus_lab_engine::lab::swarm::Tally;
 
 use super::files::{find_files, read_text};
 use super::output::{fitted, write_styled};
@@ -89,6 +90,7 @@ impl Run {
         });
         let junit = junit.transpose()?;
         let mut reports = Vec::with_capacity(files.len());
+        let mut tally = Tally::default();
         for path in &files {
             let failure_count = plugins.failure_count();
             let mut report = match read_text(path) {
@@ -107,15 +109,10 @@ impl Run {
                 (None, false) => write!(out, "{}", fitted(&report.line()))?,
             }
             out.flush()?;
+            tally.count(&report.result());
             reports.push(report);
         }
-        let passed = reports.iter().filter(|report| report.done == Status::Passed).count();
-        let failed = reports.len() - passed;
-        if self.is_json {
-            writeln!(out, "{}", report::total_json(passed, failed))?;
-        } else {
-            writeln!(out, "{passed} passed, {failed} failed")?;
-        }
+        writeln!(out, "{}", if self.is_json { report::total_json(&tally) } else { tally.to_string() })?;
         if let Some((path, mut file)) = junit {
             file.write_all(report::junit(&reports).as_bytes()).map_err(|error| unwritable(path, error))?;
         }

@@ -10,17 +10,16 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use consensus_lab_api::loaded::Loaded;
 use consensus_lab_api::module::Transport;
 use consensus_lab_engine::lab::Explanation;
-use consensus_lab_engine::lab::swarm::{self, Profile};
+use consensus_lab_engine::lab::swarm::{self, Judged, Profile, Tally};
 use consensus_lab_engine::scenario::Diagnostic;
-use consensus_lab_engine::scenario::coverage::Coverage;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use super::files::read_only_script;
 use super::output_file::OutputOption;
-use super::report::{JSON_VERSION, to_json};
+use super::report::{JSON_VERSION, to_json, total_json};
 use super::shard::Shard;
 use super::system::{Interrupt, cannot_write, portable, write_with_folders};
-use super::tally::{Tally, Tested};
+use super::tally::Totals;
 use super::{CallError, Context, Status, args, explanation, lanes};
 
 const SEEDS: u64 = 50;
@@ -30,7 +29,7 @@ const SOCKETS_PERIOD: usize = 10;
 
 /// Run protocols with random clusters, requests and faults, and shrink each failure to a short script
 ///
-/// Prints the script of each failure, which `run` replays, then how many runs passed and failed. Ctrl-C stops early.
+/// Prints the script of each failure, which `run` replays, then the totals. Ctrl-C stops early.
 #[derive(clap::Args)]
 pub struct Swarm {
     /// Vary this scenario instead: another seed, jitter and a few faults
@@ -94,16 +93,6 @@ struct FailureLine<'a> {
     explanation: Option<&'a Explanation>,
 }
 
-#[derive(Serialize)]
-struct TotalLine<'a> {
-    version: u32,
-    kind: &'static str,
-    passed: u64,
-    failed: u64,
-    /// Why the runs of a source tested nothing.
-    untested: &'a [String],
-}
-
 /// The name of the recovery test among the fault profiles, and its help.
 pub const RECOVERY: &str = "recovery";
 pub const RECOVERY_HELP: &str = "after partitions, cuts and crashes some nodes stay down, and a request has to succeed";
@@ -132,30 +121,9 @@ enum Generator {
 struct Source {
     name: String,
     generator: Generator,
-    /// Whether its runs have to send requests. A scenario may be about something else, and a protocol may take none.
-    needs_requests: bool,
-    /// Whether the protocol gives its runs nothing to check.
-    is_unchecked: bool,
     /// See [`SOCKETS_PERIOD`].
     is_thinned: bool,
     plugin: Option<Arc<dyn Loaded>>,
-}
-
-/// The result of one source with one seed.
-#[derive(Default, Serialize, Deserialize)]
-struct Outcome {
-    events: u64,
-    is_undecided: bool,
-    tested: Tested,
-    failing_script: Option<String>,
-}
-
-/// The sum of a source's outcomes.
-#[derive(Clone, Default)]
-struct Totals {
-    tally: Tally,
-    undecided: u64,
-    events: u64,
 }
 
 fn invalid(diagnostic: Diagnostic) -> CallError {
@@ -167,14 +135,7 @@ impl Swarm {
         if let Some(file) = &self.file {
             let generator = Generator::Scenario(read_only_script(file)?);
             let name = portable(file).file_stem().unwrap_or_default().to_string_lossy().into_owned();
-            return Ok(vec![Source {
-                name,
-                generator,
-                needs_requests: false,
-                is_unchecked: false,
-                is_thinned: false,
-                plugin: None,
-            }]);
+            return Ok(vec![Source { name, generator, is_thinned: false, plugin: None }]);
         }
         let (profile, name) = match self.profile {
             Faults::Profile(profile) => (profile, profile.name),
@@ -185,28 +146,17 @@ impl Swarm {
             let mut swarm = swarm::Swarm::new(&cx.registry, module, profile).map_err(invalid)?;
             swarm.rules.clone_from(&self.rules);
             let plugin = cx.registry.info(module.key).and_then(|info| info.loaded.clone());
-            let has_proof = cx.registry.info(module.key).is_some_and(|info| !info.proof.shows.is_empty());
-            let is_proved =
-                has_proof && (swarm.workload.ends_with_proof || name == RECOVERY || self.adds_recovery(&swarm));
-            let has_property = cx.has_own_property(module, |id| !swarm.workload.excluded_properties.contains(&id));
             sources.push(Source {
                 name: format!("{}-{name}", module.key),
                 generator: match self.profile {
                     Faults::Profile(_) => Generator::Protocol(Box::new(swarm)),
                     Faults::Recovery => Generator::Recovery(Box::new(swarm)),
                 },
-                is_unchecked: !is_proved && !has_property,
-                needs_requests: cx.takes_requests(module),
                 is_thinned: plugin.is_some() && self.transport.is_none() && module.transport != Transport::Direct,
                 plugin,
             });
         }
         Ok(sources)
-    }
-
-    /// Whether each seed also plays the recovery test.
-    fn adds_recovery(&self, swarm: &swarm::Swarm) -> bool {
-        matches!(self.profile, Faults::Profile(Profile::MIXED)) && swarm.promises_recovery()
     }
 
     fn script(&self, cx: &Context, source: &Source, seed: u64) -> Result<String, Diagnostic> {
@@ -254,7 +204,7 @@ impl Swarm {
                 }
             }
         };
-        let mut totals = vec![Totals::default(); sources.len()];
+        let mut rows = vec![(Tally::default(), 0); sources.len()];
         lanes::run(threads, &help, |receive| {
             for (nth, seed) in wanted {
                 for (index, source) in due(nth) {
@@ -262,111 +212,41 @@ impl Swarm {
                     let lane = lane_of(nth);
                     let text = if lane > 0 { receive(lane, true) } else { None };
                     let sent = text.and_then(|text| serde_json::from_str(&text).ok());
-                    let outcome: Outcome = sent.map_or_else(|| self.play(cx, source, seed), Ok).map_err(invalid)?;
-                    let totals = &mut totals[index];
-                    totals.events += outcome.events;
-                    totals.undecided += u64::from(outcome.is_undecided);
-                    totals.tally.failed += u64::from(outcome.failing_script.is_some());
-                    match outcome.failing_script {
-                        Some(script) => self.print_failure(cx, source, seed, script, out)?,
-                        None => totals.tally.pass(outcome.tested),
+                    let judged: Judged = sent.map_or_else(|| self.play(cx, source, seed), Ok).map_err(invalid)?;
+                    let (tally, events) = &mut rows[index];
+                    *events += judged.events;
+                    tally.count(&judged.outcome);
+                    if let Some(violation) = judged.outcome.violation() {
+                        self.print_failure(cx, source, seed, format!("# {violation}\n{}", judged.script), out)?;
                     }
                 }
             }
             Ok::<_, CallError>(())
         })?;
-        self.print_totals(&sources, &totals, shard.is_whole(), out)
-    }
-
-    fn print_totals(
-        &self,
-        sources: &[Source],
-        totals: &[Totals],
-        is_whole: bool,
-        out: &mut dyn Write,
-    ) -> Result<Status, CallError> {
-        let named = || sources.iter().map(|source| &source.name).zip(totals);
-        if !self.is_json {
-            for (name, Totals { tally, undecided, events }) in named() {
-                let Tally { passed, failed, .. } = tally;
-                let remark = tally.remark();
-                writeln!(
-                    out,
-                    "# {name:<32} {passed} passed ({undecided} undecided), {failed} failed, {events} events{remark}"
-                )?;
+        let mut totals = Totals::default();
+        for (Source { name, .. }, (tally, events)) in sources.iter().zip(rows) {
+            // There may be more shards than seeds.
+            totals.add(name, &tally, shard.is_whole() || tally.runs() > 0);
+            if !self.is_json {
+                writeln!(out, "# {name:<32} {}, {events} events", tally.describe())?;
             }
         }
-        let all @ Tally { passed, failed, .. } = totals.iter().map(|totals| totals.tally).sum();
-        // There may be more shards than seeds.
-        let is_judged = is_whole || passed > 0;
-        let untested: Vec<String> = if is_judged {
-            named().filter_map(|(name, totals)| totals.tally.untested(name)).collect()
-        } else {
-            Vec::new()
-        };
-        if self.is_json {
-            let total = TotalLine { version: JSON_VERSION, kind: "total", passed, failed, untested: &untested };
-            writeln!(out, "{}", to_json(&total))?;
-        } else {
-            for line in all.summary(&untested) {
-                writeln!(out, "# {line}")?;
-            }
-        }
-        Ok(if failed == 0 && untested.is_empty() { Status::Passed } else { Status::Failed })
+        writeln!(out, "{}", if self.is_json { total_json(&totals) } else { totals.text("# ") })?;
+        Ok(totals.status())
     }
 
-    fn play(&self, cx: &Context, source: &Source, seed: u64) -> Result<Outcome, Diagnostic> {
+    fn play(&self, cx: &Context, source: &Source, seed: u64) -> Result<Judged, Diagnostic> {
         if let Some(plugin) = &source.plugin {
             plugin.set_sampling(true);
         }
-        let mut outcome = match &source.generator {
-            Generator::Recovery(swarm) => self.play_recovery(cx, source, swarm, seed)?,
-            _ => self.play_script(cx, source, seed)?,
-        };
-        if let (None, Generator::Protocol(swarm)) = (&outcome.failing_script, &source.generator)
-            && self.adds_recovery(swarm)
-        {
-            outcome.failing_script = self.play_recovery(cx, source, swarm, seed)?.failing_script;
+        match &source.generator {
+            Generator::Protocol(swarm) => swarm.judge(&cx.registry, seed, !self.is_unshrunk),
+            Generator::Recovery(swarm) => swarm.recovery(&cx.registry, seed, !self.is_unshrunk),
+            Generator::Scenario(_) => {
+                let judged = swarm::judge_script(&cx.registry, &self.script(cx, source, seed)?, None)?;
+                Ok(if self.is_unshrunk { judged } else { judged.shrunk(&cx.registry) })
+            }
         }
-        outcome.tested.nothing_checked = source.is_unchecked;
-        Ok(outcome)
-    }
-
-    fn play_recovery(
-        &self,
-        cx: &Context,
-        source: &Source,
-        swarm: &swarm::Swarm,
-        seed: u64,
-    ) -> Result<Outcome, Diagnostic> {
-        let recovery = swarm.recovery(&cx.registry, seed, !self.is_unshrunk)?;
-        Ok(Outcome {
-            events: recovery.events,
-            is_undecided: false,
-            tested: Tested::of_recovery(&recovery, source.needs_requests),
-            failing_script: recovery.violation.map(|violation| format!("# {violation}\n{}", recovery.script)),
-        })
-    }
-
-    fn play_script(&self, cx: &Context, source: &Source, seed: u64) -> Result<Outcome, Diagnostic> {
-        let mut script = self.script(cx, source, seed)?;
-        let swarm::Report { mut violation, events, is_undecided, .. } = swarm::run(&cx.registry, &script)?;
-        if let (None, Generator::Protocol(swarm)) = (&violation, &source.generator)
-            && let Some(searched) = swarm.searched_script(&cx.registry, seed)
-        {
-            violation = swarm::run(&cx.registry, &searched)?.violation;
-            script = searched;
-        }
-        let Some(violation) = violation else {
-            let scenario = cx.read(&script, None)?;
-            let tested = source.needs_requests.then(|| Tested::from(Coverage::of(&scenario, seed, false)));
-            return Ok(Outcome { events, is_undecided, tested: tested.unwrap_or_default(), failing_script: None });
-        };
-        let script = match self.is_unshrunk {
-            true => format!("# {violation}\n{script}"),
-            false => swarm::shrink(&cx.registry, &script),
-        };
-        Ok(Outcome { events, failing_script: Some(script), ..Outcome::default() })
     }
 
     fn print_failure(

@@ -5,22 +5,23 @@ use std::ops::RangeInclusive;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
 
 use super::output_file::OutputOption;
 use super::report::{JSON_VERSION, to_json};
 use super::shard::Shard;
 use super::swarm::{RECOVERY, RECOVERY_HELP};
-use super::tally::{Tally, Tested};
+use super::tally::Totals;
 use super::{CallError, Context, Status, args};
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::fingerprint_of;
 use consensus_lab_engine::lab::VERSION;
-use consensus_lab_engine::lab::swarm::{Profile, Swarm};
-use consensus_lab_engine::scenario::{NetworkFault, Trial, coverage::Coverage, measure, read_with};
+use consensus_lab_engine::lab::swarm::{Evidence, Judged, Outcome, Profile, Reason, Swarm, Tally};
+use consensus_lab_engine::scenario::{NetworkFault, Trial};
 
 /// Run each protocol over each transport with many seeds, under message loss, partitions, latency and crashes
 ///
-/// Prints a script of each run in which the nodes do not converge afterwards, then how many passed and failed.
+/// Prints a script of each run in which the nodes do not converge afterwards, then the totals.
 #[derive(clap::Args)]
 pub struct Sweep {
     /// Only this protocol
@@ -115,20 +116,16 @@ impl Sweep {
         for seed in self.seeds().filter(|seed| shard.has(*seed)) {
             for &module in &modules {
                 for profile in profiles.clone() {
-                    let mut line = match profile {
-                        Faults::Network(weather) => Line::of(cx, &Trial { module, weather, seed }),
+                    let judged = match profile {
+                        Faults::Network(weather) => Trial { module, weather, seed }.judge_with(&cx.registry),
                         Faults::Recovery if self.faults.is_none() && !is_promised(module) => continue,
-                        Faults::Recovery => Line::of_recovery(cx, module, seed)?,
+                        Faults::Recovery => Swarm::new(&cx.registry, module, Profile::MIXED)
+                            .and_then(|swarm| swarm.recovery(&cx.registry, seed, false))
+                            .map_err(|diagnostic| CallError::Usage(diagnostic.message))?,
                     };
-                    let has_proof = cx.registry.info(module.key).is_some_and(|info| !info.proof.shows.is_empty());
-                    line.tested.nothing_checked = !has_proof && !cx.has_own_property(module, |_| true);
+                    let line = Line::new(module, profile, seed, judged);
                     counts.add(&line);
-                    if self.is_json {
-                        writeln!(out, "{}", to_json(&line))?;
-                    } else {
-                        line.write_if_failed(out)?;
-                    }
-                    out.flush()?;
+                    line.write(self.is_json, out)?;
                 }
             }
         }
@@ -157,70 +154,82 @@ pub struct Line {
     pub seed: String,
     pub passed: bool,
     words: String,
-    frames: usize,
+    frames: u64,
+    #[serde(default)]
+    outcome: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    evidence: Option<Evidence>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<Reason>,
+    /// The keys by which earlier releases gave the reason.
     #[serde(flatten)]
-    tested: Tested,
-    /// The script that reproduces a failed trial.
+    flags: Map<String, Value>,
+    /// The script of a run that has not passed.
     #[serde(skip_serializing_if = "Option::is_none")]
     script: Option<String>,
 }
 
-impl Line {
-    /// Runs a trial.
-    fn of(cx: &Context, trial: &Trial) -> Self {
-        let script = trial.script_with(&cx.registry);
-        let scenario = script.as_ref().and_then(|script| read_with(&cx.registry, script, None).ok());
-        // Without a scenario, the trial says why.
-        let measured = scenario.as_ref().map_or_else(|| trial.measure_with(&cx.registry), |it| measure(it, trial.seed));
-        let passed = measured.as_ref().is_ok_and(|measured| measured.is_as_declared);
-        let tested = match scenario {
-            Some(scenario) if passed && cx.takes_requests(trial.module) => {
-                Coverage::of(&scenario, trial.seed, trial.weather == NetworkFault::Latency).into()
-            }
-            _ => Tested::default(),
-        };
-        Self {
-            version: JSON_VERSION,
-            kind: "trial".to_owned(),
-            protocol: trial.module.protocol.to_owned(),
-            transport: trial.module.transport.word().to_owned(),
-            weather: trial.weather.word().to_owned(),
-            seed: trial.seed.to_string(),
-            passed,
-            frames: measured.as_ref().map_or(0, |measured| measured.frames),
-            words: measured.map_or_else(|diagnostic| diagnostic.to_string(), |measured| measured.words),
-            tested,
-            script: if passed { None } else { script },
-        }
-    }
+/// Each reason that had a key, with its value.
+fn released_flags() -> [(Reason, &'static str, Value); 6] {
+    [
+        (Reason::Excused, "excused", true.into()),
+        (Reason::NothingChecked, "nothingChecked", true.into()),
+        (Reason::Unanswered, "vacuous", "unanswered".into()),
+        (Reason::NoProgress, "noRequestSucceeded", true.into()),
+        (Reason::Unanswered, "noRequestSucceeded", true.into()),
+        (Reason::Undisturbed, "vacuous", "undisturbed".into()),
+    ]
+}
 
-    /// Runs the recovery test.
-    fn of_recovery(cx: &Context, module: &'static Module, seed: u64) -> Result<Self, CallError> {
-        let played =
-            Swarm::new(&cx.registry, module, Profile::MIXED).and_then(|it| it.recovery(&cx.registry, seed, false));
-        let recovery = played.map_err(|diagnostic| CallError::Usage(diagnostic.message))?;
-        let passed = recovery.violation.is_none();
-        let words = recovery.violation.as_ref().map(ToString::to_string).or_else(|| recovery.warning.clone());
-        Ok(Self {
+impl Line {
+    fn new(module: &Module, profile: Faults, seed: u64, Judged { script, outcome, events }: Judged) -> Self {
+        let (words, evidence) = match &outcome {
+            Outcome::Held(evidence) => ("✅ holds".to_owned(), Some(*evidence)),
+            Outcome::Violated(violation) => (violation.to_string(), None),
+            Outcome::Undecided(reason) => (format!("undecided: {}", reason.clause()), None),
+        };
+        let flags = released_flags().into_iter().filter(|(reason, ..)| outcome.reason() == Some(*reason));
+        Self {
             version: JSON_VERSION,
             kind: "trial".to_owned(),
             protocol: module.protocol.to_owned(),
             transport: module.transport.word().to_owned(),
-            weather: RECOVERY.to_owned(),
+            weather: profile.word().to_owned(),
             seed: seed.to_string(),
-            passed,
-            frames: recovery.events as usize,
-            words: words.unwrap_or_else(|| "✅ holds".to_owned()),
-            tested: if passed { Tested::of_recovery(&recovery, cx.takes_requests(module)) } else { Tested::default() },
-            script: (!passed).then_some(recovery.script),
-        })
+            passed: evidence.is_some(),
+            words,
+            frames: events,
+            outcome: outcome.word().to_owned(),
+            evidence,
+            reason: outcome.reason(),
+            flags: flags.map(|(_, key, value)| (key.to_owned(), value)).collect(),
+            script: evidence.is_none().then_some(script),
+        }
     }
 
-    pub fn write_if_failed(&self, out: &mut dyn Write) -> Result<(), CallError> {
-        if !self.passed {
+    /// Gives the line of an earlier release the keys that it lacks. Its evidence is its number of frames.
+    pub fn migrate(&mut self) {
+        if self.outcome.is_empty() {
+            let flag = released_flags().into_iter().find(|(_, key, value)| self.flags.get(*key) == Some(value));
+            self.reason = flag.map(|(reason, ..)| reason).filter(|_| self.passed);
+            self.passed &= self.reason.is_none();
+            self.evidence = serde_json::from_value(json!({ "frames": self.frames })).ok().filter(|_| self.passed);
+            self.outcome = self.outcome().word().to_owned();
+        }
+    }
+
+    fn outcome(&self) -> Outcome {
+        self.reason.map(Outcome::Undecided).or(self.evidence.map(Outcome::Held)).unwrap_or(Outcome::Violated(()))
+    }
+
+    /// As text, only a failure is printed.
+    pub fn write(&self, is_json: bool, out: &mut dyn Write) -> Result<(), CallError> {
+        if is_json {
+            writeln!(out, "{}", to_json(self))?;
+        } else if self.outcome().violation().is_some() {
             writeln!(out, "# {}\n{}", self.words, self.script.as_deref().unwrap_or_default())?;
         }
-        Ok(())
+        Ok(out.flush()?)
     }
 }
 
@@ -228,6 +237,7 @@ impl Line {
 #[derive(Default)]
 pub struct Counts {
     rows: Vec<Row>,
+    vacuous: u64,
 }
 
 struct Row {
@@ -235,10 +245,6 @@ struct Row {
     module: String,
     profile: String,
     tally: Tally,
-}
-
-fn sum(rows: &[Row]) -> Tally {
-    rows.iter().map(|row| row.tally).sum()
 }
 
 impl Counts {
@@ -252,8 +258,8 @@ impl Counts {
         if known.is_none() {
             self.rows.push(Row { module, profile: line.weather.clone(), tally: Tally::default() });
         }
-        let tally = &mut self.rows[index].tally;
-        if line.passed { tally.pass(line.tested) } else { tally.failed += 1 }
+        self.rows[index].tally.count(&line.outcome());
+        self.vacuous += u64::from(line.flags.contains_key("vacuous"));
     }
 
     /// Prints the totals, as text or as the last JSON line. A whole sweep fails if it has not tested some protocol.
@@ -264,25 +270,20 @@ impl Counts {
         is_json: bool,
         out: &mut dyn Write,
     ) -> Result<Status, CallError> {
-        let mut untested = Vec::new();
-        if is_whole {
-            for rows in self.rows.chunk_by(|one, other| one.module == other.module) {
-                untested.extend(sum(rows).untested(&rows[0].module));
+        let mut totals = Totals::default();
+        for rows in self.rows.chunk_by(|one, other| one.module == other.module) {
+            let mut sum = Tally::default();
+            for Row { module, profile, tally } in rows {
+                sum.add(tally);
+                if !is_json {
+                    writeln!(out, "{module:<24} {profile:<9} {}", tally.describe())?;
+                }
             }
+            totals.add(&rows[0].module, &sum, is_whole);
         }
-        let all @ Tally { passed, failed, .. } = sum(&self.rows);
-        let status = if failed == 0 && untested.is_empty() { Status::Passed } else { Status::Failed };
-        if is_json {
-            writeln!(out, "{}", to_json(&Total { passed, failed, vacuous: all.vacuous(), untested, ..total }))?;
-            return Ok(status);
-        }
-        for Row { module, profile, tally } in &self.rows {
-            let Tally { passed, failed, .. } = tally;
-            writeln!(out, "{module:<24} {profile:<9} {passed} passed, {failed} failed{}", tally.remark())?;
-        }
-        for line in all.summary(&untested) {
-            writeln!(out, "{line}")?;
-        }
+        let status = totals.status();
+        let last = if is_json { to_json(&Total { totals, vacuous: self.vacuous, ..total }) } else { totals.text("") };
+        writeln!(out, "{last}")?;
         Ok(status)
     }
 }
@@ -296,14 +297,11 @@ pub struct Total {
     pub program: String,
     pub asked: String,
     pub shard: String,
-    pub passed: u64,
-    pub failed: u64,
-    /// How many of the passed runs had no answered request, or no fault during a request.
+    #[serde(flatten)]
+    pub totals: Totals,
+    /// How many runs had no answered request, or no fault during a request.
     #[serde(default)]
     vacuous: u64,
-    /// A sentence for each protocol that the sweep has not tested.
-    #[serde(default)]
-    untested: Vec<String>,
 }
 
 /// The program's version and a hash of its executable.

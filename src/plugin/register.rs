@@ -265,6 +265,17 @@ impl Loaded for Registered {
         Some(Box::new(Operation::read(&self.code, request)?))
     }
 
+    fn client_property(&self) -> Option<&'static str> {
+        let description = self.code.description();
+        description.linearizable.as_ref().and(description.properties.last()).map(|property| property.id.as_str())
+    }
+
+    fn judges_answer(&self, request: &str) -> bool {
+        let declared = self.code.description().linearizable.as_ref();
+        let has_only_updates = declared.is_some_and(|it| it.model == description::Model::Custom && it.read.is_none());
+        self.operation(request).is_some_and(|operation| has_only_updates || operation.is_read())
+    }
+
     fn is_one_shot(&self) -> bool {
         self.code.description().workload.one_shot
     }

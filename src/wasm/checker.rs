@@ -73,17 +73,18 @@ macro_rules! export_checker {
             /// What this lane has done so far, for `mergeLane`.
             #[doc(hidden)]
             #[wasm_bindgen(js_name = laneReport)]
-            pub fn lane_report(&self) -> String {
-                if let Work::Search(search) = &self.0 { search.lane_report() } else { String::new() }
+            pub fn lane_report(&self) -> Result<JsValue, JsValue> {
+                if let Work::Search(search) = &self.0 { shown(&search.lane_report()) } else { Ok(JsValue::NULL) }
             }
 
             /// Takes a lane's latest report.
             #[doc(hidden)]
             #[wasm_bindgen(js_name = mergeLane)]
-            pub fn merge_lane(&mut self, lane: usize, report: &str) {
+            pub fn merge_lane(&mut self, lane: usize, report: JsValue) -> Result<(), JsValue> {
                 if let Work::Search(search) = &mut self.0 {
-                    search.merge_lane(lane, report);
+                    search.merge_lane(lane, serde_wasm_bindgen::from_value(report)?);
                 }
+                Ok(())
             }
 
             /// The results so far: a `HuntKnown` with its `summary` and `report`, a `RoadMap` with its `requests`, or a

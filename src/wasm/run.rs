@@ -96,6 +96,12 @@ macro_rules! export_core {
                 shown(&self.lab.roles())
             }
 
+            /// Whether the protocol claims to tolerate the faults of this word of a `chaos` line.
+            #[doc(hidden)]
+            pub fn tolerates(&self, word: &str) -> bool {
+                self.lab.tolerates(word)
+            }
+
             pub fn status(&mut self) -> Result<JsValue, JsValue> {
                 shown(&self.lab.status())
             }

@@ -11,6 +11,7 @@ import {
   brokenAt,
   findSeed,
   chaosLine,
+  defaultAmounts,
   runWithFaults,
   scriptOf,
   shrinkFaults,
@@ -51,7 +52,7 @@ export function buildRandomFaults(needs) {
   const [words, progress] = [h('p', { role: 'status' }), h('p', { class: 'help' })];
   /** @type {Panel} */
   const panel = {
-    ...formOf(),
+    ...formOf(defaultAmounts(needs.lab)),
     showResult: (text) => setText(words, text),
     showProgress: (text) => setText(progress, text),
     last: null,
@@ -110,7 +111,8 @@ export function buildRandomFaults(needs) {
   body.replaceChildren(h('p', { class: 'help', text: help }), form, row, progress, words);
 }
 
-function formOf() {
+/** @param {ReturnType<typeof defaultAmounts>} defaults */
+function formOf(defaults) {
   const amount = (/** @type {string} */ label, /** @type {Amount} */ usual) => {
     const options = Object.keys(AMOUNTS).map((word) => h('option', { text: word, selected: word === usual }));
     return h('select', { 'aria-label': label }, ...options);
@@ -119,7 +121,9 @@ function formOf() {
     h('input', { type: 'number', 'aria-label': label, value, min: 1, max, step: 1, required: true });
   const seed = number('Seed', 1, SEED_MAX);
   const seconds = number('Seconds', 60, SECONDS_MAX);
-  const [crashes, cuts, losses] = [amount('Crashes', 'some'), amount('Cuts', 'some'), amount('Lost messages', 'none')];
+  const crashes = amount('Crashes', defaults.crashes);
+const cuts = amount('Cuts', defaults.cuts);
+const losses = amount('Lost messages', defaults.losses);
   const form = h(
     'form',
     { class: 'request' },
@@ -212,20 +216,21 @@ async function seek(needs, panel, signal) {
   const start = startOf(needs, panel);
   const record = { ...needs.lab.lastSeen(), isFree: needs.shown.isFree, address: '' };
   const showProgress = (/** @type {number} */ tried) => panel.showProgress(`Seed ${tried} …`);
-  const { seed, failsWithoutFaults } = await findSeed(
+  const { seed, failsWithoutFaults, undecided } = await findSeed(
     await opener(needs.lab.setup),
     { record, start },
     profile,
     signal,
     showProgress,
   );
+  const rest = undecided ? `, but ${undecided} undecided` : '';
   if (seed !== null) {
     panel.seed.value = String(seed);
     await injectAt(needs, panel, start, signal);
   } else if (failsWithoutFaults) panel.showResult('This run also fails without random faults.');
   else
     panel.showResult(
-      signal.aborted ? 'Stopped.' : `${count(SEEDS, 'seed')} tried from ${profile.seed} on: no violation.`,
+      signal.aborted ? 'Stopped.' : `${count(SEEDS, 'seed')} tried from ${profile.seed} on: no violation${rest}.`,
     );
 }
 
@@ -270,9 +275,11 @@ async function opener({ core }) {
  * @param {FaultResult} result
  * @param {(id: string) => string} title - returns a property's title
  */
-export function describeResult({ failure, open, faults, elections, passedMs, isStopped }, title) {
+export function describeResult({ failure, open, unchecked, faults, elections, passedMs, isStopped }, title) {
   const counts = `${count(faults, 'fault')}, ${count(elections, 'change of leader', 'changes of leader')}`;
   if (failure) return `Violated after ${clock(passedMs)}: ${title(failure.property)} (${counts}).`;
   const rest = open.length > 0 ? ` Not converged yet: ${list(open.map(title))}.` : '';
-  return `${isStopped ? 'Stopped; no violation' : 'No violation'} for ${left(passedMs)}: ${counts}.${rest}`;
+  const gaps = unchecked.length > 0 ? ` Not checked: ${list(unchecked.map(title))}.` : '';
+  const ended = rest || gaps || faults === 0 ? 'Undecided; no violation' : 'No violation';
+  return `${isStopped ? 'Stopped; no violation' : ended} for ${left(passedMs)}: ${counts}.${gaps}${rest}`;
 }

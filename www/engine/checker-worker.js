@@ -8,7 +8,7 @@
  *
  * @typedef {import('./messages.js').HuntAsked} HuntAsked
  * @typedef {{type: 'hello'} | {type: 'known', known: {isOver: boolean}} | {type: 'itf', text: string}
- *   | {type: 'failed', message: string} | {type: 'wants-lanes'} | {type: 'lane', report: string}} FromChecker
+ *   | {type: 'failed', message: string} | {type: 'wants-lanes'} | {type: 'lane', report: unknown}} FromChecker
  */
 
 import * as builtIn from '../../pkg/checker/core.js';
@@ -41,7 +41,7 @@ async function load({ module, core, ...others }) {
   return glue;
 }
 
-/** The latest report of each lane, until it is merged. @type {Map<number, string>} */
+/** The latest report of each lane, until it is merged. @type {Map<number, unknown>} */
 const laneReports = new Map();
 
 /** @param {Source & {kind: string, asked: HuntAsked, lane?: number}} question */
@@ -61,7 +61,7 @@ async function search({ kind, asked, lane, ...source }) {
     reportedAt = performance.now();
     // Messages arrive only between tasks.
     if (hasLanes) await new Promise((resolve) => setTimeout(resolve));
-    for (const [number, text] of laneReports) checker.mergeLane(number, text);
+    for (const [number, latest] of laneReports) checker.mergeLane(number, latest);
     laneReports.clear();
   }
   report();

@@ -124,6 +124,7 @@
  * @property {(a: number, b: number) => Promise<Difference>} compare - finds where two branches diverge
  * @property {() => Promise<string>} chain - a fingerprint of all frames of the current branch, as 16 hex digits;
  *   identical natively, in the page and in workers, in every browser
+ * @property {(word: string) => boolean} tolerates - whether the protocol allows for this word of a `chaos` line
  * @property {() => string} script - a script that reproduces the current branch
  * @property {(script: string) => string} [settingsOf] - the initial rules and parameters of a script, for a link or
  *   saved run to record

@@ -18,9 +18,10 @@ import { stopTimeMs } from './moment.js';
 /** @typedef {{branch: number, frame: number, timeMs: number, property: string}} Failure */
 /**
  * The result of injecting faults. `from` is the first frame, and `failure` the first violation, or null. `open` lists
- * the properties that had not converged at the end. `passedMs` is the time until the violation, or the full duration.
+ * the properties that had not converged at the end, and `unchecked` those that could not be checked; either leaves the
+ * run undecided. `passedMs` is the time until the violation, or the full duration.
  * @typedef {{from: number, failure: Failure | null, open: string[], faults: number, elections: number,
- *   passedMs: number, isStopped: boolean}} FaultResult
+ *   unchecked: string[], passedMs: number, isStopped: boolean}} FaultResult
  */
 /** Opens a headless lab. @typedef {(script: string, seed?: string) => Promise<Lab>} Open */
 
@@ -52,6 +53,20 @@ export function chaosLine({ seed, crashes, cuts, losses, forMs }) {
   return `chaos seed=${seed} ${words.join(' ')} for ${forMs}ms`;
 }
 
+/**
+ * Crashes and cuts, as far as the protocol allows for them. Lost messages take the place of cuts.
+ * @param {Pick<Lab, 'tolerates'>} lab
+ * @returns {Pick<FaultProfile, 'crashes' | 'cuts' | 'losses'>}
+ */
+export function defaultAmounts({ tolerates }) {
+  const amount = (/** @type {boolean} */ isOn) => (isOn ? 'some' : 'none');
+  return {
+    crashes: amount(tolerates('crash')),
+    cuts: amount(tolerates('cut')),
+    losses: amount(!tolerates('cut') && tolerates('drop')),
+  };
+}
+
 /** The ids of the properties that are violated at a frame. @param {Lab} lab @param {number} frame */
 export function brokenAt(lab, frame) {
   return lab
@@ -79,13 +94,14 @@ function failureAfter(lab, from) {
  */
 export async function runWithFaults(lab, forMs, signal, onProgress) {
   const { frame: from, timeMs: startMs } = lab.status();
-  const { failure, open } = await runThrough(lab, forMs, signal, onProgress);
+  const { failure, open, unchecked } = await runThrough(lab, forMs, signal, onProgress);
   const marks = lab.marks(0).filter(({ frame }) => frame > from && frame <= (failure?.frame ?? Infinity));
   const ofKind = (/** @type {Mark['kind']} */ kind) => marks.filter((mark) => mark.kind === kind);
   return {
     from,
     failure,
     open,
+    unchecked,
     faults: ofKind('fault').length,
     elections: ofKind('leader').filter(({ frame }) => electsLeader(lab, frame)).length,
     passedMs: failure ? failure.timeMs - startMs : signal.aborted ? lab.status().endMs - startMs : forMs,
@@ -101,10 +117,10 @@ async function runThrough(...[lab, forMs, signal, onProgress]) {
   const { frame: from, timeMs: startMs } = lab.status();
   const untilMs = startMs + forMs;
   const standing = () => lab.frame({ frame: lab.status().frames }).properties;
-  const openOnes = () => standing().flatMap(({ standing, id }) => (standing === 'open' ? [id] : []));
+  const having = (/** @type {string} */ word) => standing().flatMap((it) => (it.standing === word ? [it.id] : []));
   let failure = null;
   for (let isOver = false, hasStopped = false; !signal.aborted && !failure; ) {
-    if (isOver && (hasStopped || openOnes().length === 0)) break;
+    if (isOver && (hasStopped || having('open').length === 0)) break;
     const { frames } = lab.status();
     const after = await lab.advance({ untilMs: isOver ? untilMs + CONVERGENCE_MS : untilMs, eventsMax: EVENTS });
     onProgress?.(Math.min(after.endMs, untilMs) - startMs);
@@ -113,7 +129,7 @@ async function runThrough(...[lab, forMs, signal, onProgress]) {
     hasStopped = isOver && after.frames < frames + EVENTS;
     isOver ||= after.frames < frames + EVENTS;
   }
-  return { failure, open: failure ? [] : openOnes() };
+  return { failure, open: failure ? [] : having('open'), unchecked: having('unchecked') };
 }
 
 /**
@@ -133,12 +149,13 @@ function electsLeader(lab, frame) {
  * @param {FaultProfile} profile - its seed is the first one tried
  * @param {AbortSignal} signal
  * @param {(seed: number) => void} onProgress - receives the seed being tried
- * @returns {Promise<{seed: number | null, failsWithoutFaults: boolean}>} `failsWithoutFaults` means that the run also fails without
- *   faults
+ * @returns {Promise<{seed: number | null, failsWithoutFaults: boolean, undecided?: number}>} `failsWithoutFaults` means
+ *   that the run also fails without faults. If nothing fails, `undecided` counts the seeds that have not passed either
  */
 export async function findSeed(open, { record, start }, profile, signal, onProgress) {
   /** @type {Lab | null} */
   let lab = null;
+  let undecided = 0;
   try {
     for (let { seed } = profile; seed < profile.seed + SEEDS && !signal.aborted; seed += 1) {
       if (!lab || lab.status().branches.length >= BRANCHES) {
@@ -156,9 +173,13 @@ export async function findSeed(open, { record, start }, profile, signal, onProgr
       onProgress(seed);
       lab.seek(start.frame, start.branch);
       await lab.act(chaosLine({ ...profile, seed }), { timeMs: start.timeMs });
-      if ((await runThrough(lab, profile.forMs, signal)).failure) return { seed, failsWithoutFaults: false };
+      const from = lab.status().frame;
+      const result = await runThrough(lab, profile.forMs, signal);
+      if (result.failure) return { seed, failsWithoutFaults: false };
+      const hasFault = lab.marks(0).some(({ kind, frame }) => kind === 'fault' && frame > from);
+      if (!hasFault || result.open.length + result.unchecked.length > 0) undecided += 1;
     }
-    return { seed: null, failsWithoutFaults: false };
+    return { seed: null, failsWithoutFaults: false, undecided };
   } finally {
     lab?.dispose();
   }

@@ -33,6 +33,7 @@ import { LIVE_MAX_MS, TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
 import { bugRows } from './bugs.mjs';
 import { checkerInPage } from './checker.mjs';
 import { detectionRows } from './detection.mjs';
+import { mutantRows } from './mutants.mjs';
 import { historyRows, responseRows } from './responses.mjs';
 import { goRows } from './go.mjs';
 import { runtimeRows, soakRows } from './runtime.mjs';
@@ -127,6 +128,7 @@ const GROUPS = {
     isNative: true,
     isExtra: true,
   },
+  mutants: { about: 'which mutants of the shipped plug-ins survive', rows: mutantRows, isNative: true, isExtra: true },
   bugs: { about: 'how soon planted bugs are found', rows: bugRows, isNative: true, isExtra: true },
   go: { about: 'the command go, natively and under npx', rows: goRows, isNative: true, isExtra: true },
   page: { about: 'first table, scrubbing, the memory of a long history', rows: pageRows, isExtra: true },

@@ -80,11 +80,14 @@ pub enum Warning {
     Quorum(String),
     /// It cannot work with its [slowest](RoundTrips::slowest) peer. This is reported even for a single link.
     Link(String),
+    /// Like [`Link`](Self::Link), but the request of the protocol's proof is not affected.
+    #[doc(hidden)]
+    OtherRequests(String),
 }
 
 impl From<Warning> for String {
     fn from(warning: Warning) -> Self {
-        let (Warning::Quorum(text) | Warning::Link(text)) = warning;
+        let (Warning::Quorum(text) | Warning::Link(text) | Warning::OtherRequests(text)) = warning;
         text
     }
 }

@@ -110,7 +110,7 @@ impl Alternatives {
 
 /// Everything that can happen next, and the requests that clients may send.
 fn list(Start { scenario, seed, config, .. }: &Start) -> Result<(Vec<Alternative>, Vec<String>), Diagnostic> {
-    let point = StartPoint::<Erased>::new(scenario, *seed, config)?;
+    let point = StartPoint::new(scenario, *seed, config)?;
     let (question, _) = point.question(config, true)?;
     let roster = point.timeline.world().roster();
     let requests = question.requests.iter().map(|request| Erased::write_request(request, roster)).collect();
@@ -123,7 +123,7 @@ fn list(Start { scenario, seed, config, .. }: &Start) -> Result<(Vec<Alternative
     let alternative = |action| {
         let mut lines = point.words_at_once(&[action])?;
         let sentence = point.sentences(&lines, None).pop()??;
-        Some(Alternative { words: lines.pop()?.1, sentence, ..Alternative::default() })
+        Some(Alternative { words: lines.pop()?.words, sentence, ..Alternative::default() })
     };
     Ok((actions.into_iter().map(|action| alternative(action).unwrap_or_default()).collect(), requests))
 }

@@ -4,13 +4,14 @@ use std::rc::Rc;
 
 use super::config::{Findings, SearchConfig};
 use super::report::Injection;
-use super::start_point::{StartPoint, Violation, plain};
+use super::start_point::{StartPoint, plain};
 use crate::check::{Failure, InjectionProgress, Interventions, Plan};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::model::Presentation;
 use crate::scenario::{Diagnostic, Scenario};
 use crate::system_model::FaultSet;
+use crate::timed::runner::Violation;
 
 /// A search that injects faults and requests into a timed run.
 pub trait FaultInjector {
@@ -49,7 +50,7 @@ pub fn inject_faults(
 
 /// The same from a start state that is already played, with a description of what it injects.
 pub(super) fn inject_faults_from(
-    point: Rc<StartPoint<Erased>>,
+    point: Rc<StartPoint>,
     config: &SearchConfig,
     window_ms: u64,
 ) -> Result<(Box<dyn FaultInjector>, Injection), Diagnostic> {
@@ -70,13 +71,13 @@ pub(super) fn inject_faults_from(
     Ok((Box::new(Injector { point, interventions, finds: Findings::default() }), injection))
 }
 
-struct Injector<P: Presentation> {
-    point: Rc<StartPoint<P>>,
-    interventions: Interventions<P>,
+struct Injector {
+    point: Rc<StartPoint>,
+    interventions: Interventions<Erased>,
     finds: Findings,
 }
 
-impl<P: Presentation> FaultInjector for Injector<P> {
+impl FaultInjector for Injector {
     fn advance(&mut self, events_max: u64) -> bool {
         let until = self.tried().events + events_max;
         while self.finds.found.is_none()
@@ -104,9 +105,9 @@ impl<P: Presentation> FaultInjector for Injector<P> {
     }
 }
 
-impl<P: Presentation> Injector<P> {
+impl Injector {
     /// Shrinks and keeps a failure if the fix prevents it.
-    fn keep(&mut self, Failure { property, interventions, end_ms }: Failure<P>) {
+    fn keep(&mut self, Failure { property, interventions, end_ms }: Failure<Erased>) {
         let violation = Violation { property, end_ms: Some(end_ms) };
         let lines = self.point.words(interventions.into_iter().map(|injected| (injected.at_ms, injected.action)));
         if let Some(lines) = lines.filter(|lines| self.point.blames_rules(lines, violation, &mut self.finds)) {

@@ -77,7 +77,7 @@ pub trait KnowledgeSearch {
 pub fn search_knowledge_with(registry: &Registry, query: &Query) -> Result<Box<dyn KnowledgeSearch>, Diagnostic> {
     let (start, _) = query.starts(registry)?;
     let config = &start.config;
-    let point = StartPoint::<Erased>::new(&start.scenario, start.seed, config)?;
+    let point = StartPoint::new(&start.scenario, start.seed, config)?;
     let world = point.timeline.world();
     if world.roster().len() > NODES_MAX {
         return Err(Diagnostic::plain(format!("Knowledge can be computed for at most {NODES_MAX} nodes.")));

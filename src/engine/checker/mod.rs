@@ -9,7 +9,7 @@ mod alternatives;
 mod compat;
 mod config;
 mod effect;
-pub(crate) mod explorer;
+mod explorer;
 mod goal;
 mod injector;
 mod knowledge;
@@ -34,12 +34,12 @@ pub use effect::{RuleEffect, rule_effect};
 pub use injector::{FaultInjector, inject_faults};
 pub use knowledge::{FactRow, KnowledgeSearch, KnowledgeTable, search_knowledge_with};
 pub use query::{FrameTime, Query, scope};
-#[doc(hidden)]
-pub use report::WideWalks;
 pub use report::{Bounds, Injection, Report, Sampling, StartState};
 pub use search::Search;
 pub use searcher::{Searcher, search};
 pub use status::{Ending, SearchStatus};
+#[doc(hidden)]
+pub use {lanes::LaneReport, report::WideWalks, searcher::outcome_of};
 
 #[doc(hidden)]
 #[cfg(any(test, not(clippy)))]

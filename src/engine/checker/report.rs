@@ -9,6 +9,7 @@ use crate::check::{STEPS_MAX, Scope};
 use crate::node::write_duration_ms;
 use crate::scenario::Fix;
 use crate::system_model::{FaultKind, FaultSet};
+use crate::timed::Tally;
 
 /// The singular and plural name of each budget, in the order of `Budget::ALL`.
 const BUDGET_NAMES: [(&str, &str); 6] = [
@@ -28,6 +29,9 @@ const BUDGET_NAMES: [(&str, &str); 6] = [
 pub struct Report {
     /// The result in one or two sentences.
     pub summary: String,
+    /// `held` within the bounds, `violated` or `undecided`.
+    #[doc(hidden)]
+    pub outcome: &'static str,
     /// The other fields as text, each as `Label: sentence`.
     pub details: Vec<String>,
     /// The state from which steps are counted.
@@ -149,11 +153,14 @@ pub(super) struct Caveats<'a> {
 pub struct Sampling {
     /// How many runs were played.
     pub runs: u64,
+    /// How they have ended.
+    #[doc(hidden)]
+    pub outcomes: Tally,
     /// How many runs are kept for later ones to continue, because the rule under test has an effect in them.
     pub start_states: usize,
     /// Whether the runs use other clusters than that of the start state too.
     pub varies_cluster: bool,
-    /// The properties that are checked.
+    /// The properties that a decided run has checked.
     pub properties: Vec<&'static str>,
 }
 
@@ -225,6 +232,11 @@ impl Report {
                 format!("No counterexample found, but nothing is proved: {why}.")
             }
             _ => summary(known, is_reach, self.bounds.as_ref().map(|bounds| bounds.nodes)),
+        };
+        self.outcome = match known.ending {
+            _ if known.found.is_some() || known.others > 0 => "violated",
+            Ending::None if caveats.vacuity.is_none() => "held",
+            _ => "undecided",
         };
         self.details = details;
         self
@@ -301,7 +313,7 @@ impl Injection {
         format!(
             "Fault injection: {runs}{complete}. A step comes in the first {} and is a crash, restart, leave, pause, \
              resume, two-way cut or heal, a dropped, delayed or duplicated message, an early timeout{requests}{within}. \
-             Checked: {}.",
+             It looks for violations of {}.",
             write_duration_ms(self.window_ms),
             self.properties.join(", ")
         )
@@ -315,7 +327,11 @@ impl Sampling {
             return format!("Random search: {runs}; the counterexample was then shrunk.");
         }
         let clusters = if self.varies_cluster { " on generated clusters" } else { "" };
-        format!("Random search: {runs}{clusters}. Checked: {}.", self.properties.join(", "))
+        let checked = match &self.properties[..] {
+            [] => String::new(),
+            all => format!(" Checked: {}.", all.join(", ")),
+        };
+        format!("Random search: {runs}{clusters}: {}.{checked}", self.outcomes.describe())
     }
 }
 

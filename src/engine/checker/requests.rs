@@ -5,8 +5,11 @@
 
 use super::start_point::StartPoint;
 use crate::check::RequestRows;
+use crate::erased::Erased;
 use crate::model::Presentation;
+use crate::node::NodeId;
 use crate::scenario::Diagnostic;
+use crate::timed::coverage::Request;
 use crate::timeline::Timeline;
 use crate::world::Action;
 
@@ -14,22 +17,22 @@ pub(super) const NODE: &str = "{node}";
 pub(super) const FRESH: &str = "{n}";
 
 /// Requests that may come in any order.
-pub(super) struct RequestList<P: Presentation> {
-    pub all: Vec<P::Request>,
+pub(super) struct RequestList {
+    pub all: Vec<Request>,
     pub rows: RequestRows,
     /// The requests with `{n}` for their values, if there are such; otherwise empty.
     pub forms: Vec<String>,
 }
 
-impl<P: Presentation> RequestList<P> {
-    pub fn fixed(all: Vec<P::Request>) -> Self {
+impl RequestList {
+    pub fn fixed(all: Vec<Request>) -> Self {
         Self { rows: RequestRows::all_fixed(all.len()), all, forms: Vec::new() }
     }
 }
 
-impl<P: Presentation> StartPoint<P> {
+impl StartPoint {
     /// Parses requests that are sent in this order. An empty list gives the protocol's examples.
-    pub fn requests(&self, wanted: &[String]) -> Result<Vec<P::Request>, Diagnostic> {
+    pub fn requests(&self, wanted: &[String]) -> Result<Vec<Request>, Diagnostic> {
         if wanted.is_empty() {
             // An example may name a node that does not exist.
             let examples = self.scenario.info()?.requests.iter().map(|form| form.example);
@@ -45,7 +48,7 @@ impl<P: Presentation> StartPoint<P> {
     }
 
     /// Parses requests for schedules that have up to `count` of them, in any order.
-    pub fn request_list(&self, wanted: &[String], count: u64) -> Result<RequestList<P>, Diagnostic> {
+    pub fn request_list(&self, wanted: &[String], count: u64) -> Result<RequestList, Diagnostic> {
         let mut forms = self.for_each_node(wanted);
         if !forms.iter().any(|form| form.contains(FRESH)) {
             return Ok(RequestList::fixed(self.requests(wanted)?));
@@ -75,10 +78,10 @@ impl<P: Presentation> StartPoint<P> {
         all
     }
 
-    fn request(&self, text: &str) -> Result<P::Request, Diagnostic> {
+    fn request(&self, text: &str) -> Result<Request, Diagnostic> {
         let world = self.timeline.world();
         let words: Vec<&str> = text.split_whitespace().collect();
-        P::read_request(world.rules(), &words, world.roster()).map_err(|why| {
+        Erased::read_request(world.rules(), &words, world.roster()).map_err(|why| {
             let nodes: Vec<&str> = world.roster().ids().map(|node| world.roster().name(node)).collect();
             Diagnostic::plain(format!("Cannot send “{text}” to the cluster {}. {why}", nodes.join(" ")))
         })
@@ -86,16 +89,17 @@ impl<P: Presentation> StartPoint<P> {
 }
 
 /// The requests of a run up to its present frame.
-pub(super) fn sent_in<P: Presentation>(timeline: &Timeline<P>) -> impl Iterator<Item = String> {
+pub(super) fn sent_in(timeline: &Timeline<Erased>) -> impl Iterator<Item = (NodeId, &Request)> {
     (1..=timeline.position().frame).filter_map(|frame| match &timeline.entry(frame)?.action {
-        Action::Request { request, .. } => Some(P::write_request(request, timeline.world().roster())),
+        Action::Request { node, request } => Some((*node, request)),
         _ => None,
     })
 }
 
 /// The largest number in those requests. New values begin after it.
-pub(super) fn used_value_max<P: Presentation>(timeline: &Timeline<P>) -> u64 {
+pub(super) fn used_value_max(timeline: &Timeline<Erased>) -> u64 {
     let largest =
         |words: String| words.split(|it: char| !it.is_ascii_digit()).filter_map(|it| it.parse::<u32>().ok()).max();
-    sent_in(timeline).filter_map(largest).max().map_or(0, u64::from)
+    let sent = sent_in(timeline).map(|(_, request)| Erased::write_request(request, timeline.world().roster()));
+    sent.filter_map(largest).max().map_or(0, u64::from)
 }

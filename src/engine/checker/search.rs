@@ -12,7 +12,7 @@
 use std::rc::Rc;
 
 use super::explorer::{Explorer, Found};
-use super::lanes::{self, Lanes};
+use super::lanes::{Claim, LaneReport};
 use super::query::{Query, Relevance, Start};
 use super::report::{Caveats, Report, describe_limits};
 use super::shares::{Shares, Strategy};
@@ -22,11 +22,11 @@ use super::status::{Ending, SearchStatus};
 use super::timing_note;
 use super::wide::Wide;
 use crate::check::Tuning;
+use crate::collections::SortedMap;
 use crate::info::{PropertyKind, ProtocolInfo};
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultSet;
-use crate::timed::fault_kinds::depends_on_time;
 
 /// The events that the explorer plays in a slice: few while the systematic strategies are likely to succeed, and many
 /// after `SYSTEMATIC_SLICES`. They find nearly all of their counterexamples for the built-in protocols by then.
@@ -80,7 +80,7 @@ pub struct Search {
     wide: Option<Wide>,
     /// For a plug-in, whose slices differ too much in length to take fixed turns.
     shares: Option<Shares>,
-    lanes: Lanes,
+    lanes: SortedMap<usize, LaneReport>,
     /// A counterexample of one of the lanes.
     adopted: Option<Found>,
     /// All work so far, and that since the first counterexample.
@@ -148,7 +148,7 @@ impl Search {
         if explorer.is_none() && searches[0].searcher.is_none() && searches[0].injector.is_none() {
             return Err(Diagnostic::plain("Only timed runs can check these properties, and they are switched off."));
         }
-        let needs_time = depends_on_time(first.scenario.info()?);
+        let needs_time = searches[0].point.policy.needs_time();
         let moves_max = query.moves.unwrap_or(if needs_time { TIMELESS_MOVES_MAX } else { WIDE_MOVES_MAX });
         let wide = if loaded.is_some() && is_unbounded(query) && effort.moves > 0 {
             narrow(&searches[0].point, &first.config, |kind| kind == PropertyKind::Safety)
@@ -179,7 +179,7 @@ impl Search {
             effort,
             wide,
             shares,
-            lanes: Lanes::default(),
+            lanes: SortedMap::default(),
             adopted: None,
             spent_us: 0,
             refining_us: 0,
@@ -245,15 +245,19 @@ impl Search {
 
     /// What a lane has done so far, for [`merge_lane`](Self::merge_lane).
     #[doc(hidden)]
-    pub fn lane_report(&self) -> String {
-        let runs = self.explorer.as_ref().map_or(0, |explorer| explorer.sampling().runs);
-        lanes::report(self.wide.as_ref().map_or(0, Wide::moves), runs, self.sampled())
+    pub fn lane_report(&self) -> LaneReport {
+        LaneReport {
+            moves: self.wide.as_ref().map_or(0, Wide::moves),
+            runs: self.explorer.as_ref().map(|explorer| explorer.tally.clone()).unwrap_or_default(),
+            tried: self.tried(),
+            found: self.sampled().filter(|found| found.altered.is_none()).map(Claim::of),
+        }
     }
 
     /// Takes a lane's latest report. Its counterexample is replayed here before it counts.
     #[doc(hidden)]
-    pub fn merge_lane(&mut self, lane: usize, report: &str) {
-        self.lanes.0.insert(lane, report.to_owned());
+    pub fn merge_lane(&mut self, lane: usize, report: LaneReport) {
+        self.lanes.insert(lane, report);
     }
 
     /// Works for a fraction of a second. Returns `true` once there is nothing more to find or to prove.
@@ -309,8 +313,10 @@ impl Search {
             shares.charge(strategy, spent_us, progress);
         }
         self.spent_us += spent_us;
-        if self.counts_lanes() && self.sampled().is_none() {
-            self.adopted = self.lanes.found(&self.searches[0].point, &self.searches[0].start);
+        if self.sampled().is_none() {
+            let StartSearch { point, start, .. } = &self.searches[0];
+            let adopted = self.lanes().find_map(|lane| lane.found.as_ref()?.confirm(point, start));
+            self.adopted = adopted;
         }
         if is_refining && self.query.states.is_none() && self.query.steps.is_empty() {
             self.refining_us += spent_us;
@@ -334,6 +340,7 @@ impl Search {
         self.searches.iter().for_each(|search| tried.add(search.tried()));
         self.wide.iter().for_each(|wide| tried.add(wide.tried()));
         self.explorer.iter().for_each(|explorer| tried.add(explorer.tried));
+        self.lanes().for_each(|lane| tried.add(lane.tried));
         tried
     }
 
@@ -364,13 +371,9 @@ impl Search {
         self.searches[0].point.scenario.info().expect("the scenario was played")
     }
 
-    fn counts_lanes(&self) -> bool {
-        self.has_lanes() && self.spent_us >= LANES_DELAY_US
-    }
-
-    /// The moves and the timed runs of the lanes.
-    fn lane_totals(&self) -> [u64; 2] {
-        if self.counts_lanes() { self.lanes.totals() } else { [0; 2] }
+    /// The latest report of each lane, once they count.
+    fn lanes(&self) -> impl Iterator<Item = &LaneReport> {
+        self.lanes.values().filter(|_| self.has_lanes() && self.spent_us >= LANES_DELAY_US)
     }
 
     /// The counterexample of a strategy that proves nothing.
@@ -390,10 +393,12 @@ impl Search {
             known.other = known.other.or(more.other);
         }
         if let Some(wide) = &self.wide {
-            known.moves += wide.moves() + self.lane_totals()[0];
-            known.others += wide.finds.others;
-            known.other = known.other.or_else(|| wide.finds.other.clone());
+            known.moves += wide.moves() + self.lanes().map(|lane| lane.moves).sum::<u64>();
             known.ending = if wide.differs { Ending::Fault } else { known.ending };
+        }
+        for finds in self.wide.iter().map(|it| &it.finds).chain(self.explorer.iter().map(|it| &it.finds)) {
+            known.others += finds.others;
+            known.other = known.other.or_else(|| finds.other.clone());
         }
         if let Some(found) = self.sampled() {
             known.ending = if found.counterexample.lines.is_empty() { Ending::Fewest } else { Ending::Short };
@@ -422,15 +427,15 @@ impl Search {
         if !is_found || is_timed {
             report.injection = search.injector.as_ref().map(|(_, injection)| injection.clone());
         }
-        let [moves, runs] = self.lane_totals();
         let is_walk = self.sampled().map(|it| it.violation.end_ms.is_none());
         report.sampling = if is_walk == Some(true) { None } else { self.explorer.as_ref().map(Explorer::sampling) };
         if let Some(sampling) = &mut report.sampling {
-            sampling.runs += runs;
+            self.lanes().for_each(|lane| sampling.outcomes.add(&lane.runs));
+            sampling.runs = sampling.outcomes.runs();
         }
         report.wide_walks = if is_walk == Some(false) { None } else { self.wide.as_ref().map(Wide::report) };
         if let Some(walks) = &mut report.wide_walks {
-            walks.moves += moves;
+            walks.moves += self.lanes().map(|lane| lane.moves).sum::<u64>();
         }
         if let Some(found) = self.sampled() {
             report.start = found.start.clone();
@@ -443,6 +448,7 @@ impl Search {
             excluded: self.info().system_model().excluded,
         };
         let mut report = report.describe(&known, &search.point.fix, &caveats);
+        report.details.extend(self.sizes_left_out().filter(|_| !is_found));
         report.details.extend(match &known.found {
             Some(found) => found.property.and_then(|_| {
                 timing_note::of_steps(self.info(), &found.lines.iter().map(|line| &*line.words).collect::<Vec<_>>())
@@ -450,6 +456,16 @@ impl Search {
             None => self.limits_reached(),
         });
         report
+    }
+
+    fn sizes_left_out(&self) -> Option<String> {
+        let (min, max) = self.info().workload.nodes.filter(|_| self.query.is_start_free())?;
+        let mut tried = vec![self.searches[0].point.names().len()];
+        tried.extend(
+            self.wide.iter().flat_map(Wide::sizes).chain(self.explorer.iter().flat_map(|it| it.sizes.iter().copied())),
+        );
+        let left = Vec::from_iter((min.into()..=max.into()).filter(|it| !tried.contains(it)).map(|it| it.to_string()));
+        (!left.is_empty()).then(|| format!("Cluster sizes left out: {}.", left.join(", ")))
     }
 
     fn limits_reached(&self) -> Option<String> {

@@ -6,13 +6,15 @@ use std::rc::Rc;
 use super::config::{Findings, SearchConfig};
 use super::report::Bounds;
 use super::requests::sent_in;
-use super::start_point::{StartPoint, TimedStep, Violation, plain};
+use super::start_point::{StartPoint, plain};
 use crate::check::{Budget, Conclusion, DeepeningSearch, RandomSearch, Reduction, Scope, SearchProgress, Tuning};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::model::Presentation;
-use crate::scenario::{Diagnostic, Scenario};
+use crate::scenario::{Diagnostic, Scenario, Shortest};
 use crate::system_model::{FaultKind, FaultSet};
+use crate::timed::runner::Violation;
+use crate::timed::{Coverage, Line, Outcome, Reason};
 
 /// A walk that is up to this many steps longer than the best counterexample may still shrink below it.
 const SPARE_LINES: usize = 2;
@@ -81,7 +83,7 @@ pub fn search(scenario: &Scenario, seed: u64, config: &SearchConfig) -> Result<B
 
 /// The same from a start state that is already played. Unless `is_ordered`, requests come in any order and may repeat.
 pub(super) fn search_from(
-    point: Rc<StartPoint<Erased>>,
+    point: Rc<StartPoint>,
     config: &SearchConfig,
     is_ordered: bool,
 ) -> Result<Box<dyn Searcher>, Diagnostic> {
@@ -113,16 +115,34 @@ pub(super) fn search_from(
     Ok(searcher)
 }
 
-struct Untimed<P: Presentation> {
-    point: Rc<StartPoint<P>>,
+/// Whether a search has ended as a script expects. Without an expectation, that is without a counterexample.
+#[doc(hidden)]
+pub fn outcome_of(searcher: &dyn Searcher, expected: Option<Shortest>) -> Outcome {
+    let found = searcher.finds().found.as_ref().map(|found| found.lines.len() as u32);
+    let expected = if let Some(Shortest::Lines(steps)) = expected { Some(steps) } else { None };
+    match searcher.judge() {
+        Conclusion::Differs => Outcome::Violated(()),
+        _ if found.is_some_and(|found| expected.is_none_or(|expected| found < expected)) => Outcome::Violated(()),
+        Conclusion::Shortest | Conclusion::None | Conclusion::NothingToSee if found != expected => {
+            Outcome::Violated(())
+        }
+        Conclusion::NothingToSee => Outcome::Undecided(Reason::NothingChecked),
+        Conclusion::None if searcher.vacuity().is_some() => Outcome::Undecided(Reason::NothingChecked),
+        Conclusion::Shortest | Conclusion::None => Coverage::default().conclude(searcher.progress().states),
+        _ => Outcome::Undecided(Reason::Incomplete),
+    }
+}
+
+struct Untimed {
+    point: Rc<StartPoint>,
     config: SearchConfig,
     /// The question's requests, as in a script.
     requests: Vec<String>,
     request_forms: Vec<String>,
     properties: Vec<&'static str>,
     is_ordered: bool,
-    exhaustive: DeepeningSearch<P>,
-    walks: RandomSearch<P>,
+    exhaustive: DeepeningSearch<Erased>,
+    walks: RandomSearch<Erased>,
     finds: Findings,
     /// The length of the last schedule that `exhaustive` found.
     exhaustive_lines: usize,
@@ -130,7 +150,7 @@ struct Untimed<P: Presentation> {
     differs: bool,
 }
 
-impl<P: Presentation> Searcher for Untimed<P> {
+impl Searcher for Untimed {
     fn advance(&mut self, states_max: usize) -> Option<Conclusion> {
         let conclusion = self.exhaustive.advance(states_max);
         if let Some(find) = self.exhaustive.find().filter(|find| find.lines.len() < self.exhaustive_lines) {
@@ -197,7 +217,7 @@ impl<P: Presentation> Searcher for Untimed<P> {
         } else if is_plugin && self.exhaustive.has_free_timers() && self.config.scope.of(Budget::Timers) == 0 {
             Some("within the bounds none of the protocol's timers can fire. Raise --timers")
         } else {
-            None
+            self.unjudged().map(Reason::clause)
         }
     }
 
@@ -249,7 +269,25 @@ impl<P: Presentation> Searcher for Untimed<P> {
     }
 }
 
-impl<P: Presentation> Untimed<P> {
+impl Untimed {
+    /// What the answers in all explored states leave without evidence.
+    fn unjudged(&self) -> Option<Reason> {
+        let info = self.point.scenario.info().ok()?;
+        let roster = self.point.timeline.world().roster();
+        let mut coverage = Coverage::new(&self.point.scenario, &self.properties, info.proof.ask, true);
+        let (asked, answers) = self.exhaustive.client_traffic();
+        let needs_progress = asked.iter().any(|it| coverage.shows_progress(&Erased::write_request(&it.1, roster)));
+        coverage.clear(&[Reason::Unanswered, Reason::Undisturbed]);
+        if !needs_progress || info.proof.ask.is_empty() || info.loaded.is_none() {
+            coverage.clear(&[Reason::NoProgress]);
+        }
+        for (node, request) in answers {
+            let mut all = sent_in(&self.point.timeline).chain(asked.iter().map(|it| (it.0, &it.1)));
+            coverage.see_success(request, all.any(|it| it == (*node, request)), roster);
+        }
+        coverage.conclude::<()>(0).reason()
+    }
+
     fn best_lines(&self) -> usize {
         self.finds.found.as_ref().map_or(usize::MAX, |found| found.lines.len())
     }
@@ -270,12 +308,12 @@ impl<P: Presentation> Untimed<P> {
     }
 
     /// Whether the lines keep the order of the requests, if there is one.
-    fn is_in_order(&self, lines: &[TimedStep]) -> bool {
+    fn is_in_order(&self, lines: &[Line]) -> bool {
         !self.is_ordered || self.requests.starts_with(&self.point.request_words(&self.point.actions(lines)))
     }
 
     /// Keeps a schedule if it is the shortest so far and the fix prevents its violation.
-    fn keep(&mut self, lines: Option<Vec<TimedStep>>, property: Option<&'static str>, may_shrink: bool) {
+    fn keep(&mut self, lines: Option<Vec<Line>>, property: Option<&'static str>, may_shrink: bool) {
         let Some(mut lines) = lines else { return };
         let violation = property.map(|property| Violation { property, end_ms: None });
         match violation {

@@ -1,6 +1,7 @@
 //! The start state of a search. Steps that a search has found are replayed from there, with the rules as given and with
 //! the fix applied, and are written as a script.
 
+use std::cell::Cell;
 use std::fmt::Write;
 use std::rc::Rc;
 
@@ -9,6 +10,7 @@ use super::goal::Reach;
 use super::report::StartState;
 use super::requests::{RequestList, used_value_max};
 use crate::check::{Budget, CheckError, Goal, Question, Scope, fails, shrink};
+use crate::erased::Erased;
 use crate::info::{PropertyKind, ProtocolInfo};
 use crate::lab::words::explain;
 use crate::model::Model;
@@ -17,7 +19,8 @@ use crate::node::{Finding, write_duration_ms};
 use crate::scenario::{
     Diagnostic, Fix, Scenario, ScriptCursor, measure_strictly, play, play_up_to, read_with, write_action, write_script,
 };
-use crate::system_model::FaultKind;
+use crate::timed::runner::{Deadlines, Violation};
+use crate::timed::{FaultPolicy, Line, Runner, shrink::replace_fates};
 use crate::timeline::{Cursor, Timeline};
 use crate::world::Action;
 
@@ -25,31 +28,21 @@ use crate::world::Action;
 const TRIES_MAX: usize = 400;
 
 /// The frame at which a search starts, with and without the fix.
-pub(super) struct StartPoint<P: Presentation> {
+pub(super) struct StartPoint {
     pub scenario: Scenario,
+    pub policy: FaultPolicy,
     pub seed: u64,
-    pub timeline: Timeline<P>,
+    pub timeline: Timeline<Erased>,
     pub fix: Fix,
     /// The same frame with the fix applied; `None` if there is no fix.
-    pub fixed: Option<Cursor<P>>,
+    pub fixed: Option<Cursor<Erased>>,
     /// Whether a counterexample counts only if, with the fix, all its steps are possible and the property is checked.
     pub must_replay_with_fix: bool,
     /// The largest number in the requests that lead here.
     pub used_value_max: u64,
 }
 
-/// A step's time in milliseconds, and its script line.
-pub(super) type TimedStep = (u64, String);
-
-/// The violation that a schedule causes.
-#[derive(Clone, Copy)]
-pub(super) struct Violation {
-    pub property: &'static str,
-    /// The time by which it is violated; `None` in an untimed schedule, whose last step violates it.
-    pub end_ms: Option<u64>,
-}
-
-impl<P: Presentation> StartPoint<P> {
+impl StartPoint {
     pub fn new(scenario: &Scenario, seed: u64, config: &SearchConfig) -> Result<Self, Diagnostic> {
         scenario.refuse_recording("A search")?;
         let fix = config.fix.clone();
@@ -58,8 +51,9 @@ impl<P: Presentation> StartPoint<P> {
             None => (play(scenario, seed)?.timeline, scenario.clone()),
         };
         let used_value_max = used_value_max(&timeline);
+        let policy = FaultPolicy::new(scenario.info()?);
         let mut point =
-            Self { scenario, seed, timeline, fix, fixed: None, must_replay_with_fix: false, used_value_max };
+            Self { scenario, policy, seed, timeline, fix, fixed: None, must_replay_with_fix: false, used_value_max };
         point.fixed = (!point.fix.is_empty()).then(|| point.apply_fix(config.frame)).transpose()?;
         Ok(point)
     }
@@ -74,8 +68,8 @@ impl<P: Presentation> StartPoint<P> {
     }
 
     /// Plays to the same point with the fix applied.
-    fn apply_fix(&self, frame: Option<usize>) -> Result<Cursor<P>, Diagnostic> {
-        let (mut timeline, _) = play_up_to::<P>(&self.scenario.with_fix(&self.fix), self.seed, usize::MAX)?;
+    fn apply_fix(&self, frame: Option<usize>) -> Result<Cursor<Erased>, Diagnostic> {
+        let (mut timeline, _) = play_up_to::<Erased>(&self.scenario.with_fix(&self.fix), self.seed, usize::MAX)?;
         // With other rules, the frame with that number may be at another time. Then the time decides.
         let is_now =
             |frame: &usize| timeline.entry(*frame).is_some_and(|entry| entry.at_ms == self.timeline.world().now_ms());
@@ -88,9 +82,9 @@ impl<P: Presentation> StartPoint<P> {
                     .scenario
                     .info()?
                     .find_rule(id)
-                    .is_some_and(|index| P::is_on(run.world().rules(), index) != (word == "on"))
+                    .is_some_and(|index| Erased::is_on(run.world().rules(), index) != (word == "on"))
                 {
-                    let line = (run.world().now_ms(), format!("rule {id} {word}"));
+                    let line = Line::new(run.world().now_ms(), format!("rule {id} {word}"));
                     self.take(&mut run, &line);
                 }
             }
@@ -98,20 +92,22 @@ impl<P: Presentation> StartPoint<P> {
         Ok(run)
     }
 
-    /// The scope without the kinds of steps that the protocol's model excludes.
-    pub fn within_model(&self, mut scope: Scope) -> Scope {
-        let model = self.timeline.world().system_model();
-        let kinds = [
-            (Budget::Timers, FaultKind::Force),
-            (Budget::Crashes, if model.lost_disks_max > 0 { FaultKind::Wipe } else { FaultKind::Crash }),
-            (Budget::Restarts, FaultKind::Restart),
-            (Budget::Duplicates, FaultKind::Duplicate),
-            (Budget::Links, FaultKind::Cut),
-        ];
-        for (budget, _) in kinds.into_iter().filter(|(_, kind)| model.excluded.contains(*kind)) {
-            scope = scope.with(budget, 0).expect("no scope is too small");
-        }
-        scope
+    pub fn names(&self) -> Vec<String> {
+        let roster = self.timeline.world().roster();
+        roster.ids().map(|node| roster.name(node).to_owned()).collect()
+    }
+
+    /// What a replay begins with.
+    pub fn origin(&self, has_fix: bool) -> (&Scenario, &FaultPolicy, Cursor<Erased>) {
+        (&self.scenario, &self.policy, self.fixed.as_ref().filter(|_| has_fix).unwrap_or(self.timeline.here()).clone())
+    }
+
+    /// Starts a timed run that checks these properties.
+    pub fn runner<'a>(&'a self, has_fix: bool, properties: Vec<&'static str>, events: &'a Cell<u64>) -> Runner<'a> {
+        let deadlines = if self.fixed.is_some() { Deadlines::UnlessPaused } else { Deadlines::WhenHealed };
+        let mut runner = Runner::new(self.origin(has_fix), properties, deadlines, events);
+        runner.fresh_value = self.used_value_max + 1;
+        runner
     }
 
     /// The question for the untimed searches, and its requests.
@@ -119,9 +115,9 @@ impl<P: Presentation> StartPoint<P> {
         &self,
         config: &SearchConfig,
         is_ordered: bool,
-    ) -> Result<(Question<P>, RequestList<P>), Diagnostic> {
+    ) -> Result<(Question<Erased>, RequestList), Diagnostic> {
         let SearchConfig { first, lines_max, bytes_max, .. } = *config;
-        let scope = self.within_model(config.scope);
+        let scope = self.policy.scope(config.scope);
         let reach = (!config.reach.is_empty()).then(|| Reach::read(&self.timeline, &config.reach)).transpose()?;
         let properties = match &reach {
             Some(reach) => reach.properties(self.timeline.world()),
@@ -140,7 +136,7 @@ impl<P: Presentation> StartPoint<P> {
             wanted.remove(last);
         }
         wanted.extend(missing);
-        let goal = reach.map(|reach| Rc::new(reach) as Rc<dyn Goal<P>>);
+        let goal = reach.map(|reach| Rc::new(reach) as Rc<dyn Goal<Erased>>);
         let list = if is_ordered || budget == 0 {
             RequestList::fixed(self.requests(&wanted)?.into_iter().take(requests_max).collect())
         } else {
@@ -156,7 +152,7 @@ impl<P: Presentation> StartPoint<P> {
         config: &SearchConfig,
         may_be: impl Fn(PropertyKind) -> bool,
     ) -> Result<Vec<&'static str>, Diagnostic> {
-        let properties = || P::properties(self.timeline.world().rules());
+        let properties = || Erased::properties(self.timeline.world().rules());
         let known = |id: &String| {
             let found = properties().find(|property| property.id == *id);
             found.map(|property| property.id).ok_or_else(|| plain(CheckError::NoSuchProperty(id.clone())))
@@ -188,18 +184,18 @@ impl<P: Presentation> StartPoint<P> {
     // ---- lines ----
 
     /// The script lines for timed actions.
-    pub fn words(&self, actions: impl Iterator<Item = (u64, Action<P>)>) -> Option<Vec<TimedStep>> {
+    pub fn words(&self, actions: impl Iterator<Item = (u64, Action<Erased>)>) -> Option<Vec<Line>> {
         let mut run = self.timeline.here().clone();
         let line = |(at_ms, action)| {
-            run_until(&mut run, at_ms);
+            while at_ms > 0 && run.advance(at_ms - 1) {}
             let words = write_action(run.world(), &action);
-            run.take(at_ms, action).ok().map(|()| (at_ms, words))
+            run.take(at_ms, action).ok().map(|()| Line::new(at_ms, words))
         };
         actions.map(line).collect()
     }
 
     /// The same for actions that all happen before the next event.
-    pub fn words_at_once(&self, actions: &[Action<P>]) -> Option<Vec<TimedStep>> {
+    pub fn words_at_once(&self, actions: &[Action<Erased>]) -> Option<Vec<Line>> {
         let now_ms = self.timeline.world().now_ms();
         let can_wait = self.timeline.here().next_ms().is_none_or(|next_ms| next_ms > now_ms);
         let at_ms = now_ms + u64::from(self.is_too_late(now_ms) && can_wait);
@@ -214,20 +210,19 @@ impl<P: Presentation> StartPoint<P> {
     }
 
     /// Takes a step, if it is possible and within the protocol's model. Shrinking therefore stays within it too.
-    pub fn take(&self, run: &mut Cursor<P>, (at_ms, words): &TimedStep) -> Option<Action<P>> {
-        run_until(run, *at_ms);
-        let action = self.scenario.read_line(run.world(), words).ok().filter(|it| run.world().tolerates(it))?;
-        run.take(*at_ms, action.clone()).ok().map(|()| action)
+    pub fn take(&self, run: &mut Cursor<Erased>, line: &Line) -> Option<Action<Erased>> {
+        let action = line.resolve(&self.scenario, &self.policy, run)?;
+        run.take(line.at_ms, action.clone()).ok().map(|()| action)
     }
 
     /// The actions of the steps that are possible.
-    pub fn actions(&self, lines: &[TimedStep]) -> Vec<Action<P>> {
+    pub fn actions(&self, lines: &[Line]) -> Vec<Action<Erased>> {
         let mut run = self.timeline.here().clone();
         lines.iter().filter_map(|line| self.take(&mut run, line)).collect()
     }
 
     /// Plays steps from a frame, skipping impossible ones, and returns the end.
-    fn end_of(&self, start: &Cursor<P>, lines: &[TimedStep], end_ms: Option<u64>) -> Cursor<P> {
+    fn end_of(&self, start: &Cursor<Erased>, lines: &[Line], end_ms: Option<u64>) -> Cursor<Erased> {
         let mut run = start.clone();
         for line in lines {
             self.take(&mut run, line);
@@ -236,7 +231,7 @@ impl<P: Presentation> StartPoint<P> {
         run
     }
 
-    pub fn violates(&self, lines: &[TimedStep], violation: Violation) -> bool {
+    pub fn violates(&self, lines: &[Line], violation: Violation) -> bool {
         let end = self.end_of(self.timeline.here(), lines, violation.end_ms);
         end.properties().any(|(known, standing)| {
             let is_out =
@@ -246,18 +241,18 @@ impl<P: Presentation> StartPoint<P> {
     }
 
     /// Whether the property holds after the same steps with the fix applied.
-    fn holds_with_fix(&self, lines: &[TimedStep], violation: Violation) -> bool {
+    fn holds_with_fix(&self, lines: &[Line], violation: Violation) -> bool {
         self.fixed.as_ref().is_none_or(|fixed| !fails(&self.end_of(fixed, lines, violation.end_ms), violation.property))
     }
 
     /// The lines that are possible when they are played from a frame.
-    fn possible(&self, start: &Cursor<P>, lines: &[TimedStep]) -> Vec<TimedStep> {
+    fn possible(&self, start: &Cursor<Erased>, lines: &[Line]) -> Vec<Line> {
         let mut run = start.clone();
         lines.iter().filter(|line| self.take(&mut run, line).is_some()).cloned().collect()
     }
 
     /// Whether the lines meet [`must_replay_with_fix`](Self::must_replay_with_fix).
-    fn is_replayable(&self, lines: &[TimedStep], violation: Violation) -> bool {
+    fn is_replayable(&self, lines: &[Line], violation: Violation) -> bool {
         if !self.must_replay_with_fix {
             return true;
         }
@@ -271,7 +266,7 @@ impl<P: Presentation> StartPoint<P> {
     }
 
     /// Whether the lines are a counterexample to the rules. If they fail with the fix too, `finds` counts them.
-    pub fn blames_rules(&self, lines: &[TimedStep], violation: Violation, finds: &mut Findings) -> bool {
+    pub fn blames_rules(&self, lines: &[Line], violation: Violation, finds: &mut Findings) -> bool {
         let holds_with_fix = self.holds_with_fix(lines, violation);
         if !holds_with_fix {
             finds.others += 1;
@@ -283,36 +278,34 @@ impl<P: Presentation> StartPoint<P> {
     /// Shrinks a counterexample, keeping it among the schedules that `is_allowed` accepts.
     pub fn shrink_steps(
         &self,
-        lines: Vec<TimedStep>,
+        lines: Vec<Line>,
         violation: Violation,
-        is_allowed: &dyn Fn(&[TimedStep]) -> bool,
-    ) -> Vec<TimedStep> {
-        let still_fails = |lines: &[TimedStep]| {
+        is_allowed: &dyn Fn(&[Line]) -> bool,
+    ) -> Vec<Line> {
+        let still_fails = |lines: &[Line]| {
             self.violates(lines, violation)
                 && self.holds_with_fix(lines, violation)
                 && self.is_replayable(lines, violation)
                 && is_allowed(lines)
         };
-        let mut lines = self.possible(self.timeline.here(), &shrink(lines, TRIES_MAX, still_fails));
+        let lines = self.possible(self.timeline.here(), &shrink(lines, TRIES_MAX, still_fails));
         if violation.end_ms.is_some() {
             return lines;
         }
         // A walk may drop a message only to reach the next one on an ordered link. The failure then needs no loss.
-        for index in 0..lines.len() {
-            let Some(message) = lines[index].1.strip_prefix("drop ") else { continue };
-            let mut delivering = lines.clone();
-            delivering[index].1 = format!("deliver {message}");
-            if self.actions(&delivering).len() == lines.len() && still_fails(&delivering) {
-                lines = delivering;
-            }
-        }
-        lines
+        let deliver = |action: &Action<Erased>| match *action {
+            Action::Drop { envelope } => Some(Action::Deliver { envelope }),
+            _ => None,
+        };
+        replace_fates(lines, self.origin(false), deliver, &mut |it| {
+            self.actions(it).len() == it.len() && still_fails(it)
+        })
     }
 
     /// The requests among some actions, as a script writes them without the target node.
-    pub fn request_words(&self, actions: &[Action<P>]) -> Vec<String> {
-        let words = |action: &Action<P>| match action {
-            Action::Request { request, .. } => Some(P::write_request(request, self.timeline.world().roster())),
+    pub fn request_words(&self, actions: &[Action<Erased>]) -> Vec<String> {
+        let words = |action: &Action<Erased>| match action {
+            Action::Request { request, .. } => Some(Erased::write_request(request, self.timeline.world().roster())),
             _ => None,
         };
         actions.iter().filter_map(words).collect()
@@ -347,10 +340,10 @@ impl<P: Presentation> StartPoint<P> {
     /// The scenario's rules as `ladder X -rule`, if that is shorter than listing how they differ from the defaults.
     fn ladder_words(&self) -> Option<String> {
         let info = self.scenario.info().ok()?;
-        let rules = self.scenario.beginning::<P>(self.seed).ok()?.rules;
+        let rules = self.scenario.beginning::<Erased>(self.seed).ok()?.rules;
         let from_ladder = |ladder: &[&str]| {
             let is_on = |index: usize| ladder.contains(&info.rules[index].id);
-            switches::<P>(info, &rules, &|index| {
+            switches(info, &rules, &|index| {
                 if index < info.own_len { is_on(index) } else { info.rules[index].default }
             })
         };
@@ -359,17 +352,17 @@ impl<P: Presentation> StartPoint<P> {
             |words: &[String]| words.iter().filter(|word| self.fix.switches().all(|(id, _)| *id != word[1..])).count();
         let ladders = info.presets.iter().map(|preset| (preset.id, from_ladder(preset.rules)));
         let (id, words) = ladders.min_by_key(|(_, words)| cost(words))?;
-        let from_defaults = switches::<P>(info, &rules, &|index| info.rules[index].default);
+        let from_defaults = switches(info, &rules, &|index| info.rules[index].default);
         (cost(&words) + 1 < cost(&from_defaults))
             .then(|| format!("ladder {id} {}", words.join(" ")).trim_end().to_owned())
     }
 
     /// The script of a schedule, without expectations.
-    fn script(&self, lines: &[TimedStep], what: &str, end_ms: Option<u64>) -> String {
+    fn script(&self, lines: &[Line], what: &str, end_ms: Option<u64>) -> String {
         let title =
             if self.scenario.title.is_empty() { what.to_owned() } else { format!("{}: {what}", self.scenario.title) };
-        let mut script = self.head(title, end_ms.or(lines.last().map(|(at_ms, _)| *at_ms)));
-        for (frame, (at_ms, words)) in (self.timeline.position().frame + 1..).zip(lines) {
+        let mut script = self.head(title, end_ms.or(lines.last().map(|line| line.at_ms)));
+        for (frame, Line { at_ms, words, .. }) in (self.timeline.position().frame + 1..).zip(lines) {
             let when = if self.is_too_late(*at_ms) { format!("frame {frame}") } else { write_duration_ms(*at_ms) };
             // Writing to a string cannot fail.
             let _ = writeln!(script, "at {when:<7} {words}");
@@ -378,7 +371,7 @@ impl<P: Presentation> StartPoint<P> {
     }
 
     /// The counterexample for a schedule, with a verdict that a replay has confirmed.
-    pub fn counterexample(&self, lines: &[TimedStep], violation: Violation) -> Counterexample {
+    pub fn counterexample(&self, lines: &[Line], violation: Violation) -> Counterexample {
         let Violation { property, end_ms } = violation;
         let script = self.script(lines, &format!("{property} breaks"), end_ms);
         // One of several rules may suffice as the fix.
@@ -403,7 +396,7 @@ impl<P: Presentation> StartPoint<P> {
     }
 
     /// The script for a schedule that reaches the goal.
-    pub fn example(&self, lines: &[TimedStep], reach: &[String]) -> Counterexample {
+    pub fn example(&self, lines: &[Line], reach: &[String]) -> Counterexample {
         let mut script = self.script(lines, &reach.join(", "), None);
         for words in reach {
             script.push_str(&format!("{:<10} {words}\n", "expect"));
@@ -415,10 +408,10 @@ impl<P: Presentation> StartPoint<P> {
 
     /// Describes what each step does and what changes without it: the first later step that then has another outcome,
     /// or `rest` if there is none.
-    fn describe(&self, lines: &[TimedStep], rest: &str, is_at_once: bool) -> Vec<ScheduleLine> {
+    fn describe(&self, lines: &[Line], rest: &str, is_at_once: bool) -> Vec<ScheduleLine> {
         let described = self.sentences(lines, None);
         let actions = self.actions(lines);
-        let line = |(index, (at_ms, words)): (usize, &TimedStep)| {
+        let line = |(index, Line { at_ms, words, .. }): (usize, &Line)| {
             let without = self.sentences(lines, Some(index));
             let other = described.iter().zip(&without).skip(index + 1).find_map(|pair| match pair {
                 (Some(described), None) => Some(format!("Without it this does not happen: {described}")),
@@ -438,7 +431,7 @@ impl<P: Presentation> StartPoint<P> {
         lines.iter().enumerate().map(line).collect()
     }
 
-    fn branch_point(&self, index: usize, time_ms: u64, left: &[Action<P>]) -> BranchPoint {
+    fn branch_point(&self, index: usize, time_ms: u64, left: &[Action<Erased>]) -> BranchPoint {
         let used = Scope::used_by(left);
         BranchPoint {
             frame: self.timeline.position().frame + index,
@@ -449,7 +442,7 @@ impl<P: Presentation> StartPoint<P> {
     }
 
     /// A sentence for each step in the run that omits the step `without`; `None` for a step that is impossible.
-    pub fn sentences(&self, lines: &[TimedStep], without: Option<usize>) -> Vec<Option<String>> {
+    pub fn sentences(&self, lines: &[Line], without: Option<usize>) -> Vec<Option<String>> {
         let mut run = self.timeline.here().clone();
         let describe = |(index, line)| {
             if Some(index) == without {
@@ -471,16 +464,11 @@ impl<P: Presentation> StartPoint<P> {
 }
 
 /// The words `+rule` and `-rule` that lead from `was_on` to `rules`.
-fn switches<P: Model>(info: &ProtocolInfo, rules: &P::Rules, was_on: &dyn Fn(usize) -> bool) -> Vec<String> {
-    let changed = (0..info.rules.len()).filter(|index| P::is_on(rules, *index) != was_on(*index));
+fn switches(info: &ProtocolInfo, rules: &<Erased as Model>::Rules, was_on: &dyn Fn(usize) -> bool) -> Vec<String> {
+    let changed = (0..info.rules.len()).filter(|index| Erased::is_on(rules, *index) != was_on(*index));
     changed.map(|index| format!("{}{}", if was_on(index) { '-' } else { '+' }, info.rules[index].id)).collect()
 }
 
 pub(super) fn plain(error: CheckError) -> Diagnostic {
     Diagnostic::plain(error.to_string())
-}
-
-/// Plays all events that are due before `at_ms`.
-fn run_until<P: Model>(run: &mut Cursor<P>, at_ms: u64) {
-    while at_ms > 0 && run.advance(at_ms - 1) {}
 }

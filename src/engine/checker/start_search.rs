@@ -11,7 +11,6 @@ use super::searcher::{Searcher, search_from};
 use super::start_point::StartPoint;
 use super::status::{Ending, SearchStatus};
 use crate::check::{Conclusion, Scope, slice_size};
-use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::scenario::{Diagnostic, Scenario};
 use crate::system_model::FaultSet;
@@ -55,7 +54,7 @@ pub(super) fn merges_states(scenario: &Scenario) -> bool {
 /// The config without the named properties of other kinds; `None` if it names only such. Unknown ids are kept, so that
 /// the search reports them.
 pub(super) fn narrow(
-    point: &StartPoint<Erased>,
+    point: &StartPoint,
     config: &SearchConfig,
     is_checked: impl Fn(PropertyKind) -> bool,
 ) -> Option<SearchConfig> {
@@ -68,7 +67,7 @@ pub(super) fn narrow(
 /// The searches from one start state.
 pub(super) struct StartSearch {
     pub start: StartState,
-    pub point: Rc<StartPoint<Erased>>,
+    pub point: Rc<StartPoint>,
     pub relevance: Relevance,
     scope: Scope,
     lines_max: u32,
@@ -82,12 +81,7 @@ pub(super) struct StartSearch {
 }
 
 impl StartSearch {
-    pub fn new(
-        start: &Start,
-        point: Rc<StartPoint<Erased>>,
-        effort: Effort,
-        is_ordered: bool,
-    ) -> Result<Self, Diagnostic> {
+    pub fn new(start: &Start, point: Rc<StartPoint>, effort: Effort, is_ordered: bool) -> Result<Self, Diagnostic> {
         let Start { id, title, config, window_ms, relevance, .. } = start;
         // Only the untimed searches look for a condition to reach.
         let is_reach = !config.reach.is_empty();

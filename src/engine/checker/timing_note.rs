@@ -3,7 +3,7 @@
 use crate::info::ProtocolInfo;
 use crate::registry::Registry;
 use crate::scenario::read_with;
-use crate::timed::fault_kinds::drift_percent;
+use crate::timed::Schedule;
 
 /// The actions that take a timer out of step with real time, each with what it does.
 const UNTIMELY: [(&str, &str); 4] = [
@@ -19,9 +19,9 @@ pub fn of_steps(info: &ProtocolInfo, steps: &[&str]) -> Option<String> {
         steps.iter().find(|step| step.split(' ').next() == Some(word)).map(|step| format!("{what} (“{step}”)"))
     };
     let needs: Vec<String> = UNTIMELY.iter().filter_map(first).collect();
-    let advice = match (&info.loaded, drift_percent(info)) {
+    let advice = match (&info.loaded, info.system_model().has_timing) {
         (None, _) => "",
-        (_, None) => " If the protocol is safe only while timers keep their order, declare that with “timing”.",
+        (_, false) => " If the protocol is safe only while timers keep their order, declare that with “timing”.",
         _ => " That is within the declared timing assumption.",
     };
     (!needs.is_empty()).then(|| format!("Timing: the counterexample uses {}.{advice}", needs.join(" and ")))
@@ -29,6 +29,9 @@ pub fn of_steps(info: &ProtocolInfo, steps: &[&str]) -> Option<String> {
 
 /// A sentence on what a shrunk script needs of timers and clocks, if anything.
 pub fn timing_note(registry: &Registry, script: &str) -> Option<String> {
-    let actions = script.lines().filter_map(|text| Some(text.strip_prefix("at ")?.trim().split_once(' ')?.1.trim()));
-    of_steps(read_with(registry, script, None).ok()?.info().ok()?, &actions.collect::<Vec<_>>())
+    let lines = Schedule::read(script).lines;
+    of_steps(
+        read_with(registry, script, None).ok()?.info().ok()?,
+        &Vec::from_iter(lines.iter().map(|line| &*line.words)),
+    )
 }

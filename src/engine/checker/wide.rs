@@ -16,16 +16,16 @@ use super::explorer::{Cluster, Found};
 use super::query::Query;
 use super::report::{StartState, WideWalks};
 use super::requests::{FRESH, RequestList};
-use super::start_point::{StartPoint, Violation};
+use super::start_point::StartPoint;
 use crate::check::{RandomSearch, Scope};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::model::Presentation;
 use crate::network::SimRng;
 use crate::node::Roster;
-use crate::swarm::draw_request;
 use crate::system_model::FaultSet;
-use crate::timed::fault_kinds;
+use crate::timed::runner::Violation;
+use crate::timed::workload::draw_request;
 
 const SLICE_MOVES: u64 = 200;
 /// One slice in this many goes to the start states after the first.
@@ -35,7 +35,7 @@ const LARGER_DELAY_MOVES: u64 = 20_000;
 /// The forms of requests that are drawn from the workload.
 const DRAWN_REQUESTS: usize = 24;
 
-type Point = Rc<StartPoint<Erased>>;
+type Point = Rc<StartPoint>;
 
 struct Start {
     nodes: usize,
@@ -63,11 +63,12 @@ impl Wide {
         moves_max: u64,
     ) -> Option<Self> {
         let first = Rc::clone(&starts[0].1);
-        let info = first.scenario.info().ok().filter(|info| fault_kinds::tolerates(info, "delay"))?;
+        let info = first.scenario.info().ok().filter(|_| first.policy.allows_word("delay"))?;
         if query.is_start_free() {
             let is_fresh = |state: &StartState| !state.script.contains("\nat ");
             let given = is_fresh(&starts[0].0).then(|| first.timeline.world().roster().len());
-            let clusters = Cluster::sizes(info).filter(|size| Some(*size) != given).map(Cluster::of_size);
+            let sizes = Cluster::sizes(info).chain(Cluster::small_sizes(info));
+            let clusters = sizes.filter(|size| Some(*size) != given).map(Cluster::of_size);
             let fresh = clusters.filter_map(|cluster| cluster.start(&first)).map(|point| (point.generated(), point));
             let at = usize::from(given.is_some());
             starts.splice(at..at, fresh);
@@ -83,7 +84,7 @@ impl Wide {
         let start = |(state, point): (StartState, Point)| {
             let roster = point.timeline.world().roster();
             let mut rng = SimRng::new(1);
-            let names: Vec<&str> = roster.ids().map(|node| roster.name(node)).collect();
+            let names = point.names();
             let count = if query.requests.is_empty() && !names.is_empty() { DRAWN_REQUESTS } else { 0 };
             let lines = (0..count).filter_map(|_| draw_request(info, &names, FRESH, &mut rng));
             let drawn = lines.filter_map(|line| Some(line.rsplitn(3, ' ').nth(2)?.to_owned()));
@@ -148,14 +149,18 @@ impl Wide {
         }
     }
 
+    /// The sizes of the clusters that have had walks.
+    pub fn sizes(&self) -> impl Iterator<Item = usize> {
+        self.starts.iter().filter(|start| start.search.moves() > 0).map(|start| start.nodes)
+    }
+
     pub fn report(&self) -> WideWalks {
-        let sizes = self.starts.iter().filter(|start| start.search.moves() > 0).map(|start| start.nodes);
-        WideWalks { moves: self.moves(), nodes_max: sizes.max().unwrap_or(0) }
+        WideWalks { moves: self.moves(), nodes_max: self.sizes().max().unwrap_or(0) }
     }
 }
 
 /// For each form of request, a number that stands for its verb.
-fn verbs(list: &RequestList<Erased>, roster: &Roster) -> Vec<u8> {
+fn verbs(list: &RequestList, roster: &Roster) -> Vec<u8> {
     let forms = list.all.iter().take(list.rows.forms() as usize).map(|request| Erased::write_request(request, roster));
     let verbs: Vec<String> = forms.map(|words| words.split(' ').next().unwrap_or_default().to_owned()).collect();
     let number = |verb: &String| verbs.iter().position(|first| first == verb).and_then(|it| it.try_into().ok());

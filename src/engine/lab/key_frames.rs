@@ -294,7 +294,7 @@ impl<'a> KeyFrames<'a> {
     }
 
     /// Ranks a key frame as a candidate for its own table.
-    pub fn candidate(self, key: &Key) -> Candidate {
+    pub(super) fn candidate(self, key: &Key) -> Candidate {
         let note = self.timeline.branch().key_note(key.frame);
         let is_ordered = self.timeline.entry(key.frame).is_some_and(|entry| entry.line.is_some());
         let tier = match (key.kind, note.and_then(Erased::importance)) {

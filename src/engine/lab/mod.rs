@@ -113,6 +113,12 @@ pub trait Lab {
         Vec::new()
     }
 
+    /// Whether the protocol claims to tolerate the faults of this word of a `chaos` line.
+    #[doc(hidden)]
+    fn tolerates(&self, _word: &str) -> bool {
+        true
+    }
+
     /// The current position, and the branches.
     fn status(&mut self) -> LabStatus;
 

@@ -110,6 +110,7 @@ fn written() -> String {
         Bounds,
         Injection,
         Sampling,
+        crate::timed::Tally,
         Ending,
         Coverage,
         Counterexample,

@@ -137,6 +137,10 @@ impl Lab for SimulatedLab {
         self.info.roles.iter().map(|role| role.word).collect()
     }
 
+    fn tolerates(&self, word: &str) -> bool {
+        crate::timed::FaultPolicy::new(&self.info).allows_in_chaos(word)
+    }
+
     fn status(&mut self) -> LabStatus {
         let timeline = &self.session.timeline;
         let position = timeline.position();

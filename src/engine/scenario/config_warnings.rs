@@ -27,6 +27,15 @@ pub fn config_warnings<P: Presentation>(world: &World<P>) -> Vec<String> {
 
 /// As [`config_warnings`], for a cluster of `count` nodes. Those that have not started yet have the common settings.
 pub(crate) fn warnings<P: Presentation>(world: &World<P>, count: usize) -> Vec<String> {
+    warnings_among(world, count, |_| true)
+}
+
+/// Whether a warning explains why the request of the protocol's proof does not succeed.
+pub(crate) fn excuses_stall(world: &World<Erased>) -> bool {
+    !warnings_among(world, world.roster().len(), |it| !matches!(it, Warning::OtherRequests(_))).is_empty()
+}
+
+fn warnings_among<P: Presentation>(world: &World<P>, count: usize, is_meant: fn(&Warning) -> bool) -> Vec<String> {
     let has_left = |node: &NodeId| world.machine(*node).is_some_and(|machine| machine.status() == Status::Left);
     let nodes: Vec<NodeId> = (0..u16::MAX).take(count).map(NodeId).filter(|node| !has_left(node)).collect();
     let own_links: SortedSet<NodeId> = world.network().own_options().flat_map(|((from, to), _)| [from, to]).collect();
@@ -49,9 +58,9 @@ pub(crate) fn warnings<P: Presentation>(world: &World<P>, count: usize) -> Vec<S
         let (mut quorum, mut link) = (Vec::new(), Vec::new());
         let mut trips = RoundTrips::new(&times);
         trips.departed = count.saturating_sub(nodes.len());
-        for warning in P::warnings(world.rules(), &params, &trips) {
+        for warning in P::warnings(world.rules(), &params, &trips).into_iter().filter(is_meant) {
             match warning {
-                Warning::Link(text) => link.push(format!("{place}{text}")),
+                Warning::Link(text) | Warning::OtherRequests(text) => link.push(format!("{place}{text}")),
                 other => quorum.push(other.into()),
             }
         }

@@ -53,8 +53,6 @@ mod compat;
 mod completion;
 mod condition;
 mod config_warnings;
-#[doc(hidden)]
-pub mod coverage;
 mod diagnostic;
 mod each;
 mod editor;
@@ -84,13 +82,13 @@ mod vocabulary;
 mod watch;
 mod write_script;
 
-pub use crate::checker::explorer::sweep::{NetworkFault, Trial};
+pub use crate::timed::generators::sweep::{NetworkFault, Trial};
 pub use act::{envelope_kind, read_line, trap_words, write_action, write_envelope};
 pub use check_lines::{CheckLines, Shortest, read_asked_with};
 pub use completion::Completion;
 pub use condition::Condition;
 pub use config_warnings::config_warnings;
-pub(crate) use config_warnings::warnings;
+pub(crate) use config_warnings::{excuses_stall, warnings};
 pub use diagnostic::{Diagnostic, nearest_word};
 pub use each::{EachNode, spaced};
 pub use editor::{complete_with, diagnose_with};
@@ -105,10 +103,10 @@ pub use opening::opening;
 pub use parsed_action::TIME_MS_MAX;
 pub use plan::{At, Fix, PlannedAction, Scenario, Verdict};
 pub use redundancy::redundant_lines_with;
-pub(crate) use run::measure_strictly;
 pub use run::{Measured, Played, measure, play, play_up_to};
 #[doc(hidden)]
 pub use run::{Remarks, measure_fully, without_impossible_actions};
+pub(crate) use run::{Run, measure_strictly};
 pub use script_cursor::{Next, ScriptCursor};
 pub use stored::{DEEDS, RestoredScript, restore_script_with, settings_with};
 #[doc(hidden)]

@@ -5,7 +5,7 @@ use super::expectation::BROKEN_MARK;
 use super::judge::Judge;
 use super::plan::{At, Fix, PlannedAction, Scenario, Verdict};
 use super::script_cursor::{Next, ScriptCursor};
-use super::violations::{Violated, violations};
+use super::violations::{Unmet, Violated, unmet, violations};
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::timeline::{Cursor, Timeline};
@@ -81,7 +81,7 @@ pub fn play_up_to<P: Presentation>(
 
 /// A run in progress.
 #[derive(Clone)]
-pub(super) struct Run<'s, P: Presentation> {
+pub(crate) struct Run<'s, P: Presentation> {
     scenario: &'s Scenario,
     timeline: Timeline<P>,
     judge: Judge,
@@ -115,7 +115,12 @@ impl<'s, P: Presentation> Run<'s, P> {
 
     /// Advances one frame. Returns `false` if the run is over.
     pub fn advance(&mut self) -> Result<bool, Diagnostic> {
-        let pushed = match self.next()? {
+        let next = self.next()?;
+        self.take(next)
+    }
+
+    fn take(&mut self, next: Option<Next<P>>) -> Result<bool, Diagnostic> {
+        let pushed = match next {
             Some(Next::PlannedAction { at_ms, action, line }) => self.timeline.push(at_ms, action, Some(line)),
             Some(Next::Event(event)) => self.timeline.push(event.due_ms, event.action, None),
             Some(Next::End) | None => return Ok(false),
@@ -129,10 +134,12 @@ impl<'s, P: Presentation> Run<'s, P> {
 
     /// Advances one frame, skipping planned actions that have become impossible.
     pub fn advance_skipping(&mut self) -> Result<bool, Diagnostic> {
-        while self.next().is_err() {
-            self.plan.skip();
+        loop {
+            match self.next() {
+                Ok(next) => return self.take(next),
+                Err(_) => self.plan.skip(),
+            }
         }
-        self.advance()
     }
 
     /// The line of the next action: `Some(None)` if it is not a planned one, and `None` if the run is over.
@@ -159,6 +166,13 @@ impl<'s, P: Presentation> Run<'s, P> {
     pub fn end(&mut self) -> &Judge {
         self.judge.close(self.timeline.here());
         &self.judge
+    }
+}
+
+impl Run<'_, Erased> {
+    /// The expectations that have failed so far.
+    pub fn failures(&self) -> Vec<Unmet> {
+        unmet(self.scenario, &self.timeline, &self.judge.outcome())
     }
 }
 
@@ -206,6 +220,8 @@ pub struct Remarks {
     pub violated_with_fix: Vec<Violated>,
     /// Why each action was skipped in that run.
     pub skipped_with_fix: Vec<Diagnostic>,
+    /// Whether the run as written fails its expectations only because a property could not be checked.
+    pub is_undecided: bool,
 }
 
 /// As [`measure`], with the remarks.
@@ -217,6 +233,8 @@ pub fn measure_fully(scenario: &Scenario, seed: u64) -> Result<(Measured, Remark
     let Played { timeline, outcome: given, disturbances } = play::<Erased>(scenario, seed)?;
     let frames = timeline.position().frame;
     let mut remarks = Remarks { violated: violations(&timeline), ..Remarks::default() };
+    let unmet = unmet(scenario, &timeline, &given);
+    remarks.is_undecided = !unmet.is_empty() && unmet.iter().all(|it| it.is_unchecked);
     drop(timeline);
     let fix = scenario.fix().filter(|_| given.standing == "broken");
     let mut mended = None;
@@ -228,6 +246,7 @@ pub fn measure_fully(scenario: &Scenario, seed: u64) -> Result<(Measured, Remark
     }
     let broken = |why: String| (false, why);
     let (is_as_declared, words) = match (&scenario.verdict, fix.zip(mended.as_ref())) {
+        (None | Some(Verdict::Holds), _) if remarks.is_undecided => broken(format!("undecided: {}", why(&given))),
         (Some(Verdict::Broken(_)), _) if given.standing != "broken" => {
             broken("declared broken, but it holds".to_owned())
         }

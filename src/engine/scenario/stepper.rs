@@ -8,7 +8,6 @@ use crate::info::{PropertyInfo, PropertyKind};
 use crate::model::Presentation;
 use crate::node::{Answer, AnswerKind, Finding, NodeId};
 use crate::timeline::Cursor;
-use crate::world::Action;
 
 /// A run in progress.
 pub struct Stepper {
@@ -48,17 +47,7 @@ impl Stepper {
 
     /// Takes an action, once all that is due before its time has happened. Returns whether it is possible.
     pub fn act(&mut self, at_ms: u64, line: &str) -> bool {
-        self.read(line).is_ok_and(|action| self.cursor.take(at_ms, action).is_ok())
-    }
-
-    /// The action that a line stands for now.
-    pub(crate) fn read(&self, line: &str) -> Result<Action<Erased>, Diagnostic> {
-        self.scenario.read_line(self.cursor.world(), line)
-    }
-
-    /// The last frame.
-    pub(crate) fn here(&self) -> &Cursor<Erased> {
-        &self.cursor
+        self.scenario.read_line(self.cursor.world(), line).is_ok_and(|action| self.cursor.take(at_ms, action).is_ok())
     }
 
     /// The time of the last frame.
@@ -108,17 +97,15 @@ impl Stepper {
 
     /// The first violated property, with its sentence.
     pub fn violation(&self, has_liveness: bool) -> Option<(PropertyInfo, String)> {
-        self.violation_among(&|property| has_liveness || property.kind == PropertyKind::Safety)
+        let mut asked = self.cursor.properties().filter(|(it, _)| has_liveness || it.kind == PropertyKind::Safety);
+        let (property, _) = asked.find(|(_, status)| status.is_broken)?;
+        Some((property, why_fails(&self.cursor, property.id)?))
     }
+}
 
-    /// The same among some of the properties.
-    pub(crate) fn violation_among(&self, is_asked: &dyn Fn(&PropertyInfo) -> bool) -> Option<(PropertyInfo, String)> {
-        self.cursor.properties().find_map(|(property, status)| match &status.finding {
-            Finding::Broken { why, cells } if status.is_broken && is_asked(&property) => {
-                let subject = cells.first().map_or(NodeId(0), |(node, _)| *node);
-                Some((property, Erased::explain(why, subject, self.cursor.world().roster())))
-            }
-            _ => None,
-        })
-    }
+/// The sentence of a property that does not hold at a frame.
+pub(crate) fn why_fails(here: &Cursor<Erased>, id: &str) -> Option<String> {
+    let (_, status) = here.properties().find(|(property, _)| property.id == id)?;
+    let Finding::Broken { why, cells } = &status.finding else { return None };
+    Some(Erased::explain(why, cells.first().map_or(NodeId(0), |(node, _)| *node), here.world().roster()))
 }

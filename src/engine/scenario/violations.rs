@@ -3,11 +3,13 @@
 
 use serde::Serialize;
 
+use super::{Claim, Scenario, When};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::model::Presentation;
 use crate::node::{Finding, NodeId};
 use crate::timeline::{KeyKind, Position, Timeline};
+use crate::view::Outcome;
 
 /// The first violation of a property.
 #[derive(Clone, Debug, Serialize)]
@@ -57,4 +59,44 @@ pub(super) fn violations(timeline: &Timeline<Erased>) -> Vec<Violated> {
         }
     }
     violated
+}
+
+/// An expectation that is not met.
+pub(crate) struct Unmet {
+    pub expected: String,
+    pub words: String,
+    pub frame: usize,
+    pub time_ms: u64,
+    /// Whether that is only because its property could not be checked.
+    pub is_unchecked: bool,
+}
+
+/// Tells the expectations that are violated from those that are undecided.
+pub(super) fn unmet(scenario: &Scenario, timeline: &Timeline<Erased>, outcome: &Outcome) -> Vec<Unmet> {
+    let time_of = |frame| timeline.entry(frame).map_or(0, |entry| entry.at_ms);
+    let mut all = Vec::new();
+    for (line, result) in scenario.expectations.iter().zip(&outcome.expectations) {
+        let Some(frame) = result.frame.filter(|_| result.standing == "broken") else { continue };
+        let words = result.words.clone();
+        let mut unmet =
+            Unmet { expected: line.text.clone(), words, frame, time_ms: time_of(frame), is_unchecked: false };
+        if let Claim::Property(index) = line.claim
+            && let Ok(here) = timeline.cursor(Position { frame, ..timeline.position() })
+            && matches!(here.standings()[index].finding, Finding::Unchecked { .. })
+        {
+            // A property that has given up on some of its checks may still find a violation later.
+            let is_covered = |later: usize| match line.when {
+                When::During(_, until_ms) => later > frame && until_ms.is_none_or(|ms| time_of(later) <= ms),
+                _ => false,
+            };
+            match violations(timeline).into_iter().find(|it| it.index == index && is_covered(it.frame)) {
+                Some(Violated { frame, words, .. }) if !line.is_negated => {
+                    unmet = Unmet { words: words + ".", frame, time_ms: time_of(frame), ..unmet };
+                }
+                _ => unmet.is_unchecked = true,
+            }
+        }
+        all.push(unmet);
+    }
+    all
 }

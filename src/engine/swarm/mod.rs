@@ -1,8 +1,7 @@
 //! The random driver: it turns a seed into a script, plays the script, and shrinks it if it fails.
 //!
-//! Everything here works on the text of scripts and on [`Lab`](crate::lab::Lab), so it is compiled once and serves every
-//! protocol. A [`Workload`] describes the clients, a [`Profile`] the network and the machines, and the faults
-//! themselves are drawn by the script's `chaos` line. The same seed gives the same script on every platform.
+//! A [`Workload`] describes the clients, a [`Profile`] the network and the machines, and the faults themselves are
+//! drawn by the script's `chaos` line. The same seed gives the same script on every platform.
 
 mod crashes;
 mod play;
@@ -20,22 +19,24 @@ use crate::network::SimRng;
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultKind;
-use crate::timed::fault_kinds;
+use crate::timed::schedule::{head, line};
+use crate::timed::workload::{actions_of, draw_nodes, node_names, receivers, redirected, size_values, victims};
+use crate::timed::{FaultPolicy, Line, Schedule};
 use crate::view::Workload;
 
 #[doc(hidden)]
 pub use crate::checker::timing_note::timing_note;
-use crate::timed::targets;
+pub use crate::timed::script::Violation;
 use crate::timed::template::{chance, expand, pick};
-pub use play::{Report, Violation, run};
-pub use profile::Profile;
 #[doc(hidden)]
-pub use recovery::Recovery;
+pub use crate::timed::{Outcome, Reason, Tally, coverage::Evidence, script::Judged};
+#[doc(hidden)]
+pub use play::judge_script;
+pub use play::{Report, run};
+pub use profile::Profile;
 pub use shrink::{shrink, shrink_by};
 pub use variation::vary;
 
-/// Marks a line that the shrinker must keep: without it, a liveness failure would not be the protocol's fault.
-const RECOVERY: &str = "  # recovery";
 /// All nodes have started by then, and clients begin.
 const READY_MS: u64 = 1_000;
 /// The longest time between two steps of an action.
@@ -50,9 +51,6 @@ const LOST_DISK_PERCENT: u32 = 60;
 const BURST_PERIOD: u64 = 4;
 /// If the first request decides everything, it comes at most this long before the faults: a few message delays.
 const HEAD_START_MS_MAX: u64 = 60;
-
-/// Actions with their times.
-type Plan = Vec<(u64, String)>;
 
 /// A client that numbers its requests and issues them one at a time.
 #[derive(Default)]
@@ -97,8 +95,8 @@ impl Swarm {
         let rng = &mut SimRng::new(seed);
         let (min, max) = workload.nodes.unwrap_or((info.proof.nodes_min, info.proof.nodes_min.max(5)));
         let size = rng.between(min.max(1).into(), max.into()) as usize;
-        let names: Vec<String> = (0..size + usize::from(workload.spares)).map(node_name).collect();
-        let sizes = [("size", size.to_string()), ("minority", ((size - 1) / 2).to_string())];
+        let names = node_names(size + usize::from(workload.spares));
+        let sizes = size_values(size);
         let end_ms = profile.start_ms + rng.between(profile.duration_ms.0, profile.duration_ms.1);
         let spacing_ms = rng.between(0, 100.min(READY_MS / names.len() as u64));
 
@@ -106,89 +104,93 @@ impl Swarm {
         let times =
             (0..rng.between(profile.actions.0, profile.actions.1)).map(|_| rng.between(begin_ms, end_ms)).collect();
         let mut plan = self.client_actions(rng, &names, times, end_ms);
-        let spawn = |name| (spacing_ms * size as u64, format!("spawn {name} through {}", names[0]));
+        let spawn = |name| Line::new(spacing_ms * size as u64, format!("spawn {name} through {}", names[0]));
         plan.splice(0..0, names[size..].iter().map(spawn));
-        let clocks = fault_kinds::drifting_clocks(info, names.iter().map(String::as_str), rng);
-        plan.extend(clocks.into_iter().map(|action| (READY_MS, action)));
-        let is_tolerated = |kind: &str| match &variant.faults {
-            Some(only) if !profile.is_beyond_fault_model => only.contains(&kind) && fault_kinds::is_timely(info, kind),
-            _ => fault_kinds::tolerates_in_chaos(info, kind),
-        };
-        let chaos_ms = self.lead_in(seed, profile, &names, &is_tolerated, end_ms, &mut plan);
-        if let Some(chaos) = profile.chaos_line(rng, &sizes, &is_tolerated, end_ms - chaos_ms) {
-            plan.push((chaos_ms, chaos));
+        let policy =
+            &FaultPolicy::of_variant(info, variant.faults.as_deref().filter(|_| !profile.is_beyond_fault_model));
+        plan.extend(policy.drifting_clocks(&names, rng).into_iter().map(|action| Line::new(READY_MS, action)));
+        let chaos_ms = self.lead_in(seed, profile, &names, policy, end_ms, &mut plan);
+        if let Some(chaos) = profile.chaos_line(rng, &sizes, policy, end_ms - chaos_ms) {
+            plan.push(Line::new(chaos_ms, chaos));
         }
-        plan.extend(self.lost_disks(rng, &names, profile.start_ms, end_ms));
+        plan.extend(self.lost_disks(rng, policy, &names, profile.start_ms, end_ms));
         let mut rules = Vec::new();
         for rule in workload.optional_rules {
             let (is_off, is_switched, at_ms) = (chance(rng, 25), chance(rng, 20), rng.between(READY_MS, end_ms));
             if self.rules.split_whitespace().all(|word| word.trim_start_matches(['+', '-']) != *rule) {
                 rules.extend(is_off.then(|| format!("-{rule}")));
-                plan.extend(is_switched.then(|| (at_ms, format!("rule {rule} {}", if is_off { "on" } else { "off" }))));
+                plan.extend(
+                    is_switched.then(|| Line::new(at_ms, format!("rule {rule} {}", if is_off { "on" } else { "off" }))),
+                );
             }
         }
         rules.push(self.rules.clone());
         let (settled_ms, proof) = self.recover(rng, &names, end_ms, &mut plan);
-        plan.sort_by_key(|(at_ms, _)| *at_ms);
+        plan.sort_by_key(|line| line.at_ms);
 
         let or = |own: &'static str, usual| if own.is_empty() { usual } else { own };
         // A variant's own network is part of what it declares.
         let network = |options: String| {
-            if variant.network.is_empty() { fault_kinds::tolerated_network(info, &options) } else { options }
+            if variant.network.is_empty() { policy.network(&options) } else { options }
         };
         let title = format!("{}, profile {}, seed {seed}", self.module.words(), profile.name);
-        let mut script = head(&title, &self.module, &[("nodes", &names[..size].join(" "))])
+        let mut header = head(&title, &self.module, &[("nodes", &names[..size].join(" "))])
             + &line("spacing", &format!("{spacing_ms}ms"))
             + &line("params", &expand(or(variant.params, workload.params), &sizes, rng))
             + &line("rules", &rules.join(" "))
             + &line("network", &network(expand(or(variant.network, profile.network), &sizes, rng)))
             + &line("seed", &seed.to_string());
-        script.extend(self.lines.iter().map(|text| format!("{text}\n")));
-        script.extend(plan.iter().map(|(at_ms, action)| line(&format!("at {at_ms}ms"), action)));
+        header.extend(self.lines.iter().map(|text| format!("{text}\n")));
         // The proof's request could repair what a property is about, so the properties are checked before it.
         let (run_ms, when) = match proof {
             Some(_) => (settled_ms + (settled_ms - end_ms) / 2, format!("at {}ms ", settled_ms - 1)),
             None => (settled_ms, String::new()),
         };
-        script += &line("run", &format!("{run_ms}ms"));
-        script.extend(self.expectations(&when).chain(proof).map(|expectation| line("expect", &expectation)));
-        script
+        let expectations = self.expectations(&when).chain(proof).collect();
+        Schedule { header, lines: plan, end_ms: Some(run_ms), expectations, verdict: String::new() }.to_string()
+    }
+
+    fn has_proof(&self) -> bool {
+        !self.profile.is_beyond_fault_model && self.workload.ends_with_proof && !self.info.proof.shows.is_empty()
+    }
+
+    fn is_one_shot(&self) -> bool {
+        self.info.loaded.as_ref().is_some_and(|loaded| loaded.is_one_shot())
     }
 
     /// The profile of a seed, and whether it is a burst. Faults at a slow pace seldom fall into the few milliseconds
     /// that a request takes, so some runs are short and dense: all of them if only the first request matters.
     fn profile_of(&self, seed: u64) -> (Profile, bool) {
-        let is_one_shot = self.info.loaded.as_ref().is_some_and(|loaded| loaded.is_one_shot());
-        let burst = self.profile.burst().filter(|_| is_one_shot || seed % BURST_PERIOD == BURST_PERIOD - 1);
+        let burst = self.profile.burst().filter(|_| self.is_one_shot() || seed % BURST_PERIOD == BURST_PERIOD - 1);
         (burst.unwrap_or(self.profile), burst.is_some())
     }
 
-    /// Plans what has to come before the `chaos` line, lest its faults stop the protocol before it has done any work.
+    /// Vec<Line>s what has to come before the `chaos` line, lest its faults stop the protocol before it has done any work.
     /// Returns the time of that line.
     fn lead_in(
         &self,
         seed: u64,
         profile: &Profile,
         names: &[String],
-        is_tolerated: &dyn Fn(&str) -> bool,
+        policy: &FaultPolicy,
         end_ms: u64,
-        plan: &mut Plan,
+        plan: &mut Vec<Line>,
     ) -> u64 {
         // Where each run draws its own faults, enough runs are mild.
         if profile.faults_percent < 100 {
             return profile.start_ms;
         }
         let rng = &mut SimRng::new(seed.rotate_left(32));
-        if self.info.loaded.as_ref().is_some_and(|loaded| loaded.is_one_shot()) {
+        if self.is_one_shot() {
             plan.extend(self.client_actions(rng, names, vec![profile.start_ms], end_ms));
             return end_ms.min(profile.start_ms + rng.between(1, HEAD_START_MS_MAX));
         }
-        let has_restarts = profile.faults.contains("crash") && is_tolerated("crash") && is_tolerated("restart");
+        let has_restarts = profile.faults.contains("crash") && policy.allows_in_chaos("crash");
         let Some(tolerance) = self.info.tolerance.filter(|it| it.counts_restarted && has_restarts) else {
             return profile.start_ms;
         };
         let middle_ms = profile.start_ms.midpoint(end_ms);
-        let victims: Vec<String> = targets::victims(&self.info, names, FaultKind::Crash).into_iter().cloned().collect();
+        let victims: Vec<String> = victims(&self.info, names, FaultKind::Crash).into_iter().cloned().collect();
         let count = tolerance.down.of(victims.len());
         plan.extend(crashes::of_few_nodes(rng, &victims, count, (profile.start_ms, middle_ms)));
         middle_ms
@@ -203,7 +205,7 @@ impl Swarm {
     }
 
     /// An action of the workload at each of these times.
-    fn client_actions(&self, rng: &mut SimRng, names: &[String], mut times: Vec<u64>, end_ms: u64) -> Plan {
+    fn client_actions(&self, rng: &mut SimRng, names: &[String], mut times: Vec<u64>, end_ms: u64) -> Vec<Line> {
         let actions = actions_of(&self.workload, &self.info);
         times.sort_unstable();
         let (mut plan, mut clients) = (Vec::new(), Vec::<Client>::new());
@@ -225,7 +227,7 @@ impl Swarm {
             for _ in 0..if is_numbered && client.serial == 1 { FIRST_REQUEST_TRIES } else { 1 } {
                 values.splice(4.., draw_nodes(rng, names));
                 for step in expand(action, &values, rng).split("; ").filter(|step| !step.contains("{other}")) {
-                    plan.push((at_ms, targets::redirected(&self.info, names, step, rng)));
+                    plan.push(Line::new(at_ms, redirected(&self.info, names, step, rng)));
                     at_ms = end_ms.min(at_ms + rng.between(1, STEP_MS_MAX));
                 }
             }
@@ -237,15 +239,24 @@ impl Swarm {
     }
 
     /// Up to as many lost disks as the protocol asks for, each with a restart.
-    fn lost_disks(&self, rng: &mut SimRng, names: &[String], start_ms: u64, end_ms: u64) -> Plan {
-        let victims = targets::victims(&self.info, names, FaultKind::Wipe);
+    fn lost_disks(
+        &self,
+        rng: &mut SimRng,
+        policy: &FaultPolicy,
+        names: &[String],
+        start_ms: u64,
+        end_ms: u64,
+    ) -> Vec<Line> {
+        let victims = victims(&self.info, names, FaultKind::Wipe);
         let mut plan = Vec::new();
         for _ in 0..self.info.system_model().lost_disks_max {
-            if let Some(node) = pick(rng, &victims).filter(|_| chance(rng, LOST_DISK_PERCENT)) {
+            if let Some(node) =
+                pick(rng, &victims).filter(|_| chance(rng, LOST_DISK_PERCENT) && policy.allows_word("wipe"))
+            {
                 let at_ms = rng.between(start_ms, end_ms);
-                plan.push((at_ms, format!("wipe {node}")));
-                if fault_kinds::tolerates(&self.info, "restart") {
-                    plan.push((end_ms.min(at_ms + rng.between(1, STEP_MS_MAX)), format!("restart {node}{RECOVERY}")));
+                plan.push(Line::new(at_ms, format!("wipe {node}")));
+                if policy.allows_word("restart") {
+                    plan.push(Line::pinned(end_ms.min(at_ms + rng.between(1, STEP_MS_MAX)), format!("restart {node}")));
                 }
             }
         }
@@ -253,7 +264,7 @@ impl Swarm {
     }
 
     /// Schedules the recovery after the last fault. Returns the convergence deadline and the proof's expectation.
-    fn recover(&self, rng: &mut SimRng, names: &[String], end_ms: u64, plan: &mut Plan) -> (u64, Option<String>) {
+    fn recover(&self, rng: &mut SimRng, names: &[String], end_ms: u64, plan: &mut Vec<Line>) -> (u64, Option<String>) {
         let mut lines = vec!["network loss=0%".to_owned()];
         if self.module.transport != Transport::Direct {
             // A socket closes when its segments are reordered, so no cluster converges while reordering continues.
@@ -263,21 +274,22 @@ impl Swarm {
             let nodes = if template.contains("{node}") { names } else { &names[..1] };
             lines.extend(nodes.iter().map(|node| expand(template, &[("node", node.clone())], rng)));
         }
-        plan.extend(lines.into_iter().map(|text| (end_ms + 1, text + RECOVERY)));
+        plan.extend(lines.into_iter().map(|text| Line::pinned(end_ms + 1, text)));
 
-        let receivers = targets::receivers(&self.info, names, self.info.proof.ask);
+        let receivers = receivers(&self.info, names, self.info.proof.ask);
         let node = *pick(rng, &receivers).expect("some part takes each request, and has a node");
         let settle_ms = self.workload.settle_ms.unwrap_or(2 * self.info.patience_ms).max(READY_MS);
         let settled_ms = end_ms + settle_ms;
         if self.profile.is_beyond_fault_model && chance(rng, 50) {
-            plan.extend([(end_ms + 1, format!("wipe {node}")), (end_ms + 200, format!("restart {node}{RECOVERY}"))]);
+            plan.push(Line::new(end_ms + 1, format!("wipe {node}")));
+            plan.push(Line::pinned(end_ms + 200, format!("restart {node}")));
         }
-        if self.profile.is_beyond_fault_model || !self.workload.ends_with_proof || self.info.proof.shows.is_empty() {
+        if !self.has_proof() {
             return (settled_ms, None);
         }
         let values = [("node", node.clone()), ("n", "0".to_owned())];
         let ask = expand(self.info.proof.ask, &values, rng);
-        plan.extend((!ask.is_empty()).then(|| (settled_ms, ask + RECOVERY)));
+        plan.extend((!ask.is_empty()).then(|| Line::pinned(settled_ms, ask)));
         (settled_ms, Some(expand(self.info.proof.shows, &values, rng)))
     }
 
@@ -292,64 +304,4 @@ impl Swarm {
             _ => format!("{when}property {id}"),
         })
     }
-}
-
-/// What clients do, repeated by weight. Without a workload they send the examples of the requests, and the proof's.
-pub(super) fn actions_of(workload: &Workload, info: &ProtocolInfo) -> Vec<String> {
-    let mut actions: Vec<String> = workload.actions.iter().flat_map(|it| vec![it.1.into(); it.0 as usize]).collect();
-    if workload.actions.is_empty() {
-        let examples = info.requests.iter().map(|form| form.example).filter(|example| !example.is_empty());
-        actions.extend(examples.map(|example| format!("{example} at {{node}}")));
-        actions.extend(Some(info.proof.ask.to_owned()).filter(|ask| !ask.is_empty()));
-    }
-    actions
-}
-
-/// The values for a request of a new client. `number` makes them distinct.
-pub(super) fn request_values(number: impl std::fmt::Display) -> Vec<(&'static str, String)> {
-    vec![("key", "x".into()), ("n", number.to_string()), ("client", format!("c{number}")), ("serial", "1".into())]
-}
-
-/// One request of a protocol's workload, as a line. `number` makes its values distinct.
-pub(crate) fn draw_request(
-    info: &ProtocolInfo,
-    names: &[&str],
-    number: impl std::fmt::Display,
-    rng: &mut SimRng,
-) -> Option<String> {
-    let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
-    let values = [request_values(number), draw_nodes(rng, &names)].concat();
-    let is_request = |step: &String| info.requests.iter().any(|form| step.split(' ').next() == Some(form.verb));
-    let lines: Vec<String> = actions_of(&info.workload, info).iter().map(|it| expand(it, &values, rng)).collect();
-    let steps = lines.iter().filter_map(|line| line.split("; ").map(str::to_owned).find(is_request));
-    let step = pick(rng, &steps.collect::<Vec<_>>())?.clone();
-    Some(targets::redirected(info, &names, &step, rng))
-}
-
-/// The values of `{node}`, `{nodes}` and, unless there is only one node, `{other}`.
-fn draw_nodes(rng: &mut SimRng, names: &[String]) -> Vec<(&'static str, String)> {
-    let node = pick(rng, names).expect("a cluster has a node");
-    let others: Vec<&String> = names.iter().filter(|name| *name != node).collect();
-    let other = pick(rng, &others).copied();
-    let some = names.iter().filter(|name| *name == node || (Some(*name) != other && chance(rng, 70)));
-    let mut values = vec![("node", node.clone()), ("nodes", some.cloned().collect::<Vec<_>>().join(" "))];
-    values.extend(other.map(|other| ("other", other.clone())));
-    values
-}
-
-/// `a` to `z`, then `n26` and so on.
-fn node_name(index: usize) -> String {
-    ('a'..='z').nth(index).map_or_else(|| format!("n{index}"), String::from)
-}
-
-/// The first lines of a script.
-pub(crate) fn head(title: &str, module: &Module, more: &[(&str, &str)]) -> String {
-    let transport = if module.transport == Transport::Direct { "" } else { module.transport.word() };
-    let lines = [("title", title), ("protocol", module.protocol), ("transport", transport)];
-    lines.iter().chain(more).map(|(keyword, rest)| line(keyword, rest)).collect()
-}
-
-/// A line of a script; nothing if `rest` is blank.
-pub(crate) fn line(keyword: &str, rest: &str) -> String {
-    if rest.trim().is_empty() { String::new() } else { format!("{keyword:<10} {}\n", rest.trim()) }
 }

@@ -1,15 +1,12 @@
-//! Plays a script until it violates an expectation. A line that has become impossible is left out, which lets the
-//! generator and the shrinker write lines without knowing the state of the cluster.
+//! Plays the scripts of random runs.
 
-use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use crate::lab::{Diagnostic, Lab, Limits, Progress, open_script};
+use super::{Profile, Swarm};
 use crate::registry::Registry;
-use crate::view::Expected;
-
-/// The number of events between checks of the expectations.
-const SLICE_EVENTS: usize = 500;
+use crate::scenario::{Diagnostic, Scenario, read_with};
+use crate::timed::script::{Judged, Violation, coverage, judge};
+use crate::timed::{Outcome, Reason, workload::progress_verb};
 
 /// The result of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -24,77 +21,66 @@ pub struct Report {
     pub is_undecided: bool,
 }
 
-/// How a run failed.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Violation {
-    /// The text of the `expect` line, or else what kind of failure it is. The shrinker preserves it.
-    pub expected: String,
-    /// What was found instead.
-    pub message: String,
-    /// The time of the frame that shows it.
-    pub time_ms: u64,
-}
-
-impl fmt::Display for Violation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Expected “{}”: {}", self.expected, self.message.replace('\n', " "))
-    }
-}
-
 /// Plays a script to the time of its `run` line. A panic is a violation, and so is a full history if the script expects
 /// anything.
 ///
 /// # Errors
 /// The script is invalid or has no `run` line.
 pub fn run(registry: &Registry, script: &str) -> Result<Report, Diagnostic> {
-    let (mut lab, end_ms) = open(registry, script)?;
-    let mut report = Report::default();
-    if let Err(panic) = catch_unwind(AssertUnwindSafe(|| play(&mut *lab, end_ms, &mut report))) {
+    let Judged { outcome, events, .. } = judge_script(registry, script, None)?;
+    Ok(Report {
+        violation: outcome.violation().cloned(),
+        events,
+        is_undecided: outcome.reason() == Some(Reason::GaveUp),
+    })
+}
+
+/// The same with its outcome. Without `progress`, the script may be about something else than requests.
+#[doc(hidden)]
+pub fn judge_script(registry: &Registry, script: &str, progress: Option<&'static str>) -> Result<Judged, Diagnostic> {
+    let scenario = read(registry, script)?;
+    let mut coverage = coverage(&scenario, progress.unwrap_or_default())?;
+    if progress.is_none() {
+        coverage.clear(&[Reason::Unanswered, Reason::NoProgress, Reason::Undisturbed]);
+    }
+    catch_unwind(AssertUnwindSafe(|| judge(script, &scenario, coverage, true))).unwrap_or_else(|panic| {
         let message = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref::<&str>().copied());
         let message = message.unwrap_or_default().to_owned();
-        report.violation = Some(Violation { expected: "no panic".to_owned(), message, time_ms: end_ms });
+        let violation = Violation { expected: "no panic".to_owned(), message, time_ms: scenario.end_ms() };
+        Ok(Judged { script: script.to_owned(), outcome: Outcome::Violated(violation), events: 0 })
+    })
+}
+
+pub(super) fn read(registry: &Registry, script: &str) -> Result<Scenario, Diagnostic> {
+    let scenario = read_with(registry, script, None)?;
+    if scenario.run_ms.is_some() {
+        Ok(scenario)
+    } else {
+        Err(Diagnostic::plain("A random run needs a “run” line."))
     }
-    Ok(report)
 }
 
-/// The lab of a script, and the time at which its run ends.
-pub(super) fn open(registry: &Registry, script: &str) -> Result<(Box<dyn Lab>, u64), Diagnostic> {
-    let lab = open_script(registry, script, Some("1"), false)?;
-    let end_ms = lab.setup().end_ms.ok_or_else(|| Diagnostic::plain("A random run needs a “run” line."))?;
-    Ok((lab, end_ms as u64))
-}
-
-fn play(lab: &mut dyn Lab, end_ms: u64, report: &mut Report) {
-    let mut undecided_lines = Vec::new();
-    loop {
-        let progress = lab.run(Limits { until_ms: end_ms, events_max: SLICE_EVENTS });
-        let status = lab.status();
-        report.events = status.frames as u64;
-        let expectations = status.outcome.expectations;
-        let mut broken: Vec<&Expected> = expectations.iter().filter(|it| it.standing == "broken").collect();
-        broken.retain(|expected| !undecided_lines.contains(&expected.line));
-        broken.sort_by_key(|expected| expected.frame);
-        for Expected { line, text, words, frame, .. } in broken {
-            lab.seek(frame.unwrap_or_default(), None).expect("the shown branch exists");
-            let frame = lab.frame(None);
-            let mut unchecked = frame.properties.iter().filter(|property| property.standing == "unchecked");
-            if unchecked.any(|property| text.ends_with(&format!("property {}", property.id))) {
-                undecided_lines.push(*line);
-                report.is_undecided = true;
-                continue;
-            }
-            let time_ms = frame.time_ms as u64;
-            report.violation = Some(Violation { expected: text.clone(), message: words.clone(), time_ms });
-            return;
+impl Swarm {
+    /// Plays the script of a seed. The default profile adds a short search and the recovery test, which can make the
+    /// seed fail. A pass rests on the script, unless only the recovery test has something to check.
+    #[doc(hidden)]
+    pub fn judge(&self, registry: &Registry, seed: u64, should_shrink: bool) -> Result<Judged, Diagnostic> {
+        let progress = if self.has_proof() { self.info.proof.ask } else { progress_verb(&self.info) };
+        let mut judged = judge_script(registry, &self.script(seed), Some(progress))?;
+        if judged.outcome.violation().is_none()
+            && let Some(searched) = self.searched_script(registry, seed)
+        {
+            let searched = judge_script(registry, &searched, None)?;
+            let is_confirmed = searched.outcome.violation().is_some();
+            let outcome = if is_confirmed { searched.outcome } else { Outcome::Undecided(Reason::Unconfirmed) };
+            judged = Judged { script: searched.script, outcome, ..judged };
         }
-        match progress {
-            Ok(Progress::Events | Progress::Behind) => {}
-            Err(error) if !expectations.is_empty() => {
-                let (expected, message) = ("the run ends".to_owned(), error.to_string());
-                report.violation = Some(Violation { expected, message, time_ms: status.end_ms as u64 });
-                return;
+        if judged.outcome.violation().is_none() && self.profile == Profile::MIXED && self.info.tolerance.is_some() {
+            let recovery = self.recovery(registry, seed, should_shrink)?;
+            if recovery.outcome.violation().is_some() || judged.outcome.reason() == Some(Reason::NothingChecked) {
+                return Ok(Judged { events: judged.events, ..recovery });
             }
-            _ => return,
         }
+        Ok(if should_shrink { judged.shrunk(registry) } else { judged })
     }
 }

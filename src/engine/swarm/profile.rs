@@ -1,6 +1,7 @@
 //! Named fault profiles: what the network and the machines do to a cluster during a random run.
 
 use crate::network::SimRng;
+use crate::timed::FaultPolicy;
 use crate::timed::template::{chance, expand};
 
 /// The network, the faults and the load of a random run. The texts are templates as in a
@@ -133,13 +134,13 @@ impl Profile {
         &self,
         rng: &mut SimRng,
         values: &[(&str, String)],
-        is_tolerated: &dyn Fn(&str) -> bool,
+        policy: &FaultPolicy,
         duration_ms: u64,
     ) -> Option<String> {
         let mut weights = String::new();
         for fault in self.faults.split_whitespace() {
             let (kind, weight) = fault.split_once('=').unwrap_or((fault, "{1..8}"));
-            if chance(rng, self.faults_percent) && is_tolerated(kind) {
+            if chance(rng, self.faults_percent) && policy.allows_in_chaos(kind) {
                 weights += &format!(" {kind}={weight}");
             }
         }

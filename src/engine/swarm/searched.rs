@@ -1,11 +1,12 @@
 //! Gives each seed a turn of the checker's random search. A generated script has long calm stretches, and
 //! its messages seldom outlive an election, so by itself it misses most bugs that need a rare order of events.
 
-use super::{Profile, Swarm, head, line, node_name};
+use super::{Profile, Swarm};
 use crate::checker::{Query, Search};
 use crate::info::PropertyKind;
 use crate::module::Transport;
 use crate::registry::Registry;
+use crate::timed::{Schedule, schedule::head, workload::node_names};
 
 /// The limits of one seed's search.
 const MOVES: u64 = 2_000;
@@ -21,7 +22,7 @@ impl Swarm {
             return None;
         }
         let size = workload.nodes.map_or(info.proof.nodes_min, |(min, max)| info.proof.nodes_min.clamp(min, max));
-        let names: Vec<String> = (0..size.into()).map(node_name).collect();
+        let names = node_names(size.into());
         let title = format!("{}, search with seed {seed}", module.words());
         let start = [("nodes", &*names.join(" ")), ("rules", &self.rules), ("spacing", "0ms"), ("run", "0ms")];
         let script = head(&title, module, &start);
@@ -35,7 +36,8 @@ impl Swarm {
         search.sample_only();
         while !search.advance() {}
         let found = search.known().found?;
-        let (actions, _) = found.script.split_once("\nexpect ")?;
-        Some(format!("{actions}\n{}", line("expect", &format!("from 0s property {}", found.property?))))
+        let mut schedule = Schedule::read(&found.script);
+        schedule.expectations = vec![format!("from 0s property {}", found.property?)];
+        Some(Schedule { verdict: String::new(), ..schedule }.to_string())
     }
 }

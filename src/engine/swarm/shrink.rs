@@ -3,12 +3,15 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use super::play::{Violation, open, run};
-use super::{RECOVERY, line};
-use crate::lab::{Limits, Progress};
-use crate::node::read_duration_ms;
+use super::play::{read, run};
+use crate::erased::Erased;
+use crate::lab::{Limits, Progress, open_script};
+use crate::network::DELAY_MS_MAX;
 use crate::registry::Registry;
-use crate::scenario::LINES_MAX;
+use crate::scenario::{LINES_MAX, read_line, write_action};
+use crate::timed::script::{Judged, Violation};
+use crate::timed::{Line, Outcome, Schedule, shrink::remove_lines};
+use crate::world::{Action, Chaos, World};
 
 /// How many scripts one round of removing lines may play.
 const TRIES_MAX: usize = 400;
@@ -24,114 +27,107 @@ pub fn shrink(registry: &Registry, script: &str) -> String {
 /// As [`shrink`], for a failure that only the caller's `check` of a script can see.
 pub fn shrink_by(registry: &Registry, script: &str, check: &dyn Fn(&str) -> Option<Violation>) -> String {
     let Some(violation) = check(script) else { return script.to_owned() };
-    let mut best = Shrinker { script: script.to_owned(), violation, check };
-    best.cut();
-    // Written-out faults can change the order of events within a millisecond. If that hides the violation, they get
-    // a second chance in the shorter script.
-    for _ in 0..2 {
-        let Some((written_out, _)) = replay(registry, &best.script) else { break };
-        best.attempt(written_out);
-        best.remove_lines();
-        best.cut();
-    }
-    if let Some((_, without_impossible_lines)) = replay(registry, &best.script) {
-        best.attempt(without_impossible_lines);
-    }
+    let best = Shrinker { script: script.to_owned(), schedule: Schedule::read(script), violation, check }.run(registry);
     format!("# {}\n{}", best.violation, best.script)
 }
 
+impl Judged {
+    /// Shrinks its script, if that fails.
+    #[must_use]
+    pub fn shrunk(self, registry: &Registry) -> Self {
+        let Outcome::Violated(violation) = self.outcome else { return self };
+        let check = &|script: &str| run(registry, script).ok()?.violation;
+        let best =
+            Shrinker { schedule: Schedule::read(&self.script), script: self.script, violation, check }.run(registry);
+        Self { script: best.script, outcome: Outcome::Violated(best.violation), ..self }
+    }
+}
+
 struct Shrinker<'c> {
+    schedule: Schedule,
+    /// The text that was last seen to fail.
     script: String,
     violation: Violation,
     check: &'c dyn Fn(&str) -> Option<Violation>,
 }
 
 impl Shrinker<'_> {
+    fn run(mut self, registry: &Registry) -> Self {
+        self.truncate();
+        // Written-out faults can change the order of events within a millisecond. If that hides the violation, they get
+        // a second chance in the shorter script.
+        for _ in 0..2 {
+            let Some((written_out, _)) = replay(registry, &self.schedule) else { break };
+            self.attempt(written_out);
+            remove_lines(&self.schedule.lines.clone(), TRIES_MAX, &mut |lines| {
+                self.attempt(Schedule { lines: lines.to_vec(), ..self.schedule.clone() })
+            });
+            self.truncate();
+        }
+        if let Some((_, without_impossible_lines)) = replay(registry, &self.schedule) {
+            self.fails(without_impossible_lines);
+        }
+        self
+    }
+
     /// Adopts a script if it fails in the same way.
-    fn attempt(&mut self, script: String) -> bool {
+    fn fails(&mut self, script: String) -> bool {
         let same = (self.check)(&script).filter(|violation| violation.expected == self.violation.expected);
         same.map(|violation| (self.script, self.violation) = (script, violation)).is_some()
     }
 
-    /// Drops the other expectations, and then everything after the violation.
-    fn cut(&mut self) {
-        let is_other = |text: &str| text.strip_prefix("expect").is_some_and(|it| it.trim() != self.violation.expected);
-        self.attempt(joined(self.script.lines().filter(|text| !is_other(text))));
-        let end_ms = self.violation.time_ms;
-        let run = line("run", &format!("{end_ms}ms"));
-        let lines = self.script.lines().filter(|text| time_ms(text).is_none_or(|at_ms| at_ms <= end_ms));
-        self.attempt(joined(lines.map(|text| if text.starts_with("run ") { run.trim_end() } else { text })));
+    fn attempt(&mut self, schedule: Schedule) -> bool {
+        self.fails(schedule.to_string()).then(|| self.schedule = schedule).is_some()
     }
 
-    fn remove_lines(&mut self) {
-        let script = self.script.clone();
-        let lines: Vec<&str> = script.lines().collect();
-        let is_removable = |index: &usize| lines[*index].starts_with("at ") && !lines[*index].ends_with(RECOVERY);
-        crate::check::shrink((0..lines.len()).filter(is_removable).collect(), TRIES_MAX, |kept| {
-            let indices = (0..lines.len()).filter(|index| !is_removable(index) || kept.contains(index));
-            self.attempt(joined(indices.map(|index| lines[index])))
-        });
+    /// Drops the other expectations, and then everything after the violation.
+    fn truncate(&mut self) {
+        let mut shorter = self.schedule.clone();
+        shorter.expectations.retain(|expectation| *expectation == self.violation.expected);
+        self.attempt(shorter);
+        let mut shorter = Schedule { end_ms: Some(self.violation.time_ms), ..self.schedule.clone() };
+        shorter.lines.retain(|line| line.at_ms <= self.violation.time_ms);
+        self.attempt(shorter);
     }
 }
 
-/// Plays a script and returns two versions: with the faults of its `chaos` lines made explicit, and as the lab exports
-/// it. Returns `None` if the run is too long.
-fn replay(registry: &Registry, script: &str) -> Option<(String, String)> {
+/// Plays a schedule. Returns it with the faults of its `chaos` lines written out, and the script that the lab exports;
+/// `None` if the run is too long.
+fn replay(registry: &Registry, schedule: &Schedule) -> Option<(Schedule, String)> {
+    let script = schedule.to_string();
     let play = || {
-        let (mut lab, until_ms) = open(registry, script).ok()?;
-        let mut faults = Vec::new();
+        let scenario = read(registry, &script).ok()?;
+        let world = World::new(scenario.beginning(1).ok()?);
+        let mut lines: Vec<Line> = schedule.lines.iter().flat_map(|line| without_faults(line, &world)).collect();
+        let mut lab = open_script(registry, &script, Some("1"), false).ok()?;
         for _ in 0..FRAMES_MAX {
             let due = lab.choices(1).pop().map(|choice| (choice.line, choice.due_ms));
-            if lab.run(Limits { until_ms, events_max: 1 }).ok()? != Progress::Events {
-                return Some((with_faults(script, faults), lab.script()));
+            if lab.run(Limits { until_ms: scenario.end_ms(), events_max: 1 }).ok()? != Progress::Events {
+                // Within a millisecond the schedule's own lines stay first.
+                lines.sort_by_key(|line| line.at_ms);
+                return Some((Schedule { lines, ..schedule.clone() }, lab.script()));
             }
             let frame = lab.frame(None);
             let is_fault = !frame.is_by_hand && !["befall", "calm"].contains(&frame.line.as_str());
-            if is_fault && due != Some((frame.line.clone(), frame.time_ms)) && faults.len() < LINES_MAX as usize {
-                faults.push(line(&format!("at {}ms", frame.time_ms), &frame.line));
+            if is_fault && due != Some((frame.line.clone(), frame.time_ms)) && lines.len() < LINES_MAX as usize {
+                lines.push(Line::new(frame.time_ms as u64, frame.line));
             }
         }
         None
     };
     // A run that panics cannot be written out, but its lines can still be removed.
-    catch_unwind(AssertUnwindSafe(play)).unwrap_or_else(|_| Some((script.to_owned(), script.to_owned())))
+    catch_unwind(AssertUnwindSafe(play)).unwrap_or_else(|_| Some((schedule.clone(), script.clone())))
 }
 
-/// Replaces the faults of the `chaos` lines by explicit ones.
-fn with_faults(script: &str, mut actions: Vec<String>) -> String {
-    let (planned, others): (Vec<&str>, Vec<&str>) = script.lines().partition(|text| time_ms(text).is_some());
-    let faults = actions.len();
-    for text in planned {
-        let words: Vec<&str> = text.split_whitespace().collect();
-        match (time_ms(text), words.as_slice()) {
-            (Some(at_ms), [_, at, "chaos", settings @ .., "for", duration]) if !settings.contains(&"crash=0") => {
-                // A `chaos` line without faults still drives `buggify`, and still heals everything at its end.
-                let kept = settings.iter().filter(|it| it.starts_with("seed=") || it.starts_with("buggify="));
-                let kept = kept.copied().collect::<Vec<_>>().join(" ");
-                actions.push(line(&format!("at {at}"), &format!("chaos {kept} crash=0 every=10min for {duration}")));
-                let end = format!("at {}ms", at_ms + read_duration_ms(duration).unwrap_or_default());
-                actions.push(line(&end, &format!("chaos seed=1 crash=0 for 1ms{RECOVERY}")));
-            }
-            _ => actions.push(format!("{text}\n")),
+/// What remains of a `chaos` line once its faults are written out: it drives `buggify`, and heals everything at its end.
+fn without_faults(line: &Line, world: &World<Erased>) -> Vec<Line> {
+    let write = |chaos, seed, for_ms| write_action(world, &Action::Chaos { chaos: Box::new(chaos), seed, for_ms });
+    match read_line(world, &line.words) {
+        Ok(Action::Chaos { chaos, seed, for_ms }) if chaos.weights != Chaos::quiet().weights => {
+            let quiet = Chaos { buggify: chaos.buggify, pause_ms: (DELAY_MS_MAX, DELAY_MS_MAX), ..Chaos::quiet() };
+            let heal = Line::pinned(line.at_ms + for_ms, write(Chaos::quiet(), 1, 1));
+            vec![Line::new(line.at_ms, write(quiet, seed, for_ms)), heal]
         }
+        _ => vec![line.clone()],
     }
-    // Within a millisecond the script's own lines came first.
-    actions.rotate_left(faults);
-    actions.sort_by_key(|text| time_ms(text));
-    let head = others.iter().take_while(|text| !is_body(text)).count();
-    joined(others[..head].iter().copied()) + &actions.concat() + &joined(others[head..].iter().copied())
-}
-
-/// Whether a line comes after the head of a script.
-pub(super) fn is_body(text: &str) -> bool {
-    matches!(text.split_whitespace().next(), Some("at" | "run" | "expect" | "verdict"))
-}
-
-/// The time of an `at` line.
-fn time_ms(text: &str) -> Option<u64> {
-    read_duration_ms(text.strip_prefix("at ")?.split_whitespace().next()?)
-}
-
-pub(super) fn joined<'a>(lines: impl Iterator<Item = &'a str>) -> String {
-    lines.flat_map(|text| [text, "\n"]).collect()
 }

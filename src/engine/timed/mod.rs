@@ -1,5 +1,21 @@
-//! What the timed searches share.
+//! What the searches over timed runs share: one [`FaultPolicy`] says which faults may happen, one [`Runner`] plays what
+//! the generators draw, and every run ends in an [`Outcome`]. The checker and `swarm` import this, and it imports neither.
 
+pub mod coverage;
 pub mod fault_kinds;
-pub mod targets;
+pub mod generators;
+pub mod outcome;
+mod policy;
+pub mod runner;
+pub mod schedule;
+pub mod script;
+mod settle;
+pub mod shrink;
 pub mod template;
+pub mod workload;
+
+pub use coverage::Coverage;
+pub use outcome::{Outcome, Reason, Tally};
+pub use policy::FaultPolicy;
+pub use runner::Runner;
+pub use schedule::{Line, Schedule};

@@ -23,8 +23,8 @@ pub fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips, has_requests
             .then(|| format!("No socket can open: a node waits {hello} at most for a hello, and {answer}.")),
         (idle_ms > 0 && idle_ms < answer_ms)
             .then(|| format!("No socket can stay open: it closes after {idle} of silence, and {answer}.")),
-        (has_requests && request_ms < answer_ms)
-            .then(|| format!("No request is answered in time: a node waits {request}, and {answer}.")),
     ];
-    all.into_iter().flatten().map(Warning::Link).collect()
+    let late = (has_requests && request_ms < answer_ms)
+        .then(|| format!("No request is answered in time: a node waits {request}, and {answer}."));
+    all.into_iter().flatten().map(Warning::Link).chain(late.map(Warning::OtherRequests)).collect()
 }

@@ -67,6 +67,11 @@ impl<P: Model> World<P> {
 
     /// Whether a search may take this action.
     pub fn tolerates(&self, action: &Action<P>) -> bool {
+        self.tolerates_without(self.system_model().excluded, action)
+    }
+
+    /// The same with other exclusions than the model's.
+    pub fn tolerates_without(&self, excluded: FaultSet, action: &Action<P>) -> bool {
         let model = self.system_model();
         let is_too_many = || {
             let lost: u32 = self.machines.iter().map(|machine| machine.disk_generation).sum();
@@ -76,7 +81,7 @@ impl<P: Model> World<P> {
             Action::Request { node, request } => self.takes(*node, request),
             Action::Wipe { .. } if is_too_many() => false,
             _ if self.spares(action) => false,
-            _ => model.excluded == FaultSet::NONE || !model.excluded.overlaps(self.faults_of(action)),
+            _ => excluded == FaultSet::NONE || !excluded.overlaps(self.faults_of(action)),
         }
     }
 

@@ -99,13 +99,14 @@ fn a_search_adopts_a_lanes_counterexample_only_if_it_replays() {
     let result = |report: &str| {
         // With one value it finds nothing by itself.
         let mut search = start(vec!["propose x".to_owned()]);
-        search.merge_lane(1, report);
+        search.merge_lane(1, serde_json::from_str(report).unwrap());
         while !search.advance() {}
         search.known().found
     };
+    let report = serde_json::to_string(&lane.lane_report()).unwrap();
     assert!(lane.known().found.is_some());
-    assert_eq!(result(&lane.lane_report()), lane.known().found);
-    assert_eq!(result(&lane.lane_report().replace("crash", "pause")), None);
+    assert_eq!(result(&report), lane.known().found);
+    assert_eq!(result(&report.replace("crash", "pause")), None);
 }
 
 /// Its nodes remember the order in which their timers fired. Once the last node has had `DEPTH` timeouts, it panics or,

@@ -1,23 +1,23 @@
 //! Generated clusters: their size, network, parameters, and the rules that differ from the defaults.
 
-use std::ops::RangeInclusive;
+use std::ops::{Range, RangeInclusive};
 use std::rc::Rc;
 
 use super::super::start_point::StartPoint;
-use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::module::Module;
 use crate::network::SimRng;
 use crate::node::{read_duration_ms, write_duration_ms};
 use crate::scenario::Fix;
-use crate::swarm::{head, line};
-use crate::system_model::FaultKind;
-use crate::timed::fault_kinds::declared_sizes;
+use crate::timed::FaultPolicy;
+use crate::timed::schedule::{head, line};
 use crate::timed::template::{chance, expand, pick};
+use crate::timed::workload::{node_names, size_values};
 
-pub const NAMES: [&str; 8] = ["a", "b", "c", "d", "e", "f", "g", "h"];
-/// The largest generated cluster. It leaves one name out, so that a newcomer can have the smallest.
-const NODES_MAX: u8 = NAMES.len() as u8 - 1;
+/// The largest generated cluster.
+const NODES_MAX: u8 = 7;
+/// The share of the clusters that are smaller than usual, if such sizes are declared.
+const SMALL_PERCENT: u32 = 15;
 
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Cluster {
@@ -42,19 +42,27 @@ impl Cluster {
         Self { nodes, seed: 1, ..Self::default() }
     }
 
-    /// The sizes that the protocol's workload declares as supported.
+    /// The declared sizes, from the smallest that tolerates a fault.
     pub fn sizes(info: &ProtocolInfo) -> RangeInclusive<usize> {
         let (least, most) = info.workload.nodes.unwrap_or((0, 5));
         let least = least.max(info.proof.nodes_min).clamp(1, NODES_MAX);
         least.into()..=most.clamp(least, NODES_MAX).into()
     }
 
+    /// The declared sizes below those. Few faults can be tolerated there, so they get fewer runs.
+    pub fn small_sizes(info: &ProtocolInfo) -> Range<usize> {
+        let usual = *Self::sizes(info).start();
+        FaultPolicy::new(info).sizes.map_or(usual, |(min, _)| min.max(1).into())..usual
+    }
+
     /// A cluster that the protocol's workload declares as supported.
     pub fn supported(info: &ProtocolInfo, rng: &mut SimRng) -> Self {
         let least = *Self::sizes(info).start() as u64;
         let most = *Self::sizes(info).end() as u64;
-        let nodes = rng.between(least, most).min(rng.between(least, most)) as usize;
-        let sizes = [("size", nodes.to_string()), ("minority", ((nodes - 1) / 2).to_string())];
+        let usual = rng.between(least, most).min(rng.between(least, most)) as usize;
+        let small = pick(rng, &Vec::from_iter(Self::small_sizes(info))).copied();
+        let nodes = small.filter(|_| chance(rng, SMALL_PERCENT)).unwrap_or(usual);
+        let sizes = size_values(nodes);
         Self {
             nodes,
             spacing_ms: if chance(rng, 50) { 0 } else { 100 },
@@ -66,12 +74,12 @@ impl Cluster {
     }
 
     /// Any cluster, including tiny, slow and oddly configured ones. Only a comparison with the fix can judge those.
-    pub fn any(info: &ProtocolInfo, rng: &mut SimRng) -> Self {
+    pub fn any(info: &ProtocolInfo, policy: &FaultPolicy, rng: &mut SimRng) -> Self {
         let mut cluster = Self { skips_first_name: chance(rng, 25), ..Self::supported(info, rng) };
-        if chance(rng, 15) && declared_sizes(info).is_none() {
+        if chance(rng, 15) && policy.sizes.is_none() {
             cluster.nodes = rng.between(1, 3) as usize;
         }
-        if chance(rng, 10) && !info.system_model().excluded.contains(FaultKind::Delay) {
+        if chance(rng, 10) && policy.is_in_model("delay") {
             cluster.network = if chance(rng, 50) { "latency=150ms" } else { "latency=400ms" };
         }
         if let Some(param) = pick(rng, &info.params)
@@ -118,18 +126,18 @@ impl Cluster {
     }
 
     /// Starts it with the protocol and the fix of another start state; `None` if it cannot be played.
-    pub fn start(&self, like: &StartPoint<Erased>) -> Option<Rc<StartPoint<Erased>>> {
+    pub fn start(&self, like: &StartPoint) -> Option<Rc<StartPoint>> {
         let script = self.script(like.scenario.module, like.scenario.info().ok()?, &like.fix);
         like.at_end_of(&script, Some(self.seed)).map(Rc::new)
     }
 
     /// The script that starts all nodes, without the fix.
     fn script(&self, module: &Module, info: &ProtocolInfo, fix: &Fix) -> String {
-        let nodes = NAMES[usize::from(self.skips_first_name)..][..self.nodes].join(" ");
+        let nodes = node_names(self.nodes + 1)[usize::from(self.skips_first_name)..][..self.nodes].join(" ");
         let mut rules = self.switches(info);
         rules.extend(fix.switches().map(|(id, is_on)| format!("{}{id}", if is_on { '-' } else { '+' })));
         let [spacing, run] = [1, self.nodes as u64 - 1].map(|count| write_duration_ms(count * self.spacing_ms));
         let start = [("nodes", &*nodes), ("spacing", &spacing), ("params", &self.params), ("rules", &rules.join(" "))];
-        head("", module, &start) + &line("network", self.network) + &line("run", &run)
+        head("", module, &start) + &line("network", &FaultPolicy::new(info).network(self.network)) + &line("run", &run)
     }
 }

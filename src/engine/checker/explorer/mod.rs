@@ -13,34 +13,28 @@
 //!
 //! For a plug-in, three runs in four consist of epochs (`scheduler.rs`), and check only invariants. They begin at once
 //! if its kind of state is `memory`, and otherwise after `EPOCHS_DELAY_RUNS` runs. If it depends on time, most runs are
-//! timed walks (`timed_walk.rs`) instead, which are much shorter.
+//! timed walks (`walk.rs`) instead, which are much shorter.
 
 mod cluster;
-mod faults;
-mod player;
-mod scheduler;
-pub(crate) mod sweep;
-mod timed_walk;
 mod verifier;
 
 use std::cell::Cell;
 use std::rc::Rc;
 
+use super::config::Findings;
 use super::query::Query;
 use super::report::{Sampling, StartState};
-use super::start_point::{StartPoint, TimedStep};
-use crate::erased::Erased;
+use super::start_point::StartPoint;
+use crate::collections::SortedSet;
 use crate::info::{PropertyKind, ProtocolInfo};
 use crate::network::SimRng;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultSet;
-use crate::timed::fault_kinds::{depends_on_time, drifting_clocks};
+use crate::timed::Line;
+use crate::timed::generators::{faults::Faults, scheduler::Scheduler, walk::TimedWalk};
 use crate::timed::template::{chance, pick};
+use crate::timed::{Coverage, Outcome, Reason, Runner, Tally, fault_kinds::HEAL, workload::progress_verb};
 pub(super) use cluster::Cluster;
-use faults::Faults;
-use player::Player;
-use scheduler::Scheduler;
-use timed_walk::TimedWalk;
 pub(super) use verifier::Found;
 use verifier::Suspect;
 
@@ -56,12 +50,17 @@ const EPOCHS_DELAY_RUNS: u64 = 100;
 const EVENTS_PER_RUN_MIN: u64 = 250;
 const PLUGIN_EVENTS_PER_RUN_MIN: u64 = 50;
 
+/// A run that is out of events while a property is false gets this many more, unless it has so many messages in flight
+/// that they seem to multiply.
+const EXTENDED_EVENTS_MAX: u64 = 300_000;
+const IN_FLIGHT_MAX: usize = 1_000;
+
 /// For a protocol that depends on time, all runs but the first of each of these many are timed walks.
 const TIMED_WALKS_PERIOD: u64 = 5;
 
 /// How a run gets its faults and requests.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Schedule {
+enum Generator {
     /// The only kind that also checks liveness: in the others, a late message excuses any delay.
     SingleFaults,
     Epochs,
@@ -73,12 +72,14 @@ enum Schedule {
 struct Run {
     start: usize,
     cluster: Option<Cluster>,
-    lines: Vec<TimedStep>,
+    lines: Vec<Line>,
+    /// Whether the protocol makes its promises for this start.
+    is_supported: bool,
 }
 
 pub(super) struct Explorer {
     /// Never empty.
-    starts: Vec<(StartState, Rc<StartPoint<Erased>>)>,
+    starts: Vec<(StartState, Rc<StartPoint>)>,
     info: ProtocolInfo,
     scheduler: Scheduler,
     properties: Vec<&'static str>,
@@ -92,15 +93,23 @@ pub(super) struct Explorer {
     runs_max: u64,
     events: Cell<u64>,
     events_max: u64,
-    /// The faults of all runs.
+    /// The faults and the cluster sizes of all runs.
     pub tried: FaultSet,
+    pub sizes: SortedSet<usize>,
+    pub tally: Tally,
     pub found: Option<Found>,
+    /// Has the runs that fail with the fix too.
+    pub finds: Findings,
+    /// The evidence that each run needs.
+    coverage: Coverage,
+    /// Whether a run that checks liveness has passed.
+    has_settled: bool,
 }
 
 impl Explorer {
     pub fn new(
         query: &Query,
-        starts: Vec<(StartState, Rc<StartPoint<Erased>>)>,
+        starts: Vec<(StartState, Rc<StartPoint>)>,
         specific: Vec<usize>,
         mut properties: Vec<&'static str>,
         events_max: u64,
@@ -114,6 +123,9 @@ impl Explorer {
             properties.retain(|id| is_availability(*id) || !info.workload.excluded_properties.contains(id));
         }
         let events_min = if info.loaded.is_some() { PLUGIN_EVENTS_PER_RUN_MIN } else { EVENTS_PER_RUN_MIN };
+        let mut coverage = Coverage::new(&starts[0].1.scenario, &properties, progress_verb(&info), false);
+        // A run without faults can violate a property too.
+        coverage.clear(&[Reason::Undisturbed]);
         Ok(Self {
             scheduler: Scheduler::new(Faults::new(&info, &query.requests, has_fix), 1),
             properties,
@@ -127,6 +139,11 @@ impl Explorer {
             events_max,
             tried: FaultSet::NONE,
             found: None,
+            finds: Findings::default(),
+            sizes: SortedSet::default(),
+            tally: Tally::default(),
+            coverage,
+            has_settled: false,
             starts,
             info,
         })
@@ -150,7 +167,11 @@ impl Explorer {
             self.events.update(|count| count + 1);
             self.runs += 1;
             let rank = |found: &Found| (found.altered.is_some(), found.lines.len());
-            if let Some(found) = self.try_run().filter(|new| self.found.iter().all(|old| rank(new) < rank(old))) {
+            let outcome = self.try_run();
+            self.tally.count(&outcome);
+            if let Outcome::Violated(Some(found)) = outcome
+                && self.found.iter().all(|old| rank(&found) < rank(old))
+            {
                 self.runs_max = self.runs + if rank(&found) > (false, 2) { PLAIN_RUNS } else { 0 };
                 self.found = Some(found);
             }
@@ -167,62 +188,89 @@ impl Explorer {
 
     pub fn sampling(&self) -> Sampling {
         let runs = self.runs;
-        let properties = self.properties.clone();
-        Sampling { runs, start_states: self.corpus.len(), varies_cluster: self.may_generate, properties }
+        let is_invariant = |id| self.info.properties.iter().any(|it| it.id == id && it.kind == PropertyKind::Safety);
+        let mut properties = self.properties.clone();
+        properties
+            .retain(|id| self.found.is_some() || self.has_settled || (self.tally.passed() > 0 && is_invariant(*id)));
+        let outcomes = self.tally.clone();
+        Sampling { runs, outcomes, start_states: self.corpus.len(), varies_cluster: self.may_generate, properties }
     }
 
-    fn next_schedule(&self) -> Schedule {
-        let Some(plugin) = &self.info.loaded else { return Schedule::SingleFaults };
-        if depends_on_time(&self.info) && self.runs % TIMED_WALKS_PERIOD != 1 {
-            Schedule::TimedWalk
+    fn next_generator(&self) -> Generator {
+        let Some(plugin) = &self.info.loaded else { return Generator::SingleFaults };
+        if self.starts[0].1.policy.needs_time() && self.runs % TIMED_WALKS_PERIOD != 1 {
+            Generator::TimedWalk
         } else if self.runs % 4 != 1 && (!plugin.merges_states() || self.runs > EPOCHS_DELAY_RUNS) {
-            Schedule::Epochs
+            Generator::Epochs
         } else {
-            Schedule::SingleFaults
+            Generator::SingleFaults
         }
     }
 
-    fn try_run(&mut self) -> Option<Found> {
+    /// A violation has no counterexample if the fix does not prevent it.
+    fn try_run(&mut self) -> Outcome<Option<Found>> {
         let invariants = self.info.properties.iter().filter(|it| it.kind == PropertyKind::Safety).map(|it| it.id);
         let invariants: Vec<&'static str> = invariants.filter(|id| self.properties.contains(id)).collect();
-        let schedule = if invariants.is_empty() { Schedule::SingleFaults } else { self.next_schedule() };
-        let is_dense = schedule != Schedule::SingleFaults;
+        let generator = if invariants.is_empty() { Generator::SingleFaults } else { self.next_generator() };
+        let is_dense = generator != Generator::SingleFaults;
         let properties = if is_dense { invariants } else { self.properties.clone() };
         let may_switch = self.has_fix && !is_dense && self.runs > PLAIN_RUNS && self.found.is_none();
-        let (Run { start, cluster, mut lines }, is_fresh) = self.draw_start(is_dense, may_switch);
+        let (Run { start, cluster, mut lines, is_supported }, is_fresh) = self.draw_start(is_dense, may_switch);
         let (given, point) = &self.starts[start];
-        let point = cluster.as_ref().map_or(Some(Rc::clone(point)), |cluster| cluster.start(point))?;
-        let mut player = Player::new(&point, false, properties, &self.events);
+        let Some(point) = cluster.as_ref().map_or(Some(Rc::clone(point)), |cluster| cluster.start(point)) else {
+            return Outcome::Undecided(Reason::Incomplete);
+        };
+        let mut runner = point.runner(false, properties, &self.events);
+        runner.coverage = Some(self.coverage.clone());
+        self.scheduler.faults.is_unpromised = !is_supported;
+        let names = point.names();
+        self.sizes.insert(names.len());
         if is_fresh {
-            let roster = point.timeline.world().roster();
-            let names = roster.ids().map(|node| roster.name(node));
-            let clocks = drifting_clocks(&self.info, names, &mut self.scheduler.rng);
-            lines.extend(clocks.into_iter().map(|words| (player.next_line_ms(), words)));
+            let clocks = point.policy.drifting_clocks(&names, &mut self.scheduler.rng);
+            lines.extend(clocks.into_iter().map(|words| Line::new(runner.next_line_ms(), words)));
         }
-        player.take_all(&lines);
-        match schedule {
-            Schedule::TimedWalk => TimedWalk::play(&mut player, &mut self.scheduler.faults, &mut self.scheduler.rng),
-            Schedule::Epochs => self.scheduler.play_epochs(&mut player),
+        runner.take_all(&lines);
+        match generator {
+            Generator::TimedWalk => TimedWalk::play(&mut runner, &mut self.scheduler.faults, &mut self.scheduler.rng),
+            Generator::Epochs => self.scheduler.play_epochs(&mut runner),
             // The first run has no faults.
-            Schedule::SingleFaults if self.runs == 1 => {}
-            Schedule::SingleFaults => {
-                let is_untouched = is_fresh || player.lines.is_empty();
-                self.scheduler.play_single_faults(&mut player, is_untouched, self.runs < PLAIN_RUNS, !self.has_fix);
+            Generator::SingleFaults if self.runs == 1 => {}
+            Generator::SingleFaults => {
+                let is_untouched = is_fresh || runner.lines.is_empty();
+                self.scheduler.play_single_faults(&mut runner, is_untouched, self.runs < PLAIN_RUNS, !self.has_fix);
             }
         }
-        self.tried.add(player.faults);
-        let violation = if is_dense { player.violation } else { player.play(&[]) };
+        self.tried.add(runner.faults);
+        let is_promised = !self.scheduler.faults.is_unpromised;
+        let is_extended = !is_dense && runner.play(&[]).is_none() && is_promised && extend(&mut runner);
         let has_room = may_switch && is_fresh && self.corpus.len() < CORPUS_MAX;
-        if has_room && !player.is_stopped() && player.differs_with_fix() {
-            self.corpus.push(Run { start, cluster: cluster.clone(), lines: player.lines.clone() });
+        // Replays use up the same count of events, so this comes first.
+        let unviolated = runner.conclude();
+        if has_room && !runner.is_stopped() && differs(&runner, point.runner(true, Vec::new(), &self.events)) {
+            self.corpus.push(Run { start, cluster: cluster.clone(), lines: runner.lines.clone(), is_supported: false });
         }
-        let end_ms = violation?.end_ms;
-        let lines = player.lines;
+        let Runner { violation: Some(violation), lines, .. } = runner else {
+            self.has_settled |= !is_dense && unviolated.reason().is_none();
+            return unviolated;
+        };
         let info = &self.info;
-        let events = &self.events;
-        let property = info.properties.iter().find(|it| violation.is_some_and(|found| found.property == it.id))?;
-        let run = Suspect { point, cluster, lines, property, info, events };
-        run.holds_with_fix(&run.lines, end_ms).then(|| run.confirm(given, &mut self.scheduler))?
+        let property = info.properties.iter().find(|it| it.id == violation.property).expect("the runner has found it");
+        let events_max = is_extended.then_some(EXTENDED_EVENTS_MAX);
+        let run = Suspect { point, cluster, lines, property, info, events: &self.events, events_max };
+        if run.holds_with_fix(&run.lines, violation.end_ms) {
+            if let Some(found) = run.confirm(given, &mut self.scheduler) {
+                return Outcome::Violated(Some(found));
+            }
+        } else if is_promised && !info.workload.excluded_properties.contains(&property.id) {
+            // What is unrelated does not use up the events for the rule.
+            let run = Suspect { events: &Cell::new(0), ..run };
+            if run.either_way(&run.lines).is_some() && run.is_lasting() {
+                self.finds.others += 1;
+                self.finds.other = self.finds.other.take().or_else(|| run.unrelated());
+                return Outcome::Violated(None);
+            }
+        }
+        Outcome::Undecided(Reason::Unconfirmed)
     }
 
     /// Also returns whether the run is a new one.
@@ -237,8 +285,10 @@ impl Explorer {
             run = if makes_room { self.corpus.swap_remove(index) } else { self.corpus[index].clone() };
         } else if !self.may_generate || self.runs == 1 {
             run.cluster = self.may_generate.then(|| Cluster::plain(info));
+            run.is_supported = true;
         } else if !self.has_fix || is_dense || self.runs < SUPPORTED_RUNS {
             run.cluster = Some(Cluster::supported(info, rng));
+            run.is_supported = true;
         } else if let Some(index) = pick(rng, &self.specific)
             && chance(rng, 25)
         {
@@ -246,11 +296,35 @@ impl Explorer {
         } else if may_switch && chance(rng, 10) {
             run.start = rng.between(0, self.starts.len() as u64 - 1) as usize;
         } else {
-            run.cluster = Some(Cluster::any(info, rng));
+            run.cluster = Some(Cluster::any(info, &self.starts[0].1.policy, rng));
         }
         if let (Some(cluster), true) = (&mut run.cluster, may_switch && chance(rng, 75)) {
             cluster.switch_other_rules(info, &self.starts[0].1.fix, rng);
+            run.is_supported = false;
         }
         (run, is_fresh)
     }
+}
+
+/// Heals a run that is out of events, and goes on if a property is false then. Returns whether it has gone on.
+fn extend(runner: &mut Runner<'_>) -> bool {
+    if !runner.is_stopped() || runner.world().network().envelopes_len() > IN_FLIGHT_MAX {
+        return false;
+    }
+    runner.limit_events(EXTENDED_EVENTS_MAX);
+    Faults::default().inject(HEAL, runner.next_line_ms(), runner, &mut SimRng::new(1));
+    let is_failing = runner.failing().is_some();
+    if is_failing {
+        runner.play(&[]);
+    } else {
+        runner.coverage = None;
+    }
+    is_failing
+}
+
+/// Whether the fix has an effect on a run: its last frame then comes at another time.
+fn differs(run: &Runner<'_>, mut fixed: Runner<'_>) -> bool {
+    fixed.take_all(&run.lines);
+    while fixed.world().frame() < run.world().frame() && fixed.step(u64::MAX) {}
+    fixed.world().now_ms() != run.world().now_ms()
 }

@@ -11,20 +11,22 @@ use std::rc::Rc;
 
 use super::super::config::Counterexample;
 use super::super::report::StartState;
-use super::super::start_point::{StartPoint, TimedStep, Violation};
-use super::timed_walk::HELD_MS;
-use super::{Cluster, Player, Scheduler};
+use super::super::start_point::StartPoint;
+use super::Cluster;
 use crate::check::shrink;
 use crate::erased::Erased;
 use crate::info::{PropertyInfo, PropertyKind, ProtocolInfo};
 use crate::network::SimRng;
-use crate::node::write_duration_ms;
 use crate::scenario::{measure_strictly, read_with};
+use crate::timed::Line;
+use crate::timed::Runner;
+use crate::timed::generators::{scheduler::Scheduler, walk::HELD_MS};
+use crate::timed::runner::{Deadlines, Violation};
+use crate::timed::shrink::{remove_lines, replace_fates, shorten_waits, with_wait};
+use crate::world::Action;
 
 /// The most replays in one pass of shrinking. A run in epochs has hundreds of lines.
 const SHRINK_TRIES_MAX: usize = 750;
-/// The waits that shrinking tries between two lines.
-const WAITS_MS: [u64; 4] = [100, 1_000, 5_000, 10_000];
 /// The most other rules that a counterexample may switch.
 const OTHER_RULES_MAX: usize = 4;
 /// The variations that are played before and after shrinking.
@@ -47,12 +49,12 @@ pub struct Found {
     pub start: StartState,
     /// The cluster, if the search generated it and switched other rules in it.
     pub altered: Option<Cluster>,
-    pub lines: Vec<TimedStep>,
+    pub lines: Vec<Line>,
     pub violation: Violation,
 }
 
 impl Found {
-    pub fn new(point: &StartPoint<Erased>, start: StartState, lines: Vec<TimedStep>, violation: Violation) -> Self {
+    pub fn new(point: &StartPoint, start: StartState, lines: Vec<Line>, violation: Violation) -> Self {
         let counterexample = point.counterexample(&lines, violation);
         Self { counterexample, start, altered: None, lines, violation }
     }
@@ -61,14 +63,16 @@ impl Found {
 /// A run that violates a property.
 #[derive(Clone)]
 pub struct Suspect<'a> {
-    pub point: Rc<StartPoint<Erased>>,
+    pub point: Rc<StartPoint>,
     /// `None` at one of the search's own start states.
     pub cluster: Option<Cluster>,
-    pub lines: Vec<TimedStep>,
+    pub lines: Vec<Line>,
     pub property: &'a PropertyInfo,
     pub info: &'a ProtocolInfo,
     /// Counts the events of all replays.
     pub events: &'a Cell<u64>,
+    /// The budget of each replay, if it is not the usual one.
+    pub events_max: Option<u64>,
 }
 
 impl Suspect<'_> {
@@ -82,8 +86,7 @@ impl Suspect<'_> {
         }
         let altered = self.cluster.clone().filter(|it| !it.switched.is_empty());
         self.failing_variations(VARIATIONS_AFTER).filter(|it| altered.is_none() || *it >= FAILING_VARIATIONS_MIN)?;
-        self.drop_held_messages();
-        self.shorten_waits();
+        self.tidy();
         self.failing_variations(VARIATIONS_BEFORE)?;
         let (violation, lines) = self.blame(&self.lines)?;
         if !self.is_lasting() || self.is_race() {
@@ -97,73 +100,73 @@ impl Suspect<'_> {
         (is_sound && (found.altered.is_none() || self.is_fix_decisive(scheduler))).then_some(found)
     }
 
-    /// A player that checks the property, and any others that `is_checked` accepts.
-    fn player(&self, has_fix: bool, is_checked: fn(PropertyKind) -> bool) -> Player<'_> {
+    /// A runner that checks the property, and any others that `is_checked` accepts.
+    fn runner(&self, has_fix: bool, is_checked: fn(PropertyKind) -> bool) -> Runner<'_> {
         let checked = self.info.properties.iter().filter(|it| it.id == self.property.id || is_checked(it.kind));
-        Player::new(&self.point, has_fix, checked.map(|it| it.id).collect(), self.events)
+        let mut runner = self.point.runner(has_fix, checked.map(|it| it.id).collect(), self.events);
+        if let Some(events) = self.events_max {
+            runner.limit_events(events);
+        }
+        runner
     }
 
-    fn fails(&self, has_fix: bool, lines: &[TimedStep]) -> bool {
-        self.player(has_fix, |_| false).play(lines).is_some()
+    fn fails(&self, has_fix: bool, lines: &[Line]) -> bool {
+        self.runner(has_fix, |_| false).play(lines).is_some()
     }
 
     /// Whether the lines violate no invariant with the fix, nor the property at `end_ms` or later. True without a fix.
-    pub fn holds_with_fix(&self, lines: &[TimedStep], end_ms: Option<u64>) -> bool {
+    pub fn holds_with_fix(&self, lines: &[Line], end_ms: Option<u64>) -> bool {
         if self.point.fix.is_empty() {
             return true;
         }
-        let mut player = self.player(true, |kind| kind == PropertyKind::Safety);
-        player.take_all(lines);
+        let mut runner = self.runner(true, |kind| kind == PropertyKind::Safety);
+        runner.take_all(lines);
         if let Some(end_ms) = end_ms {
-            player.run_until(end_ms);
+            runner.run_until(end_ms);
         }
-        let fails_at_end = end_ms.is_some() && player.fails(self.property.id);
-        !fails_at_end && player.play(&[]).is_none() && !player.is_stopped()
+        let fails_at_end = end_ms.is_some() && runner.fails(self.property.id);
+        !fails_at_end && runner.play(&[]).is_none() && !runner.is_stopped()
     }
 
     /// The violation and the lines that lead to it, but only if the fix prevents it.
-    fn blame(&self, lines: &[TimedStep]) -> Option<(Violation, Vec<TimedStep>)> {
-        let mut player = self.player(false, |_| false);
-        let violation = player.play(lines)?;
-        let lines = player.lines;
+    fn blame(&self, lines: &[Line]) -> Option<(Violation, Vec<Line>)> {
+        let mut runner = self.runner(false, |_| false);
+        let violation = runner.play(lines)?;
+        let lines = runner.lines;
         self.holds_with_fix(&lines, violation.end_ms).then_some((violation, lines))
     }
 
     fn shrink_lines(&mut self) {
-        self.lines = shrink(self.lines.clone(), SHRINK_TRIES_MAX, |lines| self.blame(lines).is_some());
+        self.lines = remove_lines(&self.lines, SHRINK_TRIES_MAX, &mut |lines| self.blame(lines).is_some());
     }
 
-    /// A message that a timed walk holds back, and that is never needed again, reads better as a lost one.
-    fn drop_held_messages(&mut self) {
-        let held = format!(" by {}", write_duration_ms(HELD_MS));
-        for index in 0..self.lines.len() {
-            let mut lines = self.lines.clone();
-            let Some((message, nth)) = lines[index].1.strip_prefix("delay ").and_then(|it| it.split_once(&held)) else {
-                continue;
-            };
-            lines[index].1 = format!("drop {message}{nth}");
-            if self.blame(&lines).is_some_and(|(_, possible)| possible.len() == lines.len()) {
-                self.lines = lines;
-            }
-        }
-    }
-
-    /// The lines with another wait before the one at this index.
-    fn with_wait(&self, index: usize, wait_ms: u64) -> Vec<TimedStep> {
-        let (before, later) = self.lines.split_at(index);
-        let at_ms = before.last().map_or(self.point.scenario.end_ms(), |line| line.0) + wait_ms;
-        before.iter().cloned().chain(later.iter().map(|it| (at_ms + it.0 - later[0].0, it.1.clone()))).collect()
-    }
-
-    /// Replaces each wait between two lines by a shorter, round one where the run still fails.
-    fn shorten_waits(&mut self) {
-        for index in 0..self.lines.len() {
-            let mut all = WAITS_MS.into_iter().map(|wait_ms| self.with_wait(index, wait_ms));
-            if let Some(lines) = all.find(|lines| lines[index].0 < self.lines[index].0 && self.blame(lines).is_some()) {
-                self.lines = lines;
-            }
-        }
+    /// Shortens the waits. A message that a timed walk holds back for good reads better as a lost one.
+    fn tidy(&mut self) {
+        let lose = |action: &Action<Erased>| match *action {
+            Action::Delay { envelope, by_ms: HELD_MS } => Some(Action::Drop { envelope }),
+            _ => None,
+        };
+        let is_whole =
+            &mut |lines: &[Line]| self.blame(lines).is_some_and(|(_, possible)| possible.len() == lines.len());
+        let lines = replace_fates(self.lines.clone(), self.point.origin(false), lose, is_whole);
+        self.lines = shorten_waits(lines, self.point.scenario.end_ms(), &mut |lines| self.blame(lines).is_some());
         self.shrink_lines();
+    }
+
+    /// The violation of lines that fail with the fix too, and not because some fault lasts.
+    pub fn either_way(&self, lines: &[Line]) -> Option<(Violation, Vec<Line>)> {
+        let play = |has_fix| {
+            let mut runner = self.runner(has_fix, |_| false);
+            runner.deadlines = Deadlines::WhenHealed;
+            Some((runner.play(lines)?, runner.lines))
+        };
+        play(true).and_then(|_| play(false))
+    }
+
+    /// Shrinks such a run.
+    pub fn unrelated(&self) -> Option<Counterexample> {
+        let lines = remove_lines(&self.lines, SHRINK_TRIES_MAX, &mut |lines| self.either_way(lines).is_some());
+        self.either_way(&lines).map(|(violation, lines)| self.point.counterexample(&lines, violation))
     }
 
     fn in_cluster(&self, cluster: Cluster) -> Option<Self> {
@@ -175,7 +178,7 @@ impl Suspect<'_> {
         let fails = |it: &Cluster| self.in_cluster(it.clone()).and_then(|run| run.blame(&self.lines)).is_some();
         let suffice = |rules: &[usize]| fails(&Cluster { switched: rules.to_vec(), ..cluster.clone() });
         cluster.switched = shrink(cluster.switched.clone(), SHRINK_TRIES_MAX, suffice);
-        let is_viable = |run: &Self| cluster.switched.is_empty() || run.player(true, |_| true).play(&[]).is_none();
+        let is_viable = |run: &Self| cluster.switched.is_empty() || run.runner(true, |_| true).play(&[]).is_none();
         self.in_cluster(cluster.clone()).filter(|run| cluster.switched.len() <= OTHER_RULES_MAX && is_viable(run))?;
         while let Some(simpler) = cluster.simpler(self.info).into_iter().find(fails) {
             cluster = simpler;
@@ -196,7 +199,7 @@ impl Suspect<'_> {
                 let mut rng = SimRng::new(seed);
                 let mut old_ms = run.point.scenario.end_ms() + 1;
                 let mut new_ms = old_ms;
-                for (at_ms, _) in &mut run.lines {
+                for Line { at_ms, .. } in &mut run.lines {
                     let wait_ms = at_ms.saturating_sub(old_ms);
                     new_ms +=
                         if seed % 4 == 1 { wait_ms + rng.between(0, SHIFT_MS_MAX) } else { rng.between(0, wait_ms) };
@@ -213,15 +216,16 @@ impl Suspect<'_> {
     fn is_race(&self) -> bool {
         let latency_ms = self.point.timeline.world().network().options.latency_ms;
         let waits = (0..=RACE_HOPS_MAX).map(|hops| hops * latency_ms + hops.min(1));
-        let races = |index| waits.clone().any(|wait_ms| self.fails(true, &self.with_wait(index, wait_ms)));
+        let moved = |index, wait_ms| with_wait(&self.lines, self.point.scenario.end_ms(), index, wait_ms);
+        let races = |index| waits.clone().any(|wait_ms| self.fails(true, &moved(index, wait_ms)));
         !self.point.fix.is_empty() && self.property.kind != PropertyKind::Safety && (1..self.lines.len()).any(races)
     }
 
     /// Whether an availability property still fails after a much longer wait. True for other properties.
-    fn is_lasting(&self) -> bool {
-        let mut player = self.player(false, |_| false);
-        player.timeout_ms *= OUTAGE_FACTOR;
-        self.property.kind != PropertyKind::Availability || player.play(&self.lines).is_some()
+    pub fn is_lasting(&self) -> bool {
+        let mut runner = self.runner(false, |_| false);
+        runner.timeout_ms *= OUTAGE_FACTOR;
+        self.property.kind != PropertyKind::Availability || runner.play(&self.lines).is_some()
     }
 
     /// A control experiment on fresh runs. If the other rules violate the property about as often with the fix as
@@ -230,10 +234,10 @@ impl Suspect<'_> {
         let mut without = 0;
         let mut with = 0;
         for _ in 0..CONTROL_RUNS {
-            let mut player = Player::new(&self.point, false, Vec::new(), self.events);
-            scheduler.play_single_faults(&mut player, true, false, true);
-            without += u32::from(self.fails(false, &player.lines));
-            with += u32::from(self.fails(true, &player.lines));
+            let mut runner = self.point.runner(false, Vec::new(), self.events);
+            scheduler.play_single_faults(&mut runner, true, false, true);
+            without += u32::from(self.fails(false, &runner.lines));
+            with += u32::from(self.fails(true, &runner.lines));
         }
         with <= CONTROL_NOISE || 2 * with <= without
     }

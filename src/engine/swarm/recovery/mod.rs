@@ -4,54 +4,33 @@
 //! served, so the script of a run is written while it is played. A run ends as soon as the cluster has recovered.
 
 mod plan;
-mod player;
+mod play;
 
 use consensus_lab_api::view::{Down, Tolerance};
 
-use super::{Swarm, Violation};
+use super::Swarm;
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
-use crate::scenario::coverage::Coverage;
+use crate::timed::script::Judged;
 use plan::Plan;
-use player::Player;
+use play::play;
 
 /// How many shorter plans the shrinker may play. Each that fails runs to its deadline.
 const SHRINK_TRIES_MAX: usize = 30;
 
-/// One run of the recovery test.
-#[doc(hidden)]
-#[derive(Clone, Debug, Default)]
-pub struct Recovery {
-    /// The script that replays it.
-    pub script: String,
-    pub violation: Option<Violation>,
-    /// Why its settings allow no progress. Such a run is not played.
-    pub warning: Option<String>,
-    pub events: u64,
-    pub coverage: Coverage,
-}
-
 impl Swarm {
-    /// Whether the protocol promises what the recovery test checks.
-    #[doc(hidden)]
-    pub fn promises_recovery(&self) -> bool {
-        self.info.tolerance.is_some()
-    }
-
     /// Plays the recovery test with a seed. A failure is reduced to the faults that it needs if `should_shrink` is set.
     ///
     /// # Errors
     /// The rules, or a line of the protocol's workload or proof, are invalid.
     #[doc(hidden)]
-    pub fn recovery(&self, registry: &Registry, seed: u64, should_shrink: bool) -> Result<Recovery, Diagnostic> {
+    pub fn recovery(&self, registry: &Registry, seed: u64, should_shrink: bool) -> Result<Judged, Diagnostic> {
         let plan = Plan::draw(self, seed);
-        let mut best = Player::play(self, registry, &plan, &plan.moves)?;
-        if should_shrink && let Some(expected) = best.violation.as_ref().map(|it| kind_of(&it.expected)) {
+        let mut best = play(self, registry, &plan, &plan.moves)?;
+        if should_shrink && let Some(expected) = failure_of(&best) {
             let mut attempt = |moves: &[_]| {
-                let played = Player::play(self, registry, &plan, moves).ok();
-                let same =
-                    played.filter(|it| it.violation.as_ref().is_some_and(|it| kind_of(&it.expected) == expected));
-                same.map(|played| best = played).is_some()
+                let played = play(self, registry, &plan, moves).ok();
+                played.filter(|it| failure_of(it).as_ref() == Some(&expected)).map(|it| best = it).is_some()
             };
             if !attempt(&[]) {
                 crate::check::shrink(plan.moves.clone(), SHRINK_TRIES_MAX, attempt);
@@ -67,7 +46,7 @@ impl Swarm {
     }
 }
 
-/// The property that an expectation is about; `None` for the proof, whose request differs from run to run.
-fn kind_of(expected: &str) -> Option<String> {
-    expected.rsplit_once("property ").map(|(_, id)| id.to_owned())
+/// The property that a run violates; empty for the proof, whose request differs from run to run.
+fn failure_of(run: &Judged) -> Option<String> {
+    Some(run.outcome.violation()?.expected.rsplit_once("property ").unwrap_or_default().1.to_owned())
 }

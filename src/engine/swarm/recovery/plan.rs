@@ -1,10 +1,11 @@
 //! What a seed of the recovery test draws: the cluster, its network and the faults, within the protocol's fault model.
 
-use super::super::{Swarm, head, line, node_name, targets};
 use crate::network::SimRng;
+use crate::swarm::Swarm;
 use crate::system_model::{FaultKind, Part};
-use crate::timed::fault_kinds;
 use crate::timed::template::{chance, expand, pick};
+use crate::timed::workload::{node_names, playing, size_values};
+use crate::timed::{FaultPolicy, schedule::head, schedule::line};
 
 const NODES_MIN: u8 = 3;
 const NODES_MAX: u8 = 7;
@@ -59,8 +60,7 @@ pub struct Plan {
     pub down: usize,
     /// How many different nodes may crash.
     pub crashing_max: usize,
-    /// Whether a crashed node may come back.
-    pub has_restarts: bool,
+    pub policy: FaultPolicy,
 }
 
 impl Plan {
@@ -68,11 +68,13 @@ impl Plan {
         let Swarm { workload, info, module, .. } = swarm;
         let (tolerance, variant) = (swarm.tolerance(), swarm.variant_of(seed));
         let rng = &mut SimRng::new(seed);
-        let largest = if swarm.promises_recovery() { NODES_MAX } else { UNDECLARED_NODES_MAX };
+        let mut policy = FaultPolicy::of_variant(info, variant.faults.as_deref());
+        policy.unpromised.retain(|word| !tolerance.further_faults.contains(word));
+        let largest = if info.tolerance.is_some() { NODES_MAX } else { UNDECLARED_NODES_MAX };
         let (min, max) = workload.nodes.unwrap_or((NODES_MIN, largest));
-        let min = min.max(NODES_MIN).max(info.proof.nodes_min).min(max);
+        let min = min.max(if policy.sizes.is_some() { 2 } else { NODES_MIN.max(info.proof.nodes_min) }).min(max);
         let size = rng.between(min.into(), max.into()) as usize;
-        let names: Vec<String> = (0..size).map(node_name).collect();
+        let names = node_names(size);
 
         let latency_ms_max = *pick(rng, &LATENCIES_MS_MAX).expect("the list is not empty");
         let latency = format!("latency={{1..{latency_ms_max}}}ms");
@@ -80,7 +82,7 @@ impl Plan {
         let has_own_network = variant.faults.is_some() && !variant.network.is_empty();
         let network = if has_own_network { variant.network } else { &latency };
         let params = if variant.params.is_empty() { workload.params } else { variant.params };
-        let sizes = [("size", size.to_string()), ("minority", ((size - 1) / 2).to_string())];
+        let sizes = size_values(size);
         let title = format!("{}, recovery, seed {seed}", module.words());
         let head = head(&title, module, &[("nodes", &names.join(" ")), ("spacing", "0ms")])
             + &line("params", &expand(params, &sizes, rng))
@@ -88,12 +90,7 @@ impl Plan {
             + &line("network", &expand(network, &sizes, rng))
             + &line("seed", &seed.to_string());
 
-        let is_tolerated = |word: &str| match &variant.faults {
-            _ if word == "request" => true,
-            Some(only) => only.contains(&word),
-            None => fault_kinds::tolerates(info, word) || tolerance.further_faults.contains(&word),
-        };
-        let tolerated = ACTS.iter().filter(|(_, word, _)| is_tolerated(word));
+        let tolerated = ACTS.iter().filter(|(_, word, _)| policy.allows_word(word));
         let acts: Vec<Act> = tolerated.flat_map(|(weight, _, act)| vec![*act; *weight]).collect();
         let mut moves = Vec::new();
         for _ in 0..rng.between(0, MOVES_MAX) {
@@ -103,17 +100,24 @@ impl Plan {
 
         // The promise of a protocol with parts is about the part without a count, such as its servers.
         let may_crash = |part: &Part| part.count.is_none() && !part.excluded.contains(FaultKind::Crash);
-        let crashable: Vec<String> = targets::playing(info, &names, may_crash).into_iter().cloned().collect();
-        let down_max = if is_tolerated("crash") { tolerance.down.of(crashable.len()) } else { 0 };
+        let crashable: Vec<String> = playing(info, &names, may_crash).into_iter().cloned().collect();
+        let down_max = if policy.allows_word("crash") { tolerance.down.of(crashable.len()) } else { 0 };
         // A cluster with spare nodes has more ways to disagree, so some runs leave fewer down.
         let down = if chance(rng, 75) { down_max } else { rng.between(0, down_max as u64) as usize };
-        let has_restarts = is_tolerated("restart");
-        let crashing_max = match (has_restarts, tolerance.counts_restarted) {
+        let crashing_max = match (policy.allows_word("restart"), tolerance.counts_restarted) {
             (false, _) => down,
             (true, true) => down_max,
             (true, false) => size,
         };
         let choices_seed = rng.between(0, u32::MAX.into());
-        Self { head, seed, choices_seed, names, crashable, moves, down, crashing_max, has_restarts }
+        // Where the first request decides everything, a later fault tests nothing.
+        let is_fault = |act: &Act| ![Act::Request, Act::Restart, Act::Links("merge")].contains(act);
+        if swarm.is_one_shot()
+            && !moves.first().is_some_and(|first| is_fault(&first.act))
+            && let Some(act) = pick(rng, &Vec::from_iter(acts.into_iter().filter(is_fault)))
+        {
+            moves.insert(0, Move { act: *act, seed: !choices_seed });
+        }
+        Self { head, seed, choices_seed, names, crashable, moves, down, crashing_max, policy }
     }
 }

@@ -1,7 +1,5 @@
 //! Fills in the template of a fault or a request, looking at the cluster as it is at that moment.
 
-use super::super::requests::NODE;
-use super::player::Player;
 use crate::collections::SortedSet;
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
@@ -9,10 +7,10 @@ use crate::model::{Model, Presentation};
 use crate::network::SimRng;
 use crate::node::{NodeId, write_duration_ms};
 use crate::scenario::{envelope_kind, write_envelope};
-use crate::swarm::{actions_of, request_values};
-use crate::timed::fault_kinds::{self, COMMAND, Kind, REQUEST};
-use crate::timed::targets::redirected;
+use crate::timed::fault_kinds::{COMMAND, KINDS, Kind, REQUEST};
 use crate::timed::template::{chance, expand, pick};
+use crate::timed::workload::{actions_of, redirected, request_values};
+use crate::timed::{FaultPolicy, Runner};
 use crate::world::Status;
 
 /// The faults and requests that runs of one protocol may have.
@@ -22,6 +20,8 @@ pub struct Faults {
     requests: Vec<String>,
     commands: Vec<String>,
     has_fix: bool,
+    /// Whether the run has a fault that only a comparison with the fix can judge.
+    pub is_unpromised: bool,
     /// The index of the node that the last step was about. Steps that interact usually share a node.
     focus: usize,
     /// The node with the most messages in the last epoch. It stands in for the leader if no node says that it is one.
@@ -33,8 +33,10 @@ pub struct Faults {
 impl Faults {
     /// If `query` has requests, no others are sent.
     pub fn new(info: &ProtocolInfo, query: &[String], has_fix: bool) -> Self {
-        let at_node = |request: &str| format!("{} at {{node}}", request.replace(NODE, "{other}"));
-        let faults = Self { allowed: fault_kinds::allowed(info, has_fix), has_fix, ..Self::default() };
+        let at_node = |request: &str| format!("{} at {{node}}", request.replace("{node}", "{other}"));
+        let policy = FaultPolicy::new(info);
+        let allowed = KINDS.iter().copied().filter(|kind| policy.allows_kind(kind, has_fix)).collect();
+        let faults = Self { allowed, has_fix, ..Self::default() };
         if !query.is_empty() {
             return Self { requests: query.iter().map(|request| at_node(request)).collect(), ..faults };
         }
@@ -52,17 +54,26 @@ impl Faults {
     }
 
     /// Updates [`timer_ms_max`](Self::timer_ms_max).
-    pub fn note_timers(&mut self, player: &Player<'_>) {
-        let world = player.world();
+    pub fn note_timers(&mut self, runner: &Runner<'_>) {
+        let world = runner.world();
         let waits = world.timers().map(|(due_ms, ..)| due_ms.saturating_sub(world.now_ms()));
         self.timer_ms_max = waits.fold(self.timer_ms_max, u64::max);
     }
 
+    /// Injects one fault, once everything before its time has happened.
+    pub fn inject(&mut self, fault: &str, at_ms: u64, runner: &mut Runner<'_>, rng: &mut SimRng) {
+        self.is_unpromised |=
+            self.allowed.iter().any(|kind| kind.lines == fault && !runner.policy.allows_word(kind.word));
+        for words in self.lines(fault, runner, rng) {
+            runner.take(at_ms, words);
+        }
+    }
+
     /// The lines of one fault.
-    pub fn lines(&mut self, fault: &str, player: &Player<'_>, rng: &mut SimRng) -> Vec<String> {
-        let world = player.world();
-        let roster = player.world().roster();
-        self.note_timers(player);
+    pub fn lines(&mut self, fault: &str, runner: &Runner<'_>, rng: &mut SimRng) -> Vec<String> {
+        let world = runner.world();
+        let roster = runner.world().roster();
+        self.note_timers(runner);
         let leader_of = |node| Erased::key_fields(world.machine(node)?.state()?).leader;
         let leaders: Vec<NodeId> = roster.ids().filter(|node| leader_of(*node) == Some(*node)).collect();
         let all = Vec::from_iter(roster.ids());
@@ -88,7 +99,7 @@ impl Faults {
         let info = Erased::info(world.rules());
         let cluster: Vec<&str> = roster.ids().map(|node| roster.name(node)).collect();
         // A plug-in's values are consecutive, so that a request which names an earlier one, such as a CAS, may succeed.
-        let first_value = if info.loaded.is_some() { player.fresh_value() } else { player.lines.len() as u64 + 1 };
+        let first_value = if info.loaded.is_some() { runner.fresh_value } else { runner.lines.len() as u64 + 1 };
         let mut lines = Vec::new();
         for (node, other) in pairs {
             let mut values = request_values(first_value + lines.len() as u64);
@@ -97,7 +108,7 @@ impl Faults {
             for step in expand(&template, &values, rng).split("; ") {
                 match step.split_once('{').and_then(|(before, rest)| Some((before, rest.split_once('}')?))) {
                     Some((before, (target, after))) if !is_request => {
-                        let targets = self.targets(target, node, player, rng).unwrap_or_default();
+                        let targets = self.targets(target, node, runner, rng).unwrap_or_default();
                         lines.extend(targets.iter().map(|target| format!("{before}{target}{after}")));
                     }
                     _ => lines.push(redirected(&info, &cluster, step, rng)),
@@ -108,9 +119,9 @@ impl Faults {
     }
 
     /// The values of a target in [`Kind::lines`].
-    fn targets(&mut self, target: &str, node: NodeId, player: &Player<'_>, rng: &mut SimRng) -> Option<Vec<String>> {
-        let world = player.world();
-        let roster = player.world().roster();
+    fn targets(&mut self, target: &str, node: NodeId, runner: &Runner<'_>, rng: &mut SimRng) -> Option<Vec<String>> {
+        let world = runner.world();
+        let roster = runner.world().roster();
         let name = |node| roster.name(node).to_owned();
         let having = |status| world.machines().filter(|(_, it)| it.status() == status).map(|it| name(it.0)).collect();
         let others = roster.ids().filter(|other| *other != node).map(name);
@@ -140,14 +151,14 @@ impl Faults {
                 self.focus = node.index();
                 vec![format!("{} at {}", Erased::timer_word(timer, roster), name(*node))]
             }
-            _ => messages(target, player, rng)?,
+            _ => messages(target, runner, rng)?,
         })
     }
 }
 
 /// Picks a kind of message first and then one in flight, so that frequent kinds do not crowd out rare ones.
-fn messages(target: &str, player: &Player<'_>, rng: &mut SimRng) -> Option<Vec<String>> {
-    let world = player.world();
+fn messages(target: &str, runner: &Runner<'_>, rng: &mut SimRng) -> Option<Vec<String>> {
+    let world = runner.world();
     let kinds: SortedSet<_> = world.network().envelopes().map(envelope_kind::<Erased>).collect();
     let kind = **pick(rng, &Vec::from_iter(kinds.iter()))?;
     let all: Vec<_> = world.network().envelopes().filter(|it| envelope_kind::<Erased>(it) == kind).collect();
@@ -155,7 +166,7 @@ fn messages(target: &str, player: &Player<'_>, rng: &mut SimRng) -> Option<Vec<S
     let words = |envelope| write_envelope(world, envelope);
     let from = world.roster().name(one.from);
     let to = world.roster().name(one.to);
-    let most_ms = if chance(rng, 50) { 200 } else { player.timeout_ms / 4 };
+    let most_ms = if chance(rng, 50) { 200 } else { runner.timeout_ms / 4 };
     let delay = write_duration_ms(rng.between(1, most_ms / 50 + 1) * 50);
     Some(match target {
         "message" => vec![words(one)],

@@ -19,9 +19,9 @@
 //! Faults and requests prefer the node with the most messages in the previous epoch, which is usually the leader.
 
 use super::faults::Faults;
-use super::player::Player;
 use crate::network::{EnvelopeId, SimRng};
 use crate::node::NodeId;
+use crate::timed::Runner;
 use crate::timed::fault_kinds::{FILTER, HEAL, REQUEST, TIMEOUT};
 use crate::timed::template::{chance, pick};
 
@@ -60,12 +60,12 @@ impl Scheduler {
 
     /// Injects a few faults of a few kinds: one that is rare among all kinds is common among a few (swarm testing, Groce
     /// et al. 2012). Most fresh runs settle first. Early runs have no filters, which make counterexamples hard to read.
-    pub fn play_single_faults(&mut self, player: &mut Player<'_>, is_fresh: bool, is_early: bool, must_heal: bool) {
+    pub fn play_single_faults(&mut self, runner: &mut Runner<'_>, is_fresh: bool, is_early: bool, must_heal: bool) {
         let rng = &mut self.rng;
         if chance(rng, if is_fresh { 75 } else { 25 }) {
-            let until_ms = player.next_line_ms() + player.timeout_ms / 2;
-            while player.is_unsettled() && player.step(until_ms) {}
-            player.run_until(player.next_line_ms() + rng.between(0, 1_500));
+            let until_ms = runner.next_line_ms() + runner.timeout_ms / 2;
+            while runner.is_unsettled() && runner.step(until_ms) {}
+            runner.run_until(runner.next_line_ms() + rng.between(0, 1_500));
         }
         let kinds = self.faults.allowed.iter().filter(|kind| kind.single > 0 && (!is_early || kind.lines != FILTER));
         let kinds = kinds.filter(|kind| chance(rng, if kind.lines == REQUEST { 75 } else { 30 }));
@@ -76,10 +76,10 @@ impl Scheduler {
         // A stalled cluster may show only once something is asked of it.
         faults.extend(chance(rng, 50).then_some(REQUEST));
         for fault in faults {
-            let at_ms = self.wait(player, fault.contains("{message"));
+            let at_ms = self.wait(runner, fault.contains("{message"));
             let count = if fault == REQUEST && chance(&mut self.rng, 15) { REQUESTS_MAX } else { 1 };
             for _ in 0..count {
-                self.inject(player, at_ms, fault);
+                self.inject(runner, at_ms, fault);
             }
         }
         self.epoch = Epoch::default();
@@ -87,9 +87,9 @@ impl Scheduler {
     }
 
     /// Lets the run go on for a random time, or number of events or of state changes. Returns the time for the fault.
-    fn wait(&mut self, player: &mut Player<'_>, needs_message: bool) -> u64 {
+    fn wait(&mut self, runner: &mut Runner<'_>, needs_message: bool) -> u64 {
         let rng = &mut self.rng;
-        let longest_ms = player.timeout_ms / 2;
+        let longest_ms = runner.timeout_ms / 2;
         let (mut events, mut changes, wait_ms) = match rng.between(0, 9) {
             0 | 1 => (0, 0, 0),
             2 | 3 => (rng.between(1, 8), 0, 0),
@@ -99,35 +99,35 @@ impl Scheduler {
             8 => (0, 0, rng.between(0, longest_ms / 3)),
             _ => (0, 0, rng.between(0, longest_ms)),
         };
-        let earliest_ms = player.next_line_ms() + wait_ms;
-        player.run_until(earliest_ms - 1);
-        while (events + changes > 0 || (needs_message && player.world().network().envelopes_len() == 0))
-            && player.step(earliest_ms + longest_ms)
+        let earliest_ms = runner.next_line_ms() + wait_ms;
+        runner.run_until(earliest_ms - 1);
+        while (events + changes > 0 || (needs_message && runner.world().network().envelopes_len() == 0))
+            && runner.step(earliest_ms + longest_ms)
         {
-            let has_changed = player.run.step().is_some_and(|step| step.key_fields.0 != step.key_fields.1);
+            let has_changed = runner.run.step().is_some_and(|step| step.key_fields.0 != step.key_fields.1);
             events = events.saturating_sub(1);
             changes = changes.saturating_sub(has_changed.into());
         }
-        player.next_line_ms().max(earliest_ms)
+        runner.next_line_ms().max(earliest_ms)
     }
 
     /// Injects a fault while the messages of a request at `asked_ms` are in flight. Returns its time.
-    pub fn interrupt(&mut self, player: &mut Player<'_>, asked_ms: u64, fault: &str) -> u64 {
-        let at_ms = asked_ms + self.rng.between(0, 2 * player.world().network().options.latency_ms);
-        self.inject(player, at_ms, fault);
+    pub fn interrupt(&mut self, runner: &mut Runner<'_>, asked_ms: u64, fault: &str) -> u64 {
+        let at_ms = asked_ms + self.rng.between(0, 2 * runner.world().network().options.latency_ms);
+        self.inject(runner, at_ms, fault);
         at_ms
     }
 
     /// At the end all faults are healed and all late messages have arrived.
-    pub fn play_epochs(&mut self, player: &mut Player<'_>) {
-        let world = player.world();
-        let start_ms = player.next_line_ms();
+    pub fn play_epochs(&mut self, runner: &mut Runner<'_>) {
+        let world = runner.world();
+        let start_ms = runner.next_line_ms();
         let rng = &mut self.rng;
         let hop_ms = world.network().options.latency_ms.max(1);
         let seen_ms = self.faults.timer_ms_max;
         let timer_ms = world.timers().map(|(due_ms, ..)| due_ms.saturating_sub(start_ms)).max().unwrap_or(0);
         let timer_ms = if seen_ms > 2 * timer_ms { rng.between(timer_ms, seen_ms) } else { timer_ms };
-        let long_ms = timer_ms.min(player.timeout_ms / 2).max(SHORT_HOPS_MAX * hop_ms);
+        let long_ms = timer_ms.min(runner.timeout_ms / 2).max(SHORT_HOPS_MAX * hop_ms);
         let mut bounds = vec![start_ms + long_ms];
         for last in 0..rng.between(2, EPOCHS_MAX) as usize {
             let length_ms =
@@ -136,16 +136,16 @@ impl Scheduler {
         }
         // Late messages arrive within one message delay of a heal, and so before those that the heal lets through.
         for (index, start_ms) in bounds.iter().enumerate() {
-            self.inject(player, *start_ms, HEAL);
+            self.inject(runner, *start_ms, HEAL);
             self.epoch.late_percent = 0;
-            self.run_before(player, start_ms + hop_ms);
+            self.run_before(runner, start_ms + hop_ms);
             if let [end_ms, later @ ..] = &bounds[index + 1..] {
                 let arrival_ms = match later.first() {
                     Some(later_ms) if chance(&mut self.rng, 75) => *later_ms,
                     _ => *end_ms,
                 };
                 let spread_ms = if chance(&mut self.rng, 50) { 0 } else { hop_ms - 1 };
-                self.play_epoch(player, start_ms + hop_ms, *end_ms, (arrival_ms, arrival_ms + spread_ms));
+                self.play_epoch(runner, start_ms + hop_ms, *end_ms, (arrival_ms, arrival_ms + spread_ms));
             }
         }
         self.epoch = Epoch::default();
@@ -153,13 +153,13 @@ impl Scheduler {
         self.faults.busiest = None;
     }
 
-    fn play_epoch(&mut self, player: &mut Player<'_>, start_ms: u64, end_ms: u64, arrival_ms: (u64, u64)) {
+    fn play_epoch(&mut self, runner: &mut Runner<'_>, start_ms: u64, end_ms: u64, arrival_ms: (u64, u64)) {
         let rng = &mut self.rng;
         let kinds = &self.faults.allowed;
         let traffic = &self.epoch.traffic;
         let allows = |word| kinds.iter().any(|kind| kind.word == word);
         self.faults.busiest =
-            player.world().roster().ids().max_by_key(|node| traffic.iter().filter(|it| *it == node).count());
+            runner.world().roster().ids().max_by_key(|node| traffic.iter().filter(|it| *it == node).count());
         let late_percent = match pick(rng, &[0, 25, 100, 100]) {
             Some(percent) if allows("delay") => *percent,
             _ => 0,
@@ -174,23 +174,21 @@ impl Scheduler {
         plan.extend((0..rng.between(2, REQUESTS_MAX)).map(|_| (rng.between(start_ms, end_ms - 1), REQUEST)));
         plan.sort_by_key(|(at_ms, _)| *at_ms);
         for (at_ms, fault) in plan {
-            self.inject(player, at_ms, fault);
+            self.inject(runner, at_ms, fault);
         }
     }
 
-    fn inject(&mut self, player: &mut Player<'_>, at_ms: u64, fault: &str) {
-        self.run_before(player, at_ms);
-        for words in self.faults.lines(fault, player, &mut self.rng) {
-            player.take((at_ms, words));
-        }
+    fn inject(&mut self, runner: &mut Runner<'_>, at_ms: u64, fault: &str) {
+        self.run_before(runner, at_ms);
+        self.faults.inject(fault, at_ms, runner, &mut self.rng);
     }
 
     /// Plays the events before a time, and decides for each message as soon as it is sent whether it is late.
-    fn run_before(&mut self, player: &mut Player<'_>, end_ms: u64) {
+    fn run_before(&mut self, runner: &mut Runner<'_>, end_ms: u64) {
         let Self { rng, epoch, newest, .. } = self;
-        while let Some(at_ms) = Some(player.next_line_ms()).filter(|at_ms| *at_ms <= end_ms) {
-            player.run_until(at_ms - 1);
-            let sent = player.world().network().envelopes().filter(|it| Some(it.id) > *newest);
+        while let Some(at_ms) = Some(runner.next_line_ms()).filter(|at_ms| *at_ms <= end_ms) {
+            runner.run_until(at_ms - 1);
+            let sent = runner.world().network().envelopes().filter(|it| Some(it.id) > *newest);
             for (envelope, due_ms, ends) in Vec::from_iter(sent.map(|it| (it.id, it.due_ms, [it.from, it.to]))) {
                 epoch.traffic.extend(ends);
                 let by_ms = rng.between(epoch.arrival_ms.0, epoch.arrival_ms.1).saturating_sub(due_ms);
@@ -200,11 +198,11 @@ impl Scheduler {
                 }
                 let copy = epoch.is_copy.then_some(Action::Duplicate { envelope });
                 for action in copy.into_iter().chain([Action::Delay { envelope, by_ms }]) {
-                    player.apply(at_ms, action);
+                    runner.apply(at_ms, action);
                 }
             }
-            *newest = player.world().network().envelopes().map(|it| it.id).max().max(*newest);
-            if !player.step(end_ms - 1) {
+            *newest = runner.world().network().envelopes().map(|it| it.id).max().max(*newest);
+            if !runner.step(end_ms - 1) {
                 return;
             }
         }
@@ -213,9 +211,9 @@ impl Scheduler {
 
 #[cfg(test)]
 mod tests {
-    use super::super::super::{SearchConfig, start_point::StartPoint};
     use super::*;
-    use crate::scenario::read_with;
+    use crate::scenario::{play, read_with};
+    use crate::timed::{FaultPolicy, Line, runner::Deadlines};
     use crate::world::Status;
 
     /// An impossible line is skipped, so a misspelt row would inject nothing.
@@ -223,14 +221,15 @@ mod tests {
     fn each_kind_of_fault_has_only_possible_lines_for_some_seed() {
         let script = "protocol raft\nnodes a b c d\nat 1s crash d\nat 1s pause c\nat 1s force no_leader at a\nrun 1s";
         let scenario = read_with(&crate::testing::registry(), script, None).unwrap();
-        let (point, events) = (StartPoint::new(&scenario, 1, &SearchConfig::default()).unwrap(), 0.into());
+        let (policy, events) = (FaultPolicy::new(scenario.info().unwrap()), 0.into());
+        let start = (&scenario, &policy, play(&scenario, 1).unwrap().timeline.here().clone());
         let mut faults = Faults::new(scenario.info().unwrap(), &[], true);
         for kind in faults.allowed.clone() {
             let is_whole = |seed| {
-                let mut player = Player::new(&point, false, Vec::new(), &events);
-                let lines = faults.lines(kind.lines, &player, &mut SimRng::new(seed));
-                lines.iter().for_each(|words| player.take((1_001, words.clone())));
-                player.lines.len() == lines.len() && lines.len() >= kind.lines.split("; ").count().min(3)
+                let mut runner = Runner::new(start.clone(), Vec::new(), Deadlines::Never, &events);
+                let lines = faults.lines(kind.lines, &runner, &mut SimRng::new(seed));
+                lines.iter().for_each(|words| runner.take(1_001, words.clone()));
+                runner.lines.len() == lines.len() && lines.len() >= kind.lines.split("; ").count().min(3)
             };
             assert!((0..100).any(is_whole), "{}", kind.lines);
         }
@@ -239,26 +238,27 @@ mod tests {
     #[test]
     fn copies_outlast_a_partition_and_every_run_ends_healed() {
         let scenario = read_with(&crate::testing::registry(), "protocol raft\nnodes a b c\nrun 1s", None).unwrap();
-        let (point, events) = (StartPoint::new(&scenario, 1, &SearchConfig::default()).unwrap(), 0.into());
+        let (policy, events) = (FaultPolicy::new(scenario.info().unwrap()), 0.into());
+        let start = (&scenario, &policy, play(&scenario, 1).unwrap().timeline.here().clone());
         let mut outlasting = std::collections::BTreeSet::new();
         for seed in 0..30 {
-            let mut player = Player::new(&point, false, Vec::new(), &events);
-            Scheduler::new(Faults::new(scenario.info().unwrap(), &[], false), seed).play_epochs(&mut player);
-            let (world, network) = (player.world(), player.world().network());
+            let mut runner = Runner::new(start.clone(), Vec::new(), Deadlines::Never, &events);
+            Scheduler::new(Faults::new(scenario.info().unwrap(), &[], false), seed).play_epochs(&mut runner);
+            let (world, network) = (runner.world(), runner.world().network());
             assert!(network.cuts().next().is_none(), "seed {seed}");
             assert!(world.machines().all(|(_, machine)| machine.status() == Status::Running), "seed {seed}");
             assert!(network.envelopes().all(|it| it.due_ms <= world.now_ms() + 2 * network.options.latency_ms));
 
             // A copy that is in flight from before a cut until after it.
-            let mut replay = Player::new(&point, false, Vec::new(), &events);
+            let mut replay = Runner::new(start.clone(), Vec::new(), Deadlines::Never, &events);
             let mut copied_ms = Vec::new();
-            for (at_ms, words) in &player.lines {
-                replay.take((*at_ms, words.clone()));
+            for Line { at_ms, words, .. } in &runner.lines {
+                replay.take(*at_ms, words.clone());
                 let network = replay.world().network();
                 if words.starts_with("duplicate") {
                     copied_ms.push(*at_ms);
                 } else if words == "merge" {
-                    let cut_ms = replay.lines.iter().rfind(|(_, words)| words.starts_with("cut")).map_or(0, |it| it.0);
+                    let cut_ms = replay.lines.iter().rfind(|it| it.words.starts_with("cut")).map_or(0, |it| it.at_ms);
                     let is_old = |sent_ms: u64| sent_ms < cut_ms && copied_ms.contains(&(sent_ms + 1));
                     outlasting.extend(network.envelopes().filter(|it| is_old(it.sent_ms)).map(|it| (seed, it.id)));
                 }

@@ -2,19 +2,20 @@
 //! network, heals it, waits for the protocol's convergence timeout, and then expects the nodes to agree and make
 //! progress.
 
-use super::super::{SearchConfig, start_point::StartPoint};
-use super::{Faults, Player, Scheduler, cluster::NAMES};
+use super::{faults::Faults, scheduler::Scheduler};
 use crate::info::PropertyKind;
 use crate::module::Module;
 use crate::network::SimRng;
 use crate::node::write_duration_ms;
 use crate::registry::Registry;
-use crate::scenario::{Diagnostic, Measured, measure, read_with};
-use crate::swarm::{draw_request, head, line};
-use crate::timed::fault_kinds::{BLACKOUT, CUT, declared_sizes, tolerated_network};
-use crate::timed::{targets::receivers, template::expand};
+use crate::scenario::{Diagnostic, Measured, measure, play, read_with};
+use crate::timed::fault_kinds::{BLACKOUT, CUT};
+use crate::timed::schedule::{head, line};
+use crate::timed::script::{Judged, Violation, coverage, judge};
+use crate::timed::workload::{draw_request, node_names, receivers};
+use crate::timed::{FaultPolicy, Line, Outcome, Reason, Runner, runner::Deadlines, template::expand};
 
-const NODES_MAX: u64 = 5;
+const NODES_MAX: u8 = 5;
 /// The earliest time at which links are cut. The cluster has formed by then.
 const BEGINS_MS_MIN: u64 = 20_000;
 const BEGINS_MS_MAX: u64 = 25_000;
@@ -119,6 +120,24 @@ impl Trial {
         let script = write(self, registry).ok_or_else(|| Diagnostic::absent_from(registry, self.module))?;
         measure(&read_with(registry, &script, None)?, self.seed)
     }
+
+    /// Runs the trial. A script that cannot be played is a failure.
+    #[doc(hidden)]
+    pub fn judge_with(&self, registry: &Registry) -> Judged {
+        let script = write(self, registry).unwrap_or_default();
+        let judged = read_with(registry, &script, None).and_then(|scenario| {
+            let proof = scenario.info()?.proof;
+            let mut coverage = coverage(&scenario, proof.ask)?;
+            // With a proof, it sends no other request. A slow network is a fault throughout.
+            coverage.clear((!proof.shows.is_empty()).then_some(Reason::NoRead).as_slice());
+            coverage.clear((self.weather == NetworkFault::Latency).then_some(Reason::Undisturbed).as_slice());
+            judge(&script, &scenario, coverage, false)
+        });
+        judged.unwrap_or_else(|error| {
+            let violation = Violation { expected: "a valid script".to_owned(), message: error.to_string(), time_ms: 0 };
+            Judged { script, outcome: Outcome::Violated(violation), events: 0 }
+        })
+    }
 }
 
 /// A script that cannot be read or started has only its requests, so that playing it gives the error.
@@ -127,12 +146,11 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
     let Profile { title, network, fault, repair, for_ms } = Profile::of(weather);
     let rng = &mut SimRng::new(seed);
     let proof = info.proof;
-    let mut size = rng.between(proof.nodes_min.max(2).into(), NODES_MAX).min(NODES_MAX) as usize;
-    if let Some((min, max)) = declared_sizes(info) {
-        size = size.clamp(min.into(), max.into());
-    }
-    let names = &NAMES[..size];
-    let network = tolerated_network(info, &expand(network, &[], rng));
+    let policy = FaultPolicy::new(info);
+    let (min, max) = policy.sizes.unwrap_or((proof.nodes_min, NODES_MAX));
+    // A single node has no link to degrade.
+    let names = &node_names(rng.between(min.max(2).into(), max.into()).min(max.into()) as usize);
+    let network = policy.network(&expand(network, &[], rng));
     let start = [("nodes", &*names.join(" ")), ("network", &network), ("seed", &seed.to_string())];
     let header = head(&format!("{} agrees {title}", module.words()), module, &start);
     let begins_ms = rng.between(BEGINS_MS_MIN, BEGINS_MS_MAX);
@@ -145,38 +163,37 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
         "" => draw_request(info, names, number, rng).unwrap_or_default(),
         ask => fill(ask, number),
     });
-    // The player would skip a request that it cannot read, as it skips one for a role that no node has.
+    // The runner would skip a request that it cannot read, as it skips one for a role that no node has.
     let requests = [&before, &interrupted, &during].map(|request| line("at 1s", request)).concat();
     let formed = read_with(registry, &format!("{header}{requests}"), None).and_then(|_| {
-        StartPoint::new(&read_with(registry, &format!("{header}run 1s"), None)?, seed, &SearchConfig::default())
+        let scenario = read_with(registry, &format!("{header}run 1s"), None)?;
+        Ok((play(&scenario, seed)?.timeline.here().clone(), scenario))
     });
-    let Ok(point) = formed else { return Some(format!("{header}{requests}")) };
+    let Ok((start, scenario)) = formed else { return Some(format!("{header}{requests}")) };
     let events = 0.into();
-    let mut player = Player::new(&point, false, Vec::new(), &events);
-    player.events_max = crate::timeline::FRAMES_MAX as u64;
+    let mut runner = Runner::new((&scenario, &policy, start), Vec::new(), Deadlines::Never, &events);
+    runner.limit_events(crate::timeline::FRAMES_MAX as u64);
     // If the first request may decide everything, half of the trials leave it to the faults.
     let is_one_shot = proof.ask.is_empty() || info.loaded.as_ref().is_some_and(|loaded| loaded.is_one_shot());
     let skipped = usize::from(is_one_shot && !seed.is_multiple_of(2) && for_ms > 0);
     for (at_ms, request) in [(begins_ms / 2, before), (begins_ms, interrupted)].into_iter().skip(skipped) {
         // A late request might still be in flight at the convergence check.
         if for_ms > 0 || at_ms <= info.patience_ms / 2 {
-            player.take((at_ms, request));
+            runner.take(at_ms, request);
         }
     }
     let mut scheduler = Scheduler::new(Faults::default(), !seed);
-    let healed_ms = for_ms + fault.map_or(0, |fault| scheduler.interrupt(&mut player, begins_ms, fault));
+    let healed_ms = for_ms + fault.map_or(0, |fault| scheduler.interrupt(&mut runner, begins_ms, fault));
     if for_ms > 0 {
-        player.take((begins_ms.midpoint(healed_ms), during));
+        runner.take(begins_ms.midpoint(healed_ms), during);
     }
     let agreed_ms = healed_ms + info.patience_ms;
     // A workload's request may name a role that no node has. A repeated one is then skipped, where a line would fail.
     let after = if proof.ask.is_empty() && !after.is_empty() { format!("every 1ms {after} for 1ms") } else { after };
     let at = |ms| format!("at {}", write_duration_ms(ms));
-    player.lines.extend([(healed_ms, repair.to_owned()), (agreed_ms + PAUSE_MS, after)]);
+    runner.lines.extend([Line::new(healed_ms, repair), Line::new(agreed_ms + PAUSE_MS, after)]);
     let mut script = header;
-    for (at_ms, words) in &player.lines {
-        script += &line(&at(*at_ms), words);
-    }
+    script.extend(runner.lines.iter().map(|it| line(&at(it.at_ms), &it.words)));
     script += &line("run", &write_duration_ms(agreed_ms + PAUSE_MS + info.patience_ms));
     for property in &info.properties {
         let times: &[&str] = if property.kind == PropertyKind::Safety { &["from 0s"] } else { &[&at(agreed_ms), ""] };

@@ -7,9 +7,9 @@
 //! is rare among many kinds is common among a few (swarm testing, Groce et al. 2012).
 
 use super::faults::Faults;
-use super::player::Player;
 use crate::network::{DELAY_MS_MAX, EnvelopeId, SimRng};
 use crate::node::NodeId;
+use crate::timed::Runner;
 use crate::timed::fault_kinds::{HEAL, REBOOT, REQUEST, TIMEOUT, WIPE};
 use crate::timed::template::{chance, pick};
 use crate::world::Action;
@@ -59,7 +59,7 @@ const MOVES: [(Move, &[usize]); 10] = [
 ];
 
 pub struct TimedWalk<'a, 'p> {
-    player: &'a mut Player<'p>,
+    runner: &'a mut Runner<'p>,
     faults: &'a mut Faults,
     rng: &'a mut SimRng,
     /// The shares of all messages that are held back, and lost.
@@ -73,14 +73,14 @@ pub struct TimedWalk<'a, 'p> {
 }
 
 impl<'a, 'p> TimedWalk<'a, 'p> {
-    pub fn play(player: &'a mut Player<'p>, faults: &'a mut Faults, rng: &'a mut SimRng) {
-        player.limit_events(EVENTS_MAX);
+    pub fn play(runner: &'a mut Runner<'p>, faults: &'a mut Faults, rng: &'a mut SimRng) {
+        runner.limit_events(EVENTS_MAX);
         let moves: Vec<Move> = MOVES.iter().flat_map(|(it, weights)| vec![*it; one_of(rng, weights)]).collect();
         let held_percent = one_of(rng, &[0, 0, 5, 20]);
         let lost_percent = one_of(rng, &[0, 0, 0, 5, 20]);
         let length = one_of(rng, &LENGTHS);
         let mut walk = Self {
-            player,
+            runner,
             faults,
             rng,
             held_percent,
@@ -90,13 +90,15 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
             waited_ms: 0,
         };
         for _ in 0..length {
-            if walk.player.is_stopped() {
-                return;
+            if walk.runner.is_stopped() {
+                break;
             }
             let next = one_of(walk.rng, &moves);
             walk.make(next);
             walk.let_messages_arrive();
         }
+        // It checks only invariants, so it is complete wherever it ends.
+        walk.runner.limit_events(0);
     }
 
     fn make(&mut self, next: Move) {
@@ -117,8 +119,8 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
 
     /// The time of the next line, after all events before it.
     fn line_ms(&mut self) -> u64 {
-        let at_ms = self.player.next_line_ms().max(self.waited_ms);
-        self.player.run_until(at_ms - 1);
+        let at_ms = self.runner.next_line_ms().max(self.waited_ms);
+        self.runner.run_until(at_ms - 1);
         at_ms
     }
 
@@ -127,25 +129,23 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
             return;
         }
         let at_ms = self.line_ms();
-        for words in self.faults.lines(template, self.player, self.rng) {
-            self.player.take((at_ms, words));
-        }
+        self.faults.inject(template, at_ms, self.runner, self.rng);
     }
 
     /// The time in which the protocol's deadlines are likely to lie.
     fn unit_ms(&mut self) -> u64 {
-        self.faults.note_timers(self.player);
+        self.faults.note_timers(self.runner);
         // A node that reads its clock needs no timer for a deadline.
         let is_unknown = self.faults.timer_ms_max == 0
-            || (self.player.world().system_model().has_local_clock && chance(self.rng, 50));
-        let unit_ms = if is_unknown { self.player.timeout_ms / 8 } else { self.faults.timer_ms_max };
+            || (self.runner.world().system_model().has_local_clock && chance(self.rng, 50));
+        let unit_ms = if is_unknown { self.runner.timeout_ms / 8 } else { self.faults.timer_ms_max };
         unit_ms.min(WAIT_MS_MAX)
     }
 
     fn probe(&mut self) {
         let pause_ms = self.unit_ms() / PROBES_PER_UNIT;
         for _ in 0..one_of(self.rng, &PROBE_ROUNDS) {
-            for _ in 0..self.player.world().roster().len() {
+            for _ in 0..self.runner.world().roster().len() {
                 self.inject(REQUEST);
                 self.let_messages_arrive();
             }
@@ -163,7 +163,7 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
         let longest_ms = unit_ms.saturating_mul(1 << doublings).min(WAIT_MS_MAX);
         let end_ms = self.line_ms() + self.rng.between(longest_ms / 2, longest_ms);
         while self.step(end_ms - 1) {
-            if ends_at_change && self.player.run.step().is_some_and(|step| step.key_fields.0 != step.key_fields.1) {
+            if ends_at_change && self.runner.run.step().is_some_and(|step| step.key_fields.0 != step.key_fields.1) {
                 return;
             }
         }
@@ -171,7 +171,7 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
     }
 
     fn slow_links(&mut self) {
-        let nodes = Vec::from_iter(self.player.world().roster().ids());
+        let nodes = Vec::from_iter(self.runner.world().roster().ids());
         let Some(&node) = pick(self.rng, &nodes) else { return };
         let peers = if chance(self.rng, 50) { vec![one_of(self.rng, &nodes)] } else { nodes };
         let (is_outward, is_inward) = one_of(self.rng, &[(true, false), (false, true), (true, true)]);
@@ -184,7 +184,7 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
 
     fn release(&mut self) {
         let at_ms = self.line_ms();
-        let world = self.player.world();
+        let world = self.runner.world();
         let held = world.network().envelopes().filter(|it| is_held(it.due_ms, at_ms));
         let mut deliveries = Vec::from_iter(held.map(|it| Action::Deliver { envelope: it.id }));
         if chance(self.rng, 50) {
@@ -194,42 +194,42 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
             deliveries = Vec::from_iter(pick(self.rng, &deliveries).cloned());
         }
         for delivery in deliveries {
-            self.player.apply(at_ms, delivery);
+            self.runner.apply(at_ms, delivery);
         }
     }
 
     fn let_messages_arrive(&mut self) {
         for _ in 0..one_of(self.rng, &EVENTS_AFTER_MOVE) {
             self.decide_fates();
-            let world = self.player.world();
+            let world = self.runner.world();
             let first_ms = world.network().due().next().map(|(due_ms, _)| due_ms);
             let Some(due_ms) = first_ms.filter(|due_ms| !is_held(*due_ms, world.now_ms())) else { return };
-            self.player.step(due_ms);
+            self.runner.step(due_ms);
         }
     }
 
     fn step(&mut self, until_ms: u64) -> bool {
         self.decide_fates();
-        self.player.step(until_ms)
+        self.runner.step(until_ms)
     }
 
     /// Decides for each new message whether it is held back or lost.
     fn decide_fates(&mut self) {
-        if self.player.world().network().envelopes().all(|it| Some(it.id) <= self.newest) {
+        if self.runner.world().network().envelopes().all(|it| Some(it.id) <= self.newest) {
             return;
         }
         let at_ms = self.line_ms();
         let newest = self.newest;
-        let sent = self.player.world().network().envelopes().filter(|it| Some(it.id) > newest);
+        let sent = self.runner.world().network().envelopes().filter(|it| Some(it.id) > newest);
         for (envelope, link, due_ms) in Vec::from_iter(sent.map(|it| (it.id, (it.from, it.to), it.due_ms))) {
             self.newest = Some(envelope);
             if self.slow_links.contains(&link) || chance(self.rng, self.held_percent) {
                 // On an ordered link it may be waiting behind another already.
                 if !is_held(due_ms, at_ms) {
-                    self.player.apply(at_ms, Action::Delay { envelope, by_ms: HELD_MS });
+                    self.runner.apply(at_ms, Action::Delay { envelope, by_ms: HELD_MS });
                 }
             } else if chance(self.rng, self.lost_percent) {
-                self.player.apply(at_ms, Action::Drop { envelope });
+                self.runner.apply(at_ms, Action::Drop { envelope });
             }
         }
     }

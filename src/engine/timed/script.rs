@@ -1,0 +1,89 @@
+//! Judges a finished script by its expectations, as `run` would, and gathers the evidence for a pass.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use super::{Coverage, Outcome, Reason};
+use crate::scenario::{Claim, Diagnostic, Measured, Run, Scenario};
+
+/// The number of events between checks of the expectations.
+const SLICE_EVENTS: u64 = 500;
+/// What a run fails to do if its history fills up.
+pub const ENDS: &str = "the run ends";
+
+/// How a run failed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Violation {
+    /// The text of the `expect` line, or else what kind of failure it is. The shrinker preserves it.
+    pub expected: String,
+    /// What was found instead.
+    pub message: String,
+    /// The time of the frame that shows it.
+    pub time_ms: u64,
+}
+
+impl fmt::Display for Violation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Expected “{}”: {}", self.expected, self.message.replace('\n', " "))
+    }
+}
+
+/// A run with the script that replays it.
+#[doc(hidden)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Judged {
+    pub script: String,
+    pub outcome: Outcome<Violation>,
+    pub events: u64,
+}
+
+/// The evidence that a pass of a script needs. `progress` is as for [`Coverage::new`].
+pub fn coverage(scenario: &Scenario, progress: &'static str) -> Result<Coverage, Diagnostic> {
+    let is_expected = |index| scenario.expectations.iter().any(|it| it.claim == Claim::Property(index));
+    let all = scenario.info()?.properties.iter().enumerate();
+    let properties = Vec::from_iter(all.filter(|(index, _)| is_expected(*index)).map(|(_, it)| it.id));
+    let has_proof = scenario.expectations.iter().any(|it| !matches!(it.claim, Claim::Property(_)));
+    Ok(Coverage::new(scenario, &properties, progress, has_proof))
+}
+
+/// Plays a script until it violates an expectation. If `may_skip`, a line that has become impossible is left out, which
+/// lets generators and shrinkers write lines without knowing the state of the cluster.
+pub fn judge(script: &str, scenario: &Scenario, mut coverage: Coverage, may_skip: bool) -> Result<Judged, Diagnostic> {
+    let mut run = Run::new(scenario, scenario.seed.unwrap_or(1))?;
+    let outcome = loop {
+        let advanced = if may_skip { run.advance_skipping() } else { run.advance() };
+        let frames = run.here().world().frame();
+        match advanced {
+            Ok(true) => coverage.see(run.here()),
+            Ok(false) => _ = run.end(),
+            Err(_) => {}
+        }
+        if advanced == Ok(true) && frames % SLICE_EVENTS != 0 {
+            continue;
+        }
+        let failures = run.failures();
+        if let Some(first) = failures.iter().filter(|it| !it.is_unchecked).min_by_key(|it| it.frame) {
+            let expected = first.expected.clone();
+            break Outcome::Violated(Violation { expected, message: first.words.clone(), time_ms: first.time_ms });
+        }
+        match advanced {
+            Ok(true) => {}
+            Err(Diagnostic { message, .. }) if !scenario.expectations.is_empty() => {
+                let time_ms = run.here().world().now_ms();
+                break Outcome::Violated(Violation { expected: ENDS.to_owned(), message, time_ms });
+            }
+            _ if failures.is_empty() => break coverage.conclude(frames),
+            _ => break Outcome::Undecided(Reason::GaveUp),
+        }
+    };
+    Ok(Judged { script: script.to_owned(), outcome, events: run.here().world().frame() })
+}
+
+impl Measured {
+    /// The outcome of a user's script that has passed. Its own expectations say what evidence it needs.
+    #[doc(hidden)]
+    pub fn held(&self) -> Outcome {
+        Coverage::default().conclude(self.frames as u64)
+    }
+}
