@@ -135,6 +135,14 @@ impl<P: Model> RandomSearch<P> {
         (self.space.interner.tables.effects.len() + self.space.interner.observers.len()) as u64
     }
 
+    /// How many machines and observers the walks have met that look different to the invariants.
+    #[doc(hidden)]
+    pub fn distinct_views(&self) -> usize {
+        let mut views = super::hash::FingerprintSet::default();
+        let machines = self.space.interner.tables.machines.iter();
+        machines.filter(|machine| views.add(machine.observed)).count() + self.space.interner.observers.len()
+    }
+
     /// The number of moves made so far.
     pub fn moves(&self) -> u64 {
         self.moves

@@ -314,6 +314,7 @@ function queries(core) {
     frameAt: (timeMs, unit) => core.frameAt(timeMs, unit),
     opening: () => core.opening(),
     script: () => core.script(),
+    tolerates: (word) => !('tolerates' in core) || core.tolerates(word),
     viewFingerprints: (branch, columns, frames) => [
       ...guarded(() => core.viewFingerprints(branch, columns, Uint32Array.from(frames))),
     ],

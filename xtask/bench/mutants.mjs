@@ -3,13 +3,14 @@
 // read: it is harmless, or a property, a workload or a search is missing. CONSENSUS_LAB_DRAW=N picks another draw, which
 // shares no mutant with the others. The mutants are left in target/tmp/mutants.
 
+import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { commandLine, targetFolder } from '../build/cargo.mjs';
-import { ROOT, Stop, inParallel, must, run, say } from '../shell.mjs';
+import { ROOT, Stop, inParallel, must, say } from '../shell.mjs';
 
 /** @typedef {{line: number, column: number}} Position */
 /** @typedef {{code: string, change: string, rank: string}} Mutant */
@@ -19,16 +20,17 @@ const INSTRUMENTER = '@stryker-mutator/instrumenter';
 const VERSION = '9.6.1';
 const DRAWN = 40;
 const COMMANDS = [
-  'sweep --seeds 4',
-  'sweep --faults recovery --seeds 40',
-  'swarm --seeds 12 --threads 1 --no-shrink',
+  'find --threads 1 --states 300 --moves 300 --events 200',
+  'sweep --seeds 2',
+  'sweep --faults recovery --seeds 30',
+  'swarm --seeds 6 --threads 1 --no-shrink',
   'find --threads 1 --states 3000 --moves 10000 --events 3000',
 ];
 /** The declarations and fields that describe, show or judge a protocol, or prepare its searches. */
 const NO_HANDLERS = new Set(
   `name title summary source members welcome rules params shapes termOf help routine why watch history observe
    observesDurable invariants liveness warnings roles columns starts workload proof remember chosenValues violation
-   PROPOSED UNPREPARED FRESH WITHOUT_C late start script`.split(/\s+/),
+   PROPOSED UNPREPARED FRESH REDIRECT WITHOUT_C late start script`.split(/\s+/),
 );
 
 /** @param {NodePath} at */
@@ -63,8 +65,19 @@ async function mutantsOf(folder, content) {
     .sort((one, other) => one.rank.localeCompare(other.rank));
 }
 
-/** @returns {Promise<import('./index.mjs').Row[]>} */
-export async function mutantRows() {
+/** The exit status, without waiting for more after a first failed run. @param {string} program @param {string[]} args @returns {Promise<number | null>} */
+function statusOf(program, args) {
+  return new Promise((resolve, reject) => {
+    const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'ignore'] });
+    child.stdout.setEncoding('utf8').on('data', (text) => {
+      if (/"kind":"failure"|"kind":"trial".*"outcome":"violated"/.test(text)) child.kill('SIGKILL');
+    });
+    child.on('error', reject).on('close', (status) => resolve(child.killed ? 1 : status));
+  });
+}
+
+/** @param {string[]} protocols @returns {Promise<import('./index.mjs').Row[]>} */
+export async function mutantRows(protocols = ['paxos', '2pc', 'vr']) {
   const program = await commandLine();
   const folder = path.join(await targetFolder(), 'tmp', 'mutants');
   mkdirSync(folder, { recursive: true });
@@ -76,14 +89,14 @@ export async function mutantRows() {
     writeFileSync(file, code);
     for (const command of COMMANDS) {
       const args = [...command.split(' '), '--plugin', file, '--protocol', protocol, '--transport', 'direct'];
-      const { status } = await run(program, args, { mode: 'capture' });
+      const status = await statusOf(program, [...args, '--json']);
       if (status !== (command.startsWith('find') ? 1 : 0)) return `${command} exits with ${status}`;
     }
     return undefined;
   }
 
   const rows = [];
-  for (const protocol of ['paxos', '2pc', 'vr']) {
+  for (const protocol of protocols) {
     const correct = readFileSync(path.join(ROOT, 'src', 'plugin', 'protocols', `${protocol}.js`), 'utf8');
     const alarm = await objection(protocol, protocol, correct);
     if (alarm) throw new Stop(`The correct ${protocol} does not pass: ${alarm}.`);

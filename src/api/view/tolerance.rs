@@ -40,11 +40,13 @@ pub struct Tolerance {
     pub further_faults: &'static [&'static str],
     /// Replaces a proof that cannot be retried. `{others}` stands for the running nodes besides `{node}`.
     pub proof: Option<Proof>,
+    /// Whether the protocol does the retrying, so that a client's retry would only hide a lost request.
+    pub is_reliable: bool,
 }
 
 impl Tolerance {
     /// The promise of a protocol that survives any number of restarts.
     pub const fn of(down: Down) -> Self {
-        Self { down, counts_restarted: false, further_faults: &[], proof: None }
+        Self { down, counts_restarted: false, further_faults: &[], proof: None, is_reliable: false }
     }
 }

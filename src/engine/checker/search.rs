@@ -470,7 +470,7 @@ impl Search {
 
     fn limits_reached(&self) -> Option<String> {
         let mut limits = self.searches[0].limits_reached(self.effort);
-        let wide = self.wide.iter().filter(|wide| wide.is_over());
+        let wide = self.wide.iter().filter(|wide| wide.moves() >= wide.moves_max);
         limits.extend(wide.map(|wide| ("the wide walks", wide.moves_max, "moves", "--moves")));
         let explorer = self.explorer.iter().filter(|explorer| explorer.is_over());
         limits.extend(explorer.map(|it| ("the random search", it.sampling().runs, "runs", "--events")));

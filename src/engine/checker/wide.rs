@@ -35,6 +35,10 @@ const LARGER_DELAY_MOVES: u64 = 20_000;
 /// The forms of requests that are drawn from the workload.
 const DRAWN_REQUESTS: usize = 24;
 
+/// Time stands still in a walk, so no lease expires. Where that matters, the walks end once so many slices have shown
+/// the invariants nothing new.
+const STALE_SLICES: u64 = 100;
+
 type Point = Rc<StartPoint>;
 
 struct Start {
@@ -47,6 +51,9 @@ struct Start {
 pub(super) struct Wide {
     starts: Vec<Start>,
     slices: u64,
+    /// What the invariants had seen at the last count, and whether that was no more than before.
+    views: usize,
+    is_stale: bool,
     pub moves_max: u64,
     pub finds: Findings,
     /// Whether the simulator has disagreed with a walk.
@@ -101,7 +108,16 @@ impl Wide {
         };
         let starts: Vec<Start> = starts.into_iter().filter_map(start).collect();
         let finds = Findings::default();
-        (!starts.is_empty()).then_some(Self { starts, slices: 0, moves_max, finds, differs: false, found: None })
+        (!starts.is_empty()).then_some(Self {
+            starts,
+            slices: 0,
+            views: 0,
+            is_stale: false,
+            moves_max,
+            finds,
+            differs: false,
+            found: None,
+        })
     }
 
     pub fn set_seed(&mut self, seed: u64) {
@@ -127,11 +143,15 @@ impl Wide {
     }
 
     pub fn is_over(&self) -> bool {
-        self.found.is_some() || self.differs || self.moves() >= self.moves_max
+        self.found.is_some() || self.differs || self.is_stale || self.moves() >= self.moves_max
     }
 
     pub fn advance(&mut self) {
         self.slices += 1;
+        if self.slices.is_multiple_of(STALE_SLICES) && self.starts[0].point.policy.needs_time() {
+            let views = self.starts.iter().map(|start| start.search.distinct_views()).sum();
+            self.is_stale = std::mem::replace(&mut self.views, views) == views;
+        }
         let is_due = |at: &usize| self.starts[*at].nodes <= self.starts[0].nodes || self.moves() >= LARGER_DELAY_MOVES;
         let index = if self.slices.is_multiple_of(OTHER_STARTS_PERIOD) {
             let others = (1..self.starts.len()).filter(is_due);

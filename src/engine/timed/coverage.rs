@@ -6,7 +6,7 @@ use std::sync::Arc;
 use consensus_lab_api::loaded::Loaded;
 use serde::{Deserialize, Serialize};
 
-use super::outcome::{Outcome, Reason};
+use super::{FaultPolicy, Outcome, Reason};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::model::{Model, Presentation};
@@ -14,6 +14,9 @@ use crate::node::{AnswerKind, Event, Finding, NodeId, Roster};
 use crate::scenario::Scenario;
 use crate::timeline::Cursor;
 use crate::world::{Action, Step, World, next_repair};
+
+/// The faults that disturb a request. A protocol that excludes them all is tested without any.
+const DISTURBING: [&str; 7] = ["crash", "pause", "cut", "partition", "drop", "delay", "duplicate"];
 
 pub type Request = <Erased as Model>::Request;
 
@@ -52,7 +55,9 @@ impl Coverage {
             Vec::from_iter(info.properties.iter().map(|it| it.id).filter(|id| properties.contains(id) && is_own(id)));
         let mut lacking = Vec::from_iter((own.is_empty() && !has_proof).then_some(Reason::NothingChecked));
         if !info.requests.is_empty() {
-            lacking.extend([Reason::Unanswered, Reason::NoProgress, Reason::Undisturbed]);
+            lacking.extend([Reason::Unanswered, Reason::NoProgress]);
+            let policy = FaultPolicy::new(info);
+            lacking.extend(DISTURBING.iter().any(|word| policy.allows_word(word)).then_some(Reason::Undisturbed));
         }
         let needs_read = match &info.loaded {
             Some(plugin) => plugin.client_property().is_some_and(|id| own.contains(&id)),

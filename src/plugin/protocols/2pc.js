@@ -6,6 +6,7 @@
 // factor by which its timeout has grown.
 
 const STRETCH_MAX = 8;
+const REDIRECT = 'the coordinator is';
 /** What a client that asks again to commit is told, by the coordinator's status. */
 const COMMIT_OUTCOMES = { prepared: 'unknown', precommitted: 'unknown', committed: 'done', aborted: 'failed' };
 
@@ -211,7 +212,7 @@ export default {
     commit: {
       help: 'Asks the coordinator to commit the transaction.',
       run(ctx, s, _blanks, request) {
-        if (ctx.me !== ctx.nodes[0]) return ctx.reply(request, `the coordinator is ${ctx.nodes[0]}`, 'failed');
+        if (ctx.me !== ctx.nodes[0]) return ctx.reply(request, `${REDIRECT} ${ctx.nodes[0]}`, 'failed');
         if (s.status !== 'working') return ctx.reply(request, `already ${s.status}`, COMMIT_OUTCOMES[s.status]);
         s.request = request;
         ctx.note('asks for votes', 'key');
@@ -229,15 +230,20 @@ export default {
     },
   },
   watch: ({ status }) => ({ status }),
-  history: { committed: false, aborted: false, voters: [] }, // Whether any node has ever decided so; who has voted yes.
-  observe(history, { node, state }) {
+  // Whether any node has ever decided so, or told a client so; who has voted yes.
+  history: { committed: false, aborted: false, voters: [] },
+  observe(history, { node, state, request, status, text }) {
+    if (status === 'done') history[request === 'commit' ? 'committed' : 'aborted'] = true;
+    for (const outcome of ['committed', 'aborted']) if (text?.endsWith(outcome)) history[outcome] = true;
+    // Only the coordinator speaks for the transaction.
+    if (request === 'commit' && status === 'failed' && !text.startsWith(REDIRECT)) history.aborted = true;
     if (state && isDecided(state)) history[state.status] = true;
     if (state && isUncertain(state)) history.voters = [...new Set([...history.voters, node])].sort();
   },
   observesDurable: true,
   invariants: {
     atomicity: {
-      help: 'If any node ever commits, none ever aborts.',
+      help: 'If any node ever commits, none ever aborts, and clients are told the same outcome.',
       check(states, { history, running }) {
         if (!(history.committed && history.aborted)) return true;
         const nodes = running.filter((_, index) => isDecided(states[index]));

@@ -110,8 +110,9 @@ function remember(list, item) {
   list.sort();
 }
 
-function observe({ proposed, accepts, learned }, { type, node, state, request }) {
+function observe({ proposed, accepts, learned }, { type, node, state, request, status, text }) {
   if (type === 'request') remember(proposed, request.split(' ')[1]);
+  if (status === 'done') remember(learned, text);
   remember(learned, state?.chosen ?? undefined);
   if (!state?.accepted) return;
   const { ballot, value } = state.accepted;
@@ -152,7 +153,7 @@ const invariants = {
     },
   },
   learning: {
-    help: 'A node learns only a value that has been chosen.',
+    help: 'A node or a client learns only a value that has been chosen.',
     check(states, cluster) {
       const value = cluster.history.learned.find((one) => !chosenValues(cluster).includes(one));
       const why = `${value} is learned, but no majority has accepted it in one ballot`;

@@ -4,6 +4,7 @@ use crate::view::{Down, Proof, Tolerance, Workload};
 
 pub const TOLERANCE: Tolerance = Tolerance {
     proof: Some(Proof { ask: "broadcast k{n} at {node}", shows: "consensus {others} has {node}:k{n}", nodes_min: 3 }),
+    is_reliable: true,
     ..Tolerance::of(Down::Minority)
 };
 

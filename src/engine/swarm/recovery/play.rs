@@ -12,7 +12,7 @@ use crate::swarm::{READY_MS, Swarm};
 use crate::timed::script::{ENDS, Judged, Violation};
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::{draw_nodes, draw_request, receivers};
-use crate::timed::{Coverage, Outcome, Reason, Runner, Schedule, runner::Deadlines};
+use crate::timed::{Coverage, Outcome, Reason, Runner, Schedule, fault_kinds::CUT, runner::Deadlines};
 use crate::timeline::FRAMES_MAX;
 use crate::view::Proof;
 use crate::world::{Action, World};
@@ -113,6 +113,10 @@ impl Recovery<'_> {
             self.take(*one);
         }
         self.leave_down(rng);
+        if self.plan.down == 0 && self.lacks(Reason::Undisturbed) && !self.swarm.is_one_shot() {
+            self.take(Move { act: Act::Links(CUT), seed: self.plan.seed });
+            self.take(Move { act: Act::Request, seed: self.plan.seed });
+        }
         self.act("merge");
         if self.world().network().options.loss > 0 {
             self.act("network loss=0%");
@@ -130,7 +134,7 @@ impl Recovery<'_> {
     fn play_without_faults(&mut self) -> Result<(), Diagnostic> {
         self.wait(READY_MS);
         for node in receivers(&self.swarm.info, &self.plan.names, self.proof.ask) {
-            if self.runner.coverage.as_ref().is_some_and(|coverage| coverage.lacks(Reason::NoProgress)) {
+            if self.lacks(Reason::NoProgress) {
                 self.ask(&mut SimRng::new(self.plan.choices_seed), node)?;
                 self.wait(self.convergence_ms());
             }
@@ -159,6 +163,10 @@ impl Recovery<'_> {
         let lines = self.runner.lines.clone();
         let schedule = Schedule { header: self.plan.head.clone(), lines, end_ms, expectations, verdict: String::new() };
         Judged { script: schedule.to_string(), outcome, events: self.world().frame() }
+    }
+
+    fn lacks(&self, reason: Reason) -> bool {
+        self.runner.coverage.as_ref().is_some_and(|coverage| coverage.lacks(reason))
     }
 
     fn world(&self) -> &World<Erased> {
@@ -301,7 +309,7 @@ impl Recovery<'_> {
         let mut is_served = self.proof.shows.is_empty();
         self.runner.tries.clear();
         while self.history.now_ms - begin_ms < TIMEOUTS_MAX * convergence_ms {
-            if !is_served {
+            if !is_served && (self.runner.tries.is_empty() || !self.swarm.tolerance().is_reliable) {
                 // A node that forwards requests may give up on each answer. Its client then turns to the leader.
                 let has_effect = self.runner.tries.iter().any(|it| self.runner.unmet(&it[..1]).is_none());
                 self.ask(rng, &self.leader().filter(|_| has_effect).unwrap_or_else(|| node.clone()))?;
@@ -323,6 +331,7 @@ impl Recovery<'_> {
         let waited = write_duration_ms(history.now_ms - begin_ms);
         let unmet = runner.tries.last().filter(|_| !is_served).and_then(|last| runner.unmet(last));
         let (expected, message) = match (unmet, runner.failing()) {
+            (Some(it), _) if runner.tries.len() == 1 => (it.text.clone(), format!("It does not show after {waited}.")),
             (Some(it), _) => (it.text.clone(), format!("None of {} tries succeeded in {waited}.", runner.tries.len())),
             (None, id) => (format!("property {}", id.unwrap_or_default()), format!("It still fails after {waited}.")),
         };

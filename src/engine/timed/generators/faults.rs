@@ -17,7 +17,7 @@ use crate::world::Status;
 #[derive(Default)]
 pub struct Faults {
     pub allowed: Vec<Kind>,
-    requests: Vec<String>,
+    pub requests: Vec<String>,
     commands: Vec<String>,
     has_fix: bool,
     /// Whether the run has a fault that only a comparison with the fix can judge.

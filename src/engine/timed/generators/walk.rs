@@ -8,7 +8,7 @@
 
 use super::faults::Faults;
 use crate::network::{DELAY_MS_MAX, EnvelopeId, SimRng};
-use crate::node::NodeId;
+use crate::node::{AnswerKind, NodeId};
 use crate::timed::Runner;
 use crate::timed::fault_kinds::{HEAL, REBOOT, REQUEST, TIMEOUT, WIPE};
 use crate::timed::template::{chance, pick};
@@ -28,16 +28,22 @@ const WAIT_MS_MAX: u64 = HELD_MS / 8;
 /// The rounds of a probe, and the least number of them within the longest timer. Drift opens a window of a few tenths.
 const PROBE_ROUNDS: [u64; 3] = [1, 4, 12];
 const PROBES_PER_UNIT: u64 = 8;
+const REQUEST_TRIES: usize = 3;
 
 #[derive(Clone, Copy)]
 enum Move {
     /// The lines of this template.
     Inject(&'static str),
+    Request,
+    /// A request whose node gets its messages late from now on.
+    SlowRequest,
     /// Rounds of requests with short waits between them. They show what the nodes believe around a deadline.
     Probe,
     /// A crash, cut or partition, which lasts until a heal.
     Fault,
     Wait,
+    /// Waits until a few timers have fired, and sends requests before the next one does.
+    Expire,
     /// From now on, the messages on some links of a node are held back.
     SlowLinks,
     /// One message that was held back arrives, or all do and the links are fast again.
@@ -45,10 +51,12 @@ enum Move {
 }
 
 /// Each move with the weights that a walk may give it.
-const MOVES: [(Move, &[usize]); 10] = [
-    (Move::Inject(REQUEST), &[3, 6]),
+const MOVES: [(Move, &[usize]); 12] = [
+    (Move::Request, &[3, 6]),
+    (Move::SlowRequest, &[0, 1, 3]),
     (Move::Probe, &[0, 0, 2]),
     (Move::Wait, &[2, 4]),
+    (Move::Expire, &[0, 1, 3]),
     (Move::Fault, &[0, 0, 1, 2]),
     (Move::Inject(HEAL), &[1]),
     (Move::Inject(REBOOT), &[0, 0, 1]),
@@ -66,6 +74,8 @@ pub struct TimedWalk<'a, 'p> {
     held_percent: u32,
     lost_percent: u32,
     slow_links: Vec<(NodeId, NodeId)>,
+    /// For how long messages are held back.
+    lag_ms: u64,
     /// The newest message whose fate is decided.
     newest: Option<EnvelopeId>,
     /// The end of the last wait, which may lie after the last event.
@@ -79,6 +89,12 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
         let held_percent = one_of(rng, &[0, 0, 5, 20]);
         let lost_percent = one_of(rng, &[0, 0, 0, 5, 20]);
         let length = one_of(rng, &LENGTHS);
+        // One kind of request may undo what the others have built up, so half of the walks leave some out.
+        let requests = faults.requests.clone();
+        let some = Vec::from_iter(requests.iter().filter(|_| chance(rng, 65)).cloned());
+        if chance(rng, 50) && !some.is_empty() {
+            faults.requests = some;
+        }
         let mut walk = Self {
             runner,
             faults,
@@ -86,6 +102,7 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
             held_percent,
             lost_percent,
             slow_links: Vec::new(),
+            lag_ms: HELD_MS,
             newest: None,
             waited_ms: 0,
         };
@@ -97,6 +114,7 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
             walk.make(next);
             walk.let_messages_arrive();
         }
+        walk.faults.requests = requests;
         // It checks only invariants, so it is complete wherever it ends.
         walk.runner.limit_events(0);
     }
@@ -104,6 +122,13 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
     fn make(&mut self, next: Move) {
         match next {
             Move::Inject(template) => self.inject(template),
+            Move::Request => _ = self.request(),
+            Move::SlowRequest => {
+                if let Some(node) = self.request() {
+                    self.slow_links = self.runner.world().roster().ids().map(|peer| (peer, node)).collect();
+                    self.draw_lag();
+                }
+            }
             Move::Probe => self.probe(),
             Move::Fault => {
                 let lasting = self.faults.allowed.iter().filter(|kind| kind.lasting > 0 && kind.lines != HEAL);
@@ -112,6 +137,7 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
                 }
             }
             Move::Wait => self.wait(),
+            Move::Expire => self.expire(),
             Move::SlowLinks => self.slow_links(),
             Move::Release => self.release(),
         }
@@ -132,6 +158,21 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
         self.faults.inject(template, at_ms, self.runner, self.rng);
     }
 
+    /// Sends requests until one is not refused at once, and returns its node.
+    fn request(&mut self) -> Option<NodeId> {
+        (0..REQUEST_TRIES).find_map(|_| {
+            self.inject(REQUEST);
+            let step = self.runner.run.step()?;
+            step.node.filter(|_| step.replies.iter().all(|(_, answer)| answer.kind() == AnswerKind::Done))
+        })
+    }
+
+    /// Mostly a part of the longest timer: a message that is only late arrives before anyone has given up on it.
+    fn draw_lag(&mut self) {
+        let most_ms = (self.unit_ms() >> self.rng.between(0, 2)).max(2);
+        self.lag_ms = if chance(self.rng, 30) { HELD_MS } else { self.rng.between(most_ms / 2, most_ms) };
+    }
+
     /// The time in which the protocol's deadlines are likely to lie.
     fn unit_ms(&mut self) -> u64 {
         self.faults.note_timers(self.runner);
@@ -146,7 +187,7 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
         let pause_ms = self.unit_ms() / PROBES_PER_UNIT;
         for _ in 0..one_of(self.rng, &PROBE_ROUNDS) {
             for _ in 0..self.runner.world().roster().len() {
-                self.inject(REQUEST);
+                self.request();
                 self.let_messages_arrive();
             }
             let end_ms = self.line_ms() + self.rng.between(pause_ms / 2, pause_ms);
@@ -170,11 +211,28 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
         self.waited_ms = end_ms;
     }
 
+    fn expire(&mut self) {
+        let end_ms = self.line_ms() + 2 * self.unit_ms();
+        let nodes = self.runner.world().roster().len() as u64;
+        let mut timers = self.rng.between(1, nodes);
+        while timers > 0 && self.step(end_ms) {
+            timers -= u64::from(self.runner.run.step().is_some_and(|step| matches!(step.action, Action::Fire { .. })));
+        }
+        for _ in 0..self.rng.between(1, nodes) {
+            self.request();
+        }
+    }
+
     fn slow_links(&mut self) {
         let nodes = Vec::from_iter(self.runner.world().roster().ids());
         let Some(&node) = pick(self.rng, &nodes) else { return };
         let peers = if chance(self.rng, 50) { vec![one_of(self.rng, &nodes)] } else { nodes };
         let (is_outward, is_inward) = one_of(self.rng, &[(true, false), (false, true), (true, true)]);
+        if chance(self.rng, 30) {
+            self.draw_lag()
+        } else {
+            self.lag_ms = HELD_MS
+        }
         self.slow_links.clear();
         for peer in peers {
             self.slow_links.extend(is_outward.then_some((node, peer)));
@@ -226,7 +284,7 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
             if self.slow_links.contains(&link) || chance(self.rng, self.held_percent) {
                 // On an ordered link it may be waiting behind another already.
                 if !is_held(due_ms, at_ms) {
-                    self.runner.apply(at_ms, Action::Delay { envelope, by_ms: HELD_MS });
+                    self.runner.apply(at_ms, Action::Delay { envelope, by_ms: self.lag_ms });
                 }
             } else if chance(self.rng, self.lost_percent) {
                 self.runner.apply(at_ms, Action::Drop { envelope });
