@@ -120,13 +120,14 @@ fn a_paxos_that_throws_or_never_answers_fails_sweep_and_swarm() {
 
 #[test]
 fn runs_without_an_answered_request_are_counted_and_fail_as_a_whole() {
-    let code = "export default { name: 'idle', init: () => ({}), requests: { poke() {} } };";
+    let code = "export default { name: 'idle', init: () => ({}), requests: { poke() {} },
+        invariants: { fine: () => true } };";
     let file = folder("idle", &[("idle.js", code)]).join("idle.js");
     for command in ["sweep", "swarm"] {
         let args = [command, "--protocol", "idle", "--transport", "direct", "--seeds", "2", "--plugin"];
         let output = call(&[&args[..], &[&file.to_string_lossy()]].concat());
         let text = out(&output) + &errors(&output);
-        assert!(text.contains("without an answered request") && text.contains(" was not tested"), "{text}");
+        assert!(text.contains("no request was answered") && text.contains(" was not tested"), "{text}");
         assert_eq!(output.status.code(), Some(1), "{text}");
     }
 }
@@ -139,7 +140,7 @@ fn a_sweep_reports_a_request_that_it_cannot_read_with_its_script() {
     let file = folder("typo", &[("typo.js", code)]).join("typo.js");
     let args = ["sweep", "--protocol=typo", "--transport=direct", "--faults=loss", "--seeds=8", "--json", "--plugin"];
     let text = out(&call(&[&args[..], &[&file.to_string_lossy()]].concat()));
-    let failed: Vec<&str> = text.lines().filter(|line| line.contains(r#""passed":false"#)).collect();
+    let failed: Vec<&str> = text.lines().filter(|line| line.contains(r#""outcome":"violated""#)).collect();
     assert!(failed.iter().all(|line| line.contains(r#""script":"#)), "{text}");
     assert!(failed.iter().any(|line| line.contains("at 1s      put at ")), "{text}");
 }
@@ -148,7 +149,7 @@ fn a_sweep_reports_a_request_that_it_cannot_read_with_its_script() {
 fn a_sweep_cuts_links_during_a_request() {
     for faults in ["link-cut", "all-cut"] {
         let text = out(&call(&["sweep", "--protocol=raft", "--transport=direct", "--seeds=5", "--faults", faults]));
-        assert!(text.contains("5 passed, 0 failed") && !text.contains("vacuous"), "{text}");
+        assert!(text.contains("5 passed, 0 failed") && !text.contains("undecided"), "{text}");
     }
 }
 

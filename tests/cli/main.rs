@@ -11,6 +11,7 @@ mod invariants;
 mod language;
 mod linearizable;
 mod other_files;
+mod outcomes;
 mod output_file;
 mod planted;
 mod plugins;

@@ -55,9 +55,9 @@ fn declaration(seed: u64) -> Declaration {
         ("restart", &["restart"]),
         ("pause", &["pause"]),
         ("cut", &["cut"]),
-        ("partition", &["partition"]),
-        ("drop", &["drop", "link"]),
-        ("delay", &["delay", "reordering", "link"]),
+        ("partition", &["partition", "isolate"]),
+        ("drop", &["drop", "loss", "link"]),
+        ("delay", &["delay", "reordering", "jitter", "link"]),
         ("duplicate", &["duplicate", "duplication"]),
         ("force", &["force", "hold", "clock"]),
     ];
@@ -85,6 +85,7 @@ fn declaration(seed: u64) -> Declaration {
         ("no_force", excludes("force")),
         ("no_duplicate", excludes("duplicate") || is_ordered),
         ("no_reorder", excludes("delay") || is_ordered),
+        ("no_overtake", excludes("delay")),
         ("first_stays_up", has_parts),
         ("first_is_not_asked", has_parts),
     ];
@@ -98,7 +99,8 @@ fn declaration(seed: u64) -> Declaration {
 fn assert_lacks(script: &str, declared: &Declaration) {
     let lines = script.lines().filter(|line| line.starts_with("at ") || line.starts_with("network "));
     // A chaos line may give a repair a weight although there is nothing to repair.
-    let words = lines.flat_map(|line| line.split(' ')).filter(|word| !word.starts_with("restart="));
+    let words =
+        lines.flat_map(|line| line.split(' ')).filter(|word| !word.starts_with("restart=") && *word != "loss=0%");
     for word in words.filter_map(|word| word.split('=').next()) {
         assert!(!declared.forbidden.contains(&word), "{word} against {}:\n{script}", declared.json);
     }
@@ -125,15 +127,42 @@ fn no_strategy_leaves_a_random_declaration() {
         assert_lacks(&scripts, &declared);
         // The invariants that may be violated are left out, so that any failure is one too many.
         let others = ["no_crash", "no_restart", "no_force", "no_duplicate", "no_reorder", "no_lost_disk"];
-        let others = others.into_iter().chain(["first_stays_up", "first_is_not_asked"]);
+        let others = others.into_iter().chain(["no_overtake", "first_stays_up", "first_is_not_asked"]);
         let mut json = declared.json.clone();
         json["workload"]["excludedProperties"] = others.filter(|id| !declared.invariants.contains(id)).collect();
         let swarm = out(&command("declared", &spy(&json), "swarm --protocol spy --transport direct --seeds 4"));
-        // If all faults are excluded, the line goes on to say that not everything was tested.
-        let endings = ["# 4 passed, 0 failed\n", "# 4 passed, 0 failed; not everything was tested\n"];
-        assert!(endings.iter().any(|ending| swarm.ends_with(ending)), "{json}: {swarm}");
+        assert!(swarm.lines().last().is_some_and(|total| total.contains(" passed, 0 failed")), "{json}: {swarm}");
     }
     assert!(counterexamples >= 8, "only {counterexamples} counterexamples were inspected");
+}
+
+/// The variant tolerates what another random declaration does.
+#[test]
+#[ignore = "slow: plays many runs"]
+fn no_script_of_swarm_or_sweep_leaves_a_random_declaration_or_its_variant() {
+    let mut inspected = [0; 2];
+    for seed in 1..=12 {
+        let declared = [declaration(seed), declaration(seed + 100)];
+        let mut json = declared[0].json.clone();
+        let kinds = ["crash", "restart", "pause", "cut", "partition", "drop", "delay", "duplicate", "force", "wipe"];
+        let faults: Value = kinds.into_iter().filter(|kind| !declared[1].forbidden.contains(kind)).collect();
+        json["workload"]["variants"] = json!([{ "params": "variant=1", "faults": faults }]);
+        // A sweep prints the script of a run that fails, and nothing else may end a recovery run early.
+        json["invariants"] = json!({});
+        let on = |json: &Value, args| {
+            out(&command("variants", &spy(json), &format!("{args} --protocol spy --transport direct")))
+        };
+        let shown = on(&json, "swarm --seeds 12 --show") + &on(&json, "swarm --seeds 12 --show --faults recovery");
+        json["proof"] = json!({ "request": "send {n} at {node}", "expect": "sent some is -1" });
+        let all = shown + &on(&json, "sweep --seeds 2");
+        assert_eq!(all.matches("title ").count(), 12 + 12 + 2 * 4, "{all}");
+        for script in all.split("title ") {
+            let index = usize::from(script.contains("variant=1"));
+            assert_lacks(script, &declared[index]);
+            inspected[index] += 1;
+        }
+    }
+    assert!(inspected.iter().all(|count| *count > 50), "{inspected:?}");
 }
 
 #[test]

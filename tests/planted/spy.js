@@ -10,6 +10,7 @@ const [NODES_MIN, NODES_MAX] = DECLARED.workload?.nodes ?? [1, 7];
 
 export default {
   name: 'spy',
+  params: { variant: 0 },
   rules: { careful: 'Does not report a gap' },
   init(ctx, disk) {
     ctx.save({ boots: (disk.boots ?? 0) + 1 });
@@ -31,10 +32,23 @@ export default {
     'send {value}'(ctx, s, _blanks, request) {
       const to = ctx.nodes[(ctx.nodes.indexOf(ctx.me) + 1) % ctx.nodes.length];
       for (const _ of [1, 2]) ctx.tell(to, 'Numbered', { life: s.life, number: ++s.sent });
+      if (DECLARED.workload?.nodes && ctx.peers.length > 1) {
+        const id = `${ctx.me}.${s.life}.${s.sent}`;
+        ctx.send(ctx.peers[0], 'Direct', { id });
+        ctx.send(ctx.peers[1], 'Detour', { id, to: ctx.peers[0] });
+      }
       ctx.reply(request);
     },
   },
   on: {
+    Detour(ctx, s, { id, to }) {
+      if (to === ctx.me) s.got[id] ??= 'detour';
+      else ctx.send(to, 'Detour', { id, to });
+    },
+    Direct(_ctx, s, { id }) {
+      if (s.got[id] === 'detour') mark(s, 'overtake');
+      s.got[id] = 'direct';
+    },
     Numbered(ctx, s, { life, number }, from) {
       const earlier = s.got[`${from}.${life}`] ?? [];
       if (earlier.includes(number)) return mark(s, 'duplicate');
@@ -59,6 +73,7 @@ export default {
     no_force: never('force'),
     no_duplicate: never('duplicate'),
     no_reorder: never('reorder'),
+    no_overtake: never('overtake'),
     no_gap: never('gap'),
     no_lost_disk: (states) => states.every((s) => s.lostDisks === 0),
     few_lost_disks: (_states, { history }) =>

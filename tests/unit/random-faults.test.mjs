@@ -7,6 +7,7 @@ import { withJournal } from '../../www/run/journal.js';
 import {
   findSeed,
   chaosLine,
+  defaultAmounts,
   runWithFaults,
   scriptOf,
   shrinkFaults,
@@ -111,7 +112,8 @@ test('a cluster that survives random faults is reported as passing', async () =>
   assert.deepEqual([faulted.failure, faulted.open, faulted.passedMs, faulted.isStopped], [null, [], 60_000, false]);
   assert.match(describeResult(faulted, String), /^No violation for 1 min: \d+ faults, \d+ changes of leader\.$/);
   const unsettled = describeResult({ ...faulted, open: ['one_host'] }, () => 'One host');
-  assert.match(unsettled, /\. Not converged yet: One host\.$/);
+  assert.match(unsettled, /^Undecided; .*\. Not converged yet: One host\.$/);
+  assert.match(describeResult({ ...faulted, unchecked: ['it'] }, String), /^Undecided; .* Not checked: it\.$/);
   lab.dispose();
 });
 
@@ -120,4 +122,19 @@ test('an election counts as one leader change, however many nodes learn of it', 
   const lab = await openLab(script, { engine: 'in-page', seed: '1' });
   assert.equal((await runWithFaults(lab, 30_000, signal)).elections, 2);
   lab.dispose();
+});
+
+test('the default faults keep to every declaration', async () => {
+  const source = await readFile(new URL('../planted/outcomes/nocrash.js', import.meta.url), 'utf8');
+  const kinds = ['crash', 'restart', 'cut', 'partition', 'drop'];
+  for (const bits of [0, 1, 2, 3, 4, 8, 13, 20, 31]) {
+    const excluded = kinds.filter((_, index) => (bits >> index) & 1);
+    const js = source.replace("['crash', 'restart']", JSON.stringify(excluded));
+    const lab = await openLab('protocol nocrash\nnodes a b c\nrun 1s', { engine: 'in-page', core: { js } });
+    const amount = (...needed) => (needed.some((kind) => excluded.includes(kind)) ? 'none' : 'some');
+    const cuts = amount('cut', 'partition');
+    const losses = cuts === 'none' ? amount('drop') : 'none';
+    assert.deepEqual(defaultAmounts(lab), { crashes: amount('crash', 'restart'), cuts, losses }, `${excluded}`);
+    lab.dispose();
+  }
 });

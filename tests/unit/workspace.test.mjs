@@ -1,6 +1,7 @@
 // Cargo rebuilds a crate only when something that it depends on changes, so these rules keep the edit loop short.
 
 import assert from 'node:assert/strict';
+import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { workspace } from '../../xtask/build/cargo.mjs';
@@ -28,5 +29,17 @@ test('a protocol depends on the API and the history checker only', () => {
   for (const name of protocols) {
     const found = needs(name).filter((one) => !['consensus-lab-api', 'consensus-lab-history'].includes(one));
     assert.deepEqual(found, [], name);
+  }
+});
+
+test('the engine’s folders import in one direction, apart from re-exports of released paths', () => {
+  const order = ['scenario', 'timed', 'lab', 'figure', 'explanation', 'checker', 'swarm'];
+  for (const [index, name] of order.entries()) {
+    const folder = path.join(path.dirname(packages.get('consensus-lab-engine').manifest_path), name);
+    for (const file of readdirSync(folder, { recursive: true }).filter((one) => one.endsWith('.rs'))) {
+      const code = readFileSync(path.join(folder, file), 'utf8').replace(/^ *(pub use |\/\/).*/gm, '');
+      const later = order.slice(index + 1).filter((other) => RegExp(`crate::(lab::)?${other}\\b`).test(code));
+      assert.deepEqual(later, [], `${name}/${file}`);
+    }
   }
 });

@@ -122,8 +122,8 @@ function formOf(defaults) {
   const seed = number('Seed', 1, SEED_MAX);
   const seconds = number('Seconds', 60, SECONDS_MAX);
   const crashes = amount('Crashes', defaults.crashes);
-const cuts = amount('Cuts', defaults.cuts);
-const losses = amount('Lost messages', defaults.losses);
+  const cuts = amount('Cuts', defaults.cuts);
+  const losses = amount('Lost messages', defaults.losses);
   const form = h(
     'form',
     { class: 'request' },

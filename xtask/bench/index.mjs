@@ -128,7 +128,12 @@ const GROUPS = {
     isNative: true,
     isExtra: true,
   },
-  mutants: { about: 'which mutants of the shipped plug-ins survive', rows: () => mutantRows(), isNative: true, isExtra: true },
+  mutants: {
+    about: 'which mutants of the shipped plug-ins survive',
+    rows: () => mutantRows(),
+    isNative: true,
+    isExtra: true,
+  },
   bugs: { about: 'how soon planted bugs are found', rows: bugRows, isNative: true, isExtra: true },
   go: { about: 'the command go, natively and under npx', rows: goRows, isNative: true, isExtra: true },
   page: { about: 'first table, scrubbing, the memory of a long history', rows: pageRows, isExtra: true },

@@ -14,7 +14,8 @@ import { ROOT, Stop, inParallel, must, say } from '../shell.mjs';
 
 /** @typedef {{line: number, column: number}} Position */
 /** @typedef {{code: string, change: string, rank: string}} Mutant */
-/** The parts of a Babel path that are used. @typedef {{node: {id?: {name?: string}, key?: {name?: string}}, toString(): string}} NodePath */
+/** @typedef {{name?: string}} Named */
+/** The parts of a Babel path that are used. @typedef {{node: {id?: Named, key?: Named, callee?: {property?: Named}}}} NodePath */
 
 const INSTRUMENTER = '@stryker-mutator/instrumenter';
 const VERSION = '9.6.1';
@@ -35,19 +36,23 @@ const NO_HANDLERS = new Set(
 
 /** @param {NodePath} at */
 function shouldIgnore(at) {
-  const isIgnored = NO_HANDLERS.has(at.node.id?.name ?? at.node.key?.name ?? '') || `${at}`.startsWith('ctx.note(');
+  const isIgnored = NO_HANDLERS.has(at.node.id?.name ?? at.node.key?.name ?? '') || at.node.callee?.property?.name === 'note';
   return isIgnored ? 'no handler' : undefined;
 }
 
 /** All mutants of a plug-in's handlers, shuffled. @param {string} folder @param {string} content @returns {Promise<Mutant[]>} */
 async function mutantsOf(folder, content) {
   const entry = path.join(folder, 'node_modules', INSTRUMENTER, 'dist', 'src', 'index.js');
-  if (!existsSync(entry)) await must('Fetching Stryker', 'npm', ['install', '--prefix', folder, `${INSTRUMENTER}@${VERSION}`]);
+  if (!existsSync(entry))
+    await must('Fetching Stryker', 'npm', ['install', '--prefix', folder, `${INSTRUMENTER}@${VERSION}`]);
   const { Instrumenter } = await import(pathToFileURL(entry).href);
   const silent = { debug() {}, info() {}, warn() {}, isDebugEnabled: () => false };
   const options = { plugins: null, excludedMutations: [], ignorers: [{ shouldIgnore }] };
   /** @type {{mutants: {status?: string, replacement: string, mutatorName: string, location: {start: Position, end: Position}}[]}} */
-  const { mutants } = await new Instrumenter(silent).instrument([{ name: 'plugin.js', content, mutate: true }], options);
+  const { mutants } = await new Instrumenter(silent).instrument(
+    [{ name: 'plugin.js', content, mutate: true }],
+    options,
+  );
   const lines = content.split(/(?<=\n)/);
   const offset = (/** @type {Position} */ { line, column }) => lines.slice(0, line).join('').length + column;
   return mutants

@@ -37,7 +37,7 @@ const DRAWN_REQUESTS: usize = 24;
 
 /// Time stands still in a walk, so no lease expires. Where that matters, the walks end once so many slices have shown
 /// the invariants nothing new.
-const STALE_SLICES: u64 = 100;
+const STALE_SLICES: u64 = 300;
 
 type Point = Rc<StartPoint>;
 

@@ -1,0 +1,151 @@
+//! A run is held, violated or undecided, and only one with evidence passes.
+
+use std::fs;
+
+use serde_json::{Value, json};
+
+use super::plugins::with_plugin;
+use super::recovery::{assert_status, copy_of, words};
+use super::{call, call_with, folder};
+
+fn code(name: &str) -> String {
+    fs::read_to_string(format!("tests/planted/outcomes/{name}.js")).expect("the plug-in exists")
+}
+
+fn json_lines(text: &str) -> Vec<Value> {
+    text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect()
+}
+
+/// The last JSON line of a command.
+#[track_caller]
+fn result(name: &str, code: &str, command: &str, status: i32) -> Value {
+    let args = format!("{command} --protocol {name} --transport direct --json");
+    let test = std::thread::current().name().unwrap_or(name).replace(':', "");
+    json_lines(&assert_status(&with_plugin(&test, code, &words(&args), ""), status)).pop().expect("it prints JSON")
+}
+
+#[track_caller]
+fn assert_says(result: &Value, text: &str) {
+    assert!(result.to_string().contains(text), "{result}");
+}
+
+#[test]
+fn a_protocol_whose_proof_never_succeeds_does_not_pass() {
+    let aborting = copy_of("2pc", &[("  s.status = outcome;", "  outcome = s.status = 'aborted';")]);
+    for (name, code) in [("sour", &code("sour")), ("copy", &aborting)] {
+        for command in ["sweep --seeds 2", "swarm --seeds 3"] {
+            let total = result(name, code, command, 1);
+            assert_eq!((&total["passed"], &total["failed"]), (&json!(0), &json!(0)));
+            assert_says(&total, "noProgress");
+        }
+    }
+    let find = "find --requests 2 --timers 1 --events 0";
+    assert_eq!(result("copy", &aborting, find, 1)["outcome"], "undecided");
+    assert_eq!(result("copy", &copy_of("2pc", &[]), find, 1)["outcome"], "held");
+}
+
+#[test]
+fn an_answer_must_match_the_outcome() {
+    let reply = "outcome, outcome === 'committed' ? 'done' : 'failed'";
+    for (protocol, edit, property) in [
+        ("2pc", (reply, "'committed'"), "atomicity"),
+        ("2pc", (reply, "'sorry', 'failed'"), "atomicity"),
+        ("paxos", ("ctx.reply(s.round.request, value)", "ctx.reply(s.round.request, 'z')"), "agreement"),
+    ] {
+        assert_eq!(
+            result("copy", &copy_of(protocol, &[edit]), "find --requests 2 --events 0", 0)["property"],
+            property
+        );
+    }
+}
+
+#[test]
+fn a_warning_excuses_only_what_it_prevents() {
+    let pocket = "swarm --protocol pocket --faults recovery --no-shrink --seed 0";
+    assert_status(&call(&words(pocket)), 0);
+    let lost = assert_status(&call(&words(&format!("{pocket} --rules=-offer_again"))), 1);
+    assert!(lost.contains("latency=791ms") && lost.contains("It does not show"), "{lost}");
+
+    let warned = |more: &str| code("variant").replace("init:", &format!("warnings: () => ['Slow.'], {more} init:"));
+    let sweep = "sweep --faults recovery --seed 4";
+    assert_eq!(result("variant", &warned(""), sweep, 0)["passed"], 1);
+    let violating = warned("invariants: { empty: (all) => all.every((s) => !s.value) },");
+    assert_eq!(result("variant", &violating, sweep, 1)["failed"], 1);
+}
+
+#[test]
+fn linearizability_is_not_cleared_without_a_judged_read() {
+    let silent = code("relay").replace("ctx.reply(request, '999');", "");
+    for (code, why) in [(code("relay"), "a request that it was not asked"), (silent, "no read succeeded")] {
+        let found = result("relay", &code, "find --requests 2 --events 0", 1);
+        assert_eq!((&found["ending"], &found["outcome"]), (&json!("nothing to see"), &json!("undecided")));
+        assert_says(&found, why);
+        assert_says(&result("relay", &code, "swarm --seeds 3", 1), why);
+        let script = "protocol relay\nnodes a b c\nrun 1s\nask write 1\nask read\ncheck requests 2\nexpect none\n";
+        let checked = assert_status(&with_plugin("unjudged", &code, &["check", "-"], script), 1);
+        assert!(checked.contains(why) && checked.contains("0 passed, 0 failed, 1 undecided"), "{checked}");
+    }
+}
+
+#[test]
+fn every_declared_size_is_tried_or_named() {
+    for limits in ["--events 0", "--moves 0"] {
+        assert_says(&result("pair", &code("pair"), &format!("find --threads 1 {limits}"), 0), "nodes      a b\\n");
+    }
+    assert_says(&result("pair", &code("pair"), "find --moves 0 --events 0", 1), "sizes left out: 2, 4, 5.");
+}
+
+#[test]
+#[ignore = "slow: searches"]
+fn a_long_run_goes_on_while_a_property_is_false_and_is_otherwise_undecided() {
+    let find = "find --threads 1 --moves 100 --states 100 --window 0s";
+    assert_eq!(result("beats", &code("beats"), find, 0)["property"], "ready");
+    let correct = code("beats").replace("!disk.used", "true").replace("BEAT = 10", "BEAT = 1");
+    let sampling = &result("beats", &correct, &format!("{find} --events 3000"), 1)["sampling"];
+    assert_eq!(sampling["outcomes"]["reasons"], json!([["incomplete", sampling["runs"]]]));
+    assert_eq!(sampling["properties"], json!([]));
+}
+
+#[test]
+fn a_violation_that_the_rule_does_not_cause_is_reported() {
+    let found = result("either", &code("either"), "find --threads 1 --moves 0 --events 500 --off unused", 1);
+    assert_says(&found, "Unrelated violation: calm fails after 3 steps");
+    assert_eq!(found["outcome"], "violated");
+}
+
+#[test]
+fn no_jitter_lets_a_message_overtake_if_delays_are_excluded() {
+    assert_eq!(result("overtake", &code("overtake"), "swarm --seeds 5", 0)["passed"], 5);
+}
+
+#[test]
+fn a_variant_may_allow_what_the_workload_excludes() {
+    assert_eq!(result("variant", &code("variant"), "sweep --faults recovery --seed 4", 0)["passed"], 1);
+}
+
+#[test]
+fn merge_counts_undecided_runs_apart_in_the_shards_of_any_release() {
+    let sweep = "sweep --protocol 2pc --transport direct --faults link-cut --seeds 6 --json";
+    let printed = assert_status(&call(&words(sweep)), 0);
+    assert!(printed.contains(r#""outcome":"undecided""#), "{printed}");
+    let file = folder("undecided-shard", &[("1.json", &printed)]).join("1.json");
+    assert_eq!(assert_status(&call(&["merge", "--json", &file.to_string_lossy()]), 0), printed);
+
+    let earlier = "tests/fixture/earlier-sweep.jsonl";
+    let before = json_lines(&fs::read_to_string(earlier).unwrap());
+    let after = json_lines(&assert_status(&call(&["merge", "--json", earlier]), 0));
+    assert_eq!((after.len(), &after[4]["undecided"]), (before.len(), &before[4]["vacuous"]));
+}
+
+#[test]
+fn run_shows_a_script_apart_whose_property_could_not_be_checked() {
+    let script =
+        "protocol watercraft\nnodes b c d e\nrules -redial\nat 3s cut b - c\nrun 60s\nexpect property one_host\n";
+    let junit = folder("undecided-junit", &[]).join("report.xml");
+    let args = ["run", "--json", "--junit", &junit.to_string_lossy(), "-"];
+    for (more, outcome, tag) in [("", "undecided", "<skipped"), ("expect host b is e", "violated", "<failure")] {
+        let lines = json_lines(&assert_status(&call_with(&args, &format!("{script}{more}")), 1));
+        assert_eq!(lines[0]["outcome"], outcome);
+        assert!(fs::read_to_string(&junit).unwrap().contains(tag));
+    }
+}
