@@ -45,7 +45,8 @@ impl Linearizability {
                     let Linearization { judgement, order, .. } = history.linearize();
                     good += usize::from(judgement == Judgement::Linearizable);
                     bad += usize::from(matches!(judgement, Judgement::Broken(_)));
-                    let (status, report) = describe(&history, judgement);
+                    let (status, mut report) = describe(&history, judgement);
+                    report.extend(history.warnings.iter().map(|why| format!("\n  warning: {why}")));
                     (status, if self.has_order { report + &write_order(&history, &order, status) } else { report })
                 }
                 Err(message) => (Status::Invalid, message),

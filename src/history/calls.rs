@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::error::{FormError, HISTORY_BYTES_MAX, INVALID_BYTE, shown};
-use super::jepsen::{Entry, EntryKind, NEMESIS, NIL, Value, entries};
+use super::jepsen::{Entry, EntryKind, NEMESIS, NIL, STAMP_FIELDS, Stamp, Value, entries};
 
 /// A client history that was read from a file.
 #[derive(Clone, Debug)]
@@ -18,6 +18,9 @@ pub struct History {
     pub events: Vec<Event>,
     /// The initial value of every key, as EDN.
     pub(crate) initial: Arc<str>,
+    /// Signs that the file does not mean what was read, as sentences. They put either verdict in doubt.
+    #[doc(hidden)]
+    pub warnings: Vec<String>,
 }
 
 /// An entry of a history.
@@ -96,7 +99,7 @@ impl History {
         }
         let entries = entries(text)?;
         let has_tuples = has_tuples(&entries);
-        let mut history = Self { calls: Vec::new(), events: Vec::new(), initial: NIL.into() };
+        let mut history = Self { calls: Vec::new(), events: Vec::new(), initial: NIL.into(), warnings: Vec::new() };
         let mut pending: BTreeMap<&str, usize> = BTreeMap::new();
         for (position, entry) in entries.iter().enumerate() {
             let Entry { line, ref process, kind, .. } = *entry;
@@ -124,7 +127,7 @@ impl History {
                 let index = pending.remove(&**process).ok_or_else(|| misplaced(FormError::NotCalled))?;
                 let call = &mut history.calls[index];
                 if entry.function != call.function || (kind == EntryKind::Ok && !complete(call, entry, has_tuples)?) {
-                    return Err(misplaced(FormError::NotCalled));
+                    return Err(mismatch(&entries[call.invoked], entry));
                 }
                 (call.completed, call.outcome, call.error) = (Some(position), kind, entry.error.clone());
                 Ok(index)
@@ -136,6 +139,10 @@ impl History {
             return Err(history.events.first().map_or(FormError::Empty, |fault| FormError::invalid(fault.line, why)));
         }
         history.check_strings()?;
+        let of_clients = entries.iter().zip(&history.events).filter(|(_, event)| event.call.is_ok());
+        let of_clients: Vec<&Entry> = of_clients.map(|(entry, _)| entry).collect();
+        history.warnings.extend(missing_values(&of_clients)?);
+        history.warnings.extend((0..STAMP_FIELDS.len()).find_map(|field| disorder(&of_clients, field)));
         Ok(history)
     }
 
@@ -198,6 +205,53 @@ impl History {
             None => Ok(()),
         }
     }
+}
+
+/// The error for a completion whose function, key or argument is not that of its invocation.
+fn mismatch(invocation: &Entry, completion: &Entry) -> FormError {
+    let [invoked, completed] = [invocation, completion].map(|entry| {
+        let key = entry.key.as_ref().map(|key| format!(" on key {key}")).unwrap_or_default();
+        shown(&format!("{} {}{key}", entry.function, entry.value.text))
+    });
+    let process = shown(&completion.process);
+    let why = format!("process {process} completes {completed}, but it invoked {invoked} in line {}", invocation.line);
+    FormError::Invalid(completion.line, why)
+}
+
+/// A warning if an argument or a result is absent. Some encoders omit `nil`, but that cannot explain all updates.
+fn missing_values(entries: &[&Entry]) -> Result<Option<String>, FormError> {
+    let needs_value = |entry: &&&Entry| entry.kind == if is_read(entry) { EntryKind::Ok } else { EntryKind::Invoke };
+    let mut needing = entries.iter().filter(needs_value);
+    let mut updates = needing.clone().filter(|entry| !is_read(entry));
+    if let Some(first) = updates.clone().next()
+        && updates.all(|entry| entry.lacks_value)
+    {
+        return Err(FormError::invalid(first.line, "no write has the field “value”, which has to hold its argument"));
+    }
+    let first = needing.find(|entry| entry.lacks_value);
+    Ok(first.map(|entry| format!("Line {} has no field “value”. Every missing value is read as nil.", entry.line)))
+}
+
+/// A warning if one of the [`STAMP_FIELDS`] contradicts the file on whether a completion precedes an invocation. No
+/// other order matters to the verdict.
+fn disorder(entries: &[&Entry], field: usize) -> Option<String> {
+    // The latest invocation and the latest completion so far, with their lines.
+    let mut latest: [Option<(&Stamp, usize)>; 2] = [None, None];
+    for entry in entries.iter().filter(|entry| matches!(entry.kind, EntryKind::Invoke | EntryKind::Ok)) {
+        let Some(stamp) = &entry.stamps[field] else { continue };
+        let side = usize::from(entry.kind == EntryKind::Ok);
+        if let Some((_, line)) = latest[1 - side].filter(|(other, _)| stamp < *other) {
+            return Some(format!(
+                "By its “{}”, line {} comes before line {line}. The verdict is for the order of the file: if that is \
+                 not the real-time order, sort the entries.",
+                STAMP_FIELDS[field], entry.line
+            ));
+        }
+        if latest[side].is_none_or(|(other, _)| other < stamp) {
+            latest[side] = Some((stamp, entry.line));
+        }
+    }
+    None
 }
 
 fn is_string(value: &str) -> bool {

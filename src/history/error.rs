@@ -25,7 +25,7 @@ pub enum FormError {
     /// At this line, this process invokes a second operation.
     #[error("Line {0}: process {1} invokes an operation before its previous one has completed.")]
     CalledTwice(usize, u64),
-    /// At this line, this process completes something other than its pending operation.
+    /// At this line, this process completes an operation although it has none pending.
     #[error("Line {0}: process {1} completes an operation that it has not invoked.")]
     NotCalled(usize, u64),
     /// The function at this line belongs to a model that cannot be checked.

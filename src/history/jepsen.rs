@@ -72,6 +72,26 @@ impl Value {
     }
 }
 
+/// The fields that say when an entry was recorded.
+pub const STAMP_FIELDS: [&str; 2] = ["time", "index"];
+
+/// The value of such a field.
+#[derive(PartialEq, PartialOrd)]
+pub enum Stamp {
+    Number(f64),
+    /// A date and time, which sorts as text in ISO 8601.
+    Text(Box<str>),
+}
+
+impl Stamp {
+    /// Reads EDN or JSON.
+    pub fn read(value: &str) -> Option<Self> {
+        let string = value.split('"').nth(1);
+        let number = string.unwrap_or(value).trim_end_matches('N').parse().ok();
+        number.map(Self::Number).or_else(|| Some(Self::Text(string?.trim_end_matches('Z').into())))
+    }
+}
+
 /// An invocation or a completion. The process and the function are as written, such as `3` and `:read`.
 pub struct Entry {
     pub line: usize,
@@ -82,6 +102,10 @@ pub struct Entry {
     pub key: Option<Arc<str>>,
     /// `nil` where it has no meaning: for the nemesis, and after `:fail` and `:info`.
     pub value: Value,
+    /// Whether the field `:value` is absent, as opposed to `nil`.
+    pub lacks_value: bool,
+    /// The [`STAMP_FIELDS`].
+    pub stamps: [Option<Stamp>; 2],
     /// The error of a completion, if it has one.
     pub error: String,
 }
@@ -187,6 +211,8 @@ fn map_entry(line: usize, form: &Edn<'_>) -> Result<Entry, FormError> {
         function: required("f")?,
         key: field("key").map(|key| key.to_string().into()),
         value: value.map_or_else(Value::nil, |value| Value::new(value, 0)),
+        lacks_value: field("value").is_none(),
+        stamps: STAMP_FIELDS.map(|name| Stamp::read(&field(name)?.to_string())),
         error: field("error").map(ToString::to_string).unwrap_or_default(),
         process,
     })
@@ -250,5 +276,5 @@ fn column_entry(line: usize, text: &str) -> Result<Option<Entry>, FormError> {
         (Value::read(rest).map_err(|why| FormError::invalid(line, format!("invalid value: {why}")))?, "")
     };
     let (process, function, error) = (process.to_owned(), function.to_owned(), error.to_owned());
-    Ok(Some(Entry { line, process, kind, function, key: None, value, error }))
+    Ok(Some(Entry { line, process, kind, function, key: None, value, lacks_value: false, stamps: [None, None], error }))
 }

@@ -6,14 +6,14 @@
 
 use std::collections::BTreeMap;
 
-use serde::Deserialize;
+use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
 use super::FormError;
 use super::edn::DEPTH_MAX;
-use super::jepsen::{Entry, EntryKind, NEMESIS, NIL, Value, has_value, line_breaks};
+use super::jepsen::{Entry, EntryKind, NEMESIS, NIL, Stamp, Value, has_value, line_breaks};
 
-/// The fields of an entry. Others, such as `time` and `index`, are ignored.
+/// The fields of an entry. Others are ignored.
 #[derive(Deserialize)]
 struct Fields<'t> {
     #[serde(borrow)]
@@ -22,8 +22,16 @@ struct Fields<'t> {
     kind: Option<String>,
     f: Option<String>,
     key: Option<&'t RawValue>,
+    #[serde(default, deserialize_with = "even_null")]
     value: Option<&'t RawValue>,
     error: Option<&'t RawValue>,
+    time: Option<&'t RawValue>,
+    index: Option<&'t RawValue>,
+}
+
+/// Tells `null` from a missing field.
+fn even_null<'t, D: Deserializer<'t>>(field: D) -> Result<Option<&'t RawValue>, D::Error> {
+    Deserialize::deserialize(field).map(Some)
 }
 
 /// The text from its first object on, if it starts like JSON that has objects.
@@ -96,6 +104,8 @@ fn entry(line: usize, object: &str) -> Result<Entry, FormError> {
         function: keyword(&function),
         key: fields.key.map(|key| read(Some(key))).transpose()?.map(|key| key.text),
         value: read(fields.value.filter(|_| has_value(&process, kind)))?,
+        lacks_value: fields.value.is_none(),
+        stamps: [fields.time, fields.index].map(|field| Stamp::read(field?.get())),
         error: fields.error.map(|error| error.get().to_owned()).unwrap_or_default(),
         process,
     })

@@ -101,7 +101,8 @@ fn independent_keys_are_judged_one_by_one() {
     assert_eq!(with("1 :invoke :read [8 nil] | 1 :ok :read [8 1]"), Ok(Broken(4)));
     assert_eq!(with("1 :invoke :cas [7 [1 2]] | 1 :ok :cas [7 [1 2]]"), Ok(Linearizable));
     assert_eq!(with("1 :invoke :cas [8 [1 2]] | 1 :ok :cas [8 [1 2]]"), Ok(Broken(4)));
-    assert_eq!(with("1 :invoke :read [8 nil] | 1 :ok :read [7 1]"), Err(FormError::NotCalled(4, 1)));
+    let other_key = FormError::invalid(4, "process 1 completes :read [7 1], but it invoked :read [8 nil] in line 3");
+    assert_eq!(with("1 :invoke :read [8 nil] | 1 :ok :read [7 1]"), Err(other_key));
     // One register that holds a vector.
     assert_eq!(with("1 :invoke :read nil | 1 :ok :read [7 1]"), Ok(Linearizable));
 }
@@ -148,7 +149,8 @@ fn a_malformed_history_is_refused_with_its_line_and_cause() {
     assert_eq!(judge_text(&" ".repeat(HISTORY_BYTES_MAX + 1)), Err(FormError::TooLong));
     assert_eq!(log("0 :invoke :read nil | 0 :invoke :read nil"), Err(FormError::CalledTwice(2, 0)));
     assert_eq!(log("0 :ok :read nil"), Err(FormError::NotCalled(1, 0)));
-    assert_eq!(log("0 :invoke :write 1 | 0 :ok :write 2"), Err(FormError::NotCalled(2, 0)));
+    let other_value = FormError::invalid(2, "process 0 completes :write 2, but it invoked :write 1 in line 1");
+    assert_eq!(log("0 :invoke :write 1 | 0 :ok :write 2"), Err(other_value));
     assert_eq!(verdict("{:process 0, :type :invoke}"), Err(FormError::NoOperation(1)));
     let first = "{:process 0, :type :invoke, :f :read}\n";
     for (text, cause) in [

@@ -60,8 +60,10 @@ impl History {
             Some("No operation succeeded, so nothing was checked.")
         } else if !succeeded().any(|call| matches!(call.action, Action::Read(_) | Action::Cas(..))) {
             Some("No read or compare-and-set succeeded, so nothing was checked: writes alone fit any order.")
-        } else if updates.all(|call| call.outcome == EntryKind::Fail) {
+        } else if updates.clone().all(|call| call.outcome == EntryKind::Fail) {
             Some("No update took effect, so the reads were only compared with the initial value.")
+        } else if updates.all(|call| matches!(&call.action, Action::Write(value) if *value == self.initial)) {
+            Some("Every write writes the initial value, so any order explains the reads.")
         } else {
             None
         }

@@ -30,6 +30,7 @@ pub fn read(text: &str) -> Result<Trace, TraceError> {
     let mut trace = table(&history).map_err(|message| at(1, message))?;
     trace.calls = history.calls.iter().map(client_call).collect();
     judge(&history, &mut trace);
+    trace.notices.extend(history.warnings);
     Ok(trace)
 }
 
@@ -62,12 +63,16 @@ fn table(history: &History) -> Result<Trace, String> {
         });
     }
     // Jepsen replaces a process after each timeout, so there can be thousands.
-    if names.len() > ROWS_MAX {
+    let shares_row = names.len() > ROWS_MAX;
+    if shares_row {
         (rows, names) = (BTreeMap::new(), vec!["all processes".to_owned()]);
     }
     let columns = COLUMNS.map(|(title, help)| TraceColumn { title: title.to_owned(), help: help.to_owned() });
     let about = format!("A client history of {} operations.", history.calls.len());
     let mut trace = Trace::new("Client history".to_owned(), about.clone(), columns.into(), names);
+    if shares_row {
+        trace.notices.push(format!("There are more than {ROWS_MAX} processes, so they share one row."));
+    }
     trace.add_state(TraceState { sentence: about, ..TraceState::default() })?;
     for (index, event) in history.events.iter().enumerate() {
         let line = event.line;

@@ -120,3 +120,45 @@ fn a_history_that_could_not_have_failed_gets_a_warning() {
         }
     }
 }
+
+/// A write and then a read, as JSON and as EDN. Each entry has further fields, written as `name=value`.
+fn with_fields(fields: [&str; 4]) -> [String; 2] {
+    let mut json = String::new();
+    let mut edn = String::new();
+    for ((kind, f), fields) in
+        [("invoke", "write"), ("ok", "write"), ("invoke", "read"), ("ok", "read")].into_iter().zip(fields)
+    {
+        json += &format!(r#"{{"process": 0, "type": "{kind}", "f": "{f}""#);
+        edn += &format!("{{:process 0 :type :{kind} :f :{f}");
+        for (name, value) in fields.split(' ').filter_map(|field| field.split_once('=')) {
+            json += &format!(r#", "{name}": {value}"#);
+            edn += &format!(" :{name} {}", value.replace("null", "nil"));
+        }
+        json += "}\n";
+        edn += "}\n";
+    }
+    [json, edn]
+}
+
+#[test]
+fn missing_values_and_contradicting_times_are_reported() {
+    for (fields, status, part) in [
+        (["input=1", "", "", "output=2"], 2, "write has the field “value”"),
+        (["value=1", "", "", "output=1"], 1, "Line 4 has no field “value”"),
+        (["value=null", "", "", "value=null output=2"], 0, "Every write writes the initial value"),
+        (["value=1 time=30", "time=40", "time=9", "value=1 time=20"], 0, "“time”, line 3 comes before line 2"),
+        (["value=1 index=0", "index=2", "index=1", "value=null index=3"], 1, "“index”, line 3 comes before line 2"),
+        (["value=1", "time=\"10:00:01.5Z\"", "time=\"10:00:01Z\"", "value=1"], 0, "line 3 comes before line 2"),
+        (["value=1", "value=2", "", "value=1"], 2, "completes :write 2, but it invoked :write 1 in line 1"),
+    ] {
+        for text in with_fields(fields) {
+            for command in ["linearizability", "trace"] {
+                let (actual, report) = on_text(command, &text);
+                assert!(actual == Some(status) && report.contains(part), "{text}{report}");
+            }
+        }
+    }
+    for text in with_fields(["value=1 time=9", "time=10", "time=10", "value=null time=11"]) {
+        assert!(!on_text("linearizability", &text).1.contains("warning"), "{text}");
+    }
+}
