@@ -22,12 +22,13 @@ pub struct Document {
     pub is_bare_list: bool,
     pub status: Status,
     pub rows: RowSource,
-    /// The state that follows the last one, in an infinite behaviour.
+    /// The tool's number of the state that follows the last one, in an infinite behaviour.
     pub loops_to: Option<usize>,
+    /// The action of that step.
+    pub loop_action: Option<String>,
     /// How many more traces the file has.
     pub others: usize,
-    /// The states are written in TLA+, not in JSON.
-    pub is_tla: bool,
+    pub syntax: Syntax,
     pub notices: Vec<String>,
     /// The number that the tool gives to the first state.
     pub first_number: usize,
@@ -45,6 +46,17 @@ pub struct IndexedState {
     pub action: Option<String>,
     /// The action's parameters, as sentences.
     pub parameters: Vec<String>,
+}
+
+/// How a state is written.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Syntax {
+    #[default]
+    Json,
+    /// `/\ x = 1 /\ y = 2`
+    TlaConjunction,
+    /// `[x |-> 1, y |-> 2]`
+    TlaRecord,
 }
 
 /// What the recording tool says about the trace.

@@ -144,6 +144,8 @@ pub struct Layout {
     pub rows: Vec<String>,
     /// The index of the `world` row, if there is one.
     pub rest: Option<usize>,
+    /// The variables that have too many keys to give each a row.
+    pub oversized: Vec<String>,
 }
 
 /// A variable, or a field of one, to be placed in the table.
@@ -209,6 +211,9 @@ pub fn plan(variables: &[(String, Shape)], source: RowSource) -> Result<Layout, 
         layout.rows.push(name);
     }
     for part in rest {
+        if part.shape.has_too_many || part.shape.entries.iter().flatten().any(|(_, field)| field.has_too_many) {
+            layout.oversized.push(part.title());
+        }
         let place = Destination::Rest(layout.add_column(part.field.unwrap_or(part.variable), part.variable));
         layout.add_slot(&part, place);
     }

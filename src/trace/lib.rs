@@ -5,7 +5,8 @@
 //!
 //! - `json`: JSON values with their positions
 //! - `document`, `itf`, `tlc`: the outer structure of JSON traces
-//! - `tlc_text`, `tla`: what TLC prints, and its values
+//! - `tlc_text`, `toolbox`, `tla`: what TLC prints and the Toolbox exports, and their values
+//! - `embedded`: a trace inside other text
 //! - `states`, `expression`, `layout`: their states and values, and which of these are rows and columns
 //! - `etcd`, `log_lines`, `event`, `invariants`: logs of etcd's raft, and Raft's invariants on them
 //! - `history`: Jepsen's client histories
@@ -17,6 +18,7 @@ use consensus_lab_api::collections;
 use consensus_lab_history::{INVALID_BYTE, is_history};
 
 mod document;
+mod embedded;
 mod etcd;
 mod event;
 mod expression;
@@ -31,6 +33,7 @@ mod table;
 mod tla;
 mod tlc;
 mod tlc_text;
+mod toolbox;
 
 use thiserror::Error;
 
@@ -81,31 +84,21 @@ impl TraceError {
     }
 }
 
-/// Whether a text is meant as a trace rather than as a script: it starts like JSON or has that in a Markdown
-/// fence, has a state of TLC or an event of etcd's raft, or is a client history.
+/// Whether a text is meant as a trace rather than as a script: it starts like JSON or a TLA+ sequence, also after
+/// comments or in a Markdown fence, has a state of TLC or an event of etcd's raft, or is a client history.
 pub fn is_trace(text: &str) -> bool {
     let is_log = || log_lines::has_event(text) || tlc_text::has_states(text);
-    starts_like_json(text) || is_log() || is_history(text) || fenced_json(text).is_some()
+    starts_like_json(text)
+        || toolbox::is_export(text)
+        || is_log()
+        || is_history(text)
+        || embedded::extract(text).is_some()
 }
 
-/// The first fenced block of Markdown that starts like JSON, after as many empty lines as precede it.
-fn fenced_json(text: &str) -> Option<String> {
-    let is_fence = |line: &str| ["```", "~~~"].iter().any(|fence| line.trim_start().starts_with(fence));
-    let mut lines = text.trim_start_matches('\u{feff}').lines().enumerate();
-    loop {
-        let (index, _) = lines.find(|(_, line)| is_fence(line))?;
-        let block = lines.by_ref().map(|(_, line)| line).take_while(|line| !is_fence(line));
-        let block = block.collect::<Vec<_>>().join("\n");
-        if starts_like_json(&block) {
-            return Some("\n".repeat(index + 1) + &block);
-        }
-    }
-}
-
-/// The history in a document's first fenced block of JSON, with the document's line numbers.
+/// The history in a document's first fenced block of JSON or after its comments, with the document's line numbers.
 #[doc(hidden)]
 pub fn fenced_history(text: &str) -> Option<String> {
-    fenced_json(text).filter(|block| !is_history(text) && is_history(block))
+    if is_history(text) { None } else { embedded::extract(text).filter(|block| is_history(block)) }
 }
 
 fn starts_like_json(text: &str) -> bool {
@@ -115,11 +108,20 @@ fn starts_like_json(text: &str) -> bool {
 /// The number that a trace's own tool gives to its first state: TLC counts from 1.
 #[doc(hidden)]
 pub fn first_state_number(text: &str) -> usize {
-    if tlc_text::has_states(text) && !is_history(text) {
-        return tlc::FIRST_NUMBER;
+    if is_history(text) {
+        return 0;
     }
-    let fenced = if starts_like_json(text) { None } else { fenced_json(text) };
-    document::read(fenced.as_deref().unwrap_or(text)).map_or(0, |document| document.first_number)
+    let embedded = embedded::extract(text);
+    let text = embedded.as_deref().unwrap_or(text);
+    tla_document(text).unwrap_or_else(|| document::read(text)).map_or(0, |document| document.first_number)
+}
+
+/// Indexes a trace whose states are written in TLA+; `None` for any other.
+fn tla_document(text: &str) -> Option<Result<document::Document, TraceError>> {
+    if tlc_text::has_states(text) {
+        return Some(tlc_text::read(text));
+    }
+    (toolbox::is_export(text) && !log_lines::has_event(text)).then(|| toolbox::read(text))
 }
 
 /// Reads a trace in any of the formats.
@@ -143,12 +145,12 @@ pub fn read(text: &str) -> Result<Trace, TraceError> {
     if is_history(text) {
         return history::read(text);
     }
-    if tlc_text::has_states(text) {
-        return states::read(text, &tlc_text::read(text)?);
+    let embedded = embedded::extract(text);
+    let text = embedded.as_deref().unwrap_or(text);
+    if let Some(document) = tla_document(text) {
+        return states::read(text, &document?);
     }
-    let fenced = if starts_like_json(text) || log_lines::has_event(text) { None } else { fenced_json(text) };
-    let text = fenced.as_deref().unwrap_or(text);
-    if fenced.is_some() && is_history(text) {
+    if embedded.is_some() && is_history(text) {
         return history::read(text);
     }
     let is_log = || log_lines::has_event(text) || log_lines::is_reformatted(text);

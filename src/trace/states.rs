@@ -7,12 +7,12 @@ use std::borrow::Cow;
 
 use consensus_lab_api::view::list_of;
 
-use super::document::{Document, IndexedState, Status};
+use super::document::{Document, IndexedState, Status, Syntax};
 use super::expression::Expression;
 use super::json::{Reader, Value};
 use super::layout::{Destination, Layout, Shape, plan, too_many};
 use super::table::{CellValue, CheckedProperty, Trace, TraceState, Violation};
-use super::{COLUMNS_MAX, TraceError, UNTITLED};
+use super::{COLUMNS_MAX, ROWS_MAX, TraceError, UNTITLED, tla, toolbox};
 use crate::collections::SortedSet;
 
 /// The variables in which tools record the action that led to a state.
@@ -37,7 +37,7 @@ pub fn read(text: &str, document: &Document) -> Result<Trace, TraceError> {
     let mut shapes = shapes_of(text, document, states)?;
     let is_action = |action: &&str| shapes.iter().any(|(name, shape)| name == action && shape.is_word());
     let action = ACTIONS.into_iter().find(is_action);
-    shapes.retain(|(name, _)| Some(&**name) != action && name != PICKS);
+    shapes.retain(|(name, _)| Some(&**name) != action && name != PICKS && name != toolbox::ACTION);
     let order = |name: &str| document.variables.iter().position(|variable| variable == name).unwrap_or(usize::MAX);
     shapes.sort_by_key(|(name, _)| order(name));
     let layout = plan(&shapes, document.rows).map_err(|message| TraceError::at(text, 0, message))?;
@@ -60,12 +60,18 @@ pub fn read(text: &str, document: &Document) -> Result<Trace, TraceError> {
         trace.moments.push(TraceState { sentence: sentence.to_owned(), mark: "news", ..TraceState::default() });
     }
     add_verdict(&mut trace, document);
+    if !layout.oversized.is_empty() {
+        let names = list_of(&layout.oversized);
+        trace.notices.push(format!("A table has at most {ROWS_MAX} rows, so the keys of {names} share one row."));
+    }
     Ok(trace)
 }
 
 fn parse<'t>(text: &'t str, document: &Document, indexed: &IndexedState) -> Result<State<'t>, TraceError> {
-    if document.is_tla {
-        return super::tla::read_state(text, indexed.at).map(|(state, _)| state);
+    match document.syntax {
+        Syntax::TlaConjunction => return tla::read_state(text, indexed.at).map(|(state, _)| state),
+        Syntax::TlaRecord => return tla::read_record(text, indexed.at),
+        Syntax::Json => {}
     }
     let mut reader = Reader::starting_at(text, indexed.at);
     let Value::Record(fields) = reader.value()?.value else {
@@ -223,12 +229,16 @@ fn picks(state: &State<'_>) -> Vec<String> {
 /// The lab cannot evaluate a specification's properties, so it reports what the recording tool says.
 fn add_verdict(trace: &mut Trace, document: &Document) {
     trace.notices.extend(document.notices.iter().cloned());
-    if let Some(index) = document.loops_to {
-        let state = index.saturating_add(document.first_number);
+    if document.first_number > super::tlc::FIRST_NUMBER {
+        trace.notices.push(format!("This is an excerpt: it begins at state {}.", document.first_number));
+    }
+    if let Some(state) = document.loops_to {
         trace.notices.push(if document.ends_stuttering {
             format!("This trace ends in stuttering: it stays in state {state} for ever.")
         } else {
-            format!("After its last state, this trace repeats from state {state} for ever.")
+            let step =
+                document.loop_action.as_ref().map(|action| format!(" The step back is {action}.")).unwrap_or_default();
+            format!("After its last state, this trace repeats from state {state} for ever.{step}")
         });
     }
     if document.others > 0 {

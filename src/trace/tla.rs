@@ -8,7 +8,7 @@ use super::{COLUMNS_MAX, INVALID_BYTE, NOT_UTF_8, TraceError, layout};
 
 const FIELDS_MAX: usize = 1_000;
 
-type Fields<'t> = Vec<(Cow<'t, str>, Expression<'t>)>;
+pub type Fields<'t> = Vec<(Cow<'t, str>, Expression<'t>)>;
 
 /// Reads the state that starts at a byte offset: `/\ x = 1 /\ y = 2`, or `x = 1` alone. Also returns the offset after its
 /// last value.
@@ -27,6 +27,25 @@ pub fn read_state(text: &str, at: usize) -> Result<(Fields<'_>, usize), TraceErr
     let is_line_end = text[..parser.at].trim_end_matches([' ', '\t']).ends_with('\n') || parser.at == text.len();
     let end = text[..parser.at].trim_end().len();
     if is_line_end { Ok((variables, end)) } else { Err(parser.error("Expected the end of the line after a value.")) }
+}
+
+/// Reads the state that starts at a byte offset as a record: `[x |-> 1, y |-> 2]`.
+pub fn read_record(text: &str, at: usize) -> Result<Fields<'_>, TraceError> {
+    Parser { text, at, values: 0 }.record()
+}
+
+/// Reads a text that is one sequence of such states, and passes each to `each` with its offset.
+pub fn read_records(
+    text: &str,
+    mut each: impl FnMut(usize, Fields<'_>) -> Result<(), TraceError>,
+) -> Result<(), TraceError> {
+    let mut parser = Parser { text, at: text.len() - text.trim_start_matches('\u{feff}').len(), values: 0 };
+    parser.expect("<<")?;
+    parser.list((",", ">>"), |this| {
+        this.values = 0;
+        each(text.len() - this.rest().len(), this.record()?)
+    })?;
+    if parser.rest().is_empty() { Ok(()) } else { Err(parser.expected("the end of the text")) }
 }
 
 struct Parser<'t> {
@@ -100,6 +119,19 @@ impl<'t> Parser<'t> {
             item(self)?;
         }
         Ok(())
+    }
+
+    /// A record, which may be in parentheses.
+    fn record(&mut self) -> Result<Fields<'t>, TraceError> {
+        let is_wrapped = self.take("(");
+        let at = self.at;
+        let Expression::Record(fields) = self.value(0)? else {
+            return Err(TraceError::at(self.text, at, "A state is a record with a value for each variable."));
+        };
+        if is_wrapped {
+            self.expect(")")?;
+        }
+        Ok(fields)
     }
 
     fn value(&mut self, depth: usize) -> Result<Expression<'t>, TraceError> {

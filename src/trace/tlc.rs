@@ -6,6 +6,8 @@
 //!
 //! Values are plain JSON: functions are objects, and sets and sequences are arrays.
 
+use std::ops::Range;
+
 use super::TraceError;
 use super::document::{Document, IndexedState, Object, Status, index_states};
 use super::expression::Expression;
@@ -14,6 +16,8 @@ use super::layout::RowSource;
 
 /// TLC numbers the states of a behaviour from 1.
 pub const FIRST_NUMBER: usize = 1;
+/// The numbers at which an excerpt may begin. Counting on from them cannot overflow.
+pub const EXCERPT_STARTS: Range<usize> = FIRST_NUMBER..1 << 31;
 
 /// Reads either form of the graph.
 pub fn read(outer: &Object<'_>) -> Result<Document, TraceError> {
@@ -76,20 +80,22 @@ fn read_edge(text: &str, at: usize, document: &mut Document) -> Result<(), Trace
     };
     let count = document.states.len();
     let ((from, _), (to, _)) = (read_node(text, from.at, count)?, read_node(text, to.at, count)?);
+    let mut reader = Reader::starting_at(text, action.at);
+    let action = reader.value()?;
+    let name = action.field("name").and_then(Json::text).map(str::to_owned);
     if to <= from {
-        document.loops_to = Some(to);
+        document.loops_to = Some(to + FIRST_NUMBER);
+        document.loop_action = name;
         document.ends_stuttering = to + 1 == count;
         return Ok(());
     }
-    let mut reader = Reader::starting_at(text, action.at);
-    let action = reader.value()?;
     if let Some(module) = action.field("location").and_then(|location| location.field("module")?.text())
         && document.source.is_empty()
     {
         document.source = module.to_owned();
     }
     let state = &mut document.states[to];
-    state.action = action.field("name").and_then(Json::text).map(str::to_owned);
+    state.action = name;
     if let Some(Value::Record(parameters)) = action.field("context").map(|context| &context.value) {
         for (name, value) in parameters {
             state.parameters.push(format!("{name} is {}.", Expression::read(&reader, value.clone())?));

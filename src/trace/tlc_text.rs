@@ -12,9 +12,9 @@
 //! Back to state 1: <Reset line 13, col 5 to line 14, col 9 of module Vote>
 //! ```
 
-use super::document::{Document, IndexedState, Status};
+use super::document::{Document, IndexedState, Status, Syntax};
 use super::tla::read_state;
-use super::tlc::{FIRST_NUMBER, recorded_by_tlc};
+use super::tlc::{EXCERPT_STARTS, FIRST_NUMBER, recorded_by_tlc};
 use super::{STATES_MAX, TraceError};
 
 const INITIAL_VIOLATION: &str = " is violated by the initial state:";
@@ -28,6 +28,13 @@ const ERROR_CHARS_MAX: usize = 300;
 /// Whether some line starts a state. `isTrace` in the page has the same rule.
 pub fn has_states(text: &str) -> bool {
     text.lines().any(|line| matches!(Heading::read(line), Some(Heading::State(_) | Heading::OnlyState)))
+}
+
+/// What a logger has put before this line, if the rest is unmistakably TLC's.
+pub fn log_prefix(line: &str) -> Option<&str> {
+    let heading = |start| line.find(start).filter(|at| has_states(&line[*at..]));
+    let at = line.find(TOOL_MARK).or_else(|| heading("State ")).or_else(|| heading("Error: "))?;
+    Some(trimmed(&line[..at])).filter(|prefix| !prefix.contains('"'))
 }
 
 enum Heading {
@@ -85,8 +92,12 @@ fn is_word(text: &str) -> bool {
 
 /// Indexes the first behaviour in the text.
 pub fn read(text: &str) -> Result<Document, TraceError> {
-    let document =
-        Document { status: Status::Violation, is_tla: true, first_number: FIRST_NUMBER, ..recorded_by_tlc() };
+    let document = Document {
+        status: Status::Violation,
+        syntax: Syntax::TlaConjunction,
+        first_number: FIRST_NUMBER,
+        ..recorded_by_tlc()
+    };
     let mut reader = Reader { text, next: 0, document, variables: Vec::new(), is_over: false };
     while reader.next < text.len() {
         reader.read_line()?;
@@ -113,20 +124,33 @@ struct Reader<'t> {
 }
 
 impl Reader<'_> {
+    /// The number that the next state must have.
+    fn next_number(&self) -> usize {
+        self.document.first_number + self.document.states.len()
+    }
+
     fn read_line(&mut self) -> Result<(), TraceError> {
         let (text, at) = (self.text, self.next);
         let line = line_at(text, at);
         self.next += line.len();
         let count = self.document.states.len();
         let refuse = |message: String| Err(TraceError::at(text, at, message));
-        let is_unlabelled = count > 0 && !self.is_over && trimmed(line) == format!("State {}:", count + 1);
-        match Heading::read(line).or(is_unlabelled.then_some(Heading::State(count + 1))) {
+        let heading = Heading::read(line);
+        if let Some(Heading::State(number)) = heading
+            && count == 0
+            && EXCERPT_STARTS.contains(&number)
+        {
+            self.document.first_number = number;
+        }
+        let next = self.next_number();
+        let is_unlabelled = count > 0 && !self.is_over && trimmed(line) == format!("State {next}:");
+        match heading.or(is_unlabelled.then_some(Heading::State(next))) {
             Some(Heading::State(1) | Heading::OnlyState) if count > 0 => self.document.others += 1,
             _ if self.document.others > 0 => {}
             None if count == 0 || self.is_over => {}
             None if error_start(line).is_some() => self.is_over = true,
             None if self.is_part_of_state(line) => {
-                let heading = format!("State {}: <Action>", count + 1);
+                let heading = format!("State {next}: <Action>");
                 return refuse(format!("This line belongs to no state. Expected a heading like “{heading}”."));
             }
             None => {}
@@ -134,8 +158,8 @@ impl Reader<'_> {
                 return refuse(format!("The trace has more than {STATES_MAX} states."));
             }
             Some(Heading::OnlyState) => self.add_state(self.next, None)?,
-            Some(Heading::State(number)) if number != count + 1 => {
-                return refuse(format!("Expected state {} here, not {number}.", count + 1));
+            Some(Heading::State(number)) if number != next => {
+                return refuse(format!("Expected state {next} here, not {number}."));
             }
             Some(Heading::State(number)) => {
                 let Some(body) = body_start(text, at) else {
@@ -150,13 +174,14 @@ impl Reader<'_> {
                 self.add_state(body, action_of(&heading).filter(|_| number > 1))?;
             }
             Some(_) if count == 0 => {}
-            Some(Heading::Back(Some(number))) if (1..=count).contains(&number) => {
-                self.document.loops_to = Some(number - 1);
+            Some(Heading::Back(Some(number))) if (FIRST_NUMBER..next).contains(&number) => {
+                self.document.loops_to = Some(number);
+                self.document.loop_action = action_of(trimmed(line));
             }
             Some(Heading::Back(Some(number))) => return refuse(format!("There is no state {number}.")),
             Some(Heading::Back(None)) => return refuse("Expected the number of a state in this line.".to_owned()),
             Some(Heading::Stuttering) => {
-                self.document.loops_to = Some(count - 1);
+                self.document.loops_to = Some(next - 1);
                 self.document.ends_stuttering = true;
             }
         }
@@ -189,7 +214,7 @@ impl Reader<'_> {
         let is_variable = |name: &str| self.variables.iter().any(|variable| variable == name);
         let unprefixed = line.find("/\\").map_or(line, |at| &line[at..]);
         assigned(unprefixed).is_some_and(is_variable)
-            || line.to_ascii_lowercase().contains(&format!("state {}:", self.document.states.len() + 1))
+            || line.to_ascii_lowercase().contains(&format!("state {}:", self.next_number()))
     }
 }
 

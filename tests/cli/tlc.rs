@@ -86,7 +86,11 @@ fn the_verdict_is_the_error_of_tlc_also_with_tool() {
             "State 4: Stuttering\n\n",
             &["✗ Property", "state 4  failure", "Stuttering", "stays in state 3"],
         ),
-        ("Temporal properties were violated.", "Back to state 2: <Reset>\n\n", &["✗ Property", "repeats from state 2"]),
+        (
+            "Temporal properties were violated.",
+            "Back to state 2: <Reset>\n\n",
+            &["✗ Property", "repeats from state 2", "is Reset"],
+        ),
     ] {
         let (status, text) = trace(&plain(error, ending));
         assert!(status == Some(1) && parts.iter().all(|part| text.contains(part)), "{error}: {text}");
@@ -101,4 +105,74 @@ fn states_have_the_numbers_that_their_tool_gives_them() {
     assert_eq!(first(trace(&plain("Deadlock reached.", "")).1).as_deref(), Some("state 1"));
     assert_eq!(of_case("tlc-dump.json").as_deref(), Some("state 1"));
     assert_eq!(of_case("itf-unit.itf.json").as_deref(), Some("state 0"));
+}
+
+#[test]
+fn an_excerpt_keeps_the_numbers_of_its_states() {
+    for (ending, part) in [
+        ("", "state 3  failure"),
+        ("State 4: Stuttering\n\n", "stays in state 3"),
+        ("Back to state 1: <Reset>\n\n", "repeats from state 1"),
+    ] {
+        let text = plain("", ending);
+        let excerpt = &text[text.find("State 2").expect("it has a second state")..];
+        let (status, report) = trace(excerpt);
+        assert!(status == Some(1) && report.contains("begins at state 2") && report.contains(part), "{report}");
+        assert_eq!(trace(&excerpt.replace("State 3", "State 5")).0, Some(2));
+    }
+}
+
+#[test]
+fn the_prefixes_of_a_log_are_skipped() {
+    for text in [plain, tool].map(|print| print("Invariant Small is violated.", "")) {
+        let expected = trace(&text);
+        for prefix in
+            ["2026-01-02T10:00:0$.123Z ", "[10:00:$] ", "check\tRun TLC\t10:$ ", "#12 0.$ ", "tlc-1  | ", "> "]
+        {
+            let line = |(number, line): (usize, &str)| {
+                (prefix.replace('$', &number.to_string()) + line).trim_end().to_owned() + "\r\n"
+            };
+            assert_eq!(trace(&text.lines().enumerate().map(line).collect::<String>()), expected, "{prefix}");
+        }
+    }
+}
+
+#[test]
+fn an_export_of_the_toolbox_opens() {
+    let state = |position: usize| {
+        format!("[\n _TEAction |-> [position |-> {position}, name |-> \"Inc\"],\nn |-> {position}\n]")
+    };
+    let export = |positions: [usize; 3]| trace(&format!("<<\n{}\n>>\n", positions.map(state).join(",\n")));
+    for (positions, status, part) in [
+        ([1, 2, 3], 1, "2 → 3"),
+        ([7, 8, 9], 1, "state 9  failure"),
+        ([1, 2, 1], 1, "The step back is Inc"),
+        ([1, 2, 4], 2, "Expected state 3"),
+    ] {
+        let (actual, report) = export(positions);
+        assert!(actual == Some(status) && report.contains(part) && !report.contains("_TEAction"), "{report}");
+    }
+    assert!(trace("<< [n |-> 0], [n |->").1.contains("cut off"));
+}
+
+#[test]
+fn comments_before_a_trace_are_skipped() {
+    for text in [r#"[{"n": 0}, {"n": 1}]"#, "<<([n |-> 0]), ([n |-> 1])>>"] {
+        for start in ["// a\n# b\n", "/* a\nb */ ", "\\* a\n(* b *)\n", "See:\n```\n// a\n"] {
+            let (status, report) = trace(&format!("{start}{text}"));
+            assert!(status == Some(0) && report.contains("0 → 1"), "{start}: {report}");
+        }
+    }
+}
+
+#[test]
+fn too_many_rows_get_a_notice() {
+    for count in [100, 101] {
+        let function = (0..count).map(|node| format!("n{node} :> 0")).collect::<Vec<_>>().join(" @@ ");
+        let history = (0..count).map(|process| format!("{process} :invoke :read nil\n")).collect();
+        for text in [format!("<<[term |-> ({function})]>>"), format!("<<[all |-> [term |-> ({function})]]>>"), history]
+        {
+            assert_eq!(trace(&text).1.contains("share one row"), count > 100, "{text}");
+        }
+    }
 }

@@ -108,6 +108,11 @@ test('a log with text before its events opens as a trace, and a comment in a scr
   assert.equal(isTrace(`protocol raft\n# ${log.split('\n')[0]}\n`), false);
   assert.equal(isTrace('TLC2\nState 1: <Initial predicate>\n/\\ n = 0\n'), true);
   assert.equal(isTrace('State 1: <Initial\npredicate>\n/\\ n = 0\n'), true);
+  for (const start of ['', '// a\r\n# b\n', '/* a\nb */ (* c *)', 'See:\n```\n\\* a\n']) {
+    for (const value of ['{"states": []}', '<<[n |-> 0]>>']) assert.equal(isTrace(start + value), true, start + value);
+  }
+  assert.equal(isTrace('12:00:01 State 7: <Inc>\n12:00:01 n = 0\n'), true);
+  assert.equal(isTrace('# [1] State 7: <Inc>\nnodes a b\n'), false);
   assert.equal(isTrace(':nemesis\t:info\t:start\tnil\n'), true);
   assert.equal(isTrace('See:\n```json\n{"states": []}\n```\n'), true);
 });

@@ -30,10 +30,14 @@ export function isShipped(protocol) {
   return plugins.some(({ key }) => key === protocol);
 }
 
-/** JSON, also in a Markdown fence; an event of etcd's raft; a state of TLC. */
+/** Blanks, and comments that start with `//`, `#`, `\*`, `/*` or `(*`. */
+const COMMENTS = /(?:\s|(?:\/\/|#|\\\*)[^\n]*\n|\/\*(?:(?!\*\/).)*\*\/|\(\*(?:(?!\*\)).)*\*\))*/s.source;
+/** A line of TLC behind a logger's prefix. */
+const LOGGED_TLC = /^[^"\r\n]*(@!@!@|State \d+: +<| is violated by the initial state:)/m;
+
+/** JSON or a TLA+ sequence, also in a Markdown fence; an event of etcd's raft; a state of TLC. */
 const TRACE_SIGNS = [
-  /^[\ufeff\s]*[{[]/,
-  /^[ \t\ufeff]*(```|~~~).*\s+[{[]/m,
+  new RegExp(`(^|(^|[\\r\\n])[ \\t\\ufeff]*(\`\`\`|~~~)[^\\r\\n]*[\\r\\n])${COMMENTS}([{[]|<<)`, 's'),
   /^[^#{\r\n]*\{(?=.*"event":).*"nid":/m,
   /^[ \t\ufeff]*((State )?\d+: +<|(Error: )?(Invariant|Property) .* is violated by the initial state:[ \t]*$)/m,
 ];
@@ -43,6 +47,7 @@ const TRACE_SIGNS = [
  * @param {string} script
  */
 export function isTrace(script) {
+  if (LOGGED_TLC.test(script) && !/^[ \t\ufeff]*(protocol|nodes)(?!\S)/m.test(script)) return true;
   return TRACE_SIGNS.some((sign) => sign.test(script)) || isHistory(script);
 }
 

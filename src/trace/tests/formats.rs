@@ -28,7 +28,7 @@ fn a_tlc_lasso_names_the_state_that_it_returns_to() {
     let states = format!("[[1, {FIRST}], [2, {SECOND}]]");
     let trace =
         read(&format!(r#"{{"action": [[[2, {SECOND}], {{"name": "Reset"}}, [1, {FIRST}]]], "state": {states}}}"#));
-    assert!(trace.expect("it is a dump").notices[0].contains("repeats from state 1"));
+    assert!(trace.expect("it is a dump").notices[0].contains("repeats from state 1 for ever. The step back is Reset."));
 }
 
 #[test]
