@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
-use consensus_lab_api::collections::SortedMap;
+use consensus_lab_api::collections::{SortedMap, SortedSet};
 use consensus_lab_api::loaded::ClientOperation;
 use consensus_lab_api::node::{Answer, AnswerKind};
+use consensus_lab_api::view::list_of;
 use consensus_lab_history::{Checker, Limits, Transition};
 use serde::{Deserialize, Serialize};
 
 use crate::description::Model;
 use crate::freshness::Freshness;
-use crate::linearizability::Operation;
+use crate::linearizability::{Operation, named_key};
 use crate::values::Code;
 
 /// With more unanswered requests on one key, the history is no longer checked.
@@ -24,7 +25,7 @@ pub struct Misfit {
     pub node: u16,
     /// What follows the node's name in a sentence.
     pub text: String,
-    /// Otherwise the checker has reached a limit, and there may be an order.
+    /// Otherwise the checker has reached a limit or the model lacks a request, and there may be an order.
     pub is_proved: bool,
 }
 
@@ -41,12 +42,20 @@ struct Key {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ClientHistory {
     keys: SortedMap<Arc<str>, Arc<Key>>,
+    /// The verbs of the requests that the model does not know, each with the key that it named, if any.
+    ignored: SortedSet<(Arc<str>, Option<Arc<str>>)>,
     pub misfit: Option<Misfit>,
 }
 
 impl ClientHistory {
     pub fn invoke(&mut self, code: &Code, node: u16, request: &str) {
-        let Some(operation) = Operation::read(code, request) else { return };
+        let Some(operation) = Operation::read(code, request) else {
+            if code.description().linearizable.is_some() {
+                let verb = request.split(' ').next().unwrap_or_default();
+                self.ignored.insert((verb.into(), named_key(code.description(), request)));
+            }
+            return;
+        };
         let is_register = code.description().linearizable.as_ref().is_some_and(|it| it.model != Model::Custom);
         let new = || Key { order: Some(Checker::default()), freshness: is_register.then(Freshness::default) };
         let mut key = self.keys.remove(&operation.key()).map_or_else(new, Arc::unwrap_or_clone);
@@ -93,11 +102,18 @@ impl ClientHistory {
         }
         let is_proved = key.order.take_if(|order| order.witness().is_none()).map(|order| order.is_exhaustive());
         let Some(is_proved) = (if is_fresh { is_proved } else { Some(true) }) else { return };
-        let text = match kind {
+        let mut text = match kind {
             _ if !is_proved => format!("answers “{request}” among too many concurrent requests to check"),
             AnswerKind::Done => format!("answers “{request}” with “{text}”, which fits no order of the requests"),
             _ => format!("says that “{request}” has failed, but another answer shows its effect"),
         };
+        // A request that names this key has probably changed it. Of one without a key, only the author can tell.
+        let suspects = || self.ignored.iter().filter(|(_, key)| key.as_ref().is_none_or(|key| *key == operation.key()));
+        let verbs: Vec<String> = suspects().map(|(verb, _)| format!("“{verb}”")).collect();
+        if is_proved && !verbs.is_empty() {
+            text += &format!(" (the model does not know {})", list_of(&verbs));
+        }
+        let is_proved = is_proved && suspects().all(|(_, key)| key.is_none());
         self.report(node, text, is_proved);
     }
 

@@ -77,6 +77,16 @@ pub fn check_declaration(description: &Description) -> Result<(), Failure> {
     Ok(())
 }
 
+/// The key that a request outside the model names, as `delete {key}` does: in a blank called like a key of the store.
+pub fn named_key(description: &Description, request: &str) -> Option<Arc<str>> {
+    let declared = description.linearizable.as_ref().filter(|it| it.model == Model::Kv)?;
+    let modelled = || description.requests.iter().filter(|form| declared.verb(form.verb()).is_some());
+    let is_key = |name: &str| modelled().any(|form| form.blank_names().next() == Some(name));
+    let words: Vec<&str> = request.split(' ').collect();
+    let (_, blanks) = description.form_of(&words)?;
+    blanks.iter().find(|(name, _)| is_key(name)).map(|(_, word)| Arc::from(*word))
+}
+
 /// A request to the sequential object.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Operation {

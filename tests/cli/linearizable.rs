@@ -181,3 +181,18 @@ fn the_requests_of_a_conflict_are_found_among_thousands_of_steps() {
         assert_eq!(words, expected.map(|(words, node)| (Some(words), Some(node))));
     }
 }
+
+#[test]
+fn a_request_that_the_model_lacks_is_named_and_leaves_its_key_undecided() {
+    let code = puppet("get {key}, put {key}={value}, delete {key}, clear", "'kv'");
+    for (request, is_violated, unknown) in
+        [("delete x", false, "“delete” and “say”"), ("delete y", true, "“say”"), ("clear", true, "“clear” and “say”")]
+    {
+        let steps = ["put x=1", "say done ok", request, "say done ok", "get x", "say done none"];
+        let lines = steps.map(|step| format!("at 1s {step} at a\n")).concat();
+        let script = format!("protocol puppet\nnodes a\n{lines}run 2s\nexpect property linearizable\n");
+        let text = out(&with_plugin("delete", &code, &["run", "--json", "-"], &script));
+        assert!(text.contains(&format!("(the model does not know {unknown})")), "{text}");
+        assert_eq!(!text.contains(r#""violated":[]"#), is_violated, "{text}");
+    }
+}
