@@ -1,6 +1,10 @@
 //! The data of the Clients view: every request on a branch with its answer, and its place in the longest order that
 //! explains the answers. The order comes from the linearizability checker, which runs once per key.
+//!
+//! An answer may belong to any of the equal requests that are open at its node. It goes to the oldest, unless another
+//! pairing explains more of the history.
 
+use std::cell::Cell;
 use std::fmt;
 use std::marker::PhantomData;
 use std::mem;
@@ -21,6 +25,8 @@ use crate::world::Action;
 pub const CALLS_MAX: usize = 500;
 /// The limits of a second search, for a key on which the first was inconclusive.
 const WIDE: Limits = Limits { steps_max: 8_192, candidates_max: 2_048, ..Limits::ONLINE };
+/// The search for other pairings ends after this many steps of the model, so that the page stays responsive.
+const PAIRING_STEPS_MAX: usize = 200_000;
 
 /// Collects the requests of a branch, a few frames at a time.
 pub struct Clients<P: Presentation> {
@@ -34,6 +40,20 @@ pub struct Clients<P: Presentation> {
     waiting: Vec<usize>,
     /// The frame of the first request beyond [`CALLS_MAX`]. Later answers may depend on it, so they are not checked.
     unlisted_frame: usize,
+    /// For each call, the number of the answer or crash that ended it: 0 if it was unheard, and the maximum if it is open.
+    ends: Vec<usize>,
+    end_count: usize,
+}
+
+/// The state of a search for a better pairing of one key's answers.
+struct PairingSearch<'k> {
+    key: &'k str,
+    steps: &'k Cell<usize>,
+    /// The latest position at which a pairing has failed.
+    misfit: usize,
+    /// The swaps that lead to that pairing, and to the current one.
+    best: Vec<(usize, usize)>,
+    swaps: Vec<(usize, usize)>,
 }
 
 /// A request together with its retries, which take effect once.
@@ -42,6 +62,8 @@ struct Operation {
     call: usize,
     /// The frame of the first attempt.
     asked_frame: usize,
+    /// The frame of the answer that the order has to explain.
+    result_frame: Option<usize>,
 }
 
 /// One key of the protocol's store, as a model for the checker.
@@ -102,6 +124,8 @@ impl<P: Presentation> Clients<P> {
             declared: Vec::new(),
             waiting: Vec::new(),
             unlisted_frame: usize::MAX,
+            ends: Vec::new(),
+            end_count: 0,
         })
     }
 
@@ -133,6 +157,7 @@ impl<P: Presentation> Clients<P> {
             self.unlisted_frame = self.unlisted_frame.min(frame);
         } else if let Action::Request { node, request } = &step.action {
             self.waiting.extend(step.node.map(|_| self.calls.len()));
+            self.ends.push(step.node.map_or(0, |_| usize::MAX));
             self.asked.push((*node, request.clone()));
             let words = P::write_request(request, roster);
             self.declared.push(P::info(world.rules()).loaded.as_ref().and_then(|loaded| loaded.operation(&words)));
@@ -155,7 +180,10 @@ impl<P: Presentation> Clients<P> {
             else {
                 continue;
             };
-            let call = &mut self.calls[self.waiting.remove(index)];
+            let at = self.waiting.remove(index);
+            self.end_count += 1;
+            self.ends[at] = self.end_count;
+            let call = &mut self.calls[at];
             call.standing = match answer.kind() {
                 AnswerKind::Done => "done",
                 AnswerKind::Failed => "refused",
@@ -164,7 +192,78 @@ impl<P: Presentation> Clients<P> {
             call.answer = answer.text().to_owned();
             (call.answered_frame, call.answered_ms) = (Some(frame), Some(time_ms));
         }
-        self.waiting.retain(|&at| world.machine(self.asked[at].0).is_some_and(|machine| machine.state().is_some()));
+        let is_lost = |at: &mut usize| world.machine(self.asked[*at].0).is_none_or(|machine| machine.state().is_none());
+        for at in self.waiting.extract_if(.., is_lost) {
+            self.end_count += 1;
+            self.ends[at] = self.end_count;
+        }
+    }
+
+    /// The calls to which this call's answer may belong, given the earlier answers; newest first.
+    fn rivals(&self, at: usize) -> Vec<usize> {
+        let was_open = |other: &usize| {
+            self.ends[*other] >= self.ends[at]
+                && Some(self.calls[*other].asked_frame) <= self.calls[at].answered_frame
+                && self.asked[*other] == self.asked[at]
+        };
+        (0..self.calls.len()).rev().filter(was_open).collect()
+    }
+
+    /// Exchanges the answers of two equal calls.
+    fn swap_answers(&mut self, (one, other): (usize, usize)) {
+        self.ends.swap(one, other);
+        if let Ok([one, other]) = self.calls.get_disjoint_mut([one, other]) {
+            mem::swap(&mut one.standing, &mut other.standing);
+            mem::swap(&mut one.answer, &mut other.answer);
+            mem::swap(&mut one.answered_frame, &mut other.answered_frame);
+            mem::swap(&mut one.answered_ms, &mut other.answered_ms);
+        }
+    }
+
+    /// Pairs a key's answers so that all fit an order, or else so that the first misfit comes as late as possible.
+    fn pair_again(&mut self, key: &str, misfit: usize, steps: &Cell<usize>) {
+        let is_ambiguous = |at: &usize| {
+            self.key_of(*at).as_deref() == Some(key)
+                && !P::takes_effect_once(&self.asked[*at].1)
+                && self.rivals(*at).len() > 1
+        };
+        let mut answers: Vec<usize> = (0..self.calls.len()).filter(is_ambiguous).map(|at| self.ends[at]).collect();
+        crate::collections::sort_by_key(&mut answers, |end| *end);
+        let mut search = PairingSearch { key, steps, misfit, best: Vec::new(), swaps: Vec::new() };
+        if !self.assign(&answers, &mut search) {
+            search.best.into_iter().for_each(|swap| self.swap_answers(swap));
+        }
+    }
+
+    /// Assigns these answers depth first, and leaves the pairing unchanged if that fails. Like the checker it prefers the
+    /// newest request, because an older one can explain more of the later answers.
+    fn assign(&mut self, answers: &[usize], search: &mut PairingSearch<'_>) -> bool {
+        if search.steps.get() > PAIRING_STEPS_MAX {
+            return false;
+        }
+        search.steps.set(search.steps.get() + self.calls.len());
+        let operations = self.operations(search.key, answers.first().map_or(usize::MAX, |next| next - 1));
+        match self.longest(&operations, search.steps).judgement {
+            Judgement::Linearizable => {}
+            Judgement::Broken(misfit) if misfit > search.misfit => {
+                search.misfit = misfit;
+                search.best.clone_from(&search.swaps);
+                return false;
+            }
+            Judgement::Broken(_) | Judgement::Unchecked(_) => return false,
+        }
+        let Some((answer, later)) = answers.split_first() else { return true };
+        let holder = self.ends.iter().position(|end| end == answer).expect("every answer has a call");
+        for rival in self.rivals(holder) {
+            self.swap_answers((holder, rival));
+            search.swaps.push((holder, rival));
+            if self.assign(later, search) {
+                return true;
+            }
+            search.swaps.pop();
+            self.swap_answers((holder, rival));
+        }
+        false
     }
 
     fn key_of(&self, at: usize) -> Option<Arc<str>> {
@@ -187,9 +286,16 @@ impl<P: Presentation> Clients<P> {
         keys.sort_unstable();
         keys.dedup();
         let mut placed: Vec<(usize, usize, usize)> = Vec::new();
+        let pairing_steps = Cell::new(0);
         for key in keys {
-            let operations = self.operations(&key);
-            let Linearization { judgement, order, .. } = self.longest(&operations);
+            let mut operations = self.operations(&key, usize::MAX);
+            let mut found = self.longest(&operations, &Cell::new(0));
+            if let Judgement::Broken(misfit) = found.judgement {
+                self.pair_again(&key, misfit, &pairing_steps);
+                operations = self.operations(&key, usize::MAX);
+                found = self.longest(&operations, &Cell::new(0));
+            }
+            let Linearization { judgement, order, .. } = found;
             // A search proves nothing about the answers after the first that fits no order, or if it has given up.
             let misfit_frame = match judgement {
                 Judgement::Broken(position) if !self.is_accepted_by_plugin() => Some(position / 2),
@@ -212,50 +318,59 @@ impl<P: Presentation> Clients<P> {
         }
     }
 
-    /// Whether the invariant that a plug-in declares has accepted all answers. It tries each answer with every equal
-    /// open request, so it may find an order where the pairing of this list has none.
+    /// Whether the invariant that a plug-in declares has rejected no answer. It tries every pairing, and knows which
+    /// keys a request outside the model may have changed.
     fn is_accepted_by_plugin(&self) -> bool {
         let property = self.declared.iter().flatten().next().map(|operation| operation.property());
         let status = property.and_then(|index| self.cursor.standings().get(index));
-        status.is_some_and(|status| matches!(status.finding, Finding::Holds))
+        status.is_some_and(|status| !matches!(status.finding, Finding::Broken { .. }))
     }
 
-    /// The operations that may have taken effect on a key, in invocation order.
-    fn operations(&self, key: &str) -> Vec<Operation> {
+    /// The operations that may have taken effect on a key, in invocation order. Calls that end after `last_end` count
+    /// as open.
+    fn operations(&self, key: &str, last_end: usize) -> Vec<Operation> {
         let mut operations: Vec<Operation> = Vec::new();
-        let returned = |at: usize| self.result_frame(at).unwrap_or(usize::MAX);
         for (at, ((_, request), call)) in self.asked.iter().zip(&self.calls).enumerate() {
-            let is_void = ["refused", "unheard"].contains(&call.standing) && !self.is_failed_comparison(at);
+            let has_ended = self.ends[at] <= last_end;
+            let is_void =
+                has_ended && ["refused", "unheard"].contains(&call.standing) && !self.is_failed_comparison(at);
             if is_void || self.key_of(at).as_deref() != Some(key) {
                 continue;
             }
             let is_repeated = |one: &Operation| P::takes_effect_once(request) && self.asked[one.call].1 == *request;
-            match operations.iter().position(is_repeated) {
-                Some(index) if returned(at) < returned(operations[index].call) => operations[index].call = at,
+            let result_frame = self.result_frame(at).filter(|_| has_ended);
+            match operations.iter_mut().find(|one| is_repeated(one)) {
+                Some(first) if result_frame.unwrap_or(usize::MAX) < first.result_frame.unwrap_or(usize::MAX) => {
+                    first.call = at;
+                    first.result_frame = result_frame;
+                }
                 Some(_) => {}
-                None => operations.push(Operation { call: at, asked_frame: call.asked_frame }),
+                None => operations.push(Operation { call: at, asked_frame: call.asked_frame, result_frame }),
             }
         }
         operations
     }
 
-    /// The longest linearization of `operations`.
-    fn longest(&self, operations: &[Operation]) -> Linearization {
-        let held_after: HeldAfter<'_> = &|at, held, answer| match &self.declared[at] {
-            Some(operation) => operation.held_after(held, answer),
-            None => P::held_after(&self.asked[at].1, held, answer),
+    /// The longest linearization of `operations`. Adds the steps of the model to `steps`.
+    fn longest(&self, operations: &[Operation], steps: &Cell<usize>) -> Linearization {
+        let held_after: HeldAfter<'_> = &|at, held, answer| {
+            steps.set(steps.get().saturating_add(1));
+            match &self.declared[at] {
+                Some(operation) => operation.held_after(held, answer),
+                None => P::held_after(&self.asked[at].1, held, answer),
+            }
         };
         let recorded = |operation: &Operation| {
             let (call, (_, request)) = (&self.calls[operation.call], &self.asked[operation.call]);
             let is_read = P::is_read(request)
                 || self.declared[operation.call].as_ref().is_some_and(|it| it.is_read())
-                || self.result_frame(operation.call).is_some() && call.standing == "refused";
+                || operation.result_frame.is_some() && call.standing == "refused";
             let request = self.asked.iter().position(|(_, other)| other == request).unwrap_or(operation.call);
             // Within a frame, the request comes before the answers.
             history::Operation::<Store<'_>> {
                 asked: Invocation { request, is_read, held_after },
                 called: 2 * operation.asked_frame,
-                returned: self.result_frame(operation.call).map(|frame| (&*call.answer, 2 * frame + 1)),
+                returned: operation.result_frame.map(|frame| (&*call.answer, 2 * frame + 1)),
             }
         };
         let history: Vec<_> = operations.iter().map(recorded).collect();
