@@ -1,5 +1,5 @@
-//! Configuration warnings: timeouts of a socket that are shorter than its link's round trip, and a pool too small
-//! for the cluster.
+//! Configuration warnings: timeouts of a socket that are shorter than its link's round trip, a pool too small for
+//! the cluster, and a missing field.
 
 use crate::limits::WhenFull;
 use crate::node::write_duration_ms;
@@ -13,11 +13,23 @@ pub fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips, has_requests
     let [idle_ms, request_ms] = [params.idle_ms, params.request_ms].map(u64::from);
     let [hello, idle, request] = [hello_ms, idle_ms, request_ms].map(write_duration_ms);
     let (answer_ms, answer) = (trips.slowest().answer_ms, trips.slowest().describe());
-    let (peers, inbound) = (trips.nodes() - 1, params.limits.max_inbound);
-    let refuses_peers = params.limits.when_full == WhenFull::Reject && peers > 0 && rules.is_full(peers - 1, inbound);
+    let limits = &params.limits;
+    let peers = trips.nodes() - 1;
+    let small_pool = |kind: &str, limit: u32| {
+        // Eviction makes room for one request, but a consensus protocol talks to all its peers at once.
+        let makes_room = has_requests && limits.when_full == WhenFull::Evict;
+        (!makes_room && peers > 0 && rules.is_full(peers - 1, limit)).then(|| {
+            format!("A node may stay unreachable: it has {peers} peers, and limits its {kind} sockets to {limit}.")
+        })
+    };
+    let silence_ms = u64::from(limits.silence_ms);
     let all = [
-        refuses_peers.then(|| {
-            format!("A node may stay unreachable: it has {peers} peers, and limits its inbound sockets to {inbound}.")
+        limits.missing().map(|field| format!("No socket can open: the configuration lacks {}.", field.word())),
+        small_pool("inbound", limits.max_inbound),
+        small_pool("outbound", limits.max_outbound),
+        (rules.probes_silence() && silence_ms < answer_ms).then(|| {
+            let silence = write_duration_ms(silence_ms);
+            format!("Sockets to live peers may close: the keepalive timeout “silence” is {silence}, and {answer}.")
         }),
         (hello_ms < answer_ms)
             .then(|| format!("No socket can open: a node waits {hello} at most for a hello, and {answer}.")),

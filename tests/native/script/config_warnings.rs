@@ -114,3 +114,22 @@ fn it_chain_warns_of_too_few_nodes() {
     assert!(warnings("protocol itchain\nnodes a b c\nat 5s spawn d through a").is_empty());
     assert!(warnings("protocol itchain\nnodes a\nparams engine=solo").is_empty());
 }
+
+#[test]
+fn socket_settings_that_stop_a_cluster_get_a_warning() {
+    let of = |params| {
+        warnings(&format!("protocol itchain\ntransport sockets\nnodes a b c d\nnetwork latency=200ms\nparams {params}"))
+    };
+    for (params, cause) in [
+        ("silence=100ms", "keepalive timeout"),
+        ("max_outbound=1", "outbound sockets to 1"),
+        ("max_outbound=1 when_full=evict", "outbound sockets to 1"),
+        ("max_inbound=1 when_full=evict", "inbound sockets to 1"),
+        ("missing=peers", "lacks peers"),
+    ] {
+        assert!(matches!(&of(params)[..], [only] if only.contains(cause)), "{params}: {:?}", of(params));
+    }
+    for params in ["silence=400ms", "silence=100ms\nrules -probe_silence", "max_outbound=3"] {
+        assert!(of(params).is_empty(), "{params}");
+    }
+}
