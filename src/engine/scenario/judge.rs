@@ -329,7 +329,7 @@ fn property<P: Presentation>(place: usize, here: &Cursor<P>) -> (Option<bool>, S
             (Some(false), P::explain(why, subject, here.world().roster()))
         }
         Some(Finding::Unchecked { why }) => (None, P::explain(why, NodeId(0), here.world().roster())),
-        Some(Finding::Holds) => (Some(true), format!("It holds: {title}.")),
+        Some(Finding::Holds) => (Some(true), format!("“{title}” holds.")),
         None => (Some(false), "There is no such property.".to_owned()),
     }
 }

@@ -274,4 +274,8 @@ pub enum Note {
         node: NodeId,
         request: Request,
     },
+    TooManyKeys {
+        key: Arc<str>,
+        limit: usize,
+    },
 }

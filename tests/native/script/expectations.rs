@@ -348,13 +348,13 @@ fn an_outcome_reports_the_observed_value() {
     check(
         "at 2.6s property one_host",
         expect![[r#"
-            holds: It holds: One host.
+            holds: “One host” holds.
         "#]],
     );
     check(
         "property one_host",
         expect![[r#"
-            holds: It holds: One host.
+            holds: “One host” holds.
         "#]],
     );
 }
@@ -405,11 +405,11 @@ fn a_duplicated_message_counts_as_sent_once() {
 
 #[test]
 fn an_unchecked_property_meets_no_expectation() {
-    // More keys than the linearizability checker tracks.
-    let writes: String = (0..300).map(|key| format!("at {}ms write k{key}=1 to a\n", 1_000 + key)).collect();
+    // More clients than the linearizability checker tracks.
+    let writes: String = (0..300).map(|n| format!("at {}ms write x=1 as c{n}#1 to a\n", 1_000 + n)).collect();
     let script = format!(
-        "protocol raft\nnodes a\n{writes}run 3s\nexpect property linearizability\nexpect not property linearizability\n\
-        expect at 1s property linearizability\n"
+        "protocol raft\nnodes a\nrules -client_sessions\nat 1ms force no_leader at a\n{writes}run 3s\n\
+        expect property linearizability\nexpect not property linearizability\nexpect at 1s property linearizability\n"
     );
     assert_eq!(standings(&script), ["broken", "broken", "holds"]);
 }

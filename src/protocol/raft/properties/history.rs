@@ -19,8 +19,8 @@ use crate::node::{Answer, AnswerKind, NodeId};
 use crate::storage::entry::{ClientSession, Command};
 
 const LIMITS: Limits = Limits::ONLINE;
-/// Maximum number of keys that are checked, and of client sessions that are tracked.
-const KEYS_MAX: usize = 256;
+/// Maximum number of keys with a value or an unresolved request, and of client sessions that are tracked.
+pub const KEYS_MAX: usize = 256;
 /// Maximum number of pending requests for one key.
 const OPEN_MAX: usize = 256;
 /// Maximum number of pending reads of one key. Beyond that the oldest is dropped, and its node's answers to reads are
@@ -34,8 +34,10 @@ type Value = Option<Arc<str>>;
 pub enum Linearizability {
     #[default]
     Holds,
-    /// The history of this key exceeded the checker's limits.
+    /// The history of this key exceeded the checker's limits. The other keys are still checked.
     Unchecked(Arc<str>),
+    /// The same, because a request for this key exceeded [`KEYS_MAX`].
+    Untracked(Arc<str>),
     /// No linearization explains this answer. Without a `result`, a request was refused although it took effect.
     Broken { node: NodeId, request: Request, result: Option<String> },
 }
@@ -93,9 +95,11 @@ struct Register {
     checker: Checker<Operation, Caller>,
     /// How many dropped reads each node may still answer.
     dropped_reads: SortedMap<NodeId, u32>,
+    /// Whether it has exceeded a limit, and takes no more requests or answers.
+    is_unchecked: bool,
 }
 
-/// A client's last command that has a result.
+/// A client's last command that has a result, or whose key is not checked.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct Client {
     serial: u64,
@@ -109,6 +113,8 @@ pub struct History {
     registers: SortedMap<Arc<str>, Register>,
     clients: SortedMap<Arc<str>, Client>,
     count: u64,
+    /// Whether a key has been turned away. From then on, a key without a register may have any value.
+    is_full: bool,
     verdict: Linearizability,
 }
 
@@ -121,7 +127,19 @@ impl History {
     /// Records the invocation of a request at `node`.
     pub fn ask(&mut self, node: NodeId, request: &Request) {
         let Some((key, operation, session)) = parts(request) else { return };
-        if self.verdict != Linearizability::Holds {
+        if self.is_broken() {
+            return;
+        }
+        let is_untracked_client =
+            |session: &ClientSession| self.clients.len() >= KEYS_MAX && !self.clients.contains_key(&*session.client);
+        if session.is_some_and(is_untracked_client) {
+            self.admit(&key);
+            return self.give_up(key, Linearizability::Untracked);
+        }
+        if !self.admit(&key) {
+            if let Some(session) = session {
+                self.remember(session, key, operation);
+            }
             return;
         }
         if let Some(session) = session
@@ -129,26 +147,60 @@ impl History {
         {
             return;
         }
-        let is_full = |len: usize, is_new: bool, max: usize| is_new && len >= max;
-        let is_new_client = session.is_some_and(|session| !self.clients.contains_key(&*session.client));
-        if is_full(self.registers.len(), !self.registers.contains_key(&*key), KEYS_MAX)
-            || is_full(self.clients.len(), is_new_client, KEYS_MAX)
-        {
-            self.verdict = Linearizability::Unchecked(key);
-            return;
-        }
         self.count += 1;
         let caller = Caller { session: session.cloned(), asked: vec![node], is_uncertain: false };
         let register = self.registers.get_or_insert_with(Arc::clone(&key), Register::default);
         if !register.invoke(self.count, operation, caller) {
-            self.verdict = Linearizability::Unchecked(key);
+            self.give_up(key, Linearizability::Unchecked);
+        }
+    }
+
+    fn is_broken(&self) -> bool {
+        matches!(self.verdict, Linearizability::Broken { .. })
+    }
+
+    /// Gives a key a register if there is room. Returns whether the key is checked.
+    fn admit(&mut self, key: &Arc<str>) -> bool {
+        if let Some(register) = self.registers.get(&**key) {
+            return !register.is_unchecked;
+        }
+        if !self.is_full && self.registers.len() >= KEYS_MAX {
+            // A key that was only read, or whose writes were refused, has nothing to remember.
+            let blank = Register::default();
+            self.registers.retain(|_, register| *register != blank);
+            self.is_full = self.registers.len() >= KEYS_MAX;
+        }
+        if self.is_full {
+            self.give_up(Arc::clone(key), Linearizability::Untracked);
+        } else {
+            self.registers.insert(Arc::clone(key), Register::default());
+        }
+        !self.is_full
+    }
+
+    /// Stops checking one key. The verdict names the first such key.
+    fn give_up(&mut self, key: Arc<str>, verdict: fn(Arc<str>) -> Linearizability) {
+        if let Some(register) = self.registers.get_mut(&*key) {
+            register.is_unchecked = true;
+        }
+        if self.verdict == Linearizability::Holds {
+            self.verdict = verdict(key);
+        }
+    }
+
+    /// Records that a client has used this serial number.
+    fn remember(&mut self, session: &ClientSession, key: Arc<str>, operation: Operation) {
+        if self.clients.get(&*session.client).is_none_or(|last| last.serial <= session.serial) {
+            self.clients.insert(Arc::clone(&session.client), Client { serial: session.serial, key, operation });
         }
     }
 
     /// Records the response to a request.
     pub fn answer(&mut self, node: NodeId, request: &Request, answer: &Answer) {
         let Some((key, operation, session)) = parts(request) else { return };
-        let Some(register) = self.registers.get_mut(&*key).filter(|_| self.verdict == Linearizability::Holds) else {
+        let is_broken = self.is_broken();
+        let Some(register) = self.registers.get_mut(&*key).filter(|register| !is_broken && !register.is_unchecked)
+        else {
             return;
         };
         // If a node was asked the same thing twice, its answer may belong to either request.
@@ -184,14 +236,15 @@ impl History {
             register.abandon_if_all_uncertain(&matching);
         }
         if register.checker.witness().is_none() {
-            self.verdict = if register.checker.is_exhaustive() {
+            if register.checker.is_exhaustive() {
                 let result = has_result.then(|| answer.text().to_owned());
-                Linearizability::Broken { node, request: request.clone(), result }
+                self.verdict = Linearizability::Broken { node, request: request.clone(), result };
             } else {
-                Linearizability::Unchecked(key)
-            };
-        } else if let Some(session) = session.filter(|_| has_result) {
-            self.clients.insert(Arc::clone(&session.client), Client { serial: session.serial, key, operation });
+                self.give_up(Arc::clone(&key), Linearizability::Unchecked);
+            }
+        }
+        if let Some(session) = session.filter(|_| has_result) {
+            self.remember(session, key, operation);
             self.expire_earlier(session);
         }
     }

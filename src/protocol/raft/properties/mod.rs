@@ -395,6 +395,9 @@ fn linearizability(cluster: &ClusterView<'_, Raft>) -> Finding<Raft> {
     match cluster.seen.history.verdict() {
         Linearizability::Holds => Finding::Holds,
         Linearizability::Unchecked(key) => Finding::Unchecked { why: Note::TooManyOrders { key: key.clone() } },
+        Linearizability::Untracked(key) => {
+            Finding::Unchecked { why: Note::TooManyKeys { key: key.clone(), limit: history::KEYS_MAX } }
+        }
         Linearizability::Broken { node, request, result } => Finding::Broken {
             why: match result {
                 Some(result) => Note::Unexplained { node: *node, request: request.clone(), result: result.clone() },

@@ -53,7 +53,7 @@ fn is_linearizable(lines: &[&str]) -> bool {
     match history_of(lines).verdict {
         Linearizability::Holds => true,
         Linearizability::Broken { .. } => false,
-        Linearizability::Unchecked(key) => panic!("{key} was not checked"),
+        Linearizability::Unchecked(key) | Linearizability::Untracked(key) => panic!("{key} was not checked"),
     }
 }
 
@@ -213,7 +213,7 @@ fn a_history_beyond_the_limits_holds_or_is_reported_unchecked() {
 fn verdict_after(lines: &[&str], answer: &str) -> &'static str {
     match history_of(&[lines, &[answer]].concat()).verdict {
         Linearizability::Holds => "holds",
-        Linearizability::Unchecked(_) => "unchecked",
+        Linearizability::Unchecked(_) | Linearizability::Untracked(_) => "unchecked",
         Linearizability::Broken { .. } => "broken",
     }
 }
