@@ -7,8 +7,9 @@ use crate::node::{Answer, ClusterView, Finding, NodeId, Observation, Property, R
 
 use super::ItChain;
 use super::agreement::consensus::{REPRESENTATIVES_MIN, representatives};
+use super::ledger::block::Block;
 use super::ledger::chain::Chain;
-use super::ledger::transaction::TransactionId;
+use super::ledger::transaction::{Transaction, TransactionId};
 use super::message::Request;
 use super::note::Note;
 use super::params::{Engine, Params};
@@ -70,17 +71,42 @@ pub static PROPERTIES: &[Property<ItChain>] = &[
     },
 ];
 
+/// A transaction whose id was returned to a client. The id alone does not identify it, because a node that has lost its
+/// disk assigns ids again.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+struct Acknowledged {
+    transaction: Transaction,
+    /// An earlier request got the same id for the same call. A stored copy counts for that one only.
+    is_duplicate: bool,
+}
+
+impl Acknowledged {
+    fn is_in_block(&self, block: &Block) -> bool {
+        !self.is_duplicate && block.transactions.contains(&self.transaction)
+    }
+
+    fn is_in_chain(&self, chain: &Chain) -> bool {
+        chain.find(self.transaction.id).is_some_and(|block| self.is_in_block(block))
+    }
+
+    fn is_in_pool(&self, state: &State) -> bool {
+        state.txpool.pool.get(&self.transaction.id).is_some_and(|pooled| pooled.transaction == self.transaction)
+    }
+}
+
 /// The history that the properties need.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Observer {
     /// The longest chain observed so far. `holder` is the node that had it first.
     longest: Chain,
     holder: Option<NodeId>,
-    /// Transactions acknowledged to clients but not stored yet.
-    open: SortedSet<TransactionId>,
+    /// Transactions acknowledged to clients but not stored yet, in the order of their ids.
+    open: Vec<Acknowledged>,
+    /// The highest serial that each node has acknowledged.
+    serials: SortedMap<NodeId, u64>,
     /// The pools of crashed nodes at the time of their crash.
-    resting: SortedMap<NodeId, SortedSet<TransactionId>>,
-    pools: SortedMap<NodeId, SortedSet<TransactionId>>,
+    resting: SortedMap<NodeId, Vec<Transaction>>,
+    pools: SortedMap<NodeId, Vec<Transaction>>,
     /// The peers that each node has ever had or wanted. One that has crashed or been dropped leaves the peer table, but
     /// its blocks still count.
     met: SortedSet<(NodeId, NodeId)>,
@@ -97,12 +123,24 @@ impl Observer {
                 }
             }
             // The reply waits for the disk, so a transaction lost in an earlier crash was never acknowledged.
-            Observation::Answered { node, request: Request::Invoke(_), answer: Answer::Done(id) } => {
-                let serial = id.rsplit('#').next().and_then(|serial| serial.parse().ok());
-                let id = serial.map(|serial| TransactionId { publisher: node, serial });
-                self.open.extend(id.filter(|id| self.open.len() < OPEN_MAX && !self.longest.has(*id)));
+            Observation::Answered { node, request: Request::Invoke(call), answer: Answer::Done(id) } => {
+                if let Some(serial) = id.rsplit('#').next().and_then(|serial| serial.parse().ok()) {
+                    self.acknowledge(Transaction { id: TransactionId { publisher: node, serial }, call: call.clone() });
+                }
             }
             Observation::Asked { .. } | Observation::Answered { .. } => {}
+        }
+    }
+
+    fn acknowledge(&mut self, transaction: Transaction) {
+        let id = transaction.id;
+        let highest = self.serials.get_or_insert_with(id.publisher, || 0);
+        let is_reused = id.serial <= *highest;
+        *highest = id.serial.max(*highest);
+        let mut new = Acknowledged { transaction, is_duplicate: false };
+        new.is_duplicate = is_reused && (self.open.contains(&new) || new.is_in_chain(&self.longest));
+        if self.open.len() < OPEN_MAX && !new.is_in_chain(&self.longest) {
+            self.open.insert(self.open.partition_point(|open| open.transaction.id <= id), new);
         }
     }
 
@@ -118,14 +156,13 @@ impl Observer {
         let own = &state.blockchain.chain;
         let follows = self.longest.is_empty() || agree(&self.longest, own) == Some(true);
         if follows && own.len() > self.longest.len() {
-            for height in self.longest.len()..own.len() {
-                let stored = own.get(height).into_iter().flat_map(|block| block.transactions.iter());
-                stored.for_each(|transaction| _ = self.open.remove(&transaction.id));
+            for block in (self.longest.len()..own.len()).filter_map(|height| own.get(height)) {
+                self.open.retain(|open| !open.is_in_block(block));
             }
             self.longest = own.clone();
             self.holder = Some(node);
         }
-        let pool: SortedSet<TransactionId> = state.txpool.pool.keys().copied().collect();
+        let pool: Vec<Transaction> = state.txpool.pool.values().map(|pooled| pooled.transaction.clone()).collect();
         if pool.is_empty() {
             self.pools.remove(&node);
         } else {
@@ -158,8 +195,6 @@ fn one_leader(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
             state.term() == rival.term()
                 && state.gateway.links.contains_key(other)
                 && rival.gateway.links.contains_key(one)
-                && (cluster.reaches)(*one, *other)
-                && (cluster.reaches)(*other, *one)
         };
         if let Some((other, _)) = leaders[place + 1..].iter().find(is_rival) {
             let why = Note::TwoLeaders { one: *one, other: *other, term: state.term() };
@@ -238,7 +273,7 @@ fn available(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
 /// Violated while an acknowledged transaction is waiting in a pool.
 fn progress(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
     let seen = cluster.seen;
-    let waits = |(_, state): &&(NodeId, &State)| state.txpool.pool.keys().any(|id| seen.open.contains(id));
+    let waits = |(_, state): &&(NodeId, &State)| seen.open.iter().any(|open| open.is_in_pool(state));
     let Some((node, _)) = cluster.running.iter().find(waits) else { return Finding::Holds };
     let why = Note::NothingStored { height: seen.longest.height() };
     Finding::Broken { why, cells: vec![(*node, "pool")] }
@@ -286,18 +321,18 @@ fn sound_chains(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
 
 fn nothing_lost(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
     let seen = cluster.seen;
-    let has = |state: &State, id: TransactionId| {
-        let is_in =
-            |block: &super::ledger::block::Block| block.transactions.iter().any(|transaction| transaction.id == id);
-        state.txpool.pool.contains_key(&id)
-            || state.blockchain.chain.has(id)
-            || state.consensus.round.as_ref().is_some_and(|round| is_in(&round.block))
-            || state.blockchain.staged.values().any(|block| is_in(block))
-    };
-    for id in seen.open.iter() {
-        let is_kept = cluster.rules.keeps_pool() && seen.resting.values().any(|pool| pool.contains(id));
-        if !is_kept && !cluster.running.iter().any(|(_, state)| has(state, *id)) {
-            return Finding::Broken { why: Note::TransactionIsLost(*id), cells: vec![(id.publisher, "pool")] };
+    for open in &seen.open {
+        let has = |state: &State| {
+            open.is_in_pool(state)
+                || open.is_in_chain(&state.blockchain.chain)
+                || state.consensus.round.as_ref().is_some_and(|round| open.is_in_block(&round.block))
+                || state.blockchain.staged.values().any(|block| open.is_in_block(block))
+        };
+        let is_kept =
+            || cluster.rules.keeps_pool() && seen.resting.values().any(|pool| pool.contains(&open.transaction));
+        if !cluster.running.iter().any(|(_, state)| has(state)) && !is_kept() {
+            let id = open.transaction.id;
+            return Finding::Broken { why: Note::TransactionIsLost(id), cells: vec![(id.publisher, "pool")] };
         }
     }
     Finding::Holds
