@@ -110,6 +110,10 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     fn properties(rules: &Self::Rules) -> impl Iterator<Item = PropertyInfo>;
     /// How long the property with this index may fail, in milliseconds; 0 for an invariant.
     fn timeout_ms(params: &Self::Params, property: usize) -> u64;
+    #[doc(hidden)]
+    fn size_allowance_ms(_rules: &Self::Rules, _params: &Self::Params, _property: usize, _nodes: usize) -> u64 {
+        0
+    }
     /// Checks the properties whose indices `is_asked` accepts. Returns a finding for every property, `Holds` for those
     /// that were not asked, and the cluster's groups if they were computed. `cluster.since` is ignored.
     fn check<'a>(
@@ -211,6 +215,9 @@ impl<P: Protocol> Model for P {
     }
     fn properties(_: &P::Rules) -> impl Iterator<Item = PropertyInfo> {
         P::properties().iter().map(PropertyInfo::from)
+    }
+    fn size_allowance_ms(rules: &P::Rules, params: &P::Params, property: usize, nodes: usize) -> u64 {
+        P::size_allowance_ms(rules, params, property, nodes)
     }
     fn timeout_ms(params: &P::Params, property: usize) -> u64 {
         match P::properties()[property].demand {

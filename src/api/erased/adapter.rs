@@ -124,6 +124,11 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     fn observed_fingerprint(&self, state: &Memory) -> Option<u64> {
         P::observed_fingerprint(state.get::<P, _>())
     }
+    fn size_allowance_ms(&self, switches: &Rules, params: &Value, property: usize, nodes: usize) -> u64 {
+        let params = params.get::<P, _>();
+        let slot = P::gaps(params).map_or(property, |gaps| gaps.properties.slot(property));
+        P::size_allowance_ms(rules::<P>(switches), params, slot, nodes)
+    }
     fn timeout_ms(&self, params: &Value, property: usize) -> u64 {
         let params = params.get::<P, _>();
         <P as Model>::timeout_ms(params, P::gaps(params).map_or(property, |gaps| gaps.properties.slot(property)))

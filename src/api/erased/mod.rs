@@ -66,6 +66,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn forget(&self, seen: &mut Memory, is_asked: &dyn Fn(&str) -> bool);
     fn outline<'s>(&self, state: &'s Memory) -> Vec<(u64, &'s str)>;
     fn observed_fingerprint(&self, state: &Memory) -> Option<u64>;
+    fn size_allowance_ms(&self, rules: &Rules, params: &Value, property: usize, nodes: usize) -> u64;
     fn timeout_ms(&self, params: &Value, property: usize) -> u64;
     fn check(
         &self,
@@ -193,6 +194,9 @@ impl Model for Erased {
     }
     fn properties(rules: &Rules) -> impl Iterator<Item = PropertyInfo> {
         rules.info.properties.iter().copied()
+    }
+    fn size_allowance_ms(rules: &Rules, params: &Value, property: usize, nodes: usize) -> u64 {
+        params.protocol().size_allowance_ms(rules, params, property, nodes)
     }
     fn timeout_ms(params: &Value, property: usize) -> u64 {
         params.protocol().timeout_ms(params, property)

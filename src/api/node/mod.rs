@@ -218,6 +218,12 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
         Vec::new()
     }
 
+    /// What a cluster of this size adds to the timeout of the property with this index, in milliseconds.
+    #[doc(hidden)]
+    fn size_allowance_ms(_rules: &Self::Rules, _params: &Self::Params, _property: usize, _nodes: usize) -> u64 {
+        0
+    }
+
     /// The protocol's safety and liveness properties.
     fn properties() -> &'static [Property<Self>] {
         &[]

@@ -15,4 +15,7 @@ pub enum Domain {
     Nodes,
     /// Values of the form `NODE:VALUE`. If the list is not empty, `VALUE` up to its first colon is in it.
     PerNode(&'static [&'static str]),
+    /// Values of the form `KEY=VALUE`.
+    #[doc(hidden)]
+    Pairs,
 }

@@ -5,55 +5,91 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
-use super::adapter::socketed::{Note, Observer, ParamsOf, Request, Socketed};
+use super::adapter::socketed::{Note, Observer, ParamsOf, Request, RulesOf, Socketed};
 use super::adapter::static_cache::cached;
+use super::bounded::push_bounded;
 use super::broadcast::BROADCASTS_MAX;
 use super::net::note::{BroadcastNote, NetNote};
 use super::net::{Net, SHOWN_CHARS_MAX, answer_to};
 use super::request::Order;
 use super::wire::domain_message::BroadcastId;
-use crate::collections::SortedSet;
+use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Answer, ClusterView, Finding, NodeId, Observation, Property, Protocol, Requirement};
 
 /// The deadline for a broadcast to reach all nodes, in timeouts. It allows for the tree, a missed acknowledgement and
 /// the clean-up, several times each.
 const COVERAGE_ROUNDS: u64 = 8;
 
+/// A broadcast, and who has yet to deliver it. That a node knows the id proves nothing, because a source that has lost
+/// its disk assigns ids again.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+struct Audience {
+    id: BroadcastId,
+    text: String,
+    /// Only nodes that were known to the source, and have been running since the broadcast began.
+    waiting: SortedSet<NodeId>,
+}
+
+/// A running node's broadcasts when it was last observed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+struct Counts {
+    begun: u32,
+    /// How often it has delivered each one that it retains.
+    deliveries: Vec<(BroadcastId, u32)>,
+}
+
 /// The history that the sockets' properties need.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Observed {
     /// The running nodes.
-    running: SortedSet<NodeId>,
+    running: SortedMap<NodeId, Counts>,
     /// The nodes in the configured cluster.
     configured: SortedSet<NodeId>,
-    /// For each recent broadcast, the nodes that were known to its source and have been running since it began.
-    audience: VecDeque<(BroadcastId, SortedSet<NodeId>)>,
+    /// The recent broadcasts.
+    audiences: VecDeque<Audience>,
     /// The requester and the responder of a request that received another request's response.
     mixed_up: Option<(NodeId, NodeId)>,
 }
 
 impl Observed {
     fn look(&mut self, node: NodeId, net: &Net) {
-        self.running.insert(node);
         if net.is_configured() {
             self.configured.insert(node);
         }
-        // The source is the first node to know a broadcast.
-        let begun = net.broadcasts().last().map(|record| record.id).filter(|id| id.source == node);
-        if let Some(id) = begun.filter(|id| !self.audience.iter().any(|(known, _)| known == id)) {
-            if self.audience.len() >= BROADCASTS_MAX {
-                self.audience.pop_front();
+        let deliveries = || net.broadcasts().iter().map(|record| (record.id, record.handed));
+        let begun = net.broadcasts_begun();
+        let counts = self.running.get_or_insert_with(node, Counts::default);
+        if counts.begun == begun && deliveries().eq(counts.deliveries.iter().copied()) {
+            return;
+        }
+        let before = std::mem::replace(counts, Counts { begun, deliveries: deliveries().collect() });
+        for audience in self.audiences.iter_mut().filter(|audience| audience.waiting.contains(&node)) {
+            let Some(record) = net.broadcasts().iter().rfind(|record| record.id == audience.id) else { continue };
+            // A record keeps the text of its first copy.
+            let is_delivered = match before.deliveries.iter().rfind(|(id, _)| *id == record.id) {
+                Some((_, count)) => record.handed > *count,
+                None => record.handed > 0 && record.text == audience.text,
+            };
+            if is_delivered {
+                audience.waiting.remove(&node);
             }
+        }
+        if begun != before.begun
+            && let Some(record) = net.broadcasts().iter().rfind(|record| record.id.source == node)
+        {
+            self.audiences.retain(|audience| audience.id != record.id);
             let peers: SortedSet<NodeId> = net.open_peers().collect();
-            let mut audience = self.running.clone();
-            audience.retain(|other| self.configured.contains(other) || peers.contains(other) || *other == node);
-            self.audience.push_back((id, audience));
+            let is_known =
+                |other: &NodeId| *other != node && (self.configured.contains(other) || peers.contains(other));
+            let waiting = self.running.keys().copied().filter(is_known).collect();
+            let audience = Audience { id: record.id, text: record.text.clone(), waiting };
+            push_bounded(&mut self.audiences, audience, BROADCASTS_MAX);
         }
     }
 
     fn ended(&mut self, node: NodeId) {
         self.running.remove(&node);
-        self.audience.iter_mut().for_each(|(_, audience)| _ = audience.remove(&node));
+        self.audiences.iter_mut().for_each(|audience| _ = audience.waiting.remove(&node));
     }
 
     /// Checks that the response to a raw request is its echo, or `PONG` for a ping.
@@ -128,6 +164,19 @@ fn own<P: Protocol>() -> [Property<Socketed<P>>; 4] {
 
 fn coverage_ms<P: Protocol>(params: &ParamsOf<P>) -> u64 {
     COVERAGE_ROUNDS * u64::from(params.net.request_ms.max(params.net.limits.clean_up_ms))
+}
+
+/// Where the tree has failed, the clean-up carries a broadcast along the ring, and may wait for a timeout at each node.
+/// The deadline itself allows for as many nodes as it has rounds.
+pub fn size_allowance_ms<P: Protocol>(rules: &RulesOf<P>, params: &ParamsOf<P>, property: usize, nodes: usize) -> u64 {
+    let Some(index) = property.checked_sub(P::properties().len()) else {
+        return P::size_allowance_ms(&rules.inner, &params.inner, property, nodes);
+    };
+    if !rules.net.cleans_up() || !matches!(own::<P>()[index].demand, Requirement::Settles(_)) {
+        return 0;
+    }
+    let per_node_ms = u64::from(params.net.request_ms.max(params.net.handshake_ms) + params.net.limits.clean_up_ms);
+    (nodes as u64).saturating_sub(COVERAGE_ROUNDS) * per_node_ms
 }
 
 /// Lifts a property of the consensus layer to the combined protocol.
@@ -220,13 +269,12 @@ fn all_hear<P: Protocol>(cluster: &ClusterView<'_, Socketed<P>>) -> Finding<Sock
         cluster.state(node).is_some_and(|state| state.net.broadcasts().iter().any(|record| record.id == id))
     };
     let mut missed: Option<(BroadcastId, Vec<NodeId>)> = None;
-    for (id, audience) in &cluster.seen.net.audience {
+    for Audience { id, waiting, .. } in &cluster.seen.net.audiences {
         let reached = cluster.groups().iter().find(|group| group.contains(&id.source));
-        let reached = reached.into_iter().flatten().filter(|node| audience.contains(node));
-        // Ignore broadcasts that the source has already evicted.
         let unreached: Vec<NodeId> =
-            reached.copied().filter(|node| knows(id.source, *id) && !knows(*node, *id)).collect();
-        if !unreached.is_empty() {
+            reached.into_iter().flatten().copied().filter(|node| waiting.contains(node)).collect();
+        // Ignore broadcasts that the source has already evicted.
+        if !unreached.is_empty() && knows(id.source, *id) {
             missed = Some((*id, unreached));
         }
     }

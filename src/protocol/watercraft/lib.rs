@@ -146,6 +146,10 @@ impl Protocol for WaterCraft {
         }
     }
 
+    fn size_allowance_ms(_: &Self::Rules, params: &Params, property: usize, nodes: usize) -> u64 {
+        properties::size_allowance_ms(params, property, nodes)
+    }
+
     fn properties() -> &'static [Property<Self>] {
         properties::PROPERTIES
     }
@@ -203,6 +207,7 @@ impl Exhibit for WaterCraft {
     fn column_domain(id: &str) -> Domain {
         match id {
             "role" => Domain::Words(&["joining", "member", "host"]),
+            "register" => Domain::Pairs,
             "size" => Domain::Number,
             "host" | "knows" | "silent" | "closed" | "deaf" | "dials" | "addresses" => Domain::Nodes,
             _ => Domain::Any,

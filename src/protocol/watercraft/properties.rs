@@ -15,7 +15,7 @@ use super::state::{Role, State};
 use super::users::held::Held;
 
 /// The number of STEPs to converge after one fault. Measured: losing the host takes up to 5, and healing a partition up
-/// to 7, because redialling runs every 5. Several hosts leaving in a row can exceed this bound.
+/// to 7, because redialling runs every 5. For several hosts in a row, see [`size_allowance_ms`].
 const SETTLE_STEPS: u64 = 8;
 /// The extra STEPs after a long outage: addresses have been backed off, and the longest redial interval may have just
 /// begun when the network recovers.
@@ -136,6 +136,17 @@ impl Met {
 
 pub fn settle_ms(params: &Params) -> u64 {
     (SETTLE_STEPS + BACKOFF_STEPS_MAX) * u64::from(params.step_ms)
+}
+
+/// A member that is cut off tries the nodes that outrank it one by one, and leaves each at the first tick after its ping
+/// timeout. Redialling goes on meanwhile, so only the time beyond the longest backoff is added.
+pub fn size_allowance_ms(params: &Params, property: usize, nodes: usize) -> u64 {
+    if !matches!(PROPERTIES[property].demand, Requirement::Settles(_)) {
+        return 0;
+    }
+    let steps_per_host = u64::from(params.patience_tenths) / 10 + 1;
+    let steps = steps_per_host * nodes.saturating_sub(1) as u64;
+    steps.saturating_sub(BACKOFF_STEPS_MAX) * u64::from(params.step_ms)
 }
 
 /// Groups the nodes that can reach each other and have met. Paused nodes are excluded.

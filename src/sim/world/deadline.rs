@@ -1,5 +1,5 @@
-//! The deadlines of properties. A protocol states them for a fast network, from its parameters. A slow network or disk
-//! delays every protocol in the same way, so the simulator adds the time for that.
+//! The deadlines of properties. A protocol states them for a fast network, from its parameters and the size of the
+//! cluster. A slow network or disk delays every protocol in the same way, so the simulator adds the time for that.
 
 use super::World;
 use crate::info::PropertyKind;
@@ -22,7 +22,16 @@ impl<P: Model> World<P> {
     /// The protocol's own part of a deadline. A node with overridden parameters can delay the whole cluster, so this is
     /// the longest of any node.
     pub(crate) fn declared_timeout_ms(&self, property: usize) -> u64 {
-        self.all_params().map(|params| P::timeout_ms(&params, property)).max().unwrap_or(0)
+        let nodes = self.roster().len();
+        let timeout_ms = |params| {
+            P::timeout_ms(&params, property).saturating_add(P::size_allowance_ms(
+                self.rules(),
+                &params,
+                property,
+                nodes,
+            ))
+        };
+        self.all_params().map(timeout_ms).max().unwrap_or(0)
     }
 
     /// The time that the slowest link and the slowest disk add to the deadline of a liveness property.

@@ -411,6 +411,10 @@ impl<P: Protocol> Protocol for Socketed<P> {
         P::forget(&mut seen.inner, is_asked);
     }
 
+    fn size_allowance_ms(rules: &RulesOf<P>, params: &ParamsOf<P>, property: usize, nodes: usize) -> u64 {
+        crate::properties::size_allowance_ms::<P>(rules, params, property, nodes)
+    }
+
     fn properties() -> &'static [Property<Self>] {
         crate::properties::properties::<P>()
     }

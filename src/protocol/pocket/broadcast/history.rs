@@ -67,6 +67,11 @@ impl Broadcasts {
         BroadcastId { source, start: self.start, number: self.begun }
     }
 
+    /// How many broadcasts this node has initiated since its start.
+    pub(super) fn begun(&self) -> u32 {
+        self.begun
+    }
+
     pub(super) fn find(&mut self, id: BroadcastId) -> Option<&mut Broadcast> {
         self.kept.iter_mut().rfind(|record| record.id == id)
     }

@@ -25,6 +25,11 @@ impl Net {
         self.broadcasts.kept()
     }
 
+    /// How many broadcasts this node has initiated since its start.
+    pub(crate) fn broadcasts_begun(&self) -> u32 {
+        self.broadcasts.begun()
+    }
+
     /// Starts a broadcast.
     pub(super) fn start_broadcast(&mut self, env: &Env<'_>, text: String, acts: &mut Acts) -> BroadcastId {
         let id = self.broadcasts.next(env.me);

@@ -91,7 +91,8 @@ impl Net {
     pub fn digest(&self) -> u64 {
         let announced = self.sockets().filter(|pooled| pooled.socket.is_announced()).count();
         let newest = self.broadcasts().last().map(|record| record.id);
-        let record = (self.broadcasts().len(), newest);
+        let deliveries: u64 = self.broadcasts().iter().map(|record| u64::from(record.handed)).sum();
+        let record = (self.broadcasts().len(), newest, deliveries);
         fingerprint_of(&(self.opened_count, self.closed_count, announced, record, self.is_within_bounds()))
     }
 
