@@ -16,7 +16,7 @@ use consensus_lab_api::erased::Erased;
 use consensus_lab_api::view::Outcome;
 use consensus_lab_engine::lab::{Explanation, swarm};
 use consensus_lab_engine::scenario::{
-    Claim, Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play,
+    Claim, Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play, unmatched_values,
     without_impossible_actions,
 };
 
@@ -124,6 +124,11 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
     let mut others = cx.diagnose(text, run.transport);
     others
         .retain(|diagnostic| diagnostic.is_warning || outcome.as_ref().err().is_some_and(|first| first != diagnostic));
+    if let Ok(Played { scenario, seed, .. }) = &outcome {
+        let mut unmatched = unmatched_values(scenario, *seed);
+        unmatched.retain(|warning| others.iter().all(|other| other.line != warning.line));
+        others.append(&mut unmatched);
+    }
     others.extend(skipped.into_iter().map(|why| Diagnostic {
         message: format!("Skipped, because --rules makes it impossible: {}", why.message),
         is_warning: true,

@@ -53,3 +53,36 @@ fn a_network_that_is_too_slow_for_a_plugin_is_warned_of() {
         assert_eq!(holds(&script("default")), "", "{protocol}");
     }
 }
+
+#[test]
+fn a_value_unlike_any_that_the_run_shows_gets_a_warning() {
+    let raft = "protocol raft; nodes a b c; at 10s write x=1 to a; at 12s read x at a; run 20s";
+    let commit = "protocol 2pc; nodes a b c; at 3s commit at a; run 5s";
+    let register = "protocol watercraft; nodes a b; at 3s set k dark red at a; run 5s";
+    for (script, mistaken, meant) in [
+        (
+            raft,
+            &[
+                "log nobody has x",
+                "log a lacks x:1",
+                "log nobody has x = 1",
+                "store nobody is x==1",
+                "store nobody is {x=1}",
+                "not answer read x at a is x=1",
+                "not answer read x at a is 1 again",
+            ][..],
+            &["log a lacks x=2", "store nobody is x=1 y=2", "store a lacks y=off", "not answer read x at a is 2"][..],
+        ),
+        (
+            commit,
+            &["status nobody is comitted", "status nobody is committed yet", "status nobody is committed!"],
+            &["status nobody is aborted"],
+        ),
+        (register, &["register nobody has k"], &["at 2s register nobody is k=dark red"]),
+    ] {
+        let warnings = |claims: &[&str]| holds(&format!("{script}; expect {}", claims.join("; expect ")));
+        let found = warnings(mistaken);
+        assert_eq!(found.matches("warning").count(), mistaken.len(), "{found}");
+        assert!(!warnings(meant).contains("warning"), "{}", warnings(meant));
+    }
+}

@@ -9,20 +9,18 @@ use super::grammar::Draft;
 use super::lexer::{Line, QUOTES, Word};
 use super::plan::Scenario;
 use crate::info::ProtocolInfo;
-use crate::node::Roster;
+use crate::node::{Roster, read_duration_ms};
 use crate::view::Domain;
 
 /// Words that people write between names.
 const CONJUNCTIONS: [&str; 5] = ["and", "or", "plus", "then", "with"];
 /// Words with a meaning of their own in an expected answer. The first has it in a cell too.
-const KEYWORDS: [&str; 7] = ["nothing", "pending", "empty", "done", "refused", "failed", "unknown"];
+pub(super) const KEYWORDS: [&str; 7] = ["nothing", "pending", "empty", "done", "refused", "failed", "unknown"];
 
 pub(super) fn lint(draft: &Draft<'_>, scenario: &Scenario) -> Vec<Diagnostic> {
     let Some(info) = scenario.registry().info(scenario.module.key) else { return Vec::new() };
     let roster = scenario.cast(&Roster::default());
-    // Keys and values come from the script's requests, and names from its nodes.
-    let actions = scenario.timed.iter().chain(&scenario.framed).flat_map(|planned| parts(&planned.words));
-    let known: Vec<&str> = actions.chain(roster.ids().flat_map(|node| parts(roster.name(node)))).collect();
+    let known = script_words(scenario, &roster);
     let mut warnings = Vec::new();
     for line in draft.lines() {
         if line.words[0].text == "nodes" {
@@ -32,11 +30,64 @@ pub(super) fn lint(draft: &Draft<'_>, scenario: &Scenario) -> Vec<Diagnostic> {
             warnings.extend(
                 impossible_value(info, &roster, line, expected)
                     .or_else(|| misspelled_value(&known, line, expected))
-                    .or_else(|| prose_among_values(&known, line, expected)),
+                    .or_else(|| prose_among_values(&known, line, expected))
+                    .or_else(|| misplaced_time(&known, line, expected))
+                    .or_else(|| malformed_pair(info, scenario, line, expected)),
             );
         }
     }
     warnings.into_iter().map(|warning| Diagnostic { is_warning: true, ..warning }).collect()
+}
+
+/// The keys and values of a script's requests, and the names of its nodes.
+pub(super) fn script_words<'s>(scenario: &'s Scenario, roster: &'s Roster) -> Vec<&'s str> {
+    let actions = scenario.timed.iter().chain(&scenario.framed).flat_map(|planned| parts(&planned.words));
+    actions.chain(roster.ids().flat_map(|node| parts(roster.name(node)))).collect()
+}
+
+/// Whether a comparison is met when its values match nothing.
+pub(super) fn is_negative(expected: &Expectation, operator: Operator) -> bool {
+    let is_nobody = matches!(expected.claim, Claim::Cell { who: Who::Nobody(_), .. });
+    expected.is_negated ^ is_nobody ^ (operator == Operator::Lacks)
+}
+
+/// Finds a time after the values.
+fn misplaced_time(known: &[&str], line: &Line<'_>, expected: &Expectation) -> Option<Diagnostic> {
+    let (operator, [_, .., last]) = comparison(line, expected)? else { return None };
+    let is_time = last.text.ends_with(char::is_alphabetic) && read_duration_ms(last.text).is_some();
+    let message =
+        format!("{} is compared as a value. A time comes first: expect at {} …", quoted(last.text), last.text);
+    (is_time && is_negative(expected, operator) && !known.contains(&last.text))
+        .then(|| line.diagnose(Some(*last), message))
+}
+
+/// Finds anything but `KEY=VALUE` in a column of [`Domain::Pairs`].
+fn malformed_pair(
+    info: &ProtocolInfo,
+    scenario: &Scenario,
+    line: &Line<'_>,
+    expected: &Expectation,
+) -> Option<Diagnostic> {
+    let Claim::Cell { column, .. } = expected.claim else { return None };
+    let id = info.columns.get(column).map(|column| column.id).filter(|id| (info.column_domain)(id) == Domain::Pairs)?;
+    let is_requested = |text: &str| scenario.timed.iter().chain(&scenario.framed).any(|it| it.words.contains(text));
+    // A value may have several words, if a request has them in that order.
+    let mut value = String::new();
+    let word =
+        comparison(line, expected)?.1.iter().filter(|word| !word.text.chars().all(is_symbol)).find(
+            |word| match word.text.split_once('=') {
+                Some((key, first)) => {
+                    first.clone_into(&mut value);
+                    key.is_empty() || first.is_empty()
+                }
+                None if value.is_empty() => true,
+                None => {
+                    value.extend([" ", word.text]);
+                    !is_requested(&value)
+                }
+            },
+        )?;
+    Some(line.diagnose(Some(*word), format!("The column {id} never shows {}: expected KEY=VALUE.", quoted(word.text))))
 }
 
 /// `nodes a b and c` makes four nodes, and `nodes 3 servers` two.
@@ -123,8 +174,6 @@ fn prose_among_values(known: &[&str], line: &Line<'_>, expected: &Expectation) -
     const REMARK_STARTS: [&str; 6] = ["//", "/*", "--", ";", "—", "otherwise"];
     const CONNECTIVES: [&str; 6] = ["and", "or", "but", "because", "&&", "||"];
     let (operator, values) = comparison(line, expected)?;
-    let is_nobody = matches!(expected.claim, Claim::Cell { who: Who::Nobody(_), .. });
-    let is_negative = expected.is_negated ^ is_nobody ^ (operator == Operator::Lacks);
     // An answer may be a sentence of the protocol.
     let is_cell = matches!(expected.claim, Claim::Cell { .. });
     let is_prose = |word: &&Word<'_>| {
@@ -133,7 +182,7 @@ fn prose_among_values(known: &[&str], line: &Line<'_>, expected: &Expectation) -
         let is_joined = CONNECTIVES.contains(&text) || text.ends_with([',', ';', '.']);
         (is_remark || (is_cell && is_joined)) && !known.contains(&text)
     };
-    let word = values.iter().find(is_prose).filter(|_| is_negative || expected.is_to_break)?;
+    let word = values.iter().find(is_prose).filter(|_| is_negative(expected, operator) || expected.is_to_break)?;
     let advice = "A line has one condition, values take no quotes or commas, and a comment starts with “#”.";
     Some(line.diagnose(Some(*word), format!("{} is compared as a value. {advice}", quoted(word.text))))
 }

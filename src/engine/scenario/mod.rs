@@ -77,6 +77,7 @@ mod script_cursor;
 pub mod stepper;
 mod stored;
 mod switches;
+mod unmatched;
 mod violations;
 mod vocabulary;
 mod watch;
@@ -109,6 +110,8 @@ pub use run::{Remarks, measure_fully, without_impossible_actions};
 pub(crate) use run::{Run, measure_strictly};
 pub use script_cursor::{Next, ScriptCursor};
 pub use stored::{DEEDS, RestoredScript, restore_script_with, settings_with};
+#[doc(hidden)]
+pub use unmatched::unmatched_values;
 #[doc(hidden)]
 pub use violations::Violated;
 pub use watch::Watch;

@@ -307,6 +307,7 @@ impl Exhibit for ItChain {
             "stage" => Domain::Words(&["Idle", "Listens", "Propose", "Prevote", "PreCommit"]),
             "term" | "height" => Domain::Number,
             "leader" | "peers" | "votes" | "connected" | "dials" | "prevotes" | "precommits" => Domain::Nodes,
+            "world" => Domain::Pairs,
             _ => Domain::Any,
         }
     }

@@ -314,6 +314,7 @@ impl Exhibit for Raft {
             "term" | "commit" | "length" | "applied" | "snapshot" => Domain::Number,
             "leader" | "voted_for" | "votes" | "members" => Domain::Nodes,
             "next" | "match" | "carried" => Domain::PerNode(&[]),
+            "store" => Domain::Pairs,
             _ => Domain::Any,
         }
     }

@@ -30,6 +30,12 @@ fn a_value_that_can_never_match_is_reported() {
         ("raft", "match a lacks b", "NODE:VALUE", None),
         ("raft", "store a lacks X=on", "case-sensitive", Some("x=on")),
         ("raft", "store nobody is Nothing", "not a keyword", Some("nothing")),
+        ("raft", "store nobody is x=on at 4s", "A time comes first", None),
+        ("raft", "not answer write x=on to a is done until 4s", "A time comes first", None),
+        ("raft", "store nobody is x = on", "KEY=VALUE", None),
+        ("raft", "store nobody is x=on any more", "KEY=VALUE", None),
+        ("itchain", "world nobody is x:1", "KEY=VALUE", None),
+        ("watercraft", "register nobody has x", "KEY=VALUE", None),
         ("raft", "store a has nothing", "always true", None),
         ("raft", "not answer write x=on to a is refuesd", "not a keyword", Some("refused")),
         ("raft", "not answer write x=on to a is Done", "case-sensitive", Some("done")),
@@ -87,6 +93,7 @@ fn the_cells_of_all_scenarios_are_in_their_domains() {
                     Domain::PerNode(words) => {
                         value.split(':').nth(1).is_some_and(|value| words.is_empty() || words.contains(&value))
                     }
+                    Domain::Pairs => value.contains('='),
                     _ => true,
                 };
                 assert!(cell.values.iter().all(is_inside), "{name}: {} shows {:?}", column.id, cell.values);
