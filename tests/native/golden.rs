@@ -37,6 +37,7 @@ use consensus_lab::protocol::{self, raft::Raft};
 use consensus_lab::scenario::{Scenario, envelope_kind, play, write_action};
 use consensus_lab::world::{Step, World};
 
+use crate::properties::{assert_each_can_fail, violated_at};
 use crate::runs::{in_parallel, scripts};
 use crate::shipped::read;
 
@@ -98,6 +99,8 @@ struct Recorded {
     recording: Recording,
     scenario: Scenario,
     said: BTreeSet<String>,
+    /// The ids of the properties that it violates.
+    violated: BTreeSet<&'static str>,
 }
 
 /// A run and, where its verdict names rules, the run with them on.
@@ -133,6 +136,7 @@ fn record<P: Presentation>(name: String, scenario: Scenario) -> Recorded {
     let (mut chain, mut marks) = (Fingerprint::default(), String::new());
     let (mut block, mut said) = (Fingerprint::default(), BTreeSet::new());
     let mut seen = BTreeSet::new();
+    let mut violated = BTreeSet::new();
     timeline.seek(0);
     let mut before = timeline.world().clone();
     for frame in 0..=frames {
@@ -142,6 +146,7 @@ fn record<P: Presentation>(name: String, scenario: Scenario) -> Recorded {
         for standing in timeline.standings() {
             (standing.is_broken, std::mem::discriminant(standing.reported()), standing.since_frame).hash(&mut chain);
         }
+        violated.extend(violated_at(timeline.here()));
         see(timeline.step(), &before, world, &mut block);
         if let Some(step) = timeline.step() {
             let (sentence, reasons) = explain(step, world);
@@ -164,7 +169,7 @@ fn record<P: Presentation>(name: String, scenario: Scenario) -> Recorded {
     }
     let chain = format!("{:016x}", chain.finish());
     let standing = played.outcome.standing.to_owned();
-    Recorded { recording: Recording { name, frames, every, end_ms, standing, chain, marks }, scenario, said }
+    Recorded { recording: Recording { name, frames, every, end_ms, standing, chain, marks }, scenario, said, violated }
 }
 
 /// Normalizes the node names and numbers in a caption, and collapses lists of them.
@@ -319,4 +324,10 @@ fn every_scenario_matches_its_golden_frames() {
          {UPDATE}=1 cargo native-test --test native golden::",
         differences.len()
     );
+    // This has to see every frame of every scenario too, so it shares these runs.
+    if only.is_empty() {
+        assert_each_can_fail(&|protocol, id| {
+            now.get(protocol).into_iter().flatten().any(|run| run.violated.contains(id))
+        });
+    }
 }

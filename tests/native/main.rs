@@ -17,6 +17,7 @@ mod golden;
 mod histories;
 mod itchain_timers;
 mod notes;
+mod properties;
 mod recovery;
 mod registry;
 mod same_everywhere;
