@@ -170,7 +170,7 @@ pub trait ClientOperation {
 
 /// A configuration of a protocol with a fault model of its own. The texts are templates, as in a workload.
 #[doc(hidden)]
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WorkloadVariant {
     /// Replaces the workload's `params` line, unless it is empty.
     pub params: &'static str,

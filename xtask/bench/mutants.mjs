@@ -25,7 +25,7 @@ const COMMANDS = [
   'sweep --seeds 2',
   'sweep --faults recovery --seeds 30',
   'swarm --seeds 6 --threads 1 --no-shrink',
-  'find --threads 1 --states 3000 --moves 10000 --events 3000',
+  'find --threads 1 --states 3000 --moves 10000 --events 10000',
 ];
 /** The declarations and fields that describe, show or judge a protocol, or prepare its searches. */
 const NO_HANDLERS = new Set(

@@ -53,4 +53,5 @@ pub const KINDS: &[Kind] = &[
     kind("duplicate", [1, 0], "duplicate {message}"),
     kind("", [1, 0], FILTER),
     kind("force", [2, 0], TIMEOUT),
+    kind("halfway", [4, 0], "crash {node} after {0..2} messages"),
 ];

@@ -1,7 +1,7 @@
 //! Which faults a search may inject. Every driver asks here, so none raises an alarm with a fault that another would
 //! leave out. A driver draws first and filters then, so an exclusion changes no other draw.
 
-use super::fault_kinds::{Kind, SPAWN};
+use super::fault_kinds::{HEAL, Kind, SPAWN};
 use crate::check::{Budget, Scope};
 use crate::info::ProtocolInfo;
 use crate::model::Model;
@@ -79,7 +79,10 @@ impl FaultPolicy {
     /// A run that is compared with the fix may have more kinds of faults, but none outside a declared model.
     pub fn allows_kind(&self, kind: &Kind, has_fix: bool) -> bool {
         let is_possible = self.is_in_model(kind.word) && (kind.lines != SPAWN || self.sizes.is_none());
-        self.allows_word(kind.word) || (has_fix && is_possible)
+        // A crash within a step adds little where messages can be lost, so only a variant that lists it gets it.
+        let is_needed = kind.word != "halfway" || self.only.is_some();
+        let is_repair = kind.lines == HEAL && self.only.is_some();
+        is_needed && (self.allows_word(kind.word) || is_repair || (has_fix && is_possible))
     }
 
     /// The options of a `network` line, without those that bring about an excluded fault.

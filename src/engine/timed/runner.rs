@@ -199,7 +199,7 @@ impl<'a> Runner<'a> {
         self.violation = violated.map(|(property, _)| Violation { property: property.id, end_ms });
     }
 
-    pub(super) fn must_converge(&self) -> bool {
+    pub fn must_converge(&self) -> bool {
         let world = self.world();
         let network = world.network();
         let nodes_min = self.scenario.info().map_or(0, |info| info.proof.nodes_min);

@@ -3,6 +3,8 @@
 use std::ops::{Range, RangeInclusive};
 use std::rc::Rc;
 
+use consensus_lab_api::loaded::WorkloadVariant;
+
 use super::super::start_point::StartPoint;
 use crate::info::ProtocolInfo;
 use crate::module::Module;
@@ -24,7 +26,9 @@ pub struct Cluster {
     pub nodes: usize,
     pub skips_first_name: bool,
     pub spacing_ms: u64,
-    pub network: &'static str,
+    pub network: String,
+    /// The variant of the workload that its network and parameters come from.
+    pub variant: Option<WorkloadVariant>,
     pub params: String,
     /// The indices of the rules that differ from their defaults, apart from those of the fix.
     pub switched: Vec<usize>,
@@ -66,11 +70,18 @@ impl Cluster {
         Self {
             nodes,
             spacing_ms: if chance(rng, 50) { 0 } else { 100 },
-            network: if chance(rng, 20) { "jitter=15ms" } else { "" },
+            network: FaultPolicy::new(info).network(if chance(rng, 20) { "jitter=15ms" } else { "" }),
             params: if chance(rng, 40) { expand(info.workload.params, &sizes, rng) } else { String::new() },
             seed: rng.between(1, 99),
             ..Self::default()
         }
+    }
+
+    pub fn of_variant(info: &ProtocolInfo, variant: &WorkloadVariant, rng: &mut SimRng) -> Self {
+        let cluster = Self::supported(info, rng);
+        let [network, params] =
+            [variant.network, variant.params].map(|it| expand(it, &size_values(cluster.nodes), rng));
+        Self { network, params, spacing_ms: 0, variant: Some(variant.clone()), ..cluster }
     }
 
     /// Any cluster, including tiny, slow and oddly configured ones. Only a comparison with the fix can judge those.
@@ -80,7 +91,7 @@ impl Cluster {
             cluster.nodes = rng.between(1, 3) as usize;
         }
         if chance(rng, 10) && policy.is_in_model("delay") {
-            cluster.network = if chance(rng, 50) { "latency=150ms" } else { "latency=400ms" };
+            cluster.network = if chance(rng, 50) { "latency=150ms" } else { "latency=400ms" }.to_owned();
         }
         if let Some(param) = pick(rng, &info.params)
             && chance(rng, 25)
@@ -110,13 +121,15 @@ impl Cluster {
     /// The clusters that are simpler in one respect.
     pub fn simpler(&self, info: &ProtocolInfo) -> Vec<Self> {
         let all = [
-            Self { network: "", ..self.clone() },
+            Self { network: String::new(), ..self.clone() },
             Self { params: String::new(), ..self.clone() },
             Self { spacing_ms: 0, ..self.clone() },
             Self { seed: 1, ..self.clone() },
             Self { nodes: self.nodes - usize::from(self.nodes > Self::plain(info).nodes), ..self.clone() },
         ];
-        all.into_iter().filter(|simpler| simpler != self).collect()
+        let keeps_variant =
+            |it: &Self| self.variant.is_none() || (&it.network, &it.params) == (&self.network, &self.params);
+        all.into_iter().filter(|simpler| simpler != self && keeps_variant(simpler)).collect()
     }
 
     /// `-rule` or `+rule` for each of [`switched`](Self::switched).
@@ -127,8 +140,10 @@ impl Cluster {
 
     /// Starts it with the protocol and the fix of another start state; `None` if it cannot be played.
     pub fn start(&self, like: &StartPoint) -> Option<Rc<StartPoint>> {
-        let script = self.script(like.scenario.module, like.scenario.info().ok()?, &like.fix);
-        like.at_end_of(&script, Some(self.seed)).map(Rc::new)
+        let info = like.scenario.info().ok()?;
+        let point = like.at_end_of(&self.script(like.scenario.module, info, &like.fix), Some(self.seed))?;
+        let policy = FaultPolicy::of_variant(info, self.variant.as_ref().and_then(|variant| variant.faults.as_deref()));
+        Some(Rc::new(StartPoint { policy, ..point }))
     }
 
     /// The script that starts all nodes, without the fix.
@@ -138,6 +153,6 @@ impl Cluster {
         rules.extend(fix.switches().map(|(id, is_on)| format!("{}{id}", if is_on { '-' } else { '+' })));
         let [spacing, run] = [1, self.nodes as u64 - 1].map(|count| write_duration_ms(count * self.spacing_ms));
         let start = [("nodes", &*nodes), ("spacing", &spacing), ("params", &self.params), ("rules", &rules.join(" "))];
-        head("", module, &start) + &line("network", &FaultPolicy::new(info).network(self.network)) + &line("run", &run)
+        head("", module, &start) + &line("network", &self.network) + &line("run", &run)
     }
 }

@@ -55,6 +55,8 @@ const PLUGIN_EVENTS_PER_RUN_MIN: u64 = 50;
 const EXTENDED_EVENTS_MAX: u64 = 300_000;
 const IN_FLIGHT_MAX: usize = 1_000;
 
+/// One run in this many uses a variant of a plug-in's workload.
+const VARIANTS_PERIOD: u64 = 3;
 /// For a protocol that depends on time, all runs but the first of each of these many are timed walks.
 const TIMED_WALKS_PERIOD: u64 = 5;
 
@@ -211,17 +213,25 @@ impl Explorer {
     fn try_run(&mut self) -> Outcome<Option<Found>> {
         let invariants = self.info.properties.iter().filter(|it| it.kind == PropertyKind::Safety).map(|it| it.id);
         let invariants: Vec<&'static str> = invariants.filter(|id| self.properties.contains(id)).collect();
-        let generator = if invariants.is_empty() { Generator::SingleFaults } else { self.next_generator() };
+        let variants = self.info.loaded.as_ref().map(|plugin| plugin.workload_variants()).unwrap_or_default();
+        let is_varied = self.may_generate && !self.has_fix && self.runs.is_multiple_of(VARIANTS_PERIOD);
+        let variant = if is_varied { pick(&mut self.scheduler.rng, &variants) } else { None };
+        // The other generators mostly delay messages, which a variant's own few faults seldom allow.
+        let has_own_faults = variant.is_some_and(|variant| variant.faults.is_some());
+        let generator =
+            if invariants.is_empty() || has_own_faults { Generator::SingleFaults } else { self.next_generator() };
         let is_dense = generator != Generator::SingleFaults;
         let properties = if is_dense { invariants } else { self.properties.clone() };
         let may_switch = self.has_fix && !is_dense && self.runs > PLAIN_RUNS && self.found.is_none();
         let (Run { start, cluster, mut lines, is_supported }, is_fresh) = self.draw_start(is_dense, may_switch);
+        let cluster = variant.map(|it| Cluster::of_variant(&self.info, it, &mut self.scheduler.rng)).or(cluster);
         let (given, point) = &self.starts[start];
         let Some(point) = cluster.as_ref().map_or(Some(Rc::clone(point)), |cluster| cluster.start(point)) else {
             return Outcome::Undecided(Reason::Incomplete);
         };
         let mut runner = point.runner(false, properties, &self.events);
         runner.coverage = Some(self.coverage.clone());
+        self.scheduler.faults.keep_to(&point.policy);
         self.scheduler.faults.is_unpromised = !is_supported;
         let names = point.names();
         self.sizes.insert(names.len());
@@ -235,6 +245,7 @@ impl Explorer {
             Generator::Epochs => self.scheduler.play_epochs(&mut runner),
             // The first run has no faults.
             Generator::SingleFaults if self.runs == 1 => {}
+            Generator::SingleFaults if has_own_faults => self.scheduler.play_burst(&mut runner),
             Generator::SingleFaults => {
                 let is_untouched = is_fresh || runner.lines.is_empty();
                 self.scheduler.play_single_faults(&mut runner, is_untouched, self.runs < PLAIN_RUNS, !self.has_fix);
@@ -313,7 +324,7 @@ fn extend(runner: &mut Runner<'_>) -> bool {
     }
     runner.limit_events(EXTENDED_EVENTS_MAX);
     Faults::default().inject(HEAL, runner.next_line_ms(), runner, &mut SimRng::new(1));
-    let is_failing = runner.failing().is_some();
+    let is_failing = runner.failing().is_some() && runner.must_converge();
     if is_failing {
         runner.play(&[]);
     } else {

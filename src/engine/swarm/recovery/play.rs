@@ -28,7 +28,7 @@ const RETRY_MS_MIN: u64 = 200;
 /// How often the cluster is looked at between two tries. Reading cells after every step would be slow.
 const LOOKS_PER_TRY: u64 = 4;
 /// A run whose stall is excused gives up after this many events.
-const WARNED_EVENTS_MAX: u64 = 20_000;
+const WARNED_EVENTS_MAX: u64 = 10_000;
 
 /// Plays a plan with these moves in place of its own.
 pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> Result<Judged, Diagnostic> {

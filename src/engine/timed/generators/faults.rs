@@ -34,9 +34,8 @@ impl Faults {
     /// If `query` has requests, no others are sent.
     pub fn new(info: &ProtocolInfo, query: &[String], has_fix: bool) -> Self {
         let at_node = |request: &str| format!("{} at {{node}}", request.replace("{node}", "{other}"));
-        let policy = FaultPolicy::new(info);
-        let allowed = KINDS.iter().copied().filter(|kind| policy.allows_kind(kind, has_fix)).collect();
-        let faults = Self { allowed, has_fix, ..Self::default() };
+        let mut faults = Self { has_fix, ..Self::default() };
+        faults.keep_to(&FaultPolicy::new(info));
         if !query.is_empty() {
             return Self { requests: query.iter().map(|request| at_node(request)).collect(), ..faults };
         }
@@ -53,6 +52,10 @@ impl Faults {
         Self { requests: actions_of(&info.workload, info), commands, ..faults }
     }
 
+    pub fn keep_to(&mut self, policy: &FaultPolicy) {
+        self.allowed = KINDS.iter().copied().filter(|kind| policy.allows_kind(kind, self.has_fix)).collect();
+    }
+
     /// Updates [`timer_ms_max`](Self::timer_ms_max).
     pub fn note_timers(&mut self, runner: &Runner<'_>) {
         let world = runner.world();
@@ -63,7 +66,7 @@ impl Faults {
     /// Injects one fault, once everything before its time has happened.
     pub fn inject(&mut self, fault: &str, at_ms: u64, runner: &mut Runner<'_>, rng: &mut SimRng) {
         self.is_unpromised |=
-            self.allowed.iter().any(|kind| kind.lines == fault && !runner.policy.allows_word(kind.word));
+            self.allowed.iter().any(|kind| kind.lines == fault && !runner.policy.allows_kind(kind, false));
         for words in self.lines(fault, runner, rng) {
             runner.take(at_ms, words);
         }
