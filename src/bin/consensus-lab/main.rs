@@ -11,6 +11,10 @@ mod tiered;
 #[cfg(not(target_arch = "wasm32"))]
 mod watchdog;
 
+#[cfg(not(target_arch = "wasm32"))]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 fn main() -> std::process::ExitCode {
     let registry = consensus_lab::protocol::registry();
     #[cfg(not(target_os = "unknown"))]
