@@ -109,7 +109,7 @@ fn outline<P: Model>(space: &Space<P>, machine: Id) -> Outline {
 /// A fingerprint of how each field of one node compares with that of another.
 fn relation(own: &Outline, other: &Outline) -> u64 {
     own.fields.iter().zip(&other.fields).fold(1, |hash, ((size, text), (other_size, other_text))| {
-        let is_conflict = !text.starts_with(&**other_text) && !other_text.starts_with(&**text);
+        let is_conflict = text.bytes().zip(other_text.bytes()).any(|(one, other)| one != other);
         mix(hash ^ ((size.cmp(other_size) as i64 + 2) as u64) << 1 ^ u64::from(is_conflict))
     })
 }

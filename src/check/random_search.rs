@@ -271,16 +271,23 @@ impl<P: Model> RandomSearch<P> {
             (Opening::Step(Budget::Requests), _) if style.is_patient && walk.owing.contains(&step.node) => false,
             (Opening::Step(budget), what) => what.budget() == Some(budget),
         };
-        let possible = style.openings.iter().filter(|opening| walk.enabled.iter().any(|step| opens(step, **opening)));
-        let opening = self.rng.pick(possible.copied()).unwrap_or(Opening::LateMessage);
-        let all: Vec<Enabled> = walk.enabled.iter().copied().filter(|step| opens(step, opening)).collect();
+        let mut possible = Vec::with_capacity(style.openings.len());
+        for equal in style.openings.chunk_by(PartialEq::eq) {
+            if walk.enabled.iter().any(|step| opens(step, equal[0])) {
+                possible.extend_from_slice(equal);
+            }
+        }
+        let opening = self.rng.pick(possible.iter().copied()).unwrap_or(Opening::LateMessage);
+        let mut all = walk.enabled.clone();
+        all.retain(|step| opens(step, opening));
         let stays = self.rng.chance(style.stays);
         let is_by_choice = matches!(opening, Opening::Step(_));
         let is_preferred = |step: &Enabled| match style.prefers_first_nodes {
             true => is_by_choice && step.node <= walk.initiators_end,
             false => stays && step.node == walk.initiator,
         };
-        let preferred: Vec<Enabled> = all.iter().copied().filter(is_preferred).collect();
+        let mut preferred = all.clone();
+        preferred.retain(is_preferred);
         self.draw(walk, style, &preferred).or_else(|| self.draw(walk, style, &all))
     }
 
@@ -337,17 +344,20 @@ impl<P: Model> RandomSearch<P> {
     }
 
     fn next_delivery(&mut self, walk: &Walk, episode: &Episode<'_>, copied: &[Id]) -> Option<Enabled> {
+        let is_reached = |node| episode.reached.as_ref().is_none_or(|reached| reached.contains(&node));
         let is_due = |step: &Enabled| match step.what {
-            _ if episode.reached.as_ref().is_some_and(|reached| !reached.contains(&step.node)) => false,
-            Move::Deliver(id) => self.is_due(walk, episode.first_sent, id) && !copied.contains(&id),
-            other => other == Move::Flush,
+            Move::Deliver(id) => {
+                is_reached(step.node) && self.is_due(walk, episode.first_sent, id) && !copied.contains(&id)
+            }
+            Move::Flush => is_reached(step.node),
+            _ => false,
         };
         let due: Vec<Enabled> = walk.enabled.iter().copied().filter(is_due).collect();
         if episode.style.is_short {
             let sent = &walk.sent[episode.first_sent..];
             due.into_iter().min_by_key(|step| sent.iter().position(|(id, _)| Some(*id) == step.what.message()))
         } else {
-            self.rng.pick(due.into_iter())
+            self.rng.pick(due.iter().copied())
         }
     }
 

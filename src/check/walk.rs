@@ -74,7 +74,8 @@ impl Walk {
         }
         self.owing.extend(matches!(next.what, Move::Request(_)).then_some(next.node));
         self.owing.retain(|node| *node != next.node || !(effect.has_answer || next.what.is_crash()));
-        let before = std::mem::take(&mut self.row);
+        let after = Vec::with_capacity(self.row.len() + space.interner.tables.sent(&effect).len());
+        let before = std::mem::replace(&mut self.row, after);
         let state = space.state(&before);
         let transition = space.transition(state, next);
         if self.is_lazy {
@@ -82,7 +83,8 @@ impl Walk {
         } else {
             self.is_found = space.write(state, transition, &mut self.row);
         }
-        let origin = self.sent.iter().rfind(|(id, _)| Some(*id) == next.what.message()).map(|(_, origin)| *origin);
+        let sent = next.what.message().and_then(|message| self.sent.iter().rfind(|(id, _)| *id == message));
+        let origin = sent.map(|(_, origin)| *origin);
         self.steps.push(Step { cause: next.cause(state), serial, origin });
         let tables = &space.interner.tables;
         let first = self.sent.len();

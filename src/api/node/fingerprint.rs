@@ -55,11 +55,16 @@ impl Hasher for Fingerprint {
 
     fn write(&mut self, bytes: &[u8]) {
         let (words, rest) = bytes.as_chunks();
+        // Whole words leave the length of the tail as it is.
+        let tail_bits = 8 * (self.len % 8);
         for word in words {
-            self.push(u64::from_le_bytes(*word), 8);
+            let word = u64::from_le_bytes(*word);
+            self.state = round(self.state, self.tail | word << tail_bits);
+            self.tail = word >> 1 >> (63 - tail_bits);
         }
-        for byte in rest {
-            self.push((*byte).into(), 1);
+        self.len = self.len.wrapping_add(size_of_val(words) as u32);
+        if !rest.is_empty() {
+            self.push(rest.iter().rfold(0, |word, byte| word << 8 | u64::from(*byte)), rest.len() as u32);
         }
     }
 
