@@ -4,6 +4,7 @@
 use std::fs;
 use std::process::Output;
 
+use super::plugins::assert_passes;
 use super::{call, call_with, errors, folder, out};
 
 /// Runs a command on a copy of a shipped plug-in, named `copy`, with one edit.
@@ -85,6 +86,28 @@ fn vr_agreement_notices_a_conflict_with_a_replica_that_has_crashed() {
 fn vr_acknowledgement_notices_an_answer_before_the_commit() {
     let edit = ("s.clients.push({ op, request });", "ctx.reply(request);");
     assert_notices("vr", "acknowledgement", edit, "nodes a b c; at 1ms write x at a; run 100ms");
+}
+
+/// A restart and a view change, each after a checkpoint.
+const LONG_LOG: &str = "nodes a b c; every 100ms write v{n} at primary; at 3550ms crash c; at 3750ms restart c; \
+                        at 4550ms force timeout at b; run 7s";
+
+#[test]
+fn vr_invariants_notice_a_changed_operation_in_a_checkpoint() {
+    let edit = ("replaceLog(s, best.log);", "replaceLog(s, best.log.with(3, 'other'));");
+    for invariant in ["durability", "agreement"] {
+        let script = format!("protocol copy; {LONG_LOG}; expect from 0s property {invariant}; verdict broken");
+        assert_passes(&with_copy("vr-changed", "vr", edit, &["run", "-"], &script.replace("; ", "\n")));
+    }
+}
+
+#[test]
+fn vr_checkpoints_keep_the_list_short_and_change_no_cell() {
+    let script = format!("protocol copy; {LONG_LOG}; expect log everyone has v60").replace("; ", "\n");
+    let run = |edit| with_copy("vr-checkpoints", "vr", edit, &["run", "--tables", "--notes", "-"], &script);
+    let with = run(("s.log.push(value);", "if (s.log.push(value) > 40) throw new Error('too long');"));
+    assert_passes(&with);
+    assert_eq!(out(&with), out(&run(("CHECKPOINT_OPS = 32", "CHECKPOINT_OPS = 1000"))));
 }
 
 /// Only A stores the first block. In this variant it crashes for good, and so leaves every peer table.

@@ -4,9 +4,26 @@
 // paper. The view number is saved, so that a replica never returns to a view that it has left.
 
 const DOUBLINGS_MAX = 4;
+const CHECKPOINT_OPS = 32;
 
 const primaryOf = (ctx, view) => ctx.nodes[view % ctx.nodes.length];
 const isNormal = ({ role }) => role === 'primary' || role === 'backup';
+
+// §5.1. The lab copies a state at each step, and one long string is much cheaper to copy than a list. So committed
+// operations move from `log` to a `checkpoint`, which has their number and their words, each followed by a space.
+const checkpointed = ({ checkpoint }) => checkpoint?.op ?? 0;
+const opNumber = (s) => checkpointed(s) + s.log.length;
+const wordsAfter = (s, op) => (op < checkpointed(s) ? s.checkpoint.words.split(' ').slice(op, -1) : []);
+const opsAfter = (s, op) => [...wordsAfter(s, op), ...s.log.slice(Math.max(op - checkpointed(s), 0))];
+
+function extendCheckpoint(s, ops) {
+  s.checkpoint = { op: checkpointed(s) + ops.length, words: `${s.checkpoint?.words ?? ''}${ops.join(' ')} ` };
+}
+
+function replaceLog(s, log) {
+  s.log = log;
+  s.checkpoint = undefined;
+}
 
 /** Restarts the time after which a replica gives up on its view. Heartbeats come as often on any network. */
 function wait(ctx, s) {
@@ -31,8 +48,9 @@ function enter(ctx, s, view, role) {
 }
 
 function learnCommit(ctx, s, commit) {
-  const ops = s.log.slice(s.commit, commit);
-  s.commit = Math.min(Math.max(s.commit, commit), s.log.length);
+  const ops = commit > s.commit ? opsAfter(s, s.commit).slice(0, commit - s.commit) : [];
+  s.commit = Math.min(Math.max(s.commit, commit), opNumber(s));
+  while (s.commit >= checkpointed(s) + CHECKPOINT_OPS) extendCheckpoint(s, s.log.splice(0, CHECKPOINT_OPS));
   if (ops.length === 0) return;
   // Only a commit shows that a view works. The others may have given it up before they heard of its start.
   s.doublings = 0;
@@ -42,9 +60,9 @@ function learnCommit(ctx, s, commit) {
 /** Becomes a backup with the primary's log. */
 function adopt(ctx, s, { view, log, commit }) {
   enter(ctx, s, view, 'backup');
-  s.log = log;
+  replaceLog(s, log);
   learnCommit(ctx, s, commit);
-  if (log.length > commit) ctx.send(primaryOf(ctx, view), 'PrepareOK', { view, op: log.length });
+  if (opNumber(s) > commit) ctx.send(primaryOf(ctx, view), 'PrepareOK', { view, op: opNumber(s) });
 }
 
 /** Keeps one report per sender, and returns whether they are from a majority. */
@@ -61,8 +79,8 @@ function follows(ctx, s, view, from) {
     wait(ctx, s);
     return true;
   }
-  if (view > s.view && s.log.length > s.commit && !ctx.rules.keep_log) {
-    ctx.note(`discards ${s.log.splice(s.commit).join(', ')}: it has heard of view ${view}`, 'major');
+  if (view > s.view && opNumber(s) > s.commit && !ctx.rules.keep_log) {
+    ctx.note(`discards ${s.log.splice(s.commit - checkpointed(s)).join(', ')}: it has heard of view ${view}`, 'major');
   }
   enter(ctx, s, view, 'transfer');
   ctx.note(`asks ${from} for the log of view ${view}`, 'key');
@@ -77,8 +95,8 @@ const normalOperation = {
     const isLeaving = s.role === 'view-change' && view === s.normalView;
     if (isLeaving && ctx.rules.leave_old_view) return ctx.note(`ignores ${value}: it has left view ${view}`, 'key');
     if (!isLeaving && !follows(ctx, s, view, from)) return;
-    if (op > s.log.length + 1) return ctx.send(from, 'GetState', { view, after: s.log.length });
-    if (op > s.log.length) {
+    if (op > opNumber(s) + 1) return ctx.send(from, 'GetState', { view, after: opNumber(s) });
+    if (op > opNumber(s)) {
       s.log.push(value);
       ctx.note(`appends ${value}`);
     }
@@ -96,7 +114,7 @@ const normalOperation = {
   // The heartbeat of the primary. It also repairs the loss of a Prepare or a PrepareOK.
   Commit(ctx, s, { view, op, commit }, from) {
     if (!follows(ctx, s, view, from)) return;
-    if (op > s.log.length) ctx.send(from, 'GetState', { view, after: s.log.length });
+    if (op > opNumber(s)) ctx.send(from, 'GetState', { view, after: opNumber(s) });
     else if (op > commit) ctx.send(from, 'PrepareOK', { view, op });
     learnCommit(ctx, s, commit);
   },
@@ -121,7 +139,12 @@ const viewChange = {
     if (s.role !== 'view-change' || view !== s.view || s.votes.includes(from)) return;
     s.votes = [...s.votes, from].sort();
     if (s.votes.length !== ctx.majority) return;
-    ctx.tell(primaryOf(ctx, view), 'DoViewChange', { view, log: s.log, normalView: s.normalView, commit: s.commit });
+    ctx.tell(primaryOf(ctx, view), 'DoViewChange', {
+      view,
+      log: opsAfter(s, 0),
+      normalView: s.normalView,
+      commit: s.commit,
+    });
   },
   // The log of the sender, for the new primary.
   DoViewChange(ctx, s, { view, ...report }, from) {
@@ -132,11 +155,11 @@ const viewChange = {
     const [best] = s.reports.toSorted((one, other) => age(other) - age(one) || other.log.length - one.log.length);
     const commit = Math.max(...s.reports.map((other) => other.commit));
     enter(ctx, s, view, 'primary');
-    s.log = best.log;
+    replaceLog(s, best.log);
     ctx.note(`starts view ${view} with the log of ${best.from}`, 'major');
     learnCommit(ctx, s, commit);
-    ctx.broadcast('StartView', { view, log: s.log, commit: s.commit });
-    ctx.tell(ctx.me, 'PrepareOK', { view, op: s.log.length });
+    ctx.broadcast('StartView', { view, log: opsAfter(s, 0), commit: s.commit });
+    ctx.tell(ctx.me, 'PrepareOK', { view, op: opNumber(s) });
   },
   // The log with which a view starts.
   StartView(ctx, s, message) {
@@ -156,7 +179,7 @@ const recovery = {
   // A restarted replica asks for the view and the log.
   Recovery(ctx, s, { view, nonce }, from) {
     if (s.role !== 'recovering' && view > s.view) changeView(ctx, s, view);
-    const state = s.role === 'primary' ? { log: s.log, commit: s.commit } : {};
+    const state = s.role === 'primary' ? { log: opsAfter(s, 0), commit: s.commit } : {};
     if (isNormal(s)) ctx.send(from, 'RecoveryResponse', { view: s.view, nonce, ...state });
   },
   // The view of the sender and, from a primary, its log.
@@ -175,12 +198,12 @@ const stateTransfer = {
   // Asks for the operations after a number.
   GetState(ctx, s, { view, after }, from) {
     if (!isNormal(s) || view !== s.view) return;
-    ctx.send(from, 'NewState', { view, after, ops: s.log.slice(after), commit: s.commit });
+    ctx.send(from, 'NewState', { view, after, ops: opsAfter(s, after), commit: s.commit });
   },
   // The operations that GetState has asked for.
   NewState(ctx, s, { view, after, ops, commit }, from) {
-    const log = [...s.log.slice(0, after), ...ops];
-    if (view !== s.view || !(s.role === 'transfer' || (s.role === 'backup' && log.length > s.log.length))) return;
+    const log = [...opsAfter(s, 0).slice(0, after), ...ops];
+    if (view !== s.view || !(s.role === 'transfer' || (s.role === 'backup' && log.length > opNumber(s)))) return;
     ctx.note(`catches up with ${from}`, 'key');
     adopt(ctx, s, { view, log, commit });
   },
@@ -208,21 +231,57 @@ function init(ctx, disk) {
   return s;
 }
 
-function observe(history, { node, state, request, status }) {
-  for (const [index, value] of state?.log.slice(0, state.commit).entries() ?? []) {
-    history.ops[index] ??= { value, view: state.view };
-    if (history.ops[index].value !== value) history.conflict ??= { node, value: history.ops[index].value };
+/** The number of operations that the checkpoints of a replica and of the history show to be equal. */
+function agreed(state, history) {
+  if (!state.checkpoint || !history.checkpoint) return 0;
+  const [short, long] = [state.checkpoint, history.checkpoint].sort((one, other) => one.op - other.op);
+  return long.words.slice(0, short.words.length) === short.words ? short.op : 0;
+}
+
+/** The history's operations after a number, which is at most that of its checkpoint. */
+function committedAfter(history, op) {
+  const viewAt = (index) => history.views.findLast(({ after }) => after <= index).view;
+  return [...wordsAfter(history, op).map((value, index) => ({ value, view: viewAt(op + index) })), ...history.ops];
+}
+
+/** Moves the oldest operations to the history's own checkpoint. `views` says where their view changes. */
+function compact(history) {
+  history.views ??= [];
+  for (const { value, view } of history.ops.splice(0, CHECKPOINT_OPS)) {
+    if (history.views.at(-1)?.view !== view) history.views.push({ after: checkpointed(history), view });
+    extendCheckpoint(history, [value]);
   }
+}
+
+function observeCommits(history, node, state) {
+  const after = agreed(state, history);
+  const known = committedAfter(history, after);
+  const ops = opsAfter(state, after).slice(0, state.commit - after);
+  for (const [index, value] of ops.entries()) {
+    if (index >= known.length) history.ops.push({ value, view: state.view });
+    else if (known[index].value !== value) history.conflict ??= { node, value: known[index].value };
+  }
+  while (history.ops.length >= CHECKPOINT_OPS) compact(history);
+}
+
+function observe(history, { node, state, request, status }) {
+  if (state) observeCommits(history, node, state);
   const value = status === 'done' && request.split(' ')[1];
-  if (value && history.ops.every((op) => op.value !== value)) history.early ??= { node, value };
+  if (!value || history.ops.some((op) => op.value === value)) return;
+  if (!wordsAfter(history, 0).includes(value)) history.early ??= { node, value };
 }
 
 const invariants = {
   durability: {
     help: 'The primary of a view has every operation that was committed in that view or an earlier one.',
     check(states, { running, history }) {
-      for (const [at, { isPrimary, view, log }] of states.entries()) {
-        const lost = isPrimary && history.ops.find((op, index) => view >= op.view && log[index] !== op.value);
+      for (const [at, state] of states.entries()) {
+        if (!state.isPrimary) continue;
+        const after = agreed(state, history);
+        const log = opsAfter(state, after);
+        const lost = committedAfter(history, after).find(
+          (op, index) => state.view >= op.view && log[index] !== op.value,
+        );
         const why = `${running[at]} is the primary, but lacks the committed operation ${lost?.value}`;
         if (lost) return { why, nodes: [running[at]], column: 'log' };
       }
@@ -313,7 +372,7 @@ export default {
       title: 'Time to send Commit',
       routine: true,
       run(ctx, s) {
-        ctx.broadcast('Commit', { view: s.view, op: s.log.length, commit: s.commit });
+        ctx.broadcast('Commit', { view: s.view, op: opNumber(s), commit: s.commit });
         ctx.setTimer('heartbeat', ctx.params.heartbeat);
         ctx.note('sends heartbeats', 'routine');
       },
@@ -322,16 +381,23 @@ export default {
   requests: {
     'write {value}'(ctx, s, { value }, request) {
       if (s.role !== 'primary') return ctx.reply(request, 'not the primary', 'failed');
-      const op = s.log.push(value);
+      s.log.push(value);
+      const op = opNumber(s);
       s.clients.push({ op, request });
       ctx.note(`appends ${value}`, 'key');
       ctx.broadcast('Prepare', { view: s.view, op, value, commit: s.commit });
       ctx.tell(ctx.me, 'PrepareOK', { view: s.view, op });
     },
   },
-  watch({ role, normalView: view, log, commit }) {
+  watch({ role, normalView: view, log, commit, checkpoint }) {
     const isPrimary = role === 'primary';
-    return { isPrimary, view, log: isPrimary ? log : log.slice(0, commit), commit };
+    return {
+      isPrimary,
+      view,
+      log: isPrimary ? log : log.slice(0, commit - checkpointed({ checkpoint })),
+      commit,
+      checkpoint,
+    };
   },
   // Each committed operation, with the view in which a replica first committed it; the first violations.
   history: { ops: [], conflict: null, early: null },
@@ -363,7 +429,7 @@ export default {
     view: { kind: 'term', durable: true, help: 'The latest view that it has joined or is changing to.' },
     log: {
       kind: 'sequence',
-      value: (s) => s.log.map((label, index) => ({ label, committed: index < s.commit })),
+      value: (s) => opsAfter(s, 0).map((label, index) => ({ label, committed: index < s.commit })),
       help: 'Its operations. A crash loses them.',
     },
     commit: { help: 'How many operations it knows to be committed.' },
