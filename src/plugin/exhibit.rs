@@ -18,20 +18,26 @@ use crate::text::plain;
 use crate::values::{Message, Note, Params, Rules, State, Timer};
 use crate::wire::{Shown, Warned, quoted};
 
-/// All cells of a node; `None` if it has never had a state.
-fn show(node: &NodeView<'_, Plugged>) -> Option<Outcome<Shown>> {
+/// For a smaller state, one call for all cells is cheap enough.
+const LARGE_STATE_BYTES: usize = 512;
+
+/// The cells of a node; `None` if it has never had a state. With `is_role_only`, the others may be empty.
+fn show(node: &NodeView<'_, Plugged>, is_role_only: bool) -> Option<Outcome<Shown>> {
     if node.state.json.is_empty() {
         return None;
     }
     let plugin = node.state.code.0.as_ref()?;
     let me = node.roster.name(node.me);
     let state = &node.state.json;
-    let key = fingerprint_of(&("show", me, state, node.disk, node.roster, node.rules, node.params));
+    // A target such as `at leader` reads each node's role, which must not cost the drawing of a long log.
+    let is_partial = is_role_only && plugin.is_script && state.len() > LARGE_STATE_BYTES;
+    let only = if is_partial { r#","only":"role""# } else { "" };
+    let key = fingerprint_of(&("show", only, me, state, node.disk, node.roster, node.rules, node.params));
     let shown = plugin.ask::<Shown>(key, || {
         let roster = node.params.complete(node.roster);
         let nodes = members(node.params, &roster, roster.ids());
         let ctx = context_field(&format!(r#""me":{},"#, quoted(me)), &nodes, node.rules, node.params);
-        format!(r#"{{"op":"show",{ctx},"state":{state},"disk":{}}}"#, node.disk.json())
+        format!(r#"{{"op":"show",{ctx}{only},"state":{state},"disk":{}}}"#, node.disk.json())
     });
     let is_complete = |shown: &Shown| shown.cells.len() == plugin.description.columns.len();
     let shown = shown
@@ -40,7 +46,8 @@ fn show(node: &NodeView<'_, Plugged>) -> Option<Outcome<Shown>> {
 }
 
 fn cell(node: &NodeView<'_, Plugged>, column: usize) -> Content {
-    match show(node) {
+    let is_role = node.state.code.description().columns.get(column).is_some_and(|it| it.id == "role");
+    match show(node, is_role) {
         Some(Ok(shown)) => shown.cells.get(column).map_or_else(Content::none, |cell| cell.content()),
         Some(Err(failure)) if column == 0 => Content::word(failure.to_string()).toned("bad"),
         _ => Content::none(),
@@ -86,7 +93,7 @@ impl Exhibit for Plugged {
 
     fn drawing(node: &NodeView<'_, Self>, column: &str) -> Option<Drawing> {
         let index = node.state.code.description().columns.iter().position(|it| it.id == column)?;
-        show(node)?.ok()?.cells.get(index)?.drawing()
+        show(node, false)?.ok()?.cells.get(index)?.drawing()
     }
 
     fn message_style(message: &Message) -> MessageStyle {

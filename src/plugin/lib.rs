@@ -27,6 +27,8 @@ mod linearizability;
 mod loader;
 mod meter;
 #[cfg(not(target_arch = "wasm32"))]
+mod native_json;
+#[cfg(not(target_arch = "wasm32"))]
 mod native_script;
 mod phrase;
 mod plugin;

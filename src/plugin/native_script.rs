@@ -7,13 +7,14 @@
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 
+use rquickjs::allocator::RustAllocator;
 use rquickjs::context::EvalOptions;
 use rquickjs::{Context, Ctx, Function, Module, Object, Runtime, Value};
 
 use crate::failure::{Failure, FailureKind};
 use crate::guest::{Guest, PRELUDE};
 use crate::limits::{ANSWER_BYTES_MAX, MEMORY_BYTES_MAX};
-use crate::wire;
+use crate::{native_json, wire};
 
 /// QuickJS polls once in 10,000 calls and jumps.
 const POLLS_MAX: u32 = 300;
@@ -25,10 +26,18 @@ const STACK_BYTES_MAX: usize = 512 << 10;
 /// Removes what the wasm build lacks, and lets the methods that never poll run out of fuel on a huge sparse array.
 const ADAPTER: &str = "
     delete globalThis.Atomics;
-    for (const name of ['concat', 'copyWithin', 'flat', 'join', 'reverse', 'shift', 'slice', 'sort', 'splice', 'unshift']) {
+    // Named arguments are faster, but only these methods treat a missing one like `undefined`.
+    for (const name of ['copyWithin', 'flat', 'join', 'reverse', 'shift', 'slice', 'sort']) {
+      const method = Array.prototype[name];
+      Array.prototype[name] = function (first, second, third) {
+        while (this?.length > 0x200_0000);
+        return method.call(this, first, second, third);
+      };
+    }
+    for (const name of ['concat', 'splice', 'unshift']) {
       const method = Array.prototype[name];
       Array.prototype[name] = function (...args) {
-        while (this?.length > 2 ** 25);
+        while (this?.length > 0x200_0000);
         return method.apply(this, args);
       };
     }";
@@ -81,7 +90,7 @@ pub struct NativeScript {
 impl NativeScript {
     pub fn start(source: &str) -> Result<Self, Failure> {
         let engine_failure = |error: rquickjs::Error| Failure::new(FailureKind::Engine, error.to_string());
-        let runtime = Runtime::new().map_err(engine_failure)?;
+        let runtime = Runtime::new_with_alloc(RustAllocator).map_err(engine_failure)?;
         let meter = Arc::new(Meter::default());
         runtime.set_memory_limit(HEAP_BYTES_MAX);
         runtime.set_max_stack_size(STACK_BYTES_MAX);
@@ -110,6 +119,7 @@ impl NativeScript {
         }
         math.set("atan2", coercing.call::<_, Function>((Function::new(ctx.clone(), libm::atan2)?,))?)?;
         ctx.eval::<(), _>(ADAPTER)?;
+        ctx.globals().set("hostStringify", Function::new(ctx.clone(), native_json::stringify)?)?;
         let mut options = EvalOptions::default();
         options.strict = false;
         let answer: Function = ctx.eval_with_options(PRELUDE, options)?;

@@ -7,12 +7,13 @@
 //! and then every 16th get a fresh copy; in a random search, only the 32nd, the 64th and so on.
 
 use std::any::Any;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::fmt;
+use std::hash::BuildHasherDefault;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
 
-use consensus_lab_api::node::fingerprint_of;
+use consensus_lab_api::node::{Fingerprint, fingerprint_of};
 use serde::de::DeserializeOwned;
 
 use crate::description::{self, Description, StateKind};
@@ -26,6 +27,7 @@ use crate::wire::{self, Stepped};
 
 /// The memo is emptied when it is about this large.
 const MEMO_BYTES_MAX: usize = 64 << 20;
+const TEXTS_BYTES_MAX: usize = 8 << 20;
 const MEMO_ENTRY_BYTES: usize = 200;
 /// Each of the first steps is audited, then one in [`AUDIT_PERIOD`], and after as many of those one in
 /// [`LATE_AUDIT_PERIOD`].
@@ -78,6 +80,17 @@ pub(crate) type Outcome<T> = Result<Arc<T>, Failure>;
 
 type Snapshot = Option<Vec<u8>>;
 
+/// Values by their fingerprints.
+#[allow(clippy::disallowed_types, reason = "its hasher is fixed, and nothing iterates over it")]
+type Cache<T> = std::collections::HashMap<u64, T, BuildHasherDefault<Fingerprint>>;
+
+/// A function of a plug-in that gets the states of nodes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Reader {
+    Observer,
+    Property(usize),
+}
+
 struct Calls {
     program: Arc<Program>,
     /// `None` after a trap.
@@ -87,8 +100,13 @@ struct Calls {
     audits: u64,
     /// Each slot with the inputs of the node in it, the least recently used first.
     slots: VecDeque<(usize, Option<u64>)>,
-    memo: BTreeMap<u64, Outcome<dyn Any + Send + Sync>>,
+    memo: Cache<Outcome<dyn Any + Send + Sync>>,
     memo_bytes: usize,
+    /// The parts that requests share.
+    texts: Cache<Arc<str>>,
+    texts_bytes: usize,
+    /// The functions that have been seen to read the states that they get.
+    state_readers: Vec<Reader>,
     steps: u64,
     work_us: u64,
     is_sampling: bool,
@@ -123,7 +141,10 @@ impl Plugin {
             auditor: None,
             audits: 0,
             slots: (0..SLOTS).map(|slot| (slot, None)).collect(),
-            memo: BTreeMap::new(),
+            memo: Cache::default(),
+            texts: Cache::default(),
+            texts_bytes: 0,
+            state_readers: Vec::new(),
             memo_bytes: 0,
             steps: 0,
             work_us: 0,
@@ -286,15 +307,44 @@ impl Plugin {
         self.memoised(key, |calls| calls.call(&request()))
     }
 
-    /// A `start` or `step` of a state that is a value. `fields` are those of the request.
-    pub(crate) fn step_value(&self, fields: &str) -> Outcome<Stepped> {
-        self.memoised(fingerprint_of(fields), |calls| {
-            let request = format!("{{{fields}}}");
-            let answer = calls.call(&request)?;
+    /// Many invariants read only the history, and many observers only requests and replies. A script's function is
+    /// therefore asked without the states until it first reads them, because those requests repeat far more often. `ask`
+    /// is told whether to include them.
+    pub(crate) fn ask_reader<T>(&self, reader: Reader, ask: impl Fn(bool) -> Outcome<T>) -> Outcome<T> {
+        if self.is_script && !self.calls().state_readers.contains(&reader) {
+            match ask(false) {
+                // The prelude's answer is empty if the function needs them.
+                Err(failure) if failure.kind == FailureKind::Malformed => self.calls().state_readers.push(reader),
+                outcome => return outcome,
+            }
+        }
+        ask(true)
+    }
+
+    /// A part that many requests share. The key identifies it.
+    pub(crate) fn shared_text(&self, key: u64, write: impl FnOnce() -> String) -> Arc<str> {
+        let mut calls = self.calls();
+        if let Some(text) = calls.texts.get(&key) {
+            return Arc::clone(text);
+        }
+        if calls.texts_bytes > TEXTS_BYTES_MAX {
+            calls.texts.clear();
+            calls.texts_bytes = 0;
+        }
+        let text = Arc::<str>::from(write());
+        calls.texts_bytes += MEMO_ENTRY_BYTES + text.len();
+        calls.texts.insert(key, Arc::clone(&text));
+        text
+    }
+
+    /// A `start` or `step` of a state that is a value.
+    pub(crate) fn step_value(&self, request: &str) -> Outcome<Stepped> {
+        self.memoised(fingerprint_of(request), |calls| {
+            let answer = calls.call(request)?;
             calls.steps += 1;
             let period = if calls.audits < 2 * AUDITED_STEPS { AUDIT_PERIOD } else { LATE_AUDIT_PERIOD };
             if calls.steps <= AUDITED_STEPS || calls.steps.is_multiple_of(period) {
-                calls.audit(fields, &answer)?;
+                calls.audit(request, &answer)?;
             }
             Ok(answer)
         })
@@ -331,7 +381,7 @@ impl Calls {
     }
 
     /// Takes a step twice more in a guest that has taken no other. State outside the node's own shows as a difference.
-    fn audit(&mut self, fields: &str, answer: &str) -> Result<(), Failure> {
+    fn audit(&mut self, request: &str, answer: &str) -> Result<(), Failure> {
         self.audits += 1;
         let is_due =
             self.audits.is_multiple_of(RELOADED_AUDITS) && (!self.is_sampling || self.audits.is_power_of_two());
@@ -347,8 +397,8 @@ impl Calls {
                 (guest, start)
             }
         };
-        for request in [format!(r#"{{"audit":true,{fields}}}"#), format!("{{{fields}}}")] {
-            let again = guest.call(&request, 100)?;
+        for request in [&request.replacen('{', r#"{"audit":true,"#, 1), request] {
+            let again = guest.call(request, 100)?;
             if again != answer {
                 // An audit may also throw because it looks more closely.
                 let is_closer_look =

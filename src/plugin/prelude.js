@@ -5,13 +5,19 @@
 (() => {
   // biome-ignore lint/suspicious/noRedundantUseStrict: QuickJS runs this file as a script
   'use strict';
-  const { parse, stringify } = JSON;
+  const { parse } = JSON;
+  // The native program has a faster one, which writes the same text.
+  const stringify = globalThis.hostStringify ?? JSON.stringify;
+  delete globalThis.hostStringify;
   const { entries, keys, freeze, isFrozen, hasOwn } = Object;
   const TONES = ['leader', 'follower', 'candidate', 'joining'];
   const COLUMNS_MAX = 32;
   const TUPLE_PARTS_MAX = 5;
   const CONTEXTS_MAX = 256;
+  const HEADS_MAX = 2048;
   const LOGS_MAX = 50;
+  const QUOTATIONS_MAX = 1024;
+  const WORD_CHARS_MAX = 40;
 
   /** The module's default export, and its requests in the order of the description. */
   let plugin;
@@ -126,12 +132,32 @@
   const titled = (id) => id[0].toUpperCase() + spaced(id).slice(1);
   const handlerOf = (entry) => entry.run ?? entry;
 
+  /** The JSON of the names and ids that effects repeat. */
+  const quotations = new Map();
+
+  function quoted(word) {
+    let json = quotations.get(word);
+    if (json === undefined) {
+      json = stringify(word);
+      const isWord = typeof word === 'string' && word.length <= WORD_CHARS_MAX;
+      if (isWord && quotations.size < QUOTATIONS_MAX) quotations.set(word, json);
+    }
+    return json;
+  }
+
+  function checkTimer(name) {
+    if (hasOwn(plugin.timers ?? {}, name)) return;
+    const known = keys(plugin.timers ?? {}).find((timer) => name.startsWith(timer));
+    const advice = known ? `. For one timer with each key, write '${known}:' + key` : '';
+    throw new Error(`there is no handler timers.${name}${advice}`);
+  }
+
   /** What a handler gets as `ctx`. Effects become JSON at once, so a later change of the state does not reach them. */
   class Context {
     #effects;
     #replacer;
     /** The messages that the node has told itself and not handled yet. */
-    #own = [];
+    #own;
 
     constructor(fields, effects, replacer, now) {
       if (now !== undefined) this.now = now;
@@ -147,9 +173,12 @@
       this.#effects = effects;
       this.#replacer = replacer;
     }
-    /** Only a protocol that declares no clock reaches this: the others' contexts have a field of their own. */
+    /** A step of a protocol that declares a clock does not reach this: its context has a field of its own. */
     get now() {
-      warn('ctx.now is undefined: declare timing: { clock: true }', lineOf(new Error()));
+      const cause = this.#effects
+        ? 'declare timing: { clock: true }'
+        : 'a column has no clock. Keep the time in the state, or show the deadline itself';
+      warn(`ctx.now is undefined: ${cause}`, lineOf(new Error()));
       return undefined;
     }
     set now(value) {
@@ -162,7 +191,8 @@
       return (this.nodes.length >> 1) + 1;
     }
     static handleOwn(ctx, state) {
-      for (const [kind, json] of ctx.#own) {
+      if (!ctx.#own) return;
+      for (const { kind, json } of ctx.#own) {
         checkResult(handlerOf(plugin.on[kind])(ctx, state, parse(json), ctx.me), state, kind);
       }
     }
@@ -175,14 +205,21 @@
       if (!hasOwn(plugin.on ?? {}, kind)) throw new Error(`there is no handler on.${kind}`);
       const { label, term = plugin.termOf } = plugin.on[kind];
       const json = stringify(body, this.#replacer);
-      const [text, number] = [label?.(body), term?.(body)];
+      const text = label?.(body);
+      const number = term?.(body);
       let rest = `,"kind":"${kind}","body":${json}`;
       if (text !== undefined) rest += `,"label":${stringify(text)}`;
       if (number !== undefined) rest += `,"term":${stringify(number)}`;
-      for (const to of nodes) {
+      // An iterator would cost as much as the rest of the loop.
+      for (let index = 0; index < nodes.length; index++) {
+        const to = nodes[index];
         if (typeof to !== 'string') throw new TypeError(`cannot send to ${to}: expected a node's name`);
-        if (handlesOwn && to === this.me) this.#own.push([kind, json]);
-        else this.#add(`{"send":{"to":${stringify(to)}${rest}}}`);
+        if (handlesOwn && to === this.me) {
+          this.#own ??= [];
+          this.#own.push({ kind, json });
+        } else {
+          this.#add(`{"send":{"to":${quoted(to)}${rest}}}`);
+        }
       }
     }
     send(to, kind, body = {}) {
@@ -198,27 +235,27 @@
       this.#post(this.nodes, kind, body, true);
     }
     setTimer(id, minMs, maxMs = minMs) {
-      const name = String(id).split(':', 1)[0];
-      if (!hasOwn(plugin.timers ?? {}, name)) {
-        const known = keys(plugin.timers ?? {}).find((timer) => name.startsWith(timer));
-        const advice = known ? `. For one timer with each key, write '${known}:' + key` : '';
-        throw new Error(`there is no handler timers.${name}${advice}`);
-      }
+      const word = String(id);
+      const isKeyed = !hasOwn(plugin.timers ?? {}, word);
+      if (isKeyed) checkTimer(word.split(':', 1)[0]);
       if (!(Number.isInteger(minMs) && Number.isInteger(maxMs) && minMs > 0 && maxMs > 0)) {
         throw new RangeError(`a timer runs for a whole number of milliseconds, at least 1, not ${minMs} to ${maxMs}`);
       }
-      this.#add(`{"setTimer":{"id":${stringify(String(id))},"minMs":${minMs},"maxMs":${maxMs}}}`);
+      this.#add(`{"setTimer":{"id":${quoted(word)},"minMs":${minMs},"maxMs":${maxMs}}}`);
     }
     cancelTimer(id) {
-      this.#add(`{"cancelTimer":{"id":${stringify(id)}}}`);
+      this.#add(`{"cancelTimer":{"id":${quoted(id)}}}`);
     }
     save(values) {
-      const missing = keys(values).find((key) => values[key] === undefined);
+      const missing =
+        Object.values(values).includes(undefined) && keys(values).find((key) => values[key] === undefined);
       if (missing) throw new TypeError(`cannot save undefined as “${missing}”: use null`);
       this.#add(`{"save":${stringify(values, this.#replacer)}}`);
     }
     reply(request, text = 'ok', status = 'done') {
-      this.#add(stringify({ reply: { request, status, text: String(text) } }));
+      // Without a request, the host reports the missing field.
+      const first = request === undefined ? '' : `"request":${quoted(request)},`;
+      this.#add(`{"reply":{${first}"status":${quoted(status)},"text":${quoted(String(text))}}}`);
     }
     note(text, options) {
       const { kind, importance } = typeof options === 'string' ? { importance: options } : (options ?? {});
@@ -231,14 +268,18 @@
 
   const view = (state) => (plugin.state === 'memory' ? plugin.view(state) : state);
 
-  function stepped(state, effects, { slot }, replacer) {
+  /** `before` is the JSON of the state before the step, if it is known. */
+  function stepped(state, effects, { slot }, replacer, before) {
     if (slot !== undefined) slots[slot] = state;
     const shown = view(state);
-    const watched = plugin.watch ? `"watched":${stringify(plugin.watch(shown) ?? null, replacer)},` : '';
+    const json = stringify(shown, replacer);
+    const isUnchanged = before !== undefined && json === before;
+    const watched =
+      plugin.watch && !isUnchanged ? `"watched":${stringify(plugin.watch(shown) ?? null, replacer)},` : '';
     if (logs.length + warnings.length > 0) {
       effects.push(...logs.splice(0).map((log) => stringify({ log })), ...warnings.map((warn) => stringify({ warn })));
     }
-    return `{"state":${stringify(shown, replacer)},${watched}"effects":[${effects.join()}]}`;
+    return `{"state":${json},${watched}"effects":[${effects.length > 1 ? effects.join() : (effects[0] ?? '')}]}`;
   }
 
   function init(ctx, disk) {
@@ -306,6 +347,11 @@
 
   /** Each column's id with its options; without a declaration, the fields of a fresh node's state. */
   let columns;
+
+  function show({ ctx: fields, state, disk, only }) {
+    const ctx = new Context(fields);
+    return columns.map(([id, column]) => (only && id !== only ? { values: [] } : cell(id, column, state, disk, ctx)));
+  }
 
   /** Whether the handler of one kind of message sends another kind back to its sender, judging by its source. */
   function answersWith(kind, other) {
@@ -430,21 +476,40 @@
     return handlerOf(plugin.timers[id.slice(0, colon)])(ctx, state, id.slice(colon + 1));
   }
 
-  function step(request, replacer) {
+  function step(request, state, body, before) {
+    const replacer = request.audit ? strictly : undefined;
     const { event } = request;
     const effects = [];
     const ctx = new Context(request.ctx, effects, replacer, request.now);
-    const state = request.slot === undefined ? request.state : slots[request.slot];
     let result;
-    if (event.type === 'message') result = handlerOf(plugin.on[event.kind])(ctx, state, event.body, event.from);
+    if (event.type === 'message') result = handlerOf(plugin.on[event.kind])(ctx, state, body, event.from);
     else if (event.type === 'timer') result = fire(ctx, state, event.id);
-    else result = handlerOf(forms[event.form])(ctx, state, event.args, event.request);
-    checkResult(result, state, event.kind ?? event.id ?? event.request.split(' ')[0]);
+    else result = handlerOf(forms[event.form])(ctx, state, { ...event.args }, event.request);
+    if (result !== undefined) checkResult(result, state, event.kind ?? event.id ?? event.request.split(' ')[0]);
     Context.handleOwn(ctx, state);
-    return stepped(state, effects, request, replacer);
+    return stepped(state, effects, request, replacer, before);
   }
 
-  function judge({ property, ctx, running, states, groups, reaches, history }) {
+  /** The host leaves the states out of a request until the function has asked for them, and then repeats the call. */
+  let needsStates = false;
+
+  function demandStates() {
+    needsStates = true;
+    throw new Error('the states were left out');
+  }
+
+  /** Any use of this array looks up a trap. */
+  const OMITTED_STATES = new Proxy([], new Proxy({}, { get: demandStates }));
+  const OMITTED_STATE = { get: demandStates, set: demandStates, enumerable: true, configurable: true };
+
+  function observe({ history: given, event }) {
+    const history = given ?? parse(stringify(plugin.history ?? {}));
+    if (event.type === 'state' && event.state === undefined) Object.defineProperty(event, 'state', OMITTED_STATE);
+    plugin.observe(history, event);
+    return `{"history":${stringify(history)}}`;
+  }
+
+  function judge({ property, ctx, running, states = OMITTED_STATES, groups, reaches, history }) {
     const { check } = full(plugin.invariants?.[property] ?? plugin.liveness[property], 'check');
     const majority = (ctx.nodes.length >> 1) + 1;
     const found = check(states, {
@@ -455,7 +520,11 @@
       reaches,
       history: history ?? plugin.history ?? {},
     });
-    if (typeof found === 'boolean') return { holds: found };
+    return found === true ? '{"holds":true}' : stringify(violation(property, found));
+  }
+
+  function violation(property, found) {
+    if (found === false) return { holds: false };
     if (typeof found === 'string') return { holds: false, why: found };
     if (typeof found?.why === 'string') return { holds: false, ...found };
     throw new TypeError(`${property} must return true, false, an explanation, or { why, nodes }`);
@@ -465,25 +534,20 @@
     const replacer = request.audit ? strictly : undefined;
     switch (request.op) {
       case 'step':
-        return step(request, replacer);
+        return step(request, request.slot === undefined ? request.state : slots[request.slot], request.event.body);
       case 'start': {
         const effects = [];
         const ctx = new Context(request.ctx, effects, replacer, request.now);
         return stepped(init(ctx, request.disk), effects, request, replacer);
       }
       case 'judge':
-        return stringify(judge(request));
-      case 'observe': {
-        const history = request.history ?? parse(stringify(plugin.history ?? {}));
-        plugin.observe(history, request.event);
-        return stringify({ history });
-      }
+        return judge(request);
+      case 'observe':
+        return observe(request);
       case 'apply':
         return stringify(applyToModel(request));
-      case 'show': {
-        const ctx = new Context(request.ctx);
-        return stringify({ cells: columns.map(([id, column]) => cell(id, column, request.state, request.disk, ctx)) });
-      }
+      case 'show':
+        return stringify({ cells: show(request) });
       case 'warn': {
         const [majorityMs, allMs] = [request.majorityMs ?? Infinity, request.allMs ?? Infinity];
         return stringify({ warnings: plugin.warnings({ ...request, majorityMs, allMs }).filter(Boolean) });
@@ -512,17 +576,36 @@
     if (start < 0) return parse(text);
     const end = text.indexOf('}},', start) + 2;
     const json = text.slice(start + '"ctx":'.length, end);
-    if (!contexts.has(json)) {
+    let ctx = contexts.get(json);
+    if (!ctx) {
       if (contexts.size >= CONTEXTS_MAX) contexts.clear();
-      const ctx = parse(json);
+      ctx = parse(json);
       Object.setPrototypeOf(ctx.rules, UNDECLARED[0]);
       Object.setPrototypeOf(ctx.params, UNDECLARED[1]);
       deepFreeze(ctx);
       contexts.set(json, ctx);
     }
     const request = parse(text.slice(0, start) + text.slice(end + 1));
-    request.ctx = contexts.get(json);
+    request.ctx = ctx;
     return request;
+  }
+
+  /** The parsed first lines of steps: `ctx`, and the event without its body. */
+  const heads = new Map();
+
+  /** Takes a step whose state, and the body of whose message, are on lines of their own. */
+  function stepByLines(lines) {
+    const hasBody = lines.length > 3;
+    let request = heads.get(lines[0]);
+    if (!request) {
+      if (heads.size >= HEADS_MAX) heads.clear();
+      request = read(lines[0] + (hasBody ? 'null}}' : 'null}'));
+      heads.set(lines[0], request);
+    }
+    // A body that came from another host may have line breaks itself.
+    const body = lines.length > 5 ? lines.slice(1, -3).join('\n') : lines[1];
+    const json = lines[lines.length - 2];
+    return step(request, parse(json), hasBody ? parse(body) : undefined, json);
   }
 
   function errorOf(error) {
@@ -535,18 +618,24 @@
     return { message: message.toWellFormed(), line: lineOf(error) };
   }
 
-  freeze(globalThis);
-
-  return (text, value) => {
+  function respond(text, value) {
     if (logs.length + warnings.length > 0) [logs, warnings] = [[], []];
     try {
-      const request = read(text);
-      const json = answer(request, value);
-      if (logs.length + warnings.length === 0 || ['load', 'describe'].includes(request.op)) return json;
+      const request = text[text.length - 2] === '\n' ? undefined : read(text);
+      const json = request ? answer(request, value) : stepByLines(text.split('\n'));
+      if (logs.length + warnings.length === 0 || ['load', 'describe'].includes(request?.op)) return json;
       if (logs.length > 0) warn('console.log shows nothing outside init and the handlers');
       return [json, ...warnings].join('\n');
     } catch (error) {
       return stringify({ error: errorOf(error) });
     }
+  }
+
+  freeze(globalThis);
+
+  return (text, value) => {
+    needsStates = false;
+    const response = respond(text, value);
+    return needsStates ? '' : response;
   };
 })();

@@ -12,10 +12,10 @@ use consensus_lab_api::system_model::Part;
 use crate::description::{Description, LOG_KIND, NOTE_KINDS, StateKind, WAKE_TIMER};
 use crate::failure::{Failure, FailureKind};
 use crate::limits::{DISK_BYTES_MAX, EFFECTS_MAX, PROPERTIES_MAX};
-use crate::plugin::Plugin;
+use crate::plugin::{Plugin, Reader};
 use crate::timers;
 use crate::values::{Disk, Extra, Message, Name, Note, Observer, Params, Rules, State, Timer};
-use crate::wire::{self, ARRAY, Judged, OBJECT, Observed, Status, joined, quoted};
+use crate::wire::{self, ARRAY, Judged, OBJECT, Observed, Status, joined, push_joined, push_quoted, quoted};
 
 /// Any plug-in. Which one is in the values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -23,6 +23,9 @@ pub struct Plugged;
 
 /// The plug-in's own properties, and `plugin_runs` after them.
 pub const PROPERTY_SLOTS: usize = PROPERTIES_MAX + 1;
+
+/// Enough for most events, and for the names in a request.
+const SPARE_BYTES: usize = 256;
 
 fn names(roster: &Roster, nodes: impl Iterator<Item = NodeId>) -> String {
     joined(ARRAY, nodes.map(|node| quoted(roster.name(node))))
@@ -55,10 +58,14 @@ fn parts_field(params: &Params) -> String {
     format!(r#""parts":{},"#, joined(OBJECT, parts.iter().map(entry)))
 }
 
-pub fn node_context(ctx: &Context<Plugged>) -> String {
-    let more = format!(r#""me":{},"diskGeneration":{},"#, quoted(ctx.name(ctx.me)), ctx.disk_generation);
-    let nodes = members(&ctx.params, &ctx.params.complete(&ctx.roster), ctx.cluster.iter().copied());
-    context_field(&more, &nodes, &ctx.rules, &ctx.params)
+pub fn node_context(plugin: &Plugin, ctx: &Context<Plugged>) -> Arc<str> {
+    let key =
+        fingerprint_of(&("node", ctx.me, ctx.disk_generation, &ctx.cluster, &ctx.roster, &ctx.rules, &ctx.params));
+    plugin.shared_text(key, || {
+        let more = format!(r#""me":{},"diskGeneration":{},"#, quoted(ctx.name(ctx.me)), ctx.disk_generation);
+        let nodes = members(&ctx.params, &ctx.params.complete(&ctx.roster), ctx.cluster.iter().copied());
+        context_field(&more, &nodes, &ctx.rules, &ctx.params)
+    })
 }
 
 fn failure_note(failure: &str) -> Note {
@@ -86,11 +93,12 @@ fn step(
         return host.step(plugin, ctx, state, (op, rest), out);
     }
     let now = ctx.clock.map(|(now_ms, _)| format!(r#""now":{},"#, ctx.local_clock.read_ms(now_ms))).unwrap_or_default();
-    let fields = format!(r#""op":"{op}",{},{now}{rest}"#, node_context(ctx));
+    let request = [r#"{"op":""#, op, r#"","#, &node_context(plugin, ctx), ",", &now, rest, "}"].concat();
     let (stepped, inputs) = match plugin.state_kind() {
-        StateKind::Value => (plugin.step_value(&fields)?, state.inputs.clone()),
+        StateKind::Value => (plugin.step_value(&request)?, state.inputs.clone()),
         StateKind::Memory => {
-            let inputs = state.inputs.then(fields);
+            let fields = &request[1..request.len() - 1];
+            let inputs = state.inputs.then(fields.to_owned());
             (plugin.step_memory(&inputs)?, inputs)
         }
     };
@@ -99,8 +107,11 @@ fn step(
     for effect in effects {
         out.push(effect);
     }
-    state.json = Arc::clone(&stepped.state.0);
-    state.watched = Arc::clone(&stepped.watched.as_ref().unwrap_or(&stepped.state).0);
+    // The prelude does not call `watch` again for a state that has not changed.
+    if !(plugin.is_script && stepped.watched.is_none() && stepped.state.0 == state.json) {
+        state.json = Arc::clone(&stepped.state.0);
+        state.watched = Arc::clone(&stepped.watched.as_ref().unwrap_or(&stepped.state).0);
+    }
     state.inputs = inputs;
     Ok(())
 }
@@ -112,7 +123,11 @@ pub fn effects(plugin: &Plugin, ctx: &Context<Plugged>, all: &[wire::Effect]) ->
         return Err(Failure::new(FailureKind::Oversized, message));
     }
     let roster = ctx.params.complete(&ctx.roster);
-    all.iter().map(|it| effect(plugin, &roster, it)).collect()
+    let mut effects = Vec::with_capacity(all.len());
+    for it in all {
+        effects.push(effect(plugin, &roster, it)?);
+    }
+    Ok(effects)
 }
 
 pub fn unknown(what: &str, id: &str) -> Failure {
@@ -142,9 +157,7 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
             Effect::SetTimer { timer: timer(id)?, after: Delay::between(*min_ms, *max_ms) }
         }
         wire::Effect::CancelTimer { id } => Effect::CancelTimer(timer(id)?),
-        wire::Effect::Save(values) => {
-            Effect::Save(values.iter().map(|(key, value)| (key.clone(), Arc::clone(&value.0))).collect())
-        }
+        wire::Effect::Save(values) => Effect::Save(Arc::clone(values)),
         wire::Effect::Reply { request, status, text } => {
             let answer = match status {
                 Status::Done => Answer::Done(text.0.clone()),
@@ -170,34 +183,71 @@ pub fn request_json(description: &Description, request: &str) -> Option<String> 
     Some(format!(r#"{{"type":"request","request":{},"form":{form},"args":{args}}}"#, quoted(request)))
 }
 
-/// The event as JSON, and what the node does in words. `None` for an event that a plug-in does not get.
-fn event_json(plugin: &Plugin, roster: &Roster, event: &Event<Plugged>) -> Option<(String, String)> {
-    Some(match event {
-        Event::Message { from, message: Message { kind: Name(kind), body, .. }, .. } => {
-            let from = roster.name(*from);
-            let json = format!(r#"{{"type":"message","from":{},"kind":"{kind}","body":{body}}}"#, quoted(from));
-            (json, format!("handles {kind} from {from}"))
+/// What stands around the body and the state of a step. A line break is white space to JSON, and lets the prelude parse
+/// all that precedes them only once. With a clock, that part would never repeat.
+fn separator(plugin: &Plugin) -> &'static str {
+    let is_repeated = plugin.state_kind() == StateKind::Value && !plugin.description.model.has_local_clock;
+    if plugin.is_script && is_repeated { "\n" } else { "" }
+}
+
+/// Appends an event. Returns `None` for one that a plug-in does not get.
+fn push_event(json: &mut String, plugin: &Plugin, roster: &Roster, event: &Event<Plugged>) -> Option<()> {
+    match event {
+        Event::Message { from, message, .. } => {
+            json.push_str(r#"{"type":"message","from":"#);
+            push_quoted(json, roster.name(*from));
+            json.extend([
+                r#","kind":""#,
+                message.kind.0,
+                r#"","body":"#,
+                separator(plugin),
+                &message.body,
+                separator(plugin),
+                "}",
+            ]);
         }
-        Event::Timer(timer) => {
-            let id = timer.word();
-            (format!(r#"{{"type":"timer","id":"{id}"}}"#), format!("handles the timer {id}"))
+        Event::Timer(timer) => json.extend([r#"{"type":"timer","id":""#, &timer.word(), r#""}"#]),
+        Event::Request(request) => {
+            let write = || request_json(plugin.description, request).unwrap_or_default();
+            let event = plugin.shared_text(fingerprint_of(&("request", request)), write);
+            if event.is_empty() {
+                return None;
+            }
+            json.push_str(&event);
         }
-        Event::Request(request) => (request_json(plugin.description, request)?, format!("handles “{request}”")),
         Event::Connected { .. } | Event::Disconnected { .. } => return None,
-    })
+    }
+    Some(())
+}
+
+/// What a node does at an event, in words.
+fn activity(roster: &Roster, event: &Event<Plugged>) -> String {
+    match event {
+        Event::Message { from, message, .. } => format!("handles {} from {}", message.kind.0, roster.name(*from)),
+        Event::Timer(timer) => format!("handles the timer {}", timer.word()),
+        Event::Request(request) => format!("handles “{request}”"),
+        Event::Connected { .. } | Event::Disconnected { .. } => unreachable!("a plug-in does not get these"),
+    }
 }
 
 impl Observer {
-    /// Passes an event about a node to the plug-in's `observe`. `fields` each start with a comma.
-    fn record(&mut self, kind: &str, node: NodeId, fields: &str) {
+    /// Passes an event about a node to the plug-in's `observe`. `fields` are the pieces of its further fields, each
+    /// of which starts with a comma.
+    fn record(&mut self, kind: &str, node: NodeId, fields: &[&str]) {
         let (Some(plugin), Some(name), None) = (&self.code.0, self.names.get(&node.0), &self.failure) else { return };
         if self.is_outgrown {
             return;
         }
         let history = self.history.as_deref().unwrap_or("null");
-        let event = format!(r#"{{"type":"{kind}","node":{}{fields}}}"#, quoted(name));
-        let request = format!(r#"{{"op":"observe","history":{history},"event":{event}}}"#);
-        match plugin.ask::<Observed>(fingerprint_of(&request), || request) {
+        let ask = |has_fields| {
+            let fields = if has_fields { fields } else { &[] };
+            plugin.ask::<Observed>(fingerprint_of(&("observe", history, kind, name, fields)), || {
+                let event = [r#"{"type":""#, kind, r#"","node":"#, &quoted(name), &fields.concat(), "}"].concat();
+                [r#"{"op":"observe","history":"#, history, r#","event":"#, &event, "}"].concat()
+            })
+        };
+        let observed = if kind == "state" { plugin.ask_reader(Reader::Observer, ask) } else { ask(true) };
+        match observed {
             Ok(observed) => self.history = Some(Arc::clone(&observed.history.0)),
             Err(failure) if plugin.excuses(&failure, history) => self.is_outgrown = true,
             Err(failure) => {
@@ -229,7 +279,6 @@ fn judge_clients(cluster: &ClusterView<'_, Plugged>) -> Finding<Plugged> {
 fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
     let Some(plugin) = &cluster.rules.code.0 else { return Finding::Holds };
     let description = plugin.description;
-    let roster = &*cluster.params.complete(cluster.roster);
     let property = match (description.properties.get(index), failure_in(cluster)) {
         (Some(property), None) => property,
         (Some(_), Some(why)) => return Finding::Unchecked { why },
@@ -247,6 +296,7 @@ fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
     if cluster.seen.is_outgrown {
         return Finding::Unchecked { why: failure_note("its history has outgrown the limits") };
     }
+    let roster = &*cluster.params.complete(cluster.roster);
     // An invariant is not told about the links, so that its answers can be reused more often.
     let groups = if property.within_ms.is_some() { cluster.groups() } else { &[] };
     let is_linked = |one, other| (cluster.reaches)(one, other) && (cluster.reaches)(other, one);
@@ -258,19 +308,32 @@ fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
         if property.within_ms.is_some() { running().map(linked_to).collect() } else { Vec::new() };
     let watched: Vec<_> = states().map(|(node, state)| (*node, &state.watched)).collect();
     let history = cluster.seen.history.as_deref().unwrap_or("null");
-    let key = fingerprint_of(&("judge", index, &watched, history, &links, roster, cluster.rules, cluster.params));
-    let judged = plugin.ask::<Judged>(key, || {
+    let head_key = fingerprint_of(&("judge", index, roster, cluster.rules, cluster.params));
+    let head = plugin.shared_text(head_key, || {
         let ctx = context_field("", &members(cluster.params, roster, roster.ids()), cluster.rules, cluster.params);
-        let running = names(roster, watched.iter().map(|(node, _)| *node));
-        let states = joined(ARRAY, watched.iter().map(|(_, state)| state.to_string()));
+        format!(r#"{{"op":"judge","property":"{}",{ctx}"#, property.id)
+    });
+    let request = |has_states| {
+        let states_len: usize = watched.iter().map(|(_, state)| state.len()).sum();
+        let mut json = String::with_capacity(head.len() + states_len + history.len() + SPARE_BYTES);
+        json.extend([&head, r#","running":"#]);
+        push_joined(&mut json, ARRAY, &watched, |json, (node, _)| push_quoted(json, roster.name(*node)));
+        if has_states {
+            json.push_str(r#","states":"#);
+            push_joined(&mut json, ARRAY, &watched, |json, (_, state)| json.push_str(state));
+        }
         let groups = groups.iter().filter(|group| group.iter().any(is_member));
         let groups = joined(ARRAY, groups.map(|group| names(roster, group.iter().copied().filter(is_member))));
         let entry = |(node, linked): &(NodeId, Vec<NodeId>)| {
             format!("{}:{}", quoted(roster.name(*node)), names(roster, linked.iter().copied()))
         };
-        let links = format!(r#""groups":{groups},"reaches":{}"#, joined(OBJECT, links.iter().map(entry)));
-        let cluster = format!(r#""running":{running},"states":{states},{links},"history":{history}"#);
-        format!(r#"{{"op":"judge","property":"{}",{ctx},{cluster}}}"#, property.id)
+        let reaches = joined(OBJECT, links.iter().map(entry));
+        json.extend([r#","groups":"#, &groups, r#","reaches":"#, &reaches, r#","history":"#, history, "}"]);
+        json
+    };
+    let judged = plugin.ask_reader(Reader::Property(index), |has_states| {
+        let sent = Vec::from_iter(watched.iter().map(|(node, state)| (node, has_states.then_some(state))));
+        plugin.ask::<Judged>(fingerprint_of(&(head_key, has_states, sent, history, &links)), || request(has_states))
     });
     let finding = judged.and_then(|judged| {
         if judged.holds {
@@ -348,13 +411,16 @@ impl Protocol for Plugged {
             timers::forget(&mut state.keyed_timers, timer);
         }
         let op = if plugin.wasi.is_some() && matches!(event, Event::Timer(_)) { WAKE_TIMER } else { "step" };
-        let Some((event, during)) = event_json(plugin, &ctx.roster, &event) else { return };
-        let mut fields = format!(r#""event":{event}"#);
+        let mut fields = String::with_capacity(state.json.len() + SPARE_BYTES);
+        fields.push_str(r#""event":"#);
+        if push_event(&mut fields, plugin, &ctx.roster, &event).is_none() {
+            return;
+        }
         if plugin.state_kind() == StateKind::Value {
-            fields.extend([r#","state":"#, &state.json]);
+            fields.extend([r#","state":"#, separator(plugin), &state.json, separator(plugin)]);
         }
         if let Err(failure) = step(plugin, ctx, state, (op, &fields), out) {
-            stop(plugin, state, failure, &during, out);
+            stop(plugin, state, failure, &activity(&ctx.roster, &event), out);
         }
     }
 
@@ -426,9 +492,9 @@ impl Protocol for Plugged {
                 }
                 seen.names.insert(node.0, Arc::clone(&state.name));
                 for (_, request) in asked {
-                    seen.record("request", node, &format!(r#","request":{}"#, quoted(&request)));
+                    seen.record("request", node, &[r#","request":"#, &quoted(&request)]);
                 }
-                seen.record("state", node, &format!(r#","state":{}"#, state.watched));
+                seen.record("state", node, &[r#","state":"#, &state.watched]);
             }
             Observation::Answered { node, request, answer } => {
                 seen.clients.answer(&seen.code, node.0, request, answer);
@@ -439,12 +505,16 @@ impl Protocol for Plugged {
                 };
                 let request = quoted(request);
                 let text = quoted(answer.text());
-                seen.record("reply", node, &format!(r#","request":{request},"status":"{status}","text":{text}"#));
+                seen.record(
+                    "reply",
+                    node,
+                    &[r#","request":"#, &request, r#","status":""#, status, r#"","text":"#, &text],
+                );
             }
             Observation::Ended { node } => {
                 seen.asked.retain(|(at, _)| *at != node.0);
                 seen.clients.stop(node.0);
-                seen.record("stop", node, "");
+                seen.record("stop", node, &[]);
             }
         }
     }

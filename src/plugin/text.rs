@@ -10,6 +10,9 @@ fn is_unsafe(c: char) -> bool {
 
 /// One bounded line without control characters.
 pub fn plain(text: &str) -> String {
+    if text.len() <= TEXT_CHARS_MAX && !text.contains(is_unsafe) {
+        return text.to_owned();
+    }
     let safe = |c| match c {
         '\n' | '\t' => ' ',
         _ if is_unsafe(c) => char::REPLACEMENT_CHARACTER,

@@ -21,7 +21,7 @@ use crate::plugin::Plugin;
 use crate::register::tables;
 use crate::timers::TimerKey;
 use crate::wasi::{Ledger, ProgramState};
-use crate::wire::{Importance, OBJECT, joined, quoted};
+use crate::wire::{Importance, OBJECT, Write, joined, quoted};
 
 /// The rules that the shipped protocols got after their first release; see [`RuleSet::is_added`].
 const ADDED_RULES: [(&str, &str); 6] = [
@@ -194,7 +194,7 @@ data! {
 
     /// JSON values by their keys.
     #[derive(Default)]
-    pub struct Disk(pub SortedMap<String, Arc<str>>);
+    pub struct Disk(pub SortedMap<Arc<str>, Arc<str>>);
 
     pub struct Message {
         pub kind: Name,
@@ -270,11 +270,11 @@ impl Disk {
 }
 
 impl node::Disk for Disk {
-    type Write = Vec<(String, Arc<str>)>;
+    type Write = Write;
 
     fn apply(&mut self, write: Self::Write) {
-        for (key, value) in write {
-            self.0.insert(key, value);
+        for (key, value) in &*write {
+            self.0.insert(Arc::clone(key), Arc::clone(value));
         }
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use consensus_lab_api::view::{Content, Drawing, SequenceEntry};
-use serde::de::DeserializeOwned;
+use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
 
@@ -29,14 +29,52 @@ pub fn parse<T: DeserializeOwned>(answer: &str) -> Result<T, Failure> {
     })
 }
 
+/// Whether a JSON string cannot hold these bytes as they are.
+pub fn needs_escape(text: &[u8]) -> bool {
+    // Without an early exit, the loop is vectorised.
+    text.iter().fold(false, |found, byte| found | (*byte < b' ') | (*byte == b'"') | (*byte == b'\\'))
+}
+
+/// Appends a text as a JSON string.
+pub fn push_quoted(json: &mut String, text: &str) {
+    if needs_escape(text.as_bytes()) {
+        json.push_str(&serde_json::Value::from(text).to_string());
+    } else {
+        json.push('"');
+        json.push_str(text);
+        json.push('"');
+    }
+}
+
 /// A text as a JSON string.
 pub fn quoted(text: &str) -> String {
-    serde_json::Value::from(text).to_string()
+    let mut json = String::with_capacity(text.len() + 2);
+    push_quoted(&mut json, text);
+    json
+}
+
+/// Appends a JSON array or object, each of whose entries `push` appends.
+pub fn push_joined<T>(
+    json: &mut String,
+    [open, close]: [char; 2],
+    entries: impl IntoIterator<Item = T>,
+    push: impl Fn(&mut String, T),
+) {
+    json.push(open);
+    for (index, entry) in entries.into_iter().enumerate() {
+        if index > 0 {
+            json.push(',');
+        }
+        push(json, entry);
+    }
+    json.push(close);
 }
 
 /// A JSON array or object with these entries.
-pub fn joined([open, close]: [char; 2], entries: impl Iterator<Item = String>) -> String {
-    format!("{open}{}{close}", entries.collect::<Vec<_>>().join(","))
+pub fn joined(brackets: [char; 2], entries: impl Iterator<Item = String>) -> String {
+    let mut json = String::new();
+    push_joined(&mut json, brackets, entries, |json, entry| json.push_str(&entry));
+    json
 }
 
 /// The fields of an object as `Protocol::outline` describes them; `None` for any other JSON.
@@ -44,7 +82,7 @@ pub fn outline(json: &str) -> Option<Vec<(u64, &str)>> {
     let fields: BTreeMap<&str, &RawValue> = serde_json::from_str(json).ok()?;
     let outlined = fields.into_values().map(RawValue::get).map(|text| match (text.parse(), text.strip_suffix(']')) {
         (Ok(number), _) => (number, ""),
-        (_, Some(items)) => (serde_json::from_str::<Vec<&RawValue>>(text).map_or(0, |all| all.len() as u64), items),
+        (_, Some(items)) => (serde_json::from_str::<Vec<IgnoredAny>>(text).map_or(0, |all| all.len() as u64), items),
         _ => (u64::from(text != "null"), text),
     });
     Some(outlined.collect())
@@ -59,13 +97,21 @@ pub struct Json(pub Arc<str>);
 
 impl<'de> Deserialize<'de> for Json {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Ok(Self(Box::<RawValue>::deserialize(deserializer)?.get().into()))
+        Ok(Self(<&RawValue>::deserialize(deserializer)?.get().into()))
     }
 }
 
 /// Unlike a plain `Option`, this tells `null` from a missing field.
 fn present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Json>, D::Error> {
     Json::deserialize(deserializer).map(Some)
+}
+
+/// The keys and JSON values of one `save`.
+pub type Write = Arc<[(Arc<str>, Arc<str>)]>;
+
+fn sorted_entries<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Write, D::Error> {
+    let entries = BTreeMap::<Arc<str>, Json>::deserialize(deserializer)?;
+    Ok(entries.into_iter().map(|(key, value)| (key, value.0)).collect())
 }
 
 #[derive(Deserialize)]
@@ -95,7 +141,7 @@ pub enum Effect {
     Send { to: String, kind: String, body: Json, label: Option<Text>, text: Option<Text>, term: Option<u64> },
     SetTimer { id: String, min_ms: u32, max_ms: u32 },
     CancelTimer { id: String },
-    Save(BTreeMap<String, Json>),
+    Save(#[serde(deserialize_with = "sorted_entries")] Write),
     Reply { request: String, status: Status, text: Text },
     Note { text: Text, kind: Option<String>, importance: Option<Importance> },
     Log(Text),

@@ -60,3 +60,42 @@ fn both_engines_compute_the_same() {
     assert_passes(&wasm);
     assert_eq!(out(&linked), out(&wasm));
 }
+
+#[test]
+fn a_message_is_written_and_read_as_by_the_engines_json() {
+    let values = r#"const values = () => [
+        0, -0, -7, 2 ** 31, 0.1, 1e21, true, false, null, '', 'é😀', '"', '\\', '\n\b\x01\x7f', '\ud800', 'x'.repeat(999) + 1,
+        [], {}, [undefined], new Array(2), { a: undefined, b: [{}], 2: 1, 1: 2, '"': 3 }, { a: Symbol() }, { get a() { return 1; } },
+        { toJSON: (key) => key }, Object.assign([1], { toJSON: () => 2 }), Object.create(null), new Proxy([1], {}),
+        2 ** 60, 1e19, { 'Ã©': 1, é: 2 }, { ['__proto__']: [1] }, JSON.rawJSON('1'), JSON.parse('['.repeat(50) + ']'.repeat(50)),
+    ];"#;
+    // The audit of this step repeats it with the engine's own function, and fails on any difference.
+    let body = r"const [, , got] = arguments;
+        if (ctx.me === 'b') values().forEach((value) => ctx.send('a', 'Ping', [[value], JSON.stringify([value])]));
+        else if (JSON.stringify(got[0]) !== got[1]) throw new Error(got[1]);";
+    assert_passes(&run("json", values, body));
+    assert_fails_with(&run("json", "", "s.self = s;"), "circular reference");
+    assert_fails_with(&run("json", "", "s.n = { get a() { throw new Error('in a getter'); } };"), "in a getter");
+}
+
+#[test]
+fn a_function_gets_the_states_even_if_it_reads_them_late_and_catches_errors() {
+    let fields = "observe(h, event) {
+            h.isPoked ||= event.type === 'request';
+            try { if (h.isPoked) h.n ||= { ...event }.state?.n; } catch {}
+        },
+        invariants: { zero(states, { history }) { try { return !history.n || states[1].n !== 1; } catch { return true; } } }";
+    let script = format!("{POKE}expect property zero\nverdict broken\n");
+    assert_passes(&with_plugin("late-reader", toy("", "s.n++;", fields), &["run", "-"], &script));
+}
+
+#[test]
+fn finding_a_role_in_a_large_state_computes_no_other_column() {
+    let code = "export default {
+        name: 'toy', init: () => ({ role: 'leader', log: 'x'.repeat(1000), n: 0 }), roles: { leader: 'unique' },
+        requests: { poke(ctx, s) { s.n++; } },
+        columns: { role: {}, n(s) { if (s.n === 1) throw new Error('computed'); return s.n; } },
+    };";
+    let script = "protocol toy\nnodes a\nat 1s poke at leader\nat 2s poke at leader\nrun 3s\n";
+    assert_passes(&with_plugin("role-only", code, &["run", "-"], script));
+}

@@ -127,7 +127,7 @@ impl Host for Programs {
             request = format!(r#"{{"op":"{op}","#);
             let settings = fingerprint_of(&(ctx.rules.bits, &ctx.params.values));
             if std::mem::replace(&mut program.settings, settings) != settings {
-                request.extend([&node_context(ctx), ","]);
+                request.extend([&*node_context(plugin, ctx), ","]);
             }
             if op == "start" {
                 request += &format!(r#""seed":{},"#, fingerprint_of(&run_seed) as u32);
