@@ -32,6 +32,23 @@ struct Outline {
     timers: u64,
 }
 
+/// By the id of the machine. A plug-in has to parse its state for one.
+#[derive(Default)]
+pub(super) struct Outlines(Vec<Option<Outline>>);
+
+impl Outlines {
+    /// A fingerprint of a machine's texts, such as its role, and of its running timers.
+    pub fn phase<P: Model>(&mut self, space: &Space<P>, machine: Id) -> u64 {
+        let outline = self.of(space, machine);
+        mix(outline.texts) ^ outline.timers
+    }
+
+    fn of<P: Model>(&mut self, space: &Space<P>, machine: Id) -> &Outline {
+        self.0.resize_with(space.interner.machines.len(), || None);
+        self.0[machine as usize].get_or_insert_with(|| outline(space, machine))
+    }
+}
+
 #[derive(Default)]
 pub(super) struct Corpus {
     is_for_short_walks: bool,
@@ -39,8 +56,6 @@ pub(super) struct Corpus {
     /// Each walk has the number of times that its kind was reached or continued.
     by_relations: Vec<(Walk, u64)>,
     by_texts: Vec<(Walk, u64)>,
-    /// By the id of the machine. A plug-in has to parse its state for one.
-    outlines: Vec<Option<Outline>>,
 }
 
 impl Corpus {
@@ -49,16 +64,15 @@ impl Corpus {
     }
 
     /// Records the end of a walk as seen from this node.
-    pub fn add<P: Model>(&mut self, space: &Space<P>, walk: &Walk, node: u16) {
+    pub fn add<P: Model>(&mut self, space: &Space<P>, outlines: &mut Outlines, walk: &Walk, node: u16) {
         if walk.is_found || walk.steps.len() > if self.is_for_short_walks { SHORT_STEPS_MAX } else { STEPS_MAX } {
             return;
         }
         let machines = space.state(&walk.row).machines();
-        self.outlines.resize_with(space.interner.machines.len(), || None);
         for id in machines {
-            self.outlines[*id as usize].get_or_insert_with(|| outline(space, *id));
+            outlines.of(space, *id);
         }
-        let all: Vec<&Outline> = machines.iter().filter_map(|id| self.outlines[*id as usize].as_ref()).collect();
+        let all: Vec<&Outline> = machines.iter().filter_map(|id| outlines.0[*id as usize].as_ref()).collect();
         let Some(own) = all.get(usize::from(node)).filter(|own| !own.fields.is_empty()) else { return };
         let mut by_relations = 1_u64;
         let mut by_texts = 1_u64;

@@ -45,6 +45,7 @@ mod store;
 mod style;
 mod symmetry;
 mod tables;
+mod trials;
 mod tuning;
 mod walk;
 

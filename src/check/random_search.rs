@@ -15,7 +15,7 @@
 //! these finds the bugs in `tests/planted` sooner, and neither do PCT and partial-order sampling.
 
 use super::CheckError;
-use super::corpus::Corpus;
+use super::corpus::{Corpus, Outlines};
 use super::expand::Enabled;
 use super::question::Question;
 use super::replay::{Witness, replay};
@@ -24,9 +24,11 @@ use super::rng::Rng;
 use super::scope::{Budget, STEPS_MAX};
 use super::space::Space;
 use super::style::{Opening, Style};
-use super::tables::{Id, Move};
+use super::tables::{Effect, Id, Move};
+use super::trials::Trials;
 use super::walk::Walk;
 use crate::model::Model;
+use crate::node::fingerprint_of;
 use crate::system_model::FaultSet;
 use crate::timeline::Cursor;
 
@@ -60,6 +62,8 @@ pub struct RandomSearch<P: Model> {
     space: Space<P>,
     root: Walk,
     corpus: Corpus,
+    outlines: Outlines,
+    trials: Trials,
     short: Option<ShortWalks>,
     rng: Rng,
     moves: u64,
@@ -72,6 +76,23 @@ struct ShortWalks {
     /// The work that they and the other walks have taken, in moves.
     work: u64,
     other_work: u64,
+}
+
+/// What a move is tried for.
+#[derive(Clone, Copy, Hash)]
+enum Wanted {
+    AnyEffect,
+    /// The request succeeds at once, without a message.
+    LocalAnswer,
+}
+
+impl Wanted {
+    fn is_met_by(self, effect: Effect) -> bool {
+        match self {
+            Self::AnyEffect => !effect.is_futile,
+            Self::LocalAnswer => !effect.is_futile && effect.has_answer && effect.sent.0 == effect.sent.1,
+        }
+    }
 }
 
 /// The part of a walk that one event causes.
@@ -95,7 +116,16 @@ impl<P: Model> RandomSearch<P> {
     pub fn new(start: &Cursor<P>, question: Question<P>, seed: u64) -> Result<Self, CheckError> {
         let mut space = Space::new(start, question)?;
         let root = Walk::start(&mut space);
-        Ok(Self { root, space, corpus: Corpus::default(), short: None, rng: Rng::new(seed), moves: 0 })
+        Ok(Self {
+            root,
+            space,
+            corpus: Corpus::default(),
+            outlines: Outlines::default(),
+            trials: Trials::default(),
+            short: None,
+            rng: Rng::new(seed),
+            moves: 0,
+        })
     }
 
     /// Lets clients send the question's requests in any order and repeatedly. Call it before the first `advance`.
@@ -168,6 +198,8 @@ impl<P: Model> RandomSearch<P> {
             self.space.clear();
             self.root = Walk::start(&mut self.space);
             self.corpus = Corpus::default();
+            self.outlines = Outlines::default();
+            self.trials = Trials::default();
             if let Some(short) = &mut self.short {
                 short.corpus = Corpus::for_short_walks();
             }
@@ -223,7 +255,7 @@ impl<P: Model> RandomSearch<P> {
 
     fn remember(&mut self, walk: &Walk, style: &Style, node: u16) {
         let short = self.short.as_mut().filter(|_| style.is_short);
-        short.map_or(&mut self.corpus, |short| &mut short.corpus).add(&self.space, walk, node);
+        short.map_or(&mut self.corpus, |short| &mut short.corpus).add(&self.space, &mut self.outlines, walk, node);
     }
 
     fn episode(&mut self, walk: &mut Walk, style: &Style) {
@@ -312,7 +344,7 @@ impl<P: Model> RandomSearch<P> {
     fn probe(&mut self, walk: &mut Walk) {
         for node in 0..self.space.nodes as u16 {
             let requests = walk.enabled.iter().filter(|it| it.node == node && matches!(it.what, Move::Request(_)));
-            if let Some(&probe) = self.rng.pick(requests).filter(|it| walk.is_local_request(&mut self.space, **it)) {
+            if let Some(&probe) = self.rng.pick(requests).filter(|it| self.gives(walk, **it, Wanted::LocalAnswer)) {
                 self.take(walk, node, probe.what);
             }
         }
@@ -389,9 +421,26 @@ impl<P: Model> RandomSearch<P> {
 
     /// One of these steps, preferably one with an effect. A short walk takes no other.
     fn draw(&mut self, walk: &Walk, style: &Style, steps: &[Enabled]) -> Option<Enabled> {
-        let mut drawn = std::iter::from_fn(|| self.rng.pick(steps.iter().copied()));
-        let useful = drawn.by_ref().take(TRIES).find(|step| !walk.effect(&mut self.space, *step).is_futile);
-        if style.is_short { useful } else { useful.or_else(|| drawn.next()) }
+        for _ in 0..TRIES {
+            let Some(step) = self.rng.pick(steps.iter().copied()) else { break };
+            if self.gives(walk, step, Wanted::AnyEffect) {
+                return Some(step);
+            }
+        }
+        if style.is_short { None } else { self.rng.pick(steps.iter().copied()) }
+    }
+
+    /// Whether a move does what is wanted. A plug-in's new step is costly, so for a request this may be a guess.
+    fn gives(&mut self, walk: &Walk, step: Enabled, wanted: Wanted) -> bool {
+        let cause = step.cause(self.space.state(&walk.row));
+        match step.what {
+            Move::Request(index) if self.short.is_some() && self.space.interner.tables.effect_of(cause).is_err() => {
+                let phase = self.outlines.phase(&self.space, cause.machine);
+                let kind = fingerprint_of(&(wanted, phase, self.space.bounds.requests.form(index)));
+                self.trials.attempt(kind, || wanted.is_met_by(walk.effect(&mut self.space, step)))
+            }
+            _ => wanted.is_met_by(walk.effect(&mut self.space, step)),
+        }
     }
 
     /// Makes a move, and what may follow it at the same node. Returns whether the move changed the node and sent

@@ -55,11 +55,6 @@ impl Walk {
         self.sent[first_sent..].iter().any(|(id, _)| *id == message)
     }
 
-    /// Whether a request would succeed at once, without a message.
-    pub fn is_local_request<P: Model>(&self, space: &mut Space<P>, request: Enabled) -> bool {
-        matches!(self.effect(space, request), Effect { has_answer: true, is_futile: false, sent, .. } if sent.0 == sent.1)
-    }
-
     /// What a move would do.
     pub fn effect<P: Model>(&self, space: &mut Space<P>, next: Enabled) -> Effect {
         let effect = space.interner.effect(next.cause(space.state(&self.row)));
