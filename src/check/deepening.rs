@@ -163,6 +163,12 @@ impl<P: Model> DeepeningSearch<P> {
         self.search.space.interner.has_news
     }
 
+    /// Whether an invariant could not be checked in some state.
+    #[doc(hidden)]
+    pub fn has_given_up(&self) -> bool {
+        self.search.space.has_given_up.get()
+    }
+
     /// The distinct requests that nodes have got so far, and those that they have answered as done.
     #[doc(hidden)]
     pub fn client_traffic(&self) -> (&Requests<P>, &Requests<P>) {

@@ -1,7 +1,7 @@
 //! The state space of a question while time stands still: the moves of each state, their successors, and which states
 //! the question looks for. The untimed searches differ only in which moves they follow.
 
-use std::cell::OnceCell;
+use std::cell::{Cell, OnceCell};
 use std::sync::Arc;
 
 use super::CheckError;
@@ -41,6 +41,8 @@ pub(super) struct Space<P: Model> {
     pub bounds: Bounds,
     /// The ids of the properties by their indices; `None` for one that is not checked.
     invariants: Vec<Option<&'static str>>,
+    /// Whether an invariant could not be checked in some state.
+    pub has_given_up: Cell<bool>,
 }
 
 impl<P: Model> Space<P> {
@@ -58,7 +60,7 @@ impl<P: Model> Space<P> {
             lost_disks_max: start.world().system_model().lost_disks_max,
             are_requests_ordered: true,
         };
-        Ok(Self { start: start.clone(), question, interner, nodes, bounds, invariants })
+        Ok(Self { start: start.clone(), question, interner, nodes, bounds, invariants, has_given_up: Cell::new(false) })
     }
 
     /// Drops all interned values, which invalidates all rows.
@@ -182,6 +184,9 @@ impl<P: Model> Space<P> {
             groups: OnceCell::new(),
         };
         let (findings, _) = P::check(cluster, None, &|index| self.invariants[index].is_some_and(is_selected));
+        if findings.iter().any(|finding| matches!(finding, Finding::Unchecked { .. })) {
+            self.has_given_up.set(true);
+        }
         findings.iter().any(|finding| matches!(finding, Finding::Broken { .. }))
     }
 }

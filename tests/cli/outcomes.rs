@@ -149,3 +149,15 @@ fn run_shows_a_script_apart_whose_property_could_not_be_checked() {
         assert!(fs::read_to_string(&junit).unwrap().contains(tag));
     }
 }
+
+#[test]
+fn a_search_in_which_an_invariant_gives_up_proves_nothing() {
+    let code = "export default { name: 'store', linearizable: 'kv', init: () => ({}), workload: { nodes: [1, 1] },
+        requests: {
+          'put {key} {value}'(ctx, s, { key, value }, request) { s[key] = value; ctx.reply(request); },
+          'get {key}'(ctx, s, { key }, request) { ctx.reply(request, s[key] ?? 'null'); },
+          'delete {key}'(ctx, s, { key }, request) { delete s[key]; ctx.reply(request); },
+        } };";
+    assert_eq!(result("store", code, "find --requests 2 --events 0", 1)["outcome"], "held");
+    assert_says(&result("store", code, "find --requests 3 --events 0", 1), "nothing is proved: a property could not");
+}

@@ -27,11 +27,14 @@ const COMMANDS = [
   'swarm --seeds 6 --threads 1 --no-shrink',
   'find --threads 1 --states 3000 --moves 10000 --events 10000',
 ];
+/** Only a log grows with the load. */
+const UNDER_LOAD = 'swarm --faults busy --seeds 2 --threads 1 --no-shrink';
 /** The declarations and fields that describe, show or judge a protocol, or prepare its searches. */
 const NO_HANDLERS = new Set(
   `name title summary source members welcome rules params shapes termOf help routine why watch history observe
    observesDurable invariants liveness warnings roles columns starts workload proof remember chosenValues violation
-   PROPOSED UNPREPARED FRESH REDIRECT WITHOUT_C late start script`.split(/\s+/),
+   PROPOSED UNPREPARED FRESH REDIRECT WITHOUT_C late start script
+   agreed committedAfter compact observeCommits`.split(/\s+/),
 );
 
 /** @param {NodePath} at */
@@ -92,7 +95,7 @@ export async function mutantRows(protocols = ['paxos', '2pc', 'vr']) {
   async function objection(protocol, name, code) {
     const file = path.join(folder, `${name}.js`);
     writeFileSync(file, code);
-    for (const command of COMMANDS) {
+    for (const command of protocol === 'vr' ? [...COMMANDS, UNDER_LOAD] : COMMANDS) {
       const args = [...command.split(' '), '--plugin', file, '--protocol', protocol, '--transport', 'direct'];
       const status = await statusOf(program, [...args, '--json']);
       if (status !== (command.startsWith('find') ? 1 : 0)) return `${command} exits with ${status}`;

@@ -270,7 +270,7 @@ impl Searcher for Untimed {
 }
 
 impl Untimed {
-    /// What the answers in all explored states leave without evidence.
+    /// What the explored states leave without evidence.
     fn unjudged(&self) -> Option<Reason> {
         let info = self.point.scenario.info().ok()?;
         let roster = self.point.timeline.world().roster();
@@ -278,6 +278,9 @@ impl Untimed {
         let (asked, answers) = self.exhaustive.client_traffic();
         let needs_progress = asked.iter().any(|it| coverage.shows_progress(&Erased::write_request(&it.1, roster)));
         coverage.clear(&[Reason::Unanswered, Reason::Undisturbed]);
+        if self.exhaustive.has_given_up() {
+            coverage.add(Reason::GaveUp);
+        }
         if !needs_progress || info.proof.ask.is_empty() || info.loaded.is_none() {
             coverage.clear(&[Reason::NoProgress]);
         }
