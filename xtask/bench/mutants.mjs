@@ -23,9 +23,9 @@ const DRAWN = 40;
 const COMMANDS = [
   'find --threads 1 --states 300 --moves 300 --events 200',
   'sweep --seeds 2',
-  'sweep --faults recovery --seeds 30',
   'swarm --seeds 6 --threads 1 --no-shrink',
   'find --threads 1 --states 3000 --moves 10000 --events 10000',
+  'sweep --faults recovery --seeds 120',
 ];
 /** Only a log grows with the load. */
 const UNDER_LOAD = 'swarm --faults busy --seeds 2 --threads 1 --no-shrink';
@@ -39,7 +39,8 @@ const NO_HANDLERS = new Set(
 
 /** @param {NodePath} at */
 function shouldIgnore(at) {
-  const isIgnored = NO_HANDLERS.has(at.node.id?.name ?? at.node.key?.name ?? '') || at.node.callee?.property?.name === 'note';
+  const isIgnored =
+    NO_HANDLERS.has(at.node.id?.name ?? at.node.key?.name ?? '') || at.node.callee?.property?.name === 'note';
   return isIgnored ? 'no handler' : undefined;
 }
 

@@ -12,6 +12,7 @@ import { spawn } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
 import { commandLine } from '../build/cargo.mjs';
 import { ROOT, Stop, announced, command, must, run, say } from '../shell.mjs';
+import { ensureWithApt } from './browsers.mjs';
 
 const JOBS = path.join(ROOT, 'docs', 'jobs');
 /** A sweep small enough that the whole test takes a minute. */
@@ -190,15 +191,9 @@ async function programFolder(folder) {
 
 async function install() {
   const places = ['/usr/bin', '/usr/sbin'];
-  const missing = Object.entries(NEEDED).filter(
-    ([name]) => !places.some((place) => existsSync(path.join(place, name))),
-  );
-  if (missing.length === 0) return;
-  const packages = missing.map(([, name]) => name);
-  if (process.getuid?.() !== 0) throw new Stop(`Some programs are missing: sudo apt-get install ${packages.join(' ')}`);
-  const options = { mode: /** @type {const} */ ('capture'), env: { DEBIAN_FRONTEND: 'noninteractive' } };
-  await announced(`Installing ${packages.join(', ')}`, async () => {
-    await must('apt-get update', 'apt-get', ['update'], options);
-    await must('apt-get install', 'apt-get', ['install', '--yes', '--no-install-recommends', ...packages], options);
-  });
+  const isInstalled = () =>
+    Object.keys(NEEDED).every((name) => places.some((place) => existsSync(path.join(place, name))));
+  const packages = Object.values(NEEDED);
+  if (await ensureWithApt({ title: 'GNU parallel and Slurm', alternatives: [packages], isInstalled })) return;
+  throw new Stop(`Some programs are missing: sudo apt-get install ${packages.join(' ')}`);
 }

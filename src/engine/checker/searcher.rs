@@ -1,6 +1,7 @@
 //! The two searches in which time stands still. Random walks find a counterexample early and shorten it; the exhaustive
 //! search proves that no shorter one exists.
 
+use std::cell::OnceCell;
 use std::rc::Rc;
 
 use super::config::{Findings, SearchConfig};
@@ -110,6 +111,7 @@ pub(super) fn search_from(
         finds: Findings::default(),
         exhaustive_lines: usize::MAX,
         differs: false,
+        has_leaders: OnceCell::new(),
     });
     searcher.tune(Tuning::default());
     Ok(searcher)
@@ -148,6 +150,7 @@ struct Untimed {
     exhaustive_lines: usize,
     /// Whether the simulator disagreed with a random walk.
     differs: bool,
+    has_leaders: OnceCell<bool>,
 }
 
 impl Searcher for Untimed {
@@ -183,7 +186,9 @@ impl Searcher for Untimed {
         let proved = self.exhaustive.proved_lines();
         match self.exhaustive.conclusion() {
             conclusion if self.differs || conclusion == Conclusion::Differs => Conclusion::Differs,
-            Conclusion::NothingToSee if !self.has_leaders_or_commits() => Conclusion::None,
+            Conclusion::NothingToSee if !self.has_leaders.get_or_init(|| self.has_leaders_or_commits()) => {
+                Conclusion::None
+            }
             conclusion if self.best_lines() <= self.exhaustive_lines => conclusion,
             // The shortest schedule also fails with the fix, and the proof ends there.
             _ if self.finds.found.is_some() => Conclusion::Short { proved },

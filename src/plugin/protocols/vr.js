@@ -475,6 +475,22 @@ export default {
       requests: ['write x'],
       steps: { requests: 1 },
     },
+    stale: {
+      title: 'an operation of view 1 that a lacks, and a copy of the start of that view in flight',
+      script: script(
+        ...['at 0ms force timeout at b', 'at 25ms duplicate StartView b -> c', 'at 25ms delay StartView b -> c by 1s'],
+        ...['at 99ms drop next Prepare b -> a', 'at 100ms write x at b', 'run 200ms'],
+      ),
+      steps: { timers: 1, crashes: 1, restarts: 1 },
+    },
+    five: {
+      title: 'five replicas in a view change, two of which lack a committed operation',
+      script: script(
+        ...['at 0ms cut a -> b', ...WITHOUT_C, 'at 99ms isolate a', 'at 99ms isolate e'],
+        ...['at 100ms force timeout at b', 'run 125ms'],
+      ).replace('a b c', 'a b c d e'),
+      steps: { duplicates: 1 },
+    },
   },
   workload: {
     // Random crashes can leave a majority recovering at once, and VR promises no progress after that.
