@@ -235,6 +235,8 @@ export default {
   observe(history, { node, state, request, status, text }) {
     if (status === 'done') history[request === 'commit' ? 'committed' : 'aborted'] = true;
     for (const outcome of ['committed', 'aborted']) if (text?.endsWith(outcome)) history[outcome] = true;
+    // A node that has not voted cannot refuse a veto.
+    if (request === 'veto' && status && !history.committed && !history.voters.includes(node)) history.aborted = true;
     // Only the coordinator speaks for the transaction.
     if (request === 'commit' && status === 'failed' && !text.startsWith(REDIRECT)) history.aborted = true;
     if (state && isDecided(state)) history[state.status] = true;
@@ -277,7 +279,8 @@ export default {
       withinMs: ({ nodes, params }) => Math.max(60_000, 2 * (nodes.length + 1) * STRETCH_MAX * params.timeout),
       check(states, { nodes: all, running, reaches }) {
         const isRepaired = all.every((node) => reaches[node]?.length === all.length);
-        const nodes = running.filter((_, index) => isRepaired && isUncertain(states[index]));
+        const isOpen = (s) => s.status !== 'working' && !isDecided(s);
+        const nodes = running.filter((_, index) => isRepaired && isOpen(states[index]));
         return (
           nodes.length === 0 || { why: `All are up, but ${nodes.join(', ')} cannot decide`, nodes, column: 'status' }
         );

@@ -166,6 +166,8 @@ const invariants = {
 const PROPOSED = 'nodes a b c\nspacing 0ms\nnetwork latency=10ms\nat 0ms propose x at a\n';
 const UNPREPARED = `at 1ms drop Prepare a -> c\nat 15ms delay Promise b -> a by 300ms\nat 99ms propose y at c
   at 100ms drop Prepare c -> a\nat 120ms drop Accept c -> b\nat 145ms isolate c\nrun 200ms`;
+const BEHIND = `at 1ms isolate c\nat 1ms cut b -> a\n${'at 5ms force retry at a\n'.repeat(10)}at 50ms crash a
+  at 50ms merge\nrun 50ms`;
 const late = (message) => `at 1ms cut a - c\nat 1ms delay next ${message} by 300ms\nat 99ms propose y at c\nrun 130ms`;
 const start = (title, script, steps) => ({ title, script: PROPOSED + script, requests: ['propose y'], steps });
 
@@ -253,6 +255,7 @@ export default {
     late_accept: start('y chosen, and an old Accept in flight', late('Accept a -> b'), { crashes: 1, restarts: 1 }),
     late_promise: start('y chosen, and an old Promise in flight', late('Promise b -> a'), { timers: 1 }),
     unprepared: start('y accepted by a node that missed its Prepare', UNPREPARED, { timers: 1 }),
+    behind: start('a node that has missed many ballots', BEHIND, { requests: 1 }),
   },
   workload: {
     oneShot: true,
