@@ -142,6 +142,12 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
         false
     }
 
+    /// The smallest cluster in which it promises progress, if it declares one.
+    #[doc(hidden)]
+    fn progress_nodes_min(&self) -> Option<u8> {
+        None
+    }
+
     /// The configurations that random runs try besides that of its workload.
     #[doc(hidden)]
     fn workload_variants(&self) -> Vec<WorkloadVariant> {

@@ -276,6 +276,10 @@ impl Loaded for Registered {
         self.operation(request).is_some_and(|operation| has_only_updates || operation.is_read())
     }
 
+    fn progress_nodes_min(&self) -> Option<u8> {
+        self.code.description().proof.nodes_min
+    }
+
     fn is_one_shot(&self) -> bool {
         self.code.description().workload.one_shot
     }

@@ -161,3 +161,13 @@ fn a_search_in_which_an_invariant_gives_up_proves_nothing() {
     assert_eq!(result("store", code, "find --requests 2 --events 0", 1)["outcome"], "held");
     assert_says(&result("store", code, "find --requests 3 --events 0", 1), "nothing is proved: a property could not");
 }
+
+#[test]
+fn progress_is_expected_at_every_declared_size_that_the_proof_allows() {
+    let stuck =
+        code("variant").replace("[3, 3]", "[2, 3]").replace("s.value = value", "s.value = ctx.peers[1] && value");
+    for sweep in ["sweep --seeds 6 --faults recovery", "sweep --seeds 6 --faults loss"] {
+        assert_ne!(result("variant", &stuck, sweep, 1)["failed"], 0);
+        assert_eq!(result("variant", &stuck.replace("down:", "nodesMin: 3, down:"), sweep, 0)["failed"], 0);
+    }
+}

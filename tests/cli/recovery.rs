@@ -185,10 +185,11 @@ fn itchain_recovers_when_terms_and_peer_tables_have_diverged() {
 #[test]
 fn competing_paxos_proposers_back_off_until_a_whole_ballot_fits() {
     let deaf = copy_of("paxos", &[("if (ballot < round?.ballot && ctx.rules.back_off) waitLonger(ctx, round);", "")]);
-    for seed in [697, 3553, 6030] {
-        let args = format!("sweep --faults recovery --protocol paxos --transport direct --seed {seed}");
-        assert_status(&call(&words(&args)), 0);
-        assert_finds("recovery-reject", &deaf, &format!("--seed {seed}"), "Its deadline has passed");
+    assert_status(&call(&words("sweep --faults recovery --protocol paxos --transport direct --seed 697")), 0);
+    assert_finds("recovery-reject", &deaf, "--seed 697", "Its deadline has passed");
+    for script in [include_str!("../fixture/paxos-duel-3553.txt"), include_str!("../fixture/paxos-duel-6030.txt")] {
+        assert_status(&call_with(&["run", "-"], script), 0);
+        assert_status(&with_plugin("recovery-reject", &deaf, &["run", "-"], &script.replace("paxos", "copy")), 1);
     }
 }
 

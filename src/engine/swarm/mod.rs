@@ -21,7 +21,7 @@ use crate::scenario::Diagnostic;
 use crate::system_model::FaultKind;
 use crate::timed::schedule::{head, line};
 use crate::timed::workload::{actions_of, draw_nodes, node_names, receivers, redirected, size_values, victims};
-use crate::timed::{FaultPolicy, Line, Schedule};
+use crate::timed::{FaultPolicy, Line, Schedule, settle::READY_MS};
 use crate::view::Workload;
 
 #[doc(hidden)]
@@ -37,8 +37,6 @@ pub use profile::Profile;
 pub use shrink::{shrink, shrink_by};
 pub use variation::vary;
 
-/// All nodes have started by then, and clients begin.
-const READY_MS: u64 = 1_000;
 /// The longest time between two steps of an action.
 const STEP_MS_MAX: u64 = 200;
 /// A protocol may register a client on its first request, so that one is retried. In case all tries are lost, a client

@@ -62,7 +62,7 @@ pub(super) fn read(registry: &Registry, script: &str) -> Result<Scenario, Diagno
 
 impl Swarm {
     /// Plays the script of a seed. The default profile adds a short search and the recovery test, which can make the
-    /// seed fail. A pass rests on the script, unless that had nothing to check, or faults have spoilt its only request.
+    /// seed fail. A pass rests on the script, unless that had nothing to check.
     #[doc(hidden)]
     pub fn judge(&self, registry: &Registry, seed: u64, should_shrink: bool) -> Result<Judged, Diagnostic> {
         let progress = if self.has_proof() { self.info.proof.ask } else { progress_verb(&self.info) };
@@ -77,11 +77,7 @@ impl Swarm {
         }
         if judged.outcome.violation().is_none() && self.profile == Profile::MIXED && self.info.tolerance.is_some() {
             let recovery = self.recovery(registry, seed, should_shrink)?;
-            let is_better = match judged.outcome.reason() {
-                Some(Reason::Unanswered | Reason::NoProgress | Reason::Undisturbed) => self.is_one_shot(),
-                reason => reason == Some(Reason::NothingChecked),
-            };
-            if recovery.outcome.violation().is_some() || is_better {
+            if recovery.outcome.violation().is_some() || judged.outcome.reason() == Some(Reason::NothingChecked) {
                 return Ok(Judged { events: judged.events, ..recovery });
             }
         }

@@ -36,7 +36,7 @@ pub struct Coverage {
     lacking: Vec<Reason>,
     /// The first words of a request that shows progress.
     progress: Vec<&'static str>,
-    successes: u64,
+    pub(super) successes: u64,
     properties: Vec<&'static str>,
     plugin: Option<Arc<dyn Loaded>>,
     /// The requests that wait for an answer.

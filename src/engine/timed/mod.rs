@@ -9,7 +9,7 @@ mod policy;
 pub mod runner;
 pub mod schedule;
 pub mod script;
-mod settle;
+pub mod settle;
 pub mod shrink;
 pub mod template;
 pub mod workload;

@@ -22,17 +22,22 @@ pub struct FaultPolicy {
     drift_percent: Option<u8>,
     /// The smallest and the largest cluster of a plug-in. The sizes of a compiled protocol bind no search.
     pub sizes: Option<(u8, u8)>,
+    /// Those of them in which it has to make progress.
+    pub live_sizes: Option<(u8, u8)>,
 }
 
 impl FaultPolicy {
     pub fn new(info: &ProtocolInfo) -> Self {
+        let sizes = info.workload.nodes.filter(|_| info.loaded.is_some());
+        let live_min = info.loaded.as_ref().and_then(|loaded| loaded.progress_nodes_min()).unwrap_or(0);
         Self {
             model: info.system_model(),
             excluded: info.system_model().excluded,
             unpromised: info.workload.excluded_faults.to_vec(),
             only: None,
             drift_percent: info.loaded.as_ref().and_then(|loaded| loaded.drift_percent()),
-            sizes: info.workload.nodes.filter(|_| info.loaded.is_some()),
+            sizes,
+            live_sizes: sizes.map(|(min, max)| (live_min.clamp(min, max), max)),
         }
     }
 

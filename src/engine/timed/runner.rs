@@ -208,7 +208,7 @@ impl<'a> Runner<'a> {
             Deadlines::UnlessPaused => world.machines().all(|(_, machine)| machine.status() != Status::Paused),
             Deadlines::WhenHealed => {
                 world.machines().all(|(_, machine)| machine.status() == Status::Running)
-                    && world.roster().len() >= self.policy.sizes.map_or(nodes_min, |(min, _)| min).into()
+                    && world.roster().len() >= self.policy.live_sizes.map_or(nodes_min, |(min, _)| min).into()
                     && world.chaos().is_none()
                     && network.cuts().next().is_none()
                     && network.own_options().next().is_none()

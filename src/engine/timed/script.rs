@@ -73,7 +73,10 @@ pub fn judge(script: &str, scenario: &Scenario, mut coverage: Coverage, may_skip
                 let time_ms = run.here().world().now_ms();
                 break Outcome::Violated(Violation { expected: ENDS.to_owned(), message, time_ms });
             }
-            _ if failures.is_empty() => break coverage.conclude(frames),
+            _ if failures.is_empty() => {
+                coverage.try_without_faults(scenario)?;
+                break coverage.conclude(frames);
+            }
             _ => break Outcome::Undecided(Reason::GaveUp),
         }
     };

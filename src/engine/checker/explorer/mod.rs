@@ -25,6 +25,7 @@ use super::config::Findings;
 use super::query::Query;
 use super::report::{Sampling, StartState};
 use super::start_point::StartPoint;
+use super::start_search::step_cost;
 use crate::collections::SortedSet;
 use crate::info::{PropertyKind, ProtocolInfo};
 use crate::network::SimRng;
@@ -54,6 +55,8 @@ const PLUGIN_EVENTS_PER_RUN_MIN: u64 = 50;
 /// that they seem to multiply.
 const EXTENDED_EVENTS_MAX: u64 = 300_000;
 const IN_FLIGHT_MAX: usize = 1_000;
+/// With costlier steps, as those of a WASI program are, one such run would take minutes.
+const EXTENDED_STEP_COST_MAX: u64 = 100;
 
 /// One run in this many uses a variant of a plug-in's workload.
 const VARIANTS_PERIOD: u64 = 3;
@@ -319,7 +322,8 @@ impl Explorer {
 
 /// Heals a run that is out of events, and goes on if a property is false then. Returns whether it has gone on.
 fn extend(runner: &mut Runner<'_>) -> bool {
-    if !runner.is_stopped() || runner.world().network().envelopes_len() > IN_FLIGHT_MAX {
+    let is_costly = step_cost(runner.scenario) > EXTENDED_STEP_COST_MAX;
+    if !runner.is_stopped() || is_costly || runner.world().network().envelopes_len() > IN_FLIGHT_MAX {
         return false;
     }
     runner.limit_events(EXTENDED_EVENTS_MAX);

@@ -72,7 +72,8 @@ impl Plan {
         policy.unpromised.retain(|word| !tolerance.further_faults.contains(word));
         let largest = if info.tolerance.is_some() { NODES_MAX } else { UNDECLARED_NODES_MAX };
         let (min, max) = workload.nodes.unwrap_or((NODES_MIN, largest));
-        let min = min.max(if policy.sizes.is_some() { 2 } else { NODES_MIN.max(info.proof.nodes_min) }).min(max);
+        let min =
+            min.max(policy.live_sizes.map_or(NODES_MIN.max(info.proof.nodes_min), |(min, _)| min.max(2))).min(max);
         let size = rng.between(min.into(), max.into()) as usize;
         let names = node_names(size);
 

@@ -40,26 +40,18 @@ pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> 
     let mut coverage = Coverage::new(&scenario, &properties, proof.ask, !proof.shows.is_empty());
     coverage.clear((!proof.shows.is_empty()).then_some(Reason::NoRead).as_slice());
     let events = 0.into();
-    let begin = |coverage| {
-        let start = (&scenario, &plan.policy, start.here().clone());
-        let mut runner = Runner::new(start, properties.clone(), Deadlines::UnlessPaused, &events);
-        runner.coverage = coverage;
-        let is_warned = excuses_stall(runner.world());
-        runner.limit_events(if is_warned { WARNED_EVENTS_MAX } else { FRAMES_MAX as u64 - runner.world().frame() - 1 });
-        let history = History { now_ms: 1, ..History::default() };
-        Recovery { swarm, plan, runner, proof, is_warned, history }
-    };
-    let mut run = begin(Some(coverage));
+    let mut runner =
+        Runner::new((&scenario, &plan.policy, start.here().clone()), properties, Deadlines::UnlessPaused, &events);
+    runner.coverage = Some(coverage);
+    let is_warned = excuses_stall(runner.world());
+    runner.limit_events(if is_warned { WARNED_EVENTS_MAX } else { FRAMES_MAX as u64 - runner.world().frame() - 1 });
+    let mut run =
+        Recovery { swarm, plan, runner, proof, is_warned, history: History { now_ms: 1, ..History::default() } };
     run.play(moves)?;
-    let judged = run.judge();
-    if !swarm.is_one_shot() || !matches!(judged.outcome.reason(), Some(Reason::Unanswered | Reason::NoProgress)) {
-        return Ok(judged);
+    if let Some(coverage) = &mut run.runner.coverage {
+        coverage.try_without_faults(&scenario)?;
     }
-    // The faults may rightly have made the only request fail, if it succeeds in the same cluster without them.
-    let mut control = begin(run.runner.coverage);
-    control.play_without_faults()?;
-    let control = control.judge();
-    Ok(if control.outcome.violation().is_some() { control } else { Judged { outcome: control.outcome, ..judged } })
+    Ok(run.judge())
 }
 
 #[derive(Default)]
@@ -113,7 +105,8 @@ impl Recovery<'_> {
             self.take(*one);
         }
         self.leave_down(rng);
-        if self.plan.down == 0 && self.lacks(Reason::Undisturbed) && !self.swarm.is_one_shot() {
+        let is_undisturbed = self.runner.coverage.as_ref().is_some_and(|it| it.lacks(Reason::Undisturbed));
+        if self.plan.down == 0 && is_undisturbed && !self.swarm.is_one_shot() {
             self.take(Move { act: Act::Links(CUT), seed: self.plan.seed });
             self.take(Move { act: Act::Request, seed: self.plan.seed });
         }
@@ -128,18 +121,6 @@ impl Recovery<'_> {
         }
         self.runner.deadlines = Deadlines::UnlessPaused;
         self.serve(rng)
-    }
-
-    /// Sends the proof's request to each node in turn, until it succeeds.
-    fn play_without_faults(&mut self) -> Result<(), Diagnostic> {
-        self.wait(READY_MS);
-        for node in receivers(&self.swarm.info, &self.plan.names, self.proof.ask) {
-            if self.lacks(Reason::NoProgress) {
-                self.ask(&mut SimRng::new(self.plan.choices_seed), node)?;
-                self.wait(self.convergence_ms());
-            }
-        }
-        Ok(())
     }
 
     fn judge(&mut self) -> Judged {
@@ -163,10 +144,6 @@ impl Recovery<'_> {
         let lines = self.runner.lines.clone();
         let schedule = Schedule { header: self.plan.head.clone(), lines, end_ms, expectations, verdict: String::new() };
         Judged { script: schedule.to_string(), outcome, events: self.world().frame() }
-    }
-
-    fn lacks(&self, reason: Reason) -> bool {
-        self.runner.coverage.as_ref().is_some_and(|coverage| coverage.lacks(reason))
     }
 
     fn world(&self) -> &World<Erased> {
@@ -345,7 +322,7 @@ impl Recovery<'_> {
         self.history.requests += 1;
         let others = Vec::from_iter(self.nodes(true).into_iter().filter(|name| name != node)).join(" ");
         let values = [("others", others), ("node", node.to_owned()), ("n", self.history.requests.to_string())];
-        let mut texts = Vec::from_iter((!self.proof.shows.is_empty()).then(|| expand(self.proof.shows, &values, rng)));
+        let mut texts = vec![expand(self.proof.shows, &values, rng)];
         let request = expand(self.proof.ask, &values, rng);
         // A log may show a request that is never committed. But where the first request decides, a refusal can be right.
         if !self.swarm.is_one_shot()

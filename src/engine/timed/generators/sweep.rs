@@ -147,7 +147,7 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
     let rng = &mut SimRng::new(seed);
     let proof = info.proof;
     let policy = FaultPolicy::new(info);
-    let (min, max) = policy.sizes.unwrap_or((proof.nodes_min, NODES_MAX));
+    let (min, max) = policy.live_sizes.unwrap_or((proof.nodes_min, NODES_MAX));
     // A single node has no link to degrade.
     let names = &node_names(rng.between(min.max(2).into(), max.into()).min(max.into()) as usize);
     let network = policy.network(&expand(network, &[], rng));
