@@ -1866,6 +1866,10 @@ export type HuntReport = {
    */
   summary: string;
   /**
+   * `held` within the bounds, `violated` or `undecided`.
+   */
+  outcome: string;
+  /**
    * The other fields as text, each as `Label: sentence`.
    */
   details: Array<string>;
@@ -1970,6 +1974,10 @@ export type HuntSampling = {
    */
   runs: number;
   /**
+   * How they have ended.
+   */
+  outcomes: Tally;
+  /**
    * How many runs are kept for later ones to continue, because the rule under test has an effect in them.
    */
   startStates: number;
@@ -1978,9 +1986,22 @@ export type HuntSampling = {
    */
   variesCluster: boolean;
   /**
-   * The properties that are checked.
+   * The properties that a decided run has checked.
    */
   properties: Array<string>;
+};
+
+/**
+ * Counts outcomes. Only one with evidence counts as passed.
+ */
+export type Tally = {
+  passed: number;
+  failed: number;
+  undecided: number;
+  /**
+   * The undecided ones by their reason.
+   */
+  reasons: Array<[string, number]>;
 };
 
 /**
