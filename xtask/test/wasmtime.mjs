@@ -40,7 +40,7 @@ async function lintProgram(artifacts) {
       .flatMap(({ filenames }) => filenames)
       .find((file) => file.endsWith('.rlib')) ?? '';
   const libraries = [
-    ...['consensus_lab', 'wasmtime'].map((name) => `--extern=${name}=${rlib(name)}`),
+    ...['consensus_lab', 'mimalloc', 'wasmtime'].map((name) => `--extern=${name}=${rlib(name)}`),
     `-Ldependency=${path.dirname(rlib('wasmtime'))}`,
   ];
   const source = ['src/bin/consensus-lab/main.rs', '--edition=2024', '--cfg', 'feature="jit"', '-Dwarnings'];
