@@ -243,7 +243,7 @@ impl Swarm {
             Generator::Protocol(swarm) => swarm.judge(&cx.registry, seed, !self.is_unshrunk),
             Generator::Recovery(swarm) => swarm.recovery(&cx.registry, seed, !self.is_unshrunk),
             Generator::Scenario(_) => {
-                let judged = swarm::judge_script(&cx.registry, &self.script(cx, source, seed)?, None)?;
+                let judged = swarm::judge_script(&cx.registry, &self.script(cx, source, seed)?)?;
                 Ok(if self.is_unshrunk { judged } else { judged.shrunk(&cx.registry) })
             }
         }

@@ -27,7 +27,7 @@ pub struct Report {
 /// # Errors
 /// The script is invalid or has no `run` line.
 pub fn run(registry: &Registry, script: &str) -> Result<Report, Diagnostic> {
-    let Judged { outcome, events, .. } = judge_script(registry, script, None)?;
+    let Judged { outcome, events, .. } = judge_script(registry, script)?;
     Ok(Report {
         violation: outcome.violation().cloned(),
         events,
@@ -35,14 +35,16 @@ pub fn run(registry: &Registry, script: &str) -> Result<Report, Diagnostic> {
     })
 }
 
-/// The same with its outcome. Without `progress`, the script may be about something else than requests.
+/// The same with its outcome. The script may be about something else than requests.
 #[doc(hidden)]
-pub fn judge_script(registry: &Registry, script: &str, progress: Option<&'static str>) -> Result<Judged, Diagnostic> {
+pub fn judge_script(registry: &Registry, script: &str) -> Result<Judged, Diagnostic> {
+    play(registry, script, "", &[Reason::Unanswered, Reason::NoProgress, Reason::Undisturbed])
+}
+
+fn play(registry: &Registry, script: &str, progress: &'static str, waived: &[Reason]) -> Result<Judged, Diagnostic> {
     let scenario = read(registry, script)?;
-    let mut coverage = coverage(&scenario, progress.unwrap_or_default())?;
-    if progress.is_none() {
-        coverage.clear(&[Reason::Unanswered, Reason::NoProgress, Reason::Undisturbed]);
-    }
+    let mut coverage = coverage(&scenario, progress)?;
+    coverage.clear(waived);
     catch_unwind(AssertUnwindSafe(|| judge(script, &scenario, coverage, true))).unwrap_or_else(|panic| {
         let message = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref::<&str>().copied());
         let message = message.unwrap_or_default().to_owned();
@@ -66,11 +68,13 @@ impl Swarm {
     #[doc(hidden)]
     pub fn judge(&self, registry: &Registry, seed: u64, should_shrink: bool) -> Result<Judged, Diagnostic> {
         let progress = if self.has_proof() { self.info.proof.ask } else { progress_verb(&self.info) };
-        let mut judged = judge_script(registry, &self.script(seed), Some(progress))?;
+        // Beyond the fault model, the check is above all that no step panics or throws.
+        let waived = self.profile.is_beyond_fault_model.then_some(Reason::NothingChecked);
+        let mut judged = play(registry, &self.script(seed), progress, waived.as_slice())?;
         if judged.outcome.violation().is_none()
             && let Some(searched) = self.searched_script(registry, seed)
         {
-            let searched = judge_script(registry, &searched, None)?;
+            let searched = judge_script(registry, &searched)?;
             let is_confirmed = searched.outcome.violation().is_some();
             let outcome = if is_confirmed { searched.outcome } else { Outcome::Undecided(Reason::Unconfirmed) };
             judged = Judged { script: searched.script, outcome, ..judged };
