@@ -486,3 +486,17 @@ eachBrowser('a plug-in logs with its step, and is searched on all cores without 
   await page.locator('#checker ::-p-text(Stop and keep)').click();
   await untilText(page, '.checker-result', /^. None.*\nBounds: /);
 });
+
+eachBrowser('the defaults of Random faults leave out what a plug-in excludes', async ({ open }) => {
+  const page = await open();
+  await dropFile(page, 'nocrash.js', readFileSync(path.join(ROOT, 'tests/planted/outcomes/nocrash.js'), 'utf8'));
+  await untilProtocol(page, 'nocrash');
+  await page.click('#plugin-close');
+  await runOut(page);
+  await press(page, '.panel-shake summary');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.panel-shake select'));
+  const amounts = await ask(page, ({ shadowRoot }) =>
+    [...shadowRoot.querySelectorAll('.panel-shake select')].map(({ value }) => value),
+  );
+  assert.deepEqual(amounts, ['none', 'some', 'none']);
+});
