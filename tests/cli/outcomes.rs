@@ -171,3 +171,21 @@ fn progress_is_expected_at_every_declared_size_that_the_proof_allows() {
         assert_eq!(result("variant", &stuck.replace("down:", "nodesMin: 3, down:"), sweep, 0)["failed"], 0);
     }
 }
+
+#[test]
+fn a_scenario_may_expect_only_a_property_of_the_sockets() {
+    let script = "protocol raft\ntransport sockets\nnodes a b c\nrun 2s\n";
+    for (expectation, status) in [("expect from 0s property called_once", 0), ("", 1)] {
+        assert_status(&call_with(&words("swarm --seeds 2 -"), &format!("{script}{expectation}")), status);
+    }
+}
+
+#[test]
+#[ignore = "slow: searches"]
+fn a_long_run_that_recovers_in_its_extension_passes() {
+    let code = "export default { name: 'late', init(ctx) { ctx.setTimer('beat', 1); return { beats: 0 }; },
+        timers: { beat(ctx, s) { s.beats++; ctx.setTimer('beat', 1); } }, watch: (s) => s.beats > 4000,
+        liveness: { ready: { check: (all) => all.every(Boolean), withinMs: 5000 } } };";
+    let found = result("late", code, "find --threads 1 --moves 0 --states 0 --window 0s --events 100", 1);
+    assert_eq!(found["sampling"]["outcomes"]["passed"], 1, "{found}");
+}

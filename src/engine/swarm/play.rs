@@ -38,14 +38,19 @@ pub fn run(registry: &Registry, script: &str) -> Result<Report, Diagnostic> {
 /// The same with its outcome. The script may be about something else than requests.
 #[doc(hidden)]
 pub fn judge_script(registry: &Registry, script: &str) -> Result<Judged, Diagnostic> {
-    play(registry, script, "", &[Reason::Unanswered, Reason::NoProgress, Reason::Undisturbed])
+    let scenario = read(registry, script)?;
+    let mut waived = vec![Reason::Unanswered, Reason::NoProgress, Reason::Undisturbed];
+    // Whatever its author expects is a check, even a property of the sockets.
+    if !scenario.expectations.is_empty() {
+        waived.push(Reason::NothingChecked);
+    }
+    play(script, &scenario, "", &waived)
 }
 
-fn play(registry: &Registry, script: &str, progress: &'static str, waived: &[Reason]) -> Result<Judged, Diagnostic> {
-    let scenario = read(registry, script)?;
-    let mut coverage = coverage(&scenario, progress)?;
+fn play(script: &str, scenario: &Scenario, progress: &'static str, waived: &[Reason]) -> Result<Judged, Diagnostic> {
+    let mut coverage = coverage(scenario, progress)?;
     coverage.clear(waived);
-    catch_unwind(AssertUnwindSafe(|| judge(script, &scenario, coverage, true))).unwrap_or_else(|panic| {
+    catch_unwind(AssertUnwindSafe(|| judge(script, scenario, coverage, true))).unwrap_or_else(|panic| {
         let message = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref::<&str>().copied());
         let message = message.unwrap_or_default().to_owned();
         let violation = Violation { expected: "no panic".to_owned(), message, time_ms: scenario.end_ms() };
@@ -70,7 +75,8 @@ impl Swarm {
         let progress = if self.has_proof() { self.info.proof.ask } else { progress_verb(&self.info) };
         // Beyond the fault model, the check is above all that no step panics or throws.
         let waived = self.profile.is_beyond_fault_model.then_some(Reason::NothingChecked);
-        let mut judged = play(registry, &self.script(seed), progress, waived.as_slice())?;
+        let script = self.script(seed);
+        let mut judged = play(&script, &read(registry, &script)?, progress, waived.as_slice())?;
         if judged.outcome.violation().is_none()
             && let Some(searched) = self.searched_script(registry, seed)
         {

@@ -53,17 +53,24 @@ impl Coverage {
         let is_own = |id: &&str| info.loaded.is_none() || !info.workload.robust_properties.contains(id);
         let own =
             Vec::from_iter(info.properties.iter().map(|it| it.id).filter(|id| properties.contains(id) && is_own(id)));
-        let mut lacking = Vec::from_iter((own.is_empty() && !has_proof).then_some(Reason::NothingChecked));
+        let mut lacking = Vec::new();
+        if own.is_empty() && !has_proof {
+            lacking.push(Reason::NothingChecked);
+        }
         if !info.requests.is_empty() {
             lacking.extend([Reason::Unanswered, Reason::NoProgress]);
             let policy = FaultPolicy::new(info);
-            lacking.extend(DISTURBING.iter().any(|word| policy.allows_word(word)).then_some(Reason::Undisturbed));
+            if DISTURBING.iter().any(|word| policy.allows_word(word)) {
+                lacking.push(Reason::Undisturbed);
+            }
         }
         let needs_read = match &info.loaded {
             Some(plugin) => plugin.client_property().is_some_and(|id| own.contains(&id)),
             None => own == ["linearizability"],
         };
-        lacking.extend(needs_read.then_some(Reason::NoRead));
+        if needs_read {
+            lacking.push(Reason::NoRead);
+        }
         let is_fixed = |word: &&str| !word.contains('{') && !["at", "to"].contains(word);
         let progress = progress.split_whitespace().take_while(is_fixed).collect();
         Self { lacking, progress, properties: properties.to_vec(), plugin: info.loaded.clone(), ..Self::default() }
@@ -74,7 +81,9 @@ impl Coverage {
     }
 
     pub fn add(&mut self, reason: Reason) {
-        self.lacking.extend((!self.lacks(reason)).then_some(reason));
+        if !self.lacks(reason) {
+            self.lacking.push(reason);
+        }
     }
 
     /// Strikes reasons off the list: there is evidence against them, or the run is not about them.

@@ -44,9 +44,14 @@ impl Runner<'_> {
                 break;
             }
         }
-        if !self.is_stopped() && self.must_converge() {
+        if self.is_stopped() {
+            return self.violation;
+        }
+        if self.must_converge() {
             self.violation = lasting.first().map(|property| Violation { property, end_ms: Some(end_ms) });
-        } else if let (Some(coverage), [_, ..]) = (&mut self.coverage, &lasting[..]) {
+        } else if !lasting.is_empty()
+            && let Some(coverage) = &mut self.coverage
+        {
             coverage.add(Reason::Unconfirmed);
         }
         self.violation
@@ -77,7 +82,9 @@ impl Coverage {
         let mut calm = scenario.clone();
         calm.run_ms = Some(READY_MS - 1);
         let (start, _) = play_up_to(&calm, calm.seed.unwrap_or(1), usize::MAX)?;
-        let (policy, events, rng) = (FaultPolicy::new(info), 0.into(), &mut SimRng::new(1));
+        let policy = FaultPolicy::new(info);
+        let events = 0.into();
+        let rng = &mut SimRng::new(1);
         let mut runner = Runner::new((&calm, &policy, start.here().clone()), Vec::new(), Deadlines::Never, &events);
         runner.coverage = Some(self.clone());
         let roster = start.world().roster();

@@ -38,7 +38,9 @@ pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> 
     let mut properties = Vec::from_iter(swarm.info.properties.iter().map(|it| it.id));
     properties.retain(|id| !swarm.workload.excluded_properties.contains(id));
     let mut coverage = Coverage::new(&scenario, &properties, proof.ask, !proof.shows.is_empty());
-    coverage.clear((!proof.shows.is_empty()).then_some(Reason::NoRead).as_slice());
+    if !proof.shows.is_empty() {
+        coverage.clear(&[Reason::NoRead]);
+    }
     let events = 0.into();
     let mut runner =
         Runner::new((&scenario, &plan.policy, start.here().clone()), properties, Deadlines::UnlessPaused, &events);

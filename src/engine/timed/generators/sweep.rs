@@ -129,8 +129,12 @@ impl Trial {
             let proof = scenario.info()?.proof;
             let mut coverage = coverage(&scenario, proof.ask)?;
             // With a proof, it sends no other request. A slow network is a fault throughout.
-            coverage.clear((!proof.shows.is_empty()).then_some(Reason::NoRead).as_slice());
-            coverage.clear((self.weather == NetworkFault::Latency).then_some(Reason::Undisturbed).as_slice());
+            if !proof.shows.is_empty() {
+                coverage.clear(&[Reason::NoRead]);
+            }
+            if self.weather == NetworkFault::Latency {
+                coverage.clear(&[Reason::Undisturbed]);
+            }
             judge(&script, &scenario, coverage, false)
         });
         judged.unwrap_or_else(|error| {
