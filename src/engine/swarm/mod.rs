@@ -163,7 +163,7 @@ impl Swarm {
         (burst.unwrap_or(self.profile), burst.is_some())
     }
 
-    /// Vec<Line>s what has to come before the `chaos` line, lest its faults stop the protocol before it has done any work.
+    /// Plans what has to come before the `chaos` line, lest its faults stop the protocol before it has done any work.
     /// Returns the time of that line.
     fn lead_in(
         &self,

@@ -21,6 +21,8 @@ mod verifier;
 use std::cell::Cell;
 use std::rc::Rc;
 
+use consensus_lab_api::loaded::WorkloadVariant;
+
 use super::config::Findings;
 use super::query::Query;
 use super::report::{Sampling, StartState};
@@ -31,10 +33,10 @@ use crate::info::{PropertyKind, ProtocolInfo};
 use crate::network::SimRng;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultSet;
-use crate::timed::Line;
 use crate::timed::generators::{faults::Faults, scheduler::Scheduler, walk::TimedWalk};
 use crate::timed::template::{chance, pick};
 use crate::timed::{Coverage, Outcome, Reason, Runner, Tally, fault_kinds::HEAL, workload::progress_verb};
+use crate::timed::{Line, runner::Violation};
 pub(super) use cluster::Cluster;
 pub(super) use verifier::Found;
 use verifier::Suspect;
@@ -66,10 +68,17 @@ const TIMED_WALKS_PERIOD: u64 = 5;
 /// How a run gets its faults and requests.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Generator {
-    /// The only kind that also checks liveness: in the others, a late message excuses any delay.
     SingleFaults,
+    Burst,
     Epochs,
     TimedWalk,
+}
+
+impl Generator {
+    /// In epochs and walks, a late message excuses any delay.
+    fn checks_liveness(self) -> bool {
+        matches!(self, Self::SingleFaults | Self::Burst)
+    }
 }
 
 /// A run as data. It begins in its cluster, or else at the start state with this index.
@@ -80,6 +89,8 @@ struct Run {
     lines: Vec<Line>,
     /// Whether the protocol makes its promises for this start.
     is_supported: bool,
+    /// Whether it comes from the corpus.
+    is_continued: bool,
 }
 
 pub(super) struct Explorer {
@@ -96,7 +107,7 @@ pub(super) struct Explorer {
     corpus: Vec<Run>,
     runs: u64,
     runs_max: u64,
-    events: Cell<u64>,
+    events: Rc<Cell<u64>>,
     events_max: u64,
     /// The faults and the cluster sizes of all runs.
     pub tried: FaultSet,
@@ -140,7 +151,7 @@ impl Explorer {
             corpus: Vec::new(),
             runs: 0,
             runs_max: events_max.div_ceil(events_min),
-            events: Cell::new(0),
+            events: Rc::default(),
             events_max,
             tried: FaultSet::NONE,
             found: None,
@@ -193,17 +204,34 @@ impl Explorer {
 
     pub fn sampling(&self) -> Sampling {
         let runs = self.runs;
-        let is_invariant = |id| self.info.properties.iter().any(|it| it.id == id && it.kind == PropertyKind::Safety);
-        let mut properties = self.properties.clone();
-        properties
-            .retain(|id| self.found.is_some() || self.has_settled || (self.tally.passed() > 0 && is_invariant(*id)));
+        let properties = match self.tally.passed() {
+            _ if self.found.is_some() || self.has_settled => self.properties.clone(),
+            0 => Vec::new(),
+            _ => self.invariants(),
+        };
         let outcomes = self.tally.clone();
         Sampling { runs, outcomes, start_states: self.corpus.len(), varies_cluster: self.may_generate, properties }
     }
 
-    fn next_generator(&self) -> Generator {
+    fn invariants(&self) -> Vec<&'static str> {
+        let is_invariant = |id| self.info.properties.iter().any(|it| it.id == id && it.kind == PropertyKind::Safety);
+        self.properties.iter().copied().filter(|id| is_invariant(*id)).collect()
+    }
+
+    fn draw_variant(&mut self) -> Option<WorkloadVariant> {
+        let is_due = self.may_generate && !self.has_fix && self.runs.is_multiple_of(VARIANTS_PERIOD);
+        let plugin = self.info.loaded.as_ref().filter(|_| is_due)?;
+        pick(&mut self.scheduler.rng, &plugin.workload_variants()).cloned()
+    }
+
+    fn next_generator(&self, variant: Option<&WorkloadVariant>) -> Generator {
         let Some(plugin) = &self.info.loaded else { return Generator::SingleFaults };
-        if self.starts[0].1.policy.needs_time() && self.runs % TIMED_WALKS_PERIOD != 1 {
+        if variant.is_some_and(|variant| variant.faults.is_some()) {
+            // The other generators mostly delay messages, which a variant's own few faults seldom allow.
+            Generator::Burst
+        } else if self.invariants().is_empty() {
+            Generator::SingleFaults
+        } else if self.starts[0].1.policy.needs_time() && self.runs % TIMED_WALKS_PERIOD != 1 {
             Generator::TimedWalk
         } else if self.runs % 4 != 1 && (!plugin.merges_states() || self.runs > EPOCHS_DELAY_RUNS) {
             Generator::Epochs
@@ -214,68 +242,81 @@ impl Explorer {
 
     /// A violation has no counterexample if the fix does not prevent it.
     fn try_run(&mut self) -> Outcome<Option<Found>> {
-        let invariants = self.info.properties.iter().filter(|it| it.kind == PropertyKind::Safety).map(|it| it.id);
-        let invariants: Vec<&'static str> = invariants.filter(|id| self.properties.contains(id)).collect();
-        let variants = self.info.loaded.as_ref().map(|plugin| plugin.workload_variants()).unwrap_or_default();
-        let is_varied = self.may_generate && !self.has_fix && self.runs.is_multiple_of(VARIANTS_PERIOD);
-        let variant = if is_varied { pick(&mut self.scheduler.rng, &variants) } else { None };
-        // The other generators mostly delay messages, which a variant's own few faults seldom allow.
-        let has_own_faults = variant.is_some_and(|variant| variant.faults.is_some());
-        let generator =
-            if invariants.is_empty() || has_own_faults { Generator::SingleFaults } else { self.next_generator() };
-        let is_dense = generator != Generator::SingleFaults;
-        let properties = if is_dense { invariants } else { self.properties.clone() };
-        let may_switch = self.has_fix && !is_dense && self.runs > PLAIN_RUNS && self.found.is_none();
-        let (Run { start, cluster, mut lines, is_supported }, is_fresh) = self.draw_start(is_dense, may_switch);
-        let cluster = variant.map(|it| Cluster::of_variant(&self.info, it, &mut self.scheduler.rng)).or(cluster);
-        let (given, point) = &self.starts[start];
-        let Some(point) = cluster.as_ref().map_or(Some(Rc::clone(point)), |cluster| cluster.start(point)) else {
+        let variant = self.draw_variant();
+        let generator = self.next_generator(variant.as_ref());
+        let mut run = self.draw_start(generator);
+        if let Some(variant) = &variant {
+            run.cluster = Some(Cluster::of_variant(&self.info, variant, &mut self.scheduler.rng));
+        }
+        let given = &self.starts[run.start].1;
+        let Some(point) = run.cluster.as_ref().map_or(Some(Rc::clone(given)), |cluster| cluster.start(given)) else {
             return Outcome::Undecided(Reason::Incomplete);
         };
-        let mut runner = point.runner(false, properties, &self.events);
-        runner.coverage = Some(self.coverage.clone());
-        self.scheduler.faults.keep_to(&point.policy);
-        self.scheduler.faults.is_unpromised = !is_supported;
-        let names = point.names();
-        self.sizes.insert(names.len());
-        if is_fresh {
-            let clocks = point.policy.drifting_clocks(&names, &mut self.scheduler.rng);
-            lines.extend(clocks.into_iter().map(|words| Line::new(runner.next_line_ms(), words)));
+        let events = Rc::clone(&self.events);
+        let properties = if generator.checks_liveness() { self.properties.clone() } else { self.invariants() };
+        let mut runner = point.runner(false, properties, &events);
+        self.generate(generator, &run, &point, &mut runner);
+        let is_quiet = generator.checks_liveness() && runner.play(&[]).is_none();
+        let is_extended = is_quiet && !self.scheduler.faults.is_unpromised && extend(&mut runner);
+        run.lines.clone_from(&runner.lines);
+        if let Some(violation) = runner.violation {
+            return self.verify(run, Rc::clone(&point), violation, is_extended.then_some(EXTENDED_EVENTS_MAX));
         }
-        runner.take_all(&lines);
+        // Replays use up the same count of events, so this comes first.
+        let outcome = runner.conclude();
+        self.has_settled |= is_quiet && outcome.reason().is_none();
+        let has_room = self.may_switch(generator) && !run.is_continued && self.corpus.len() < CORPUS_MAX;
+        if has_room && !runner.is_stopped() && differs(&runner, point.runner(true, Vec::new(), &events)) {
+            self.corpus.push(Run { is_supported: false, is_continued: true, ..run });
+        }
+        outcome
+    }
+
+    /// Plays the lines that a run has so far, and then draws its faults and requests.
+    fn generate(&mut self, generator: Generator, run: &Run, point: &StartPoint, runner: &mut Runner<'_>) {
+        let scheduler = &mut self.scheduler;
+        runner.coverage = Some(self.coverage.clone());
+        scheduler.faults.keep_to(&point.policy);
+        scheduler.faults.is_unpromised = !run.is_supported;
+        let names = point.names();
+        if run.is_continued {
+            runner.take_all(&run.lines);
+        } else {
+            for clock in point.policy.drifting_clocks(&names, &mut scheduler.rng) {
+                runner.take(runner.next_line_ms(), clock);
+            }
+        }
         match generator {
-            Generator::TimedWalk => TimedWalk::play(&mut runner, &mut self.scheduler.faults, &mut self.scheduler.rng),
-            Generator::Epochs => self.scheduler.play_epochs(&mut runner),
+            Generator::TimedWalk => TimedWalk::play(runner, &mut scheduler.faults, &mut scheduler.rng),
+            Generator::Epochs => scheduler.play_epochs(runner),
+            Generator::Burst => scheduler.play_burst(runner),
             // The first run has no faults.
             Generator::SingleFaults if self.runs == 1 => {}
-            Generator::SingleFaults if has_own_faults => self.scheduler.play_burst(&mut runner),
             Generator::SingleFaults => {
-                let is_untouched = is_fresh || runner.lines.is_empty();
-                self.scheduler.play_single_faults(&mut runner, is_untouched, self.runs < PLAIN_RUNS, !self.has_fix);
+                let is_fresh = !run.is_continued || runner.lines.is_empty();
+                scheduler.play_single_faults(runner, is_fresh, self.runs < PLAIN_RUNS, !self.has_fix);
             }
         }
+        self.sizes.insert(names.len());
         self.tried.add(runner.faults);
-        let is_promised = !self.scheduler.faults.is_unpromised;
-        let is_extended = !is_dense && runner.play(&[]).is_none() && is_promised && extend(&mut runner);
-        let has_room = may_switch && is_fresh && self.corpus.len() < CORPUS_MAX;
-        // Replays use up the same count of events, so this comes first.
-        let unviolated = runner.conclude();
-        if has_room && !runner.is_stopped() && differs(&runner, point.runner(true, Vec::new(), &self.events)) {
-            self.corpus.push(Run { start, cluster: cluster.clone(), lines: runner.lines.clone(), is_supported: false });
-        }
-        let Runner { violation: Some(violation), lines, .. } = runner else {
-            self.has_settled |= !is_dense && unviolated.reason().is_none();
-            return unviolated;
-        };
+    }
+
+    /// Decides whether a violation is due to the rule under test, happens without it too, or may be due to the faults.
+    fn verify(
+        &mut self,
+        Run { start, cluster, lines, .. }: Run,
+        point: Rc<StartPoint>,
+        violation: Violation,
+        events_max: Option<u64>,
+    ) -> Outcome<Option<Found>> {
         let info = &self.info;
         let property = info.properties.iter().find(|it| it.id == violation.property).expect("the runner has found it");
-        let events_max = is_extended.then_some(EXTENDED_EVENTS_MAX);
         let run = Suspect { point, cluster, lines, property, info, events: &self.events, events_max };
         if run.holds_with_fix(&run.lines, violation.end_ms) {
-            if let Some(found) = run.confirm(given, &mut self.scheduler) {
+            if let Some(found) = run.confirm(&self.starts[start].0, &mut self.scheduler) {
                 return Outcome::Violated(Some(found));
             }
-        } else if is_promised && !info.workload.excluded_properties.contains(&property.id) {
+        } else if !self.scheduler.faults.is_unpromised && !info.workload.excluded_properties.contains(&property.id) {
             // What is unrelated does not use up the events for the rule.
             let run = Suspect { events: &Cell::new(0), ..run };
             if run.either_way(&run.lines).is_some() && run.is_lasting() {
@@ -287,8 +328,13 @@ impl Explorer {
         Outcome::Undecided(Reason::Unconfirmed)
     }
 
-    /// Also returns whether the run is a new one.
-    fn draw_start(&mut self, is_dense: bool, may_switch: bool) -> (Run, bool) {
+    /// Whether a run may switch other rules, or continue one of the corpus.
+    fn may_switch(&self, generator: Generator) -> bool {
+        self.has_fix && generator.checks_liveness() && self.runs > PLAIN_RUNS && self.found.is_none()
+    }
+
+    fn draw_start(&mut self, generator: Generator) -> Run {
+        let may_switch = self.may_switch(generator);
         let rng = &mut self.scheduler.rng;
         let info = &self.info;
         let mut run = Run::default();
@@ -300,7 +346,7 @@ impl Explorer {
         } else if !self.may_generate || self.runs == 1 {
             run.cluster = self.may_generate.then(|| Cluster::plain(info));
             run.is_supported = true;
-        } else if !self.has_fix || is_dense || self.runs < SUPPORTED_RUNS {
+        } else if !self.has_fix || !generator.checks_liveness() || self.runs < SUPPORTED_RUNS {
             run.cluster = Some(Cluster::supported(info, rng));
             run.is_supported = true;
         } else if let Some(index) = pick(rng, &self.specific)
@@ -316,7 +362,7 @@ impl Explorer {
             cluster.switch_other_rules(info, &self.starts[0].1.fix, rng);
             run.is_supported = false;
         }
-        (run, is_fresh)
+        run
     }
 }
 

@@ -27,6 +27,8 @@ use crate::world::Action;
 
 /// The most replays in one pass of shrinking. A run in epochs has hundreds of lines.
 const SHRINK_TRIES_MAX: usize = 750;
+/// The same for a run with a larger budget of events, whose replays take many times as long.
+const EXTENDED_TRIES_MAX: usize = 25;
 /// The most other rules that a counterexample may switch.
 const OTHER_RULES_MAX: usize = 4;
 /// The variations that are played before and after shrinking.
@@ -136,8 +138,12 @@ impl Suspect<'_> {
         self.holds_with_fix(&lines, violation.end_ms).then_some((violation, lines))
     }
 
+    fn tries_max(&self) -> usize {
+        if self.events_max.is_some() { EXTENDED_TRIES_MAX } else { SHRINK_TRIES_MAX }
+    }
+
     fn shrink_lines(&mut self) {
-        self.lines = remove_lines(&self.lines, SHRINK_TRIES_MAX, &mut |lines| self.blame(lines).is_some());
+        self.lines = remove_lines(&self.lines, self.tries_max(), &mut |lines| self.blame(lines).is_some());
     }
 
     /// Shortens the waits. A message that a timed walk holds back for good reads better as a lost one.
@@ -165,7 +171,7 @@ impl Suspect<'_> {
 
     /// Shrinks such a run.
     pub fn unrelated(&self) -> Option<Counterexample> {
-        let lines = remove_lines(&self.lines, SHRINK_TRIES_MAX, &mut |lines| self.either_way(lines).is_some());
+        let lines = remove_lines(&self.lines, self.tries_max(), &mut |lines| self.either_way(lines).is_some());
         self.either_way(&lines).map(|(violation, lines)| self.point.counterexample(&lines, violation))
     }
 
