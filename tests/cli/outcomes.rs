@@ -189,3 +189,16 @@ fn a_long_run_that_recovers_in_its_extension_passes() {
     let found = result("late", code, "find --threads 1 --moves 0 --states 0 --window 0s --events 100", 1);
     assert_eq!(found["sampling"]["outcomes"]["passed"], 1, "{found}");
 }
+
+#[test]
+fn a_request_that_is_left_waiting_or_wrongly_refused_is_a_violation() {
+    for (protocol, edit, start, property) in [
+        ("2pc", ("if (s.request) ctx", "if (false) ctx"), "start", "informed"),
+        ("paxos", ("s.round?.request === request", "false"), "retried", "validity"),
+        ("vr", ("else if (op > commit)", "else if (false)"), "unacknowledged", "progress"),
+    ] {
+        let find = format!("find --from {start} --threads 1 --states 300 --moves 0 --events 500");
+        assert_eq!(result("copy", &copy_of(protocol, &[edit]), &find, 0)["property"], property);
+        assert_eq!(result("copy", &copy_of(protocol, &[]), &find, 1)["property"], Value::Null);
+    }
+}

@@ -56,6 +56,12 @@ const WITNESSES: &[Witness] = &[
         lines: "nodes a b c; spacing 0s; at 1s write x at a; run 2s",
     },
     Witness {
+        protocol: "vr",
+        property: "progress",
+        bug: "",
+        lines: "nodes a b c; spacing 0s; at 0s drop every PrepareOK any -> a; at 1s write x at a; run 20s",
+    },
+    Witness {
         protocol: "2pc",
         property: "termination",
         bug: "",
@@ -260,4 +266,10 @@ fn a_broadcast_has_time_to_pass_each_silent_node() {
         );
         assert_violates(&lines, &[]);
     }
+}
+
+#[test]
+fn vr_makes_progress_under_a_load_that_always_has_a_write_on_its_way() {
+    let load = "protocol vr; nodes a b c; network latency=40ms; at 1s every 70ms write x at a for 11s; run 13s";
+    assert_eq!(violated_with(registry(), load), BTreeSet::new());
 }

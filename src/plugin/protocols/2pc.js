@@ -230,9 +230,12 @@ export default {
     },
   },
   watch: ({ status }) => ({ status }),
-  // Whether any node has ever decided so, or told a client so; who has voted yes.
-  history: { committed: false, aborted: false, voters: [] },
-  observe(history, { node, state, request, status, text }) {
+  // Whether any node has ever decided so, or told a client so; who has voted yes; a node for each answer that it owes.
+  history: { committed: false, aborted: false, voters: [], owing: [] },
+  observe(history, { type, node, state, request, status, text }) {
+    if (type === 'request') history.owing = [...history.owing, node].sort();
+    if (type === 'reply') history.owing = history.owing.filter((_, index) => index !== history.owing.indexOf(node));
+    if (type === 'stop') history.owing = history.owing.filter((other) => other !== node);
     if (status === 'done') history[request === 'commit' ? 'committed' : 'aborted'] = true;
     for (const outcome of ['committed', 'aborted']) if (text?.endsWith(outcome)) history[outcome] = true;
     // A node that has not voted cannot refuse a veto.
@@ -264,10 +267,12 @@ export default {
   },
   liveness: {
     informed: {
-      help: 'A node that has voted yes learns the outcome if it is linked to a node that knows it.',
+      help: 'A node that has voted yes learns the outcome if it is linked to a node that knows it, and so does a client.',
       withinMs: ({ nodes, params }) => Math.max(6000, 2 * (nodes.length + 3) * params.timeout),
-      check(states, { running, reaches }) {
+      check(states, { running, reaches, history }) {
         const stateOf = (node) => states[running.indexOf(node)];
+        const silent = running.find((node) => isDecided(stateOf(node)) && history.owing.includes(node));
+        if (silent) return { why: `${silent} does not answer its client`, nodes: [silent], column: 'status' };
         const nodes = running.filter(
           (node) => isUncertain(stateOf(node)) && reaches[node].map(stateOf).some(isDecided),
         );

@@ -110,7 +110,18 @@ function remember(list, item) {
   list.sort();
 }
 
-function observe({ proposed, accepts, learned }, { type, node, state, request, status, text }) {
+/** Follows the request that each node works on. A node that refuses a retry of it has disowned its value. */
+function observeClients(history, { type, node, request, status }) {
+  const open = history.open.find((line) => line.startsWith(`${node} `));
+  if (type === 'request' && !open) remember(history.open, `${node} ${request}`);
+  if (status === 'failed' && open === `${node} ${request}`) remember(history.refused, request.split(' ')[1]);
+  if (status === 'done' || type === 'stop') history.open = history.open.filter((line) => line !== open);
+}
+
+function observe(history, event) {
+  const { proposed, accepts, learned } = history;
+  const { type, node, state, request, status, text } = event;
+  observeClients(history, event);
   if (type === 'request') remember(proposed, request.split(' ')[1]);
   if (status === 'done') remember(learned, text);
   remember(learned, state?.chosen ?? undefined);
@@ -146,6 +157,8 @@ const invariants = {
   validity: {
     help: 'Only a value that a client has proposed is chosen.',
     check(states, cluster) {
+      const refused = cluster.history.refused.find((one) => chosenValues(cluster).includes(one));
+      if (refused) return violation(`${refused} is chosen, but its client was refused`, 'accepted', states, cluster);
       const value = chosenValues(cluster).find((one) => !cluster.history.proposed.includes(one));
       return (
         value === undefined || violation(`${value} is chosen, but was never proposed`, 'accepted', states, cluster)
@@ -168,6 +181,7 @@ const UNPREPARED = `at 1ms drop Prepare a -> c\nat 15ms delay Promise b -> a by 
   at 100ms drop Prepare c -> a\nat 120ms drop Accept c -> b\nat 145ms isolate c\nrun 200ms`;
 const BEHIND = `at 1ms isolate c\nat 1ms cut b -> a\n${'at 5ms force retry at a\n'.repeat(10)}at 50ms crash a
   at 50ms merge\nrun 50ms`;
+const DUEL = 'at 1ms crash c\nat 1ms network latency=249ms\nat 2ms propose y at b\nrun 2ms';
 const late = (message) => `at 1ms cut a - c\nat 1ms delay next ${message} by 300ms\nat 99ms propose y at c\nrun 130ms`;
 const start = (title, script, steps) => ({ title, script: PROPOSED + script, requests: ['propose y'], steps });
 
@@ -214,7 +228,7 @@ export default {
   },
   watch: (s) => ({ accepted: s.accepted, chosen: s.chosen, isProposing: s.round !== null }),
   // `accepts` has, for each ballot and `=VALUE`, the nodes that have ever accepted that proposal.
-  history: { proposed: [], accepts: {}, learned: [] },
+  history: { proposed: [], accepts: {}, learned: [], open: [], refused: [] },
   observe,
   observesDurable: true,
   invariants,
@@ -256,6 +270,8 @@ export default {
     late_promise: start('y chosen, and an old Promise in flight', late('Promise b -> a'), { timers: 1 }),
     unprepared: start('y accepted by a node that missed its Prepare', UNPREPARED, { timers: 1 }),
     behind: start('a node that has missed many ballots', BEHIND, { requests: 1 }),
+    retried: { ...start('a proposal that its client retries', 'run 0ms', { requests: 1 }), requests: ['propose x'] },
+    duel: start('two proposers that need each other, and wait for only one round trip', DUEL, { timers: 1 }),
   },
   workload: {
     oneShot: true,

@@ -264,7 +264,8 @@ function observeCommits(history, node, state) {
   while (history.ops.length >= CHECKPOINT_OPS) compact(history);
 }
 
-function observe(history, { node, state, request, status }) {
+function observe(history, { type, node, state, request, status }) {
+  if (type !== 'state') history.hasJustServed = status === 'done';
   if (state) observeCommits(history, node, state);
   const value = status === 'done' && request.split(' ')[1];
   if (!value || history.ops.some((op) => op.value === value)) return;
@@ -300,6 +301,25 @@ const invariants = {
     check(_states, { history: { early } }) {
       const why = `${early?.node} has acknowledged ${early?.value}, which was not committed`;
       return !early || { why, nodes: [early.node], column: 'log' };
+    },
+  },
+};
+
+const liveness = {
+  progress: {
+    help: 'While a view lasts and a majority works in it, a request or a crash is followed by a successful write, or every replica catches up.',
+    // Time for a recovering replica to ask again, and for heartbeats to repair what was lost.
+    withinMs: ({ params }) => Math.max(10_000, 4 * (params.timeout + params.heartbeat)),
+    check(states, { running, reaches, majority, history }) {
+      // Under load some operation is always on its way, so the deadline begins again with each write that succeeds.
+      if (history.hasJustServed) return true;
+      const primary = states.find(({ isPrimary }) => isPrimary);
+      const isLinked = running.every((node) => reaches[node].length === running.length);
+      if (!primary || !isLinked || states.some(({ isBetweenViews }) => isBetweenViews)) return true;
+      if (states.filter((s) => !s.isRecovering && s.view === primary.view).length < majority) return true;
+      const nodes = running.filter((_, index) => states[index].commit < opNumber(primary));
+      const why = `Operation ${opNumber(primary)} is not committed at ${nodes.join(', ')}`;
+      return nodes.length === 0 || { why, nodes, column: 'commit' };
     },
   },
 };
@@ -393,6 +413,8 @@ export default {
     const isPrimary = role === 'primary';
     return {
       isPrimary,
+      isRecovering: role === 'recovering',
+      isBetweenViews: role === 'view-change' || role === 'transfer',
       view,
       log: isPrimary ? log : log.slice(0, commit - checkpointed({ checkpoint })),
       commit,
@@ -400,9 +422,10 @@ export default {
     };
   },
   // Each committed operation, with the view in which a replica first committed it; the first violations.
-  history: { ops: [], conflict: null, early: null },
+  history: { ops: [], conflict: null, early: null, hasJustServed: false },
   observe,
   invariants,
+  liveness,
   convergenceMs: 20_000,
   warnings({ rules, params, majorityMs }) {
     const waitMs = params.timeout << (rules.grow_waits ? DOUBLINGS_MAX : 0);
@@ -491,11 +514,22 @@ export default {
       ).replace('a b c', 'a b c d e'),
       steps: { duplicates: 1 },
     },
+    unacknowledged: {
+      title: 'an operation whose acknowledgements are lost',
+      script: script(
+        'at 0ms write x at a',
+        'at 15ms drop PrepareOK b -> a',
+        'at 15ms drop PrepareOK c -> a',
+        'run 20ms',
+      ),
+      steps: { timers: 1 },
+    },
   },
   workload: {
     // Random crashes can leave a majority recovering at once, and VR promises no progress after that.
     endsWithProof: false,
-    settleMs: 4000,
+    // Time for three view changes at the longest timeout: the next two primaries may be recovering.
+    settleMs: 120_000,
     variants: [{ network: 'latency=1ms jitter={50..200}ms loss={0..20}% reordering=50%' }],
     actions: [
       [4, 'write v{n} at primary'],
