@@ -11,7 +11,7 @@ use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_api::view::Rule;
 use consensus_lab_engine::lab::checker::{Ending, Query, Report, RuleEffect, Search, SearchStatus, rule_effect};
-use consensus_lab_engine::scenario::Scenario;
+use consensus_lab_engine::scenario::{Scenario, measure};
 
 use super::files::{find_files, read_file};
 use super::search_options::SearchOptions;
@@ -25,8 +25,6 @@ const MOVES_MAX: u64 = 100_000;
 const EVENTS_MAX: u64 = 200_000;
 /// If a counterexample is not proved shortest, the search is repeated with the state limit multiplied by this factor.
 const PROOF_FACTOR: u64 = 10;
-/// The number of columns in the row of a rule with a counterexample.
-const FOUND_COLUMNS: usize = 6;
 
 /// Search for a counterexample without each rule that is on by default
 ///
@@ -42,11 +40,27 @@ pub struct Counterexamples {
     /// Search only for these rules (separated by commas), and keep the other rows of the existing table
     #[arg(long, value_name = "RULES", value_delimiter = ',', requires = "protocol")]
     only: Vec<String>,
+    /// Try up to this many seeds of the random search, until a counterexample is as short as in the existing table
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..))]
+    seeds: u64,
     /// Accepted because `find` takes it; has no effect.
     #[arg(long = "json", hide = true)]
     _is_json: bool,
     #[command(flatten)]
     options: SearchOptions,
+}
+
+struct Searched {
+    known: SearchStatus,
+    report: Report,
+    seed: u64,
+}
+
+impl Searched {
+    /// The length of its counterexample; the largest number if it has none.
+    fn steps(&self) -> usize {
+        self.known.found.as_ref().map_or(usize::MAX, |found| found.lines.len())
+    }
 }
 
 impl Counterexamples {
@@ -59,26 +73,34 @@ impl Counterexamples {
                 return Err(CallError::Usage(format!("{} has no rule “{id}” that is on by default.", module.protocol)));
             }
             let path = self.folder.join(format!("{}.md", module.protocol));
-            let old = if self.only.is_empty() { String::new() } else { read_file(&path)? };
+            let old = if self.only.is_empty() { read_file(&path).unwrap_or_default() } else { read_file(&path)? };
             let mut rows = Vec::new();
             for rule in &rules {
                 let is_its_row = |row: &&str| row.starts_with('|') && row.split('`').nth(1) == Some(rule.id);
-                let is_named = self.only.iter().any(|id| id == rule.id);
-                if !is_named && let Some(row) = old.lines().find(is_its_row) {
+                let old_row = old.lines().find(is_its_row);
+                let is_wanted = self.only.is_empty() || self.only.iter().any(|id| id == rule.id);
+                if !is_wanted && let Some(row) = old_row {
                     rows.push(row.to_owned());
                     continue;
                 }
                 // After a signal no table is written: it would suggest that the other rules have no counterexample.
-                let Some((known, report)) = self.search(cx, module, rule, &supervisor)? else {
+                let name = format!("{}/{}.txt", module.protocol, rule.id);
+                let listed = old_row.and_then(steps_of).filter(|_| still_fails(cx, &self.folder.join(&name), rule));
+                let Some(searched) = self.search_seeds(cx, module, rule, listed, &supervisor)? else {
                     return Ok(Status::Failed);
                 };
-                let name = format!("{}/{}.txt", module.protocol, rule.id);
-                let row = match &known.found {
+                if let Some(row) = old_row.filter(|_| listed.is_some_and(|listed| listed < searched.steps())) {
+                    writeln!(out, "{name} is kept: it still fails, and this search has found nothing as short.")?;
+                    rows.push(row.to_owned());
+                    continue;
+                }
+                let row = match &searched.known.found {
                     Some(found) => {
+                        let report = &searched.report;
                         let comments = [&report.summary].into_iter().chain(&report.details);
                         let comments: String = comments.map(|text| format!("# {text}\n")).collect();
                         write_file(&self.folder.join(&name), &(comments + &found.script))?;
-                        found_row(rule, &name, &known, &report)
+                        found_row(rule, &name, &searched)
                     }
                     None => self.purpose_row(module, rule, &scenarios),
                 };
@@ -91,14 +113,37 @@ impl Counterexamples {
         Ok(Status::Passed)
     }
 
+    /// The best result of as many seeds as it takes to match the `listed` length. `None` if interrupted by a signal.
+    fn search_seeds(
+        &self,
+        cx: &Context,
+        module: &Module,
+        rule: &Rule,
+        listed: Option<usize>,
+        supervisor: &Supervisor,
+    ) -> Result<Option<Searched>, CallError> {
+        let Some(mut best) = self.search(cx, module, rule, SEED, supervisor)? else { return Ok(None) };
+        for seed in SEED + 1..=self.seeds {
+            if listed.is_none_or(|listed| best.steps() <= listed) {
+                break;
+            }
+            let Some(next) = self.search(cx, module, rule, seed, supervisor)? else { return Ok(None) };
+            if next.steps() < best.steps() {
+                best = next;
+            }
+        }
+        Ok(Some(best))
+    }
+
     /// Searches with one rule switched off. Returns `None` if interrupted by a signal.
     fn search(
         &self,
         cx: &Context,
         module: &Module,
         rule: &Rule,
+        seed: u64,
         supervisor: &Supervisor,
-    ) -> Result<Option<(SearchStatus, Report)>, CallError> {
+    ) -> Result<Option<Searched>, CallError> {
         let mut config =
             Query { protocol: module.protocol.to_owned(), off: vec![rule.id.to_owned()], ..self.options.config() };
         let states = *config.states.get_or_insert(STATES_MAX);
@@ -110,6 +155,11 @@ impl Counterexamples {
             let mut search =
                 Search::replayable(&cx.registry, &config).map_err(|error| CallError::Usage(error.to_string()))?;
             search.tune(self.options.tuning.get());
+            search.set_seed(seed);
+            // The systematic strategies give the same result with every seed.
+            if seed != SEED {
+                search.sample_only();
+            }
             let stopped = supervisor.finish_search(rule.id, &mut search, Search::advance);
             if stopped == Some(Stop::Signal) {
                 return Ok(None);
@@ -118,7 +168,7 @@ impl Counterexamples {
             let report = search.report();
             let needs_proof = known.ending == Ending::Short && report.bounds.is_some() && known.states >= states;
             if best.is_none() || known.found.is_some() {
-                best = Some((known, report));
+                best = Some(Searched { known, report, seed });
             }
             if !needs_proof || stopped.is_some() {
                 break;
@@ -168,29 +218,45 @@ impl Counterexamples {
     }
 }
 
+/// Whether a script fails without the rule and holds with it.
+fn still_fails(cx: &Context, path: &Path, rule: &Rule) -> bool {
+    let Some(scenario) = read_file(path).ok().and_then(|text| cx.read(&text, None).ok()) else { return false };
+    scenario.fix().is_some_and(|fix| fix.by == [rule.id])
+        && measure(&scenario, scenario.seed.unwrap_or(SEED)).is_ok_and(|measured| measured.is_as_declared)
+}
+
+/// The length of the counterexample in a row, if it has one.
+fn steps_of(row: &str) -> Option<usize> {
+    let [_rule, _title, _violated, steps, _result, _start] = Vec::from_iter(row.split(" | "))[..] else { return None };
+    steps.parse().ok()
+}
+
 fn table(protocol: &str, rows: &[String]) -> String {
     let section = |is_found: bool| -> String {
-        let rows = rows.iter().filter(|row| (row.split(" | ").count() == FOUND_COLUMNS) == is_found);
+        let rows = rows.iter().filter(|row| steps_of(row).is_some() == is_found);
         rows.map(|row| format!("{row}\n")).collect()
     };
-    format!(
+    let mut text = format!(
         "# What fails without each rule: {protocol}\n\n\
          Generated by `consensus-lab counterexamples`. The lab page reads this file.\n\n\
          ## Rules with a counterexample\n\n\
          Each script violates the property without the rule and holds with it. Steps are counted from the start state. \
          “Shortest” and “fewest” are proved for the bounds, requests and properties that the script's comments list.\n\n\
          | rule | title | violated | steps | result | start state |\n\
-         |---|---|---|---|---|---|\n{}\n\
-         ## Rules without a counterexample\n\n\
+         |---|---|---|---|---|---|\n{}",
+        section(true)
+    );
+    let others = section(false);
+    if !others.is_empty() {
+        text += "\n## Rules without a counterexample\n\n\
          The search found none, which does not prove that none exists. The last column compares the linked scenario without the rule and \
          with it. If that scenario violates a property, the rule is marked as missed by the search.\n\n\
-         | rule | title | without it | measured |\n|---|---|---|---|\n{}",
-        section(true),
-        section(false)
-    )
+         | rule | title | without it | measured |\n|---|---|---|---|\n";
+    }
+    text + &others
 }
 
-fn found_row(rule: &Rule, file: &str, known: &SearchStatus, report: &Report) -> String {
+fn found_row(rule: &Rule, file: &str, Searched { known, report, seed }: &Searched) -> String {
     let found = known.found.as_ref();
     let (property, steps) = found.map_or(("", 0), |found| (found.property.unwrap_or_default(), found.lines.len()));
     let effort = match (&report.bounds, &report.sampling) {
@@ -198,6 +264,7 @@ fn found_row(rule: &Rule, file: &str, known: &SearchStatus, report: &Report) -> 
         (None, Some(sampling)) => format!("{} random runs", sampling.runs),
         (None, None) => format!("{} runs", known.runs),
     };
+    let effort = if *seed == SEED { effort } else { format!("{effort} with seed {seed}") };
     let result = match known.ending {
         Ending::Shortest => format!("shortest within {}", known.scope),
         Ending::Fewest => "fewest".to_owned(),

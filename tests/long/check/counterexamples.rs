@@ -4,9 +4,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use consensus_lab::lab::checker::{Ending, Query, Search, SearchStatus};
+use consensus_lab::lab::checker::{Ending, Query, SearchStatus};
 use consensus_lab::protocol::{self, Module, Transport};
 use consensus_lab::scenario::measure;
+use consensus_lab_engine::lab::checker::Search;
 
 use crate::is_full_tier;
 use crate::shipped::{read, registry};
@@ -111,6 +112,10 @@ fn quick_counterexamples_are_found_and_proved_again() {
             let is_proved = proof.starts_with("shortest") && states.is_some_and(|states| states <= STATES_MAX);
             let asked = Query { protocol: module.protocol.to_owned(), off: vec![rule.clone()], ..Query::default() };
             let mut search = Search::replayable(registry(), &asked).expect("the rule exists");
+            if let Some((_, seed)) = proof.trim_end_matches(')').split_once(" with seed ") {
+                search.set_seed(seed.parse().expect("the seed is a number"));
+                search.sample_only();
+            }
             let is_as_listed = |known: SearchStatus| {
                 known.found.is_some_and(|found| found.lines.len() == *lines)
                     && (!is_proved || known.ending == Ending::Shortest)
