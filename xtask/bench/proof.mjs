@@ -8,7 +8,8 @@
 // Both sides of a comparison visit the same states, without reductions, and run the same steps and invariants. With
 // `--quick`, the search is 60 times as fast as the reference search, which clones whole worlds (125,911 states). The
 // model for Stateright is then MC-RAFT 3 2 0 3; the full benchmark uses one of 8,905,222 states. The search counts 62
-// bytes per state for Raft, and 43 for MC-RAFT.
+// bytes per state for Raft, and 43 for MC-RAFT. On the smaller model it is 13 times as fast as Stateright 0.31 with one
+// thread each, and 9.9 times with two (a 2.6 GHz Xeon, with LTO).
 
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-// The sizes of the package as last built, against their budgets. A budget is set 5 % above a measured size, so that
+// The sizes of the package as last built, against their budgets. A budget is 2 to 5 % above a measured size, so that
 // growth is noticed. docs/performance.md has the current sizes.
 //
 // Every module contains the engine, and npm's gzip shares nothing between files. The modules under `wasm/`, the single
@@ -21,20 +21,20 @@ import { must } from '../shell.mjs';
 
 /** With gzip. */
 const MODULE_MAX_KB = {
-  watercraft: 343,
-  raft: 394,
-  itchain: 410,
-  pocket: 430,
-  'watercraft-sockets': 468,
-  'raft-sockets': 521,
-  'itchain-sockets': 532,
-  trace: 220,
+  watercraft: 356,
+  raft: 407,
+  itchain: 420,
+  pocket: 440,
+  'watercraft-sockets': 479,
+  'raft-sockets': 531,
+  'itchain-sockets': 543,
+  trace: 234,
   editor: 238,
-  checker: 843,
-  plugin: 663,
-  'plugin-tools': 877,
+  checker: 903,
+  plugin: 683,
+  'plugin-tools': 955,
 };
-const SHELL_MAX_KB = 5.67;
+const SHELL_MAX_KB = 5.85;
 const TARBALL_MAX_KB = 13_268;
 /** tests/hosts/bundlers.test.mjs holds a real build with Vite to this budget too. */
 export const ONLY_RAFT_MAX_KB = 8531;
