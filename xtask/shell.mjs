@@ -2,6 +2,7 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { constants, setPriority } from 'node:os';
 import path from 'node:path';
@@ -55,6 +56,11 @@ export function locked([subcommand = '', ...args]) {
   return isNone ? [subcommand, ...args] : [subcommand, '--locked', ...args];
 }
 
+/** Lets the allocators of rustc and the C compiler use huge pages, which saves most of their page faults. */
+const HUGE_PAGES = existsSync('/sys/kernel/mm/transparent_hugepage')
+  ? { MALLOC_CONF: 'thp:always,metadata_thp:always', GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' }
+  : {};
+
 /** @param {string} program @param {string[]} args @returns {[string, string[]]} */
 function invocation(program, args) {
   if (program === 'cargo') return [program, locked(args)];
@@ -79,15 +85,19 @@ function invocation(program, args) {
 export function run(program, args, { mode = 'inherit', env = {}, cwd = ROOT, isBackground = false } = {}) {
   const held = heldBack.getStore();
   const show = (/** @type {string} */ text) => (held ? held.push(text) : process.stdout.write(text));
+  const isBuild = program === 'cargo' && args[0] !== 'bench';
   const shown = held ? 'pipe' : 'inherit';
   return new Promise((resolve) => {
     const child = spawn(...invocation(program, args), {
       cwd,
-      env: { ...process.env, ...env },
+      env: { ...(isBuild && HUGE_PAGES), ...process.env, ...env },
       stdio: ['ignore', mode === 'inherit' ? shown : 'pipe', mode === 'capture' ? 'pipe' : shown],
     });
     try {
-      if (isBackground && child.pid) setPriority(child.pid, constants.priority.PRIORITY_LOW);
+      const { PRIORITY_LOW, PRIORITY_BELOW_NORMAL } = constants.priority;
+      // A compiler loses nothing by waiting for a processor, whereas a page keeps playing and drawing meanwhile.
+      if (child.pid && (isBackground || isBuild))
+        setPriority(child.pid, isBackground ? PRIORITY_LOW : PRIORITY_BELOW_NORMAL);
     } catch {
       // The process has already exited, or keeps its normal priority.
     }

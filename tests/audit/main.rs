@@ -32,3 +32,8 @@ mod sample;
 mod tampering;
 mod text;
 mod variation;
+
+/// As in the program: most of these tests spend much of their time allocating.
+#[cfg(feature = "program")]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -21,3 +21,8 @@ mod sweep;
 fn is_full_tier() -> bool {
     std::env::var("CONSENSUS_LAB_TESTS").is_ok_and(|tier| tier == "all")
 }
+
+/// As in the program: most of these tests spend much of their time allocating.
+#[cfg(feature = "program")]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

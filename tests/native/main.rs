@@ -23,3 +23,8 @@ mod registry;
 mod same_everywhere;
 mod scenarios;
 mod script;
+
+/// As in the program: most of these tests spend much of their time allocating.
+#[cfg(feature = "program")]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

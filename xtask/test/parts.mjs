@@ -25,7 +25,8 @@ import { lintWorkflows } from './workflows.mjs';
  * @property {string} title
  * @property {Tier[]} tiers  a part in both has other tests in each; a part in neither is only a release job
  * @property {import('./needs.mjs').Need[]} needs
- * @property {'cargo'} [lock]  it compiles in target/debug, where cargo keeps only one build of the root crate
+ * @property {'cargo' | 'processors'} [lock]  `cargo`: it compiles in target/debug, where cargo keeps only one build of
+ *   the root crate. `processors`: it keeps them all busy, and its live clusters do more work the longer it takes
  * @property {() => Promise<Count>} run
  */
 
@@ -54,18 +55,21 @@ export const PARTS = {
     title: 'The page in a browser',
     tiers: ['short', 'long'],
     needs: ['bundle', 'handbook', 'example', 'frames', 'browsers'],
+    lock: 'processors',
     run: () => nodeTests('tests/e2e', { entry: 'all.mjs' }),
   },
   unit: {
     title: 'The page’s unit tests',
     tiers: ['short'],
     needs: ['bundle', 'handbook', 'program'],
+    lock: 'processors',
     run: () => nodeTests('tests/unit'),
   },
   go: {
     title: 'WASI programs and the command go',
     tiers: ['short', 'long'],
     needs: ['bundle', 'program', 'auditor', 'browsers', 'go'],
+    lock: 'processors',
     run: goTests,
   },
   package: {
@@ -96,7 +100,7 @@ export const PARTS = {
     lock: 'cargo',
     run: () => nodeTests('tests/compat'),
   },
-  rustdoc: { title: 'rustdoc', tiers: ['long'], needs: ['rust'], lock: 'cargo', run: rustdoc },
+  rustdoc: { title: 'rustdoc', tiers: [], needs: ['rust'], lock: 'cargo', run: rustdoc },
   webkit: { title: 'A journey in WebKit', tiers: ['long'], needs: ['bundle'], run: webkitTests },
   swarm: { title: 'Random runs of every protocol', tiers: ['long'], needs: ['program'], run: swarmTests },
   workflows: { title: 'actionlint', tiers: ['long'], needs: ['rust'], run: lintWorkflows },

@@ -9,11 +9,12 @@ mod slow;
 mod threads;
 
 use consensus_lab::check::{Budget, EventSearch, Question, Scope, SearchEnd};
+use consensus_lab::erased::Erased;
+use consensus_lab::info::PropertyKind;
 use consensus_lab::lab::checker::{SearchConfig, inject_faults};
-use consensus_lab::node::Protocol;
+use consensus_lab::model::{Model, Presentation};
 use consensus_lab::scenario::{Fix, measure, play, read};
 use consensus_lab::timeline::Cursor;
-use consensus_lab::view::Exhibit;
 
 use mc_raft::McRaft;
 use slow::{Found, Slow};
@@ -23,9 +24,15 @@ const INVARIANTS: [&str; 5] =
     ["election_safety", "leader_append_only", "log_matching", "leader_completeness", "state_machine_safety"];
 
 /// The final state of a scenario.
-fn end_of<P: Exhibit>(script: &str) -> Cursor<P> {
-    let scenario = read(&format!("protocol {}\n{script}\n", P::KEY)).expect("the script is valid");
+fn end_of<P: Presentation>(protocol: &str, script: &str) -> Cursor<P> {
+    let scenario = read(&format!("protocol {protocol}\n{script}\n")).expect("the script is valid");
     play::<P>(&scenario, 1).expect("the script can be played").timeline.here().clone()
+}
+
+/// The question about all invariants of a run's protocol.
+fn invariants_of<P: Model>(start: &Cursor<P>) -> Question<P> {
+    let invariants = start.properties().filter(|(property, _)| property.kind == PropertyKind::Safety);
+    Question::new(invariants.map(|(property, _)| property.id).collect())
 }
 
 fn scope(steps: &[(Budget, u8)]) -> Scope {
@@ -35,7 +42,7 @@ fn scope(steps: &[(Budget, u8)]) -> Scope {
 }
 
 /// The result of the optimized search, in the reference search's format.
-fn fast<P: Protocol>(start: &Cursor<P>, question: Question<P>) -> Found {
+fn fast<P: Model>(start: &Cursor<P>, question: Question<P>) -> Found {
     let mut search = EventSearch::new(start, question).expect("the search can start");
     while search.advance(10_000).ending.is_none() {}
     let progress = search.progress();
@@ -92,8 +99,8 @@ fn count_mc_raft<const TERM_MAX: u8>(servers: u16, requests: u8, timeouts: u8) -
 }
 
 /// Runs both searches from the end of a scenario, with every kind of step enabled.
-fn agree<P: Exhibit>(script: &str, requests: &[&str], lines_max: u32) {
-    let start = end_of::<P>(script);
+fn agree<P: Presentation>(protocol: &str, script: &str, requests: &[&str], lines_max: u32) {
+    let start = end_of::<P>(protocol, script);
     let all = [
         (Budget::Timers, 2),
         (Budget::Crashes, 1),
@@ -102,20 +109,21 @@ fn agree<P: Exhibit>(script: &str, requests: &[&str], lines_max: u32) {
         (Budget::Duplicates, 1),
         (Budget::Links, 1),
     ];
-    let read = |words: &&str| P::read_request(&words.split(' ').collect::<Vec<_>>(), start.world().roster());
+    let read = |words: &&str| {
+        P::read_request(start.world().rules(), &words.split(' ').collect::<Vec<_>>(), start.world().roster())
+    };
     let requests = requests.iter().map(read).collect::<Result<Vec<_>, _>>().expect("the requests are valid");
-    let question = Question { scope: scope(&all), requests: requests.clone(), lines_max, ..Question::<P>::default() };
+    let question = Question { scope: scope(&all), requests: requests.clone(), lines_max, ..invariants_of(&start) };
     let slow = Slow { scope: question.scope, properties: &question.properties.clone(), requests: &requests, lines_max };
     let found = fast(&start, question);
-    assert_eq!(found, slow.search(&start), "{}", P::KEY);
+    assert_eq!(found, slow.search(&start), "{protocol}");
 }
 
 #[test]
 #[ignore = "slow: searches"]
 fn both_searches_find_the_same_in_watercraft() {
-    use consensus_lab::protocol::watercraft::WaterCraft;
-    agree::<WaterCraft>("nodes b c d\nrun 3s", &["send hello to c"], 4);
-    agree::<WaterCraft>("nodes b c\nspacing 0ms\nrun 0ms", &[], 8);
+    agree::<Erased>("watercraft", "nodes b c d\nrun 3s", &["send hello to c"], 4);
+    agree::<Erased>("watercraft", "nodes b c\nspacing 0ms\nrun 0ms", &[], 8);
 }
 
 /// A timed run with one injected fault fails without a rule, and holds with it.
@@ -148,15 +156,13 @@ fn faults_are_injected_into_an_idle_run_too() {
 #[test]
 #[ignore = "slow: searches"]
 fn both_searches_find_the_same_in_itchain() {
-    use consensus_lab::protocol::itchain::ItChain;
-    agree::<ItChain>("nodes b c d\nrun 3s", &["tx mint alice 100"], 4);
+    agree::<Erased>("itchain", "nodes b c d\nrun 3s", &["tx mint alice 100"], 4);
 }
 
 #[test]
 #[ignore = "slow: searches"]
 fn both_searches_find_the_same_in_pocket() {
-    use consensus_lab::protocol::pocket::Pocket;
-    agree::<Pocket>("nodes b c\nrun 3s", &["send hello to c"], 5);
+    agree::<Erased>("pocket", "nodes b c\nrun 3s", &["send hello to c"], 5);
 }
 
 mod raft {
@@ -169,7 +175,7 @@ mod raft {
 
     /// Three nodes that have just started, as in the paper.
     fn start(rules: &str) -> Cursor<Raft> {
-        end_of(&format!("nodes a b c\nspacing 0ms\nrules ladder paper {rules}\nrun 0ms"))
+        end_of("raft", &format!("nodes a b c\nspacing 0ms\nrules ladder paper {rules}\nrun 0ms"))
     }
 
     #[test]
@@ -202,7 +208,7 @@ mod raft {
     #[ignore = "slow: searches"]
     fn both_searches_find_the_same_for_each_invariant_alone() {
         let script = "nodes a b c\nspacing 0ms\nrules ladder paper -vote_once\nrun 0ms";
-        let start = end_of::<Raft>(script);
+        let start = end_of::<Raft>("raft", script);
         for invariant in INVARIANTS.iter().chain(&["linearizability"]) {
             let properties = vec![*invariant];
             let question =
@@ -222,7 +228,7 @@ mod raft {
         let question = question(&[(Budget::Timers, 1)]);
         let slow = Slow { scope: question.scope, properties: &INVARIANTS, requests: &[], lines_max: u32::MAX };
         assert_eq!(fast(&start, question), slow.search(&start));
-        agree::<Raft>("nodes a b c\nspacing 0ms\nrules ladder paper\nrun 0ms", &[], 5);
-        agree::<Raft>("nodes a b c\nrun 3s", &["write x=1", "read x"], 4);
+        agree::<Raft>("raft", "nodes a b c\nspacing 0ms\nrules ladder paper\nrun 0ms", &[], 5);
+        agree::<Raft>("raft", "nodes a b c\nrun 3s", &["write x=1", "read x"], 4);
     }
 }

@@ -3,7 +3,9 @@
 use std::cell::Cell;
 
 use consensus_lab::check::{Budget, EventSearch, Question, Reduction, SearchEnd, SearchProgress, Tuning};
+use consensus_lab::erased::Erased;
 use consensus_lab::lab::checker::{Ending, Query, Search};
+use consensus_lab::model;
 use consensus_lab::node::{
     ClusterView, Context, Delay, Effects, Event, Finding, NodeId, Observation, Property, Protocol, Requirement,
 };
@@ -18,7 +20,7 @@ use super::{end_of, scope};
 const REDUCTIONS: [Reduction; 3] = [Reduction::Off, Reduction::Pruning, Reduction::Full];
 
 /// The final progress of a search, and the steps of its counterexample.
-fn run<P: Protocol>(
+fn run<P: model::Model>(
     start: &Cursor<P>,
     question: &Question<P>,
     reduction: Reduction,
@@ -31,7 +33,7 @@ fn run<P: Protocol>(
 
 /// Checks that all reductions give the same verdict. Returns the length of the counterexample, and the states that
 /// each of `REDUCTIONS` visits.
-fn compare<P: Protocol>(start: &Cursor<P>, question: &Question<P>) -> (Option<usize>, [u64; 3]) {
+fn compare<P: model::Model>(start: &Cursor<P>, question: &Question<P>) -> (Option<usize>, [u64; 3]) {
     let results = REDUCTIONS.map(|reduction| run(start, question, reduction));
     let verdicts = results.each_ref().map(|(progress, steps)| (progress.ending, steps.as_ref().map(Vec::len)));
     assert_eq!(verdicts, [verdicts[0]; 3]);
@@ -40,7 +42,7 @@ fn compare<P: Protocol>(start: &Cursor<P>, question: &Question<P>) -> (Option<us
 }
 
 pub fn raft(nodes: &str, rules: &str, steps: &[(Budget, u8)], lines_max: u32) -> (Cursor<Raft>, Question<Raft>) {
-    let start = end_of(&format!("nodes {nodes}\nspacing 0ms\nrules ladder paper {rules}\nrun 0ms"));
+    let start = end_of("raft", &format!("nodes {nodes}\nspacing 0ms\nrules ladder paper {rules}\nrun 0ms"));
     let write = Raft::read_request(&["write", "x=1"], start.world().roster()).expect("the request is valid");
     (start, Question { scope: scope(steps), requests: vec![write], lines_max, ..Question::default() })
 }
@@ -83,7 +85,7 @@ fn symmetry_keeps_exactly_one_state_of_each_orbit() {
 #[test]
 #[ignore = "slow: searches"]
 fn a_start_state_that_is_not_a_fresh_cluster_is_searched_without_symmetry() {
-    let start = end_of::<Raft>("nodes a b c\nrun 20s");
+    let start = end_of::<Raft>("raft", "nodes a b c\nrun 20s");
     let question = Question { scope: scope(&[(Budget::Timers, 1)]), lines_max: 5, ..Question::default() };
     let (_, [_, pruned, reduced]) = compare(&start, &question);
     assert_eq!(reduced, pruned);
@@ -92,10 +94,10 @@ fn a_start_state_that_is_not_a_fresh_cluster_is_searched_without_symmetry() {
 #[test]
 #[ignore = "slow: searches"]
 fn pruning_keeps_the_verdict_over_connections() {
-    let start = end_of::<consensus_lab::protocol::watercraft::WaterCraft>("nodes b c\nspacing 0ms\nrun 0ms");
+    let start = end_of::<Erased>("watercraft", "nodes b c\nspacing 0ms\nrun 0ms");
     let steps = [(Budget::Timers, 1), (Budget::Crashes, 1), (Budget::Links, 1)];
     let (_, [all, pruned, _]) =
-        compare(&start, &Question { scope: scope(&steps), lines_max: 7, ..Question::default() });
+        compare(&start, &Question { scope: scope(&steps), lines_max: 7, ..super::invariants_of(&start) });
     assert!(pruned < all);
 }
 

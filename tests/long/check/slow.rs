@@ -3,7 +3,8 @@
 use std::collections::{HashMap, HashSet};
 
 use consensus_lab::check::{Budget, Scope};
-use consensus_lab::node::{Finding, NodeId, Protocol, fingerprint_of};
+use consensus_lab::model::Model;
+use consensus_lab::node::{Finding, NodeId, fingerprint_of};
 use consensus_lab::timeline::Cursor;
 use consensus_lab::world::{Action, CrashCause, Status, World};
 
@@ -19,14 +20,14 @@ pub struct Found {
 }
 
 /// The reference search's configuration.
-pub struct Slow<'q, P: Protocol> {
+pub struct Slow<'q, P: Model> {
     pub scope: Scope,
     pub properties: &'q [&'static str],
     pub requests: &'q [P::Request],
     pub lines_max: u32,
 }
 
-impl<P: Protocol> Slow<'_, P> {
+impl<P: Model> Slow<'_, P> {
     pub fn search(&self, start: &Cursor<P>) -> Found {
         let mut met = HashSet::from([self.key(start, Scope::default())]);
         let mut found = Found { states_by_line: Vec::new(), generated: 0, broken: None };
@@ -97,7 +98,7 @@ impl<P: Protocol> Slow<'_, P> {
     }
 
     fn is_broken(&self, run: &Cursor<P>) -> bool {
-        let mut standings = run.standings().iter().zip(P::properties());
+        let mut standings = run.standings().iter().zip(P::properties(run.world().rules()));
         standings.any(|(standing, property)| {
             self.properties.contains(&property.id) && matches!(standing.finding, Finding::Broken { .. })
         })
@@ -125,7 +126,7 @@ impl<P: Protocol> Slow<'_, P> {
 }
 
 /// Links that can be cut or healed, if the protocol uses connections.
-fn links<P: Protocol>(world: &World<P>) -> impl Iterator<Item = Action<P>> {
+fn links<P: Model>(world: &World<P>) -> impl Iterator<Item = Action<P>> {
     let nodes: Vec<NodeId> = world.roster().ids().filter(|_| world.network().has_connections()).collect();
     let pairs = nodes.clone().into_iter().flat_map(move |one| nodes.clone().into_iter().map(move |other| (one, other)));
     pairs.filter(|(one, other)| one < other).map(|(one, other)| {
@@ -136,7 +137,7 @@ fn links<P: Protocol>(world: &World<P>) -> impl Iterator<Item = Action<P>> {
 }
 
 /// Whether a request had no effect.
-fn is_idle<P: Protocol>(before: &Cursor<P>, after: &Cursor<P>) -> bool {
+fn is_idle<P: Model>(before: &Cursor<P>, after: &Cursor<P>) -> bool {
     let print = |run: &Cursor<P>| (run.world().conduct_fingerprint(), run.world().links_fingerprint());
     print(before) == print(after) && after.step().is_none_or(|step| step.replies.is_empty())
 }
