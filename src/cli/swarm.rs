@@ -19,7 +19,7 @@ use super::output_file::OutputOption;
 use super::report::{JSON_VERSION, to_json, total_json};
 use super::shard::Shard;
 use super::system::{Interrupt, cannot_write, portable, write_with_folders};
-use super::tally::Totals;
+use super::tally::{Totals, Variants};
 use super::{CallError, Context, Status, args, explanation, lanes};
 
 const SEEDS: u64 = 50;
@@ -205,6 +205,7 @@ impl Swarm {
             }
         };
         let mut rows = vec![(Tally::default(), 0); sources.len()];
+        let mut variants = Variants::default();
         lanes::run(threads, &help, |receive| {
             for (nth, seed) in wanted {
                 for (index, source) in due(nth) {
@@ -216,6 +217,9 @@ impl Swarm {
                     let (tally, events) = &mut rows[index];
                     *events += judged.events;
                     tally.count(&judged.outcome);
+                    if let Generator::Protocol(swarm) | Generator::Recovery(swarm) = &source.generator {
+                        variants.count(&source.name, swarm.variant_number(seed), &judged.outcome);
+                    }
                     if let Some(violation) = judged.outcome.violation() {
                         self.print_failure(cx, source, seed, format!("# {violation}\n{}", judged.script), out)?;
                     }
@@ -231,6 +235,7 @@ impl Swarm {
                 writeln!(out, "# {name:<32} {}, {events} events", tally.describe())?;
             }
         }
+        totals.add_variants(&variants);
         writeln!(out, "{}", if self.is_json { total_json(&totals) } else { totals.text("# ") })?;
         Ok(totals.status())
     }

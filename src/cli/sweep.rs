@@ -11,13 +11,13 @@ use super::output_file::OutputOption;
 use super::report::{JSON_VERSION, to_json};
 use super::shard::Shard;
 use super::swarm::{RECOVERY, RECOVERY_HELP};
-use super::tally::Totals;
+use super::tally::{Totals, Variants};
 use super::{CallError, Context, Status, args};
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::fingerprint_of;
 use consensus_lab_engine::lab::VERSION;
 use consensus_lab_engine::lab::swarm::{Evidence, Judged, Outcome, Profile, Reason, Swarm, Tally};
-use consensus_lab_engine::scenario::{NetworkFault, Trial};
+use consensus_lab_engine::scenario::{Diagnostic, NetworkFault, Trial};
 
 /// Run each protocol over each transport with many seeds, under message loss, partitions, latency and crashes
 ///
@@ -116,14 +116,15 @@ impl Sweep {
         for seed in self.seeds().filter(|seed| shard.has(*seed)) {
             for &module in &modules {
                 for profile in profiles.clone() {
-                    let judged = match profile {
-                        Faults::Network(weather) => Trial { module, weather, seed }.judge_with(&cx.registry),
+                    let line = match profile {
+                        Faults::Network(weather) => {
+                            Line::new(module, profile, seed, Trial { module, weather, seed }.judge_with(&cx.registry))
+                        }
                         Faults::Recovery if self.faults.is_none() && !is_promised(module) => continue,
-                        Faults::Recovery => Swarm::new(&cx.registry, module, Profile::MIXED)
-                            .and_then(|swarm| swarm.recovery(&cx.registry, seed, false))
-                            .map_err(|diagnostic| CallError::Usage(diagnostic.message))?,
+                        Faults::Recovery => {
+                            recovery(cx, module, seed).map_err(|error| CallError::Usage(error.message))?
+                        }
                     };
-                    let line = Line::new(module, profile, seed, judged);
                     counts.add(&line);
                     line.write(self.is_json, out)?;
                 }
@@ -140,6 +141,12 @@ impl Sweep {
         // Only all shards together show whether a protocol was tested.
         counts.finish(total, shard.is_whole(), self.is_json, out)
     }
+}
+
+fn recovery(cx: &Context, module: &'static Module, seed: u64) -> Result<Line, Diagnostic> {
+    let swarm = Swarm::new(&cx.registry, module, Profile::MIXED)?;
+    let line = Line::new(module, Faults::Recovery, seed, swarm.recovery(&cx.registry, seed, false)?);
+    Ok(Line { variant: Some(swarm.variant_number(seed)).filter(|number| *number > 0), ..line })
 }
 
 /// The JSON line of one trial.
@@ -161,6 +168,9 @@ pub struct Line {
     evidence: Option<Evidence>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<Reason>,
+    /// The variant of the workload, counted from 1.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    variant: Option<usize>,
     /// The keys by which earlier releases gave the reason.
     #[serde(flatten)]
     flags: Map<String, Value>,
@@ -202,6 +212,7 @@ impl Line {
             outcome: outcome.word().to_owned(),
             evidence,
             reason: outcome.reason(),
+            variant: None,
             flags: flags.map(|(_, key, value)| (key.to_owned(), value)).collect(),
             script: evidence.is_none().then_some(script),
         }
@@ -237,6 +248,7 @@ impl Line {
 #[derive(Default)]
 pub struct Counts {
     rows: Vec<Row>,
+    variants: Variants,
     vacuous: u64,
 }
 
@@ -253,6 +265,7 @@ impl Counts {
             Some(Transport::Direct) => line.protocol.clone(),
             _ => format!("{} over {}", line.protocol, line.transport),
         };
+        self.variants.count(&module, line.variant.unwrap_or(0), &line.outcome());
         let known = self.rows.iter().position(|row| row.module == module && row.profile == line.weather);
         let index = known.unwrap_or(self.rows.len());
         if known.is_none() {
@@ -280,6 +293,9 @@ impl Counts {
                 }
             }
             totals.add(&rows[0].module, &sum, is_whole);
+        }
+        if is_whole {
+            totals.add_variants(&self.variants);
         }
         let status = totals.status();
         let last = if is_json { to_json(&Total { totals, vacuous: self.vacuous, ..total }) } else { totals.text("") };

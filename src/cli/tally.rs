@@ -1,9 +1,24 @@
-//! The totals of `swarm`, `sweep` and `merge`. A protocol of which nothing is decided does not pass.
+//! The totals of `swarm`, `sweep` and `merge`. A protocol or a variant of which nothing is decided does not pass.
 
-use consensus_lab_engine::lab::swarm::Tally;
+use std::collections::BTreeMap;
+
+use consensus_lab_engine::lab::swarm::{Outcome, Tally};
 use serde::{Deserialize, Serialize};
 
 use super::Status;
+
+/// Fewer runs of a variant may all be undecided by chance.
+const VARIANT_RUNS_MIN: u64 = 10;
+
+/// The runs of each protocol, by the variant of its workload. The passes of one say nothing about another.
+#[derive(Default)]
+pub struct Variants(BTreeMap<String, BTreeMap<usize, Tally>>);
+
+impl Variants {
+    pub fn count<V>(&mut self, name: &str, variant: usize, outcome: &Outcome<V>) {
+        self.0.entry(name.to_owned()).or_default().entry(variant).or_default().count(outcome);
+    }
+}
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Totals {
@@ -19,6 +34,20 @@ impl Totals {
     pub fn add(&mut self, name: &str, tally: &Tally, is_whole: bool) {
         self.tally.add(tally);
         self.untested.extend(tally.untested(name).filter(|_| is_whole));
+    }
+
+    /// Names each untested variant of a protocol that is otherwise tested.
+    pub fn add_variants(&mut self, variants: &Variants) {
+        for (name, all) in variants.0.iter().filter(|(_, all)| all.values().any(|tally| tally.passed() > 0)) {
+            for (number, tally) in all.iter().filter(|(_, tally)| tally.runs() >= VARIANT_RUNS_MIN) {
+                let name = if *number == 0 {
+                    format!("{name} without a variant")
+                } else {
+                    format!("Variant {number} of {name}")
+                };
+                self.untested.extend(tally.untested(&name));
+            }
+        }
     }
 
     pub fn status(&self) -> Status {

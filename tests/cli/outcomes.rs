@@ -202,3 +202,12 @@ fn a_request_that_is_left_waiting_or_wrongly_refused_is_a_violation() {
         assert_eq!(result("copy", &copy_of(protocol, &[]), &find, 1)["property"], Value::Null);
     }
 }
+
+#[test]
+fn a_variant_that_never_succeeds_does_not_hide_behind_the_others() {
+    let aborting = copy_of("2pc", &[("  coordinate(ctx, s, 'acks', 'PreCommit');", "")]);
+    for command in ["sweep --faults recovery --seeds 30", "swarm --faults recovery --seeds 30"] {
+        assert_says(&result("copy", &aborting, command, 1)["untested"], "Variant 1 of copy");
+        result("copy", &copy_of("2pc", &[]), command, 0);
+    }
+}

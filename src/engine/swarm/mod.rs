@@ -194,12 +194,18 @@ impl Swarm {
         middle_ms
     }
 
-    /// The variant of the workload that a seed uses. The workload itself takes its turn as the first.
+    /// The variant of the workload that a seed uses, counted from 1. The workload itself takes its turn as 0.
+    #[doc(hidden)]
+    pub fn variant_number(&self, seed: u64) -> usize {
+        let count = self.info.loaded.as_ref().map_or(0, |loaded| loaded.workload_variants().len());
+        // Another RNG than the script's keeps the choice independent of the bursts.
+        SimRng::new(!seed).between(0, count as u64) as usize
+    }
+
     fn variant_of(&self, seed: u64) -> WorkloadVariant {
         let mut all = vec![WorkloadVariant::default()];
         all.extend(self.info.loaded.iter().flat_map(|loaded| loaded.workload_variants()));
-        // Another RNG than the script's keeps the choice independent of the bursts.
-        all.swap_remove(SimRng::new(!seed).between(0, all.len() as u64 - 1) as usize)
+        all.swap_remove(self.variant_number(seed))
     }
 
     /// An action of the workload at each of these times.

@@ -87,6 +87,7 @@ impl Coverage {
         let rng = &mut SimRng::new(1);
         let mut runner = Runner::new((&calm, &policy, start.here().clone()), Vec::new(), Deadlines::Never, &events);
         runner.coverage = Some(self.clone());
+        runner.take(runner.next_line_ms(), "network loss=0%");
         let roster = start.world().roster();
         let names = Vec::from_iter(roster.ids().map(|node| roster.name(node).to_owned()));
         for node in &names {
