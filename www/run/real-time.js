@@ -92,6 +92,8 @@ export class Watch {
   #problems;
   /** The number of the recording's lines that the core has. */
   #fed = 0;
+  /** What is shown while the core is away catching up, which can take several turns of the event loop. @type {Status | undefined} */
+  #shown;
 
   /** @param {JournalledLab} lab @param {WorkerCluster} cluster @param {Agenda} agenda @param {Map<string, string>} problems */
   constructor(lab, cluster, agenda, problems) {
@@ -109,6 +111,7 @@ export class Watch {
       ...lab,
       engine: 'workers',
       realTime: this,
+      status: () => this.#shown ?? lab.status(),
       advance: (limits) => this.#advance(limits),
       act: (line, at) => (this.isAtPresent() ? this.#actNow(line) : lab.act(line, at)),
       lastSeen: () => ({ ...lab.lastSeen(), script: this.#cluster.recording() }),
@@ -145,11 +148,15 @@ export class Watch {
     const notices = [];
     const due = this.#agenda.takeDue(this.#recorder.nowMs());
     if (due.length > 0 || (!isShowingPresent && this.#feed() > 0)) {
-      const { branch, frame } = this.#lab.status();
-      await this.toPresent();
-      for (const line of due)
-        await this.#perform(line).catch(({ message }) => notices.push(`Skipped “${line}”: ${message}`));
-      if (!isShowingPresent) this.#lab.seek(frame, branch);
+      this.#shown = isShowingPresent ? undefined : this.#lab.status();
+      try {
+        await this.toPresent();
+        for (const line of due)
+          await this.#perform(line).catch(({ message }) => notices.push(`Skipped “${line}”: ${message}`));
+        if (this.#shown) this.#lab.seek(this.#shown.frame, this.#shown.branch);
+      } finally {
+        this.#shown = undefined;
+      }
     }
     notices.push(...this.#problems.values());
     this.#problems.clear();
