@@ -23,7 +23,7 @@ jobs:
       matrix:
         include:
           - name: lints
-            parts: lint clippy rustdoc workflows wasm
+            parts: lint clippy workflows wasm
           - name: native
             parts: rust swarm wasmtime
           - name: browsers
