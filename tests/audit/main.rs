@@ -33,7 +33,7 @@ mod tampering;
 mod text;
 mod variation;
 
-/// As in the program: most of these tests spend much of their time allocating.
+/// The same allocator as in the program.
 #[cfg(feature = "program")]
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

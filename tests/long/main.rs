@@ -22,7 +22,7 @@ fn is_full_tier() -> bool {
     std::env::var("CONSENSUS_LAB_TESTS").is_ok_and(|tier| tier == "all")
 }
 
-/// As in the program: most of these tests spend much of their time allocating.
+/// The same allocator as in the program.
 #[cfg(feature = "program")]
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

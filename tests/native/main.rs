@@ -24,7 +24,7 @@ mod same_everywhere;
 mod scenarios;
 mod script;
 
-/// As in the program: most of these tests spend much of their time allocating.
+/// The same allocator as in the program.
 #[cfg(feature = "program")]
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;

@@ -301,7 +301,7 @@ impl Explorer {
         self.tried.add(runner.faults);
     }
 
-    /// Decides whether a violation is due to the rule under test, happens without it too, or may be due to the faults.
+    /// Decides whether a violation is due to the rule under test, happens with the fix too, or may be due to the faults.
     fn verify(
         &mut self,
         Run { start, cluster, lines, .. }: Run,
