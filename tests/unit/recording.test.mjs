@@ -113,6 +113,16 @@ test('the recordings of format 1 replay to their ends', async () => {
   for (const name of names) assertFollowed(await replayed(stored(name)));
 });
 
+test('a recorded line replays in the millisecond of the step before it', async () => {
+  const lines = stored('lost-write.txt').split('\n');
+  const start = lines.slice(0, lines.findLastIndex((line) => / spawn /.test(line)) + 1).join('\n');
+  for (const line of ['network latency=10ms jitter=10ms', 'network loss=5%', 'partition a | b c', 'crash a']) {
+    const lab = await replayed(`${start}\n> 0 - ${line}\n`);
+    assertFollowed(lab);
+    assert.equal(lab.status().frames, 4, line);
+  }
+});
+
 test('a recording that is damaged, too new or made with other settings says so', async () => {
   const text = stored('lost-write.txt');
   await assert.rejects(openLab(text.replace(' timer ', ' timer z')), /recording is damaged/);

@@ -195,6 +195,8 @@ impl<P: Model> World<P> {
             Action::Settings { settings } => {
                 // One setting may limit another.
                 let mut world = self.clone();
+                // Following a recording would check its next line, which may be this very action.
+                world.leave_recording();
                 settings.iter().try_for_each(|setting| world.apply(self.now_ms, setting.clone()).map(drop))
             }
         }
