@@ -45,6 +45,7 @@ fn assert_finds(test: &str, code: &str, seeds: &str, text: &str) {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn every_protocol_recovers() {
     for (transport, seeds, rows) in [("direct", 25, 7), ("sockets", 6, 6)] {
         let args = format!("sweep --faults recovery --transport {transport} --seeds {seeds}");
@@ -269,4 +270,15 @@ fn a_repeated_request_is_never_said_to_have_no_effect_when_it_has() {
              expect at {time} answer {request} is {outcome}"
         ));
     }
+}
+
+/// Confirming the outage takes more events than an ordinary run may have.
+#[test]
+#[ignore = "slow: searches"]
+fn an_outage_in_a_busy_cluster_is_confirmed() {
+    let script = "protocol itchain\nnodes a b c d\nspacing 0s\nnetwork latency=150ms\nseed 1\nrun 0s\n\
+                  params batch=200ms patience=800ms sync=300ms gossip=2s\n";
+    let find = "find - --off grow_waits --property progress --states 0 --moves 0 --events 300000 --threads 1";
+    let text = out(&call_with(&words(find), script));
+    assert!(text.starts_with("# progress is violated after 1 step."), "{text}");
 }

@@ -13,7 +13,7 @@ use crate::timeline::Cursor;
 use crate::world::{Action, Status, World};
 
 /// A run with more events is abandoned: without some rules, messages multiply.
-const EVENTS_MAX: u64 = 10_000;
+pub const EVENTS_MAX: u64 = 10_000;
 /// The convergence timeout of a protocol that declares none.
 const TIMEOUT_MS_DEFAULT: u64 = 10_000;
 

@@ -258,8 +258,8 @@ impl Explorer {
         self.generate(generator, &run, &point, &mut runner);
         let is_quiet = generator.checks_liveness() && runner.play(&[]).is_none();
         let is_extended = is_quiet && !self.scheduler.faults.is_unpromised && extend(&mut runner);
-        run.lines.clone_from(&runner.lines);
         if let Some(violation) = runner.violation {
+            run.lines = runner.lines;
             return self.verify(run, Rc::clone(&point), violation, is_extended.then_some(EXTENDED_EVENTS_MAX));
         }
         // Replays use up the same count of events, so this comes first.
@@ -267,7 +267,7 @@ impl Explorer {
         self.has_settled |= is_quiet && outcome.reason().is_none();
         let has_room = self.may_switch(generator) && !run.is_continued && self.corpus.len() < CORPUS_MAX;
         if has_room && !runner.is_stopped() && differs(&runner, point.runner(true, Vec::new(), &events)) {
-            self.corpus.push(Run { is_supported: false, is_continued: true, ..run });
+            self.corpus.push(Run { is_supported: false, is_continued: true, lines: runner.lines, ..run });
         }
         outcome
     }

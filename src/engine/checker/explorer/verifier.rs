@@ -21,7 +21,7 @@ use crate::scenario::{measure_strictly, read_with};
 use crate::timed::Line;
 use crate::timed::Runner;
 use crate::timed::generators::{scheduler::Scheduler, walk::HELD_MS};
-use crate::timed::runner::{Deadlines, Violation};
+use crate::timed::runner::{Deadlines, EVENTS_MAX, Violation};
 use crate::timed::shrink::{remove_lines, replace_fates, shorten_waits, with_wait};
 use crate::world::Action;
 
@@ -231,6 +231,7 @@ impl Suspect<'_> {
     pub fn is_lasting(&self) -> bool {
         let mut runner = self.runner(false, |_| false);
         runner.timeout_ms *= OUTAGE_FACTOR;
+        runner.limit_events(OUTAGE_FACTOR * self.events_max.unwrap_or(EVENTS_MAX));
         self.property.kind != PropertyKind::Availability || runner.play(&self.lines).is_some()
     }
 
