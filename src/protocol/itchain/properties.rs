@@ -16,8 +16,8 @@ use super::params::{Engine, Params};
 use super::peers::gateway::longest_redial_ms;
 use super::state::State;
 
-/// Maximum number of pending transactions that the observer tracks.
-const OPEN_MAX: usize = 4_096;
+/// The observer tracks this many more pending transactions than the pools have, so a backlog cannot exhaust it.
+const UNPOOLED_MAX: usize = 4_096;
 
 pub static PROPERTIES: &[Property<ItChain>] = &[
     Property {
@@ -139,7 +139,8 @@ impl Observer {
         *highest = id.serial.max(*highest);
         let mut new = Acknowledged { transaction, is_duplicate: false };
         new.is_duplicate = is_reused && (self.open.contains(&new) || new.is_in_chain(&self.longest));
-        if self.open.len() < OPEN_MAX && !new.is_in_chain(&self.longest) {
+        let pooled: usize = self.pools.values().chain(self.resting.values()).map(Vec::len).sum();
+        if self.open.len() < pooled + UNPOOLED_MAX && !new.is_in_chain(&self.longest) {
             self.open.insert(self.open.partition_point(|open| open.transaction.id <= id), new);
         }
     }
@@ -336,4 +337,23 @@ fn nothing_lost(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
         }
     }
     Finding::Holds
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ledger::transaction::Call;
+
+    #[test]
+    fn a_backlog_in_the_pools_is_tracked_whole() {
+        let call = Call { function: "mint".into(), arguments: [].into() };
+        let mut seen = Observer::default();
+        for serial in 1..=UNPOOLED_MAX as u64 + 1 {
+            let publisher = NodeId(0);
+            let transaction = Transaction { id: TransactionId { publisher, serial }, call: call.clone() };
+            seen.pools.get_or_insert_with(publisher, Vec::new).push(transaction.clone());
+            seen.acknowledge(transaction);
+        }
+        assert_eq!(seen.open.len(), UNPOOLED_MAX + 1);
+    }
 }

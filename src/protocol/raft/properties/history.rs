@@ -24,8 +24,11 @@ pub const KEYS_MAX: usize = 256;
 /// Maximum number of pending requests for one key.
 const OPEN_MAX: usize = 256;
 /// Maximum number of pending reads of one key. Beyond that the oldest is dropped, and its node's answers to reads are
-/// not checked until that node has answered the dropped read too.
-const READS_MAX: usize = 4;
+/// not checked until that node has answered the dropped read too. The verdict says so if one of them has a result.
+const READS_MAX: usize = 32;
+/// The same beside more than [`FEW_UPDATES`] pending updates. Each of their many orders has its own copy of the reads.
+const CONTENDED_READS_MAX: usize = 4;
+const FEW_UPDATES: usize = 4;
 
 type Value = Option<Arc<str>>;
 
@@ -210,6 +213,9 @@ impl History {
                 && (session.is_some() || open.caller.asked.contains(&node))
         });
         let is_unsure = operation.is_read() && register.dropped_reads.contains_key(&node);
+        if is_unsure && answer.kind() == AnswerKind::Done && self.verdict == Linearizability::Holds {
+            self.verdict = Linearizability::Unchecked(Arc::clone(&key));
+        }
         let Some(&number) = matching.last() else {
             if operation.is_read() {
                 register.answer_dropped_read(node);
@@ -309,15 +315,15 @@ impl Register {
 
     /// Adds a pending request. Returns whether there are still at most [`OPEN_MAX`].
     fn invoke(&mut self, id: u64, operation: Operation, caller: Caller) -> bool {
-        let mut reads = self.checker.pending().iter().filter(|open| open.operation.is_read());
-        if operation.is_read()
-            && reads.clone().count() >= READS_MAX
-            && let Some(oldest) = reads.next().cloned()
-        {
-            self.checker.cancel(oldest.id);
-            self.count_dropped(&[oldest.caller]);
-        }
         self.checker.invoke(id, operation, caller);
+        let reads = self.ids(&|open| open.operation.is_read());
+        let is_contended = self.checker.pending().len() - reads.len() > FEW_UPDATES;
+        let reads_max = if is_contended { CONTENDED_READS_MAX } else { READS_MAX };
+        for &oldest in &reads[..reads.len().saturating_sub(reads_max)] {
+            let caller = self.checker.caller_mut(oldest).cloned();
+            self.checker.cancel(oldest);
+            self.count_dropped(caller.as_slice());
+        }
         self.checker.pending().len() <= OPEN_MAX
     }
 

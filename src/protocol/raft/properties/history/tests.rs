@@ -105,12 +105,21 @@ fn the_response_to_a_dropped_read_is_not_checked_against_a_later_read() {
     let others = vec!["a: read x"; READS_MAX];
     let later = ["a: write x=2", "a: write x=2 -> x=2", "b: read x"];
     let before = [&asked[..], &others, &later].concat();
-    assert!(is_linearizable(&[&before[..], &["b: read x -> 1"]].concat()), "the first read of b may have seen it");
+    assert_eq!(verdict_after(&before, "b: read x -> 1"), "unchecked", "the first read of b may have seen it");
     let both = [&before[..], &["b: read x -> 1", "b: read x -> 2", "b: read x"]].concat();
-    assert!(is_linearizable(&[&both[..], &["b: read x -> 2"]].concat()));
+    assert_eq!(verdict_after(&both, "b: read x -> 2"), "unchecked");
     assert!(!is_linearizable(&[&both[..], &["b: read x -> 1"]].concat()), "both are answered: this one is stale");
     let ended = [&before[..], &["b ends", "b: read x", "b: read x -> 1"]].concat();
     assert!(!is_linearizable(&ended), "a stopped node does not answer earlier requests");
+}
+
+#[test]
+fn a_stale_read_in_a_burst_of_reads_is_found() {
+    let burst = [&["a: write x=1 => x=1", "a: write x=2 => x=2"][..], &["b: read x"; 16]].concat();
+    assert_eq!(verdict_after(&burst, "b: read x -> 2"), "holds");
+    assert_eq!(verdict_after(&burst, "b: read x -> 1"), "broken");
+    let contended = [&burst[..], &["a: write x=3"; FEW_UPDATES + 1]].concat();
+    assert_eq!(verdict_after(&contended, "b: read x -> 1"), "unchecked");
 }
 
 #[test]
@@ -296,7 +305,7 @@ fn candidate_orders_are_bounded() {
 #[test]
 fn a_read_is_checked_until_its_possible_results_exceed_the_limit() {
     // The initial empty value and the value of the pending write also count toward the limit.
-    for (count, expected) in [(LIMITS.outputs_max - 2, "broken"), (LIMITS.outputs_max - 1, "holds")] {
+    for (count, expected) in [(LIMITS.outputs_max - 2, "broken"), (LIMITS.outputs_max - 1, "unchecked")] {
         let writes: Vec<String> = (0..count).map(|value| format!("a: write x={value} => x={value}")).collect();
         let mut lines = vec!["a: write x=open", "b: read x"];
         lines.extend(writes.iter().map(|line| &**line));
@@ -369,8 +378,9 @@ fn a_refused_command_does_not_reset_deduplication() {
 fn a_repeated_write_response_is_not_matched_to_a_dropped_read() {
     let written = ["b: write x=1 as alice#1 => x=1", "b: read x"];
     let others = vec!["a: read x"; READS_MAX];
-    let later = ["b: write x=1 as alice#1 => x=1", "a: write x=2 => x=2", "b: read x", "b: read x -> 1"];
-    assert!(is_linearizable(&[&written[..], &others, &later].concat()), "the first read of b may have seen it");
+    let later = ["b: write x=1 as alice#1 => x=1", "a: write x=2 => x=2", "b: read x"];
+    let before = [&written[..], &others, &later].concat();
+    assert_eq!(verdict_after(&before, "b: read x -> 1"), "unchecked", "the first read of b may have seen it");
 }
 
 #[test]
