@@ -60,6 +60,15 @@ export async function commandLine() {
 /** The tools that this process has built. @type {Map<Tool, Promise<unknown>>} */
 const builtTools = new Map();
 
+/** Tools that are built together share their dependencies. @param {Tool[]} tools */
+export function buildTools(tools) {
+  const what = `Building ${tools.join(' and ')}`;
+  const packages = tools.flatMap((tool) => ['--package', tool]);
+  const built = announced(what, () => must(what, 'cargo', ['build', '--quiet', ...packages]));
+  for (const tool of tools) builtTools.set(tool, built);
+  return built;
+}
+
 /**
  * Builds one of the project's tools and returns its path. Running it directly avoids cargo's startup time and lets it
  * be stopped cleanly.
@@ -67,10 +76,6 @@ const builtTools = new Map();
  * @returns {Promise<string>}
  */
 export async function toolProgram(tool) {
-  const what = `Building ${tool}`;
-  const built =
-    builtTools.get(tool) ?? announced(what, () => must(what, 'cargo', ['build', '--quiet', '--package', tool]));
-  builtTools.set(tool, built);
-  await built;
+  await (builtTools.get(tool) ?? buildTools([tool]));
   return path.join(await targetFolder(), 'debug', executable(tool));
 }

@@ -2,7 +2,7 @@
 
 import { copyFileSync, mkdirSync, renameSync } from 'node:fs';
 import path from 'node:path';
-import { PROGRAM_VARIABLE, commandLine, targetFolder } from '../build/cargo.mjs';
+import { PROGRAM_VARIABLE, buildTools, commandLine, targetFolder } from '../build/cargo.mjs';
 import { buildExample } from '../build/example.mjs';
 import { buildPackage, buildProgram, buildRelease, buildWasm, writeNotices } from '../build/index.mjs';
 import { buildHandbook } from '../docs/handbook.mjs';
@@ -16,9 +16,10 @@ import { isFull, runsLong } from './tier.mjs';
 /**
  * `program` is the native command line, and `frames` are its frames for the browsers to compare theirs with. `bundle` is
  * the element and the page, and `package` all that is packed. With `release`, and in a release job, that is built
- * as it is published. `auditor` is the test program that checks the explanations of Go failures.
+ * as it is published. `auditor` is the test program that checks the explanations of Go failures, and `runner` serves
+ * the wasm tests.
  * @typedef {'rust' | 'target' | 'packages' | 'browsers' | 'program' | 'frames' | 'modules' | 'bundle' | 'example'
- *   | 'go' | 'handbook' | 'auditor' | 'package' | 'release'} Need
+ *   | 'go' | 'handbook' | 'auditor' | 'package' | 'release' | 'runner'} Need
  */
 
 /** @type {Promise<number> | undefined} */
@@ -45,6 +46,7 @@ export function prepare(wanted) {
     // Two parts use Go, and must not both install it. Each reports it if Go is still missing.
     go: () => ready('rust').then(ensureGo),
     program: () => ready('rust').then(setProgramAside),
+    runner: () => ready('rust').then(() => buildTools(['xtask', 'test-runner'])),
     frames: () => ready('program').then(writeNativeFrames),
     auditor: () => ready('program').then(async () => (process.env[AUDIT_VARIABLE] = await auditProgram())),
     modules: () => ready('target').then(() => buildWasm({ profile: isRelease ? 'dist' : 'page' })),

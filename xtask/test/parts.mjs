@@ -89,8 +89,8 @@ export const PARTS = {
   wasm: {
     title: 'The wasm tests in Chromium and Firefox',
     tiers: ['long'],
-    needs: ['target', 'packages', 'browsers'],
-    lock: 'cargo',
+    // It compiles where the modules do, and must not replace their build of the root crate meanwhile.
+    needs: ['runner', 'modules', 'packages', 'browsers'],
     run: wasmTests,
   },
   compat: {

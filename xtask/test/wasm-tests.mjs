@@ -63,9 +63,9 @@ async function compile() {
   const args = [
     'test',
     ...ROOT_PACKAGE,
-    // These tests run for only a second, so compile time dominates.
-    '--config',
-    'profile.dev.opt-level=0',
+    // This reuses the engine of the modules.
+    '--profile',
+    'page',
     // They test the wasm boundary, which is the same for all protocols, so one protocol suffices.
     '--no-default-features',
     '--features',
