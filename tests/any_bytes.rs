@@ -111,6 +111,7 @@ fn play((name, target): Target, what: &str, bytes: &[u8]) -> Result<(), String> 
 }
 
 #[test]
+#[ignore = "slow: plays many inputs"]
 fn corpus_and_random_inputs_stay_within_bounds() {
     // One thread per target, so that the total time is that of the slowest target.
     thread::scope(|scope| {

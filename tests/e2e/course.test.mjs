@@ -54,7 +54,7 @@ async function copiedAddress(page) {
   return new URL(await (await page.waitForFunction(() => window.copied)).jsonValue()).hash;
 }
 
-for (const key of new Set(tours.map(({ id }) => id.split('/')[0]))) {
+for (const key of sampled([...new Set(tours.map(({ id }) => id.split('/')[0]))], (one) => one === 'raft')) {
   eachBrowser(`the addresses of ${key} open their cards`, async ({ open }) => {
     const all = publishedAddresses().filter(({ address }) => address.startsWith(`#${key}/`));
     // The unit tests resolve every address and play every chapter, without a browser.

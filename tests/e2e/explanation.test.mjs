@@ -119,7 +119,7 @@ eachBrowser('with many nodes the page scrolls as one, and the title and descript
   assert.ok(headline.top > 0 && bar.bottom <= LAPTOP.height + 1, 'the panel and the player stay in view');
 });
 
-eachBrowser('x scrolls a long table to its red cell', async ({ open }) => {
+eachBrowser.slow('x scrolls a long table to its red cell', async ({ open }) => {
   const page = await atFailure(open, 'pocket/p-32d-all-but-clean-up', 'state', { width: 1366, height: 500 });
   await untilChain(page);
   await page.evaluate(() => scrollTo(0, 1e5));

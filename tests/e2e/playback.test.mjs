@@ -20,7 +20,7 @@ eachBrowser('the page stays responsive at top speed', async ({ open }) => {
   assert.ok(await yieldsAtTop(page));
 });
 
-eachBrowser('heading, table, caption, cursor and clock show the same moment at every speed', async ({ open }) => {
+eachBrowser.slow('heading, table, caption, cursor and clock show the same moment at every speed', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
   for (const speed of ['0.5', '1', '8', '64', 'top']) {

@@ -418,7 +418,7 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
   assert.equal(await textOf(other, '.foreign-code'), 'code from this file');
 });
 
-eachBrowser('a plug-in without styles is legible, and is searched as it is', async ({ open, url, intercept }) => {
+eachBrowser.slow('a plug-in without styles is legible, and is searched as it is', async ({ open, url, intercept }) => {
   const page = await open(undefined, { width: 1440 });
   await dropFile(
     page,

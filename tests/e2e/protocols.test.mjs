@@ -115,17 +115,20 @@ eachBrowser('the live cluster stays live over sockets', async ({ open }) => {
   assert.equal(await ask(page, (element) => element.lab?.setup.endMs), null);
 });
 
-eachBrowser('an attribute selects sockets, and a protocol with one transport offers no choice', async ({ open }) => {
-  const page = await open();
-  await until(page, (element) => (element.status?.frames ?? 0) > 2);
-  await ask(page, (element) => element.setAttribute('transport', 'sockets'));
-  await until(
-    page,
-    (element) => element.lab?.setup.module === 'watercraft-sockets' && (element.status?.frames ?? 0) > 5,
-  );
-  assert.equal(await ask(page, (element) => element.lab?.engine), 'workers');
-  await untilHead(page);
-  await page.select('#protocol', 'pocket');
-  await until(page, (element) => element.lab?.setup.protocol.key === 'pocket');
-  await page.waitForFunction(() => /** @type {HTMLElement} */ (document.querySelector('#transport-tool')).hidden);
-});
+eachBrowser.slow(
+  'an attribute selects sockets, and a protocol with one transport offers no choice',
+  async ({ open }) => {
+    const page = await open();
+    await until(page, (element) => (element.status?.frames ?? 0) > 2);
+    await ask(page, (element) => element.setAttribute('transport', 'sockets'));
+    await until(
+      page,
+      (element) => element.lab?.setup.module === 'watercraft-sockets' && (element.status?.frames ?? 0) > 5,
+    );
+    assert.equal(await ask(page, (element) => element.lab?.engine), 'workers');
+    await untilHead(page);
+    await page.select('#protocol', 'pocket');
+    await until(page, (element) => element.lab?.setup.protocol.key === 'pocket');
+    await page.waitForFunction(() => /** @type {HTMLElement} */ (document.querySelector('#transport-tool')).hidden);
+  },
+);

@@ -106,7 +106,7 @@ for (const [protocol, lines, properties] of [
   });
 }
 
-eachBrowser('a full recording stops the cluster, and the page says so', async ({ open }) => {
+eachBrowser.slow('a full recording stops the cluster, and the page says so', async ({ open }) => {
   const js = `export default { name: 'sink', init: () => ({}), requests: { 'say {text}'() {} } };`;
   const lines = [...'123456789'].map((digit) => `every 1ms say ${digit.repeat(3900)}{n} at a\n`).join('');
   const page = await embed(open, `protocol sink\nnodes a\n${lines}`, { pluginCode: { js } });

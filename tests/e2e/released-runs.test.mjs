@@ -38,7 +38,10 @@ for (const { release, links, records } of sampled(releases, (one) => !isSupersed
       await assertOpens(page, record);
     }
   });
+}
 
+// These open the same records as above, from the store.
+for (const { release, records } of sampled(releases, (one) => ['10e1b73', '605524bd'].includes(one.release))) {
   eachBrowser(`a run that ${release} left in the browser is continued`, async ({ open, url }) => {
     const record = records.find(({ shows }) => shows.branches.length > 1);
     const page = await open('/tests/fixture/blank.html');

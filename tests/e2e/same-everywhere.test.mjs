@@ -50,10 +50,10 @@ async function assertSame({ open }, wanted, engine) {
   );
 }
 
-eachBrowser.main('every scenario runs as natively, nodes in-page', (scene) =>
+eachBrowser.main('scenarios run as natively, nodes in-page', (scene) =>
   assertSame(
     scene,
-    sampled(runs, (_, index) => scene.browserName === 'chromium' || index % 10 === 0),
+    sampled(runs, (_, index) => index % (scene.browserName === 'chromium' ? 3 : 10) === 0),
     'in-page',
   ),
 );

@@ -18,7 +18,7 @@ import {
   view,
 } from './lab.mjs';
 
-eachBrowser('no column disappears or moves during playback', async ({ open }) => {
+eachBrowser.slow('no column disappears or moves during playback', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
   const found = await ask(page, async (element) => {

@@ -6,6 +6,8 @@ import test from 'node:test';
 import { UNORDERED, check, files, lab, placeOf, student, toy, write } from './student.mjs';
 
 const SEARCH = ['--runs', '80'];
+/** For a test that does not read the schedule. */
+const UNSHRUNK = ['--shrink-limit', '0s'];
 const COPY = 'rf.log = args.Entries';
 const END = toy('raft/raft.go').split('\n').length;
 
@@ -13,7 +15,8 @@ test('a change in a helper has its caller, and both have their code', () => {
   const truncates = [COPY, 'rf.setLog(args.Entries[:len(args.Entries)*(1-min(len(rf.log), 1))])'];
   const helper = 'func (rf *Raft) setLog(l []Entry) { rf.log = l }\n';
   const source = toy('raft/raft.go', truncates) + helper;
-  const { failure } = check(write({ ...files(), 'src/raft/raft.go': source }), ...SEARCH, '--part', 'log');
+  const folder = write({ ...files(), 'src/raft/raft.go': source });
+  const { failure } = check(folder, ...SEARCH, ...UNSHRUNK, '--part', 'log');
   assert.ok(failure.hints[0].text.includes(`(raft.go:${END}, called from ${placeOf(COPY)};`), failure.hints[0].text);
   const [own, caller] = failure.code.slice(failure.code.findIndex(({ line }) => line === END));
   assert.match(own.text, new RegExp(`> +${END}  func \\(rf \\*Raft\\) setLog`));
@@ -80,7 +83,7 @@ test('--keep-going reports a bug for each line, and says which is gone after a f
   const first = ['rf.commitIndex = rf.covered', '$&; if len(peers) == 5 { panic("five") }'];
   const second = ['reply.Success = true', 'if len(args.Entries) > 2 { panic("more") }'];
   const folder = student(first, second);
-  const search = ['--keep-going', '--part', 'log', '--runs', '16'];
+  const search = ['--keep-going', '--part', 'log', '--runs', '16', ...UNSHRUNK];
   const linesOf = ({ failures }) => failures.map(({ place }) => `${place.file}:${place.line}`);
   const both = check(folder, ...search);
   assert.deepEqual(linesOf(both).sort(), [placeOf(first[0]), placeOf(second[0])]);

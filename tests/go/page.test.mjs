@@ -8,7 +8,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { inflateRawSync } from 'node:zlib';
 import { ROOT } from '../../xtask/shell.mjs';
-import { BROWSER_NAMES, launch } from '../../xtask/test/browsers.mjs';
+import { BROWSER_NAMES, UNWATCHED, launch } from '../../xtask/test/browsers.mjs';
 import { check, inHandler, lab, placeOf, scratch, student } from './student.mjs';
 
 // The loop uses so much fuel that going back needs snapshots.
@@ -51,7 +51,8 @@ for (const name of BROWSER_NAMES) {
     const server = spawn(process.execPath, [path.join(ROOT, 'pkg', 'bin', 'consensus-lab.js'), ...args]);
     t.after(() => server.kill());
     const [url] = /http\S+/.exec(await once(server.stdout, 'data'));
-    const browser = await launch(name, { defaultViewport: name === 'firefox' ? null : { width: 1440, height: 900 } });
+    const defaultViewport = name === 'firefox' ? null : { width: 1440, height: 900 };
+    const browser = await launch(name, { ...UNWATCHED[name], networkEnabled: false, defaultViewport });
     t.after(() => browser.close());
     const page = await browser.newPage();
     page.setDefaultTimeout(180_000);

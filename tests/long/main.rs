@@ -16,11 +16,10 @@ mod random;
 mod replay;
 mod swarm;
 mod sweep;
+#[path = "../native/tier.rs"]
+mod tier;
 
-/// Whether the tests run under `npm run test:release`, as in xtask/test/tier.mjs.
-fn is_full_tier() -> bool {
-    std::env::var("CONSENSUS_LAB_TESTS").is_ok_and(|tier| tier == "all")
-}
+use tier::is_full_tier;
 
 /// The same allocator as in the program.
 #[cfg(feature = "program")]

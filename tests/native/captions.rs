@@ -216,6 +216,7 @@ fn a_trace_has_captions_tables_and_labels() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn every_table_of_every_scenario_has_a_well_formed_caption() {
     let problems = in_parallel(&scripts(), |(name, script)| {
         let mut lab = played(script);

@@ -4,7 +4,7 @@
 //! After an intended change to the frames:
 //!
 //! ```sh
-//! CONSENSUS_LAB_UPDATE=1 cargo native-test --test native golden::
+//! CONSENSUS_LAB_UPDATE=1 cargo native-test --test native golden:: -- --ignored
 //! git diff --stat tests/golden      # which runs changed
 //! ```
 //!
@@ -271,6 +271,7 @@ fn fault_runs() -> impl Iterator<Item = (String, String)> {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn every_scenario_matches_its_golden_frames() {
     let only = std::env::var(ONLY).unwrap_or_default();
     let is_wanted =
@@ -321,7 +322,7 @@ fn every_scenario_matches_its_golden_frames() {
     assert!(
         differences.is_empty(),
         "{} differences from tests/golden:\n{message}\nIf they are intended, run this and read the diff:\n\
-         {UPDATE}=1 cargo native-test --test native golden::",
+         {UPDATE}=1 cargo native-test --test native golden:: -- --ignored",
         differences.len()
     );
     // This has to see every frame of every scenario too, so it shares these runs.

@@ -1,10 +1,11 @@
 //! The quick integration tests of the library; the others are in `tests/long`. One program links the engine only once.
-//! Select a module by name: `cargo native-test --test native golden::`.
+//! Select a module by name: `cargo native-test --test native golden:: -- --ignored`.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod runs;
 #[allow(dead_code, reason = "tests/long uses the rest")]
 mod shipped;
+mod tier;
 #[path = "../trace/mod.rs"]
 mod trace;
 

@@ -91,7 +91,7 @@ for (const { key, card, transport } of [...protocols, ...shipped]) {
   test(`manual actions in ${key} scenarios replay from a link and from a saved run`, async () => {
     const random = createRandom();
     assert.ok(scripts.length > 0);
-    for (const [number, { file, text }] of sampled(scripts, (_, index) => index % 4 === 0).entries()) {
+    for (const [number, { file, text }] of sampled(scripts, (_, index) => index % 8 === 0).entries()) {
       const lab = await open(text);
       // Act before each of the first frames, which branches the run, and then at a random frame.
       await runTo(lab, 40, ALIVE);

@@ -64,7 +64,7 @@ async function randomInputs(count) {
   const seed = `${randomInt(2 ** 31)}`;
   const { status, output } = await run(
     'cargo',
-    ['test', ...TEST_FEATURES, '--test', 'any_bytes', '--', '--nocapture'],
+    ['test', ...TEST_FEATURES, '--test', 'any_bytes', '--', '--include-ignored', '--nocapture'],
     { mode: 'capture', env: { CONSENSUS_LAB_INPUTS: count, CONSENSUS_LAB_SEED: seed } },
   );
   if (status !== 0) {

@@ -6,6 +6,7 @@ use consensus_lab::view::Domain;
 
 use crate::runs::{in_parallel, scripts};
 use crate::shipped::{open, read, registry};
+use crate::tier::sampled;
 
 /// The only diagnostic of a line, as its message and suggestion.
 fn found(protocol: &str, line: &str) -> Option<(String, Option<String>)> {
@@ -76,7 +77,7 @@ fn other_spellings_of_a_time_get_a_suggestion() {
 #[test]
 #[ignore = "slow: plays many runs"]
 fn the_cells_of_all_scenarios_are_in_their_domains() {
-    in_parallel(&scripts(), |(name, script)| {
+    in_parallel(&sampled(scripts()), |(name, script)| {
         let scenario = read(script).expect("it reads");
         let info = registry().info(scenario.module.key).expect("the protocol is built in");
         let mut lab = open(script, Some("1"), false).expect("it opens");

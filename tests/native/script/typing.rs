@@ -7,6 +7,7 @@ use proptest::prelude::*;
 use super::EVERY_WORD;
 use crate::runs::{in_parallel, scripts};
 use crate::shipped::registry;
+use crate::tier::sampled;
 
 /// All diagnostics, one line each.
 fn check(script: &str, expect: Expect) {
@@ -166,7 +167,7 @@ fn a_completion_has_a_description() {
 #[test]
 #[ignore = "slow: parses many scripts"]
 fn every_completion_parses() {
-    let wrong = in_parallel(&scripts(), |(name, script)| {
+    let wrong = in_parallel(&sampled(scripts()), |(name, script)| {
         let mut wrong = Vec::new();
         let lines: Vec<&str> = script.lines().collect();
         for (place, line) in lines.iter().enumerate() {
