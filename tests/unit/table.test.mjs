@@ -8,6 +8,7 @@ import { drawnFrame, styledMessages, styledSetup } from '../../www/engine/appear
 import { placeTree } from '../../www/view/picture/tree.js';
 import { chipLabels } from '../../www/view/parts/chip.js';
 import { createSurvey, observe, planColumns } from '../../www/view/parts/column-plan.js';
+import { sideLabel } from '../../www/view/picture/ground.js';
 import { rowGroups } from '../../www/view/parts/row-groups.js';
 import { windowOf } from '../../www/view/parts/sequence.js';
 import { openLab } from '../fixture/core.mjs';
@@ -118,6 +119,20 @@ test('rows are grouped only by a partition among the nodes that are up', () => {
   assert.equal(groups('ac ca ad da bc cb bd db'), 'Side 1:ab Side 2:cd');
   assert.equal(groups('ba bc bd'), ':abcd', 'b still hears the others');
   assert.equal(groups('ba ab bc cb bd db', 'b'), ':abcd');
+  assert.equal(groups('ba ab bc cb bd db', 'c'), 'Side 1:acd Side 2:b', 'a crashed node makes no majority');
+});
+
+test('the picture calls a side the majority only if enough of its nodes are up', () => {
+  const label = (/** @type {string} */ last) =>
+    sideLabel(
+      [1, 2],
+      ['running', 'running', last].map((status) => ({ status })),
+    ).join(' ');
+  assert.deepEqual(['running', 'crashed', 'left'].map(label), [
+    'Majority 2 of 3',
+    'Minority 1 up of 3',
+    'Half 1 up of 2',
+  ]);
 });
 
 test('a tree has its parents above the middle of their children', () => {

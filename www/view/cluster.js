@@ -150,14 +150,18 @@ function draw(picture) {
   const down = new Set(frame.rows.filter(({ status }) => ['crashed', 'left'].includes(status)).map(({ name }) => name));
   const cuts = cutLinks(frame.cuts).filter(({ from, to }) => !down.has(from) && !down.has(to));
   const connections = [...connectionsOf(data.links, frame.rows), ...(data.lines ?? [])];
-  once(picture.ground, `${layoutKey}${JSON.stringify([cuts, connections])}`, () => {
-    container.style.setProperty('--height', `${height}em`);
-    setAttribute(container, 'data-parted', layout.regions.length > 0);
-    setAttribute(container, 'data-crowded', !layout.hasLabels);
-    setAttribute(picture.trails, 'viewBox', `0 0 ${size.width} ${height}`);
-    drawGround(picture.ground, layout, names, cuts, connections);
-    setText(picture.cuts, describeCuts(cuts, sides, names));
-  });
+  once(
+    picture.ground,
+    `${layoutKey}${JSON.stringify([cuts, connections, frame.rows.map(({ status }) => status)])}`,
+    () => {
+      container.style.setProperty('--height', `${height}em`);
+      setAttribute(container, 'data-parted', layout.regions.length > 0);
+      setAttribute(container, 'data-crowded', !layout.hasLabels);
+      setAttribute(picture.trails, 'viewBox', `0 0 ${size.width} ${height}`);
+      drawGround(picture.ground, layout, frame.rows, cuts, connections);
+      setText(picture.cuts, describeCuts(cuts, sides, names));
+    },
+  );
   drawNodes(picture.nodes, data, layout, send);
   drawFlights(picture, layout, data.atMs);
   setText(picture.counts, countFlights(picture.flights));

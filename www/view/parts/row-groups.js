@@ -36,8 +36,7 @@ export function rowGroups({ rows, cuts }) {
   for (const row of rows.filter((one) => !isUp(one)))
     (sides.find((side) => side.some((member) => isUp(member) && areLinked(member, row))) ?? sides[0])?.push(row);
   const members = rows.filter(({ status }) => status !== 'left').length;
-  const isMajority = (/** @type {Frame['rows']} */ side) =>
-    2 * side.filter(({ status }) => status !== 'left').length > members;
+  const isMajority = (/** @type {Frame['rows']} */ side) => 2 * side.filter(isUp).length > members;
   const hasMajority = sides.some(isMajority);
   return sides.map((side, place) => ({
     title: hasMajority ? `${isMajority(side) ? 'Majority' : 'Minority'} side` : `Side ${place + 1}`,

@@ -56,11 +56,12 @@ export function connectionsOf(grid, rows) {
 /**
  * @param {Element} ground
  * @param {Layout} layout
- * @param {string[]} names
+ * @param {{name: string, status: string}[]} rows
  * @param {ReturnType<typeof cutLinks>} cuts
  * @param {Connection[]} connections
  */
-export function drawGround(ground, layout, names, cuts, connections) {
+export function drawGround(ground, layout, rows, cuts, connections) {
+  const names = rows.map(({ name }) => name);
   const { places, regions, width, height } = layout;
   const sideOf = (/** @type {number} */ row) => regions.findIndex(({ members }) => members.includes(row));
   const lines = svg('svg', { class: 'cluster-lines', viewBox: `0 0 ${width} ${height}` });
@@ -84,14 +85,25 @@ export function drawGround(ground, layout, names, cuts, connections) {
     if (before) lines.append(svg('path', { class: 'cluster-divide', d: zigzag(layout, before, region) }));
   }
   const boxes = regions.map((region) => {
-    const { length } = region.members;
-    const title = length * 2 > names.length ? 'Majority' : length * 2 < names.length ? 'Minority' : 'Half';
-    const count = h('span', { text: `${length} of ${names.length}` });
+    const [title, text] = sideLabel(region.members, rows);
+    const count = h('span', { text });
     const box = h('div', { class: 'cluster-region' }, h('p', {}, h('b', { text: title }), ' ', count));
     box.style.cssText = `translate: ${region.x}em ${region.y}em; width: ${region.width}em; height: ${region.height}em`;
     return box;
   });
   ground.replaceChildren(...boxes, lines);
+}
+
+/**
+ * The title and the count of one side of a partition. A node that is down makes no majority.
+ * @param {number[]} members - indices of rows
+ * @param {{status: string}[]} rows
+ */
+export function sideLabel(members, rows) {
+  const up = members.filter((row) => ['running', 'paused'].includes(rows[row]?.status ?? '')).length;
+  const all = rows.filter(({ status }) => status !== 'left').length;
+  const title = up * 2 > all ? 'Majority' : up * 2 < all ? 'Minority' : 'Half';
+  return [title, `${up}${up < members.length ? ' up' : ''} of ${all}`];
 }
 
 /** @param {Point} from @param {Point} to */
