@@ -14,6 +14,7 @@ import { addendumOf } from './violation.js';
  * @typedef {object} Remedy
  * @property {string} label - "The rule that prevents it"
  * @property {string} words
+ * @property {string} aside - says so if the script names other rules
  * @property {string} without - what the rule is for
  * @property {{command: import('./dom.js').Command, title: string} | null} action
  */
@@ -139,12 +140,13 @@ function detailsOf({ violation, explanation, remedy, places }, send) {
 }
 
 /** @param {Remedy} remedy @param {Send} send */
-function remedyOf({ label, words, action }, send) {
+function remedyOf({ label, words, aside, action }, send) {
   return h(
     'div',
     { class: 'explanation-remedy' },
     h('div', { class: 'label', text: label }),
     h('p', { text: words }),
+    aside !== '' && h('small', { class: 'help', text: aside }),
     action && button(send, action.command, { class: 'button primary' }, action.title),
   );
 }
