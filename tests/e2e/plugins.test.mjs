@@ -9,19 +9,7 @@ import { commandLine, targetFolder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { FAILURES, toy, wasmToy } from '../fixture/plugins.mjs';
 import { HANG_MS, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import {
-  ask,
-  choose,
-  drawn,
-  openChecker,
-  press,
-  reload,
-  textOf,
-  tool,
-  until,
-  untilHead,
-  untilStoredRun,
-} from './lab.mjs';
+import { ask, choose, drawn, openChecker, press, reload, textOf, until, untilHead, untilStoredRun } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -394,9 +382,8 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
   await until(page, ({ shadowRoot }) =>
     shadowRoot.querySelector('.panel-shake').textContent.includes('Violated after'),
   );
-  // The failure's explanation takes the tools' place.
-  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('[data-tool="why"][aria-pressed="true"]'));
-  await tool(page, 'faults');
+  await drawn(page);
+  assert.equal(await textOf(page, '.tool-tabs [aria-pressed="true"]'), 'Faults', 'Minimise stays in view');
   await go('Minimise');
   await go('Open the minimal run');
   await until(page, (element) => element.hasAttribute('ready') && element.lab.setup.title.includes('violated by'));

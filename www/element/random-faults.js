@@ -180,13 +180,15 @@ async function inject(needs, panel, signal) {
  * @param {Start} start
  * @param {AbortSignal} signal
  */
-async function injectAt({ lab, exclusive, actions, walk }, panel, start, signal) {
+async function injectAt({ lab, exclusive, actions, walk, shown }, panel, start, signal) {
   const profile = panel.profile();
   await walk.seek(start.frame, start.branch);
   await actions.act(chaosLine(profile), start.timeMs);
   const showProgress = (/** @type {number} */ timeMs) =>
     panel.showProgress(`${Math.floor(timeMs / 1000)} of ${profile.forMs / 1000} s …`);
   const result = await exclusive(() => runWithFaults(lab, profile.forMs, signal, showProgress));
+  // The explanation would take the place of this panel, which has the result and the button that minimises it.
+  if (result.failure) shown.isExplained = false;
   await walk.seek(result.failure?.frame ?? lab.status().frames);
   const { branch, frame } = lab.status();
   panel.last = { result, start, branch, frame };

@@ -205,7 +205,7 @@ function actionsOf({ id, name, isRoot }, shown, send) {
   }
   const compare = look(`Compare “${name}” with the shown branch`);
   return [
-    button(send, { do: 'compare', a: id, b: shown }, compare, icon('differs')),
+    button(send, { do: 'compare', a: id, b: shown }, { ...compare, class: 'to-compare' }, icon('differs')),
     ...(isRoot
       ? []
       : [button(send, { do: 'remove-branch', branch: id, isGone: true }, look(`Delete “${name}”`), icon('bin'))]),
