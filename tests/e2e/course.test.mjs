@@ -178,6 +178,11 @@ eachBrowser('a link and an embed keep the card, until the reader changes the run
   assert.equal(await verdict(page), 'Right: Aïcha’s x=3.', 'a cell is an answer');
   await ask(page, (element) => element.act('crash Tom'));
   assert.match(await copiedAddress(page), /^#v2\./);
+  assert.equal(await verdict(page), '', 'the answer was about another run');
+  await page.locator('#lab .guide-go::-p-text(Back to the lesson)').click();
+  await untilCard(page, 'Only the majority commits', '#raft/3-why-more-than-half/7');
+  assert.equal(await ask(page, (element) => element.hasActions), false);
+  await page.waitForSelector('#lab .guide-clients ::-p-text(nothing yet)');
 
   const mission = await open(`${PAGE}#raft/1-two-leaders`);
   await untilCard(mission, 'Elect two leaders in one term', '#raft/1-two-leaders');

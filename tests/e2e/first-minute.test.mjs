@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drawn, explore, press, textOf, textsOf, until } from './lab.mjs';
+import { ask, drawn, explore, press, runOn, textOf, textsOf, until } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -96,6 +96,7 @@ eachBrowser.short('one button drives the story: an election, a write, a crash an
   await follow(page, 'Watch an election');
   assert.match((await row(page, 'Michel')).join(), /candidate/);
   assert.ok((await textsOf(page, '.marks .tick')).includes('Michel crashes'), 'the timeline shows what is to come');
+  assert.doesNotMatch(await textOf(page, '.marks'), /Inès/, 'but not the answer to the question');
   await follow(page, 'Finish the election');
   await follow(page, 'Send a write');
   assert.match((await row(page, 'Michel')).join(), /leader.*x=1/);
@@ -118,8 +119,14 @@ eachBrowser.short('one button drives the story: an election, a write, a crash an
   await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Watch an election');
   await page.click('#explore');
   assert.equal(await page.$('#lab > [slot="guide"]'), null);
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try:last-child')?.checkVisibility());
-  assert.deepEqual(await textsOf(page, '.try'), ['Write x=1 through Michel', 'Split 3 | 2']);
+  // The cluster has no leader yet, so it plays on, and a write is suggested once it has one.
+  await until(page, (element) => element.isFree && !element.paused);
+  await runOn(page, 8000);
+  assert.deepEqual(await textsOf(page, '.try'), [
+    'Crash Michel, the leader',
+    'Write x=1 through Michel',
+    'Split 3 | 2',
+  ]);
 });
 
 for (const [width, height] of [
@@ -252,9 +259,11 @@ eachBrowser('the story stops once the user changes the run', async ({ open }) =>
     await element.act('partition Michel Jean-Pierre | Aïcha Inès Tom');
     await element.seek('100%');
   });
-  assert.match((await guide(page)).text, /^The script still writes/);
+  assert.deepEqual((await guide(page)).buttons, ['Back to the lesson']);
   const verdict = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.outcome-room .outcome')?.textContent);
   assert.match(verdict ?? '', /^nothing broken so far|: not yet$/);
+  await page.click('#lab > .guide .guide-go');
+  await page.waitForSelector('#lab[ready] > .guide .guide-go::-p-text(Watch an election)');
 });
 
 eachBrowser(

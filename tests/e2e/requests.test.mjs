@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from './harness.mjs';
-import { ask, press, settle, until, untilHead } from './lab.mjs';
+import { ask, choose, press, runOn, settle, textOf, textsOf, tool, until, untilHead } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -61,3 +61,22 @@ eachBrowser.short(
     assert.equal(await fingerprintOf(again), await fingerprintOf(page));
   },
 );
+
+eachBrowser('a form works as it is, and its answer and its column appear, also in a link', async ({ open }) => {
+  const page = await open(PAGE, { width: 1366, height: 768 });
+  await choose(page, 'protocol watercraft');
+  await until(page, ({ lab }) => lab?.setup.protocol.key === 'watercraft');
+  await runOn(page, 5000);
+  await tool(page, 'clients');
+  await press(page, '[aria-label="Send: Send to one node"]');
+  await runOn(page, 1000);
+  await until(page, ({ shadowRoot }) => /done|refused/.test(shadowRoot.querySelector('.latest-answer').textContent));
+  assert.match(await textOf(page, '.latest-answer'), /^send hello to Zoé at Aïcha: done/);
+  await settle(page);
+  assert.match(await textOf(page, '.state'), /hello/);
+  const { hash } = new URL(await ask(page, (element) => element.toURL()));
+  const heads = await textsOf(page, '.state thead th');
+  const again = await open(PAGE + hash, { width: 1366, height: 768 });
+  await settle(again);
+  assert.deepEqual(await textsOf(again, '.state thead th'), heads);
+});

@@ -119,3 +119,22 @@ test('the contents page links to every tour and mission, and has an address for 
   for (const { id } of [...tours, ...missions]) assert.ok(html.includes(`href="./#${id}"`), id);
   for (const key of ['raft', 'paxos', '2pc']) assert.equal(html.split(` id="${key}"`).length, 2, key);
 });
+
+test('a lesson states each rule before it replays with it, and sums up at its end', () => {
+  for (const { id, summary, chapters } of courses.flatMap(lessonsOf)) {
+    assert.notEqual(summary, '', id);
+    for (const { title, text, ask, tries } of chapters)
+      if (ask === '' && tries.some((line) => /^(rule|ladder) /.test(line))) assert.match(text, /rule(:| is)/, title);
+  }
+});
+
+test('always picking the first answer, or the last, is right at most half the time', () => {
+  for (const lessons of [lessonsOf('Raft'), tours]) {
+    const questions = lessons.flatMap(({ chapters }) => chapters).filter(({ ask }) => ask !== '');
+    for (const place of [0, -1])
+      assert.ok(
+        2 * questions.filter(({ choices }) => choices.at(place).isRight).length <= questions.length,
+        `${place}`,
+      );
+  }
+});

@@ -8,9 +8,11 @@ import { namedColumns } from '../../www/element/columns.js';
 import { CHECKS, allTours, readTour } from '../../xtask/build/tours.mjs';
 import { holdsNow, stopTimeMs, toMoment } from '../../www/run/moment.js';
 import { scriptOf, tryOut } from '../../www/run/chapter.js';
-import { toursByRule, turnOf } from '../../www/run/tour.js';
+import { turnOf } from '../../www/run/tour.js';
+import { toursByRule } from '../../www/run/tours-by-rule.js';
 import { isPlayedOut } from '../../www/run/tour-progress.js';
 import { tourNamed } from '../../www/element/tour.js';
+import { answersAt } from '../../www/text/lessons.js';
 import { openLab } from '../fixture/core.mjs';
 
 /** The default seed, as in the page. */
@@ -294,4 +296,39 @@ test('a chapter without text is followed by one in the same run', () => {
           (chapters[at + 1]?.scenario === scenario && chapters[at + 1].rules === rules),
         `${id}, chapter ${at + 1}`,
       );
+});
+
+test('in the Raft course, the explanation of a failure names the rule that the card turns on', async () => {
+  let explained = 0;
+  for (const { chapters } of tours.filter(({ course }) => course === 'Raft')) {
+    for (const [at, chapter] of chapters.entries()) {
+      if (!isFix(chapter)) continue;
+      // The reader usually arrives in the run of the chapter before.
+      const opening = chapters[at - 1]?.say === '' ? chapters[at - 1] : chapter;
+      const lab = await openLab(scriptOf(scenario(chapter.scenario), opening), { seed: SEED });
+      await toMoment(lab, chapter.at, ALIVE);
+      if (lab.mainFailure() !== undefined) {
+        const { rules } = await lab.explain(lab.mainFailure());
+        const { lines } = turnOf(chapter.tries[0], lab.setup, lab.frame({ frame: 0 }).rules);
+        assert.deepEqual(
+          rules.map((id) => `rule ${id} on`),
+          lines,
+          chapter.title,
+        );
+        explained += 1;
+      }
+      lab.dispose();
+    }
+  }
+  assert.ok(explained >= 10, `only ${explained} failures`);
+});
+
+test('a card lists only what clients know at its frame, and marks a wrong answer', async () => {
+  const lab = await openLab(scenario('raft/lesson-stale-read'), { seed: SEED });
+  const { frames } = await lab.finish();
+  const calls = await lab.clients();
+  assert.deepEqual(answersAt(calls, calls[0].askedFrame), [
+    { request: 'write x=1 at Michel', answer: 'nothing yet', isWrong: false },
+  ]);
+  assert.deepEqual(answersAt(calls, frames).at(-1), { request: 'read x at Michel', answer: '“1”', isWrong: true });
 });

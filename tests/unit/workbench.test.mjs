@@ -19,7 +19,8 @@ test('only rules that are off in addition to the named rule set count as off', (
 test('the suggested write uses a value that the run has not used', () => {
   const frame = /** @type {any} */ ({ rows: [{ name: 'a', status: 'running', cells: [] }], cuts: [] });
   const write = (/** @type {string[]} */ lines, example = 'write x=1') =>
-    suggest(frame, /** @type {any} */ ([{ example, help: '' }]), lines)[0]?.command;
+    suggest(frame, /** @type {any} */ ([{ example, line: example.replace(/ .*/, ' {text}'), help: '' }]), lines)[0]
+      ?.command;
   assert.equal(write(['params max=70']), 'write x=1 at a');
   assert.equal(write(['at 5s write x=1 to a', 'write x=2 to b']), 'write x=3 at a');
   assert.equal(write(['send hello'], 'send hello'), 'send hello at a');

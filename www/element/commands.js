@@ -3,15 +3,13 @@
  */
 
 import { addColumn, namedColumns, removeColumn } from './columns.js';
-import { drawHelp } from './draw.js';
-import { loadPanes, needsPanes } from './load-parts.js';
+import { loadPanes, loadedHelp, loadedWorkbench, needsPanes } from './load-parts.js';
 import { nameOf } from './scene.js';
 import { note } from './view-state.js';
 import { loadEngine } from '../run/open.js';
 import { FOLLOW } from '../run/playback.js';
 import { stopsOf, withinStops } from '../run/stops.js';
 import { nextTable, tablesOf } from '../run/tables.js';
-import { toursByRule } from '../run/tour.js';
 import { nextSpeed } from '../text/format.js';
 import { show } from '../view/dom.js';
 
@@ -81,10 +79,10 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
     step: ({ by, unit = shown.unit }) =>
       shown.tab === 'over-time' && unit === 'key' ? toTable(by) : walk.step(by, unit),
     table: ({ by }) => toTable(by),
-    record: () =>
+    record: ({ untilMs }) =>
       exclusive(async () => {
         const { frame } = lab.status();
-        await lab.finish();
+        await (untilMs ? lab.advance({ untilMs, eventsMax: Infinity }) : lab.finish());
         lab.seek(frame);
       }),
     mark: ({ by }) => walk.toMark(by),
@@ -198,6 +196,7 @@ function viewing({ lab, exclusive, shown, layout }) {
     'remove-column': ({ condition }) => removeColumn({ lab, shown }, condition),
     columns: ({ isAll }) => {
       shown.columnChoice.clear();
+      shown.preferred = [];
       const own = lab.setup.columns.length - shown.computed.length;
       if (isAll) for (let index = 0; index < own; index += 1) shown.columnChoice.set(index, true);
     },
@@ -216,7 +215,7 @@ function viewing({ lab, exclusive, shown, layout }) {
         listRuleResults?.().catch(() => null),
         listTours?.().catch(() => null),
       ]);
-      shown.tours = toursByRule(tours ?? [], lab.setup);
+      shown.tours = loadedWorkbench()?.toursByRule(tours ?? [], lab.setup) ?? {};
       shown.ruleResults = ruleResults?.[lab.setup.protocol.key] ?? {};
     },
   });
@@ -232,8 +231,9 @@ function popups({ host, layout, menus, send }) {
     'node-menu': ({ node }) => menus.openMenu(node),
     ask: ({ name }) => menus.ask(name),
     'compare-close': () => show(layout.compare, false),
-    help: () => {
-      drawHelp({ layout, send });
+    help: async () => {
+      await loadPanes();
+      loadedHelp()?.({ layout, send });
       layout.pauseMenu.hidePopover();
       layout.help.togglePopover();
     },

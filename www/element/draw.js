@@ -3,7 +3,6 @@
  */
 
 import { drawBar } from './bar.js';
-import { HELP } from './keys.js';
 import { TABS, arrange } from './layout.js';
 import { loadedExplanation, loadedMode, loadedPanes, loadedWorkbench } from './load-parts.js';
 import { drawPicture } from './picture.js';
@@ -13,11 +12,9 @@ import { violationAt, withoutRepeats } from './violation.js';
 import { isAssertionAt, isChanged, isScriptsRun, mainFailureOf } from '../run/marks.js';
 import { stepOf } from '../run/steps.js';
 import { verdictOf } from '../run/verdict.js';
-import { MARKS } from '../text/format.js';
 import { button, h, icon, keep, setAttribute, setText, show } from '../view/dom.js';
 import { renderCaption } from '../view/caption.js';
 import { renderColumns } from '../view/columns.js';
-import { renderHelp } from '../view/help.js';
 import { renderOutcome } from '../view/outcome.js';
 import { drawnColumns } from '../view/state.js';
 import { renderStory } from '../view/story.js';
@@ -130,7 +127,11 @@ function drawStory(scene, violation) {
       struck: shown.struck.get(model.status.branch) ?? null,
       branched: shown.branched,
       hasDetails: hasTools(shown),
-      isInteractive: isInteractive(scene) && !shown.isGuided,
+      // The start of the script's own nodes is not an action that anybody has taken.
+      isInteractive:
+        isInteractive(scene) &&
+        !shown.isGuided &&
+        !scene.lab.setup.cast.includes(/^spawn (\S+)/.exec(narrated.line)?.[1] ?? ''),
     },
     send,
   );
@@ -209,13 +210,4 @@ function drawColumnMenu(scene) {
   const { computed, columnError: error } = shown;
   const isAsUsual = shown.columnChoice.size === 0;
   renderColumns(layout.columnMenu, { columns, isAsUsual, computed, error, example: `${own[0]?.id} is …` }, send);
-}
-
-/** @param {Pick<Scene, 'layout' | 'send'>} scene */
-export function drawHelp({ layout, send }) {
-  renderHelp(
-    layout.help,
-    { keys: HELP, marks: Object.entries(MARKS).map(([kind, { shape, word }]) => ({ kind, shape, word })) },
-    send,
-  );
 }

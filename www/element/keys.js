@@ -13,26 +13,6 @@
  *   control that has focus
  */
 
-/** What `?` shows, in this order. */
-export const HELP = [
-  { keys: 'Space', words: 'play or pause' },
-  { keys: '← →', words: 'previous or next key moment (or step, see v)' },
-  { keys: ', .', words: 'one step back or forward' },
-  { keys: 'Shift + ← →', words: 'jump a tenth of the run' },
-  { keys: '[ ]', words: 'previous or next mark: leader, fault, failure' },
-  { keys: 'Home End', words: 'first or last step' },
-  { keys: '0 … 9', words: 'jump to that tenth of the run' },
-  { keys: '< >', words: 'slower or faster' },
-  { keys: 's', words: 'slow motion for messages, on or off' },
-  { keys: '/', words: 'search this run' },
-  { keys: 'n N', words: 'next or previous match' },
-  { keys: 'x', words: 'the first failure' },
-  { keys: 'v', words: 'switch between key moments and all steps' },
-  { keys: 'f', words: 'full screen' },
-  { keys: '?', words: 'this list' },
-  { keys: 'Esc', words: 'close a menu' },
-];
-
 /** Keys that each kind of control needs for itself. */
 /** @type {Record<Press['on'], RegExp | null>} */
 const OWN = {

@@ -18,6 +18,7 @@ export async function loadPanes() {
     const loaded = await import('./panes.js');
     await loaded.loadPaneStyle();
     explanation = loaded.explanation;
+    help = loaded.drawHelp;
     mode = loaded.drawMode;
     return loaded.PANES;
   };
@@ -40,6 +41,14 @@ export function loadedMode() {
   return mode;
 }
 
+/** @type {typeof import('./help.js').drawHelp | null} */
+let help = null;
+
+/** What draws the list of shortcuts, or null before the views have loaded. */
+export function loadedHelp() {
+  return help;
+}
+
 /** @param {string} tab - or a value of the `view` attribute */
 export function needsPanes(tab) {
   return !panes && !['', 'state', 'table', 'picture'].includes(tab);
@@ -47,7 +56,8 @@ export function needsPanes(tab) {
 
 /**
  * @type {{draw: (scene: import('./scene.js').Scene) => void, sheet: CSSStyleSheet,
- *   suggestActions: typeof import('./workbench.js').suggestActions} | null}
+ *   suggestActions: typeof import('./workbench.js').suggestActions,
+ *   toursByRule: typeof import('./workbench.js').toursByRule} | null}
  */
 let workbench = null;
 
@@ -58,11 +68,11 @@ export function loadedWorkbench() {
 
 export async function loadWorkbench() {
   const load = async () => {
-    const [{ drawWorkbench, loadWorkbenchStyle, suggestActions }] = await Promise.all([
+    const [{ drawWorkbench, loadWorkbenchStyle, suggestActions, toursByRule }] = await Promise.all([
       import('./workbench.js'),
       loadPanes(),
     ]);
-    return { draw: drawWorkbench, suggestActions, sheet: await loadWorkbenchStyle() };
+    return { draw: drawWorkbench, suggestActions, toursByRule, sheet: await loadWorkbenchStyle() };
   };
   workbench ??= await withTimeout(load(), 'The lab could not be loaded.');
 }

@@ -5,6 +5,7 @@
 import { isChanged } from '../run/marks.js';
 import { ladderData } from './ladder.js';
 import { PANELS } from './layout.js';
+import { drawRequests } from './requests.js';
 import { showsTrace, titleOf } from './scene.js';
 import { baselineOf, rulesOf } from '../text/about.js';
 import { describeCounterexample } from '../text/counterexample.js';
@@ -18,7 +19,6 @@ import { linkOptions, renderLinks } from '../view/links.js';
 import { renderNodeTools } from '../view/node-tools.js';
 import { renderNetworkSliders, renderParams } from '../view/params.js';
 import { renderPartition } from '../view/partition.js';
-import { renderRequests } from '../view/requests.js';
 import { renderRules } from '../view/rules.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
@@ -73,14 +73,7 @@ const SECTIONS = {
       renderFaults(body, { standing, ...names, kinds, params: params.map(({ id }) => id) }, scene.send);
     },
   },
-  requests: {
-    draw: (body, scene) => {
-      const { lab, model, send } = scene;
-      const [names, all] = [named(scene, 'running'), model.frame.rows.map((row) => row.name)];
-      const { requests, roles } = lab.setup;
-      renderRequests(body, { requests, roles, standing: model.frame.standing, names, all, isInteractive: true }, send);
-    },
-  },
+  requests: { draw: drawRequests },
   ladder: {
     isOffered: (scene) => ladderData(scene).cards.length > 0,
     draw: (body, scene) => renderLadder(body, ladderData(scene), scene.send),

@@ -32,6 +32,7 @@ const DIAGRAM_MESSAGES = 160;
 const SMALL_GRIDS = 5;
 const SMALL_GRID_NODES_MAX = 16;
 
+export { drawHelp } from './help.js';
 export { drawMode } from './mode.js';
 
 export const loadPaneStyle = () =>

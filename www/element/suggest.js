@@ -3,6 +3,8 @@
  * a leader if one of its cells has the `leader` tone.
  */
 
+import { awaitedRole, leadingCell as leads, piecesOf, targetsOf } from '../run/request-defaults.js';
+
 /** @typedef {import('../engine/messages.js').Frame} Frame */
 /** @typedef {{command: import('../view/dom.js').Command, title: string, help: string}} Suggestion */
 
@@ -12,12 +14,11 @@ const SUGGESTIONS_MAX = 4;
  * @param {Pick<Frame, 'rows' | 'cuts'>} frame
  * @param {Pick<import('../engine/messages.js').Setup, 'requests'>['requests']} [requests]
  * @param {string[]} [lines] - the script and the actions so far
+ * @param {{roles?: string[], isPlaying?: boolean}} [run]
  * @returns {Suggestion[]}
  */
-export function suggest({ rows, cuts }, requests = [], lines = []) {
+export function suggest({ rows, cuts }, requests = [], lines = [], { roles = [], isPlaying = false } = {}) {
   const running = rows.filter((row) => row.status === 'running');
-  const leads = (/** @type {import('../engine/messages.js').Row} */ row) =>
-    row.cells.find((cell) => cell.tone === 'leader');
   const leader = running.find(leads);
   const isDown = rows.find((row) => row.status === 'crashed');
   /** @type {Suggestion[]} */
@@ -36,16 +37,14 @@ export function suggest({ rows, cuts }, requests = [], lines = []) {
       help: 'See how long the others take to notice, and who takes its place.',
     });
   }
-  const example = requests.find((request) => request.example !== '');
-  const asked = leader ?? running[0];
-  if (example && asked) {
-    const request = withNewValue(example.example, lines);
+  const awaited = awaitedRole({ roles }, { rows });
+  if (!awaited) all.push(...requestSuggestions(requests, running, lines));
+  else if (!isPlaying && running.length > 0)
     all.push({
-      command: `${request} at ${asked.name}`,
-      title: `${request.replace(/^./, (first) => first.toUpperCase())} through ${asked.name}`,
-      help: example.help,
+      command: { do: 'play' },
+      title: `Wait for a ${awaited}`,
+      help: `Plays on. Requests need a ${awaited}.`,
     });
-  }
   const sides = sidesOf(rows, leader?.name);
   if (cuts.length > 0) {
     all.push({ command: 'merge', title: 'Heal the network', help: 'All links work again.' });
@@ -62,15 +61,31 @@ export function suggest({ rows, cuts }, requests = [], lines = []) {
 }
 
 /**
- * Replaces the value of a request like `write x=1` by one that no line has used, so that two writes can be told apart.
- * @param {string} request
+ * The protocol's first example, if it can change anything. One that names no other node is preferred.
+ * @param {import('../engine/shapes.js').RequestForm[]} requests
+ * @param {Frame['rows']} rows - of the running nodes
  * @param {string[]} lines
+ * @returns {Suggestion[]}
  */
-function withNewValue(request, lines) {
-  const key = /(\w+)=\d+$/.exec(request)?.[1];
-  if (key === undefined) return request;
-  const used = [...lines.join('\n').matchAll(new RegExp(`\\b${key}=(\\d{1,9})\\b`, 'g'))];
-  return request.replace(/\d+$/, String(used.reduce((most, [, value]) => Math.max(most, Number(value)), 0) + 1));
+function requestSuggestions(requests, rows, lines) {
+  const examples = requests.filter(({ example }) => example !== '');
+  const request = examples.find(({ line }) => !line.includes('{node}')) ?? examples[0];
+  if (!request) return [];
+  const values = piecesOf(request, { rows, lines }).map(({ value }) => value);
+  const asked = rows.find(({ name }) => name === values.at(-1));
+  if (!asked) return [];
+  // A protocol without a log decides once, and shows its outcome as good or bad.
+  const isDecided =
+    asked.cells.some(({ tone, values }) => values.length > 0 && (tone === 'good' || tone === 'bad')) &&
+    !asked.cells.some(({ drawing }) => drawing?.kind === 'sequence') &&
+    targetsOf(request.verb, lines).length > 0;
+  if (isDecided) return [];
+  const words = values
+    .slice(0, -1)
+    .join('')
+    .replace(/ \S+ $/, '');
+  const title = `${words.replace(/^./, (first) => first.toUpperCase())} through ${asked.name}`;
+  return [{ command: `${words} at ${asked.name}`, title, help: request.help }];
 }
 
 /**

@@ -27,6 +27,7 @@ export function drawTable(scene) {
     frame,
     columns: shownColumns(scene),
     explained: loadedExplanation()?.explainedColumns(scene) ?? [],
+    preferred: shown.preferred ?? [],
     isNamed: shown.named.length > 0,
     choice: shown.columnChoice,
     caption: `${placeOf(scene)} · ${clockOf(lab)(nowMs)} · ${changes}`.trim(),

@@ -1,15 +1,17 @@
 /**
  * The card of a tour's chapter. Its button changes the run, plays until the effect can be seen, and then describes it.
  * An answer to the chapter's question presses that button. If the reader moves through the run instead, the card follows.
+ * If the reader changes the run, the card says only that, and its button opens the chapter again.
  */
 
+import { createNotes } from './card-notes.js';
 import { createQuestion } from './question.js';
-import { lessonHead } from '../text/lessons.js';
+import { changedCard, lessonHead } from '../text/lessons.js';
 import { runToCondition } from '../run/chapter.js';
 import { FOLLOW } from '../run/playback.js';
 import { holdsNow, stopTimeMs, toMoment } from '../run/moment.js';
 import { turnOf } from '../run/tour.js';
-import { onlyPlays, placeInTour, playsToEnd } from '../run/tour-progress.js';
+import { changesOf, onlyPlays, placeInTour, playsToEnd } from '../run/tour-progress.js';
 import { h, setText, show } from '../view/dom.js';
 import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, showColumns } from '../view/guide.js';
 
@@ -28,7 +30,7 @@ const ALIVE = new AbortController().signal;
 
 /**
  * What a card needs to continue after a reload.
- * @typedef {Pick<Card, 'at' | 'hasSeen' | 'tried' | 'outcome' | 'hasEnded' | 'answer'>} Progress
+ * @typedef {Pick<Card, 'at' | 'hasSeen' | 'tried' | 'outcome' | 'hasEnded' | 'answer' | 'changes' | 'isChanged'>} Progress
  */
 /**
  * A chapter index and the focused button.
@@ -51,21 +53,23 @@ const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
 
 /**
  * `tried` is the number of the chapter's `try` lines that have run. `outcome` is where a button that changes the run
- * has led. `isFollowing` is set while the card searches the run for its place.
+ * has led. `isFollowing` is set while the card searches the run for its place. `changes` counts the actions of the
+ * card's button; `isChanged` is set once the run has more than those.
  * @typedef {{tour: Tour, at: number, owner: Owner, element: ConsensusLab, isBusy: boolean, hasSeen: boolean} &
  *   {tried: number, outcome: {branch: number, frame: number} | null, isFollowing: boolean, hasEnded: boolean} &
  *   {answer: import('./question.js').Answer | null, drawQuestion: ReturnType<typeof createQuestion>} &
+ *   {changes: number, isChanged: boolean, drawNotes: ReturnType<typeof createNotes>} &
  *   ReturnType<typeof partsOf>} Card
  */
 
 function partsOf() {
-  const { buttons, ...card } = guideCard('Tour');
+  const card = guideCard('Tour');
   const go = h('button', { type: 'button', class: 'guide-go' });
   const more = h('button', { type: 'button', text: 'All tours' });
   const own = h('button', { type: 'button', text: 'Play with this cluster' });
   const back = h('button', { type: 'button', class: 'guide-back', text: 'Back' });
   const skip = h('button', { type: 'button', class: 'guide-skip', text: 'Skip' });
-  buttons.append(back, skip, own, more, go);
+  card.buttons.append(back, skip, own, more, go);
   return { ...card, go, own, more, back, skip };
 }
 
@@ -90,10 +94,12 @@ export function createTourCard(element, tour, { at, focus, progress }, owner) {
     isFollowing: false,
     hasEnded: false,
     answer: null,
-    drawQuestion: createQuestion(element, parts, (choice) => pick(card, choice)),
+    changes: 0,
+    isChanged: false,
+    drawNotes: createNotes(element, parts),
+    drawQuestion: createQuestion(element, parts, (label) => pick(card, label)),
     ...parts,
   };
-  if (tour.course !== '') element.dataset['lesson'] = 'brief dense';
   card.go.addEventListener('click', () => void press(card));
   card.back.addEventListener('click', () => turnTo(card, card.hasSeen ? card.at : card.at - 1));
   card.skip.addEventListener('click', () => turnTo(card, card.at + 1));
@@ -112,6 +118,10 @@ export function createTourCard(element, tour, { at, focus, progress }, owner) {
     // Any command ends the opening state, in which no change is marked.
     else if (lab.status().timeMs > 0) void sendCommand(element, { do: 'redraw' });
     void showColumnsOf(card, at);
+    // Progress that an earlier version has stored has no count.
+    if (progress && progress.changes === undefined && (progress.outcome || progress.tried))
+      card.changes = changesOf(lab).length;
+    noticeChange(card);
     card.isBusy = false;
     draw(card);
     /** @type {HTMLElement | null} */
@@ -153,9 +163,19 @@ function beforeLatestTable(lab) {
   return tables.at(-2);
 }
 
+/** Whether the reader has changed the run. The card then stops its playback, and says so. @param {Card} card */
+function noticeChange(card) {
+  if (!card.isChanged && changesOf(card.element.lab).length > card.changes) {
+    card.isChanged = true;
+    if (card.isBusy) void card.element.pause();
+    draw(card);
+  }
+  return card.isChanged;
+}
+
 /** Shows the text that belongs to the lab's frame. @param {Card} card @param {Lab} lab */
 async function follow(card, lab) {
-  if (card.isBusy || card.isFollowing) return;
+  if (noticeChange(card) || card.isBusy || card.isFollowing) return;
   const { tour, outcome } = card;
   const { branch, frame } = lab.status();
   const { hasEnded } = card;
@@ -165,7 +185,7 @@ async function follow(card, lab) {
     ? { at: card.at, hasSeen: branch === outcome.branch && (branch !== 0 || frame >= outcome.frame) }
     : await placeInTour(lab, tour.chapters, card).catch(() => null);
   card.isFollowing = false;
-  if (!place || card.isBusy || card.element.lab !== lab) return;
+  if (!place || card.isBusy || card.isChanged || card.element.lab !== lab) return;
   if (place.at !== card.at) {
     card.tried = 0;
     void showColumnsOf(card, place.at);
@@ -189,42 +209,57 @@ function isListed({ tour, owner }) {
   return tour.course !== '' && owner.contents !== undefined;
 }
 
-/** On a slide an answer is only marked, and the run waits for the presenter. @param {Card} card @param {number} choice */
-function pick(card, choice) {
+/** On a slide an answer is only marked, and the run waits for the presenter. @param {Card} card @param {string} label */
+function pick(card, label) {
   if (card.isBusy) return;
-  card.answer = { at: card.at, choice };
+  card.answer = { at: card.at, label };
   if (card.element.hasAttribute('data-present')) draw(card);
   else void press(card);
 }
 
 /** @param {Card} card @param {boolean} [isStep] */
 function draw(card, isStep = false) {
-  const { tour, at, owner, element, go, more, isBusy, hasSeen, answer } = card;
+  const { tour, at, owner, element, go, more, isBusy, hasSeen, answer, changes, isChanged } = card;
   const chapter = /** @type {Chapter} */ (tour.chapters[at]);
   const isLast = at === tour.chapters.length - 1;
   owner.onProgress?.(
-    { at, hasSeen, tried: card.tried, outcome: card.outcome, hasEnded: card.hasEnded, answer },
+    { at, hasSeen, tried: card.tried, outcome: card.outcome, hasEnded: card.hasEnded, answer, changes, isChanged },
     isStep,
   );
+  if (tour.course !== '') element.dataset['lesson'] = isChanged ? '' : 'brief dense';
+  const changed = isChanged ? changedCard(tour) : null;
+  const isFinished = isLast && isOver(card) && !isChanged;
   const place = `${at + 1} of ${tour.chapters.length}`;
   drawGuide(card, {
     ...(isListed(card) ? lessonHead(tour, place, owner.contents) : { count: `${tour.title} · ${place}` }),
     title: hasSeen ? chapter.result : chapter.title,
-    text: hasSeen ? chapter.say : chapter.text,
+    text: hasSeen ? chapter.say : chapter.text + ruleSentence(card, chapter),
+    ...changed,
     at,
     parts: tour.chapters.map(({ part }) => part),
   });
   const next = isLast ? nextLabel(tour, owner.tours) : (!hasSeen && chapter.button) || 'Next';
-  setText(go, isOver(card) ? next : buttonOf(chapter, element.lab));
+  setText(go, changed?.button ?? (isOver(card) ? next : buttonOf(chapter, element.lab)));
   go.toggleAttribute('data-playing', isBusy);
   go.setAttribute('aria-disabled', String(isBusy));
-  go.toggleAttribute('data-leaves', isLast && isOver(card));
+  go.toggleAttribute('data-leaves', isFinished);
   show(go, go.textContent !== '');
   card.back.setAttribute('aria-disabled', String(isBusy || (at === 0 && !hasSeen)));
   card.skip.setAttribute('aria-disabled', String(isBusy));
-  show(card.skip, !isLast && !isOver(card));
-  for (const button of [card.own, more]) show(button, isOver(card) && isLast && owner.library !== undefined);
-  card.drawQuestion({ chapters: tour.chapters, at, hasSeen, answer, isBusy });
+  show(card.back, !isChanged);
+  show(card.skip, !isLast && !isOver(card) && !isChanged);
+  for (const button of [card.own, more]) show(button, isFinished && owner.library !== undefined);
+  card.drawQuestion({ chapters: tour.chapters, at, hasSeen, answer, isBusy, isChanged });
+  card.drawNotes({ hasClients: chapter.show === 'clients', summary: isFinished ? tour.summary : '', isBusy });
+}
+
+/** Names the rules that the button switches. A lesson's own text does that. @param {Card} card @param {Chapter} chapter */
+function ruleSentence({ tour, element: { lab } }, { tries }) {
+  if (tour.course !== '' || !lab) return '';
+  const switches = lab.setup.rules.flatMap(({ id, title }) =>
+    ['on', 'off'].filter((state) => tries.includes(`rule ${id} ${state}`)).map((state) => `${state} “${title}”`),
+  );
+  return switches.length === 0 ? '' : ` The replay turns ${switches.join(' and ')}.`;
 }
 
 /** The label of the button that leads to the next tour; '' if there is none. @param {Tour} tour @param {Tour[]} tours */
@@ -260,13 +295,14 @@ async function press(card) {
   const { tour, at, owner, isBusy } = card;
   const chapter = tour.chapters[at];
   if (isBusy || !chapter) return;
+  if (noticeChange(card)) return turnTo(card, at);
   if (isOver(card)) {
     owner.done?.(at);
     if (at === tour.chapters.length - 1) turnTo(card, 0, tour.next);
     else turnTo(card, at + 1);
     return;
   }
-  if (chapter.ask !== '' && card.answer?.at !== at) card.answer = { at, choice: null };
+  if (chapter.ask !== '' && card.answer?.at !== at) card.answer = { at };
   card.isBusy = true;
   draw(card);
   try {
@@ -280,7 +316,7 @@ async function press(card) {
     // A change has its described effect only at the chapter's own moment, which the reader may have left.
     if (!onlyPlays(chapter) && card.tried === 0) await goBack(card, lab, chapter);
     const { branch, frame } = lab.status();
-    if (!(await tryIt(card, chapter))) return;
+    if (!(await tryIt(card, chapter)) || noticeChange(card)) return;
     if (onlyPlays(chapter)) card.hasEnded ||= playsToEnd(chapter);
     else if (chapter.say !== '') card.outcome = { branch: lab.status().branch, frame: lab.status().frame };
     const fromMs = stopTimeMs(lab, chapter.tries.find((line) => line.startsWith('seek '))?.slice('seek '.length) ?? '');
@@ -316,7 +352,10 @@ async function tryIt(card, { tries, see }) {
   const lab = await element.ready;
   const standing = lab.frame({ frame: 0 }).rules;
   for (const line of tries.slice(card.tried)) {
+    if (noticeChange(card)) return false;
     const turn = turnOf(line, lab.setup, standing);
+    if (turn.do === 'act') card.changes += 1;
+    if (turn.do === 'replay') card.changes += turn.lines.length;
     if (turn.do === 'act') await element.act(turn.line);
     else if (turn.do === 'replay') await replay(card, turn);
     else if (turn.do === 'view') await sendCommand(element, { do: 'tab', tab: /** @type {Tab} */ (turn.view) });
@@ -324,6 +363,7 @@ async function tryIt(card, { tries, see }) {
     else if (!(await playUntil(element, lab, turn.until))) return false;
     card.tried += 1;
   }
+  if (noticeChange(card)) return false;
   const atEnd = see.startsWith('end ');
   if (atEnd) await jump(element, lab, () => runToCondition(lab, see, ALIVE));
   else if (!(await holdsNow(lab, see))) return playUntil(element, lab, see);

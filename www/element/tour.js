@@ -9,6 +9,7 @@ import { CATALOGUE_SEED, loadEngine, notFound, wantedScript } from '../run/open.
 import { chapterIndex, findTour, guideAddress, splitAddress } from '../run/address.js';
 import { scriptOf } from '../run/chapter.js';
 import { fetchCss, lazySheet } from '../view/css.js';
+import { setAttribute } from '../view/dom.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Tour} Tour */
@@ -70,8 +71,8 @@ export async function openChapter(host, options, signal) {
     showCard({ root, layout }) {
       root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
       // “Open in the lab” leads to this chapter.
-      const onProgress = (/** @type {{at: number}} */ { at }) =>
-        host.setAttribute('data-address', guideAddress(tour.id, at));
+      const onProgress = (/** @type {import('./tour-card.js').Progress} */ { at, isChanged }) =>
+        setAttribute(host, 'data-address', isChanged ? null : guideAddress(tour.id, at));
       signal.addEventListener('abort', () => {
         for (const name of ['data-address', ...STAGING]) host.removeAttribute(name);
       });

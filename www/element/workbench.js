@@ -5,6 +5,7 @@
 
 import { drawHistory } from './history.js';
 import { drawPanels } from './panels.js';
+import { linesOf, revealEffect } from './requests.js';
 import { hasTools } from './scene.js';
 import { suggest } from './suggest.js';
 import { isScriptsRun } from '../run/marks.js';
@@ -15,12 +16,11 @@ import { fetchCss, lazySheet } from '../view/css.js';
 import { h, icon, once, show } from '../view/dom.js';
 import { renderNodeMenu } from '../view/node-menu.js';
 
+export { toursByRule } from '../run/tours-by-rule.js';
+
 /** @typedef {import('./scene.js').Scene} Scene */
 
 export const loadWorkbenchStyle = lazySheet(() => fetchCss(import.meta.url, 'style/panels.css', 'style/history.css'));
-
-/** A suggested write avoids the values written in this many of the latest marks. */
-const RECENT_MARKS = 500;
 
 /** The rules seldom change, so their description is cached. @type {WeakMap<object, {of: string, words: string}>} */
 const ruleWords = new WeakMap();
@@ -32,12 +32,13 @@ export function drawWorkbench(scene) {
   drawHistory(scene);
   if (hasTools(scene.shown)) drawPanels(scene);
   drawNodeMenu(scene);
+  revealEffect(scene);
 }
 
 /** @param {Scene} scene */
-export function suggestActions({ lab, model }) {
-  const actions = model.marks.slice(-RECENT_MARKS).filter(({ kind }) => kind === 'action');
-  return suggest(model.frame, lab.setup.requests, [lab.setup.script, ...actions.map(({ words }) => words)]);
+export function suggestActions(scene) {
+  const { requests, roles } = scene.lab.setup;
+  return suggest(scene.model.frame, requests, linesOf(scene), { roles, isPlaying: scene.model.isPlaying });
 }
 
 /** @param {Scene} scene */

@@ -162,13 +162,13 @@
  * A chapter of a tour; xtask/build/tours.mjs describes the fields.
  * @typedef {{scenario: string, at: string, rules: string, part: string, title: string, text: string, button: string,
  *   columns: string, hide: string, ask: string, choices: TourChoice[], tries: string[], see: string, result: string,
- *   say: string}} Chapter
+ *   say: string, show: string, lost: string, fix?: string[]}} Chapter
  */
 /**
  * A tour with a `course` is a lesson of that course.
  * @typedef {{id: string, title: string, level: 'first' | 'regular' | 'deep', minutes: number, next: string,
  *   course: string, about: string, handbook: string, covers: string, formerly: string, edition: number,
- *   chapters: Chapter[]}} Tour
+ *   summary: string, chapters: Chapter[]}} Tour
  */
 
 /**

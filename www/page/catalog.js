@@ -27,6 +27,8 @@ export const AGAIN = 'again';
 export const FILE = 'file';
 /** The entry that opens the editor for a plug-in. */
 export const NEW_PROTOCOL = 'new protocol';
+/** The prefix of the entry for a protocol's live cluster. */
+export const PROTOCOL = 'protocol ';
 /** The prefix of a stored run's entry. */
 export const STORED = 'stored ';
 /** The tour that the page opens with, and its scenario. */
@@ -130,6 +132,7 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
           .map((tour) => tourEntry(tour, chaptersDone(tour).length)),
       })),
     ),
+    ...on('protocols', [{ title: 'Start a cluster', entries: (setup?.protocols ?? []).map(protocolEntry) }]),
     ...on('tours', [{ title: 'Missions', entries: missions.map((one) => missionEntry(one, starsWon(one.id))) }]),
     ...on(
       'scenarios',
@@ -141,6 +144,11 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
       })),
     ),
   ];
+}
+
+/** @param {import('../engine/messages.js').ProtocolCard} protocol */
+function protocolEntry({ key, title, summary }) {
+  return { id: PROTOCOL + key, words: title, search: key, about: summary };
 }
 
 /** @param {import('./stored-runs.js').StoredRun} run */

@@ -4,10 +4,12 @@
  */
 
 import { CONTENTS } from './catalog.js';
+import { createNotes } from '../element/card-notes.js';
 import { createQuestion } from '../element/question.js';
-import { unscripted } from '../run/marks.js';
 import { seekUntil, toMoment } from '../run/moment.js';
-import { lessonHead } from '../text/lessons.js';
+import { changesOf } from '../run/tour-progress.js';
+import { ORIGINAL } from '../text/about.js';
+import { changedCard, lessonHead } from '../text/lessons.js';
 import { h, setText, show } from '../view/dom.js';
 import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, showColumns } from '../view/guide.js';
 
@@ -18,26 +20,21 @@ import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, sho
 /** @typedef {import('../engine/messages.js').Tour} Tour */
 /**
  * Callbacks for the next tour, a completed step, and the step that is shown: `at` is null in a run of the user's own,
- * and `isStep` says that the card's button has led there.
- * @typedef {{onNext: () => void, onDone: (at: number) => void, onMove: (at: number | null, isStep: boolean) => void}} Page
+ * and `isStep` says that the card's button has led there. `onReturn` opens a step in an unchanged run.
+ * @typedef {{onNext: () => void, onDone: (at: number) => void, onMove: (at: number | null, isStep: boolean) => void,
+ *   onReturn: (at: number) => void}} Page
  */
-
-/** Shown once the user has changed the run, so that the chapters may no longer apply. */
-const OWN = {
-  title: 'This is your own run now',
-  text: 'The script still writes x=1 and crashes Michel. “Play with this cluster” continues without it.',
-};
 
 /** Playback speeds: slow enough to follow messages in flight, and faster when there are none. */
 const SPEED = { inFlight: 1, quiet: 4 };
 
 /**
- * `goal` is set while playing: a time, or the condition that ends the tour. `isStopping` means that it was reached and a
- * pause was requested. `columns` and `tab`: what the element was last asked to show. `playsFrom`: the step whose button
- * is playing.
- * @typedef {{element: ConsensusLab, goal: number | string | null, isStopping: boolean, tour: Tour, page: Page,
+ * `goal` is set while playing: a time, or the condition that ends the tour. `columns` and `tab`: what the element
+ * was last asked to show. `playsFrom`: the step whose button is playing.
+ * @typedef {{element: ConsensusLab, goal: number | string | null, tour: Tour, page: Page,
  *   columns: string, tab: string, playsFrom: number, answer: import('../element/question.js').Answer | null,
- *   drawQuestion: ReturnType<typeof createQuestion>} & ReturnType<typeof storyOf> & ReturnType<typeof partsOf>} Guide
+ *   drawQuestion: ReturnType<typeof createQuestion>, drawNotes: ReturnType<typeof createNotes>} &
+ *   ReturnType<typeof storyOf> & ReturnType<typeof partsOf>} Guide
  */
 
 /**
@@ -56,13 +53,13 @@ function storyOf(chapters) {
 }
 
 function partsOf() {
-  const { buttons, ...card } = guideCard('First steps');
+  const card = guideCard('First steps');
   const go = h('button', { type: 'button', class: 'guide-go' });
   const on = h('button', { type: 'button', class: 'guide-next', text: 'Next lesson' });
   const back = h('button', { type: 'button', class: 'guide-back', text: 'Back' });
   const own = h('button', { type: 'button', text: 'Play with this cluster' });
   const more = h('button', { type: 'button', text: 'Contents' });
-  buttons.append(back, own, more, on, go);
+  card.buttons.append(back, own, more, on, go);
   return { ...card, go, back, on, own, more };
 }
 
@@ -73,10 +70,11 @@ function partsOf() {
  */
 export function createFirstSteps(element, tour, page) {
   const parts = partsOf();
-  const drawQuestion = createQuestion(element, parts, (choice) => pick(guide, choice));
-  const state = { goal: null, isStopping: false, columns: '', tab: 'state', answer: null, playsFrom: 0 };
+  const drawQuestion = createQuestion(element, parts, (label) => pick(guide, label));
+  const drawNotes = createNotes(element, parts);
+  const state = { goal: null, columns: '', tab: 'state', answer: null, playsFrom: 0 };
   /** @type {Guide} */
-  const guide = { element, tour, page, drawQuestion, ...state, ...storyOf(tour.chapters), ...parts };
+  const guide = { element, tour, page, drawQuestion, drawNotes, ...state, ...storyOf(tour.chapters), ...parts };
   guide.go.addEventListener('click', () => void next(guide));
   guide.back.addEventListener('click', () => void goBack(guide));
   guide.on.addEventListener('click', page.onNext);
@@ -91,27 +89,33 @@ export function createFirstSteps(element, tour, page) {
   element.addEventListener('lab-branch', () => draw(guide));
   element.addEventListener('lab-ready', () => {
     draw(Object.assign(guide, { columns: '' }));
-    if (!placeOf(guide).isOver) compareWithStepBefore(guide);
+    if (placeOf(guide).step) compareWithStepBefore(guide);
   });
   element.append(guide.container);
   draw(guide);
   return { card: guide.container, next: () => next(guide) };
 }
 
-/** The step that the current time belongs to. @param {Guide} guide */
-function placeOf({ element, steps, change, ending }) {
-  const { branch, timeMs } = element.status ?? { branch: 0, timeMs: 0 };
-  const [first, ...later] = unscripted(element.lab?.marks(0) ?? []);
-  const isOver = branch !== 0 || first !== undefined;
-  const isAsTold = branch !== 0 && first?.words === change.line && later.length === 0;
-  const at = isOver ? steps.length : steps.findLastIndex(({ fromMs }) => fromMs <= timeMs);
-  return { isOver, at, step: steps[at], end: isAsTold ? ending : OWN };
+/** The step that the current time belongs to, or that in which the reader changed the run. @param {Guide} guide */
+function placeOf({ element: { lab, status }, steps, change }) {
+  const { branch, timeMs } = status ?? { branch: 0, timeMs: 0 };
+  const stepAt = (/** @type {number} */ ms) => steps.findLastIndex(({ fromMs }) => fromMs <= ms);
+  // The last button forks the original run at the last frame before its time. On that branch, its action follows.
+  const fork = (lab?.frameAt(change.atMs, 'all') ?? 0) - Math.min(branch, 1);
+  const own = changesOf(lab).findLast(
+    (one) => !(one.do === 'act' && one.line === change.line && one.frame === fork && one.frames > fork),
+  );
+  // A link has its sender's actions in its script.
+  const isChanged = own !== undefined || Boolean(lab?.setup.script.includes(ORIGINAL));
+  const isOver = branch !== 0 && !isChanged;
+  const at = isOver ? steps.length : stepAt(own?.do === 'act' ? (own.timeMs ?? timeMs) : timeMs);
+  return { isOver, isChanged, at, step: isChanged ? undefined : steps[at] };
 }
 
-/** On a slide an answer is only marked, and the run waits for the presenter. @param {Guide} guide @param {number} choice */
-function pick(guide, choice) {
+/** On a slide an answer is only marked, and the run waits for the presenter. @param {Guide} guide @param {string} label */
+function pick(guide, label) {
   if (guide.goal !== null) return;
-  guide.answer = { at: placeOf(guide).at, choice };
+  guide.answer = { at: placeOf(guide).at, label };
   if (guide.element.hasAttribute('data-present')) draw(guide);
   else void next(guide);
 }
@@ -120,19 +124,20 @@ function pick(guide, choice) {
 function draw(guide, isStep = false) {
   if (!guide.container.isConnected) return;
   const { element, tour, answer, steps, go, back, on, own, more } = guide;
-  const { isOver, at, step, end } = placeOf(guide);
+  const { isOver, isChanged, at, step } = placeOf(guide);
+  const changed = isChanged ? changedCard(tour) : null;
   const isPlaying = guide.goal !== null;
   // The text stays as it is until the run stops.
   if (!isPlaying) {
     const head = lessonHead(tour, isOver ? 'finished' : `${at + 1} of ${steps.length}`, CONTENTS);
-    if (element.lab) guide.page.onMove(isOver && end === OWN ? null : Math.min(at, steps.length - 1), isStep);
-    drawGuide(guide, { ...(step ?? end), ...head, at, parts: steps.map(() => '') });
-    show(back, at > 0);
-    setText(go, step?.ask ? 'Just show me' : (step?.button ?? ''));
+    if (element.lab) guide.page.onMove(isChanged ? null : Math.min(at, steps.length - 1), isStep);
+    drawGuide(guide, { ...(changed ?? step ?? guide.ending), ...head, at, parts: steps.map(() => '') });
+    show(back, at > 0 && !isChanged);
+    setText(go, step?.ask ? 'Just show me' : ((changed ?? step)?.button ?? ''));
     const { columns = '' } = step ?? steps.at(-1) ?? {};
     if (element.hasAttribute('ready') && columns !== guide.columns) void showColumns(element, columns);
     if (element.hasAttribute('ready')) guide.columns = columns;
-    showTab(guide, end === OWN ? 'state' : guide.endingTab);
+    showTab(guide, isOver ? guide.endingTab : 'state');
   }
   go.toggleAttribute('data-playing', isPlaying);
   go.setAttribute('aria-disabled', String(isPlaying));
@@ -140,8 +145,9 @@ function draw(guide, isStep = false) {
   for (const button of [on, own, more]) show(button, isOver && !isPlaying);
   const shown = isPlaying ? guide.playsFrom : at;
   // From its question on, the card needs more room.
-  element.dataset['lesson'] = steps.slice(0, shown + 1).some(({ ask }) => ask !== '') ? 'brief' : '';
-  guide.drawQuestion({ chapters: tour.chapters, at: shown, hasSeen: false, answer, isBusy: isPlaying });
+  element.dataset['lesson'] = !isChanged && steps.slice(0, shown + 1).some(({ ask }) => ask !== '') ? 'brief' : '';
+  guide.drawQuestion({ chapters: tour.chapters, at: shown, hasSeen: false, answer, isBusy: isPlaying, isChanged });
+  guide.drawNotes({ hasClients: false, summary: isOver && !isPlaying ? tour.summary : '', isBusy: isPlaying });
 }
 
 /** Asks only for a change, so that the user can choose another view. @param {Guide} guide @param {Guide['endingTab']} tab */
@@ -175,15 +181,17 @@ async function next(guide) {
   const { element } = guide;
   if (guide.goal !== null) return;
   await element.ready;
-  const { at, step } = placeOf(guide);
+  const { at, step, isChanged } = placeOf(guide);
+  if (isChanged) return guide.page.onReturn(at);
   if (!step) return;
   const goal = guide.steps[at + 1]?.fromMs ?? step.see;
   guide.goal = goal;
   guide.playsFrom = at;
-  if (step.ask !== '' && guide.answer?.at !== at) guide.answer = { at, choice: null };
+  if (step.ask !== '' && guide.answer?.at !== at) guide.answer = { at };
   guide.page.onDone(at);
-  // From here on, the timeline shows the rest of the story, and the slider reaches it.
-  if (at === 0) await sendCommand(element, { do: 'record' });
+  // The timeline shows the story up to the next question, whose answer its labels would give away.
+  const untilMs = guide.steps.slice(at + 1).find(({ ask }) => ask !== '')?.fromMs;
+  if (at === 0 || step.ask !== '') await sendCommand(element, { do: 'record', untilMs });
   if (typeof goal === 'string') {
     await element.seek(/** @type {Lab} */ (element.lab).frameAt(guide.change.atMs, 'all'));
     await element.act(guide.change.line);
@@ -194,7 +202,7 @@ async function next(guide) {
   }
   draw(guide);
   keepPace(guide);
-  await (typeof goal === 'string' ? sendCommand(element, { do: 'play-until', until: goal }) : element.play());
+  await sendCommand(element, { do: 'play-until', until: typeof goal === 'string' ? goal : `${goal}ms` });
 }
 
 /** Seeks without animation, for reduced motion. @param {Guide} guide @param {number | string} goal */
@@ -219,10 +227,8 @@ function onFrame(guide) {
   const { element, goal } = guide;
   if (goal === null) return draw(guide);
   if (element.paused) return;
-  if (typeof goal === 'string' || (element.status?.timeMs ?? 0) < goal) return keepPace(guide);
-  // Pause only once: a second pause would stop the next playback.
-  if (!guide.isStopping) void element.pause();
-  guide.isStopping = true;
+  if (placeOf(guide).isChanged) void element.pause();
+  else keepPace(guide);
 }
 
 /** @param {Guide} guide */
@@ -230,8 +236,8 @@ function stop(guide) {
   const hasPlayed = guide.goal !== null;
   if (hasPlayed) {
     guide.element.removeAttribute('speed');
-    compareWithStepBefore(guide);
+    if (!placeOf(guide).isChanged) compareWithStepBefore(guide);
   }
-  Object.assign(guide, { goal: null, isStopping: false });
+  guide.goal = null;
   draw(guide, hasPlayed);
 }

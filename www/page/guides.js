@@ -125,6 +125,7 @@ export async function guideFirstSteps(page) {
   run.guide = { tour: FIRST_STEPS, edition: tour.edition, lines: linesOf(tour), place: {} };
   const firstSteps = createFirstSteps(element, tour, {
     onNext: () => void takeTour(page, tour.next, { at: 0, focus: 'go' }),
+    onReturn: (at) => void takeTour(page, tour.id, { at, focus: 'go' }),
     onMove: (at, isStep) => setAddress(page, run, at === null ? '' : guideAddress(tour.id, at), isStep),
     onDone: (at) => {
       noteChapter(tour, at);
@@ -207,6 +208,7 @@ async function showCard(page, run, tour, place) {
     },
     onProgress: (progress, isStep) => {
       run.guide = { tour: tour.id, edition: tour.edition, lines: linesOf(tour), place: progress };
+      run.hasWork ||= progress.isChanged;
       setAddress(page, run, hasWork(run) ? '' : guideAddress(tour.id, progress.at), isStep);
       page.onMove();
     },

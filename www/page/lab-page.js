@@ -10,9 +10,10 @@ import { pagePlugin, readCoreQuery } from './core-query.js';
 import { loadDraft } from './draft.js';
 import { createEditor } from './editor.js';
 import { createAutosave } from './autosave.js';
-import { showsTrace } from '../element/scene.js';
+import { isStill, showsTrace } from '../element/scene.js';
 import { CATALOGUE_SEED, notFound } from '../run/open.js';
 import { freePlayFrom } from '../run/free-play.js';
+import { awaitedRole } from '../run/request-defaults.js';
 import { isGuideAddress } from '../run/address.js';
 import { isLink } from '../run/link.js';
 import { ownPlugin, restorePlugin } from '../run/plugin-code.js';
@@ -44,6 +45,7 @@ import {
   COURSES,
   FILE,
   NEW_PROTOCOL,
+  PROTOCOL,
   STORED,
   STORY,
   emptyCatalog,
@@ -375,11 +377,12 @@ function playFreely() {
   };
   run(record.script, { scenario: OWN, past: { record: Promise.resolve(record), refuse }, isNext: true });
   const element = shown();
-  element.addEventListener(
-    'lab-ready',
-    () => /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.play'))?.focus(),
-    { once: true },
-  );
+  const begin = () => {
+    /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.play'))?.focus();
+    // There is little to try until somebody leads.
+    if (element.lab && awaitedRole(element.lab.setup, element.lab.frame()) && !isStill()) void element.play();
+  };
+  element.addEventListener('lab-ready', begin, { once: true });
 }
 
 /** @param {string} text @param {{isEdited?: boolean, isUpToCaret?: boolean}} [options] */
@@ -599,6 +602,7 @@ async function choose(id) {
     await showRun();
     return scenarioMenu.open('scenarios');
   }
+  if (id.startsWith(PROTOCOL)) return runLive(id.slice(PROTOCOL.length), LIVE_NAMES);
   if (id === COURSES) return location.assign(CONTENTS);
   if (id === STORY) return startHere(guided);
   if (id.startsWith('tour ')) return takeTour(guided, id.slice('tour '.length));

@@ -20,7 +20,7 @@ import { h, setAttribute, setText, show } from '../view/dom.js';
 /** @typedef {keyof typeof TABS} PickerTab */
 
 /** The tabs, in their order. */
-const TABS = { tours: 'Tours', scenarios: 'Scenarios', runs: 'Open runs' };
+const TABS = { tours: 'Tours', scenarios: 'Scenarios', protocols: 'Protocols', runs: 'Open runs' };
 const TAB_IDS = /** @type {PickerTab[]} */ (Object.keys(TABS));
 
 /** How many options Page Up and Page Down move by. */
@@ -184,6 +184,7 @@ function countWords(groups, left, tab) {
   const words = {
     tours: `${some} tours and missions.`,
     scenarios: `${some} scenarios. ${signs}`,
+    protocols: 'Each opens a live cluster.',
     runs:
       some === 0
         ? 'No other run is open.'

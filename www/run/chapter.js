@@ -13,16 +13,17 @@ const CONDITION_TIMEOUT_MS = 60_000;
 
 /**
  * The script of a chapter. The scenario's expectations stay only if they show the failure that the chapter is about;
- * any others describe a run that the chapter's button is going to change.
+ * any others describe a run that the chapter's button is going to change. Where several rules prevent that failure, the
+ * verdict names the chapter's, so that the explanation does too.
  * @param {string} text - the scenario's script
- * @param {Pick<Chapter, 'rules'>} chapter
+ * @param {Pick<Chapter, 'rules' | 'fix'>} chapter
  * @param {string} [title] - replaces the scenario's title, which would give away how the run ends
  */
-export function scriptOf(text, { rules }, title) {
+export function scriptOf(text, { rules, fix }, title) {
   const titled = title ? text.replace(/^title\s.*/m, () => `title      ${title}`) : text;
   const showsFailure = rules === '' && /^\s*verdict\s+broken/m.test(text);
   const script = showsFailure ? titled : titled.replace(/^[ \t]*(expect|verdict)\s.*\n?/gm, '');
-  if (rules === '') return script;
+  if (rules === '') return fix ? script.replace(/^(verdict .*fixed by )\w+$/m, `$1${fix.join(', ')}`) : script;
   const line = `rules      ${rules}`;
   return /^\s*rules\s.*$/m.test(script) ? script.replace(/^\s*rules\s.*$/m, line) : `${script.trimEnd()}\n${line}\n`;
 }

@@ -7,6 +7,12 @@ import { stopTimeMs } from './moment.js';
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Chapter} Chapter */
 
+/** The actions that have changed a run, on any branch. @param {Lab | null} lab */
+export function changesOf(lab) {
+  const actions = /** @type {import('./journal.js').JournalledLab | null} */ (lab)?.actions() ?? [];
+  return actions.filter((action) => action.do !== 'rename');
+}
+
 /** Whether a chapter's button only plays the run on, and changes nothing. @param {Chapter} chapter */
 export function onlyPlays({ tries }) {
   return tries.length > 0 && tries.every((line) => line.startsWith('play '));

@@ -7,8 +7,6 @@ import { toMoment } from './moment.js';
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Setup} Setup */
 
-/** @typedef {import('../engine/messages.js').Tour} Tour */
-
 /**
  * One action of a chapter's button. `replay` reruns the whole run with rules switched at the start.
  * @typedef {{do: 'act', line: string} | {do: 'replay', lines: string[], name: string} | {do: 'play', until: string}
@@ -29,28 +27,6 @@ export function ladderLines({ rules, presets }, enabled, id) {
     const isOn = wanted.rules.includes(index);
     return isOn === enabled[index] ? [] : [`rule ${rule.id} ${isOn ? 'on' : 'off'}`];
   });
-}
-
-/**
- * The tours that switch each rule, directly or through a ladder step.
- * @param {Tour[]} tours
- * @param {Pick<Setup, 'protocol' | 'rules' | 'presets'>} setup
- * @returns {Record<string, Tour[]>} keyed by rule id
- */
-export function toursByRule(tours, setup) {
-  const { protocol, rules, presets } = setup;
-  const switched = (/** @type {string} */ line) => {
-    const card = presets.findIndex(({ id }) => line === `ladder ${id}`);
-    const enabled = rules.map((_, index) => presets[card - 1]?.rules.includes(index) ?? false);
-    const turn = turnOf(line, setup, enabled);
-    return turn.do === 'replay' ? turn.lines.map((one) => one.split(' ')[1]) : [];
-  };
-  const used = tours.map(({ chapters }) =>
-    chapters
-      .filter(({ scenario }) => scenario.startsWith(`${protocol.key}/`))
-      .flatMap(({ tries }) => tries.flatMap(switched)),
-  );
-  return Object.fromEntries(rules.map(({ id }) => [id, tours.filter((_, at) => used[at]?.includes(id))]));
 }
 
 /**

@@ -8,7 +8,8 @@ import { list } from './format.js';
 
 /** Beyond this many rules, the rest are counted instead of named. */
 const NAMED_MAX = 3;
-const ORIGINAL = 'In the original run:';
+/** Precedes the description of a run that has been changed. */
+export const ORIGINAL = 'In the original run:';
 
 /**
  * A script's description: its leading comment.

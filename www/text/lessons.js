@@ -19,3 +19,33 @@ export function lessonHead(tour, place, contents = '') {
   const course = { text: `${tour.course} course`, href: `${contents}#${tour.id.split('/')[0]}` };
   return { course, count: `Lesson ${lessonNumber(tour)} · ${place}` };
 }
+
+/** What a card says once the reader has changed its run. @param {Pick<Tour, 'course'>} tour */
+export function changedCard({ course }) {
+  const noun = course === '' ? 'tour' : 'lesson';
+  return {
+    title: 'You have changed the run',
+    text: `The ${noun} describes the original run, so it waits here. Press Play to see what your change does. The script’s later events still happen.`,
+    button: `Back to the ${noun}`,
+  };
+}
+
+/** A card has room for this many requests. */
+const ANSWERS_MAX = 2;
+
+/**
+ * The latest requests up to a frame, with what their clients know there.
+ * @param {import('../engine/messages.js').ClientCall[]} calls
+ * @param {number} frame
+ */
+export function answersAt(calls, frame) {
+  const asked = calls.filter(({ askedFrame }) => askedFrame <= frame).slice(-ANSWERS_MAX);
+  return asked.map(({ node, words, answer, answeredFrame, standing, fits }) => {
+    const isAnswered = answeredFrame !== null && answeredFrame <= frame;
+    return {
+      request: `${words} at ${node}`,
+      answer: isAnswered ? (standing === 'done' ? `“${answer}”` : standing) : 'nothing yet',
+      isWrong: isAnswered && !fits,
+    };
+  });
+}

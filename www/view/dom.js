@@ -37,7 +37,7 @@
  *   | {do: 'sheet', sheet: string}
  *   | {do: 'sheet-node', node: string}
  *   | {do: 'table', by: -1 | 1}
- *   | {do: 'record'}
+ *   | {do: 'record', untilMs?: number | undefined}
  *   | {do: 'log-from', from: number}
  *   | {do: 'log-node', node: string}
  *   | {do: 'column-menu'}

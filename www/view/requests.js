@@ -5,7 +5,9 @@
 
 import { button, h, keep, onPress, setText } from './dom.js';
 
-/** @typedef {{verb: string, line: string, title: string, help: string}} RequestForm */
+/** A fixed text, or a placeholder and its default. @typedef {{value: string, blank?: string, isNode?: boolean}} Piece */
+/** @typedef {{line: string, title: string, help: string, pieces: Piece[]}} RequestForm */
+/** @typedef {HTMLInputElement | HTMLSelectElement} Field */
 /** @typedef {import('./dom.js').Send} Send */
 /** @typedef {import('../engine/messages.js').StandingFault} StandingFault */
 /** @typedef {{names: string[], roles: string[]}} Targets */
@@ -17,11 +19,8 @@ import { button, h, keep, onPress, setText } from './dom.js';
  * @property {string[]} all - the names of all nodes that ever existed
  * @property {string[]} [roles] - the roles that a request can target instead of a node
  * @property {StandingFault[]} [standing] - includes the requests that are repeating
- * @property {boolean} isInteractive
+ * @property {string} latest - the latest request and its answer
  */
-
-/** The placeholders that take a node name. */
-const NODE_BLANKS = new Set(['node', 'at', 'to', 'from', 'peer']);
 
 /** The periods that a form offers. */
 const PERIODS = ['100ms', '500ms', '1s', '5s'];
@@ -34,22 +33,47 @@ const NAMES = ['Zoë', 'Ravi', 'Ines', 'Omar', 'Lena', 'Kofi', 'Yuki', 'Bruno', 
  * @param {RequestsData} data
  * @param {Send} send
  */
-export function renderRequests(host, { requests, names, all, roles = [], standing = [], isInteractive }, send) {
-  const signature = [requests.map(({ line }) => line), names, roles, all.length, isInteractive].join('#');
+export function renderRequests(host, { requests, names, all, roles = [], standing = [], latest }, send) {
+  const signature = [requests.map(({ line }) => line), names, roles, all.length].join('#');
   if (host.dataset['drawn'] !== signature) {
     host.dataset['drawn'] = signature;
     // A node that is named like a role hides that role.
     const targets = { names, roles: roles.filter((role) => !all.includes(role)) };
     const forms = requests.map((request) => requestForm(request, targets, send));
     const repeating = h('div', { class: 'repeating' });
-    replaceKeepingInput(host, isInteractive ? [...forms, repeating, spawnForm(names, all, send)] : []);
+    replaceKeepingInput(host, [h('p', { class: 'latest-answer' }), ...forms, repeating, spawnForm(names, all, send)]);
   }
+  setText(/** @type {Element} */ (host.firstElementChild), latest);
+  for (const [index, form] of host.querySelectorAll('form').entries()) fillIn(form, requests[index]?.pieces ?? []);
   const list = host.querySelector('.repeating');
   if (list instanceof HTMLElement) renderRepeating(list, standing, send);
 }
 
+/** Whether a field holds something other than its default. @param {Field} field */
+const isEdited = (field) => field.value !== field.dataset['usual'];
+
 /**
- * Replaces the forms, preserving field values that are still valid.
+ * Gives each field its default, unless the user has changed it. The defaults follow the run, such as to a new leader.
+ * @param {HTMLFormElement} form
+ * @param {Piece[]} pieces
+ */
+function fillIn(form, pieces) {
+  const blanks = pieces.filter(({ blank }) => blank);
+  const fields = /** @type {Field[]} */ ([...form.querySelectorAll('[data-usual]')]);
+  // The asked node is last, and the other defaults depend on it: no node is asked about itself.
+  for (const [index, { value, isNode, blank }] of [...blanks.entries()].reverse()) {
+    const field = fields[index];
+    if (!field || isEdited(field)) continue;
+    const isSelf = isNode && blank !== 'at' && value === fields.at(-1)?.value;
+    const usual = (isSelf && blanks.at(-1)?.value) || value;
+    if (field.value === usual) continue;
+    field.value = usual;
+    field.dataset['usual'] = field.value;
+  }
+}
+
+/**
+ * Replaces the forms, preserving the user's values that are still valid.
  * @param {HTMLElement} host
  * @param {HTMLElement[]} children
  */
@@ -58,7 +82,7 @@ function replaceKeepingInput(host, children) {
     /** @type {(HTMLInputElement | HTMLSelectElement)[]} */ ([
       ...host.querySelectorAll('input:not(.new-name), select'),
     ]);
-  const values = fields().map((field) => field.value);
+  const values = fields().map((field) => (isEdited(field) ? field.value : ''));
   host.replaceChildren(...children);
   fields().forEach((field, index) => {
     const value = values[index];
@@ -100,22 +124,20 @@ function targetSelect(label, { names, roles }) {
  * @param {Targets} targets
  * @param {Send} send
  */
-function requestForm({ line, title, help }, targets, send) {
+function requestForm({ pieces, title, help }, targets, send) {
   /** @type {(string | HTMLInputElement | HTMLSelectElement)[]} */
   const parts = [];
   const form = h('form', { class: 'request', title: help });
   form.append(h('span', { class: 'request-title', text: title }));
   let isAsked = false;
-  // Every request targets a node, so add that placeholder if the line lacks it.
-  for (const part of (/\{at\}$/.test(line) ? line : `${line} at {at}`).split(/(\{\w+\})/)) {
-    const blank = /^\{(\w+)\}$/.exec(part)?.[1];
+  for (const { value: part, blank, isNode } of pieces) {
     if (!blank) {
       parts.push(part);
       const words = isAsked ? part.trim() : part.trim().split(/\s+/).slice(1).join(' ');
       isAsked = true;
       if (words !== '') form.append(h('span', { class: 'between', text: words }));
     } else {
-      const field = NODE_BLANKS.has(blank)
+      const field = isNode
         ? targetSelect(`${title}: ${blank}`, targets)
         : h('input', {
             type: 'text',
@@ -125,6 +147,9 @@ function requestForm({ line, title, help }, targets, send) {
             placeholder: blank,
             autocomplete: 'off',
           });
+      field.value = part;
+      field.dataset['usual'] = field.value;
+      if (blank === 'at') field.addEventListener('change', () => send({ do: 'redraw' }));
       parts.push(field);
       form.append(field);
     }

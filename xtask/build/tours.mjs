@@ -4,6 +4,7 @@
 //   course    Raft                      # optional: makes it a lesson, with the number that its file's name begins with
 //   about     What a lesson teaches.    # for the contents page, as is the next line
 //   handbook  raft-elections.md         # one or more chapters in docs/handbook
+//   summary   A node votes once.        # the lesson's rules, for its last card
 //   covers    raft/fig-8                # optional: a scenario that tells the same story with other nodes
 //   formerly  raft/7-unfair-networks    # optional: an earlier id, which keeps opening
 //   edition   2                         # raise it when the chapters change so much that stored progress is wrong
@@ -14,6 +15,8 @@
 //   part      d                         # optional: a letter in place of the progress bar
 //   columns   role term voted_for       # optional: the columns that the text is about
 //   hide      terms                     # optional: for a run without terms or commits; `sides` hides “Majority”
+//   show      clients                   # optional: the card lists what clients have been told
+//   lost      Michel log                # optional: marks a log red for an overwritten entry that no invariant reports
 //   title     Two leaders in one term
 //   text      What the reader sees, and why it matters. **Bold** marks a new term.
 //   check     role a b is leader; earlier a crashes    # what that text claims, for the test
@@ -49,12 +52,12 @@ import { readText, writeList } from './files.mjs';
 
 const LIST = path.join(ROOT, 'pkg', 'tours.json');
 
-const OF_TOUR = ['tour', 'level', 'minutes', 'next', 'course', 'about', 'handbook', 'covers', 'formerly', 'edition'];
-const NO_LESSON = { course: '', about: '', handbook: '', covers: '', formerly: '' };
+const OF_TOUR = 'tour level minutes next course about summary handbook covers formerly edition'.split(' ');
+const NO_LESSON = { course: '', about: '', summary: '', handbook: '', covers: '', formerly: '' };
 const LEVELS = ['first', 'regular', 'deep'];
-const OF_CHAPTER = 'at rules part columns hide title text ask button see result say'.split(' ');
+const OF_CHAPTER = 'at rules part columns hide show lost title text ask button see result say'.split(' ');
 const REPEATABLE = ['try', 'wrong'];
-const EMPTY_CHAPTER = /** @type {Omit<Chapter, 'scenario' | 'tries' | 'choices'>} */ (
+const EMPTY_CHAPTER = /** @type {Omit<Chapter, 'scenario' | 'tries' | 'choices' | 'fix'>} */ (
   Object.fromEntries(OF_CHAPTER.map((word) => [word, '']))
 );
 
@@ -126,6 +129,8 @@ export function readTour(id, text) {
       addChoice(id, entry, chapter);
     } else if (word === 'hide' && !['terms', 'sides'].includes(value)) {
       throw invalid(id, entry, 'Expected “terms” or “sides”');
+    } else if (word === 'show' && value !== 'clients') {
+      throw invalid(id, entry, 'Expected “clients”');
     } else if (word === 'check') {
       CHECKS.set(chapter, { ...CHECKS.get(chapter), [checked]: value.split('; ') });
     } else {
@@ -137,7 +142,19 @@ export function readTour(id, text) {
     if ((ask !== '' || choices.length > 0) && !isWhole)
       throw new Stop(`The question of “${title}” in the tour ${id} needs these lines: ask, right, wrong and try.`);
   }
+  nameFixes(tour.chapters);
   return tour;
+}
+
+/** Gives the chapters that share a run the rules that their last button turns on. @param {Chapter[]} chapters */
+function nameFixes(chapters) {
+  /** @type {string[]} */
+  let rules = [];
+  for (const chapter of chapters.toReversed()) {
+    if (chapter.say !== '' || chapter.tries.length === 0)
+      rules = chapter.tries.flatMap((line) => /^rule (\S+) on$/.exec(line)?.[1] ?? []);
+    if (rules.length > 0) chapter.fix = rules;
+  }
 }
 
 /** @param {string} id @param {Entry} entry @param {Chapter} chapter */

@@ -40,6 +40,7 @@
  * @property {Map<number, boolean>} [choice] - the columns that the user turned on or off
  * @property {Map<number, number>} [ranks] - for a compact table: ranks that replace the protocol's
  * @property {string[]} [explained] - for a full table: the ids of the columns that an open explanation is about
+ * @property {string[]} [preferred] - for a full table: the ids of the columns that a link's sender saw, or that a request has changed
  * @property {boolean} [isCompact]
  * @property {boolean} [isNarrow]
  */
@@ -289,6 +290,8 @@ function rankColumns({ columns, appearance, endMs, core }, survey, wishes, rows)
       if (rows.some(({ cells }) => cells[index]?.isFailed)) own = Math.min(own, 0.2);
     } else {
       if (survey.failed.has(index) && !isNamed) own = Math.min(own, 1.5);
+      // These come before the other columns, and keep their order of importance.
+      if (!isNamed && wishes.preferred?.includes(id)) own = Math.min(own, 1.8 + Math.min(own, 10) / 100);
       const importance = isNamed || !survey.used.has(index) ? -1 : (wishes.explained?.indexOf(id) ?? -1);
       if (importance >= 0) own = Math.min(own, 1.6 + importance / 100);
       if (isListed && (!isDeclared || (isNamed && !isNarrow))) own = 0;

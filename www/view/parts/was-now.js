@@ -60,6 +60,8 @@ export function wasPart(text, isAbove = false) {
 function wordOf({ word: whole, kind }) {
   // A long item breaks at its own spaces rather than inside a word.
   const word = whole.length > ITEM_CHARS_MAX ? whole.replaceAll('\u00a0', ' ') : whole;
+  // In a table an arrow means a change, so one that is part of the value is spelled out.
+  if (word === '→' && kind !== 'gone') return h('i', { text: 'then' });
   // A separator is not an item, so it is never marked.
   if (!/[\p{L}\p{N}]/u.test(word)) return kind === 'gone' ? '' : h('span', { text: word });
   if (kind === 'gone') return h('del', { class: 'gone', text: word });

@@ -1,0 +1,93 @@
+/**
+ * Fills in a request so that it can be sent as it is: to a node that takes it, about another node that exists, and with
+ * a value that the run has not used. The forms and the suggested actions both start from these.
+ */
+
+/** @typedef {import('../engine/shapes.js').RequestForm} RequestForm */
+/** @typedef {import('../engine/messages.js').Row} Row */
+/** @typedef {import('../engine/messages.js').Setup} Setup */
+/** `lines` are the script and the actions so far. @typedef {{rows: Row[], lines: string[]}} Situation */
+
+/** The placeholders that take a node's name. */
+const NODE_BLANKS = ['node', 'at', 'to', 'from', 'peer'];
+/** The roles without which a cluster refuses requests. */
+const LEADING_ROLES = ['leader', 'host', 'primary'];
+
+/**
+ * Values for a request without an example, by placeholder or by verb and placeholder. Any other gets "1".
+ * @type {Map<string, string>}
+ */
+const SAMPLES = new Map([
+  ['text', 'hello'],
+  ['key', 'x'],
+  ['expected', 'nothing'],
+  ['bytes', '5000'],
+  ['count', '3'],
+  ['hex', '00ff'],
+  ['tamper part', 'seal'],
+  ['forge what', 'proposal'],
+  ['fail what', 'write'],
+]);
+
+/** @param {Row} row */
+export const leadingCell = ({ cells }) => cells.find(({ tone }) => tone === 'leader');
+
+/**
+ * The leading role of the protocol, if no running node has it.
+ * @param {Partial<Pick<Setup, 'roles'>>} setup
+ * @param {{rows: Row[]}} frame
+ */
+export function awaitedRole({ roles = [] }, { rows }) {
+  const role = roles.find((one) => LEADING_ROLES.includes(one));
+  const leads = (/** @type {Row} */ row) => leadingCell(row) || row.cells.some(({ values }) => values[0] === role);
+  return rows.some((row) => row.status === 'running' && leads(row)) ? undefined : role;
+}
+
+/** The nodes or roles to which lines send a request. @param {string} verb @param {string[]} lines */
+export function targetsOf(verb, lines) {
+  const sent = lines
+    .join('\n')
+    .matchAll(/^(?:at (?:frame )?\S+ +)?(?:every \S+ +)?(\S.*?) (?:at|to) (\S+)(?: +#.*)?$/gm);
+  return [...sent].filter(([, words]) => `${words} `.startsWith(`${verb} `)).map(([, , name = '']) => name);
+}
+
+/**
+ * The fixed texts and the placeholders of a request, in order. The last is the node that is asked.
+ * @param {RequestForm} request
+ * @param {Situation} situation
+ * @returns {{value: string, blank?: string, isNode?: boolean}[]}
+ */
+export function piecesOf({ verb, line, example }, { rows, lines }) {
+  const running = rows.filter(({ status }) => status === 'running');
+  const names = running.map(({ name }) => name);
+  // Where only some nodes take a request, the script shows which.
+  const usual = targetsOf(verb, lines).find((name) => names.includes(name));
+  const at = running.find(leadingCell)?.name ?? usual ?? names[0] ?? '';
+  const others = names.filter((name) => name !== at);
+  const parts = (line.endsWith('{at}') ? line : `${line} at {at}`).split(/\{(\w+)\}/).slice(0, -1);
+  const pattern = line
+    .replace(/ \S+ \{at\}$/, '')
+    .replace(/\{\w+\}|[^\w ]/g, (found) => (found[1] ? '(.+?)' : `\\${found}`));
+  const shown = new RegExp(`^${pattern}$`).exec(example);
+  return parts.map((blank, index) => {
+    if (index % 2 === 0) return { value: blank };
+    if (blank === 'at') return { blank, value: at, isNode: true };
+    if (NODE_BLANKS.includes(blank)) return { blank, value: others.at(-1) ?? at, isNode: true };
+    if (blank === 'members') return { blank, value: [at, ...others.slice(0, -1)].join(' ') };
+    if (blank === 'transaction') return { blank, value: `${at}#1` };
+    const value = shown?.[(index + 1) / 2] ?? SAMPLES.get(`${verb} ${blank}`) ?? SAMPLES.get(blank) ?? '1';
+    return { blank, value: unused(value, lines) };
+  });
+}
+
+/**
+ * Replaces the number in a value like `x=1` by one that no line has used, so that two writes can be told apart.
+ * @param {string} value
+ * @param {string[]} lines
+ */
+function unused(value, lines) {
+  const key = /(\w+)=\d+$/.exec(value)?.[1];
+  if (key === undefined) return value;
+  const used = [...lines.join('\n').matchAll(new RegExp(`\\b${key}=(\\d{1,9})\\b`, 'g'))];
+  return value.replace(/\d+$/, String(used.reduce((most, [, number]) => Math.max(most, Number(number)), 0) + 1));
+}
