@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from './harness.mjs';
-import { ask, choose, press, runOn, settle, textOf, textsOf, tool, until, untilHead } from './lab.mjs';
+import { ask, choose, press, runOn, settle, textOf, tool, until, untilHead } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -62,7 +62,7 @@ eachBrowser.short(
   },
 );
 
-eachBrowser('a form works as it is, and its answer and its column appear, also in a link', async ({ open }) => {
+eachBrowser('a form works as it is, and its answer and its column appear', async ({ open }) => {
   const page = await open(PAGE, { width: 1366, height: 768 });
   await choose(page, 'protocol watercraft');
   await until(page, ({ lab }) => lab?.setup.protocol.key === 'watercraft');
@@ -74,9 +74,4 @@ eachBrowser('a form works as it is, and its answer and its column appear, also i
   assert.match(await textOf(page, '.latest-answer'), /^send hello to Zoé at Aïcha: done/);
   await settle(page);
   assert.match(await textOf(page, '.state'), /hello/);
-  const { hash } = new URL(await ask(page, (element) => element.toURL()));
-  const heads = await textsOf(page, '.state thead th');
-  const again = await open(PAGE + hash, { width: 1366, height: 768 });
-  await settle(again);
-  assert.deepEqual(await textsOf(again, '.state thead th'), heads);
 });

@@ -9,7 +9,7 @@
 const WIDE_COLUMNS = 7;
 
 /**
- * The user's column choices, by module. They last while the page is open.
+ * The user's column choices, by module. They last while the page is open and are not stored in links.
  * @type {Map<string, Map<number, boolean>>}
  */
 const choices = new Map();
@@ -96,27 +96,6 @@ export function noteUsedColumns({ model, shown }) {
       if (cell.isFailed || cell.values.some((value) => value !== '0')) shown.nonzeroColumns.add(index);
     }
   }
-}
-
-/**
- * The table's columns, as a link carries them.
- * @param {Pick<Scene, 'lab' | 'shown'>} scene
- * @param {number[]} [drawn]
- */
-export function linkedColumns({ lab, shown }, drawn = []) {
-  return lab.setup.columns.flatMap(({ id }, index) => {
-    if (shown.computed.includes(id)) return `=${id}`;
-    if (shown.columnChoice.has(index)) return (shown.columnChoice.get(index) ? '+' : '-') + id;
-    return drawn.includes(index) ? id : [];
-  });
-}
-
-/** The reverse of `linkedColumns`. Unknown columns are ignored. @param {Pick<Scene, 'lab' | 'shown'>} scene */
-export function adoptColumns({ lab, shown }, /** @type {string[]} */ table = []) {
-  shown.preferred = table;
-  for (const [index, { id }] of lab.setup.columns.entries())
-    for (const sign of '+-') if (table.includes(sign + id)) shown.columnChoice.set(index, sign === '+');
-  for (const id of table) if (id[0] === '=') addColumn({ lab, shown }, id.slice(1));
 }
 
 /** The initial column state. */

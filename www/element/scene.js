@@ -30,7 +30,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {string} logNode - the node whose steps the event log shows; '' for all
  * @property {Map<number, boolean>} columnChoice - the columns that the user has turned on or off
  * @property {number[]} named - the columns of the `columns` attribute; empty for the default
- * @property {string[]} [preferred] - the ids of the columns that a link's sender saw, or that a request has changed
+ * @property {string[]} [preferred] - the ids of the columns that a request has changed
  * @property {boolean} isNamedByGuide - `named` comes from the guide, and ends with it
  * @property {{branches: number[], frames: number[][], labels: string[]} | null} steps - the steps of the compared
  *   counterexample, each with its frame in both branches and its label in the first

@@ -4,7 +4,7 @@
  */
 
 import { createCommands } from './commands.js';
-import { adoptColumns, linkedColumns, namedColumns } from './columns.js';
+import { namedColumns } from './columns.js';
 import { createActions } from './actions.js';
 import { createDrawing } from './redraw.js';
 import { followMoment, pointAtLab } from './lab-link.js';
@@ -27,7 +27,6 @@ import { ownPlugin } from '../run/plugin-code.js';
 import { createQueue } from '../run/queue.js';
 import { createNavigation } from '../run/navigation.js';
 import { h, setText } from '../view/dom.js';
-import { drawnColumns } from '../view/state.js';
 
 export { loadStyle } from './style.js';
 
@@ -87,7 +86,6 @@ export function createStage(host, root, given, opened, signal) {
   );
   const apply = (/** @type {Partial<Look>} */ look) => configure({ host, lab, shown, layout, playback }, look);
   shown.stops = opened.stops;
-  adoptColumns({ lab, shown }, opened.table);
   apply({ speed: options.speed, label: options.label, labPage: options.labPage, columns: options.columns });
   const adoptWorkbench = () => {
     const sheet = loadedWorkbench()?.sheet;
@@ -160,8 +158,7 @@ function assemble(host, root, options, opened, signal) {
   const shown = createShown(opened, options);
   const exclusive = createQueue();
   const forks = opened.traces?.forks ?? new Map();
-  const table = () => linkedColumns({ lab, shown }, drawnColumns(layout.panes.state));
-  const link = () => exclusive(() => captureLink(lab, { ...shown, table: table() }, comparison()));
+  const link = () => exclusive(() => captureLink(lab, shown, comparison()));
   const comparison = () => (layout.compare.hidden && !shown.isComparing ? null : shown.comparison);
   const unit = () => shown.unit;
   const emit = (/** @type {string} */ name, detail = {}) =>

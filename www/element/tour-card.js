@@ -10,6 +10,7 @@ import { changedCard, lessonHead } from '../text/lessons.js';
 import { runToCondition } from '../run/chapter.js';
 import { FOLLOW } from '../run/playback.js';
 import { holdsNow, stopTimeMs, toMoment } from '../run/moment.js';
+import { labelledAnswer } from '../run/stored-answer.js';
 import { turnOf } from '../run/tour.js';
 import { changesOf, onlyPlays, placeInTour, playsToEnd } from '../run/tour-progress.js';
 import { h, setText, show } from '../view/dom.js';
@@ -109,6 +110,7 @@ export function createTourCard(element, tour, { at, focus, progress }, owner) {
   card.own.addEventListener('click', () => handOver(element, card.container));
   show(card.end, owner.library !== undefined);
   Object.assign(card, progress);
+  card.answer &&= labelledAnswer(tour, card.answer);
   draw(card);
   const begin = (/** @type {Lab} */ lab) => {
     const [before, chapter] = [tour.chapters[at - 1], tour.chapters[at]];

@@ -14,12 +14,11 @@ import { isDecided } from './verdict.js';
 /**
  * The URL fragment that leads to the shown frame. It carries the shown branch only, unless two are being compared.
  * @param {JournalledLab} lab
- * @param {{unit: 'key' | 'all', isFree: boolean, tab: string, hasActions: boolean, removed?: Set<number>,
- *   table?: string[]}} view
+ * @param {{unit: 'key' | 'all', isFree: boolean, tab: string, hasActions: boolean, removed?: Set<number>}} view
  * @param {import('./link.js').Comparison | null} [comparison]
  * @throws {Error} if the run is too long for a link
  */
-export async function captureLink(lab, { unit, isFree, tab, hasActions, removed, table }, comparison = null) {
+export async function captureLink(lab, { unit, isFree, tab, hasActions, removed }, comparison = null) {
   const status = lab.status();
   const { branch, frame, frames } = status;
   const [marks, own] = [lab.marks(0), lab.setup.script];
@@ -37,13 +36,7 @@ export async function captureLink(lab, { unit, isFree, tab, hasActions, removed,
     trail: trail(branch, frames),
     unit,
     isFree,
-    seen: {
-      frames,
-      isEnded: isDecided(status.outcome),
-      branch: status.branches[branch]?.name ?? '',
-      tab,
-      ...(table?.length && { table }),
-    },
+    seen: { frames, isEnded: isDecided(status.outcome), branch: status.branches[branch]?.name ?? '', tab },
     ...storedPlugin(lab.setup),
   };
   if (!comparison) return writeLink(kept);

@@ -29,9 +29,8 @@ import { isTrail } from './fingerprints.js';
  */
 /**
  * `frames` is the recorded length of the branch, `isEnded` whether all expectations were decided, `branch` the branch
- * name, `tab` the view, and `table` the ids of the table's columns. An id starts with `+` if the user has added
- * that column, and with `-` if they have hidden it. A computed column has `=` and its condition.
- * @typedef {{frames: number, isEnded: boolean, branch: string, tab: string, table?: string[]}} Seen
+ * name and `tab` the view.
+ * @typedef {{frames: number, isEnded: boolean, branch: string, tab: string}} Seen
  */
 /** @typedef {{kept: Kept} | {error: string}} Reading */
 
@@ -45,8 +44,6 @@ const PREFIX = /^v(\d*)(?:\.|$)/;
 /** Limits on the length of a fragment and on its decompressed size. */
 const CHARS_MAX = 200_000;
 const BYTES_MAX = 2_000_000;
-/** Further columns of a link are ignored. */
-const COLUMNS_MAX = 64;
 
 const TOO_LONG = 'This run is too long for a link. Download it and share the file.';
 const INCOMPLETE = 'This link is incomplete. Copy all of it.';
@@ -175,13 +172,12 @@ export function hasValidPlugin(plugin, format) {
  * @returns {Seen}
  */
 function seenOf(seen, frame) {
-  const { frames, isEnded, branch, tab, table } = seen ?? {};
+  const { frames, isEnded, branch, tab } = seen ?? {};
   return {
     frames: Number.isSafeInteger(frames) ? Math.max(frame, /** @type {number} */ (frames)) : frame,
     isEnded: isEnded === true,
     branch: typeof branch === 'string' ? branch : '',
     tab: typeof tab === 'string' ? tab : '',
-    ...(Array.isArray(table) && { table: table.filter((id) => typeof id === 'string').slice(0, COLUMNS_MAX) }),
   };
 }
 

@@ -65,7 +65,6 @@ import { FRAMES_MAX, reopenLink, reopenRecord } from './reopen.js';
  * @property {string[]} notices
  * @property {'key' | 'all' | null} unit
  * @property {string} tab
- * @property {string[] | undefined} [table] - the columns that a link's sender saw
  * @property {boolean} isPlaced - a specific moment was requested
  * @property {boolean} isLinked - it came from a link or saved run, so it may contain user actions
  * @property {boolean} isFree - the cluster runs without a scenario

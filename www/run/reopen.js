@@ -43,17 +43,7 @@ export async function reopenLink(lab, link, signal, watcher) {
     notices.push(`The link leads to step ${frame}, but this run ${ends} at step ${status.frame}.`);
   }
   const combined = joined(notices, link.version, isStopped || columns === null ? link.version : lab.setup.version);
-  return {
-    lab,
-    notices: combined,
-    unit,
-    tab: seen.tab,
-    table: seen.table,
-    isPlaced: true,
-    isLinked: true,
-    isFree,
-    traces: null,
-  };
+  return { lab, notices: combined, unit, tab: seen.tab, isPlaced: true, isLinked: true, isFree, traces: null };
 }
 
 /**

@@ -40,7 +40,7 @@
  * @property {Map<number, boolean>} [choice] - the columns that the user turned on or off
  * @property {Map<number, number>} [ranks] - for a compact table: ranks that replace the protocol's
  * @property {string[]} [explained] - for a full table: the ids of the columns that an open explanation is about
- * @property {string[]} [preferred] - for a full table: the ids of the columns that a link's sender saw, or that a request has changed
+ * @property {string[]} [preferred] - for a full table: the ids of the columns that a request has changed
  * @property {boolean} [isCompact]
  * @property {boolean} [isNarrow]
  */
