@@ -375,6 +375,14 @@ impl Exhibit for NullSink {
                 steps: &[],
                 window_ms: 2_000,
             },
+            SearchStart {
+                id: "no-clean-up",
+                title: "two nodes without the clean-up",
+                script: "nodes b a\nspacing 0ms\nrules +redundancy -clean_up\nrun 0s",
+                asks: &["broadcast more", "fail decode with b"],
+                steps: &[],
+                window_ms: 2_000,
+            },
         ]
     }
 
