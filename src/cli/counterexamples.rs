@@ -10,6 +10,7 @@ use std::path::{self, Component, Path, PathBuf};
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_api::view::Rule;
+use consensus_lab_api::view::count_of;
 use consensus_lab_engine::lab::checker::{Ending, Query, Report, RuleEffect, Search, SearchStatus, rule_effect};
 use consensus_lab_engine::scenario::{Scenario, measure};
 
@@ -260,9 +261,9 @@ fn found_row(rule: &Rule, file: &str, Searched { known, report, seed }: &Searche
     let found = known.found.as_ref();
     let (property, steps) = found.map_or(("", 0), |found| (found.property.unwrap_or_default(), found.lines.len()));
     let effort = match (&report.bounds, &report.sampling) {
-        (Some(_), _) => format!("{} states", known.states),
+        (Some(_), _) => count_of(known.states, "state"),
         (None, Some(sampling)) => format!("{} random runs", sampling.runs),
-        (None, None) => format!("{} runs", known.runs),
+        (None, None) => count_of(known.runs, "run"),
     };
     let effort = if *seed == SEED { effort } else { format!("{effort} with seed {seed}") };
     let result = match known.ending {

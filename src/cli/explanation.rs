@@ -1,6 +1,8 @@
 //! Writes the explanation of a failure as lines of text.
 
+use consensus_lab_api::erased::Erased;
 use consensus_lab_engine::lab::Explanation;
+use consensus_lab_engine::scenario::{Scenario, play_up_to};
 
 use super::output::{one_line, wrapped};
 use super::system::terminal_width;
@@ -9,7 +11,51 @@ use super::{Context, SEED};
 /// The explanation of a script's failure, if it has one.
 pub fn of_script(cx: &Context, script: &str) -> Option<Explanation> {
     let scenario = cx.read(script, None).ok()?;
-    Explanation::of(&scenario, scenario.seed.unwrap_or(SEED))
+    of_scenario(script, &scenario, scenario.seed.unwrap_or(SEED))
+}
+
+/// The same for a script that has been read.
+pub fn of_scenario(script: &str, scenario: &Scenario, seed: u64) -> Option<Explanation> {
+    Some(numbered(Explanation::of(scenario, seed)?, script, scenario, seed))
+}
+
+/// Numbers the steps as the page does (www/run/steps.js): those of a counterexample begin after its start state.
+pub fn numbered(mut explanation: Explanation, script: &str, scenario: &Scenario, seed: u64) -> Explanation {
+    if let Some(first) = line_of_first_step(script)
+        && let Ok((timeline, _)) = play_up_to::<Erased>(scenario, seed, explanation.frame)
+    {
+        let line_of = |frame| scenario.line_of(timeline.entry(frame)?.line.as_ref()?, frame);
+        explanation.start_frame = (1..=explanation.frame).take_while(|frame| line_of(*frame) < Some(first)).count();
+    }
+    explanation
+}
+
+/// The line of the first step that the checker counted; `None` unless the script is its own, and time stands still.
+fn line_of_first_step(script: &str) -> Option<u32> {
+    let number_after =
+        |text: &str, words: &str, unit: &str| text.split_once(words)?.1.split_once(unit)?.0.parse::<usize>().ok();
+    let changed = script.strip_prefix("# In the original run:\n");
+    let head = changed.unwrap_or(script).lines().next()?;
+    let steps = number_after(head, " is violated after ", " step").filter(|_| head.starts_with('#'));
+    let is_exact = steps.is_some() && changed.is_none();
+    let mut end = "";
+    let mut actions = Vec::new();
+    for (number, line) in (1..).zip(script.lines()) {
+        match line.split_whitespace().collect::<Vec<_>>()[..] {
+            ["run", time, ..] => end = time,
+            ["at", "frame", _, "rule" | "spawn", ..] | ["at", _, "rule" | "spawn", ..] if !is_exact => {}
+            ["at", time, ..] => actions.push((number, time)),
+            _ => {}
+        }
+    }
+    let index = match (steps, &head.split_whitespace().collect::<Vec<_>>()[..]) {
+        (Some(steps), _) if is_exact => actions.len().checked_sub(steps)?,
+        // A changed branch may have lost or gained steps, so there the start state's actions are counted.
+        (Some(_), _) => number_after(script, "reaches it with ", " action").unwrap_or(0),
+        (None, ["title", "Without", .., "breaks"]) => actions.iter().position(|(_, time)| *time == end)?,
+        (None, _) => return None,
+    };
+    actions.get(index).filter(|(_, time)| *time == end).map(|(number, _)| *number)
 }
 
 /// What prevents the failure, as sentences.

@@ -3,6 +3,8 @@
 use std::io::Write;
 use std::path::PathBuf;
 
+use consensus_lab_api::view::count_of;
+
 use super::files::{find_files, read_script};
 use super::output::fitted;
 use super::system::shown;
@@ -39,7 +41,7 @@ impl Lint {
             }
             out.flush()?;
         }
-        writeln!(out, "{lines} lines in {} files", files.len())?;
+        writeln!(out, "{} in {}", count_of(lines as u64, "line"), count_of(files.len() as u64, "file"))?;
         Ok(done)
     }
 }

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use consensus_lab_api::view::count_of;
 pub use consensus_lab_host::to_json;
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 use serde::Serialize;
@@ -103,8 +104,9 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         let (measured, remarks) = measured?;
         let ids: Vec<&str> = scenario.info()?.columns.iter().map(|column| column.id).collect();
         run.layout.named(&ids)?;
-        let explanation =
-            needs_explanation(run, &measured, &remarks).then(|| Explanation::of(&scenario, seed)).flatten();
+        let explanation = needs_explanation(run, &measured, &remarks)
+            .then(|| explanation::of_scenario(text, &scenario, seed))
+            .flatten();
         Ok(Played { scenario, seed, seed_label, measured, remarks, explanation })
     });
     let done = match &outcome {
@@ -244,7 +246,9 @@ impl Report {
     pub fn line(&self) -> String {
         let standing = label(&self.result());
         let details = match &self.outcome {
-            Ok(Played { measured, seed_label, .. }) => format!(" ({} frames{seed_label})", measured.frames),
+            Ok(Played { measured, seed_label, .. }) => {
+                format!(" ({}{seed_label})", count_of(measured.frames as u64, "frame"))
+            }
             Err(_) => String::new(),
         };
         let warnings = self.outcome.as_ref().map(|played| played.scenario.config_warnings()).unwrap_or_default();

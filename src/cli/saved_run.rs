@@ -1,6 +1,7 @@
 //! Reads a run that the page has saved or downloaded (`docs/links.md`), replays all its branches, and turns the one
 //! that was shown into a script.
 
+use consensus_lab_api::view::count_of;
 use serde::{Deserialize, Serialize};
 
 use consensus_lab_api::node::write_duration_ms;
@@ -97,7 +98,11 @@ impl Summary {
     pub fn line(&self) -> String {
         let describe = |branch: &BranchSummary| {
             let shown = if branch.id == self.branch { ", played here" } else { "" };
-            format!("“{}” ({} frames{shown})", branch.name.replace(char::is_control, " "), branch.frames)
+            format!(
+                "“{}” ({}{shown})",
+                branch.name.replace(char::is_control, " "),
+                count_of(branch.frames as u64, "frame")
+            )
         };
         let branches: Vec<String> = self.branches.iter().map(describe).collect();
         format!(

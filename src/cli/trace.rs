@@ -5,7 +5,7 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use consensus_lab_api::view::{Cell, Row};
+use consensus_lab_api::view::{Cell, Row, count_of};
 use consensus_lab_engine::lab::Lab;
 use consensus_lab_trace::{BYTES_MAX, STATES_MAX, UNTITLED, first_state_number, is_trace};
 
@@ -62,7 +62,7 @@ pub fn write_itf(
         let megabytes = BYTES_MAX >> 20;
         writeln!(out, "warning: the lab itself opens only traces of up to {megabytes} MB and {STATES_MAX} states")?;
     }
-    writeln!(out, "{}: {states} states", shown(itf))?;
+    writeln!(out, "{}: {}", shown(itf), count_of(states as u64, "state"))?;
     Ok(Status::Passed)
 }
 

@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use consensus_lab_api::registry::Registry;
+use consensus_lab_api::view::count_of;
 use consensus_lab_host::lanes;
 use consensus_lab_host::output::print_error;
 use consensus_lab_host::system::shown;
@@ -118,7 +119,8 @@ impl<'a> Lab<'a> {
             report.real_ms.search += ms_since(began);
         }
         if groups.unlisted_runs > 0 {
-            let why = format!("{} runs fail in other ways than the first {GROUPS_MAX}", groups.unlisted_runs);
+            let why =
+                format!("{} failed in other ways than the first {GROUPS_MAX}", count_of(groups.unlisted_runs, "run"));
             report.skipped.push(Skipped { what: "further failures", why });
         }
         let has_failures = !groups.all.is_empty();

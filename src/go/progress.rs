@@ -3,6 +3,7 @@
 use std::io::{self, IsTerminal, Write};
 use std::time::Instant;
 
+use consensus_lab_api::view::count_of;
 use consensus_lab_host::output::print_error;
 
 use crate::totals::Totals;
@@ -29,9 +30,9 @@ impl Progress {
         }
         let (start, end, period_ms) = if self.is_terminal { ("\r", "", 200) } else { ("", "\n", 10_000) };
         let seconds = now_ms / 1_000;
-        let runs = totals.runs;
+        let runs = count_of(totals.runs, "run");
         let simulated = totals.simulated_ms / 1_000;
-        _ = write!(io::stderr(), "{start}Searching for {seconds} s: {runs} runs, {simulated} s of simulated time{end}");
+        _ = write!(io::stderr(), "{start}Searching for {seconds} s: {runs}, {simulated} s of simulated time{end}");
         self.next_ms = now_ms + period_ms;
     }
 

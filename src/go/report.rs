@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
+use consensus_lab_api::view::count_of;
 use serde::{Serialize, Serializer};
 
 use crate::finding::Finding;
@@ -114,8 +115,8 @@ impl Report {
         self.passed = self.verdict() == Verdict::Passed;
         if self.totals.uncertain_runs > 0 && self.failures.is_empty() {
             let why = format!(
-                "in {} runs, the lab could not tell where the service was after one",
-                self.totals.uncertain_runs
+                "in {}, the lab could not tell where the service was after one",
+                count_of(self.totals.uncertain_runs, "run")
             );
             self.skipped.push(Skipped { what: "some of Raft's snapshots", why });
         }
@@ -166,7 +167,9 @@ impl Report {
         let shares = if shares.len() > 1 { format!(" ({})", shares.join(", ")) } else { String::new() };
         writeln!(
             out,
-            "{start} {runs} runs{shares}, with {elections} elections in {} s of simulated time.",
+            "{start} {}{shares}, with {} in {} s of simulated time.",
+            count_of(*runs, "run"),
+            count_of(*elections as u64, "election"),
             simulated_ms / 1_000
         )?;
         if !hints.is_empty() {
@@ -190,8 +193,8 @@ impl Report {
         if !self.failures.is_empty() {
             writeln!(
                 out,
-                "\nThe failures in {} runs, by check and line. Several may have one cause:",
-                self.totals.runs
+                "\nThe failures in {}, by check and line. Several may have one cause:",
+                count_of(self.totals.runs, "run")
             )?;
         }
         for finding in &self.failures {

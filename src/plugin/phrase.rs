@@ -1,7 +1,7 @@
-//! Turns a note into a [`Phrase`], so that captions can merge notes and change their tense.
+//! Turns a note into a [`Phrase`], so that captions can merge notes.
 //!
-//! An author writes `rejects ballot 1: it has promised 2`. The verb at the start, and one after `: it`, are inflected;
-//! all other words stay as they are.
+//! An author writes `rejects ballot 1: it has promised 2`. The verb at the start, and one after `: it`, can be put
+//! into the plural; all other words stay as they are. A note that seems to have a further verb is only quoted.
 
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
@@ -57,6 +57,11 @@ pub fn phrase(text: &str) -> Option<Phrase> {
     let text = text.trim_end_matches('.');
     let (event, cause) = text.split_once(": ").unwrap_or((text, ""));
     let (event, object) = clause(event, 0)?;
+    let is_joint = |word: &str| word.ends_with([',', ';']) || matches!(word, "and" | "but" | "or" | "then" | "so");
+    let mut pairs = text.split(' ').zip(text.split(' ').skip(1));
+    if pairs.any(|(word, next)| is_joint(word) && (next == "it" || base_form(next).is_some())) {
+        return Some(say("@$0", &[&format!(" {text}")]));
+    }
     let (cause, reason) = match cause.strip_prefix("it ").and_then(|rest| clause(rest, 1)) {
         Some((template, reason)) => (format!(": ~it {template}"), reason),
         None if cause.is_empty() => (String::new(), ""),
@@ -74,18 +79,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_note_is_put_into_the_plural_and_the_past() {
+    fn a_note_is_put_into_the_plural() {
         let roster = Roster::of_names(["a", "b"]).expect("the names are valid");
-        let voice = Voice { subjects: &[NodeId(0), NodeId(1)], tense: Tense::Past, roster: &roster };
-        for (note, past) in [
-            ("rejects ballot 1: it has promised 2", "a and b rejected ballot 1: they had promised 2"),
-            ("replies", "a and b replied"),
-            ("flushes its log: ~x @ is full", "a and b flushed their log: ~x @ is full"),
-            ("chooses $1", "a and b chose $1"),
-            ("is ready.", "a and b were ready"),
+        let voice = Voice { subjects: &[NodeId(0), NodeId(1)], tense: Tense::Present, roster: &roster };
+        for (note, plural) in [
+            ("rejects ballot 1: it has promised 2", "a and b reject ballot 1: they have promised 2"),
+            ("replies", "a and b reply"),
+            ("flushes its log: ~x @ is full", "a and b flush their log: ~x @ is full"),
+            ("chooses $1", "a and b choose $1"),
+            ("is ready.", "a and b are ready"),
         ] {
             let phrase = phrase(note).expect("it starts with a verb");
-            assert_eq!(phrase.fill(phrase.template, voice), past);
+            assert_eq!(phrase.fill(phrase.template, voice), plural);
             assert_eq!(phrase.sentence(NodeId(0), &roster), format!("a {}.", note.trim_end_matches('.')));
         }
         assert_eq!(["cannot vote", "was here", ""].map(phrase), [None, None, None]);

@@ -13,6 +13,7 @@ use crate::history::History;
 pub const SEED: u64 = 1;
 
 pub struct Run {
+    pub script: String,
     pub scenario: Scenario,
     pub history: History,
     /// The action that led to each frame from 1 on. A random fault is not yet drawn in it.
@@ -24,7 +25,7 @@ pub struct Run {
 
 impl Run {
     /// Plays as many frames as the lab has, and skips the lines that are impossible.
-    pub fn play(scenario: Scenario, lab: &mut dyn Lab) -> Self {
+    pub fn play(text: &str, scenario: Scenario, lab: &mut dyn Lab) -> Self {
         let last_frame = lab.status().frames;
         let config = scenario.beginning(scenario.seed.unwrap_or(SEED)).expect("the script is valid");
         let mut timeline = Timeline::<Erased>::new(config);
@@ -48,7 +49,14 @@ impl Run {
             entries.push(entry);
         }
         judge.close(timeline.here());
-        Self { scenario, history, entries, requirements: lab.requirements(), outcome: judge.outcome() }
+        Self {
+            script: text.to_owned(),
+            scenario,
+            history,
+            entries,
+            requirements: lab.requirements(),
+            outcome: judge.outcome(),
+        }
     }
 
     pub fn info(&self) -> &ProtocolInfo {

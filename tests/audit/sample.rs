@@ -64,13 +64,14 @@ impl Sample {
         let scenario = read_with(registry, script, None).unwrap_or_else(|error| panic!("{error}\n{script}"));
         let mut lab = open(registry, script);
         run_until(&mut *lab, scenario.end_ms());
-        Self { run: Run::play(scenario, &mut *lab), lab }
+        Self { run: Run::play(script, scenario, &mut *lab), lab }
     }
 
     /// The lab's current branch, which the audit replays from its exported script.
     pub fn of_branch(registry: &Registry, mut lab: Box<dyn Lab>) -> Self {
-        let scenario = read_with(registry, &lab.script(), None).expect("an exported script is valid");
-        Self { run: Run::play(scenario, &mut *lab), lab }
+        let script = lab.script();
+        let scenario = read_with(registry, &script, None).expect("an exported script is valid");
+        Self { run: Run::play(&script, scenario, &mut *lab), lab }
     }
 
     /// The explanation of the latest failure at or before a frame.

@@ -16,6 +16,7 @@ use crate::report::{Check, Report};
 use crate::run::Run;
 use crate::sample::Sample;
 use crate::shipped::registry;
+use crate::text::clock;
 use crate::variation::{Failure, replay};
 use crate::{caption, chain};
 
@@ -31,6 +32,9 @@ const WRITTEN_TWICE: &str = include_str!("cases/same-value-written-twice.txt");
 const VIEW_CHANGE: &str = include_str!("cases/commits-around-a-view-change.txt");
 const TWO_DIALS: &str = include_str!("cases/dial-in-both-runs.txt");
 const RECURRING: &str = include_str!("cases/failure-that-comes-and-goes.txt");
+const ANY_TWO: &str = include_str!("cases/any-two-crashes.txt");
+const BLOCKED: &str = include_str!("cases/loss-that-a-later-line-depends-on.txt");
+const EARLY_COMMIT: &str = include_str!("../scenarios/raft/fig-8.txt");
 const PLANTED_RAFT: &str = include_str!("../planted/raft.js");
 const OLD_VOTE: &str = include_str!("witnesses/vote_term_check.txt");
 const SHORT_LOG: &str = include_str!("witnesses/compare_last_term.txt");
@@ -135,8 +139,8 @@ fn omit(explanation: &mut Explanation, frames: &[usize]) {
 /// Claims that of the scripted faults only the first `count` are needed.
 fn claim_needs(run: &Run, explanation: &mut Explanation, count: usize) {
     let mut faults = frames(run, is_fault);
-    let spare = faults.split_off(count.min(faults.len()));
-    explanation.statements.needs = Some(Needs { faults, spare, is_lossy: false, until_ms: run.scenario.end_ms() });
+    faults.truncate(count);
+    explanation.statements.needs = Some(Needs { faults, is_lossy: false, until_ms: run.scenario.end_ms() });
 }
 
 #[test]
@@ -198,7 +202,50 @@ fn a_needed_fault_that_can_be_dropped() {
 fn a_needed_fault_that_only_shifts_the_failure() {
     tamper_with_chain(RECURRING, &[Check::Needs], |run, explanation| {
         let (faults, until_ms) = (frames(run, is_fault), explanation.time_ms as u64);
-        explanation.statements.needs = Some(Needs { faults, spare: Vec::new(), is_lossy: false, until_ms });
+        explanation.statements.needs = Some(Needs { faults, is_lossy: false, until_ms });
+    });
+}
+
+#[test]
+fn needed_faults_that_a_reader_cannot_confirm() {
+    for (script, count) in [(ANY_TWO, 2), (ANY_TWO, 3), (BLOCKED, 1)] {
+        tamper_with_chain(script, &[Check::Needs], |run, explanation| claim_needs(run, explanation, count));
+    }
+}
+
+#[test]
+fn a_network_loss_that_is_not_counted() {
+    let script = DOUBLE_VOTE.replace("\nrun ", "\nat 0ms network loss=1%\nrun ");
+    tamper_with_chain(&script, &[Check::Needs], |run, explanation| claim_needs(run, explanation, usize::MAX));
+}
+
+#[test]
+fn a_sentence_with_another_count_or_kind_of_fault() {
+    for (own, other) in [("One", "Two"), ("crash", "pause")] {
+        tamper_with_chain(DOUBLE_VOTE, &[Check::Wording], |_, it| it.needs = it.needs.replace(own, other));
+    }
+}
+
+#[test]
+fn a_note_that_is_negated_by_rule() {
+    tamper_with_chain(EARLY_COMMIT, &[Check::Wording], |_, explanation| {
+        for event in explanation.chain.iter_mut().filter(|event| !event.instead.is_empty()) {
+            event.instead = "With the rule on, s1 does not commit x=2 at index 2.".to_owned();
+        }
+    });
+}
+
+#[test]
+fn a_label_that_counts_from_another_step() {
+    tamper_with_chain(DOUBLE_VOTE, &[Check::Span], |_, explanation| explanation.start_frame = 1);
+}
+
+#[test]
+fn a_field_with_another_sign() {
+    tamper_with_acts(OLD_VOTE, |act| {
+        if let Act::Receives { fields, .. } = act {
+            fields.iter_mut().for_each(|field| field.value.insert(0, '-'));
+        }
     });
 }
 
@@ -257,10 +304,7 @@ fn no_faults_where_a_crash_is_needed() {
 
 #[test]
 fn no_faults_where_a_message_is_forged() {
-    tamper_with_chain(FORGERY, &[Check::Needs], |run, explanation| {
-        claim_needs(run, explanation, 0);
-        explanation.needs = "None. This order of events is enough.".to_owned();
-    });
+    tamper_with_chain(FORGERY, &[Check::Needs], |run, explanation| claim_needs(run, explanation, 0));
 }
 
 #[test]
@@ -413,4 +457,43 @@ fn a_caption_with_a_wrong_count() {
     tamper_with_caption(DOUBLE_VOTE, is_election, &[Check::CaptionCount], |_, caption| {
         events(caption).last().expect("it has an event").frequency = Frequency::Times(16);
     });
+}
+
+#[test]
+fn a_caption_with_another_node_in_its_label() {
+    let is_crash = |frame: &Frame| matches!(frame.step.action, Action::Crash { .. });
+    tamper_with_caption(VIEW_CHANGE, is_crash, &[Check::CaptionWording], |_, it| it.label = "c crashes".to_owned());
+}
+
+#[test]
+fn a_caption_that_goes_back_in_time_and_on_with_then() {
+    let script = "protocol raft\nnodes a b c\nat 1s cut a - b\nat 1.2s crash c\nat 1.4s heal a - b\nrun 2s";
+    tamper_with_caption(script, is_repair, &[Check::CaptionTime], |_, caption| {
+        caption.text = caption.text.replace("At 1.40 s", "Then at 1.40 s");
+    });
+}
+
+#[test]
+fn a_span_that_starts_late() {
+    let script = "protocol raft\nnodes a b c\nrules -pre_vote\nat 1s force no_leader at a\nrun 20s";
+    tamper_with_caption(
+        script,
+        |_| true,
+        &[Check::CaptionTime],
+        |run, caption| {
+            let mut late = events(caption).find(|event| event.is_headline).expect("it has a headline").clone();
+            let last = run
+                .history
+                .all()
+                .iter()
+                .rfind(|it| matches!(it.step.action, Action::Fire { .. }) && it.sent().len() == 2);
+            let last = last.expect("the leader sends heartbeats");
+            late.phrase = Erased::narrate(&last.step.notes[0], None, last.world.roster()).expect("Raft has phrases");
+            late.facts = notes_like(run, &late).split_off(2);
+            let (from_ms, to_ms) = (late.facts[0].at_ms, last.step.at_ms);
+            late.time = Time::Span { from_ms, to_ms };
+            caption.text = format!("From {} to {}, a sent heartbeats.", clock(from_ms), clock(to_ms));
+            caption.statements = vec![Statement::Event(late)];
+        },
+    );
 }

@@ -3,8 +3,13 @@
 
 use crate::report::Verdict;
 
-/// A long list of nodes is abridged with one of these words.
-const GROUP_WORDS: [&str; 5] = ["others", "all", "All", "everyone", "every"];
+/// A list of more nodes than this is abridged.
+const LISTED_MAX: usize = 5;
+/// Words that can follow a node's name but not an article, besides the regular forms of verbs.
+const AFTER_NAME: &str = "and or as at because but by for from in into of on over to until up with that the a an no not \
+    about after again also already both never now only repeatedly still twice without can cannot could will would \
+    became began broke built came caught chose cut did forgot found gave got had heard held hung kept knew led left let \
+    lost made met overwrote put ran read resent reset said saw sent set split took told went won wrote";
 
 /// Whether `word` occurs, and not as a part of a longer word or number.
 pub fn has_word(text: &str, word: &str) -> bool {
@@ -13,23 +18,42 @@ pub fn has_word(text: &str, word: &str) -> bool {
     })
 }
 
-/// Checks that the text names each node, or abridges the list if there are several.
+/// Whether the text names a node. The article is not the node a, nor the node A at the start of a sentence.
+fn has_name(text: &str, name: &str) -> bool {
+    if !name.eq_ignore_ascii_case("a") {
+        return has_word(text, name);
+    }
+    let words: Vec<&str> = text.split_whitespace().collect();
+    (0..words.len()).filter(|index| has_word(words[*index], name)).any(|index| {
+        let starts_sentence = index == 0 || words[index - 1].ends_with('.');
+        let next = words.get(index + 1).map_or("", |next| next.trim_end_matches(['.', ',', ':', '”']));
+        let is_verb = next.ends_with("ed") || (next.ends_with('s') && !next.ends_with("ss") && !next.ends_with("us"));
+        let may_be_article =
+            words[index] == name && starts_sentence == (name == "A") && next.starts_with(char::is_alphabetic);
+        let ends_list =
+            matches!(words[..index], [.., other, "and"] if other.len() == 1 && other.starts_with(char::is_alphabetic));
+        !may_be_article || ends_list || is_verb || AFTER_NAME.split(' ').any(|word| word == next)
+    })
+}
+
+/// Checks that the text names each node, or abridges a long list.
 pub fn names_all(text: &str, names: &[&str]) -> Verdict {
-    let is_abridged = names.len() > 1 && GROUP_WORDS.iter().any(|word| has_word(text, word));
+    let is_abridged = names.len() > LISTED_MAX && has_word(text, "others");
     for name in names {
-        ensure!(is_abridged || has_word(text, name), "the text does not name {name}");
+        ensure!(is_abridged || has_name(text, name), "the text does not name {name}");
     }
     Ok(())
 }
 
-pub fn has_count(text: &str, count: usize) -> bool {
-    let words: &[&str] = match count {
-        1 => &["once", "one", "a", "the"],
-        2 => &["twice", "two", "both"],
-        _ => &[],
-    };
-    let text = text.to_lowercase().replace(',', "");
-    has_word(&text, &count.to_string()) || words.iter().any(|word| has_word(&text, word))
+/// Whether the text has this count, followed by these words.
+pub fn has_count(text: &str, count: usize, counted: &str) -> Verdict {
+    ensure!(format!(" {text}").contains(&format!(" {count} {counted}")), "the text does not say “{count} {counted}”");
+    Ok(())
+}
+
+/// The words and numbers of a text, each number with its sign and its decimals.
+pub fn tokens(text: &str) -> Vec<&str> {
+    text.split(|sign: char| !sign.is_alphanumeric() && !"-.".contains(sign)).filter(|it| !it.is_empty()).collect()
 }
 
 /// The numbers in "twice", "3 times" and "3 more times".
@@ -74,4 +98,13 @@ pub fn has_no_placeholder(text: &str) -> Verdict {
         ensure!(!is_argument && !is_verb && !word.ends_with("~s") && word != "@" && word != "?", "it shows “{word}”");
     }
     Ok(())
+}
+
+#[test]
+fn an_article_is_neither_a_node_nor_a_count() {
+    assert!(names_all("b gets a vote from c.", &["a"]).is_err());
+    assert!(names_all("A client sends x to B.", &["A"]).is_err());
+    assert!(names_all("b asks all others.", &["b", "c"]).is_err());
+    assert!(names_all("b votes for a in term 1. A crashes.", &["a", "A"]).is_ok());
+    assert!(has_count("At 1.00 s, a message and 21 messages were lost.", 1, "message").is_err());
 }

@@ -18,7 +18,6 @@ pub enum Failure {
 }
 
 pub struct Replay {
-    /// Its frames, if they were asked for.
     pub history: History,
     pub has_failure: bool,
 }
@@ -35,12 +34,7 @@ pub fn deadline_ms(assertion: &Expectation, end_ms: u64) -> u64 {
 }
 
 pub fn replay(run: &Run, variation: &Variation, failure: Failure) -> Replay {
-    Player::new(run, failure, true).play(variation)
-}
-
-/// As [`replay`], but faster: it keeps no frames, and stops at a violation.
-pub fn has_failure(run: &Run, variation: &Variation, failure: Failure) -> bool {
-    Player::new(run, failure, false).play(variation).has_failure
+    Player::new(run, failure).play(variation)
 }
 
 struct Player<'a> {
@@ -48,7 +42,6 @@ struct Player<'a> {
     failure: Failure,
     cursor: Cursor<Erased>,
     judge: Judge,
-    keeps_frames: bool,
     events: EventCount,
     replay: Replay,
 }
@@ -72,11 +65,11 @@ impl EventCount {
 }
 
 impl<'a> Player<'a> {
-    fn new(run: &'a Run, failure: Failure, keeps_frames: bool) -> Self {
+    fn new(run: &'a Run, failure: Failure) -> Self {
         let scenario = &run.scenario;
         let cursor = Cursor::begin(scenario.beginning(scenario.seed.unwrap_or(SEED)).expect("the script is valid"));
         let replay = Replay { history: History::new(cursor.world()), has_failure: false };
-        Self { run, failure, cursor, judge: Judge::new(scenario), keeps_frames, events: EventCount::default(), replay }
+        Self { run, failure, cursor, judge: Judge::new(scenario), events: EventCount::default(), replay }
     }
 
     fn play(mut self, variation: &Variation) -> Replay {
@@ -129,7 +122,6 @@ impl<'a> Player<'a> {
         while let Some(event) = earliest(self.cursor.world())
             && (event.due_ms < at_ms || (event.due_ms == at_ms && self.events.at(at_ms) < count))
             && self.cursor.position().frame < FRAMES_MAX
-            && (self.keeps_frames || !self.replay.has_failure)
         {
             self.events.add(event.due_ms);
             self.take(event.due_ms, event.action);
@@ -145,9 +137,7 @@ impl<'a> Player<'a> {
             Failure::Property(_) => self.replay.has_failure |= self.is_violated(),
             Failure::Assertion(_) => self.judge.see(&self.cursor),
         }
-        if self.keeps_frames {
-            self.replay.history.push(&self.cursor);
-        }
+        self.replay.history.push(&self.cursor);
     }
 
     fn is_violated(&self) -> bool {

@@ -132,7 +132,8 @@ fn chain_of_planted(plugin: &str, rule: &str) -> String {
 fn a_chain_has_the_old_message_that_undoes_a_write() {
     let text = chain_of_planted("tests/planted/abd.js", "newer_only");
     assert!(
-        text.contains("a stores none and changes its “Tag” from (1,a) to (0,).") && text.contains("was sent at frame"),
+        text.contains("a stores none and changes its “Tag” from (1,a) to (0,).")
+            && text.contains("was sent 3 steps earlier"),
         "{text}"
     );
 }
@@ -164,4 +165,37 @@ fn equal_votes_of_two_elections_do_not_share_a_line() {
     let code = code.replace("ctx.rules.match_from_reply", "false");
     let text = out(&super::plugins::with_plugin("two-elections", &code, &["run", "-"], &script));
     assert!(text.contains("c wins term 3") && !text.contains("a and b vote"), "{text}");
+}
+
+#[test]
+fn the_steps_of_a_counterexample_are_numbered_as_the_checker_counts_them() {
+    let file = "docs/counterexamples/raft/vote_once.txt";
+    for args in [&["run", file][..], &["find", "--protocol", "raft", "--off", "vote_once"]] {
+        let text = out(&call(args));
+        assert!(text.contains("> step 5  ") && text.contains("✗ step 6  "), "{text}");
+    }
+    assert!(out(&call(&["render", "--at", "end", "--as", "markdown", file])).contains("step 6: c becomes leader"));
+}
+
+#[test]
+fn the_table_of_a_missed_deadline_lasts_until_then() {
+    let text =
+        out(&call(&["render", "--at", "first-failure", "--as", "markdown", "tests/scenarios/raft/fig-2-timeout.txt"]));
+    let deadline = text.lines().find_map(|line| line.strip_prefix("1. ")?.split_once(": The run ends"));
+    assert!(deadline.is_some_and(|(time, _)| text.contains(&format!(" s to {time}*"))), "{text}");
+}
+
+#[test]
+fn a_note_with_two_verbs_is_neither_negated_nor_inflected() {
+    let code = "export default {
+      name: 'tank', init: () => ({ wet: false }), rules: { valve: { title: 'A valve', default: true } },
+      requests: { fill(ctx, s) { if (!ctx.rules.valve) { s.wet = true; ctx.note('fills up and spills', 'key'); } } },
+      invariants: { dry: (states) => states.some((s) => !s.wet) },
+    };";
+    let script = "protocol tank\nnodes a b\nrules -valve\nat 1s fill at a\nat 2s fill at b\nrun 3s\n\
+                  expect property dry\nverdict broken, fixed by valve\n";
+    let args = ["render", "--at", "2,end", "--as", "markdown", "-"];
+    let text = out(&super::plugins::with_plugin("two-verbs", code, &args, script));
+    assert!(text.contains("“b fills up and spills” does not happen"), "{text}");
+    assert_eq!(text.matches("spills").count(), text.matches("fills up and spills").count(), "{text}");
 }

@@ -68,8 +68,7 @@ fn equal_steps_are_not_merged_across_a_fault_and_a_merged_clause_gives_its_span(
          at 1s write x at a\nat 1.1s write y at a\nat 1.2s crash a\nat 5s write z at b\nrun 8s",
     );
     let text = lab.caption(3, usize::MAX).text;
-    let parts =
-        ["From 1.02 s to 1.12 s, a committed x and y.", "At 1.20 s, a crashed.", "started view 1", "committed y"];
+    let parts = ["From 1.02 s to 1.12 s, a commits x and y.", "At 1.20 s, a crashes.", "view 1", "commits y"];
     let places = parts.map(|part| text.find(part));
     assert!(places[0].is_some() && places.is_sorted(), "{text}");
 }
@@ -109,7 +108,7 @@ fn figure_8_has_a_headline_for_each_overwrite_and_refused_vote_and_none_for_triv
     let mut lab = played(FIGURE_8);
     let headlines = headlines(&mut *lab);
     let at = |frame: usize| headlines.iter().find(|(at, _)| *at == frame).map_or("", |(_, headline)| headline);
-    assert_eq!(at(59), "s2 refuses to vote for s5.");
+    assert_eq!(at(59), "s2 refuses to vote for s5 in term 3.");
     assert_eq!(at(121), "s2 overwrites x=2 with x=3 at index 2.");
     assert_eq!(at(122), "s3 overwrites x=2 with x=3 at index 2.");
     assert_eq!(lab.caption(120, 122).headline, "s2 and s3 overwrite x=2 with x=3 at index 2");

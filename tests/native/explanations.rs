@@ -79,7 +79,8 @@ fn the_turning_point_is_where_the_rule_would_have_acted() {
     let explanation = explain(&*played(VOTE_ONCE));
     let turn = explanation.chain.iter().find(|event| !event.instead.is_empty()).expect("a rule is off");
     assert_eq!(turn.text, "Aïcha votes for Jean-Pierre in term 1.");
-    let instead = "With the rule on, Aïcha refuses to vote for Jean-Pierre because it has already voted for Michel.";
+    let instead =
+        "With the rule on, Aïcha refuses to vote for Jean-Pierre in term 1 because it has already voted for Michel.";
     assert_eq!((&*turn.instead, &explanation.rules[..]), (instead, &["vote_once"][..]));
 }
 
@@ -104,9 +105,21 @@ fn the_faults_have_lines_and_the_needed_ones_are_counted() {
     assert_eq!(explanation.headline, "At c, “Store” is empty instead of “x=1”");
     assert_eq!(explanation.requirement, "“Store” should be “x=1” at c in the end.");
     assert!(texts(&explanation).contains(&"a and b crash."), "{:?}", texts(&explanation));
-    // Of the three crashes, two are enough.
-    let needs = explain(&*played(include_str!("../scenarios/raft/r-durable-log.txt"))).needs;
-    assert!(needs.starts_with("Two crashes."), "{needs}");
+    let needs = explain(&*played(include_str!("../scenarios/raft/f-change-learner.txt"))).needs;
+    assert_eq!(needs, "Two crashes. Without one or the other, this failure does not happen.");
+    assert_eq!(explain(&*played(include_str!("../audit/cases/any-two-crashes.txt"))).needs, "");
+}
+
+#[test]
+fn a_later_violation_of_the_same_invariant_does_not_make_a_fault_spare() {
+    let explanation = explain(&*played(include_str!("../audit/cases/two-stale-reads.txt")));
+    assert!(texts(&explanation).iter().any(|text| text.contains("partitioned")), "{:?}", texts(&explanation));
+    assert_eq!(explanation.needs, "");
+}
+
+#[test]
+fn on_a_ladder_no_other_rule_is_named_than_the_scripts_own() {
+    assert_eq!(explain(&*played(include_str!("../scenarios/raft/b-11b-two-leaders.txt"))).rules, [""; 0]);
 }
 
 #[test]

@@ -8,6 +8,7 @@ use consensus_lab_engine::lab::{Caption, Explanation, Lab, Limits, Moment, Progr
 use consensus_lab_engine::scenario::{Diagnostic, Measured, Scenario, measure_fully};
 use serde::Serialize;
 
+use super::super::explanation::numbered;
 use super::super::report::to_json;
 use super::Context;
 
@@ -110,7 +111,9 @@ impl Figure {
             capture.push(Capture {
                 frame: lab.frame(Some(since)),
                 caption: lab.caption(since, frame),
-                explanation: explainer.and_then(|mut explainer| explainer.advance(usize::MAX)),
+                explanation: explainer
+                    .and_then(|mut explainer| explainer.advance(usize::MAX))
+                    .map(|it| numbered(it, text, &scenario, seed)),
                 drawings: lab.drawings(since),
                 messages: lab.messages(MESSAGES_MAX),
                 story: lab.story(from, frame + 1 - from.min(frame + 1)),
@@ -183,7 +186,13 @@ impl Figure {
 
     /// The frame number and time of a moment, formatted as on the page.
     pub fn place(&self, frame: &Frame) -> String {
-        format!("frame {} of {} · {}", frame.frame, self.frames, clock(frame.time_ms))
+        let place = format!("frame {} of {} · {}", frame.frame, self.frames, clock(frame.time_ms));
+        // A deadline may expire long after the last step.
+        let mut failures = self.moments.iter().filter_map(|moment| moment.explanation.as_ref());
+        match failures.find(|it| it.frame == frame.frame && it.time_ms > frame.time_ms).map(|it| clock(it.time_ms)) {
+            Some(deadline) if deadline != clock(frame.time_ms) => format!("{place} to {deadline}"),
+            _ => place,
+        }
     }
 }
 

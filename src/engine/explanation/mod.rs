@@ -96,6 +96,10 @@ pub struct Explanation {
     #[doc(hidden)]
     #[serde(skip)]
     pub statements: Statements,
+    /// The last frame of a counterexample's start state, after which [`place`](Self::place) counts steps; otherwise 0.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub start_frame: usize,
 }
 
 /// One line of an [`Explanation`].
@@ -159,14 +163,16 @@ impl Explanation {
         lab.explainer(lab.main_failure()?)?.advance(usize::MAX)
     }
 
-    /// The place of an event: its time, or its frame where time stands still. That of several steps is a span.
+    /// The place of an event, as on the page: its time, or its step where time stands still. That of several steps is a
+    /// span.
     pub fn place(&self, event: &ChainEvent) -> String {
-        let is_timeless = self.chain.iter().all(|other| other.time_ms == 0.0);
-        if is_timeless && event.frame == event.last_frame {
-            return format!("frame {}", event.frame);
-        }
-        if is_timeless {
-            return format!("frames {}–{}", event.frame, event.last_frame);
+        if self.start_frame > 0 || self.chain.iter().all(|other| other.last_time_ms == 0.0) {
+            return match [event.frame, event.last_frame].map(|frame| frame.saturating_sub(self.start_frame)) {
+                [_, 0] => "before".to_owned(),
+                [0, last] => format!("up to step {last}"),
+                [first, last] if first == last => format!("step {first}"),
+                [first, last] => format!("steps {first}–{last}"),
+            };
         }
         let (first, last) = (clock(event.time_ms as u64), clock(event.last_time_ms as u64));
         if first == last { first } else { format!("{}–{last}", first.trim_end_matches(" s")) }

@@ -8,7 +8,6 @@ use crate::erased::Erased;
 use crate::lab::actions::{Description, describe_step, request_text};
 use crate::lab::caption::{phrase_of, reply_phrase};
 use crate::model::Presentation;
-use crate::node::NodeId;
 use crate::view::{Content, Phrase, Tense, Voice, list_of, say};
 use crate::world::Action;
 
@@ -87,26 +86,25 @@ fn listed(fields: &[Field]) -> String {
     list_of(&fields.iter().map(words).collect::<Vec<_>>())
 }
 
-/// "a does not vote for b".
+/// That an act does not happen. A protocol's own words are quoted, because no rule negates every sentence correctly.
 pub(super) fn negated(record: &Record, act: &Act, failure: &Failure) -> Description {
-    let node = record.step.node.unwrap_or(NodeId(0));
-    let voice = Voice { subjects: &[node], tense: Tense::Present, roster: &failure.names };
-    let negate = |phrase: Phrase| {
-        let event = phrase.parts()[0].strip_prefix("@ ~")?.replace(" and ~", " and ");
-        match event.split_once(' ') {
-            Some(("be", rest)) => Some(say("@ ~be not $0", &[&phrase.fill(rest, voice)])),
-            Some(("do" | "can", _)) => None,
-            _ => Some(say("@ ~do not $0", &[&phrase.fill(&event, voice)])),
-        }
-    };
-    let phrase = match act {
-        Act::Changes { column, .. } => Some(say(
+    let phrase = match (act, of_act(record, act, failure)) {
+        (Act::Changes { column, .. }, _) => say(
             if record.is_outside() { "@ ~keep ~its “$0”" } else { "@ ~do not change ~its “$0”" },
             &[&failure.info.columns[*column].title],
-        )),
-        _ => of_act(record, act, failure).and_then(|(_, phrase)| negate(phrase)),
+        ),
+        (Act::Sends { kind, to, .. }, _) => say("@ ~do not send $0 to $1", &[kind, to]),
+        (Act::Answers { .. }, Some((_, mut answer))) => {
+            answer.template = "@ ~do not answer the request $0 with “$1”";
+            answer
+        }
+        (_, Some((node, phrase))) => {
+            let voice = Voice { subjects: node.as_slice(), tense: Tense::Present, roster: &failure.names };
+            return (None, say("“$0” ^do not happen", &[&phrase.fill(phrase.parts()[0], voice)]));
+        }
+        (_, None) => say("@ ~act differently", &[]),
     };
-    (Some(node), phrase.unwrap_or_else(|| say("@ ~act differently", &[])))
+    (record.step.node, phrase)
 }
 
 fn shown(content: &Content) -> String {

@@ -3,6 +3,7 @@
 use super::failure::Failure;
 use super::rerun::{Outcome, Reruns};
 use super::statement::{Needs, Variation};
+use crate::collections::sort_by_key;
 use crate::erased::Erased;
 use crate::model::Model;
 use crate::network::Cause;
@@ -17,12 +18,17 @@ pub(super) async fn find_fix(reruns: &mut Reruns<'_>) -> Option<Variation> {
     let is_change = |(rule, on): &(usize, bool)| Erased::is_on(world.rules(), *rule) != *on;
     let declared = reruns.scenario.fix().into_iter().flat_map(|fix| fix.switches());
     let declared: Vec<_> = declared.filter_map(|(id, on)| Some((info.find_rule(id)?, on))).filter(is_change).collect();
-    let changed: Vec<_> = info.rules.iter().map(|rule| rule.default).enumerate().filter(is_change).collect();
+    let mut changed: Vec<_> = info.rules.iter().map(|rule| rule.default).enumerate().filter(is_change).collect();
     let is_few = changed.len() <= SWITCHED_TOGETHER_MAX;
-    // A script that declares a failure without a fix says that no rule prevents it.
-    let is_declared_unfixable = reruns.scenario.verdict.is_some() && declared.is_empty();
     let mut candidates = vec![declared];
-    if is_few || !is_declared_unfixable {
+    // Among many rules, one may avert the failure only by changing the set-up. So the script's verdict has the last word,
+    // and without one the rules are tried in the order in which the ladder adds them.
+    if is_few || reruns.scenario.verdict.is_none() {
+        if !is_few {
+            let first_step =
+                |rule: usize| info.presets.iter().position(|step| step.rules.contains(&info.rules[rule].id));
+            sort_by_key(&mut changed, |(rule, _)| first_step(*rule).unwrap_or(usize::MAX));
+        }
         candidates.extend(changed.iter().map(|switch| vec![*switch]));
     }
     if is_few && changed.len() > 1 {
@@ -30,7 +36,7 @@ pub(super) async fn find_fix(reruns: &mut Reruns<'_>) -> Option<Variation> {
     }
     for switches in candidates.into_iter().filter(|switches| !switches.is_empty()) {
         let variation = Variation { switches, ..Variation::default() };
-        if let Outcome::Holds { until_ms } = reruns.outcome(&variation).await {
+        if let Outcome::Holds { until_ms, .. } = reruns.outcome(&variation).await {
             return Some(Variation { until_ms, ..variation });
         }
     }
@@ -41,46 +47,35 @@ pub(super) async fn find_fix(reruns: &mut Reruns<'_>) -> Option<Variation> {
 pub(super) struct Faults {
     /// The frames of those that are known to be needed, in order.
     pub needed: Vec<usize>,
-    /// The frames of those without all of which the run is known to fail, if only at another time.
+    /// The frames of those without all of which the run still has the failure.
     pub spare: Vec<usize>,
-    /// Whether each fault is known to be needed, or to make no difference to this very failure.
-    is_complete: bool,
+    /// Whether a reader who deletes any one fault gets a script that runs, and does not fail.
+    are_all_needed: bool,
 }
 
 impl Faults {
     /// The claim about them, if the replays have established it.
     pub fn needs(&self, reruns: &Reruns<'_>) -> Option<Needs> {
-        // An assertion is written for the script's own faults. Without some of them it may well fail for another reason.
-        let has_spare = self.spare.iter().any(|frame| *frame <= reruns.failure.frame);
-        if !self.is_complete || (reruns.failure.is_assertion && has_spare) {
+        if !self.are_all_needed || self.needed.is_empty() {
             return None;
         }
         let mut losses = reruns.past.records.iter().flat_map(|record| &record.step.lost);
         let is_lossy = losses.any(|(_, cause)| *cause == Cause::Chance);
-        Some(Needs { faults: self.needed.clone(), spare: self.spare.clone(), is_lossy, until_ms: reruns.required_ms })
+        Some(Needs { faults: self.needed.clone(), is_lossy, until_ms: reruns.required_ms })
     }
 }
 
-/// Leaves out one fault after the other, the latest first, as long as the run still fails.
+/// Leaves out one fault after the other, the latest first, as long as the run still has this failure.
 pub(super) async fn find_faults(reruns: &mut Reruns<'_>) -> Faults {
     let mut untried = reruns.faults();
-    let spare = untried.split_off(untried.partition_point(|frame| *frame <= reruns.failure.frame));
-    let mut faults = Faults { needed: Vec::new(), spare, is_complete: true };
-    // Without one fault another may become spare too, so the rest are tried until a whole round leaves them all.
-    let mut is_settled = true;
+    let mut faults = Faults { needed: Vec::new(), spare: Vec::new(), are_all_needed: true };
     while let Some(fault) = untried.pop() {
-        match reruns.outcome(&reruns.without([&faults.spare[..], &[fault]].concat())).await {
-            Outcome::Holds { .. } => faults.needed.insert(0, fault),
-            outcome @ (Outcome::Fails | Outcome::Moves) => {
-                faults.spare.push(fault);
-                faults.is_complete &= outcome == Outcome::Fails;
-                is_settled &= faults.needed.is_empty();
-            }
-            Outcome::Unknown => faults.is_complete = false,
-        }
-        if untried.is_empty() && faults.is_complete && !is_settled {
-            untried = std::mem::take(&mut faults.needed);
-            is_settled = true;
+        let outcome = reruns.outcome(&reruns.without([&faults.spare[..], &[fault]].concat())).await;
+        faults.are_all_needed &= matches!(outcome, Outcome::Holds { is_as_scripted: true, .. });
+        match outcome {
+            Outcome::Holds { .. } | Outcome::FailsOtherwise => faults.needed.insert(0, fault),
+            Outcome::Fails => faults.spare.push(fault),
+            Outcome::Unknown => {}
         }
     }
     faults

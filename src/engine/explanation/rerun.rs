@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::Fuel;
 use super::acts::fault_noun;
-use super::failure::{Failure, Test};
+use super::failure::{Failure, Found, Test};
 use super::record::{Fork, Kind, Past, RECORDS_MAX, Record, SLOW_WITH_CELLS_MAX, WITH_CELLS_MAX, kind_of};
 use super::statement::Variation;
 use crate::erased::Erased;
@@ -32,10 +32,13 @@ pub(super) enum Outcome {
     /// It does not have the failure up to this time.
     Holds {
         until_ms: u64,
+        /// Whether the script's other lines play as they are written, apart from repairs with nothing to repair.
+        is_as_scripted: bool,
     },
+    /// It has the failure. What an assertion about one moment rules out may happen at another time.
     Fails,
-    /// An assertion about one moment holds, but what it rules out happens at another time.
-    Moves,
+    /// It violates the same invariant, but much later, or with other nodes or values.
+    FailsOtherwise,
     /// The steps have run out, or the property could not be checked.
     Unknown,
 }
@@ -70,7 +73,9 @@ struct Scripted {
     moment: Moment,
     words: Arc<str>,
     is_fault: bool,
-    is_request: bool,
+    kind: Kind,
+    /// Whether the script places it by its frame, which shifts when an earlier line is deleted.
+    is_framed: bool,
 }
 
 pub(super) struct Reruns<'a> {
@@ -120,8 +125,8 @@ impl<'a> Reruns<'a> {
                 Some(line) => {
                     let kind = kind_of(&entry.action, &failure.world);
                     let is_fault = kind == Kind::Fault && fault_noun(&entry.action).is_some();
-                    let is_request = kind == Kind::Request;
-                    script.push(Scripted { frame, moment, words: line.words.clone(), is_fault, is_request });
+                    let is_framed = line.planned.is_none() && scenario.line_of(line, frame).is_some();
+                    script.push(Scripted { frame, moment, words: line.words.clone(), is_fault, kind, is_framed });
                 }
                 None => moment.events += 1,
             }
@@ -136,9 +141,13 @@ impl<'a> Reruns<'a> {
         Self { scenario, failure, past, fuel, script, required_ms, end_ms, overtime_steps, steps_left }
     }
 
-    /// The frames of the scripted and manual faults, including those after the failure.
+    /// The frames of the scripted and manual faults up to the failure.
     pub fn faults(&self) -> Vec<usize> {
-        self.script.iter().filter(|line| line.is_fault).map(|line| line.frame).collect()
+        self.script
+            .iter()
+            .filter(|line| line.is_fault && line.frame <= self.failure.frame)
+            .map(|line| line.frame)
+            .collect()
     }
 
     /// The variation that leaves out these actions, from the last fork before them.
@@ -165,7 +174,7 @@ impl<'a> Reruns<'a> {
         let roster = Arc::clone(&self.failure.names);
         let mut run = GoodRun { variation: variation.clone(), records: Vec::new(), warnings: Vec::new(), roster };
         let mut steps_left = if self.failure.is_slow_wait() { SLOW_STEPS_MAX } else { RECORDS_MAX };
-        let Outcome::Holds { until_ms } = self.play(&variation, &mut steps_left, Some(&mut run)).await? else {
+        let Outcome::Holds { until_ms, .. } = self.play(&variation, &mut steps_left, Some(&mut run)).await? else {
             return None;
         };
         run.variation.until_ms = until_ms;
@@ -186,7 +195,14 @@ impl<'a> Reruns<'a> {
         // A fork other than frame 0 is just before a scripted action.
         let first = later.first().filter(|line| line.frame == variation.from_frame + 1);
         let moment = first.map_or(Moment::default(), |line| line.moment);
-        let mut player = Player { scenario: self.scenario, variation, script: later, moment, end_ms: self.end_ms };
+        let mut player = Player {
+            scenario: self.scenario,
+            variation,
+            script: later,
+            moment,
+            end_ms: self.end_ms,
+            is_as_scripted: true,
+        };
         let mut overtime_steps = self.overtime_steps;
         let mut until_ms = self.end_ms;
         let mut has_recovered = false;
@@ -227,7 +243,11 @@ impl<'a> Reruns<'a> {
             if let Test::Safety(index) | Test::Liveness(index) = self.failure.test
                 && cursor.standings()[index].is_broken
             {
-                return Some(Outcome::Fails);
+                let is_same = |found: Found| at_ms <= self.required_ms && found.words == self.failure.found.words;
+                // What a liveness property finds is only the latest symptom.
+                let is_same = matches!(self.failure.test, Test::Liveness(_))
+                    || Found::by_property(index, &cursor, &self.failure.info).is_some_and(is_same);
+                return Some(if is_same { Outcome::Fails } else { Outcome::FailsOtherwise });
             }
         }
         judge.close(&cursor);
@@ -239,8 +259,8 @@ impl<'a> Reruns<'a> {
             Test::Safety(index) if !matches!(cursor.standings()[index].finding, Finding::Holds) => None,
             Test::Liveness(_) if !has_recovered && !self.is_live(&cursor) => None,
             Test::Assertion(_) if judge.outcome().standing != "holds" => Some(Outcome::Fails),
-            _ if self.moves(relapse.as_mut(), &mut cursor).await => Some(Outcome::Moves),
-            _ => Some(Outcome::Holds { until_ms }),
+            _ if self.moves(relapse.as_mut(), &mut cursor).await => Some(Outcome::Fails),
+            _ => Some(Outcome::Holds { until_ms, is_as_scripted: player.is_as_scripted }),
         }
     }
 
@@ -267,7 +287,8 @@ impl<'a> Reruns<'a> {
     fn has_recovered_in_time(&self, here: &Cursor<Erased>, player: &Player<'_>) -> bool {
         let Test::Liveness(index) = self.failure.test else { return false };
         let world = here.world();
-        let is_harmless = |line: &Scripted| line.is_request || player.variation.omitted.contains(&line.frame);
+        let is_harmless =
+            |line: &Scripted| line.kind == Kind::Request || player.variation.omitted.contains(&line.frame);
         let timeout_ms = || world.deadline_ms(index).saturating_sub(world.slowness_ms());
         self.is_live(here)
             && world.now_ms().saturating_add(timeout_ms() - timeout_ms() / PROBATION_SHARE) >= self.required_ms
@@ -330,10 +351,12 @@ struct Player<'a> {
     script: &'a [Scripted],
     moment: Moment,
     end_ms: u64,
+    /// See [`Outcome::Holds`].
+    is_as_scripted: bool,
 }
 
 impl Player<'_> {
-    /// The next action and its time. A scripted one may have become impossible.
+    /// The next action and its time. A scripted one that has become impossible is skipped.
     fn next(&mut self, world: &World<Erased>) -> Option<(u64, Action<Erased>)> {
         loop {
             let limit = self.script.first().map_or(Moment { ms: self.end_ms, events: usize::MAX }, |line| line.moment);
@@ -346,10 +369,13 @@ impl Player<'_> {
             if self.variation.omitted.contains(&line.frame) {
                 continue;
             }
+            self.is_as_scripted &= !line.is_framed;
             match self.scenario.read_line(world, &line.words) {
                 Ok(Action::Switch { rule, .. }) if self.variation.switches.iter().any(|(own, _)| *own == rule) => {}
-                Ok(action) => return Some((line.moment.ms.max(world.now_ms()), action)),
-                Err(_) => {}
+                Ok(action) if world.check(&action).is_ok() => {
+                    return Some((line.moment.ms.max(world.now_ms()), action));
+                }
+                _ => self.is_as_scripted &= line.kind == Kind::Repair,
             }
         }
     }

@@ -281,6 +281,7 @@ fn score_faults(scores: &mut [f32], records: &[Record], known: &Known) {
         let lateness = index as f32 / records.len() as f32;
         scores[index] = match record.kind {
             Kind::Silent => 0.0,
+            Kind::Fault if matches!(record.step.action, Action::Chaos { for_ms: ..2, .. }) => 0.0,
             Kind::Fault if known.needed_faults.contains(&index) && is_staging(record) => FIRST_FAULT,
             Kind::Fault if known.needed_faults.contains(&index) => NEEDED_FAULT,
             Kind::Fault if matches!(record.step.action, Action::Switch { .. } | Action::Param { .. }) => DECISIVE,

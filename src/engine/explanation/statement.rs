@@ -30,15 +30,13 @@ pub struct Variation {
     pub until_ms: u64,
 }
 
-/// With these scripted faults alone, the failure still happens. Without any one of them as well, it does not.
-/// For an assertion about one moment, the failure does not merely move: see [`Needs::faults`].
+/// Each scripted fault up to the failure is needed. If its line is deleted, the failure does not happen, and no other
+/// line becomes impossible except a repair.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Needs {
-    /// Their frames. There may be none. Without one of them, what such an assertion claims does not turn false in the
-    /// second half of the time between the last fault or repair and that moment.
+    /// Their frames; there is at least one. Without one of them, what an assertion about one moment claims does not turn
+    /// false in the second half of the time between the last fault or repair and that moment.
     pub faults: Vec<usize>,
-    /// The frames of all other scripted faults up to `until_ms`, including those after the failure, and maybe of later ones.
-    pub spare: Vec<usize>,
     /// Whether the network also loses messages at random before the failure.
     pub is_lossy: bool,
     /// Each of those variations is decided at least up to this time.

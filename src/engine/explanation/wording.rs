@@ -19,6 +19,8 @@ use crate::world::Action;
 
 /// The number of changed cells in the details of a line.
 const CHANGES_MAX: usize = 3;
+/// Faults of more kinds than this are only counted.
+const FAULT_KINDS_MAX: usize = 5;
 /// A longer message is abbreviated.
 const MESSAGE_CHARS_MAX: usize = 96;
 
@@ -48,6 +50,17 @@ fn side_by_side(steps: Vec<Vec<Description>>) -> Vec<Description> {
     described
 }
 
+/// "2 steps earlier". Sentences have no step numbers, because those of a counterexample leave out its start state.
+fn distance(frame: usize, line: &ChainEvent) -> String {
+    if frame < line.frame {
+        count_of((line.frame - frame) as u64, "step") + " earlier"
+    } else if frame > line.last_frame {
+        count_of((frame - line.last_frame) as u64, "step") + " later"
+    } else {
+        "here".to_owned()
+    }
+}
+
 impl Writer<'_> {
     pub fn explanation(&self, statements: Statements) -> Explanation {
         let rules = statements.fix.iter().flat_map(|fix| &fix.switches);
@@ -69,6 +82,10 @@ impl Writer<'_> {
         self.text(vec![(node, phrase)], "")
     }
 
+    fn names(&self, nodes: &[NodeId]) -> String {
+        list_of(&nodes.iter().map(|node| self.failure.names.name(*node).to_owned()).collect::<Vec<_>>())
+    }
+
     fn phrases(&self, records: &[Record], step: &StepFacts) -> Vec<Description> {
         of_acts(record_at(records, step.frame), &step.acts, self.failure)
     }
@@ -81,8 +98,9 @@ impl Writer<'_> {
                 let record = record_at(self.good, step.frame);
                 let main = step.acts.iter().find(|act| matches!(act, Act::Note { .. })).unwrap_or(&step.acts[0]);
                 let text = self.text(vec![negated(record, main, failure)], "");
-                let instead = self.text(self.phrases(self.good, step), &self.condition(variation));
-                ChainEvent { instead, ..ChainEvent::at(*after_frame, step.at_ms, text) }
+                let event = ChainEvent::at(*after_frame, step.at_ms, text);
+                let instead = self.text(self.phrases(self.good, step), &self.condition(variation, &event));
+                ChainEvent { instead, ..event }
             }
             Subject::EarlierAssertion { frame, at_ms } => {
                 let headline = failure.earlier.as_ref().map_or("", |earlier| &earlier.headline);
@@ -123,11 +141,10 @@ impl Writer<'_> {
         if details.any(|other| other != detail) {
             detail.clear();
         }
-        // The line's own place is that of its first step, which may be another one.
+        // The line may also tell of faults at other nodes.
         if steps.len() > 1 && !detail.is_empty() {
-            let frames: Vec<String> = of_nodes.iter().map(|step| step.frame.to_string()).collect();
-            let noun = if frames.len() == 1 { "frame" } else { "frames" };
-            detail = format!("At {noun} {}: {detail}", list_of(&frames));
+            let nodes: Vec<NodeId> = of_nodes.iter().filter_map(|step| step.node).collect();
+            detail = format!("At {}: {detail}", self.names(&nodes));
         }
         let event = ChainEvent::at(first.frame, first.at_ms, text);
         ChainEvent { last_frame: last.frame, last_time_ms: last.at_ms as f64, detail, ..event }
@@ -157,7 +174,7 @@ impl Writer<'_> {
     }
 
     /// "With the rule on, "
-    fn condition(&self, variation: &Variation) -> String {
+    fn condition(&self, variation: &Variation, event: &ChainEvent) -> String {
         if let Some(frame) = variation.omitted.first() {
             let step = &record_at(self.records, *frame).step;
             return format!("Without the {} at {}, ", fault_noun(&step.action).unwrap_or("action"), clock(step.at_ms));
@@ -173,22 +190,24 @@ impl Writer<'_> {
             Some(next) if variation.from_frame > 0 && next.step.at_ms > 0 => {
                 format!("{condition} from {}, ", clock(next.step.at_ms))
             }
-            Some(next) if variation.from_frame > 0 => format!("{condition} from frame {}, ", next.frame),
+            Some(next) if variation.from_frame > 0 => format!("{condition} from {}, ", distance(next.frame, event)),
             _ => format!("{condition}, "),
         }
     }
 
     fn remark(&self, remark: &Remark, line: &Line, event: &ChainEvent) -> String {
-        // Another step is placed by its frame if the clock cannot tell it from this line.
-        let place =
-            |frame: usize, ms: u64| if ms as f64 == event.time_ms { format!("frame {frame}") } else { clock(ms) };
+        // Another step is placed by its distance if the clock cannot tell it from this line.
+        let is_at_once = |ms: u64| ms as f64 == event.time_ms;
+        let place = |frame: usize, ms: u64| if is_at_once(ms) { distance(frame, event) } else { clock(ms) };
+        let at = |ms: u64| if is_at_once(ms) { "" } else { "at " };
         let is_alone = matches!(&line.subject, Subject::Steps(steps) if steps.len() == 1);
         match remark {
             Remark::Forced if is_alone => "The timeout is forced.".to_owned(),
             Remark::Forced => "The timeouts are forced.".to_owned(),
-            Remark::SentEarlier { kind, from, sent_frame, sent_ms, .. } => {
-                self.sentence(None, say("the $0 from $1 was sent at $2", &[kind, from, &place(*sent_frame, *sent_ms)]))
-            }
+            Remark::SentEarlier { kind, from, sent_frame, sent_ms, .. } => self.sentence(
+                None,
+                say("the $0 from $1 was sent $2$3", &[kind, from, &at(*sent_ms), &place(*sent_frame, *sent_ms)]),
+            ),
             Remark::Lost { kind, to, .. } => self.sentence(None, say("its $0 to $1 ^be lost", &[kind, to])),
             Remark::Ends { frame, end_frame, end_ms, is_partial } => {
                 let mut when = place(*end_frame, *end_ms);
@@ -197,7 +216,7 @@ impl Writer<'_> {
                 if matches!(end.step.action, Action::Partition { .. }) && !end.network.cuts.is_empty() {
                     when += ", when a new partition begins";
                 }
-                self.end_of_fault(record_at(self.records, *frame), &when, *is_partial, is_alone)
+                self.end_of_fault(record_at(self.records, *frame), at(*end_ms), &when, *is_partial, is_alone)
             }
             Remark::Repeats { frame, count, last_frame, last_ms, is_identical } => {
                 let record = record_at(self.records, *frame);
@@ -217,21 +236,24 @@ impl Writer<'_> {
             }
             Remark::NeverArrive { kind, from, to, cause, count, first_frame, first_ms } => {
                 let template = match (count, cause) {
-                    (1, Cause::Cut) => "the $1 from $2 to $3 at $4 was lost on a cut link",
-                    (1, _) => "the $1 from $2 to $3 at $4 was lost",
+                    (1, Cause::Cut) => "the $1 from $2 to $3 $5$4 was lost on a cut link",
+                    (1, _) => "the $1 from $2 to $3 $5$4 was lost",
                     (_, Cause::Cut) => "since $4, $0 $1 messages from $2 to $3 were lost on a cut link",
                     _ => "since $4, $0 $1 messages from $2 to $3 were lost",
                 };
-                self.sentence(None, say(template, &[count, kind, from, to, &place(*first_frame, *first_ms)]))
+                self.sentence(
+                    None,
+                    say(template, &[count, kind, from, to, &place(*first_frame, *first_ms), &at(*first_ms)]),
+                )
             }
             Remark::Awaited { step, variation } => {
-                let opening = format!("{}at {} ", self.condition(variation), clock(step.at_ms));
+                let opening = format!("{}at {} ", self.condition(variation, event), clock(step.at_ms));
                 self.text(self.phrases(self.good, step), &opening)
             }
             Remark::Cells { column, groups, .. } => self.cells(*column, groups),
             Remark::Warning(warning) => warning.clone(),
             Remark::Instead { frame, difference, variation } => {
-                self.instead(record_at(self.records, *frame), difference, &self.condition(variation), is_alone)
+                self.instead(record_at(self.records, *frame), difference, &self.condition(variation, event), is_alone)
             }
         }
     }
@@ -240,25 +262,24 @@ impl Writer<'_> {
     fn cells(&self, column: usize, groups: &[(String, Vec<NodeId>)]) -> String {
         let mut sentence = format!("“{}” is now ", self.failure.info.columns[column].title);
         for (index, (text, nodes)) in groups.iter().enumerate() {
-            let names: Vec<String> = nodes.iter().map(|node| self.failure.names.name(*node).to_owned()).collect();
             let text = if text.is_empty() { "empty" } else { text };
             let (conjunction, mark) = if index + 1 == groups.len() { ("and ", ".") } else { ("", ", ") };
-            sentence += &format!("{conjunction}{text} at {}{mark}", list_of(&names));
+            sentence += &format!("{conjunction}{text} at {}{mark}", self.names(nodes));
         }
         sentence
     }
 
-    fn end_of_fault(&self, fault: &Record, place: &str, is_partial: bool, is_alone: bool) -> String {
+    fn end_of_fault(&self, fault: &Record, at: &str, place: &str, is_partial: bool, is_alone: bool) -> String {
         let is_down = matches!(fault.step.action, Action::Crash { .. } | Action::Wipe { .. } | Action::Leave { .. });
         let template = match fault.step.action {
-            _ if is_down || fault.step.is_cut_short => "@ ~restart at $0",
+            _ if is_down || fault.step.is_cut_short => "@ ~restart $2$0",
             Action::Pause { .. } => "@ ~be paused until $0",
-            _ if is_partial => "part of the $1 ^be healed at $0",
-            Action::Cut { .. } | Action::Partition { .. } if is_alone => "the $1 ^end at $0",
+            _ if is_partial => "part of the $1 ^be healed $2$0",
+            Action::Cut { .. } | Action::Partition { .. } if is_alone => "the $1 ^end $2$0",
             _ if is_alone => "this ^last until $0",
             _ => "one $1 ^last until $0",
         };
-        self.sentence(fault.node(), say(template, &[&place, &fault_noun(&fault.step.action).unwrap_or("fault")]))
+        self.sentence(fault.node(), say(template, &[&place, &fault_noun(&fault.step.action).unwrap_or("fault"), &at]))
     }
 
     fn instead(&self, own: &Record, difference: &Difference, condition: &str, is_alone: bool) -> String {
@@ -287,13 +308,14 @@ impl Writer<'_> {
                 None => counts.push((noun, 1)),
             }
         }
+        if counts.len() > FAULT_KINDS_MAX {
+            counts = vec![("fault", needs.faults.len() as u64)];
+        }
         let counted = |(noun, count): &(&str, u64)| {
             let word = ["no", "one", "two", "three", "four", "five", "six"].get(*count as usize);
             word.map_or_else(|| count_of(*count, noun), |word| format!("{word}{}", &count_of(*count, noun)[1..]))
         };
         let without = match needs.faults.len() {
-            0 if needs.is_lossy => return "No crash or cut, on this lossy network.".to_owned(),
-            0 => return "No crash, cut or dropped message. These events are enough.".to_owned(),
             1 => "it",
             2 => "one or the other",
             _ => "any one of them",

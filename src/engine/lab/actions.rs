@@ -86,11 +86,11 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             by(node, phrase.label("crash planned"))
         }
         Action::Spare { node } => by(node, say("the planned crash of @ ^be cancelled", &[]).label("crash cancelled")),
-        Action::Restart { node } => by(node, say("@ ~restart from ~its disk~s", &[]).label("@ ~restart")),
+        Action::Restart { node } => by(node, say("@ ~restart", &[]).label("@ ~restart")),
         Action::Start { node, contact, is_truncated } => {
             let template = match (contact.is_some(), is_truncated) {
-                (false, false) => "@ ~restart from ~its disk~s",
-                (true, false) => "@ ~restart from ~its disk~s and ~join through $0",
+                (false, false) => "@ ~restart",
+                (true, false) => "@ ~restart and ~join through $0",
                 (false, true) => "@ ~restart from the undamaged part of ~its disk~s",
                 (true, true) => "@ ~restart from the undamaged part of ~its disk~s and ~join through $0",
             };
@@ -152,12 +152,15 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             let template = "$0 messages$1 *travel normally again";
             (None, say(template, &[&kind.word, &on_link(*link, roster)]).label("fault removed"))
         }
+        Action::Chaos { for_ms: ..2, .. } => {
+            (None, say("the repair of any faults ^be scheduled", &[]).label("repair scheduled"))
+        }
         Action::Chaos { for_ms, seed, .. } => {
-            let template = "random faults *begin. they *last $0, with seed $1";
+            let template = "random faults *be turned on. this ^last $0, with seed $1";
             (None, say(template, &[&write_duration_ms(*for_ms), seed]).label("random faults"))
         }
         Action::Follow { .. } => (None, say("a real-time cluster ^start", &[]).label("real time")),
-        Action::Calm => (None, say("the random faults *end", &[]).label("faults end")),
+        Action::Calm => (None, say("random faults *be turned off", &[]).label("faults end")),
         Action::Repeat { repeat } => {
             let template = "a client ^start to send “$0” every $1. the last request ^be number $2";
             let (text, count) = (repeat.text.to_string(), repeat.count().to_string());

@@ -93,7 +93,7 @@ pub fn timer(timer: Timer, roster: &Roster) -> (String, String) {
 
 /// A note as a sentence with the node as its subject.
 pub fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
-    narrate(note, roster).sentence(me, roster)
+    narrate(note, None, roster).sentence(me, roster)
 }
 
 /// The name of a voting stage.

@@ -340,8 +340,8 @@ impl Exhibit for ItChain {
         explain::explain(note, me, roster)
     }
 
-    fn narrate(note: &Note, _: Option<&State>, roster: &Roster) -> Option<Phrase> {
-        Some(narration::narrate(note, roster))
+    fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Option<Phrase> {
+        Some(narration::narrate(note, state, roster))
     }
 
     fn note_kind(note: &Note) -> &'static str {

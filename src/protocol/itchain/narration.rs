@@ -6,6 +6,7 @@ use crate::ledger::transaction::TransactionId;
 use crate::message::{LIST_MAX, Stage, TableError};
 use crate::node::{Importance, Roster};
 use crate::note::Note;
+use crate::state::State;
 use crate::view::{Phrase, count_of, say};
 
 /// How much a note matters to a reader.
@@ -75,7 +76,7 @@ pub fn importance(note: &Note) -> Importance {
 }
 
 /// The phrase for a note.
-pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
+pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
     let tx = |id: &TransactionId| format_transaction_id(*id, roster);
     let transactions = |count: &u32| count_of((*count).into(), "transaction");
     let votes = |count: &u32| count_of((*count).into(), "vote");
@@ -155,7 +156,12 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
                 .label("stale term")
         }
         Note::HasVoted { from, voted_for } => {
-            say("@ ~refuse to vote for $0: ~it ~have already voted for $1", &[from, voted_for]).label("vote refused")
+            let term = state.map_or(0, |state| state.peers.ballot.term);
+            let template = match term {
+                0 => "@ ~refuse to vote for $0: ~it ~have already voted for $1",
+                _ => "@ ~refuse to vote for $0 in term $2: ~it ~have already voted for $1",
+            };
+            say(template, &[from, voted_for, &term]).label("vote refused")
         }
         Note::VotesFor { candidate, term: 0 } => say("@ ~vote for $0", &[candidate]).cumulative(),
         Note::VotesFor { candidate, term } => say("@ ~vote for $0 in term $1", &[candidate, term]).cumulative(),
@@ -195,7 +201,7 @@ pub fn narrate(note: &Note, roster: &Roster) -> Phrase {
         Note::RefusesToStore { height, block_error } => {
             say("@ ~refuse to store block $0: $1", &[height, &defect(*block_error)]).label("block $0 rejected")
         }
-        Note::Stages(height) => say("@ ~stage block $0 until ~it ~have caught up", &[height]),
+        Note::Stages(height) => say("@ ~stage block $0 for later", &[height]),
         Note::TakesStaged(height) => say("@ ~take up the staged block $0", &[height]),
         Note::LosesBlock(height) => {
             say("@ ~discard block $0 instead of storing it", &[height]).label("block $0 discarded")

@@ -37,7 +37,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     },
     Column {
         id: "term",
-        title: "Term",
+        title: "Leader’s term",
         help: "Peer component: the term in which its leader was chosen.",
         is_durable: false,
         cell: &|node| Content::number(node.state.term()),

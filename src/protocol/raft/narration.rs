@@ -73,6 +73,11 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         role == Some(Role::PreCandidate)
             || state.is_some_and(|state| state.role == Role::Candidate && !state.votes.contains_key(voter))
     };
+    // A node may refuse a candidate in one term and vote for it in the next.
+    let in_term = || match state.map(|state| state.current_term) {
+        Some(term @ 1..) => format!(" in term {term}"),
+        _ => String::new(),
+    };
     match note {
         Note::Starts { term, entries: 0 } => say("@ ~start in term $0 with an empty log", &[term]),
         Note::Starts { term, entries } => say("@ ~start in term $0 with a log up to index $1", &[term, entries]),
@@ -129,32 +134,34 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         .cumulative(),
         Note::AlreadyVoted { candidate, voted_for: Some(other) } => {
-            refusal(say("@ ~refuse to vote for $0: ~it ~have already voted for $1", &[candidate, other])).source("§5.2")
+            refusal(say("@ ~refuse to vote for $0$2: ~it ~have already voted for $1", &[candidate, other, &in_term()]))
+                .source("§5.2")
         }
         // A leader that was not elected has cast no vote.
         Note::VotedForItself { candidate } => {
-            refusal(say("@ ~refuse to vote for $0: ~it ~keep ~its vote~s for ~itself", &[candidate]))
+            refusal(say("@ ~refuse to vote for $0$1: ~it ~keep ~its vote~s for ~itself", &[candidate, &in_term()]))
         }
         Note::AlreadyVoted { candidate, voted_for: None } | Note::StaleCandidate { candidate, own: 0, .. } => {
-            refusal(say("@ ~refuse to vote for $0", &[candidate]))
+            refusal(say("@ ~refuse to vote for $0$1", &[candidate, &in_term()]))
         }
         // Without `log_term_vote`, a shorter log is refused even if it ends in a later term.
         Note::RefusesLog { candidate, own, theirs } => refusal(if own.0 <= theirs.0 {
             say(
-                "@ ~refuse to vote for $0: the candidate’s log ^be shorter. it ^end at index $1, not $2",
-                &[candidate, &theirs.1, &own.1],
+                "@ ~refuse to vote for $0$3: the candidate’s log ^be shorter. it ^end at index $1, not $2",
+                &[candidate, &theirs.1, &own.1, &in_term()],
             )
         } else {
             say(
-                "@ ~refuse to vote for $0: the candidate’s log ^be older. it ^end in term $1, the voter’s in term $2",
-                &[candidate, &theirs.0, &own.0],
+                "@ ~refuse to vote for $0$3: the candidate’s log ^be older. it ^end in term $1, the voter’s in term $2",
+                &[candidate, &theirs.0, &own.0, &in_term()],
             )
         })
         .source("§5.4.1"),
-        Note::StaleCandidate { candidate, term, own } => {
-            refusal(say("@ ~refuse to vote for $0: term $1 ^be stale. ~it ~be in term $2", &[candidate, term, own]))
-                .source("§5.1")
-        }
+        Note::StaleCandidate { candidate, term, own } => refusal(say(
+            "@ ~refuse to vote for $0 in term $1: that term ^be stale. ~it ~be in term $2",
+            &[candidate, term, own],
+        ))
+        .source("§5.1"),
         Note::GrantsAsLeader(candidate) => {
             say("@ ~vote for $0 without comparing logs", &[candidate]).label("unchecked vote")
         }

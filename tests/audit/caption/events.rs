@@ -36,7 +36,9 @@ pub fn check(interval: &Interval, report: &mut Report) {
         }
     }
     for statement in &interval.caption.statements {
-        if let Statement::Routine(Event { time: time @ (Time::Span { .. } | Time::JustBefore), .. }) = statement {
+        if let Statement::Routine(Event { time: time @ (Time::Span { .. } | Time::By(_) | Time::JustBefore), .. }) =
+            statement
+        {
             report.add(Check::CaptionTime, text, Err(format!("routine traffic has the time {time:?}")));
         }
     }
@@ -107,6 +109,7 @@ fn time(interval: &Interval, event: &Event) -> Verdict {
     let is_true = match event.time {
         Time::Unstated => true,
         Time::Span { from_ms, to_ms } => (from_ms, to_ms) == (time_ms(first_frame(event)), time_ms(last_frame(event))),
+        Time::By(to_ms) => to_ms == time_ms(last_frame(event)),
         Time::JustBefore => {
             event.facts.iter().all(|it| has_frame(headline, it.frame) || it.at_ms == time_ms(first_frame(headline)))
         }

@@ -7,13 +7,13 @@ use std::collections::BTreeSet;
 use std::mem::discriminant;
 
 use consensus_lab::erased::Erased;
-use consensus_lab::lab::caption_statement::{Event, Fact, Frequency, Source};
+use consensus_lab::lab::caption_statement::{Event, Fact, Frequency, Source, Time};
 use consensus_lab::model::Presentation;
 use consensus_lab::node::NodeId;
 use consensus_lab::view::{Arg, Phrase};
 use consensus_lab::world::Action;
 
-use super::{Interval, has_frame};
+use super::{Interval, first_frame, has_frame};
 use crate::faults::{is_fault, is_repair};
 use crate::history::{Frame, kind_of};
 use crate::report::{Check, Report, Verdict};
@@ -42,6 +42,11 @@ pub fn check(interval: &Interval, report: &mut Report) {
             None => event.facts.iter().try_for_each(|fact| other_fact(interval, event, fact)),
         };
         report.add(Check::CaptionPhrase, &interval.text, verdict.map_err(named));
+        if let (Time::Span { from_ms, to_ms }, Some(Ok(occurrences))) = (event.time, &occurrences)
+            && from_ms < to_ms
+        {
+            report.add(Check::CaptionTime, &interval.text, begins_then(interval, event, occurrences).map_err(named));
+        }
         if event.frequency != Frequency::Unstated {
             let verdict =
                 if occurrences.is_some() { note_count(interval, event) } else { other_count(interval, event) };
@@ -121,6 +126,24 @@ fn arguments(event: &Event, occurrences: &[Occurrence]) -> Verdict {
         };
         let corresponds = varying.windows(2).all(|pair| places(pair[0]) == places(pair[1]));
         ensure!(corresponds, "{:?} do not correspond in the lists {listed:?}", occurrence.values);
+    }
+    Ok(())
+}
+
+/// "From 2 s to 5 s" says when it began, so the same does not happen earlier unless the caption tells that too.
+fn begins_then(interval: &Interval, event: &Event, occurrences: &[Occurrence]) -> Verdict {
+    let earlier = interval.history.between(interval.since, first_frame(event) - 1).iter();
+    for frame in earlier.filter(|it| it.step.node.is_some_and(|node| event.subjects.contains(&node))) {
+        let is_like = |phrase: Phrase| {
+            has_template(event, &phrase)
+                && occurrences.iter().any(|it| it.node == frame.step.node && it.values == values(event, &phrase))
+        };
+        let is_repeat = (0..frame.step.notes.len()).filter_map(|index| narration(frame, index, true)).any(is_like);
+        ensure!(
+            !is_repeat || interval.events().any(|it| has_frame(it, frame.number)),
+            "it begins at frame {}",
+            frame.number
+        );
     }
     Ok(())
 }
@@ -248,6 +271,7 @@ fn verbs_of(action: &Action<Erased>) -> &'static [&'static str] {
         Action::Leave { .. } => &["leave"],
         Action::Cut { .. } | Action::Partition { .. } => &["cut", "partition"],
         Action::Heal { .. } | Action::Merge => &["heal", "reconnect"],
+        Action::Chaos { for_ms: ..2, .. } => &["repair"],
         Action::Drop { .. } => &["drop"],
         Action::Duplicate { .. } => &["duplicate"],
         Action::Delay { .. } => &["delay"],

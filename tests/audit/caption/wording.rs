@@ -2,11 +2,11 @@
 //! and time, and the text has no count without a statement.
 
 use consensus_lab::lab::caption_statement::{Event, Frequency, Statement, Time};
-use consensus_lab::view::{Tense, Voice};
+use consensus_lab::view::{Arg, Tense, Voice};
 
 use super::Interval;
 use crate::report::{Check, Report, Verdict};
-use crate::text::{has_count, has_no_placeholder, has_time, has_word, names_all, repeat_counts};
+use crate::text::{clock, has_count, has_no_placeholder, has_word, names_all, repeat_counts, tokens};
 
 pub fn check(interval: &Interval, report: &mut Report) {
     let paragraph = interval.caption.paragraph();
@@ -18,6 +18,8 @@ pub fn check(interval: &Interval, report: &mut Report) {
         return;
     }
     report.add(Check::CaptionWording, &interval.text, order(interval));
+    report.add(Check::CaptionTime, &interval.text, times(interval));
+    report.add(Check::CaptionWording, &interval.text, label(interval));
     for one in &interval.caption.statements {
         report.add(Check::CaptionWording, &interval.text, statement(interval, one, &paragraph));
     }
@@ -36,7 +38,9 @@ fn predicate(interval: &Interval, event: &Event, tense: Tense) -> String {
 /// Finds a clause in a text. It may leave out the words that it begins with if the clause before it has them too:
 /// "reached a quorum of Prevotes and PreCommits".
 fn find(interval: &Interval, event: &Event, text: &str) -> Option<usize> {
-    let places = [Tense::Past, Tense::Present].into_iter().filter_map(|tense| {
+    // A plug-in's words are never put into another tense.
+    let tenses = [Tense::Present].into_iter().chain(interval.run.info().loaded.is_none().then_some(Tense::Past));
+    let places = tenses.filter_map(|tense| {
         let own = predicate(interval, event, tense);
         text.find(&own).or_else(|| {
             let before = interval.events().take_while(|other| *other != event).last()?;
@@ -60,16 +64,64 @@ fn order(interval: &Interval) -> Verdict {
     Ok(())
 }
 
+/// The text gives the times of the events in their order. Once it has gone back to before the headline, it does not go
+/// on from the headline without a time.
+fn times(interval: &Interval) -> Verdict {
+    let text = interval.caption.text.to_lowercase();
+    let mut rest = text.as_str();
+    for event in interval.events() {
+        let words = match event.time {
+            Time::Span { from_ms, to_ms } if clock(from_ms) == clock(to_ms) => format!("at {}, ", clock(to_ms)),
+            Time::Span { from_ms, to_ms } => format!("from {} to {}, ", clock(from_ms), clock(to_ms)),
+            Time::By(to_ms) => format!("by {}, ", clock(to_ms)),
+            Time::JustBefore => "just before, ".to_owned(),
+            Time::Unstated | Time::UntilHeadline => continue,
+        };
+        rest = &rest[rest.find(&words).ok_or_else(|| format!("“{words}” is not at its place in the text"))?..];
+    }
+    if let Some(next) = interval.events().skip(1).skip_while(|event| !event.is_headline).nth(1) {
+        let is_relative = [". then", ". in the same step"].iter().any(|words| text.contains(words));
+        ensure!(
+            next.time != Time::Unstated && !is_relative,
+            "what follows the headline seems to follow an earlier event"
+        );
+    }
+    Ok(())
+}
+
+/// The nodes and numbers of the timeline's label are the headline's.
+fn label(interval: &Interval) -> Verdict {
+    let (headline, label) = (interval.headline()?, &interval.caption.label);
+    let roster = interval.history.world(interval.until).roster();
+    let voice = Voice { subjects: &headline.subjects, tense: Tense::Present, roster };
+    let phrase = &headline.phrase;
+    let known = phrase.fill(&format!("@ {} $0 $1 $2 $3 $4", phrase.parts()[0]), voice);
+    let has_nodes = |count: usize| {
+        headline.subjects.len() == count
+            || phrase.args.iter().any(|arg| matches!(arg, Arg::Nodes(nodes) if nodes.len() == count))
+    };
+    let mut words = tokens(label);
+    if label.ends_with('…') {
+        words.pop();
+    }
+    for word in words {
+        let is_true = match word.parse() {
+            Ok(count) => has_word(&known, word) || has_nodes(count),
+            Err(_) => roster.find(word).is_none() || has_word(&known.to_lowercase(), &word.to_lowercase()),
+        };
+        ensure!(is_true, "the label “{label}” has {word}, and the headline does not");
+    }
+    Ok(())
+}
+
 fn statement(interval: &Interval, statement: &Statement, text: &str) -> Verdict {
     match statement {
         Statement::Event(event) | Statement::Routine(event) => clause(interval, event, text)?,
         Statement::Lost { count, is_lower_bound, .. } => {
-            ensure!(has_count(text, *count), "the text does not give the count {count}");
+            has_count(text, *count, "message")?;
             ensure!(!is_lower_bound || text.to_lowercase().contains("at least"), "the text gives a bound as exact");
         }
-        Statement::MoreChanged(count) => {
-            ensure!(has_count(text, *count), "the text does not give the count {count}");
-        }
+        Statement::MoreChanged(count) => has_count(text, *count, "other cell")?,
         Statement::Changed(change) => {
             names_all(text, &change.rows.iter().map(String::as_str).collect::<Vec<_>>())?;
             for quoted in change.was.iter().chain(&change.now) {
@@ -85,7 +137,7 @@ fn clause(interval: &Interval, event: &Event, text: &str) -> Verdict {
     let place = if event.is_headline { &interval.caption.headline } else { &interval.caption.text };
     let is_there = find(interval, event, &place.to_lowercase()).is_some();
     ensure!(is_there, "the text lacks “{}”", predicate(interval, event, Tense::Past));
-    if event.phrase.parts()[0].contains('@') {
+    if event.phrase.parts()[0].contains('@') && !(event.is_all_nodes && text.to_lowercase().contains("all nodes")) {
         names_all(text, &event.subjects.iter().map(|node| interval.history.name(*node)).collect::<Vec<_>>())?;
     }
     match event.frequency {
@@ -96,10 +148,6 @@ fn clause(interval: &Interval, event: &Event, text: &str) -> Verdict {
         Frequency::Times(count) => {
             ensure!(repeat_counts(text).contains(&count), "the text does not give the count {count}");
         }
-    }
-    if let Time::Span { from_ms, to_ms } = event.time {
-        has_time(text, from_ms)?;
-        has_time(text, to_ms)?;
     }
     ensure!(text.contains(event.violates), "the text does not name {}", event.violates);
     Ok(())

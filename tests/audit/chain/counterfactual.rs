@@ -1,13 +1,10 @@
-//! Checks what an explanation says of other runs, by playing them: the rules that prevent the failure, the faults that
-//! it needs, and what would have happened instead.
+//! Checks what an explanation says of other runs, by playing them: the rules that prevent the failure,
+//! and what would have happened instead.
 
 use std::rc::Rc;
 
 use consensus_lab::lab::ChainEvent;
-use consensus_lab::lab::chain_statement::{Act, Difference, Line, Needs, Remark, StepFacts, Subject, Variation};
-use consensus_lab::network::Cause;
-use consensus_lab::node::Finding;
-use consensus_lab::scenario::{Claim, When};
+use consensus_lab::lab::chain_statement::{Act, Difference, Line, Remark, StepFacts, Subject, Variation};
 
 use super::remarks::own_frame;
 use super::steps::{Taken, find_like, verify};
@@ -15,18 +12,12 @@ use super::{Chain, steps_of};
 use crate::faults::is_fault;
 use crate::history::{Frame, History};
 use crate::report::{Check, Report, Verdict};
-use crate::variation::{Failure, Replay, has_failure};
-
-/// Requests with these verbs make a node misbehave. The simulator cannot tell them from a client's.
-const BYZANTINE_VERBS: [&str; 3] = ["forge", "equivocate", "tamper"];
+use crate::variation::Replay;
 
 pub fn check(chain: &Chain, report: &mut Report) {
     let explanation = chain.explanation;
     if let Some(variation) = &explanation.statements.fix {
         report.add(Check::Fix, &explanation.rules.join(" "), fix(chain, variation));
-    }
-    if let Some(claim) = &explanation.statements.needs {
-        report.add(Check::Needs, &explanation.needs, needs(chain, claim).map_err(|why| format!("{why}: {claim:?}")));
     }
     for (line, event) in chain.lines() {
         let text = format!("{} {}", event.text, event.instead);
@@ -50,7 +41,7 @@ pub fn check(chain: &Chain, report: &mut Report) {
     }
 }
 
-fn covers_failure(chain: &Chain, until_ms: u64) -> Verdict {
+pub fn covers_failure(chain: &Chain, until_ms: u64) -> Verdict {
     let failure_ms = chain.explanation.time_ms as u64;
     ensure!(until_ms >= failure_ms, "the other run ends at {until_ms} ms, before the failure at {failure_ms} ms");
     Ok(())
@@ -78,69 +69,6 @@ fn fix(chain: &Chain, variation: &Variation) -> Verdict {
     let ids: Vec<&str> = variation.switches.iter().map(|(rule, _)| chain.run.info().rules[*rule].id).collect();
     ensure!(!ids.is_empty() && ids == chain.explanation.rules, "the rules that were switched are {ids:?}");
     without_failure(chain, variation).map(drop)
-}
-
-fn needs(chain: &Chain, needs: &Needs) -> Verdict {
-    let Needs { faults, spare, is_lossy, until_ms } = needs;
-    let run = chain.run;
-    for frame in faults.iter().chain(spare) {
-        ensure!(run.is_scripted(*frame), "frame {frame} is not scripted");
-    }
-    let played = chain.history.all().iter().take_while(|frame| frame.step.at_ms <= *until_ms);
-    for frame in played.filter(|frame| run.is_scripted(frame.number) && is_fault(frame)) {
-        let number = frame.number;
-        ensure!(faults.contains(&number) != spare.contains(&number), "the fault at frame {number} is not listed once");
-    }
-    let mut losses = chain.after(0).iter().flat_map(|frame| &frame.step.lost);
-    ensure!(losses.any(|(_, cause)| *cause == Cause::Chance) == *is_lossy, "`is_lossy` is wrong");
-    covers_failure(chain, *until_ms)?;
-
-    let fails_without = |more: &[usize], until_ms| {
-        let variation = Variation { omitted: [spare, more].concat(), until_ms, ..Variation::default() };
-        has_failure(run, &variation, chain.failure)
-    };
-    // The claim is that it fails at some time, which may be after `until_ms`.
-    let end_ms = run.scenario.end_ms().max(*until_ms);
-    ensure!(spare.is_empty() || fails_without(&[], end_ms), "with these faults alone, nothing fails");
-    for fault in faults {
-        ensure!(!fails_without(&[*fault], *until_ms), "it fails without the fault at frame {fault} too");
-        let variation =
-            Variation { omitted: [&spare[..], &[*fault]].concat(), until_ms: *until_ms, ..Variation::default() };
-        does_not_move(chain, &variation).map_err(|why| format!("without the fault at frame {fault}, {why}"))?;
-    }
-    let is_unlisted_lie = |frame: &usize| is_byzantine(chain, *frame) && !spare.contains(frame);
-    let lies: Vec<usize> = (1..=chain.explanation.frame).filter(is_unlisted_lie).collect();
-    if faults.is_empty() && !lies.is_empty() && !fails_without(&lies, end_ms) {
-        ensure!(!chain.explanation.needs.starts_with("None"), "it needs the forgeries at the frames {lies:?}");
-        ensure!(lies.iter().any(|frame| chain.has_line(*frame)), "no forgery has a line: {lies:?}");
-    }
-    Ok(())
-}
-
-/// If a property is asserted at one moment, checks that a variation does not lose it by itself some time before.
-fn does_not_move(chain: &Chain, variation: &Variation) -> Verdict {
-    let Failure::Assertion(index) = chain.failure else { return Ok(()) };
-    let assertion = &chain.run.scenario.expectations[index];
-    let (Claim::Property(property), When::At(_) | When::End, false) =
-        (&assertion.claim, assertion.when, assertion.is_negated)
-    else {
-        return Ok(());
-    };
-    let replay = chain.replay(variation);
-    let frames = replay.history.all();
-    let disturbed_ms = frames.iter().rfind(|it| it.step.is_from_outside()).map_or(0, |it| it.step.at_ms);
-    // Up to the first fault that is left out, it is the failing run.
-    let parted_ms = variation.omitted.iter().map(|frame| chain.history.time_ms(*frame)).min().unwrap_or(0);
-    let from_ms = parted_ms.max(disturbed_ms.midpoint(chain.explanation.time_ms as u64));
-    let holds = |frame: &Frame| matches!(frame.properties[*property].reported(), Finding::Holds);
-    let lost = frames.windows(2).find(|pair| pair[1].step.at_ms > from_ms && holds(&pair[0]) && !holds(&pair[1]));
-    ensure!(lost.is_none(), "the property fails at {:?} ms instead", lost.map(|pair| pair[1].step.at_ms));
-    Ok(())
-}
-
-fn is_byzantine(chain: &Chain, frame: usize) -> bool {
-    let line = chain.run.entries[frame - 1].line.as_ref();
-    line.and_then(|line| line.words.split(' ').next()).is_some_and(|verb| BYZANTINE_VERBS.contains(&verb))
 }
 
 fn highlight(chain: &Chain, line: &Line, event: &ChainEvent) -> Verdict {

@@ -3,6 +3,7 @@
 mod belief;
 mod counterfactual;
 mod lines;
+mod needs;
 mod remarks;
 mod stale_read;
 mod steps;
@@ -41,6 +42,7 @@ pub fn check(run: &Run, explanation: &Explanation, report: &mut Report) {
     remarks::check(&chain, report);
     belief::check(&chain, report);
     counterfactual::check(&chain, report);
+    needs::check(&chain, report);
     witnesses::check(&chain, report);
     stale_read::check(&chain, report);
     wording::check(&chain, report);

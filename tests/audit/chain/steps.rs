@@ -9,6 +9,7 @@ use consensus_lab::view::Content;
 
 use crate::history::{Frame, History, Trigger, kind_of, plain};
 use crate::report::Verdict;
+use crate::text::tokens;
 
 /// A step with the run that it belongs to.
 #[derive(Clone, Copy)]
@@ -80,7 +81,6 @@ impl Taken<'_> {
     /// Compares with the message as the page lists it, such as `tag: [1, b], value: x`, apart from punctuation.
     fn has_fields(self, envelope: &Envelope<Value>, fields: &[Field]) -> bool {
         let listed = envelope_words::<Erased>(envelope, self.frame.world.roster());
-        let letters = |text: &str| text.replace(|sign: char| !sign.is_alphanumeric(), "");
         let depth = |text: &str| text.matches(['[', '{']).count() as i64 - text.matches([']', '}']).count() as i64;
         fields.iter().all(|Field { name, value }| {
             let text = format!(", {listed}, ");
@@ -90,7 +90,7 @@ impl Taken<'_> {
             let end = rest.match_indices(", ").map(|(at, _)| at).find(|at| depth(&rest[..*at]) == 0);
             let found = &rest[..end.unwrap_or(0)];
             let found = if found == "null" { "none" } else { found };
-            letters(found) == letters(value) && value.is_empty() == matches!(found, "[]" | "{}")
+            tokens(found) == tokens(value) && value.is_empty() == matches!(found, "[]" | "{}")
         })
     }
 

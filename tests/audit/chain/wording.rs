@@ -1,13 +1,16 @@
 //! Ties the English of an explanation to its statements: their nodes, counts and times are in the text, and the text
 //! has no count or section without a statement.
 
+use consensus_lab::erased::Erased;
 use consensus_lab::lab::ChainEvent;
-use consensus_lab::lab::chain_statement::{Act, Field, Line, Remark, StepFacts, Subject};
+use consensus_lab::lab::chain_statement::{Act, Difference, Field, Line, Remark, StepFacts, Subject};
+use consensus_lab::model::Presentation;
 use consensus_lab::node::NodeId;
+use consensus_lab::view::{Tense, Voice};
 
 use super::{Chain, steps_of};
 use crate::report::{Check, Report, Verdict};
-use crate::text::{has_count, has_no_placeholder, has_time, has_word, names_all, repeat_counts};
+use crate::text::{clock, has_count, has_no_placeholder, has_time, has_word, names_all, repeat_counts};
 
 pub fn check(chain: &Chain, report: &mut Report) {
     let explanation = chain.explanation;
@@ -20,7 +23,8 @@ pub fn check(chain: &Chain, report: &mut Report) {
         let sentences = format!("{} {}", event.text, event.instead);
         report.add(Check::Placeholders, &sentences, has_no_placeholder(&sentences));
         report.add(Check::Wording, &text, subject(chain, line, event).and_then(|()| counts(chain, line, event)));
-        report.add(Check::Wording, &text, detail(line, event));
+        report.add(Check::Wording, &text, detail(chain, line, event));
+        report.add(Check::Span, &text, label(chain, event));
         for one in &line.remarks {
             report.add(Check::Wording, &text, remark(chain, one, event, &text));
         }
@@ -84,11 +88,48 @@ fn gives_cell<'a>(chain: &Chain, text: &str, column: usize, values: impl IntoIte
 }
 
 /// The details of a line with several steps say which of them they belong to.
-fn detail(line: &Line, event: &ChainEvent) -> Verdict {
+fn detail(chain: &Chain, line: &Line, event: &ChainEvent) -> Verdict {
     let steps = steps_of(line);
-    let own = steps.iter().find(|step| step.node.is_some()).filter(|_| steps.len() > 1 && !event.detail.is_empty());
+    if steps.len() < 2 || event.detail.is_empty() {
+        return Ok(());
+    }
     let (place, _) = event.detail.split_once(": ").unwrap_or_default();
-    ensure!(own.is_none_or(|step| has_word(place, &step.frame.to_string())), "the details do not give their frame");
+    names(chain, place, steps.iter().filter_map(|step| step.node))
+}
+
+/// The label in a line's margin gives its first and last time, or else step.
+fn label(chain: &Chain, event: &ChainEvent) -> Verdict {
+    let label = chain.explanation.place(event);
+    let ends = if chain.explanation.time_ms == 0.0 {
+        [event.frame, event.last_frame].map(|frame| frame.to_string())
+    } else {
+        [event.time_ms, event.last_time_ms].map(|ms| clock(ms as u64).replace(" s", ""))
+    };
+    let span = label.trim_start_matches("steps ").trim_start_matches("step ").trim_end_matches(" s");
+    ensure!(span.split_once('–').unwrap_or((span, span)) == (&ends[0], &ends[1]), "its label is “{label}”");
+    Ok(())
+}
+
+/// A note that does not happen is quoted, word for word.
+fn quotes_omitted(chain: &Chain, frame: usize, omits: &[Act], text: &str) -> Verdict {
+    let frame = chain.history.frame(frame)?;
+    for act in omits {
+        let Act::Note { index, .. } = act else { continue };
+        let roster = frame.world.roster();
+        let state = frame.step.node.and_then(|node| frame.world.machine(node)?.state());
+        let voice = Voice { subjects: frame.step.node.as_slice(), tense: Tense::Present, roster };
+        let is_quoted = |state| {
+            let words = match Erased::narrate(&frame.step.notes[*index], state, roster) {
+                Some(phrase) => phrase.fill(phrase.parts()[0], voice),
+                None => frame.sentences()[*index].trim_end_matches('.').to_owned(),
+            };
+            text.contains(&format!("“{words}” does not happen"))
+        };
+        ensure!(
+            is_quoted(state) || is_quoted(None) || text.contains("…” does not happen"),
+            "it does not quote {act:?}"
+        );
+    }
     Ok(())
 }
 
@@ -139,20 +180,36 @@ fn counts(chain: &Chain, line: &Line, event: &ChainEvent) -> Verdict {
 
 fn remark(chain: &Chain, remark: &Remark, event: &ChainEvent, text: &str) -> Verdict {
     // Where time stands still, a time would say nothing.
-    let time = |at_ms: u64| if at_ms == event.time_ms as u64 { Ok(()) } else { has_time(text, at_ms) };
-    let count = |count: usize| {
-        ensure!(has_count(text, count), "the text does not give the count {count}");
-        Ok(())
+    let time = |frame: usize, at_ms: u64| {
+        let (steps, direction) = match frame {
+            _ if at_ms != event.time_ms as u64 => return has_time(text, at_ms),
+            _ if frame < event.frame => (event.frame - frame, "earlier"),
+            _ if frame > event.last_frame => (frame - event.last_frame, "later"),
+            _ => return Ok(()),
+        };
+        has_count(text, steps, &format!("step{} {direction}", if steps == 1 { "" } else { "s" }))
     };
     match remark {
-        Remark::SentEarlier { from, sent_ms, .. } => names(chain, text, [*from]).and(time(*sent_ms)),
-        Remark::Lost { to, .. } => names(chain, text, to.iter().copied()),
-        Remark::Ends { end_ms, .. } => time(*end_ms),
-        Remark::Repeats { count: more, last_ms, .. } => count(*more).and(time(*last_ms)),
-        Remark::NeverArrive { from, to, count: lost, first_ms, .. } => {
-            names(chain, text, [*from, *to]).and(count(*lost)).and(time(*first_ms))
+        Remark::SentEarlier { from, sent_frame, sent_ms, .. } => {
+            names(chain, text, [*from]).and(time(*sent_frame, *sent_ms))
         }
-        Remark::Awaited { step, .. } => names(chain, text, step.node).and(time(step.at_ms)),
+        Remark::Lost { to, .. } => names(chain, text, to.iter().copied()),
+        Remark::Ends { end_frame, end_ms, .. } => time(*end_frame, *end_ms),
+        Remark::Repeats { count, last_frame, last_ms, .. } => {
+            has_count(text, *count, "more").and(time(*last_frame, *last_ms))
+        }
+        Remark::NeverArrive { kind, from, to, count, first_frame, first_ms, .. } => {
+            if *count == 1 {
+                ensure!(text.contains(&format!("The {kind} from")), "the text does not tell of one {kind}");
+            } else {
+                has_count(text, *count, kind)?;
+            }
+            names(chain, text, [*from, *to]).and(time(*first_frame, *first_ms))
+        }
+        Remark::Awaited { step, .. } => names(chain, text, step.node).and(has_time(text, step.at_ms)),
+        Remark::Instead { frame, difference: Difference::Otherwise { omits, .. }, .. } => {
+            quotes_omitted(chain, *frame, omits, &event.instead)
+        }
         Remark::Cells { column, groups, .. } => {
             gives_cell(chain, text, *column, groups.iter().map(|(value, _)| value))?;
             groups.iter().try_for_each(|(_, nodes)| names(chain, text, nodes.iter().copied()))

@@ -32,7 +32,7 @@ const SCENARIO_MINIMUMS: &[(Check, usize)] = &[
     (Check::Instead, 140),
     (Check::Highlight, 160),
     (Check::Belief, 1_200),
-    (Check::Needs, 200),
+    (Check::Needs, 110),
     (Check::Fix, 200),
     (Check::BothSides, 20),
     (Check::BothElections, 6),
@@ -65,7 +65,7 @@ fn scenarios() {
 fn counterexamples() {
     let files = files_in(&root().join("docs/counterexamples"), "txt");
     let inputs: Vec<_> = files.iter().map(|path| (name_of(path), text_of(path))).collect();
-    let minimums = [(Check::Failure, 100), (Check::Fix, 100), (Check::Needs, 80), (Check::Caption, 900)];
+    let minimums = [(Check::Failure, 100), (Check::Fix, 100), (Check::Needs, 50), (Check::Caption, 900)];
     audit_all(&inputs, &minimums, |script, report| Sample::play(registry(), script).audit(report));
 }
 

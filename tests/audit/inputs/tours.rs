@@ -60,6 +60,30 @@ impl Chapter {
         if self.rules.is_empty() { kept } else { format!("{kept}\nrules {}", self.rules) }
     }
 
+    /// The explanation beside a card names a rule that the card's button switches, or none.
+    fn audit_rules(&self, sample: &mut Sample, frame: usize, report: &mut Report) {
+        let mut switched = Vec::new();
+        for line in &self.tries {
+            match line.split_once(' ') {
+                Some(("rule", _)) => switched.push(line.clone()),
+                Some(("ladder", id)) => {
+                    switched.extend(Reader { lab: &mut *sample.lab, frame, end_ms: 0 }.ladder_lines(id))
+                }
+                _ => {}
+            }
+        }
+        if !switched.is_empty() {
+            let named = sample.explain(frame).rules;
+            let agrees =
+                named.is_empty() || named.iter().any(|id| switched.iter().any(|it| it.split(' ').nth(1) == Some(id)));
+            report.add(
+                Check::Fix,
+                &named.join(" "),
+                if agrees { Ok(()) } else { Err(format!("the card has {switched:?}")) },
+            );
+        }
+    }
+
     fn audit(&self, report: &mut Report) {
         let mut sample = Sample::play(registry(), &self.script());
         let end_ms = sample.run.scenario.end_ms();
@@ -67,6 +91,9 @@ impl Chapter {
         reader.go_to(&self.at);
         let opening = reader.frame;
         audit_screen(&mut sample, opening, report);
+        if sample.lab.main_failure().is_some_and(|frame| frame <= opening) {
+            self.audit_rules(&mut sample, opening, report);
+        }
 
         let mut reader = Reader { lab: &mut *sample.lab, frame: opening, end_ms };
         for line in &self.tries {
@@ -205,5 +232,5 @@ fn screens() {
         inputs.extend(numbered.map(|(number, chapter)| (format!("{}, chapter {number}", name_of(&path)), chapter)));
     }
     assert!(inputs.len() > 100, "only {} chapters were read", inputs.len());
-    audit_all(&inputs, &[(Check::Caption, 5 * inputs.len())], Chapter::audit);
+    audit_all(&inputs, &[(Check::Caption, 5 * inputs.len()), (Check::Fix, 25)], Chapter::audit);
 }

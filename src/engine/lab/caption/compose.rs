@@ -39,7 +39,7 @@ pub(super) fn compose(found: &mut Found, steps: usize, nodes: usize) -> Vec<Stat
         clause.event.is_headline = position == headline;
         length += usize::from(!clause.event.phrase.parts()[2].is_empty());
     }
-    set_times(&mut choice.clauses, &found.items, headline);
+    set_times(&mut choice, found, headline);
 
     let mut rest = Vec::new();
     rest.extend(omitted(&found.items, &choice));
@@ -69,10 +69,7 @@ fn finish(clause: &mut Clause, found: &Found, nodes: usize, has_remark: bool) {
     }
     if let Frequency::Times(_) = event.frequency {
         let template = event.phrase.parts()[0];
-        let is_counted = |item: &&Item| {
-            let is_equal = |member: &Item| member.fact.node == item.fact.node && has_same_args(member, item, template);
-            item.phrase.parts()[0] == template && clause.members.iter().any(|member| is_equal(&found.items[*member]))
-        };
+        let is_counted = |item: &&Item| clause.members.iter().any(|it| is_repeat(&found.items[*it], item, template));
         // A step's input is an item only if the step has no note.
         let has_all = found.is_complete && found.items[clause.members[0]].origin != Origin::Input;
         if !has_all || found.items.iter().filter(is_counted).count() != clause.members.len() {
@@ -81,8 +78,17 @@ fn finish(clause: &mut Clause, found: &Found, nodes: usize, has_remark: bool) {
     }
 }
 
+/// Whether `other` reads like `member`, whose event has this template.
+fn is_repeat(member: &Item, other: &Item, template: &str) -> bool {
+    member.fact.node == other.fact.node
+        && other.phrase.template.starts_with(template)
+        && has_same_args(member, other, template)
+        && other.phrase.parts()[0] == template
+}
+
 /// Dates the clauses around the headline, whose own time is that of the table or follows from its neighbours.
-fn set_times(clauses: &mut [Clause], items: &[Item], headline: usize) {
+fn set_times(Choice { clauses, listed, .. }: &mut Choice, found: &Found, headline: usize) {
+    let items = &found.items;
     let span = |event: &Event| (event.facts[0].at_ms, event.facts[event.facts.len() - 1].at_ms);
     let (lead_from_ms, lead_to_ms) = span(&clauses[headline].event);
     let mut dated_ms = lead_to_ms;
@@ -91,20 +97,31 @@ fn set_times(clauses: &mut [Clause], items: &[Item], headline: usize) {
         let (from_ms, to_ms) = span(event);
         let is_outside = items[clauses[position].members[0]].origin == Origin::Outside;
         let pause_ms = if is_outside && position != headline + 1 { CLOCK_TICK_MS } else { PAUSE_MS };
+        // The text passes over the headline, so without a time this clause would seem to follow the one before that.
+        let resumes = headline > 0 && position == headline + 1;
+        let members = &clauses[position].members;
+        let is_omitted_repeat = |index: usize| {
+            let is_like = |member: &usize| is_repeat(&items[*member], &items[index], event.phrase.parts()[0]);
+            members.iter().any(is_like) && !listed.contains(&index)
+        };
+        let may_begin_earlier = from_ms < to_ms && (!found.is_complete || (0..members[0]).any(is_omitted_repeat));
         let time = if position == headline {
             dated_ms = to_ms;
             Time::Unstated
-        } else if position > 0 && span(&clauses[position - 1].event) == (from_ms, to_ms) {
-            clauses[position - 1].event.time
+        } else if position > 0 && !resumes && span(&clauses[position - 1].event) == (from_ms, to_ms) {
+            match clauses[position - 1].event.time {
+                Time::Span { .. } if may_begin_earlier => Time::By(to_ms),
+                shared => shared,
+            }
         } else if position == 0
             && from_ms == lead_from_ms
             && (to_ms == from_ms || event.has_same_steps(&clauses[headline].event))
         {
             dated_ms = to_ms;
             Time::JustBefore
-        } else if position == 0 || to_ms >= dated_ms + pause_ms {
+        } else if position == 0 || resumes || to_ms >= dated_ms + pause_ms {
             dated_ms = to_ms;
-            Time::Span { from_ms, to_ms }
+            if may_begin_earlier { Time::By(to_ms) } else { Time::Span { from_ms, to_ms } }
         } else {
             Time::Unstated
         };

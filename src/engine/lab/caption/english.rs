@@ -1,6 +1,7 @@
 //! Writes statements in English. Each of them is written, and nothing else.
 //!
-//! The headline is in the present tense, followed by its cause. The text then runs forward in time, in the past tense.
+//! The headline is in the present tense, followed by its cause. The text then runs forward in time, in the past tense if
+//! the protocol has marked its verbs.
 
 use super::QUOTED_OF_NODE;
 use super::merge::is_same_set;
@@ -24,6 +25,8 @@ enum Start {
 /// Collects the sentences of a text.
 pub(super) struct Writer<'a> {
     pub roster: &'a Roster,
+    /// The tense of the events other than the headline.
+    pub tense: Tense,
     pub sentences: Vec<String>,
 }
 
@@ -37,7 +40,7 @@ impl Writer<'_> {
                 Statement::Event(event) => events.push(event),
                 Statement::Routine(event) => {
                     let times = frequency(event).map(|times| format!(" {times}")).unwrap_or_default();
-                    tallies.push(self.event(event, Tense::Past, Start::Clause) + &times);
+                    tallies.push(self.event(event, self.tense, Start::Clause) + &times);
                     is_until_then = event.time == Time::UntilHeadline;
                     opening = "Along the way";
                 }
@@ -87,15 +90,17 @@ impl Writer<'_> {
         let (earlier, rest) = events.split_at(events.iter().take_while(|event| !event.is_headline).count());
         let mut later = &rest[1..];
         let is_failure = matches!(lead.facts[0].source, Source::Violation(_) | Source::Assertion);
-        if earlier.is_empty() && !is_failure {
+        if !earlier.is_empty() {
+            return self.narrate(&[earlier, later].concat(), self.tense, Some(""));
+        }
+        if !is_failure {
             let is_along = |event: &&&Event| event.has_same_steps(lead) && event.subjects == lead.subjects;
             let along;
             (along, later) = later.split_at(later.iter().take_while(is_along).count());
             self.narrate(along, Tense::Present, None);
         }
-        self.narrate(earlier, Tense::Past, Some(""));
         let is_simultaneous = is_failure && later.first().is_some_and(|first| first.has_same_steps(lead));
-        self.narrate(later, Tense::Past, Some(if is_simultaneous { "In the same step, " } else { "Then " }));
+        self.narrate(later, self.tense, Some(if is_simultaneous { "In the same step, " } else { "Then " }));
     }
 
     /// Narrates events in order. Two consecutive events with the same subjects can share a sentence. Without an
@@ -124,7 +129,9 @@ impl Writer<'_> {
                 && is_same_set(&next.subjects, &event.subjects)
                 && [event.phrase.template, next.phrase.template].iter().all(|template| template.starts_with("@ "))
                 && event.phrase.parts()[1].is_empty()
-                && !self.event(event, tense, Start::Verb).contains(" and ")
+                // A second verb would read as a part of the first one's list, aside or negation.
+                && let predicate = self.event(event, tense, Start::Verb)
+                && ![" and ", ", ", " not "].iter().any(|mark| predicate.contains(*mark))
             {
                 let second = self.clause(next, tense, Start::Verb);
                 // Words that only repeat the first clause are left out: "reached a quorum of Prevotes and PreCommits".
@@ -253,6 +260,7 @@ fn date(time: Time, opening: String) -> String {
     let mut text = match time {
         Time::Span { from_ms, to_ms } if clock(from_ms) == clock(to_ms) => format!("At {}, ", clock(from_ms)),
         Time::Span { from_ms, to_ms } => format!("From {} to {}, ", clock(from_ms), clock(to_ms)),
+        Time::By(to_ms) => format!("By {}, ", clock(to_ms)),
         Time::JustBefore => "Just before, ".to_owned(),
         Time::Unstated | Time::UntilHeadline => return opening,
     };

@@ -166,7 +166,9 @@ pub(crate) fn of_run(
     let Some(lead) = lead else {
         return Caption::new("Nothing has happened yet", &[], "Initial state".to_owned(), since_ms, frame - since);
     };
-    let mut writer = Writer { roster: timeline.world().roster(), sentences: Vec::new() };
+    // A plug-in's notes are free text, which keeps its tense.
+    let tense = if Erased::info(timeline.world().rules()).loaded.is_some() { Tense::Present } else { Tense::Past };
+    let mut writer = Writer { roster: timeline.world().roster(), tense, sentences: Vec::new() };
     let headline = writer.caption(&statements, lead);
     let label = label_of(&english::phrase_of(lead), &lead.subjects, writer.roster);
     Caption { statements, ..Caption::new(&headline, &writer.sentences, label, since_ms, frame - since) }
@@ -195,7 +197,7 @@ pub(crate) fn sentences_of(described: Vec<Description>, opening: &str, roster: &
         }
     }
     let events: Vec<&Event> = clauses.iter().map(|clause| &clause.event).collect();
-    let mut writer = Writer { roster, sentences: Vec::new() };
+    let mut writer = Writer { roster, tense: Tense::Present, sentences: Vec::new() };
     writer.narrate(&events, Tense::Present, Some(opening));
     writer.sentences.join(" ")
 }

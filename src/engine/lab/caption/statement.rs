@@ -135,7 +135,9 @@ pub enum Frequency {
 pub enum Time {
     /// The text gives no time.
     Unstated,
-    /// "At 1.20 s", or "From 1.20 s to 3.26 s".
+    /// "By 3.26 s": the time of the last fact. The same may have happened before the first one.
+    By(u64),
+    /// "At 1.20 s", or "From 1.20 s to 3.26 s". Before such a period, no subject does the same without being told.
     Span {
         /// The time of the first fact.
         from_ms: u64,
