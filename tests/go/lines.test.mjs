@@ -92,7 +92,7 @@ test('--keep-going reports a bug for each line, and says which is gone after a f
 
   const { status, stdout } = lab(['go', write(files(second), folder), ...search]);
   assert.equal(status, 1);
-  const [, left, gone] = stdout.split(/The failures in \d+ runs|Gone from/);
+  const [, left, gone] = stdout.split(/The failures in \d+ runs?|Gone from/);
   assert.deepEqual(
     [left.match(/raft.go:\d+/g), gone.match(/raft.go:\d+/g)],
     [[placeOf(second[0])], [placeOf(first[0])]],

@@ -78,6 +78,6 @@ test('a story’s suggested moments are its turning points, not the votes of its
     'Aïcha becomes leader',
     'Aïcha crashes. Whatever',
     'Noé becomes leader',
-    'Aïcha restarts from',
+    'Aïcha restarts.',
   ]);
 });
