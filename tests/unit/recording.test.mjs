@@ -119,7 +119,7 @@ test('a recorded line replays in the millisecond of the step before it', async (
   for (const line of ['network latency=10ms jitter=10ms', 'network loss=5%', 'partition a | b c', 'crash a']) {
     const lab = await replayed(`${start}\n> 0 - ${line}\n`);
     assertFollowed(lab);
-    assert.equal(lab.status().frames, 4, line);
+    assert.equal(lab.marks(0).at(-1).words, line);
   }
 });
 
