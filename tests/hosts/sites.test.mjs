@@ -137,9 +137,14 @@ for (const [name, site] of Object.entries(SITES)) {
   const base = `/tests/hosts/built/sites/${version}/${name}/dist/`;
   const folder = path.join(BUILT, 'sites', version, name);
   let isBuilt = false;
-  eachBrowser(`${name} renders figures that become live, and rejects a false claim`, async ({ open }) => {
+  const ensureBuilt = () => {
     if (!isBuilt) build(site, folder, base);
     isBuilt = true;
+  };
+  // The build blocks this process, so a browser that started meanwhile could time out.
+  test(`${name} builds, and rejects a false claim`, ensureBuilt);
+  eachBrowser(`${name} renders figures that become live`, async ({ open }) => {
+    ensureBuilt();
     const html = readFileSync(path.join(folder, 'dist', 'index.html'), 'utf8');
     const [figure = ''] = /<consensus-lab[\s\S]*?<\/consensus-lab>/.exec(html) ?? [];
     assert.match(figure, /<th scope="?row"?>b</);
@@ -152,8 +157,7 @@ for (const [name, site] of Object.entries(SITES)) {
   });
   if (name !== 'Starlight') continue;
   test(`${name} checks a cached page again when its plug-in has changed`, () => {
-    if (!isBuilt) build(site, folder, base);
-    isBuilt = true;
+    ensureBuilt();
     writeFileSync(path.join(folder, site.page, '..', '_mine.js'), PLUGIN.replace('42', '41'));
     const { status, words } = attempt('npm run build', folder);
     assert.notEqual(status, 0, words);
