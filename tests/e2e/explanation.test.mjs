@@ -136,11 +136,9 @@ eachBrowser('Why gives way to another tab until x is pressed, and has the only r
   const replays = async () =>
     (await textsOf(page, 'button')).filter((words) => /replay (with |$)|and replay/i.test(words));
   assert.equal((await replays()).length, 1);
-  const titles = await ask(page, async ({ lab, frame }) => {
-    const { rules } = await lab.explain(frame);
-    return rules.map((id) => lab.setup.rules.find((rule) => rule.id === id).title);
-  });
-  assert.equal(await textOf(page, '.explanation-remedy p'), `${titles[0]}.`);
+  // On a ladder the panel keeps to the script's rule, and does not claim that it prevents this earlier violation.
+  assert.equal(await textOf(page, '.explanation-remedy .label'), 'The rule that the script names');
+  assert.equal(await textOf(page, '.explanation-remedy p'), 'A leader steps down on a higher term.');
   assert.deepEqual(await textsOf(page, '.explanation details[open], .causes .detail'), []);
 
   await tool(page, 'faults');
