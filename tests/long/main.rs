@@ -17,6 +17,7 @@ mod replay;
 mod swarm;
 mod sweep;
 #[path = "../native/tier.rs"]
+#[expect(dead_code, reason = "these tests choose their own samples")]
 mod tier;
 
 use tier::is_full_tier;

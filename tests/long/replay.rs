@@ -12,7 +12,6 @@ use consensus_lab::protocol::{self, Transport};
 use crate::is_full_tier;
 use crate::runs::{in_parallel, scripts};
 use crate::shipped::{open, read, read_over, registry};
-use crate::tier::sampled;
 
 /// The number of initial frames that get more actions than later ones.
 const FIRST_FRAMES: usize = 4;
@@ -192,7 +191,7 @@ fn do_later(name: &str, script: &str, rng: &mut Rng) -> Result<(), String> {
 #[test]
 #[ignore = "slow: plays many runs"]
 fn actions_at_any_frame_replay_from_the_exported_script() {
-    let scripts = sampled(scripts());
+    let scripts = scripts();
     let replayed = in_parallel(&scripts, |(name, script)| {
         let mut rng = Rng::of(name);
         let variants = variants(name, script, &mut rng).into_iter();
