@@ -42,7 +42,9 @@ export async function buildRuntime() {
   rmSync(path.join(PKG, 'examples'), { recursive: true, force: true });
   for (const folder of examples) cpSync(folder, path.join(PKG, 'examples', path.basename(folder)), { recursive: true });
   const entryPoints = ENTRIES.map((name) => path.join(WWW, 'runtime', name));
-  await bundle({ entryPoints, outdir: RUNTIME, plugins: [urlsInPackage()] });
+  // publint overlooks a minified `}export{`, and would take the modules for CommonJS.
+  const footer = { js: 'export {};' };
+  await bundle({ entryPoints, outdir: RUNTIME, footer, plugins: [urlsInPackage()] });
 }
 
 /** Rewrites the URLs of the package's files for a bundle in pkg/runtime. @returns {import('esbuild').Plugin} */
