@@ -379,7 +379,7 @@ function playFreely() {
   const element = shown();
   const begin = () => {
     /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.play'))?.focus();
-    // There is little to try until somebody leads.
+    // There is little to try until there is a leader.
     if (element.lab && awaitedRole(element.lab.setup, element.lab.frame()) && !isStill()) void element.play();
   };
   element.addEventListener('lab-ready', begin, { once: true });
