@@ -16,18 +16,38 @@ pub fn of_script(cx: &Context, script: &str) -> Option<Explanation> {
 
 /// The same for a script that has been read.
 pub fn of_scenario(script: &str, scenario: &Scenario, seed: u64) -> Option<Explanation> {
-    Some(numbered(Explanation::of(scenario, seed)?, script, scenario, seed))
+    let mut explanation = Explanation::of(scenario, seed)?;
+    explanation.start_frame = start_frame(script, scenario, seed);
+    Some(explanation)
 }
 
-/// Numbers the steps as the page does (www/run/steps.js): those of a counterexample begin after its start state.
-pub fn numbered(mut explanation: Explanation, script: &str, scenario: &Scenario, seed: u64) -> Explanation {
-    if let Some(first) = line_of_first_step(script)
-        && let Ok((timeline, _)) = play_up_to::<Erased>(scenario, seed, explanation.frame)
-    {
-        let line_of = |frame| scenario.line_of(timeline.entry(frame)?.line.as_ref()?, frame);
-        explanation.start_frame = (1..=explanation.frame).take_while(|frame| line_of(*frame) < Some(first)).count();
+/// The last frame of a counterexample's start state, and 0 for any other run. The page counts its steps from there
+/// (www/run/steps.js).
+pub fn start_frame(script: &str, scenario: &Scenario, seed: u64) -> usize {
+    let Some(first) = line_of_first_step(script) else { return 0 };
+    let Ok((timeline, _)) = play_up_to::<Erased>(scenario, seed, usize::MAX) else { return 0 };
+    let line_of = |frame| scenario.line_of(timeline.entry(frame)?.line.as_ref()?, frame);
+    (1..=timeline.branch().last()).take_while(|frame| line_of(*frame) < Some(first)).count()
+}
+
+/// "frame 8", or "step 5 (frame 8)" where the page has another number for it.
+pub fn frame_label(frame: usize, start_frame: usize) -> String {
+    if start_frame > 0 && frame > start_frame {
+        format!("step {} (frame {frame})", frame - start_frame)
+    } else {
+        format!("frame {frame}")
     }
-    explanation
+}
+
+/// A verdict in which the frame of the failure has its [label](frame_label).
+pub fn with_step(verdict: &str, frame: Option<usize>, start_frame: usize) -> String {
+    let Some(frame) = frame else { return verdict.to_owned() };
+    match verdict.split_once(&format!("at frame {frame}")) {
+        Some((before, after)) if !after.starts_with(char::is_numeric) => {
+            format!("{before}at {}{after}", frame_label(frame, start_frame))
+        }
+        _ => verdict.to_owned(),
+    }
 }
 
 /// The line of the first step that the checker counted; `None` unless the script is its own, and time stands still.

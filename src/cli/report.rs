@@ -43,6 +43,8 @@ struct Played {
     seed: u64,
     /// `", seed 1"` where the script itself names none.
     seed_label: String,
+    /// The frame after which steps are counted.
+    start_frame: usize,
     measured: Measured,
     remarks: Remarks,
     explanation: Option<Explanation>,
@@ -107,7 +109,8 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         let explanation = needs_explanation(run, &measured, &remarks)
             .then(|| explanation::of_scenario(text, &scenario, seed))
             .flatten();
-        Ok(Played { scenario, seed, seed_label, measured, remarks, explanation })
+        let start_frame = explanation::start_frame(text, &scenario, seed);
+        Ok(Played { scenario, seed, seed_label, start_frame, measured, remarks, explanation })
     });
     let done = match &outcome {
         Ok(played) if played.measured.is_as_declared => Status::Passed,
@@ -116,9 +119,9 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
     };
     let has_transcript = run.has_tables || run.has_notes;
     let transcribed = if has_transcript { outcome.as_ref().ok() } else { None };
-    let tables = transcribed.map(|Played { scenario, seed, .. }| {
+    let tables = transcribed.map(|Played { scenario, seed, start_frame, .. }| {
         let text = |made: Result<String, Diagnostic>| made.unwrap_or_else(|error| one_line(&error.to_string()) + "\n");
-        let tables = run.has_tables.then(|| text(tables::key_frames(scenario, *seed, &run.layout)));
+        let tables = run.has_tables.then(|| text(tables::key_frames(scenario, *seed, *start_frame, &run.layout)));
         let notes = run.has_notes.then(|| text(tables::notes(scenario, *seed)));
         let title = fitted(&format!("{}\n", one_line(&scenario.title)));
         format!("{title}\n{}{}\n", tables.unwrap_or_default(), fitted(&notes.unwrap_or_default()))
@@ -262,7 +265,11 @@ impl Report {
         let saved = self.saved.as_ref().map(Summary::line).unwrap_or_default();
         let explained = self.outcome.as_ref().ok().and_then(|played| played.explanation.as_ref());
         let explained = explained.map(|it| explanation::text(it, "        ")).unwrap_or_default();
-        format!("{standing}  {}: {}{details}\n{explained}{saved}{others}{warnings}", self.file, self.words())
+        let words = match &self.outcome {
+            Ok(played) => explanation::with_step(&self.words(), played.measured.given.frame, played.start_frame),
+            Err(_) => self.words(),
+        };
+        format!("{standing}  {}: {words}{details}\n{explained}{saved}{others}{warnings}", self.file)
     }
 
     /// The report as JSON, without a trailing newline.

@@ -9,6 +9,7 @@ use consensus_lab_engine::lab::transcript::{self, Difference, SheetChange};
 use consensus_lab_engine::scenario::{Diagnostic, Scenario};
 use unicode_width::UnicodeWidthStr;
 
+use super::explanation::frame_label;
 use super::table_layout::{Candidate, Layout, Screen, TextCell};
 
 /// The most key frames that are printed of one run.
@@ -17,7 +18,7 @@ pub const TABLES_MAX: usize = 2_000;
 const NOTES_MAX: usize = 20_000;
 
 /// The state table of each key frame, followed by the changed rows of the protocol's sheets.
-pub fn key_frames(scenario: &Scenario, seed: u64, layout: &Layout) -> Result<String, Diagnostic> {
+pub fn key_frames(scenario: &Scenario, seed: u64, start_frame: usize, layout: &Layout) -> Result<String, Diagnostic> {
     let (keys, differences) = transcript::key_frames_with_differences(scenario, seed, TABLES_MAX)?;
     let info = scenario.info()?;
     let rows: Vec<&Row> = keys.frames.iter().flat_map(|key| &key.rows).collect();
@@ -37,7 +38,8 @@ pub fn key_frames(scenario: &Scenario, seed: u64, layout: &Layout) -> Result<Str
         let time = write_duration_ms(key.at_ms);
         let differences: Vec<&Difference> = differences.iter().filter(|it| it.frame == key.frame).collect();
         let table = table_with_excerpts(&key.rows, &columns, screen, &differences);
-        let _ = writeln!(text, "frame {}  {time}  {}\n{}{table}", key.frame, key.mark, screen.paragraph(&key.sentence));
+        let place = frame_label(key.frame, start_frame);
+        let _ = writeln!(text, "{place}  {time}  {}\n{}{table}", key.mark, screen.paragraph(&key.sentence));
         text.extend(key.sheets.iter().map(|sheet| changed_rows(sheet, screen) + "\n"));
     }
     if keys.omitted > 0 {

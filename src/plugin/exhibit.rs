@@ -65,6 +65,10 @@ impl Exhibit for Plugged {
     }
 
     fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips) -> Vec<Warning> {
+        let members = params.fixed_members().unwrap_or_default();
+        if let Some(warning) = crate::system_model::missing_part(params.code.description(), members.len()) {
+            return vec![Warning::Quorum(warning)];
+        }
         let Some(plugin) = rules.code.0.as_ref().filter(|it| it.description.warns && trips.nodes() > 1) else {
             return Vec::new();
         };

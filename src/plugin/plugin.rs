@@ -204,6 +204,12 @@ impl Plugin {
         self.warnings.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
+    /// For a page, as JSON: whether the members are fixed, and the parts of a cluster with these nodes.
+    #[doc(hidden)]
+    pub fn members_json(&self, nodes: &[String]) -> String {
+        crate::system_model::members_json(self.description, nodes)
+    }
+
     pub(crate) fn warn(&self, warning: String) {
         let mut warnings = self.warnings.lock().unwrap_or_else(PoisonError::into_inner);
         if warnings.len() < WARNINGS_MAX && !warnings.contains(&warning) {

@@ -4,6 +4,7 @@ use consensus_lab_api::system_model::{FaultKind, FaultSet, Part, SystemModel};
 
 use crate::description::{self, Description, Links};
 use crate::failure::Failure;
+use crate::wire::{ARRAY, joined, quoted};
 
 /// The largest cluster that searches generate.
 pub const NODES_MAX: u8 = 7;
@@ -74,6 +75,36 @@ fn part(description: &Description, declared: &description::Part) -> Result<Part,
         refused_verbs: verbs().filter(is_refused).map(str::to_owned).collect(),
         excluded: FaultSet::of(&excluded),
     })
+}
+
+/// A warning if a cluster of this size is too small for the parts.
+pub fn missing_part(description: &Description, size: usize) -> Option<String> {
+    let model = &description.model;
+    let needed = |part: &Part| usize::from(part.count.unwrap_or(1));
+    let short = model.parts.iter().find(|part| size > 0 && positions(model, part, size).len() < needed(part))?;
+    let total: usize = model.parts.iter().map(needed).sum();
+    Some(format!(
+        "Too few nodes play the part “{}”: the parts need {total} nodes, and the cluster has {size}.",
+        short.id
+    ))
+}
+
+/// The positions of a part's nodes in a cluster of this size.
+fn positions(model: &SystemModel, part: &Part, size: usize) -> Vec<usize> {
+    (0..size).filter(|position| model.part_at(*position, size).is_some_and(|its| its.id == part.id)).collect()
+}
+
+/// For a page, as JSON: whether the members are fixed, and the parts of a cluster with these nodes.
+pub fn members_json(description: &Description, nodes: &[String]) -> String {
+    let model = &description.model;
+    let part = |part: &Part| {
+        let own =
+            joined(ARRAY, positions(model, part, nodes.len()).into_iter().map(|position| quoted(&nodes[position])));
+        let verbs = joined(ARRAY, part.refused_verbs.iter().map(|verb| quoted(verb)));
+        format!(r#"{{"id":{},"nodes":{own},"refusedVerbs":{verbs}}}"#, quoted(&part.id))
+    };
+    let is_fixed = description.members == description::Members::Fixed;
+    format!(r#"{{"hasFixedMembers":{is_fixed},"parts":{}}}"#, joined(ARRAY, model.parts.iter().map(part)))
 }
 
 /// The smallest and the largest cluster, if the workload or the parts decide them.

@@ -164,6 +164,13 @@ macro_rules! export_plugin_loader {
             LOADED.get().map(|(plugin, _)| plugin.warnings()).unwrap_or_default()
         }
 
+        /// As JSON: whether the members are fixed, and the parts of a cluster with these nodes.
+        #[doc(hidden)]
+        #[wasm_bindgen(js_name = pluginMembers, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn plugin_members(nodes: Vec<String>) -> String {
+            LOADED.get().map_or_else(|| "{}".to_owned(), |(plugin, _)| plugin.members_json(&nodes))
+        }
+
         /// The names of the protocols that are shipped as plug-ins.
         #[wasm_bindgen(js_name = shippedNames, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn shipped_names() -> Vec<String> {

@@ -200,7 +200,7 @@ macro_rules! export_core {
             /// chain, or `null`. With `is_wanted`, `explained` goes on to compute the chain.
             pub fn explain(&mut self, frame: f64, is_wanted: bool) -> Result<JsValue, JsValue> {
                 let explainer = self.lab.explainer(position(frame));
-                let summary = shown(&explainer.as_ref().map(lab::Explainer::summary));
+                let summary = shown(&explainer.as_ref().map(lab::Explainer::summary_to_serialize));
                 if is_wanted {
                     self.explainer = explainer;
                 }

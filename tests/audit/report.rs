@@ -38,6 +38,7 @@ pub enum Check {
     BothVotes,
     StaleRead,
     Wording,
+    Tables,
     Caption,
     CaptionFact,
     CaptionPhrase,

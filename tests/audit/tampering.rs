@@ -497,3 +497,18 @@ fn a_span_that_starts_late() {
         },
     );
 }
+
+#[test]
+fn a_table_that_skips_the_mistake_is_caught() {
+    tamper_with_chain(include_str!("../scenarios/raft/r-vote-once.txt"), &[Check::Tables], |_, explanation| {
+        explanation.tables[1].frame += 1;
+        explanation.tables[2].since += 1;
+    });
+}
+
+#[test]
+fn a_short_chain_that_hides_a_repair_is_caught() {
+    tamper_with_chain(include_str!("../scenarios/paxos/r-adopt-highest.txt"), &[Check::Belief], |_, explanation| {
+        explanation.statements.short_lines[0].remarks.clear();
+    });
+}

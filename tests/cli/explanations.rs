@@ -175,6 +175,8 @@ fn the_steps_of_a_counterexample_are_numbered_as_the_checker_counts_them() {
         assert!(text.contains("> step 5  ") && text.contains("✗ step 6  "), "{text}");
     }
     assert!(out(&call(&["render", "--at", "end", "--as", "markdown", file])).contains("step 6: c becomes leader"));
+    let text = out(&call(&["run", "--tables", file]));
+    assert!(text.contains("\nstep 5 (frame 8)  ") && text.contains("at step 6 (frame 9)"), "{text}");
 }
 
 #[test]
@@ -198,4 +200,40 @@ fn a_note_with_two_verbs_is_neither_negated_nor_inflected() {
     let text = out(&super::plugins::with_plugin("two-verbs", code, &args, script));
     assert!(text.contains("“b fills up and spills” does not happen"), "{text}");
     assert_eq!(text.matches("spills").count(), text.matches("fills up and spills").count(), "{text}");
+}
+
+#[test]
+fn render_shows_the_set_up_the_mistake_and_the_failure_unless_the_author_names_tables() {
+    let file = "tests/scenarios/raft/r-durable-vote.txt";
+    let render = |more: &[&str]| out(&call(&[&["render", "--view", "over-time", file], more].concat()));
+    let headlines = |at| {
+        let figure: Value = serde_json::from_str(&render(&["--as", "json", "--at", at])).expect("it is JSON");
+        Vec::from_iter(figure["moments"].as_array().into_iter().flatten().map(|it| it["caption"]["headline"].clone()))
+    };
+    let told = ["Aïcha votes for Michel in term 1", "Aïcha restarts", "Michel and Jean-Pierre both led in term 1"];
+    assert_eq!(headlines("opening"), told);
+    assert_eq!(headlines("4,7").len(), 2);
+    assert_eq!(render(&["--as", "markdown"]).matches("| Voted for").count(), 3);
+    let html = render(&[]);
+    assert!(html.contains(r#"frame="13""#) && html.contains(r#"view="over-time""#) && !html.contains("frames="));
+    let passing = call(&["render", "--view", "over-time", "--rules", "+durable_vote", file]);
+    assert!(super::errors(&passing).contains("Nothing fails in this run"), "{}", super::errors(&passing));
+}
+
+#[test]
+fn a_chain_compares_only_the_parts_that_have_a_field_and_a_missing_part_gets_a_warning() {
+    let code = "export default {
+      name: 'copies', parts: { client: { count: 1 }, server: {} },
+      init: (ctx) => (ctx.part === 'client' ? { sent: 0 } : { value: null }),
+      requests: { put(ctx) { for (const to of ctx.parts.server) ctx.send(to, 'Put', { value: 'x' }); } },
+      on: { Put(ctx, s, { value }) { s.value = value; } },
+      invariants: { single: (states) => states.filter((s) => s.value).length < 2 },
+    };";
+    let run = |nodes: &str| {
+        let script = format!("protocol copies\nnodes {nodes}\nat 1s put at c\nrun 2s\nexpect property single\n");
+        out(&super::plugins::with_plugin("copies", code, &["run", "-"], &script))
+    };
+    let text = run("c s1 s2 s3");
+    assert!(text.contains("x at s1 and s2, and empty at s3.") && !text.contains("Too few"), "{text}");
+    assert!(run("c").contains("Too few nodes play the part “server”: the parts need 2 nodes, and the cluster has 1."));
 }

@@ -47,7 +47,7 @@ eachBrowser.short('x goes to the red table, and each line of the chain leads to 
   await press(page, '.is-turn .chain-go');
   await settle(page);
   assert.equal(`Table ${await textOf(page, '.moment[aria-current] .moment-number')}`, table);
-  assert.equal(await textOf(page, '.moment[aria-current] .status'), 'Turning point');
+  assert.equal(await textOf(page, '.moment[aria-current] .status'), 'The mistake');
   assert.equal(await textOf(page, '.explanation h3'), 'a and b are both hosts');
 });
 

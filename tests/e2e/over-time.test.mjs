@@ -1,6 +1,7 @@
 // Over time: the strip of tables, and the explanation of a violation.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import {
   ask,
@@ -26,7 +27,7 @@ async function showFailure(page) {
   await view(page, 'over-time');
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.explanation button.status'));
   await press(page, '.explanation button.status');
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment.is-failing[aria-current]'));
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.is-told .moment.is-failing[aria-current]'));
   await settle(page);
 }
 
@@ -35,8 +36,8 @@ eachBrowser.short(
   async ({ open }) => {
     const page = await open(`${PAGE}#watercraft/w-03-crossed-dials`, { width: 1440, height: 900 });
     await showFailure(page);
-    assert.equal(await textOf(page, '.moment.is-failing .sentence'), 'c and d do not use the same connection');
-    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes'));
+    assert.match(await textOf(page, '.moment.is-failing .caption'), /c and d do not use the same connection/);
+    assert.match(await textOf(page, '.table-range'), /^Tables 1–3 of/);
     assert.equal(await textOf(page, '.explanation h3'), 'Messages between c and d may never arrive');
     assert.match(
       await textOf(page, '.explanation'),
@@ -56,7 +57,7 @@ eachBrowser.short(
 
     await press(page, '.table-back');
     await settle(page);
-    assert.equal(await textOf(page, '.moment[aria-current] .sentence'), 'b becomes host');
+    assert.equal(await textOf(page, '.moment[aria-current] .sentence'), 'c ignores a new connection with d');
     await press(page, '.table-forward');
     await until(page, (element) => element.lab?.frame().mark === 'failure');
 
@@ -70,9 +71,80 @@ eachBrowser.short(
   },
 );
 
+eachBrowser('three tables tell a failure, each line has its own, and a replay keeps them', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-durable-vote`, { width: 1366, height: 768 });
+  await showFailure(page);
+  const firstThree = async (selector) => (await textsOf(page, `.moment ${selector}`)).slice(0, 3);
+  const times = await firstThree('.moment-head > b');
+  assert.deepEqual(await firstThree('.sentence'), [
+    'Aïcha votes for Michel in term 1',
+    'Aïcha restarts',
+    'Michel and Jean-Pierre both led in term 1',
+  ]);
+  assert.equal((await textsOf(page, '.causes li')).length, 6);
+  await press(page, '.whole-chain');
+  await press(page, '.causes li:nth-child(7) .chain-go');
+  await settle(page);
+  assert.equal(await textOf(page, '.moment[aria-current] .caption p'), 'Aïcha votes for Jean-Pierre in term 1.');
+  assert.deepEqual(await textsOf(page, '.moment[aria-current] tr:has(td.changed.kind-node) th'), ['Aïcha']);
+
+  await press(page, '.explanation-remedy .button');
+  await until(page, (element) => element.branch === 1 && element.status.outcome.standing === 'holds');
+  await settle(page);
+  assert.deepEqual(await firstThree('.moment-head > b'), times);
+  assert.match(await textOf(page, '.moment thead'), /Term.*Voted for/);
+});
+
+const PARTS = `export default {
+  name: 'copies',
+  parts: { server: {}, client: { count: 1, requests: ['put'] } },
+  init: (ctx) => (ctx.part === 'client' ? { sent: 0 } : { value: 'old' }),
+  requests: { put(ctx, s) { s.sent += 1; } },
+};`;
+
+eachBrowser('each part has its own rows and columns, and a form offers only those that take it', async ({ open }) => {
+  const page = await open('/tests/fixture/blank.html');
+  await page.evaluate(async (js) => {
+    await import('/pkg/element.js');
+    const script = 'protocol copies\nnodes s1 s2 c\nrun 2s';
+    const properties = { pluginCode: { js }, script, startAt: 'end' };
+    document.body.append(Object.assign(document.createElement('consensus-lab'), properties));
+  }, PARTS);
+  assert.deepEqual(await textsOf(page, '.state th'), ['server', 'Value', 's1', 's2', 'client', 'Sent', 'c']);
+  await ask(page, (element) => element.setAttribute('controls', 'full'));
+  await tool(page, 'clients');
+  assert.deepEqual(await textsOf(page, '[aria-label="Put: at"] option'), ['c']);
+  assert.deepEqual(await textsOf(page, '.request-title'), ['Put']);
+  await assertAccessible(page, 'consensus-lab');
+});
+
+eachBrowser(
+  'a link has the columns of earlier frames, and a counterexample opens on one sentence',
+  async ({ open }) => {
+    const page = await open(`${PAGE}#watercraft/w-03-crossed-dials`, { width: 1900, height: 900 });
+    await explore(page);
+    const link = await ask(page, async (element) => {
+      await element.pause();
+      await element.lab.finish();
+      await element.seek(4);
+      return element.link();
+    });
+    const opened = await open(PAGE + link.slice(link.indexOf('#')), { width: 1900, height: 900 });
+    assert.match(await textOf(opened, '.pane-state thead'), /Deaf to/);
+
+    const script = readFileSync('docs/counterexamples/raft/vote_once.txt', 'utf8');
+    await ask(page, (element, text) => Object.assign(element, { script: text }).ready.then(() => {}), script);
+    await settle(page);
+    assert.equal(await textOf(page, '.description'), 'election_safety is violated after 6 steps.');
+    assert.match(await textOf(page, '.claim'), /Bounds: /);
+  },
+);
+
 eachBrowser('a long run builds only the tables in view, and fits a phone', async ({ open }) => {
   const page = await open(`${PAGE}#raft/fig-8`, { width: 360, height: 740 });
   await showFailure(page);
+  await press(page, '.all-tables');
+  await settle(page);
   assert.match(await textOf(page, '.table-range'), /^Table \d+ of \d\d$/);
   const cards = await textsOf(page, '.moment');
   assert.ok(cards.length <= 4, `${cards.length} cards are built`);

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { mock, test } from 'node:test';
-import { failureAt, targetOf } from '../../www/element/explanation.js';
+import { targetOf } from '../../www/element/explanation.js';
+import { failureAt } from '../../www/element/failures.js';
+import { chooseTables } from '../../www/element/table-series.js';
 import { remedyAt } from '../../www/element/remedy.js';
 import { explaining } from '../../www/engine/explaining.js';
 import { placeOf } from '../../www/text/chain.js';
@@ -51,9 +53,9 @@ test('a merged line gives its span, and leads to the table of its last step', ()
     ['steps 2–7', 'up to step 4', 'before'],
   );
   assert.equal(place({ frame: 4, timeMs: 300 }), '0.30 s', 'a line of an older core');
-  assert.deepEqual(targetOf(merged, [5, 12, 20]), { frame: 12, table: 2 });
-  assert.deepEqual(targetOf(merged, []), { frame: 9, table: 0 });
-  assert.deepEqual(targetOf({ frame: 4 }, [5, 12]), { frame: 5, table: 1 });
+  assert.deepEqual(targetOf(merged, [{ frame: 5 }, { frame: 9 }]), { frame: 9, table: 2 });
+  assert.deepEqual(targetOf(merged, [{ frame: 12 }]), { frame: 9, table: 0 });
+  assert.deepEqual(targetOf({ frame: 4 }, [{ frame: 4 }]), { frame: 4, table: 1 });
 });
 
 test('only a rule that the explanation names is said to prevent the failure', async () => {
@@ -75,4 +77,15 @@ test('the table makes room for the columns that an explanation is about', async 
     planColumns(setup, survey, { columns: [], explained }, rows, 48).slots.map(({ index }) => setup.columns[index]?.id);
   assert.ok(!shown([]).includes('members'));
   assert.ok(shown(['members']).includes('members'));
+});
+
+test('the explanation chooses the tables, unless an author has named frames or the user wants all', async () => {
+  const lab = await played(VOTE_ONCE);
+  const model = { status: lab.status(), marks: lab.marks(0) };
+  await new Promise((redraw) => failureAt({ lab, model, shown: {}, redraw }, lab.mainFailure()));
+  const frames = (shown) =>
+    chooseTables({ lab, model, shown: { stops: [], ...shown } }).tables.map(({ frame }) => frame);
+  assert.deepEqual(frames({}).slice(0, 3), [7, 9, lab.mainFailure()]);
+  for (const shown of [{ stops: [{ frame: 5 }] }, { hasAllTables: true }, { isGuided: true }])
+    assert.deepEqual(frames(shown).slice(0, lab.tables().length), lab.tables());
 });

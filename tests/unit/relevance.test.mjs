@@ -6,22 +6,23 @@ const COLUMNS = ['role', 'term', 'log', 'commit', 'votes'].map((id) => ({ id, ti
 const NAMES = Array.from({ length: 25 }, (_, node) => `n${node + 1}`);
 
 /** A table of 25 nodes. `cells` has the cells that are not plain, by node name and column id. */
-function table(cells, { headline = '', down = '' } = {}) {
+function table(cells, { actor = '', down = '' } = {}) {
   const rows = NAMES.map((name, node) => ({
     name,
     node,
+    acted: name === actor,
     status: name === down ? 'crashed' : 'running',
     statusWas: '',
     cells: COLUMNS.map(({ id }) => cells[name]?.[id] ?? {}),
   }));
-  return { frame: { rows }, caption: { headline, text: '' } };
+  return { rows };
 }
 const inOrder = (ranks) => [...ranks].sort((one, other) => one[1] - other[1]).map(([index]) => COLUMNS[index].id);
 const [FAILED, LEADER, CHANGED] = [{ isFailed: true }, { tone: 'leader' }, { isChanged: true }];
 
-test('twenty failing nodes hide neither the leader, nor the subject of the caption, nor a crashed node', () => {
+test('twenty failing nodes hide neither the leader, nor the node that acts, nor a crashed node', () => {
   const failing = Object.fromEntries(NAMES.slice(0, 20).map((name) => [name, { log: FAILED }]));
-  const told = table({ ...failing, n25: { role: LEADER } }, { headline: 'n22 votes', down: 'n23' });
+  const told = table({ ...failing, n25: { role: LEADER } }, { actor: 'n22', down: 'n23' });
   assert.deepEqual(chooseRows([told], 5), ['n1', 'n2', 'n22', 'n23', 'n25']);
 });
 
@@ -31,23 +32,23 @@ test('named nodes get their rows first, and the rows keep the order of the nodes
   assert.deepEqual(chooseRows([told], 1, { named: ['n21', 'n9'] }), ['n21']);
 });
 
-test('the nodes of every headline in view need a row, before the lesser nodes of an explanation', () => {
-  const tables = [table({}, { headline: 'n7 and n8 ignore each other' }), table({}, { headline: 'n9 becomes host' })];
+test('the node that acts in each table needs a row, before the lesser nodes of an explanation', () => {
+  const tables = [table({}, { actor: 'n7' }), table({}, { actor: 'n9' })];
   const named = ['n1', 'n2', 'n3', 'n4'];
-  assert.deepEqual(neededNodes(tables, named), ['n1', 'n2', 'n7', 'n8', 'n9']);
-  assert.deepEqual(chooseRows(tables, 6, { named }), ['n1', 'n2', 'n3', 'n7', 'n8', 'n9']);
+  assert.deepEqual(neededNodes(tables, named), ['n1', 'n2', 'n3', 'n7', 'n9']);
+  assert.deepEqual(chooseRows(tables, 5, { named }), ['n1', 'n2', 'n3', 'n7', 'n9']);
 });
 
 test('rows stay while nothing needs their place', () => {
   assert.deepEqual(chooseRows([table({ n7: { term: CHANGED } })], 3, { before: ['n11', 'n12'] }), ['n7', 'n11', 'n12']);
 });
 
-test('named columns rank before those that fail, and those before the ones that a caption names', () => {
-  const told = table({ n1: { term: CHANGED, log: CHANGED, commit: FAILED } }, { headline: 'n1 truncates its log' });
+test('named columns rank before those that fail, and those before the ones that the table’s own step changes', () => {
+  const told = table({ n1: { log: CHANGED, commit: FAILED }, n2: { term: CHANGED } }, { actor: 'n1' });
   const ranks = rankByStory(COLUMNS, [told]);
   assert.deepEqual(inOrder(ranks), ['commit', 'log', 'term']);
   assert.deepEqual(inOrder(withNamed(ranks, COLUMNS, ['unknown', 'votes'])), ['votes', 'commit', 'log', 'term']);
   const required = [...withNamed(ranks, COLUMNS, ['votes', 'role', 'term', 'log'])].filter(([, rank]) => rank === 0);
-  assert.deepEqual(required.map(([index]) => COLUMNS[index].id).sort(), ['role', 'term', 'votes']);
-  assert.deepEqual(failedIn(told.frame, COLUMNS), { nodes: ['n1'], columns: ['commit'] });
+  assert.deepEqual(required.map(([index]) => COLUMNS[index].id).sort(), ['role', 'votes']);
+  assert.deepEqual(failedIn(told, COLUMNS), { nodes: ['n1'], columns: ['commit'] });
 });

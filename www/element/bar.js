@@ -8,7 +8,6 @@ import { createEras } from '../run/eras.js';
 import { FOLLOW } from '../run/playback.js';
 import { countedSteps, stepOf } from '../run/steps.js';
 import { stopsOf } from '../run/stops.js';
-import { tablesOf } from '../run/tables.js';
 import { MARKS, SPEEDS, clock, grouped, rateWords, speedWords } from '../text/format.js';
 import { show } from '../view/dom.js';
 import { renderPlayer, renderPlayerOptions } from '../view/player.js';
@@ -86,16 +85,17 @@ function comparedSteps({ layout, shown: { steps }, model }) {
  * @returns {import('../view/timeline.js').Pin[] | null}
  */
 function numberedMarks(scene) {
-  const { status, marks, isPlaying } = scene.model;
-  const frames =
-    comparedSteps(scene) ?? (scene.shown.tab === 'over-time' && tablesOf(scene.lab, status, marks, !isPlaying));
-  if (!frames || frames.length > NUMBERED_MAX) return null;
-  const { steps } = scene.shown;
-  const labels = comparedSteps(scene) && steps?.branches[0] === status.branch ? steps.labels : [];
-  return [...new Set(frames)].map((frame, index) => {
-    const plain = { frame, timeMs: status.endMs, kind: /** @type {const} */ ('news'), words: '', label: '' };
+  const { status, marks } = scene.model;
+  const { steps, series } = scene.shown;
+  const compared = comparedSteps(scene);
+  const labels = steps?.branches[0] === status.branch ? steps.labels : [];
+  /** @type {{frame: number, timeMs?: number, label?: string}[] | undefined} */
+  const moments = compared ? [...new Set(compared)].map((frame, at) => ({ frame, label: labels[at] })) : series?.tables;
+  if (!moments || moments.length > NUMBERED_MAX) return null;
+  return moments.map(({ frame, timeMs = status.endMs, label }, index) => {
+    const plain = { frame, timeMs, kind: /** @type {const} */ ('news'), words: '', label: '' };
     const mark = marks.find((one) => one.frame === frame) ?? plain;
-    return { ...mark, label: (mark.kind !== 'failure' && labels[index]) || mark.label, number: index + 1 };
+    return { ...mark, label: (mark.kind !== 'failure' && label) || mark.label, number: index + 1 };
   });
 }
 
@@ -122,7 +122,7 @@ function drawTimeline(scene, stops) {
   renderTimeline(
     layout.timeline,
     {
-      scale: `${status.branch}.${marks.length}.${spanMs}.${isComplete}.${spanMs === 0 ? frames : axis.length}.${numbered?.length}`,
+      scale: `${status.branch}.${marks.length}.${spanMs}.${isComplete}.${spanMs === 0 ? frames : axis.length}.${numbered?.map(({ frame }) => frame)}`,
       place,
       momentAt: (at) => momentAt(axis, at),
       now: { frame: status.frame, timeMs: nowMs },

@@ -3,13 +3,12 @@
  */
 
 import { addColumn, namedColumns, removeColumn } from './columns.js';
-import { loadPanes, loadedHelp, loadedWorkbench, needsPanes } from './load-parts.js';
+import { loadPanes, loadedExplanation, loadedHelp, loadedWorkbench, needsPanes } from './load-parts.js';
 import { nameOf } from './scene.js';
 import { note } from './view-state.js';
 import { loadEngine } from '../run/open.js';
 import { FOLLOW } from '../run/playback.js';
 import { stopsOf, withinStops } from '../run/stops.js';
-import { nextTable, tablesOf } from '../run/tables.js';
 import { nextSpeed } from '../text/format.js';
 import { show } from '../view/dom.js';
 
@@ -60,7 +59,11 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
   /** Past the last table, an unfinished run advances to its next key frame. @param {number} by */
   const toTable = (by) => {
     const status = lab.status();
-    const frame = nextTable(tablesOf(lab, status, [], true), status.frame, by);
+    const frame = loadedExplanation()?.nextTable(
+      shown.series?.tables.map(({ frame }) => frame) ?? [],
+      status.frame,
+      by,
+    );
     if (frame !== undefined) return walk.seek(frame);
     return by > 0 && !shown.recorded.has(status.branch) ? walk.step(1, 'key') : undefined;
   };
@@ -90,6 +93,7 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
       await walk.toFailure();
       // The explanation opens again, even if it was put away.
       shown.isExplained ||= null;
+      shown.followed = null;
       // A long table makes the page scroll, which only the lab's own page may do unasked.
       if (!host.hasAttribute('data-framed') || !shown.isWide) return;
       await exclusive(drawing.draw);
@@ -165,6 +169,7 @@ function branching({ host, lab, exclusive, shown, actions }) {
 function viewing({ lab, exclusive, shown, layout }) {
   const set = (/** @type {Partial<typeof shown>} */ changed) => Object.assign(shown, changed);
   return /** @satisfies {Partial<Handlers>} */ ({
+    'all-tables': () => set({ hasAllTables: !shown.hasAllTables }),
     unit: ({ unit }) => set({ unit }),
     'switch-unit': () => set({ unit: shown.unit === 'key' ? 'all' : 'key' }),
     tab: async ({ tab }) => {

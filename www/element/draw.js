@@ -197,7 +197,7 @@ function drawTabs({ layout, shown, lab }) {
 function drawColumnMenu(scene) {
   const { layout, lab, shown, send } = scene;
   if (!layout.columnMenu.matches(':popover-open')) return;
-  const places = drawnColumns(layout.panes.state) ?? [];
+  const places = drawnColumns(layout.panes.state);
   const own = lab.setup.columns.slice(0, lab.setup.columns.length - shown.computed.length);
   const columns = own.map(({ title, help, isDurable }, index) => ({
     index,

@@ -6,7 +6,7 @@ import { noteUsedColumns, shownColumns } from './columns.js';
 import { clockOf } from './scene.js';
 import { stopsOf } from '../run/stops.js';
 import { h } from '../view/dom.js';
-import { renderState } from '../view/state.js';
+import { renderTable } from '../view/parts-table.js';
 
 /** @param {import('./needs.js').Needs<'lab' | 'shown' | 'layout' | 'send'>} needs */
 export function drawHandout({ lab, shown, layout, send }) {
@@ -20,7 +20,7 @@ export function drawHandout({ lab, shown, layout, send }) {
     const table = h('div');
     const caption = `${index + 1} of ${stops.length} · step ${at} · ${clockOf(lab)(frame.timeMs)}`;
     const wishes = { columns: shownColumns(scene), isNamed: shown.named.length > 0, choice: shown.columnChoice };
-    renderState(table, { setup: lab.setup, frame, caption, ...wishes }, send);
+    renderTable(table, { setup: lab.setup, frame, caption, ...wishes }, send);
     return h('li', {}, h('p', { text: frame.sentence }), table, h('small', { 'aria-hidden': true, text: caption }));
   });
   layout.body.append(h('ol', { class: 'handout' }, ...sheets));

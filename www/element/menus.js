@@ -74,7 +74,8 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
     openPanel('requests');
     const { body } = layout.panels.requests;
     for (const field of body.querySelectorAll('select')) {
-      if (field.getAttribute('aria-label')?.endsWith(': at')) field.value = name;
+      const isOffered = [...field.options].some(({ value }) => value === name);
+      if (isOffered && field.getAttribute('aria-label')?.endsWith(': at')) field.value = name;
     }
     /** @type {HTMLElement | null} */ (body.querySelector('input, select'))?.focus();
   }

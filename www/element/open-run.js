@@ -62,9 +62,9 @@ export async function openRun(host, given, show, signal) {
   signal.throwIfAborted();
   // A link names its own view, and a history of client requests opens in theirs.
   const isHistory = opened.lab.setup.protocol.key === 'history';
-  // Even a plain embed says that its run is a real-time one.
-  const modeLabel = opened.lab.follower?.recording && loadPanes();
-  await Promise.all([parts, modeLabel, loadFor(isHistory ? 'clients' : opened.tab)]).catch((error) => {
+  // Even a plain embed says that its run is a real-time one, and groups its rows by part.
+  const panes = (opened.lab.follower?.recording || opened.lab.setup.parts?.length) && loadPanes();
+  await Promise.all([parts, panes, loadFor(isHistory ? 'clients' : opened.tab)]).catch((error) => {
     opened.lab.dispose();
     throw error;
   });

@@ -4,28 +4,26 @@
 
 import { drawCardPicture, treeAt } from './card-picture.js';
 import { noteUsedColumns, shownColumns } from './columns.js';
-import { failureAt } from './explanation.js';
+import { failureAt } from './failures.js';
 import { clockOf, isTimeless, showsTrace } from './scene.js';
+import { scopeOf } from './table-series.js';
 import { violationAt, withoutRepeats } from './violation.js';
-import { mainFailureOf } from '../run/marks.js';
 import { stepOf } from '../run/steps.js';
-import { tablesOf } from '../run/tables.js';
-import { lastFrameOf } from '../text/chain.js';
 import { count, grouped } from '../text/format.js';
 import { renderCaption } from '../view/caption.js';
 import { NODES_MAX } from '../view/cluster.js';
+import { mistakeNotes } from '../view/explanation.js';
 import { renderOverTime } from '../view/over-time.js';
 import { failedIn, rankByStory, withNamed } from '../view/parts/relevance.js';
-import { renderState } from '../view/state.js';
+import { renderTable } from '../view/parts-table.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 /** @typedef {import('../engine/messages.js').Frame} Frame */
+/** @typedef {import('./table-series.js').Table} Table */
 
 /** How many tables decide the columns of all cards, besides the first that fails. Large clusters get half as many. */
 const SAMPLES = 12;
 const LARGE_NODES = 12;
-/** How many of the nodes of a failure's chain the tables must show. */
-const NAMED_NODES = 4;
 
 /**
  * `ranks` orders the columns by their part in the story. `tree` places the nodes of all pictures that show it.
@@ -45,18 +43,12 @@ export function drawOverTime(scene) {
     shown.recorded.add(status.branch);
     send({ do: 'record' });
   }
-  if (shown.isSkimmed && layout.panes['over-time'].firstChild) return;
-  const tables = tablesOf(lab, status, marks, !isPlaying);
-  const current = tables.findLastIndex((frame) => frame <= status.frame);
-  const failures = marks.filter(({ kind }) => kind === 'failure').map(({ frame }) => frame);
-  const main = mainFailureOf(lab, marks);
-  const { failure } = shown;
-  const { frame, explanation } = failure === undefined ? {} : failureAt(scene, failure);
-  const turn = explanation?.chain.find(({ instead }) => instead !== '');
-  const turns = [
-    turn && tables.find((table) => table >= lastFrameOf(turn)),
-    ...marks.filter((mark) => mark.isTurningPoint).map((mark) => mark.frame),
-  ];
+  if (!shown.series || (shown.isSkimmed && layout.panes['over-time'].firstChild)) return;
+  const { tables, told, canTell, failure, explanation } = shown.series;
+  const current = tables.findLastIndex(({ frame }) => frame <= status.frame);
+  const failures = marks.filter(({ kind }) => kind === 'failure');
+  const turns = marks.filter((mark) => mark.isTurningPoint).map((mark) => mark.frame);
+  const failed = failure === undefined ? undefined : failedIn(failureAt(scene, failure).frame, lab.setup.columns);
   // Below a guide's card, the pictures would push the captions out of sight.
   const hasPictures = shown.canPicture && !shown.isGuided && model.frame.rows.length <= NODES_MAX;
   const columns = [...shown.columnChoice, lab.setup.columns.length, ...shown.named];
@@ -64,7 +56,8 @@ export function drawOverTime(scene) {
   const size = Math.clz32(tables.length);
   const edition = [
     status.branch,
-    main,
+    failure,
+    told,
     failures.length,
     turns,
     hasPictures,
@@ -75,18 +68,20 @@ export function drawOverTime(scene) {
   renderOverTime(
     layout.panes['over-time'],
     {
-      tables,
+      tables: tables.map(({ frame }) => frame),
+      told,
+      canTell,
       current,
       edition,
       canGoOn: !showsTrace(lab) && !status.isQuiet && (lab.setup.endMs === null || isUnrecorded),
       hasPictures,
       nodes: shown.rowsMax,
-      named: frame && namedBy(frame, explanation, lab.setup.columns),
+      named: explanation ? scopeOf(scene, explanation) : failed,
       fill: (index, hosts) => {
-        const [since = 0, frame = 0] = [tables[index - 1], tables[index]];
-        const plan = planOf(scene, edition, tables, main);
-        const [isMain, isTurn] = [frame === main, turns.includes(frame)];
-        return fillCard(scene, { since, frame, isMain, isTurn, hasPictures, plan }, hosts);
+        const table = tables[index] ?? { frame: 0, since: 0 };
+        const plan = planOf(scene, edition, told > 0 ? tables.slice(0, told) : tables, failure);
+        const [isMain, isTurn] = [table.frame === failure, turns.includes(table.frame)];
+        return fillCard(scene, { table, isMain, isTurn, hasPictures, plan }, hosts);
       },
     },
     send,
@@ -94,23 +89,10 @@ export function drawOverTime(scene) {
 }
 
 /**
- * The rows and columns that show a failure, and those that its chain names.
- * @param {Frame} frame
- * @param {import('../engine/shapes.js').Explanation | null | undefined} explanation
- * @param {Scene['lab']['setup']['columns']} columns
- */
-function namedBy(frame, explanation, columns) {
-  const failed = failedIn(frame, columns);
-  if (!explanation) return failed;
-  const unmarked = explanation.columns.filter((id) => !failed.columns.includes(id));
-  return { nodes: explanation.nodes.slice(0, NAMED_NODES), columns: [...failed.columns, ...unmarked.slice(0, 1)] };
-}
-
-/**
  * What all cards choose their columns from, so that they get the same ones.
  * @param {Scene} scene
  * @param {string} edition
- * @param {readonly number[]} tables
+ * @param {readonly Table[]} tables
  * @param {number | undefined} failure - the frame of the main failure
  */
 function planOf({ lab, layout, shown, model }, edition, tables, failure) {
@@ -118,18 +100,16 @@ function planOf({ lab, layout, shown, model }, edition, tables, failure) {
   if (known?.edition === edition) return known;
   const length = model.frame.rows.length > LARGE_NODES ? SAMPLES / 2 : SAMPLES;
   const spread = Array.from({ length }, (_, place) => Math.ceil(((place + 1) * tables.length) / length) - 1);
-  const told = [...new Set([...spread, tables.indexOf(failure ?? -1)])]
-    .filter((index) => index >= 0)
-    .map((index) => ({ since: tables[index - 1] ?? 0, frame: tables[index] ?? 0 }))
-    .map((table) => ({ frame: lab.frame(table), caption: lab.caption(table) }));
-  const samples = told.map(({ frame }) => frame);
+  const samples = tables
+    .filter(({ frame }, index) => frame === failure || spread.includes(index))
+    .map(({ frame, since }) => lab.frame({ frame, since }));
   for (const frame of samples) noteUsedColumns({ shown, model: { frame } });
   const plan = {
     edition,
     samples,
     columns: shownColumns({ lab, shown, model: { frame: samples.at(-1) ?? model.frame } }),
-    ranks: rankByStory(lab.setup.columns, told),
-    tree: treeAt(lab, failure ?? tables.at(-1) ?? 0),
+    ranks: rankByStory(lab.setup.columns, samples),
+    tree: treeAt(lab, failure ?? tables.at(-1)?.frame ?? 0),
   };
   plans.set(layout, plan);
   return plan;
@@ -137,39 +117,38 @@ function planOf({ lab, layout, shown, model }, edition, tables, failure) {
 
 /**
  * @param {Scene} scene
- * @param {{since: number, frame: number, isMain: boolean, isTurn: boolean, hasPictures: boolean, plan: Plan}} table
+ * @param {{table: Table, isMain: boolean, isTurn: boolean, hasPictures: boolean, plan: Plan}} card
  * @param {import('../view/over-time.js').CardHosts} hosts
  * @returns {import('../view/over-time.js').Card}
  */
-function fillCard(scene, { since, frame: at, isMain, isTurn, hasPictures, plan }, hosts) {
+function fillCard(scene, { table, isMain, isTurn, hasPictures, plan }, hosts) {
   const { lab, shown, send } = scene;
   const { setup } = lab;
-  const caption = lab.caption({ since, frame: at });
+  const { since, frame: at } = table;
   const frame = lab.frame({ since, frame: at });
-  const timeless = isTimeless(scene) || showsTrace(lab);
-  const when = timeless ? `Step ${grouped(stepOf(at, scene.model.start))}` : clockOf(lab)(frame.timeMs);
+  const timeless = isCounted(scene);
+  const violation = violationAt(scene, frame);
+  // A deadline may expire long after the last step.
+  const timeMs = table.timeMs ?? (violation?.frame === at ? violation.summary?.timeMs : undefined) ?? frame.timeMs;
+  const step = stepOf(at, scene.model.start);
+  const when = timeless && step > 0 ? `Step ${grouped(step)}` : timeless ? 'Start' : clockOf(lab)(timeMs);
   const still = { setup, frame, caption: when, isInteractive: false, isCompact: true };
-  const wishes = { columns: plan.columns, isNamed: shown.named.length > 0, choice: shown.columnChoice };
+  const wishes = { columns: plan.columns, isNamed: shown.named.length > 0 };
+  const isTold = Boolean(shown.series?.told);
   /** @type {import('../view/over-time.js').Card['drawTable']} */
   const drawTable = (nodes, named) => {
-    const ranks = withNamed(plan.ranks, setup.columns, named);
-    renderState(hosts.table, { ...still, ...wishes, nodes, ranks, samples: () => plan.samples }, send);
+    const ranks = wishes.isNamed ? new Map() : withNamed(plan.ranks, setup.columns, named);
+    // The tables of a failure have no column that only fills the room.
+    const idle = isTold && ranks.size > 0 ? [...setup.columns.keys()].filter((index) => !ranks.has(index)) : [];
+    const choice = new Map(shown.columnChoice);
+    for (const index of idle) if (!choice.has(index) && setup.columns[index]?.kind !== 'role') choice.set(index, false);
+    renderTable(hosts.table, { ...still, ...wishes, choice, nodes, ranks, samples: () => plan.samples }, send);
   };
   const hasTree = hasPictures && drawCardPicture(hosts.picture, lab, still, plan.tree, send);
-  const start =
-    since === 0
-      ? 'the start'
-      : timeless
-        ? `step ${grouped(stepOf(since, scene.model.start))}`
-        : clockOf(lab)(caption.sinceMs);
-  const names = frame.rows.map(({ name }) => name);
-  const label = at === 0 ? 'At the start' : `Since ${start} · ${count(caption.steps, 'step')}`;
-  const violation = violationAt(scene, frame);
-  // The explanation has the rest.
-  const brief = violation && isMain ? withoutRepeats(caption, violation, true) : caption;
-  renderCaption(hosts.caption, { caption: brief, names, since: label, isTitled: true });
+  drawCaption(scene, hosts.caption, table, frame, isMain ? violation : null);
 
-  const card = { when, frame, caption, hasTree, drawTable };
+  const card = { when, frame, hasTree, drawTable };
+  if (table.instead && !isMain) return { ...card, status: 'The mistake', kind: 'turn' };
   if (!violation && isTurn) return { ...card, status: 'Turning point', kind: 'turn' };
   if (!violation)
     return setup.properties.length > 0
@@ -181,4 +160,37 @@ function fillCard(scene, { since, frame: at, isMain, isTurn, hasPictures, plan }
     status: frame.mark === 'failure' ? news : 'Still violated',
     kind: isMain ? 'failing' : 'bad',
   };
+}
+
+/** Whether tables are placed by their steps, as the lines of the chain are. @param {Scene} scene */
+function isCounted(scene) {
+  return isTimeless(scene) || showsTrace(scene.lab) || scene.model.start > 0;
+}
+
+/**
+ * @param {Scene} scene
+ * @param {HTMLElement} host
+ * @param {Table} table
+ * @param {Frame} frame
+ * @param {ReturnType<typeof violationAt>} explained - the violation, if its explanation is beside the table
+ */
+function drawCaption(scene, host, table, frame, explained) {
+  const { lab, model } = scene;
+  const { since, headline = '', text } = table;
+  const steps = table.frame - since;
+  const previous = scene.shown.series?.tables.find((other) => other.frame === since);
+  const sinceMs = previous?.timeMs ?? (since > 0 ? (lab.story(since, 1)[0]?.timeMs ?? 0) : 0);
+  let caption = { headline, text: text ?? '', label: '', sinceMs, steps };
+  if (text === undefined) {
+    caption = lab.caption({ since, frame: table.frame });
+    if (explained) caption = withoutRepeats(caption, explained, true);
+  }
+  const place = isCounted(scene) ? `step ${grouped(stepOf(since, model.start))}` : clockOf(lab)(sinceMs);
+  let label = `Since ${since === 0 || since === model.start ? 'the start' : place} · ${count(steps, 'step')}`;
+  if (since < model.start) label = table.frame > model.start ? 'Up to this step' : 'In the start state';
+  if (table.frame === 0) label = 'At the start';
+  const names = frame.rows.map(({ name }) => name);
+  renderCaption(host, { caption, names, since: label, isTitled: true });
+  if (headline === '' && text !== undefined) host.querySelector('h3')?.remove();
+  if (table.instead) host.append(...mistakeNotes(table, names));
 }

@@ -2,7 +2,7 @@
  * The render function of each view besides the table and the picture. load-parts.js loads this on first use.
  */
 
-import { failureAt, failureFor } from './explanation.js';
+import { failureAt, failureFor } from './failures.js';
 import { drawOverTime } from './over-time.js';
 import { clockOf, isInteractive, showsHistory, showsTrace, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
 import { insertStyle } from './style.js';

@@ -3,7 +3,7 @@
  * that request's effect in view.
  */
 
-import { piecesOf, targetsOf } from '../run/request-defaults.js';
+import { piecesOf, takes, targetsOf } from '../run/request-defaults.js';
 import { renderRequests } from '../view/requests.js';
 import { drawnColumns } from '../view/state.js';
 
@@ -26,16 +26,22 @@ export function linesOf({ lab, model }) {
 
 /** @param {HTMLElement} body @param {Scene} scene */
 export function drawRequests(body, scene) {
-  const { requests, roles } = scene.lab.setup;
+  const { requests, roles, parts, hasFixedMembers } = scene.lab.setup;
   const { rows, standing } = scene.model.frame;
-  const situation = { rows, lines: linesOf(scene) };
+  const situation = { rows, lines: linesOf(scene), parts };
+  const names = rows.filter(({ status }) => status === 'running').map(({ name }) => name);
   renderRequests(
     body,
     {
-      requests: requests.map((request) => ({ ...request, pieces: piecesOf(request, situation) })),
+      requests: requests.map((request) => ({
+        ...request,
+        pieces: piecesOf(request, situation),
+        takers: names.filter((name) => takes(parts, name, request.verb)),
+      })),
       roles,
       standing,
-      names: rows.filter(({ status }) => status === 'running').map(({ name }) => name),
+      names,
+      canSpawn: !hasFixedMembers,
       all: rows.map(({ name }) => name),
       latest: latestAnswer(scene),
     },
@@ -90,7 +96,7 @@ export function revealEffect({ lab, layout, model: { frame }, shown, redraw }) {
   );
   if (!column) return;
   rowsBefore.set(action, null);
-  if (drawnColumns(layout.panes.state)?.includes(columns.indexOf(column))) return;
+  if (drawnColumns(layout.panes.state).includes(columns.indexOf(column))) return;
   shown.preferred = [column.id];
   redraw();
 }

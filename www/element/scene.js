@@ -23,6 +23,8 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {number | undefined} failure - the frame of the failure that there is to explain
  * @property {boolean | null} isExplained - whether its explanation is open; null until it first opens or is put away
  * @property {{branch: number, frame: number} | null} followed - the failure whose chain the user is following backwards
+ * @property {import('./table-series.js').Series | null} [series] - the tables of Over time, while it is shown
+ * @property {boolean} [hasAllTables] - Over time shows every key moment, and not only those that tell the failure
  * @property {(scene: Scene) => void} [drawSource] - draws the Source view, if the page has the plug-in's sources
  * @property {boolean} isComparing - a link's comparison is being opened
  * @property {boolean} isDimmed - Space-time dims what is not part of the chain

@@ -14,10 +14,10 @@ const SUGGESTIONS_MAX = 4;
  * @param {Pick<Frame, 'rows' | 'cuts'>} frame
  * @param {Pick<import('../engine/messages.js').Setup, 'requests'>['requests']} [requests]
  * @param {string[]} [lines] - the script and the actions so far
- * @param {{roles?: string[], isPlaying?: boolean}} [run]
+ * @param {{roles?: string[], isPlaying?: boolean, parts?: import('../engine/messages.js').Part[]}} [run]
  * @returns {Suggestion[]}
  */
-export function suggest({ rows, cuts }, requests = [], lines = [], { roles = [], isPlaying = false } = {}) {
+export function suggest({ rows, cuts }, requests = [], lines = [], { roles = [], isPlaying = false, parts } = {}) {
   const running = rows.filter((row) => row.status === 'running');
   const leader = running.find(leads);
   const isDown = rows.find((row) => row.status === 'crashed');
@@ -38,7 +38,7 @@ export function suggest({ rows, cuts }, requests = [], lines = [], { roles = [],
     });
   }
   const awaited = awaitedRole({ roles }, { rows });
-  if (!awaited) all.push(...requestSuggestions(requests, running, lines));
+  if (!awaited) all.push(...requestSuggestions(requests, { rows: running, lines, parts }));
   else if (!isPlaying && running.length > 0)
     all.push({
       command: { do: 'play' },
@@ -63,15 +63,15 @@ export function suggest({ rows, cuts }, requests = [], lines = [], { roles = [],
 /**
  * The protocol's first example, if it can change anything. One that names no other node is preferred.
  * @param {import('../engine/shapes.js').RequestForm[]} requests
- * @param {Frame['rows']} rows - of the running nodes
- * @param {string[]} lines
+ * @param {import('../run/request-defaults.js').Situation} situation - with the rows of the running nodes
  * @returns {Suggestion[]}
  */
-function requestSuggestions(requests, rows, lines) {
+function requestSuggestions(requests, situation) {
+  const { rows, lines } = situation;
   const examples = requests.filter(({ example }) => example !== '');
   const request = examples.find(({ line }) => !line.includes('{node}')) ?? examples[0];
   if (!request) return [];
-  const values = piecesOf(request, { rows, lines }).map(({ value }) => value);
+  const values = piecesOf(request, situation).map(({ value }) => value);
   const asked = rows.find(({ name }) => name === values.at(-1));
   if (!asked) return [];
   // A protocol without a log decides once, and shows its outcome as good or bad.

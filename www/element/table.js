@@ -10,7 +10,7 @@ import { renderState } from '../view/state.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 
-/** How many states of a trace are sampled to find its columns and their widths. */
+/** How many frames of a run are sampled to find its columns and their widths. */
 const SAMPLES = 24;
 
 /** @param {Scene} scene */
@@ -19,9 +19,7 @@ export function drawTable(scene) {
   const { frame, nowMs, isPlaying } = model;
   noteUsedColumns(scene);
   const changes = `${frame.changed === 0 ? 'nothing changed' : count(frame.changed, 'change')} ${sinceOf(scene)}`;
-  // A trace does not declare its columns, but all its states are known, so sample them to find the columns up front.
-  const isTrace = showsTrace(lab);
-  const samples = isTrace ? samplesOf(scene) : [];
+  const samples = samplesOf(scene);
   const data = {
     setup: lab.setup,
     frame,
@@ -40,18 +38,22 @@ export function drawTable(scene) {
     isSkimmed: shown.isSkimmed,
     aheadMs: nowMs - frame.timeMs,
   };
-  renderState(layout.panes.state, data, send);
+  (loadedExplanation()?.renderTable ?? renderState)(layout.panes.state, data, send);
   loadedDiagrams()?.(scene);
 }
 
 /** @type {WeakMap<object, import('../engine/messages.js').Frame[]>} */
 const sampled = new WeakMap();
 
-/** Evenly spaced frames of a trace; their columns count as used. @param {Scene} scene */
+/**
+ * Evenly spaced frames of a run that opens with a history; their columns count as used. A trace does not declare its
+ * columns, and the sender of a link has seen those of earlier frames.
+ * @param {Scene} scene
+ */
 function samplesOf({ lab, shown, model: { status } }) {
   let frames = sampled.get(lab);
   if (!frames) {
-    const length = Math.min(SAMPLES, status.frames + 1);
+    const length = showsTrace(lab) || shown.hasActions ? Math.min(SAMPLES, status.frames + 1) : 0;
     const at = (/** @type {number} */ place) => Math.round((place * status.frames) / Math.max(1, length - 1));
     frames = Array.from({ length }, (_, place) => lab.frame({ frame: at(place), isTextOnly: true }));
     sampled.set(lab, frames);

@@ -116,7 +116,8 @@ export function createTourCard(element, tour, { at, focus, progress }, owner) {
     const [before, chapter] = [tour.chapters[at - 1], tour.chapters[at]];
     const sinceMs = before?.say === '' && before.scenario === chapter?.scenario ? stopTimeMs(lab, before.at) : null;
     const since = sinceMs === null ? beforeLatestTable(lab) : lab.frameAt(sinceMs, 'all');
-    if (since !== undefined) void compareWith(element, since);
+    if (chapter?.since) void compareWith(element, Number(chapter.since));
+    else if (since !== undefined) void compareWith(element, since);
     // Any command ends the opening state, in which no change is marked.
     else if (lab.status().timeMs > 0) void sendCommand(element, { do: 'redraw' });
     void showColumnsOf(card, at);
@@ -323,7 +324,8 @@ async function press(card) {
     else if (chapter.say !== '') card.outcome = { branch: lab.status().branch, frame: lab.status().frame };
     const fromMs = stopTimeMs(lab, chapter.tries.find((line) => line.startsWith('seek '))?.slice('seek '.length) ?? '');
     const replayed = fromMs === null ? beforeLatestTable(lab) : lab.frameAt(fromMs, 'all');
-    const since = card.element.branch === branch ? frame : replayed;
+    const next = chapter.say === '' ? tour.chapters[at + 1] : undefined;
+    const since = card.element.branch === branch ? Number(next?.since || frame) : replayed;
     if (since !== undefined) await compareWith(card.element, since);
     card.tried = 0;
     owner.done?.(at);

@@ -70,7 +70,7 @@ export function violationAt(scene, frame) {
   const found = summaryAt(scene, start.frame);
   const summary = found?.frame === start.frame ? found : null;
   const step = `step ${grouped(stepOf(start.frame, model.start))}`;
-  const isCounted = isTimeless(scene) || showsTrace(lab);
+  const isCounted = isTimeless(scene) || showsTrace(lab) || model.start > 0;
   const common = {
     frame: start.frame,
     when: isCounted ? step : clockOf(lab)(summary?.timeMs ?? start.timeMs),

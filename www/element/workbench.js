@@ -9,7 +9,8 @@ import { linesOf, revealEffect } from './requests.js';
 import { hasTools } from './scene.js';
 import { suggest } from './suggest.js';
 import { isScriptsRun } from '../run/marks.js';
-import { ofOriginal, rulesOf, rulesOff } from '../text/about.js';
+import { takes } from '../run/request-defaults.js';
+import { isFinding, ofOriginal, plainTitle, rulesOf, rulesOff } from '../text/about.js';
 import { count } from '../text/format.js';
 import { renderAbout } from '../view/about.js';
 import { fetchCss, lazySheet } from '../view/css.js';
@@ -37,8 +38,8 @@ export function drawWorkbench(scene) {
 
 /** @param {Scene} scene */
 export function suggestActions(scene) {
-  const { requests, roles } = scene.lab.setup;
-  return suggest(scene.model.frame, requests, linesOf(scene), { roles, isPlaying: scene.model.isPlaying });
+  const { requests, roles, parts } = scene.lab.setup;
+  return suggest(scene.model.frame, requests, linesOf(scene), { roles, parts, isPlaying: scene.model.isPlaying });
 }
 
 /** @param {Scene} scene */
@@ -64,12 +65,16 @@ function drawAbout({ lab, layout, shown, model, send }) {
   const of = frame.rules.join();
   if (ruleWords.get(lab)?.of !== of)
     ruleWords.set(lab, { of, words: isFree || of === '' ? '' : rulesOf(lab.setup, frame.rules) });
+  // A search describes its finding in the first sentence, and then its own bounds.
+  const [description = '', ...bounds] = isFinding(lab.setup)
+    ? about.description.split(/(?<=\.) /)
+    : [about.description];
   renderAbout(
     layout.about,
     {
-      title: lab.setup.title,
-      description: isScript ? about.description : ofOriginal(about.description),
-      claim: about.claim,
+      title: plainTitle(lab.setup),
+      description: isScript ? description : ofOriginal(description),
+      claim: [...bounds, about.claim].join(' '),
       rules: ruleWords.get(lab)?.words ?? '',
       measured: isToRun || isFree ? [] : resultsOf(status, shown),
       isToRun,
@@ -111,7 +116,7 @@ function drawNodeMenu({ layout: { menu }, lab, shown, model, send }) {
       row,
       isCutOff,
       hasPeers: others.length > 0,
-      hasRequests: lab.setup.requests.length > 0,
+      hasRequests: lab.setup.requests.some(({ verb }) => takes(lab.setup.parts, row.name, verb)),
       aheadMs: model.nowMs - frame.timeMs,
     },
     send,

@@ -172,7 +172,7 @@ async function openWith(script, options) {
   const roles = 'roles' in core ? core.roles() : [];
   const setup = /** @type {import('./messages.js').Setup} */ ({ ...styledSetup(core), protocols, roles });
   if (own) setup.core = own.url;
-  if (plugin) setup.core = plugin.source;
+  if (plugin) Object.assign(setup, { core: plugin.source }, JSON.parse(plugin.glue.pluginMembers(setup.cast)));
   if (plugin && !plugin.source.shipped) {
     setup.protocols = [...protocols, plugin.card];
     setup.protocol.title = plugin.card.title;

@@ -59,7 +59,8 @@
  * `linkRelation` is the id of the relation whose pairs are connections. `cast` lists the nodes that the script names.
  * @typedef {Omit<import('./shapes.js').Setup, 'columns'> & {columns: Column[], protocols: ProtocolCard[],
  *   core?: string | Plugin, appearance: import('./shapes.js').Appearance,
- *   linkRelation: string | null, cast: string[], roles: string[]}} Setup
+ *   linkRelation: string | null, cast: string[], roles: string[], hasFixedMembers?: boolean, parts?: Part[]}} Setup
+ * @typedef {{id: string, nodes: string[], refusedVerbs: string[]}} Part
  * @typedef {import('./shapes.js').Card & {transports: string[], live: string}} ProtocolCard
  */
 
@@ -162,7 +163,7 @@
  * A chapter of a tour; xtask/build/tours.mjs describes the fields.
  * @typedef {{scenario: string, at: string, rules: string, part: string, title: string, text: string, button: string,
  *   columns: string, hide: string, ask: string, choices: TourChoice[], tries: string[], see: string, result: string,
- *   say: string, show: string, lost: string, fix?: string[]}} Chapter
+ *   say: string, show: string, lost: string, since: string, fix?: string[]}} Chapter
  */
 /**
  * A tour with a `course` is a lesson of that course.

@@ -1140,6 +1140,14 @@ export type Explanation = {
    */
   chain: Array<ChainEvent>;
   /**
+   * About five of those events, in fewer words: the mistake, the witnesses and the faults that they need.
+   */
+  shortChain: Array<ChainEvent>;
+  /**
+   * The set-up, the mistake and the failure, which is last. A very short run has fewer than three.
+   */
+  tables: Array<FailureTable>;
+  /**
    * The faults that the failure needs, as sentences. Empty if that is not known.
    */
   needs: string;
@@ -1152,7 +1160,7 @@ export type Explanation = {
    */
   nodes: Array<string>;
   /**
-   * The ids of the columns that it is about.
+   * The ids of the columns that it is about, the most important first.
    */
   columns: Array<string>;
   /**
@@ -1197,6 +1205,40 @@ export type ChainEvent = {
    * What would have happened instead in a run that holds. Empty except at the turning point.
    */
   instead: string;
+};
+
+/**
+ * One of the tables of an [`Explanation`](super::Explanation).
+ */
+export type FailureTable = {
+  /**
+   * The frame that it shows.
+   */
+  frame: number;
+  /**
+   * The frame that it is compared with.
+   */
+  since: number;
+  /**
+   * Its time, in milliseconds. That of a deadline or of a missing step can be later than its frame.
+   */
+  timeMs: number;
+  /**
+   * Its event, without a full stop. It is empty if the chain has no line for this table.
+   */
+  headline: string;
+  /**
+   * The events of the chain since the previous table, in sentences. It may be empty.
+   */
+  text: string;
+  /**
+   * What would have happened instead in a run that holds. Empty except at the mistake.
+   */
+  instead: string;
+  /**
+   * The message or timer that the mistake's step handles, what it sends, and what it fails to send. Empty elsewhere.
+   */
+  messages: Array<string>;
 };
 
 /**

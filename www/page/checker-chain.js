@@ -4,7 +4,7 @@
 
 import { openLab } from '../engine/lab.js';
 import { startOfSteps } from '../run/steps.js';
-import { lastFrameOf, placeOf } from '../text/chain.js';
+import { lastFrameOf, placeOf, shortChainOf } from '../text/chain.js';
 import { h } from '../view/dom.js';
 
 /**
@@ -23,7 +23,7 @@ export function renderChainOf(script, core, show) {
     };
     const { explanation, start } = await explain().finally(lab.dispose);
     if (!explanation) return;
-    const lines = explanation.chain.map((event) => {
+    const lines = shortChainOf(explanation).map((event) => {
       const go = h('button', { type: 'button', class: 'checker-link', text: placeOf(explanation, event, start) });
       go.addEventListener('click', () => show(lastFrameOf(event)));
       const instead = event.instead !== '' && h('small', { text: event.instead });

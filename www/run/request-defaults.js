@@ -6,7 +6,7 @@
 /** @typedef {import('../engine/shapes.js').RequestForm} RequestForm */
 /** @typedef {import('../engine/messages.js').Row} Row */
 /** @typedef {import('../engine/messages.js').Setup} Setup */
-/** `lines` are the script and the actions so far. @typedef {{rows: Row[], lines: string[]}} Situation */
+/** `lines` are the script and the actions so far. @typedef {{rows: Row[], lines: string[], parts?: Setup['parts']}} Situation */
 
 /** The placeholders that take a node's name. */
 const NODE_BLANKS = ['node', 'at', 'to', 'from', 'peer'];
@@ -43,6 +43,13 @@ export function awaitedRole({ roles = [] }, { rows }) {
   return rows.some((row) => row.status === 'running' && leads(row)) ? undefined : role;
 }
 
+/** Whether a node's part takes a request. @param {Setup['parts']} parts @param {string} name @param {string} verb */
+export function takes(parts, name, verb) {
+  return (
+    !parts?.length || parts.some(({ nodes, refusedVerbs }) => nodes.includes(name) && !refusedVerbs.includes(verb))
+  );
+}
+
 /** The nodes or roles to which lines send a request. @param {string} verb @param {string[]} lines */
 export function targetsOf(verb, lines) {
   const sent = lines
@@ -57,12 +64,13 @@ export function targetsOf(verb, lines) {
  * @param {Situation} situation
  * @returns {{value: string, blank?: string, isNode?: boolean}[]}
  */
-export function piecesOf({ verb, line, example }, { rows, lines }) {
+export function piecesOf({ verb, line, example }, { rows, lines, parts: played }) {
   const running = rows.filter(({ status }) => status === 'running');
   const names = running.map(({ name }) => name);
-  // Where only some nodes take a request, the script shows which.
-  const usual = targetsOf(verb, lines).find((name) => names.includes(name));
-  const at = running.find(leadingCell)?.name ?? usual ?? names[0] ?? '';
+  const takers = names.filter((name) => takes(played, name, verb));
+  // Without parts, the script shows which nodes are meant to get a request.
+  const preferred = [...running.filter(leadingCell).map(({ name }) => name), ...targetsOf(verb, lines), ...takers];
+  const at = preferred.find((name) => takers.includes(name)) ?? '';
   const others = names.filter((name) => name !== at);
   const parts = (line.endsWith('{at}') ? line : `${line} at {at}`).split(/\{(\w+)\}/).slice(0, -1);
   const pattern = line

@@ -10,6 +10,9 @@ import { clock } from './format.js';
 /** The last of the steps that a line stands for. An older core gives only the first. @param {ChainEvent} event */
 export const lastFrameOf = (event) => event.lastFrame ?? event.frame;
 
+/** An older core has only the whole chain. @param {Explanation} explanation */
+export const shortChainOf = ({ shortChain, chain }) => shortChain ?? chain;
+
 /** @param {ChainEvent} event */
 const lastTimeOf = (event) => event.lastTimeMs ?? event.timeMs;
 

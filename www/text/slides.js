@@ -3,7 +3,7 @@
  * the notes, and printing gives one slide per page.
  */
 
-import { placeOf } from './chain.js';
+import { placeOf, shortChainOf } from './chain.js';
 import { escaped } from './tables.js';
 
 /** @typedef {import('../engine/messages.js').Mark} Mark */
@@ -108,7 +108,7 @@ ${pages.join('\n')}
 
 /** @param {import('../engine/shapes.js').Explanation} explanation */
 function chainSlide(explanation) {
-  const lines = explanation.chain.map((event) => {
+  const lines = shortChainOf(explanation).map((event) => {
     const instead = event.instead === '' ? '' : ` <em>${escaped(event.instead)}</em>`;
     return `<li><time>${placeOf(explanation, event)}</time> <span>${escaped(event.text)}${instead}</span></li>`;
   });

@@ -7,7 +7,7 @@ import { renderCaption } from './caption.js';
 import { renderCluster } from './cluster.js';
 import { button, h, icon, keep, onPress, setAttribute, setText, show } from './dom.js';
 import { describeCuts } from './parts/cuts.js';
-import { renderState } from './state.js';
+import { renderTable } from './parts-table.js';
 
 /** @typedef {import('../engine/messages.js').Frame} Frame */
 /** @typedef {import('./dom.js').Send} Send */
@@ -153,12 +153,12 @@ function drawSide(parts, data, differs, send) {
     samples: () => [frame, other.frame, ...ahead],
     choice: pinnedColumns(setup, differs),
   };
-  renderState(parts.table, { ...table, differs }, send);
+  renderTable(parts.table, { ...table, differs }, send);
   const failed = ahead.flatMap(({ rows }) => rows.filter(({ cells }) => cells.some(({ isFailed }) => isFailed)));
   const rows = later?.frame.rows.filter(({ node }) => failed.some((row) => row.node === node)) ?? [];
   show(parts.later, rows.length > 0);
   if (later)
-    renderState(
+    renderTable(
       parts.later,
       { ...table, frame: { ...later.frame, rows }, caption: `${name}, step ${later.step}` },
       send,

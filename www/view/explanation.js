@@ -20,16 +20,22 @@ import { addendumOf } from './violation.js';
  */
 
 /**
+ * `place` says when the event happens, and `frame` where it leads. `table` counts from 1, and is 0 without a table.
+ * @typedef {{event: Explanation['chain'][number], place: string, frame: number, table: number}} Line
+ */
+
+/**
  * @typedef {object} ExplanationData
  * @property {import('./violation.js').Violation} violation
  * @property {Explanation | null | undefined} explanation - undefined while it is being computed, null if there is none
  * @property {string} error - why there is none, if that is a fault
  * @property {() => void} onRetry
- * @property {string[]} places - when each event of its chain happens
+ * @property {Line[]} lines - the whole chain
+ * @property {Line[]} shortLines - what is shown of it at first
  * @property {Remedy | null} remedy
  * @property {readonly string[]} names - the node names
- * @property {{frame: number, table: number}[]} targets - where each event leads; `table` counts from 1, and is 0 where
- *   tables have no numbers
+ * @property {boolean} isWhole - the user has asked for the whole chain
+ * @property {() => void} onFold - switches between the two
  * @property {boolean} isClosable
  * @property {boolean} [hasTabs] - the user can change the view
  * @property {boolean} [hasSource] - the places that its texts name become buttons
@@ -42,18 +48,42 @@ import { addendumOf } from './violation.js';
  * @param {Send} send
  */
 export function renderExplanation(host, data, send) {
-  const { violation, explanation, remedy, targets, isClosable, hasSource } = data;
-  const signature = [violation, explanation ?? String(explanation), remedy, targets, isClosable, hasSource];
+  const { violation, explanation, remedy, isClosable, hasSource } = data;
+  const signature = [violation, explanation ?? String(explanation), remedy, isClosable, hasSource, data.isWhole];
   once(host, JSON.stringify(signature), () => {
-    const sections = [whatOf(data, send), howOf(data, send), needsOf(data), detailsOf(data, send)];
+    const sections = [whatOf(data, send), howOf(data, send), detailsOf(data, send)];
     const body = h('div', { class: 'explanation-body' }, ...sections);
     const close = { class: 'explanation-close', 'aria-label': 'Close the explanation' };
+    const wasFolded = host.querySelector('.whole-chain:focus') !== null;
     host.replaceChildren(cueScrolling(body));
+    if (wasFolded) /** @type {HTMLElement | null} */ (host.querySelector('.whole-chain'))?.focus();
     if (remedy) host.append(remedyOf(remedy, send));
     if (isClosable) host.append(button(send, { do: 'explain', isOpen: false }, close, icon('cross')));
   });
-  for (const go of host.querySelectorAll('.chain-go'))
-    setAttribute(go, 'aria-current', go.getAttribute('data-frame') === String(data.shown) ? 'step' : null);
+  // Following a line can add a table. The lines are kept, and with them the focus and the scroll position.
+  for (const go of host.querySelectorAll('.chain-go')) {
+    const frame = Number(go.getAttribute('data-frame'));
+    const table = data.lines.find((line) => line.frame === frame)?.table ?? 0;
+    const pin = /** @type {HTMLElement} */ (go.firstChild);
+    setAttribute(go, 'aria-current', frame === data.shown ? 'step' : null);
+    once(pin, String(table), () =>
+      pin.replaceChildren(
+        ...(table > 0 ? [h('span', { class: 'visually-hidden', text: 'Table ' }), String(table)] : []),
+      ),
+    );
+  }
+}
+
+/**
+ * What the table of the mistake has below its caption.
+ * @param {{instead?: string, messages?: string[]}} table
+ * @param {readonly string[]} names
+ */
+export function mistakeNotes({ instead = '', messages = [] }, names) {
+  return [
+    ...messages.map((text) => h('div', { class: 'step-message', text })),
+    h('div', { class: 'instead' }, ...prose(instead, names)),
+  ];
 }
 
 /** @param {ExplanationData} data @param {Send} send */
@@ -76,54 +106,59 @@ function whatOf({ violation, explanation, names, hasTabs }, send) {
 
 /** @param {ExplanationData} data @param {Send} send */
 function howOf(data, send) {
-  const { violation, explanation, names } = data;
+  const { violation, explanation } = data;
   if (data.error) {
     const retry = h('button', { type: 'button', class: 'link', text: 'Try again' });
     retry.addEventListener('click', data.onRetry);
     return h('p', { class: 'explanation-how help' }, `This failure is not explained. ${data.error} `, retry);
   }
   if (explanation === null || !violation.summary) return null;
-  const lines = (explanation?.chain ?? []).map((event, index) => {
-    const { frame = event.frame, table = 0 } = data.targets[index] ?? {};
-    const pin = table > 0 ? [h('span', { class: 'visually-hidden', text: 'Table ' }), String(table)] : [];
-    const time = h('time', { text: data.places[index] });
-    // A button cannot contain the buttons of places, so then the time stands in for the line.
-    const timeLook = { type: 'button', class: 'chain-time', title: 'Go there' };
-    const go = h(
-      data.hasSource ? 'div' : 'button',
-      { type: !data.hasSource && 'button', class: 'chain-go', 'data-frame': frame },
-      h('span', { class: 'chain-pin' }, ...pin),
-      ' ',
-      h(
-        'span',
-        { class: 'chain-text' },
-        ...prose(event.text, names),
-        ' ',
-        data.hasSource ? h('button', timeLook, time) : time,
-        event.instead !== '' && h('small', { class: 'instead' }, ' ', ...prose(event.instead, names)),
-      ),
-    );
-    onPress(go, send, { do: 'follow-chain', failure: violation.frame, frame });
-    return h('li', { class: event.instead === '' ? '' : 'is-turn' }, go);
-  });
-  const chain = explanation
-    ? h('ol', { class: 'causes', 'aria-label': 'How it happened' }, ...lines)
-    : h('p', { class: 'help', 'aria-busy': 'true', text: 'Replaying the run …' });
-  return h('div', { class: 'explanation-how' }, h('div', { class: 'label', text: 'How it happened' }), chain);
+  const label = h('div', { class: 'label', text: 'How it happened' });
+  if (!explanation) {
+    const busy = h('p', { class: 'help', 'aria-busy': 'true', text: 'Replaying the run …' });
+    return h('div', { class: 'explanation-how' }, label, busy);
+  }
+  const { lines, shortLines, isWhole } = data;
+  if (lines.some(({ event }, index) => event.text !== shortLines[index]?.event.text)) {
+    const look = { type: 'button', class: 'link whole-chain', 'aria-expanded': String(isWhole) };
+    const fold = h('button', { ...look, text: isWhole ? 'In short' : 'In full' });
+    fold.addEventListener('click', data.onFold);
+    label.append(' ', fold);
+  }
+  const items = (isWhole ? lines : shortLines).map((line) => lineOf(line, data, send));
+  const chain = h('ol', { class: 'causes', 'aria-label': 'How it happened' }, ...items);
+  return h('div', { class: 'explanation-how' }, label, chain);
 }
 
-/** @param {ExplanationData} data */
-function needsOf({ explanation, names }) {
-  if (!explanation?.needs) return null;
-  const label = h('div', { class: 'label', text: 'Faults needed' });
-  return h('div', {}, label, h('p', {}, ...prose(explanation.needs, names)));
+/** @param {Line} line @param {ExplanationData} data @param {Send} send */
+function lineOf({ event, place, frame }, { violation, names, hasSource }, send) {
+  const time = h('time', { text: place });
+  // A button cannot contain the buttons of places, so then the time stands in for the line.
+  const timeLook = { type: 'button', class: 'chain-time', title: 'Go there' };
+  const go = h(
+    hasSource ? 'div' : 'button',
+    { type: !hasSource && 'button', class: 'chain-go', 'data-frame': frame },
+    h('span', { class: 'chain-pin' }),
+    ' ',
+    h(
+      'span',
+      { class: 'chain-text' },
+      ...prose(event.text, names),
+      ' ',
+      hasSource ? h('button', timeLook, time) : time,
+      event.instead !== '' && h('small', { class: 'instead' }, ' ', ...prose(event.instead, names)),
+    ),
+  );
+  onPress(go, send, { do: 'follow-chain', failure: violation.frame, frame });
+  return h('li', { class: event.instead === '' ? '' : 'is-turn' }, go);
 }
 
 /** What is exact, but not a sentence of the story. @param {ExplanationData} data @param {Send} send */
-function detailsOf({ violation, explanation, remedy, places }, send) {
+function detailsOf({ violation, explanation, remedy, lines }, send) {
   const entries = [
     ['Assertion', violation.kind === 'assertion' ? violation.help : ''],
-    ...(explanation?.chain ?? []).map(({ detail }, index) => [places[index], detail]),
+    ['Faults needed', explanation?.needs],
+    ...lines.map(({ place, event }) => [place, event.detail]),
     ['Without the rule', remedy?.without],
   ].filter(([, text]) => text);
   if (entries.length === 0 && !explanation) return null;

@@ -15,13 +15,15 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
 /** @typedef {{when: string, status: string, kind: 'fine' | 'turn' | 'bad' | 'failing' | ''}} CardHead */
 /**
  * `drawTable` draws the rows of the given nodes, and prefers the columns of the given ids.
- * @typedef {CardHead & import('./parts/relevance.js').Told & {hasTree: boolean,
+ * @typedef {CardHead & {frame: import('../engine/messages.js').Frame, hasTree: boolean,
  *   drawTable: (nodes: readonly string[], columns: readonly string[]) => void}} Card
  */
 
 /**
  * @typedef {object} OverTimeData
  * @property {readonly number[]} tables - the frame of each table
+ * @property {number} told - so many of the first tables tell a failure, and are kept in view together
+ * @property {boolean} canTell - the user can choose between those and all tables
  * @property {number} current - the index of the last table that is not after the shown frame; -1 before the first
  * @property {string} edition - changes whenever a table of the same frame would look different
  * @property {boolean} canGoOn - the run can continue beyond its last table
@@ -42,7 +44,7 @@ const ROWS_MAX = 9;
 const ROWS_MIN = 5;
 /** A tree shows every node, so its table can do with fewer. */
 const TREE_ROWS_MIN = 3;
-/** With at most this many nodes, the cards always keep their pictures. */
+/** With at most this many nodes, the cards keep their pictures, unless they tell a failure. */
 const PICTURED_NODES = 5;
 /** How often the cards are redrawn for a new width within one frame. */
 const REDRAWS_MAX = 8;
@@ -96,6 +98,7 @@ export function renderOverTime(host, data, send) {
 /** @param {HTMLElement} host @param {Send} send */
 function build(host, send) {
   const parts = {
+    all: button(send, { do: 'all-tables' }, { class: 'link all-tables' }),
     back: button(send, { do: 'table', by: -1 }, { class: 'button table-back' }, icon('arrow'), 'Back'),
     range: h('span', { class: 'table-range' }),
     forward: button(send, { do: 'table', by: 1 }, { class: 'button primary table-forward' }, 'Forward', icon('arrow')),
@@ -103,9 +106,13 @@ function build(host, send) {
     track: h('ol', { class: 'strip-track' }),
     empty: h('p', { class: 'help strip-empty', text: 'Nothing has happened yet. Press Forward.' }),
   };
-  const { back, range, forward, ruler, track, empty } = parts;
+  const { all, back, range, forward, ruler, track, empty } = parts;
   const scroller = cueScrolling(h('div', { class: 'strip-view' }, ruler, track));
-  host.replaceChildren(h('div', { class: 'strip-nav' }, back, range, forward), scroller, empty);
+  host.replaceChildren(
+    h('div', { class: 'strip-nav' }, back, h('div', { class: 'table-choice' }, range, all), forward),
+    scroller,
+    empty,
+  );
   return { ...parts, host, scroller };
 }
 
@@ -119,7 +126,11 @@ function measure(strip) {
 
 /** @param {Strip} strip */
 function draw(strip) {
-  const { tables, current, canGoOn, hasPictures, edition } = strip.data;
+  const { tables, current, canGoOn, hasPictures, edition, told, canTell } = strip.data;
+  show(strip.all, canTell);
+  setText(strip.all, told > 0 ? 'All tables' : 'Main tables');
+  strip.host.classList.toggle('is-told', told > 0);
+  strip.host.style.setProperty('--across', told === 2 ? '2' : '3');
   strip.track.style.setProperty('--count', String(tables.length));
   strip.track.classList.toggle('has-pictures', hasPictures);
   strip.empty.hidden = tables.length > 0;
@@ -131,7 +142,7 @@ function draw(strip) {
   if (fitted !== strip.fitted) {
     Object.assign(strip, { fitted, rowsMax: ROWS_MAX });
     strip.track.classList.remove('is-short');
-    strip.host.classList.remove('is-wide', 'is-tall');
+    strip.host.classList.remove('is-wide', 'is-terse', 'is-tall');
     strip.host.style.removeProperty('--needed');
     measure(strip);
   }
@@ -150,6 +161,10 @@ function capacityOf({ width, inset, pitch }) {
 function reveal(strip) {
   const { scroller, pitch, data } = strip;
   const capacity = capacityOf(strip);
+  if (data.current < data.told) {
+    scroller.scrollLeft = Math.max(0, Math.min(data.current, data.told - capacity)) * pitch;
+    return;
+  }
   const [before, after] = [capacity > 1 ? 1 : 0, capacity > 2 ? 1 : 0];
   const first = Math.max(data.current + after - capacity + 1, Math.round(scroller.scrollLeft / pitch));
   scroller.scrollLeft = Math.max(0, Math.min(first, data.current - before)) * pitch;
@@ -203,12 +218,13 @@ function drawTables(strip, first, last) {
   const inView = all.filter(({ index }) => index >= first && index <= last);
   inView.sort((one, other) => Math.abs(one.index - current) - Math.abs(other.index - current));
   const total = Math.max(0, ...inView.map(({ frame }) => frame.rows.length));
-  const needed = inView.some(({ hasTree }) => hasTree) ? 0 : neededNodes(inView, named?.nodes).length;
+  const frames = inView.map(({ frame }) => frame);
+  const needed = inView.some(({ hasTree }) => hasTree) ? 0 : neededNodes(frames, named?.nodes).length;
   const room = Math.max(strip.rowsMax, Math.min(ROWS_MAX, needed));
   // The button would take the place of a single hidden row.
   const isFoldable = total > room + 1;
   const most = isFoldable && !strip.hasAllRows ? room : Infinity;
-  strip.rows = chooseRows(inView, most, { named: named?.nodes, before: strip.rows });
+  strip.rows = chooseRows(frames, most, { named: named?.nodes, before: strip.rows });
   for (const { element, frame, drawTable } of all) {
     const more = /** @type {HTMLElement} */ (element.querySelector('.more-rows'));
     once(more, `${strip.fitted} ${isFoldable} ${strip.rows}`, () => {
@@ -231,12 +247,14 @@ function fit(strip) {
   const { host, track, scroller } = strip;
   const tables = [...track.querySelectorAll('table')];
   if (scroller.clientWidth === 0) return;
-  for (const { rows } of tables) for (const row of rows) row.style.height = '';
-  const heights = tables.map(({ rows }) => [...rows].map((row) => row.getBoundingClientRect().height));
+  // A card has a table for each part.
+  const rowsOfCards = [...track.children].map((card) => [...card.querySelectorAll('tr')]);
+  for (const rows of rowsOfCards) for (const row of rows) row.style.height = '';
+  const heights = rowsOfCards.map((rows) => rows.map((row) => row.getBoundingClientRect().height));
   const excess = Math.max(0, ...tables.map((table) => table.offsetWidth - (table.parentElement?.clientWidth ?? 0)));
   const width = track.firstElementChild?.getBoundingClientRect().width ?? 0;
-  for (const { rows } of tables)
-    for (const [place, row] of [...rows].entries())
+  for (const rows of rowsOfCards)
+    for (const [place, row] of rows.entries())
       row.style.height = `${Math.max(...heights.map((own) => own[place] ?? 0))}px`;
   if (excess > 1) host.style.setProperty('--needed', `${width + excess + 6}px`);
   measure(strip);
@@ -263,8 +281,9 @@ function redraw(strip) {
 }
 
 /**
- * Takes these steps in turn, for as long as the cards are too high: fewer rows, wider cards with shorter captions, and
- * no pictures of a large cluster. If that is not enough, the page grows.
+ * Takes these steps in turn, for as long as the cards are too high: fewer rows, wider cards with shorter captions or
+ * at a failure a folded description, and no pictures of a large cluster or of a failure. If that is not enough, the
+ * page grows.
  * @param {Strip} strip
  * @param {number} rowHeight - in pixels
  */
@@ -282,9 +301,12 @@ function saveHeight(strip, rowHeight) {
       drawCards(Object.assign(strip, { rowsMax }));
       if (strip.rows.join() !== before) return;
     }
-    if (!host.classList.contains('is-wide')) return widen(strip);
+    // Wider cards would push the set-up out of view.
+    if (!host.classList.contains('is-wide') && strip.data.told === 0) return widen(strip);
+    if (strip.data.told > 0) host.classList.add('is-terse');
+    if (overflow() <= 0) return;
     // The table cannot stand in for a tree.
-    if (!hasTree && strip.data.nodes > PICTURED_NODES) track.classList.add('is-short');
+    if (!hasTree && (strip.data.nodes > PICTURED_NODES || strip.data.told > 0)) track.classList.add('is-short');
   }
   if (overflow() > 0) host.classList.add('is-tall');
 }

@@ -6,7 +6,7 @@
 import { button, h, keep, onPress, setText } from './dom.js';
 
 /** A fixed text, or a placeholder and its default. @typedef {{value: string, blank?: string, isNode?: boolean}} Piece */
-/** @typedef {{line: string, title: string, help: string, pieces: Piece[]}} RequestForm */
+/** `takers` are the running nodes that take it. @typedef {{line: string, title: string, help: string, pieces: Piece[], takers: string[]}} RequestForm */
 /** @typedef {HTMLInputElement | HTMLSelectElement} Field */
 /** @typedef {import('./dom.js').Send} Send */
 /** @typedef {import('../engine/messages.js').StandingFault} StandingFault */
@@ -19,6 +19,7 @@ import { button, h, keep, onPress, setText } from './dom.js';
  * @property {string[]} all - the names of all nodes that ever existed
  * @property {string[]} [roles] - the roles that a request can target instead of a node
  * @property {StandingFault[]} [standing] - includes the requests that are repeating
+ * @property {boolean} canSpawn - a new node can become a member
  * @property {string} latest - the latest request and its answer
  */
 
@@ -33,7 +34,7 @@ const NAMES = ['Zoë', 'Ravi', 'Ines', 'Omar', 'Lena', 'Kofi', 'Yuki', 'Bruno', 
  * @param {RequestsData} data
  * @param {Send} send
  */
-export function renderRequests(host, { requests, names, all, roles = [], standing = [], latest }, send) {
+export function renderRequests(host, { requests, names, all, roles = [], standing = [], canSpawn, latest }, send) {
   const signature = [requests.map(({ line }) => line), names, roles, all.length].join('#');
   if (host.dataset['drawn'] !== signature) {
     host.dataset['drawn'] = signature;
@@ -41,7 +42,8 @@ export function renderRequests(host, { requests, names, all, roles = [], standin
     const targets = { names, roles: roles.filter((role) => !all.includes(role)) };
     const forms = requests.map((request) => requestForm(request, targets, send));
     const repeating = h('div', { class: 'repeating' });
-    replaceKeepingInput(host, [h('p', { class: 'latest-answer' }), ...forms, repeating, spawnForm(names, all, send)]);
+    const spawn = canSpawn ? [spawnForm(names, all, send)] : [];
+    replaceKeepingInput(host, [h('p', { class: 'latest-answer' }), ...forms, repeating, ...spawn]);
   }
   setText(/** @type {Element} */ (host.firstElementChild), latest);
   for (const [index, form] of host.querySelectorAll('form').entries()) fillIn(form, requests[index]?.pieces ?? []);
@@ -124,7 +126,9 @@ function targetSelect(label, { names, roles }) {
  * @param {Targets} targets
  * @param {Send} send
  */
-function requestForm({ pieces, title, help }, targets, send) {
+function requestForm({ pieces, title, help, takers }, targets, send) {
+  // A role may be that of a node which refuses the request.
+  const asked = takers.length < targets.names.length ? { names: takers, roles: [] } : targets;
   /** @type {(string | HTMLInputElement | HTMLSelectElement)[]} */
   const parts = [];
   const form = h('form', { class: 'request', title: help });
@@ -138,7 +142,7 @@ function requestForm({ pieces, title, help }, targets, send) {
       if (words !== '') form.append(h('span', { class: 'between', text: words }));
     } else {
       const field = isNode
-        ? targetSelect(`${title}: ${blank}`, targets)
+        ? targetSelect(`${title}: ${blank}`, blank === 'at' ? asked : targets)
         : h('input', {
             type: 'text',
             size: 10,
@@ -160,7 +164,16 @@ function requestForm({ pieces, title, help }, targets, send) {
     h('option', { value: '', text: 'once' }),
     ...PERIODS.map((time) => h('option', { value: `every ${time} `, text: `every ${time}` })),
   );
-  form.append(period, h('button', { type: 'submit', class: 'quiet', text: 'Send', 'aria-label': `Send: ${title}` }));
+  form.append(
+    period,
+    h('button', {
+      type: 'submit',
+      class: 'quiet',
+      text: 'Send',
+      disabled: takers.length === 0,
+      'aria-label': `Send: ${title}`,
+    }),
+  );
   form.addEventListener('submit', (event) => {
     event.preventDefault();
     send(

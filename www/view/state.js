@@ -33,6 +33,7 @@ import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from './parts/seq
  * @property {Setup} setup
  * @property {Frame} frame
  * @property {string} [caption] - the table's accessible name: "step 37 of 112 · 4.12 s"
+ * @property {string} [heading] - of the names, if the rows are those of one part
  * @property {Set<string>} [differs] - cells that differ from another run, as "node:column", by numbers or by name and id
  * @property {() => Frame[]} [samples] - frames of the whole run, to find the widths of columns before they are needed;
  *   compact tables with the same samples have the same columns
@@ -66,7 +67,7 @@ import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from './parts/seq
  * @property {Row[]} rows - those that have an element
  */
 
-/** @type {WeakMap<HTMLElement, Table>} */
+/** @type {WeakMap<Element, Table>} */
 const tables = new WeakMap();
 
 /** The widths in em that are assumed for a host that is not displayed. */
@@ -92,7 +93,8 @@ export function renderState(host, data, send) {
 
 /** The indices of the columns that a host's table shows. @param {HTMLElement} host */
 export function drawnColumns(host) {
-  return tables.get(host)?.slots.flatMap(({ index }) => (index === TIMER ? [] : [index]));
+  const slots = [host, ...host.children].flatMap((one) => tables.get(one)?.slots ?? []);
+  return slots.flatMap(({ index }) => (index === TIMER ? [] : [index]));
 }
 
 /** @param {HTMLElement} host @param {StateData} data @param {Send} send */
@@ -219,7 +221,7 @@ function draw(host, state) {
 }
 
 /** @param {Table} state @param {number} nameWidth */
-function drawColumns({ table, slots, data: { setup, isCompact, isNarrow } }, nameWidth) {
+function drawColumns({ table, slots, data: { setup, isCompact, isNarrow, heading } }, nameWidth) {
   const widths = [nameWidth, ...slots.map(({ width }) => width)];
   // The last column takes the remaining width, though its cells do not grow with it.
   const columns = widths.map((width, place) => {
@@ -236,7 +238,11 @@ function drawColumns({ table, slots, data: { setup, isCompact, isNarrow } }, nam
     const look = { scope: 'col', class: `kind-${kind}`, title: `${help}${isDurable ? ' Kept on disk.' : ''}` || null };
     return h('th', look, h('span', { class: kind === 'sequence' && 'visually-hidden', text: title }));
   });
-  const corner = h('th', { scope: 'col' }, h('span', { class: isCompact && 'visually-hidden', text: 'Node' }));
+  const corner = h(
+    'th',
+    { scope: 'col' },
+    h('span', { class: isCompact && !heading && 'visually-hidden', text: heading ?? 'Node' }),
+  );
   table.tHead?.rows[0]?.replaceChildren(corner, ...heads);
 }
 

@@ -124,7 +124,7 @@ function drawMarks(host, cuts, { marks, hits, looks, width, place }) {
       mark,
       x: place(mark) * width,
       weight: looks[mark.kind].weight,
-      label: place(mark) === 0 && mark.kind !== 'failure' ? 'Start' : (mark.label ?? mark.words),
+      label: place(mark) === 0 && !mark.number && mark.kind !== 'failure' ? 'Start' : (mark.label ?? mark.words),
     }));
   const pins = placePins(candidates, width);
   const spans = cuts.flatMap((cut, index) => {

@@ -33,6 +33,7 @@ import { LIVE_MAX_MS, TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
 import { bugRows } from './bugs.mjs';
 import { checkerInPage } from './checker.mjs';
 import { detectionRows } from './detection.mjs';
+import { failureRows } from './failures.mjs';
 import { mutantRows } from './mutants.mjs';
 import { historyRows, responseRows } from './responses.mjs';
 import { goRows } from './go.mjs';
@@ -136,6 +137,7 @@ const GROUPS = {
   },
   bugs: { about: 'how soon planted bugs are found', rows: bugRows, isNative: true, isExtra: true },
   go: { about: 'the command go, natively and under npx', rows: goRows, isNative: true, isExtra: true },
+  failures: { about: 'what the page shows of each failure without scrolling', rows: failureRows, isExtra: true },
   page: { about: 'first table, scrubbing, the memory of a long history', rows: pageRows, isExtra: true },
   feel: { about: 'dragging, views, large clusters, first paint', rows: responsiveness, isExtra: true },
   core: { about: 'all criterion benchmarks, and two of them in WebAssembly', rows: coreRows, isExtra: true },

@@ -11,6 +11,7 @@
 //
 //   chapter   raft/r-vote-once
 //   at        failure                   # or 4.2s, end, frame 12, when CONDITION
+//   since     7                         # optional: the frame that the table is compared with
 //   rules     ladder A8                 # optional: replaces the scenario's rules
 //   part      d                         # optional: a letter in place of the progress bar
 //   columns   role term voted_for       # optional: the columns that the text is about
@@ -55,7 +56,7 @@ const LIST = path.join(ROOT, 'pkg', 'tours.json');
 const OF_TOUR = 'tour level minutes next course about summary handbook covers formerly edition'.split(' ');
 const NO_LESSON = { course: '', about: '', summary: '', handbook: '', covers: '', formerly: '' };
 const LEVELS = ['first', 'regular', 'deep'];
-const OF_CHAPTER = 'at rules part columns hide show lost title text ask button see result say'.split(' ');
+const OF_CHAPTER = 'at since rules part columns hide show lost title text ask button see result say'.split(' ');
 const REPEATABLE = ['try', 'wrong'];
 const EMPTY_CHAPTER = /** @type {Omit<Chapter, 'scenario' | 'tries' | 'choices' | 'fix'>} */ (
   Object.fromEntries(OF_CHAPTER.map((word) => [word, '']))
@@ -129,6 +130,8 @@ export function readTour(id, text) {
       addChoice(id, entry, chapter);
     } else if (word === 'hide' && !['terms', 'sides'].includes(value)) {
       throw invalid(id, entry, 'Expected “terms” or “sides”');
+    } else if (word === 'since' && !/^\d+$/.test(value)) {
+      throw invalid(id, entry, 'Expected the number of a frame');
     } else if (word === 'show' && value !== 'clients') {
       throw invalid(id, entry, 'Expected “clients”');
     } else if (word === 'check') {

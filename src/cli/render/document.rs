@@ -4,6 +4,7 @@
 use std::fmt::Write as _;
 
 use consensus_lab_engine::lab::figure::{Drawing, Snapshot, Style, Table, escape_html, escape_markdown};
+use consensus_lab_engine::lab::{ChainEvent, Explanation};
 
 use super::figure::{Capture, Figure};
 use super::{FigureOptions, View};
@@ -15,11 +16,13 @@ const HOW: &str = "How it happened:";
 pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
     let mut out = String::new();
     let view = options.view();
-    let first = figure.moments.first().map_or(0, |capture| capture.frame.frame);
+    // At a failure, the element finds the same tables by itself.
+    let named = &figure.moments[if figure.tells_failure { figure.moments.len() - 1 } else { 0 }..];
+    let first = named.first().map_or(0, |capture| capture.frame.frame);
     let seed = escape_html(&figure.setup.seed);
     let title = escape_html(&figure.setup.title);
     let mut attributes = format!("frame=\"{first}\" seed=\"{seed}\" label=\"{title}\"");
-    let frames: Vec<String> = figure.moments.iter().map(|capture| capture.frame.frame.to_string()).collect();
+    let frames: Vec<String> = named.iter().map(|capture| capture.frame.frame.to_string()).collect();
     let frames = if frames.len() > 1 { frames.join(",") } else { String::new() };
     let controls = options.controls.as_deref().unwrap_or_default();
     for (name, value) in
@@ -34,7 +37,7 @@ pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
     let _ = writeln!(out, "<p class=\"lab-title\">{title}</p>");
     for capture in &figure.moments {
         let content = match view {
-            View::Table => table(figure, capture).html(&figure.place(&capture.frame)),
+            View::Table | View::OverTime => table(figure, capture).html(&figure.place(&capture.frame)),
             _ => draw(figure, capture, view).svg(&label(figure, std::slice::from_ref(capture))),
         };
         let _ = writeln!(out, "<div class=\"lab-scroll\">{content}</div>");
@@ -43,7 +46,7 @@ pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
         if !reasons.is_empty() {
             let _ = writeln!(out, "<ul class=\"lab-reasons\">{reasons}</ul>");
         }
-        let chain: String = chain(capture).map(|text| format!("<li>{}</li>", escape_html(&text))).collect();
+        let chain: String = chain(figure, capture).map(|text| format!("<li>{}</li>", escape_html(&text))).collect();
         if !chain.is_empty() {
             let _ = writeln!(out, "<p class=\"lab-sentence\">{HOW}</p>\n<ol class=\"lab-reasons\">{chain}</ol>");
         }
@@ -71,7 +74,7 @@ pub fn markdown(figure: &Figure) -> String {
         let gap = if violations(capture).next().is_none() { "" } else { "\n" };
         out += gap;
         if capture.explanation.is_some() {
-            let lines: String = chain(capture).map(|text| format!("1. {}\n", escape_markdown(&text))).collect();
+            let lines: String = chain(figure, capture).map(|text| format!("1. {}\n", escape_markdown(&text))).collect();
             let _ = writeln!(out, "{HOW}\n\n{lines}");
         }
         let _ = writeln!(out, "*{}*", escape_markdown(&figure.place(&capture.frame)));
@@ -91,10 +94,10 @@ pub fn svg(figure: &Figure, view: View) -> String {
     let mut label = label(figure, &figure.moments);
     for capture in &figure.moments {
         let Some(explanation) = &capture.explanation else { continue };
-        let turns = explanation.chain.iter().map(|event| !event.instead.is_empty());
-        drawing = drawing.with_list(&format!("{}.\n{HOW}", explanation.headline), chain(capture).zip(turns));
+        let turns = events(figure, explanation).iter().map(|event| !event.instead.is_empty());
+        drawing = drawing.with_list(&format!("{}.\n{HOW}", explanation.headline), chain(figure, capture).zip(turns));
         // A screen reader gets only the label of an image.
-        let _ = write!(label, " {HOW} {}", chain(capture).collect::<Vec<_>>().join(" "));
+        let _ = write!(label, " {HOW} {}", chain(figure, capture).collect::<Vec<_>>().join(" "));
     }
     drawing.svg(&label) + "\n"
 }
@@ -105,12 +108,17 @@ fn violations(capture: &Capture) -> impl Iterator<Item = &str> {
 }
 
 /// The events that led to a failure at this moment, a line each.
-fn chain(capture: &Capture) -> impl Iterator<Item = String> {
+fn chain(figure: &Figure, capture: &Capture) -> impl Iterator<Item = String> {
     capture.explanation.iter().flat_map(|explanation| {
-        explanation.chain.iter().map(|event| {
+        events(figure, explanation).iter().map(|event| {
             format!("{}: {} {}", explanation.place(event), event.text, event.instead).trim_end().to_owned()
         })
     })
+}
+
+/// The captions of an explanation's own tables have all its events, so the short chain is enough there.
+fn events<'e>(figure: &Figure, explanation: &'e Explanation) -> &'e [ChainEvent] {
+    if figure.tells_failure { &explanation.short_chain } else { &explanation.chain }
 }
 
 fn table(figure: &Figure, capture: &Capture) -> Table {
@@ -125,7 +133,7 @@ fn snapshot(figure: &Figure, capture: &Capture) -> Snapshot {
 fn draw(figure: &Figure, capture: &Capture, view: View) -> Drawing {
     let snapshot = snapshot(figure, capture);
     match view {
-        View::Table => table(figure, capture).draw(Style::Inline),
+        View::Table | View::OverTime => table(figure, capture).draw(Style::Inline),
         View::Picture => snapshot.picture(Style::Inline),
         View::SpaceTime => snapshot.space_time(Style::Inline),
     }

@@ -8,9 +8,9 @@ use consensus_lab_engine::lab::{Caption, Explanation, Lab, Limits, Moment, Progr
 use consensus_lab_engine::scenario::{Diagnostic, Measured, Scenario, measure_fully};
 use serde::Serialize;
 
-use super::super::explanation::numbered;
+use super::super::explanation::{frame_label, start_frame, with_step};
 use super::super::report::to_json;
-use super::Context;
+use super::{Context, FigureOptions};
 
 /// The version of the JSON format. Adding a field keeps it; changing or removing one increments it.
 const JSON_VERSION: u32 = 1;
@@ -22,6 +22,8 @@ const MESSAGES_MAX: usize = 200;
 pub const STORY_LINES_MAX: usize = 40;
 /// A table with more columns than this, not counting node names, is treated as wide, as on the page.
 const WIDE_COLUMNS: usize = 7;
+/// The number of an explanation's columns that its tables have.
+const TOLD_COLUMNS: usize = 5;
 
 /// Why a figure could not be rendered.
 #[derive(Debug)]
@@ -50,6 +52,10 @@ pub struct Figure {
     pub claim: Option<String>,
     /// In frame order, without duplicates.
     pub moments: Vec<Capture>,
+    /// Whether the explanation of the last moment has chosen the moments.
+    pub tells_failure: bool,
+    /// The frame after which steps are counted.
+    start_frame: usize,
 }
 
 /// The data for one moment of a run.
@@ -69,6 +75,53 @@ pub struct Capture {
     pub drawings: Vec<RowDrawings>,
 }
 
+impl Capture {
+    fn at(lab: &mut dyn Lab, since: usize, frame: usize) -> Result<Self, Diagnostic> {
+        lab.seek(frame, None)?;
+        let from = (frame + 1).saturating_sub(STORY_LINES_MAX).max(1);
+        Ok(Self {
+            frame: lab.frame(Some(since)),
+            caption: lab.caption(since, frame),
+            explanation: None,
+            drawings: lab.drawings(since),
+            messages: lab.messages(MESSAGES_MAX),
+            story: lab.story(from, frame + 1 - from.min(frame + 1)),
+        })
+    }
+
+    /// As in the page, a moment is compared with the one before it, and the first with the previous key frame.
+    fn of_frames(lab: &mut dyn Lab, frames: BTreeSet<usize>) -> Result<Vec<Self>, FigureError> {
+        let mut captures: Vec<Self> = Vec::new();
+        for frame in frames {
+            lab.seek(frame, None)?;
+            let since = captures.last().map_or_else(|| lab.neighbour(-1, Unit::Key), |before| before.frame.frame);
+            let explainer = lab.explainer(frame).filter(|explainer| explainer.summary().frame == frame);
+            let explanation = explainer.and_then(|mut explainer| explainer.advance(usize::MAX));
+            captures.push(Self { explanation, ..Self::at(lab, since, frame)? });
+        }
+        Ok(captures)
+    }
+
+    /// The tables of the latest failure up to `frame`, or else of the main one.
+    fn of_failure(lab: &mut dyn Lab, frame: usize) -> Result<Vec<Self>, FigureError> {
+        let Some(explanation) = lab.explainer(frame).and_then(|mut explainer| explainer.advance(usize::MAX)) else {
+            let words = "Nothing fails in this run, so the view “over-time” needs its moments, such as 3,7,9.";
+            return Err(FigureError::Mismatch(words.to_owned()));
+        };
+        let mut captures = Vec::new();
+        for table in &explanation.tables {
+            let mut capture = Self::at(lab, table.since, table.frame)?;
+            if !table.headline.is_empty() {
+                capture.caption.headline.clone_from(&table.headline);
+                capture.caption.text = format!("{} {}", table.text, table.instead).trim().to_owned();
+            }
+            capture.explanation = (table.frame == explanation.frame).then(|| explanation.clone());
+            captures.push(capture);
+        }
+        Ok(captures)
+    }
+}
+
 #[derive(Serialize)]
 struct Object<'f> {
     version: u32,
@@ -84,14 +137,13 @@ struct Object<'f> {
 }
 
 impl Figure {
-    /// Plays a script to its end and captures the given moments. `seed` applies if the script has none. The script
-    /// starts after line `offset` of its file.
+    /// Plays a script to its end and captures the chosen moments. The script starts after line `offset` of its file.
     ///
     /// # Errors
     /// The script is invalid, the run does not end as declared, or a moment does not exist in the run.
-    pub fn of(cx: &Context, text: &str, moments: &[Moment], seed: u64, offset: usize) -> Result<Self, FigureError> {
+    pub fn of(cx: &Context, text: &str, options: &FigureOptions, offset: usize) -> Result<Self, FigureError> {
         let scenario = cx.read(text, None)?;
-        let seed = scenario.seed.unwrap_or(seed);
+        let seed = scenario.seed.unwrap_or(options.seed);
         let (measured, remarks) = measure_fully(&scenario, seed)?;
         if !measured.is_as_declared {
             return Err(FigureError::Mismatch(mismatch_in_file(&measured, offset)));
@@ -99,28 +151,20 @@ impl Figure {
         let mut lab = cx.open(text, Some(&seed.to_string()))?;
         let limits = Limits { until_ms: scenario.end_ms(), events_max: FRAMES_MAX };
         while lab.run(limits)? == Progress::Behind {}
-        let frames = moments.iter().map(|moment| frame_of(&mut *lab, moment, scenario.end_ms()));
+        let frames = options.moments.iter().map(|moment| frame_of(&mut *lab, moment, scenario.end_ms()));
         let frames = frames.collect::<Result<BTreeSet<usize>, _>>()?;
-        let mut capture: Vec<Capture> = Vec::new();
-        for frame in frames.iter().copied() {
-            lab.seek(frame, None)?;
-            // As in the page, a moment is compared with the one before it, and the first with the previous key frame.
-            let since = capture.last().map_or_else(|| lab.neighbour(-1, Unit::Key), |before| before.frame.frame);
-            let from = (frame + 1).saturating_sub(STORY_LINES_MAX).max(1);
-            let explainer = lab.explainer(frame).filter(|explainer| explainer.summary().frame == frame);
-            capture.push(Capture {
-                frame: lab.frame(Some(since)),
-                caption: lab.caption(since, frame),
-                explanation: explainer
-                    .and_then(|mut explainer| explainer.advance(usize::MAX))
-                    .map(|it| numbered(it, text, &scenario, seed)),
-                drawings: lab.drawings(since),
-                messages: lab.messages(MESSAGES_MAX),
-                story: lab.story(from, frame + 1 - from.min(frame + 1)),
-            });
+        let tells_failure = options.tells_failure();
+        let mut moments = match frames.first() {
+            Some(frame) if tells_failure => Capture::of_failure(&mut *lab, *frame)?,
+            _ => Capture::of_frames(&mut *lab, frames)?,
+        };
+        let start_frame = start_frame(text, &scenario, seed);
+        for explanation in moments.iter_mut().filter_map(|moment| moment.explanation.as_mut()) {
+            explanation.start_frame = start_frame;
         }
         // Few text fonts have the emoji that the terminal output uses.
-        let mut verdict = measured.words.replace('✅', "✓").replace('❌', "✗");
+        let mut verdict =
+            with_step(&measured.words, measured.given.frame, start_frame).replace('✅', "✓").replace('❌', "✗");
         if let Some(violated) = remarks.violated.iter().find(|it| it.is_safety && measured.given.standing != "broken") {
             verdict += &format!(", but “{}” is violated at frame {}", violated.title, violated.frame);
         }
@@ -131,8 +175,15 @@ impl Figure {
             frames: lab.status().frames,
             verdict,
             claim,
-            moments: capture,
+            moments,
+            tells_failure,
+            start_frame,
         })
+    }
+
+    /// The explanation that has chosen the moments, if one has. It chooses the columns too.
+    fn told(&self) -> Option<&Explanation> {
+        self.moments.last()?.explanation.as_ref().filter(|_| self.tells_failure)
     }
 
     /// The indices of the columns to show at `frame`: those that have a value now or had one at an earlier moment.
@@ -140,6 +191,10 @@ impl Figure {
     /// show a violation. `www/element/columns.js` makes the same choice for the element.
     pub fn columns(&self, frame: &Frame) -> Vec<usize> {
         let columns = &self.setup.columns;
+        if let Some(explanation) = self.told().filter(|it| !it.columns.is_empty()) {
+            let is_told = |id| explanation.columns.iter().take(TOLD_COLUMNS).any(|told| *told == id);
+            return (0..columns.len()).filter(|place| is_told(columns[*place].id)).collect();
+        }
         let cells = |place: usize| {
             let so_far = self.moments.iter().filter(|capture| capture.frame.frame <= frame.frame);
             so_far.flat_map(|capture| &capture.frame.rows).filter_map(move |row| Some((row, row.cells.get(place)?)))
@@ -186,6 +241,9 @@ impl Figure {
 
     /// The frame number and time of a moment, formatted as on the page.
     pub fn place(&self, frame: &Frame) -> String {
+        if self.start_frame > 0 {
+            return frame_label(frame.frame, self.start_frame);
+        }
         let place = format!("frame {} of {} · {}", frame.frame, self.frames, clock(frame.time_ms));
         // A deadline may expire long after the last step.
         let mut failures = self.moments.iter().filter_map(|moment| moment.explanation.as_ref());

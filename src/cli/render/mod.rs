@@ -43,6 +43,7 @@ enum View {
     Table,
     Picture,
     SpaceTime,
+    OverTime,
 }
 
 impl View {
@@ -52,6 +53,7 @@ impl View {
             View::Table => "",
             View::Picture => "picture",
             View::SpaceTime => "space-time",
+            View::OverTime => "over-time",
         }
     }
 }
@@ -69,7 +71,7 @@ struct FigureOptions {
     /// The output format; html is the page's element with the figure inside
     #[arg(long = "as", value_name = "FORMAT", default_value = "html")]
     form: Format,
-    /// What to draw; markdown has tables only [default: picture in svg, otherwise table]
+    /// What to draw; over-time is the set-up, the mistake and the failure; markdown has tables only [default: picture in svg, otherwise table]
     #[arg(long)]
     view: Option<View>,
     /// Switch rules after the script's own, as in "+a -b"; the verdict is ignored and all expectations must hold
@@ -124,6 +126,11 @@ impl FigureOptions {
         self.view.unwrap_or(if self.form == Format::Svg { View::Picture } else { View::Table })
     }
 
+    /// Whether the explanation of a failure chooses the tables. Several moments are the author's own choice.
+    fn tells_failure(&self) -> bool {
+        self.view() == View::OverTime && self.moments.len() == 1
+    }
+
     /// Sets an option that is written after the fence of a block.
     fn set(&mut self, name: &str, value: &str) -> Result<(), String> {
         let invalid = |why: &str| format!("Invalid value “{value}” for “{name}”: {why}.");
@@ -135,7 +142,7 @@ impl FigureOptions {
             }
             "view" => {
                 let view = View::from_str(value, false);
-                self.view = Some(view.map_err(|_| invalid("expected table, picture or space-time"))?);
+                self.view = Some(view.map_err(|_| invalid("expected table, picture, space-time or over-time"))?);
             }
             "controls" if CONTROLS.contains(&value) => self.controls = Some(value.to_owned()),
             "controls" => return Err(invalid("expected mini, full or none")),
@@ -165,7 +172,7 @@ fn draw(
     options: &FigureOptions,
     prose: &str,
 ) -> Result<String, FigureError> {
-    if options.form == Format::Markdown && options.view() != View::Table {
+    if options.form == Format::Markdown && matches!(options.view(), View::Picture | View::SpaceTime) {
         let words = format!("Markdown has tables only: the view “{}” needs svg or html.", options.view().word());
         return Err(Diagnostic::plain(words).into());
     }
@@ -173,7 +180,7 @@ fn draw(
     let switched =
         options.rules.as_deref().map(|rules| switched::script(cx, script, rules, options.seed)).transpose()?;
     let failures = plugins.failure_count();
-    let figure = Figure::of(cx, switched.as_deref().unwrap_or(script), &options.moments, options.seed, offset);
+    let figure = Figure::of(cx, switched.as_deref().unwrap_or(script), options, offset);
     if plugins.failure_count() > failures {
         // The program prints the failure itself when it ends.
         return Err(Diagnostic::plain("The plug-in fails in this run.").into());

@@ -6,7 +6,7 @@ use super::failure::{Failure, Test};
 use super::record::{Kind, Past, Record, index_of};
 use super::remedy::Faults;
 use super::rerun::GoodRun;
-use super::select::{self, Known};
+use super::select::{self, Known, Ranking};
 use super::statement::{Act, Line, Remark, StepFacts, Subject};
 use super::turning::{Point, Turn};
 use super::{comparison, liveness, remarks, specifics};
@@ -29,8 +29,8 @@ impl Findings {
     }
 }
 
-pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings) -> Vec<Line> {
-    let records = &past.records;
+pub(super) fn lines(past: &Past, flow: &Dataflow<'_>, findings: &Findings) -> (Vec<Line>, Ranking) {
+    let Dataflow { records, failure, .. } = *flow;
     let has_cause = failure.deadline_ms.is_none();
     let extra = extra_line(failure, findings.turn.as_ref());
     let turn = findings.turn.as_ref().and_then(Turn::index);
@@ -44,22 +44,21 @@ pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings) -> Vec<
         spare_faults: indices(&findings.faults.spare),
         extra_line_after: extra.as_ref().map(|(after_frame, _)| *after_frame),
     };
-    let flow = Dataflow::new(records, failure);
-    let mut groups = select::choose(&flow, &known);
+    let (mut groups, ranking) = select::choose(flow, &known);
     let earlier_len = groups.len();
     groups.extend(known.cause.map(|cause| vec![cause]));
     let listed = groups.concat();
     let is_witness = |index: &usize| has_cause && (known.cause == Some(*index) || known.witnesses.contains(index));
     let alone = groups.iter().filter(|group| group.len() == 1).map(|group| group[0]);
-    let comparisons = comparison::at_witnesses(&flow, &alone.filter(is_witness).collect::<Vec<_>>());
-    let builder = Builder { past, failure, findings, flow: &flow, known: &known, listed: &listed, comparisons };
+    let comparisons = comparison::at_witnesses(flow, &alone.filter(is_witness).collect::<Vec<_>>());
+    let builder = Builder { past, failure, findings, flow, known: &known, listed: &listed, comparisons };
     let mut lines: Vec<Line> = groups.iter().map(|group| builder.line(group)).collect();
     if let Some((after_frame, line)) = extra {
         let place = groups[..earlier_len].partition_point(|group| records[group[0]].frame <= after_frame);
         lines.insert(place, line);
     }
     lines.extend(failure.deadline_ms.map(|at_ms| builder.deadline(at_ms)));
-    lines
+    (lines, ranking)
 }
 
 /// The line of a missing step, or else of an earlier assertion, with the frame that it follows.

@@ -23,7 +23,13 @@ const LINES_MAX: usize = 2;
 /// The running nodes by their text in a column; `None` if they all agree, or if it does not fit into a sentence.
 fn groups(world: &World<Erased>, column: usize) -> Option<Vec<(String, Vec<NodeId>)>> {
     let mut groups: Vec<(String, Vec<NodeId>)> = Vec::new();
-    for node in world.roster().ids() {
+    let part = |node: NodeId| world.part_of(node).map(|part| &part.id);
+    let has_value = |node| showing(world, node).is_some_and(|view| !Erased::cell(&view, column).values.is_empty());
+    // Each part has a state of its own, which may not have this field at all.
+    let has_column = |node: &NodeId| {
+        part(*node).is_none() || world.roster().ids().any(|it| part(it) == part(*node) && has_value(it))
+    };
+    for node in world.roster().ids().filter(has_column) {
         let Some(view) = showing(world, node) else { continue };
         let cell = Erased::cell(&view, column);
         // The text of a role may start with an icon.

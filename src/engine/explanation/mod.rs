@@ -9,7 +9,8 @@
 //! 3. `select` chooses the steps, with the scores of `signals`, `values` and `dataflow`, and `lines` groups them.
 //! 4. `chain` turns them into the typed claims of `statement`, with `acts`, `remarks`, `comparison` and
 //!    `liveness`. For a plug-in, `specifics` adds cells and the `fields` of messages.
-//! 5. `wording` and `phrases` write the English.
+//! 5. `outline` picks the lines of the short chain and the steps that get a table, and `scope` their rows and columns.
+//! 6. `wording` and `phrases` write the English of the lines, and `tables` that of the captions.
 //!
 //! Nothing here knows a protocol, and all work is bounded in steps, so the result is the same in the page and natively.
 
@@ -21,15 +22,18 @@ mod failure;
 mod fields;
 mod lines;
 mod liveness;
+mod outline;
 mod phrases;
 mod record;
 mod remarks;
 mod remedy;
 mod rerun;
+mod scope;
 mod select;
 mod signals;
 mod specifics;
 pub mod statement;
+mod tables;
 mod turning;
 mod values;
 mod witness;
@@ -53,9 +57,12 @@ use crate::lab::{Limits, Progress};
 use crate::scenario::Scenario;
 use crate::timeline::Timeline;
 use chain::Findings;
+use dataflow::Dataflow;
 use failure::Failure;
+use outline::Outline;
 use rerun::Reruns;
 use statement::Statements;
+pub use tables::FailureTable;
 use witness::Witnesses;
 use wording::Writer;
 
@@ -77,13 +84,17 @@ pub struct Explanation {
     pub requirement: String,
     /// The events that led to the failure, in the order of time: eight at most. The last is the failure.
     pub chain: Vec<ChainEvent>,
+    /// About five of those events, in fewer words: the mistake, the witnesses and the faults that they need.
+    pub short_chain: Vec<ChainEvent>,
+    /// The set-up, the mistake and the failure, which is last. A very short run has fewer than three.
+    pub tables: Vec<FailureTable>,
     /// The faults that the failure needs, as sentences. Empty if that is not known.
     pub needs: String,
     /// The ids of the rules that prevent the failure when they are switched.
     pub rules: Vec<&'static str>,
     /// The names of the nodes that the chain is about, the most important first.
     pub nodes: Vec<String>,
-    /// The ids of the columns that it is about.
+    /// The ids of the columns that it is about, the most important first.
     pub columns: Vec<&'static str>,
     /// All frames that its events stand for, and those that sent their messages.
     pub frames: Vec<usize>,
@@ -204,6 +215,30 @@ impl Explainer {
         &self.summary
     }
 
+    /// The same for serialization. A module that computes no chain then needs no code to write one.
+    #[doc(hidden)]
+    pub fn summary_to_serialize(&self) -> impl Serialize {
+        #[derive(Default, Serialize)]
+        #[serde(rename_all = "camelCase")]
+        struct Summary<'a> {
+            frame: usize,
+            time_ms: f64,
+            is_assertion: bool,
+            headline: &'a str,
+            requirement: &'a str,
+            needs: &'a str,
+            chain: Vec<String>,
+            short_chain: Vec<String>,
+            tables: Vec<String>,
+            rules: Vec<String>,
+            nodes: Vec<String>,
+            columns: Vec<String>,
+            frames: Vec<String>,
+        }
+        let Explanation { frame, time_ms, is_assertion, ref headline, ref requirement, .. } = self.summary;
+        Summary { frame, time_ms, is_assertion, headline, requirement, ..Summary::default() }
+    }
+
     /// Simulates at most `steps_max` steps. Returns the result once, when it is complete.
     pub fn advance(&mut self, steps_max: usize) -> Option<Explanation> {
         if let Some((scenario, timeline, failure)) = self.input.take() {
@@ -254,11 +289,17 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     }
     let needs = faults.needs(&reruns);
     let findings = Findings { turn, faultless, witnesses, faults };
-    let statements = Statements { lines: chain::lines(&past, &failure, &findings), fix, needs };
+    let flow = Dataflow::new(&past.records, &failure);
+    let (lines, ranking) = chain::lines(&past, &flow, &findings);
+    let outline = Outline::new(&lines, &ranking, &past.records);
+    let scope::Scope { nodes, columns, frames } = scope::of(&flow, &findings, &lines, &outline);
+    let statements = Statements { short_lines: outline.short_lines(&lines, &past.records), lines, fix, needs };
     if let Some(good) = findings.good_run().filter(|good| good.roster.len() > failure.names.len()) {
         failure.names = Arc::clone(&good.roster);
     }
     let good = findings.good_run().map_or(&[][..], |good| &good.records);
-    let explanation = Writer { failure: &failure, records: &past.records, good }.explanation(statements);
-    Explanation { requests, ..explanation }
+    let writer = Writer { failure: &failure, records: &past.records, good, has_causes: true };
+    let tables = tables::write(writer, &statements.lines, &outline);
+    let nodes = nodes.into_iter().map(|node| failure.names.name(node).to_owned()).collect();
+    Explanation { tables, nodes, columns, frames, requests, ..writer.explanation(statements) }
 }

@@ -313,6 +313,11 @@ pub(super) fn index_of(records: &[Record], frame: usize) -> Option<usize> {
     records.binary_search_by_key(&frame, |record| record.frame).ok()
 }
 
+/// The record of a frame that a statement names.
+pub(super) fn record_at(records: &[Record], frame: usize) -> &Record {
+    &records[index_of(records, frame).expect("statements are made from records")]
+}
+
 pub(super) async fn replay(scenario: &Scenario, timeline: &Timeline<Erased>, failure: &Failure, fuel: &Fuel) -> Past {
     let mut alone = scenario.clone();
     alone.expectations.retain(|other| matches!(&failure.test, Test::Assertion(failed) if failed == other));

@@ -77,8 +77,16 @@ pub(super) struct Known {
     pub extra_line_after: Option<usize>,
 }
 
+/// The frames of the chosen steps, in the order in which they were chosen.
+pub(super) struct Ranking {
+    /// Those that are known to matter.
+    pub established: Vec<usize>,
+    /// Those that their scores have added.
+    pub likely: Vec<usize>,
+}
+
 /// The lines before the failure's own, in the order of time.
-pub(super) fn choose(flow: &Dataflow<'_>, known: &Known) -> Vec<Group> {
+pub(super) fn choose(flow: &Dataflow<'_>, known: &Known) -> (Vec<Group>, Ranking) {
     let Dataflow { records, failure, .. } = *flow;
     // A deadline may be noticed only at the next step.
     let in_time = records.partition_point(|record| record.step.at_ms <= failure.at_ms());
@@ -87,6 +95,7 @@ pub(super) fn choose(flow: &Dataflow<'_>, known: &Known) -> Vec<Group> {
         records: before,
         cause: known.cause.map(|index| &records[index]),
         chosen: Vec::new(),
+        added: Vec::new(),
         reserved: 1 + usize::from(known.extra_line_after.is_some()),
         extra_line_after: known.extra_line_after,
     };
@@ -101,9 +110,11 @@ pub(super) fn choose(flow: &Dataflow<'_>, known: &Known) -> Vec<Group> {
             chain.add(*index);
         }
     }
+    let established = std::mem::take(&mut chain.added);
     chain.fill(candidates(flow, known));
+    let likely = std::mem::take(&mut chain.added);
     chain.add_companions();
-    lines::group(before, &chain.chosen, known.extra_line_after)
+    (lines::group(before, &chain.chosen, known.extra_line_after), Ranking { established, likely })
 }
 
 /// Whether an action only sets the stage, as a held timer does, with which a script decides who wins an election.
@@ -306,6 +317,8 @@ struct Chain<'a> {
     cause: Option<&'a Record>,
     /// Sorted indices of records.
     chosen: Vec<usize>,
+    /// The frames of the latest additions, in their order.
+    added: Vec<usize>,
     /// The number of lines that are not chosen here.
     reserved: usize,
     extra_line_after: Option<usize>,
@@ -327,6 +340,8 @@ impl Chain<'_> {
             self.chosen.insert(place, index);
             if self.lines() > lines_max {
                 self.chosen.remove(place);
+            } else {
+                self.added.push(self.records[index].frame);
             }
         }
     }

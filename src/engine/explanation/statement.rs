@@ -10,6 +10,8 @@ use crate::node::NodeId;
 pub struct Statements {
     /// One for each line of the chain.
     pub lines: Vec<Line>,
+    /// One for each line of the short chain.
+    pub short_lines: Vec<Line>,
     /// This variation, which has the named rules switched from frame 0 on, does not have the failure.
     pub fix: Option<Variation>,
     /// The faults that the failure needs.
@@ -50,6 +52,16 @@ pub struct Line {
     pub subject: Subject,
     /// What else it says.
     pub remarks: Vec<Remark>,
+}
+
+impl Line {
+    /// The steps of the failing run that it tells.
+    pub fn steps(&self) -> &[StepFacts] {
+        match &self.subject {
+            Subject::Steps(steps) => steps,
+            _ => &[],
+        }
+    }
 }
 
 /// What a line is about.
@@ -140,7 +152,7 @@ pub enum Remark {
     /// A variation that does not have the failure has this step, and the failing run has no step like it.
     Awaited { step: StepFacts, variation: Variation },
     /// At this frame, which may also be that of a deadline, the running nodes are exactly these, and have these texts in
-    /// this column. A cell with a tone has its values for a text.
+    /// this column. A cell with a tone has its values for a text. A part in which no node has a value is left out.
     Cells { frame: usize, column: usize, groups: Vec<(String, Vec<NodeId>)> },
     /// The settings at the failure have this configuration warning.
     Warning(String),

@@ -2,8 +2,9 @@
 
 use super::acts::{fault_noun, is_bare};
 use super::failure::Failure;
+use super::outline::is_mistake;
 use super::phrases::{negated, of_acts, shown_change};
-use super::record::{Change, Record, index_of};
+use super::record::{Change, Record, record_at};
 use super::statement::{Act, Difference, Line, Needs, Remark, Statements, StepFacts, Subject, Variation};
 use super::{ChainEvent, Explanation};
 use crate::collections::sort_by_key;
@@ -24,16 +25,14 @@ const FAULT_KINDS_MAX: usize = 5;
 /// A longer message is abbreviated.
 const MESSAGE_CHARS_MAX: usize = 96;
 
+#[derive(Clone, Copy)]
 pub(super) struct Writer<'a> {
     pub failure: &'a Failure,
     /// The steps of the failing run, and of the variation that the statements refer to.
     pub records: &'a [Record],
     pub good: &'a [Record],
-}
-
-/// The record of a frame that a statement names.
-fn record_at(records: &[Record], frame: usize) -> &Record {
-    &records[index_of(records, frame).expect("statements are made from records")]
+    /// Whether a note is told with the cause that its protocol gives.
+    pub has_causes: bool,
 }
 
 /// Interleaves the phrases of neighbouring steps that have the same ones, so that each is said once of all their nodes.
@@ -64,13 +63,13 @@ fn distance(frame: usize, line: &ChainEvent) -> String {
 impl Writer<'_> {
     pub fn explanation(&self, statements: Statements) -> Explanation {
         let rules = statements.fix.iter().flat_map(|fix| &fix.switches);
-        let mut explanation = Explanation {
+        let explanation = Explanation {
             chain: statements.lines.iter().map(|line| self.event(line)).collect(),
+            short_chain: statements.short_lines.iter().map(|line| self.brief_event(line)).collect(),
             needs: statements.needs.as_ref().map(|needs| self.needs(needs)).unwrap_or_default(),
             rules: rules.map(|(rule, _)| self.failure.info.rules[*rule].id).collect(),
             ..self.failure.summary()
         };
-        self.add_scope(&mut explanation, &statements.lines);
         Explanation { statements, ..explanation }
     }
 
@@ -87,10 +86,21 @@ impl Writer<'_> {
     }
 
     fn phrases(&self, records: &[Record], step: &StepFacts) -> Vec<Description> {
-        of_acts(record_at(records, step.frame), &step.acts, self.failure)
+        let mut phrases = of_acts(record_at(records, step.frame), &step.acts, self.failure);
+        if !self.has_causes {
+            for (_, phrase) in &mut phrases {
+                phrase.template = phrase.parts()[0];
+            }
+        }
+        phrases
     }
 
-    fn event(&self, line: &Line) -> ChainEvent {
+    /// Only the mistake keeps its causes.
+    fn brief_event(&self, line: &Line) -> ChainEvent {
+        Self { has_causes: is_mistake(line), ..*self }.event(line)
+    }
+
+    pub fn event(&self, line: &Line) -> ChainEvent {
         let failure = self.failure;
         let mut event = match &line.subject {
             Subject::Steps(steps) => self.steps(steps),
@@ -324,43 +334,5 @@ impl Writer<'_> {
         list[..1].make_ascii_uppercase();
         let network = if needs.is_lossy { ", on this lossy network" } else { "" };
         format!("{list}{network}. Without {without}, this failure does not happen.")
-    }
-
-    /// Lists the nodes, columns and frames that the chain is about, the most important first.
-    fn add_scope(&self, explanation: &mut Explanation, lines: &[Line]) {
-        let failure = self.failure;
-        let mut steps: Vec<&Record> = Vec::new();
-        let mut turn = None;
-        let mut frames = vec![failure.frame];
-        for line in lines.iter().rev() {
-            if let Subject::Steps(own) = &line.subject {
-                steps.extend(own.iter().map(|step| record_at(self.records, step.frame)));
-            }
-            for remark in &line.remarks {
-                match remark {
-                    Remark::Ends { end_frame, .. } => frames.push(*end_frame),
-                    Remark::Instead { frame, .. } => turn = Some(record_at(self.records, *frame)),
-                    _ => {}
-                }
-            }
-        }
-        for node in failure.found.nodes.iter().copied().chain(steps.iter().filter_map(|step| step.node())) {
-            let name = failure.names.name(node).to_owned();
-            if !explanation.nodes.contains(&name) {
-                explanation.nodes.push(name);
-            }
-        }
-        let changed = turn.iter().chain(&steps).flat_map(|step| step.changes()).map(|change| change.column);
-        let members = steps.iter().find_map(|step| step.members_column);
-        for column in failure.found.cells.iter().map(|(_, column)| *column).chain(members).chain(changed) {
-            let id = failure.info.columns[column].id;
-            if !explanation.columns.contains(&id) {
-                explanation.columns.push(id);
-            }
-        }
-        frames.extend(steps.iter().flat_map(|step| [Some(step.frame), step.sender_frame()]).flatten());
-        sort_by_key(&mut frames, |frame| *frame);
-        frames.dedup();
-        explanation.frames = frames;
     }
 }

@@ -50,7 +50,7 @@ pub use crate::explanation::RequestWitness;
 #[doc(hidden)]
 pub use crate::explanation::statement as chain_statement;
 #[doc(hidden)]
-pub use crate::explanation::{ChainEvent, Explainer, Explanation};
+pub use crate::explanation::{ChainEvent, Explainer, Explanation, FailureTable};
 pub use crate::remote::{BATCH_BYTES_MAX, Host, RemoteError};
 pub use crate::scenario::{Completion, Diagnostic, complete_with};
 pub use caption::Caption;

@@ -1,7 +1,7 @@
 //! Generates TypeScript declarations for the types that cross the wasm boundary, and checks the page's copy against
 //! them.
 
-use super::{ChainEvent, Explanation, RequestWitness};
+use super::{ChainEvent, Explanation, FailureTable, RequestWitness};
 use std::path::Path;
 use std::{env, fs};
 
@@ -84,6 +84,7 @@ fn written() -> String {
         Caption,
         Explanation,
         ChainEvent,
+        FailureTable,
         RequestWitness,
         Grid,
         GridNode,

@@ -238,7 +238,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
                 .label("$0 lost entries")
         }
         Note::IsRefused { by, next } => say("@ ~set the next index for $0 to $1 after a rejection", &[by, next]),
-        Note::AnswerIsLate(from) => say("@ ~ignore a late reply from $0", &[from]),
+        Note::AnswerIsLate(from) => say("@ ~ignore a reply from $0 as late", &[from]),
         Note::BadAnswer(from) => say("@ ~ignore a reply from $0: it ^match no request", &[from]),
         Note::Commits(index) => {
             say("@ ~commit $0 at index $1: a majority ^have acknowledged it", &[&entry(*index), index])

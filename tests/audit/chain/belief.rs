@@ -8,13 +8,13 @@ use consensus_lab::lab::chain_statement::{Act, Line, Remark, StepFacts};
 use consensus_lab::network::Payload;
 use consensus_lab::world::Action;
 
-use super::{Chain, steps_of};
+use super::Chain;
 use crate::faults::{Condition, effects};
 use crate::report::{Check, Report, Verdict};
 
 pub fn check(chain: &Chain, report: &mut Report) {
     for (line, event) in chain.lines() {
-        for step in steps_of(line).iter().filter(|step| step.node.is_some()) {
+        for step in line.steps().iter().filter(|step| step.node.is_some()) {
             report.add(Check::Belief, &event.text, is_possible(chain, line, step));
         }
     }

@@ -6,9 +6,9 @@ use std::rc::Rc;
 use consensus_lab::lab::ChainEvent;
 use consensus_lab::lab::chain_statement::{Act, Difference, Line, Remark, StepFacts, Subject, Variation};
 
+use super::Chain;
 use super::remarks::own_frame;
 use super::steps::{Taken, find_like, verify};
-use super::{Chain, steps_of};
 use crate::faults::is_fault;
 use crate::history::{Frame, History};
 use crate::report::{Check, Report, Verdict};
@@ -79,7 +79,7 @@ fn highlight(chain: &Chain, line: &Line, event: &ChainEvent) -> Verdict {
         Remark::Instead { frame, .. } => Some(*frame),
         _ => None,
     });
-    for step in steps_of(line).iter().filter(|step| differing.is_none_or(|frame| frame == step.frame)) {
+    for step in line.steps().iter().filter(|step| differing.is_none_or(|frame| frame == step.frame)) {
         ensure!(!is_fault(chain.history.frame(step.frame)?), "the highlighted frame {} is a fault", step.frame);
     }
     let (_, outcome) = event.instead.split_once(", ").unwrap_or(("", &event.instead));
@@ -119,7 +119,7 @@ fn instead(chain: &Chain, line: &Line, frame: usize, difference: &Difference, va
             otherwise(failing, verify(&replay.history, other)?, &other.acts, omits)
         }
         Difference::NotThen => {
-            let told = steps_of(line).iter().find(|step| step.frame == frame).expect("it is the line's own");
+            let told = line.steps().iter().find(|step| step.frame == frame).expect("it is the line's own");
             verify(chain.history, told)?;
             let frames = at_time(&replay.history, variation.from_frame, failing.frame.step.at_ms);
             let found = find_like(&replay.history, frames, failing, &told.acts);

@@ -7,6 +7,7 @@ mod needs;
 mod remarks;
 mod stale_read;
 mod steps;
+mod tables;
 mod witnesses;
 mod wording;
 
@@ -14,7 +15,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use consensus_lab::info::PropertyInfo;
-use consensus_lab::lab::chain_statement::{Line, StepFacts, Subject, Variation};
+use consensus_lab::lab::chain_statement::{Line, StepFacts, Variation};
 use consensus_lab::lab::{ChainEvent, Explanation};
 use consensus_lab::scenario::{Claim, Expectation};
 
@@ -46,6 +47,17 @@ pub fn check(run: &Run, explanation: &Explanation, report: &mut Report) {
     witnesses::check(&chain, report);
     stale_read::check(&chain, report);
     wording::check(&chain, report);
+    tables::check(&chain, report);
+
+    // The short chain must be true, and must not mislead, without the lines that it leaves out.
+    let mut short = explanation.clone();
+    short.chain.clone_from(&explanation.short_chain);
+    short.statements.lines.clone_from(&explanation.statements.short_lines);
+    let short = Chain { explanation: &short, ..chain };
+    lines::check(&short, report);
+    remarks::check(&short, report);
+    belief::check(&short, report);
+    wording::check(&short, report);
 }
 
 /// What fails at the explanation's frame. If several assertions do, it is the one that the explanation quotes.
@@ -80,21 +92,13 @@ fn first_sentence(text: &str) -> &str {
     text.split_once(". ").map_or(text, |(first, _)| first)
 }
 
-/// The steps of the failing run that a line tells.
-fn steps_of(line: &Line) -> &[StepFacts] {
-    match &line.subject {
-        Subject::Steps(steps) => steps,
-        _ => &[],
-    }
-}
-
 impl<'a> Chain<'a> {
     fn lines(&self) -> impl Iterator<Item = (&'a Line, &'a ChainEvent)> + use<'a> {
         self.explanation.statements.lines.iter().zip(&self.explanation.chain)
     }
 
     fn steps(&self) -> impl Iterator<Item = &'a StepFacts> + use<'a> {
-        self.explanation.statements.lines.iter().flat_map(steps_of)
+        self.explanation.statements.lines.iter().flat_map(Line::steps)
     }
 
     fn has_line(&self, frame: usize) -> bool {

@@ -7,7 +7,7 @@ use consensus_lab::network::{Cause, Envelope};
 use consensus_lab::node::{Importance, NodeId};
 use consensus_lab::scenario::config_warnings;
 
-use super::{Chain, steps_of};
+use super::Chain;
 use crate::faults::endings;
 use crate::history::{Frame, Trigger, kind_of};
 use crate::report::{Check, Report, Verdict};
@@ -34,14 +34,14 @@ pub fn check(chain: &Chain, report: &mut Report) {
 
 /// The step of a line that a remark is about.
 pub fn own_frame<'a>(chain: &Chain<'a>, line: &Line, frame: usize) -> Result<&'a Frame, String> {
-    ensure!(steps_of(line).iter().any(|step| step.frame == frame), "frame {frame} is not one of the line's");
+    ensure!(line.steps().iter().any(|step| step.frame == frame), "frame {frame} is not one of the line's");
     chain.history.frame(frame)
 }
 
 fn verify(chain: &Chain, line: &Line, remark: &Remark) -> Verdict {
     match *remark {
         Remark::Forced => {
-            for step in steps_of(line) {
+            for step in line.steps() {
                 let is_timer = matches!(own_frame(chain, line, step.frame)?.trigger(), Trigger::Timer(_));
                 ensure!(is_timer && chain.run.is_scripted(step.frame), "frame {} is no forced timeout", step.frame);
             }
@@ -65,7 +65,7 @@ fn verify(chain: &Chain, line: &Line, remark: &Remark) -> Verdict {
         Remark::Repeats { frame, count, last_frame, last_ms, is_identical } => {
             let found = repeats(chain, own_frame(chain, line, frame)?, is_identical)?;
             ensure!(found.len() == count, "it happens {} more times", found.len());
-            let mut acts = steps_of(line).iter().flat_map(|step| &step.acts);
+            let mut acts = line.steps().iter().flat_map(|step| &step.acts);
             ensure!(!is_identical || !acts.any(has_values), "the repeats may have other values");
             let term = |frame: &Frame| frame.step.key_fields.1.map(|fields| fields.term);
             let first_term = term(own_frame(chain, line, frame)?);
@@ -84,10 +84,15 @@ fn verify(chain: &Chain, line: &Line, remark: &Remark) -> Verdict {
             has_time(chain, first_frame, first_ms)?;
         }
         Remark::Cells { frame, column, ref groups } => {
-            let own = steps_of(line).last().map_or(chain.explanation.frame, |step| step.frame);
+            let own = line.steps().last().map_or(chain.explanation.frame, |step| step.frame);
             ensure!(frame == own, "the line ends at frame {own}");
-            for node in chain.history.world(frame).roster().ids() {
-                let found = chain.history.cell(frame, node, column);
+            let world = chain.history.world(frame);
+            let part = |node| world.part_of(node).map(|part| &part.id);
+            let has_value = |node| chain.history.cell(frame, node, column).is_some_and(|it| !it.values.is_empty());
+            for node in world.roster().ids() {
+                let has_column =
+                    part(node).is_none() || world.roster().ids().any(|it| part(it) == part(node) && has_value(it));
+                let found = chain.history.cell(frame, node, column).filter(|_| has_column);
                 let found = found.map(|cell| match (&cell.values[..], cell.tone) {
                     ([_, ..], "") => cell.text,
                     (values, _) => values.join(" "),

@@ -8,7 +8,7 @@ use consensus_lab::model::Presentation;
 use consensus_lab::node::NodeId;
 use consensus_lab::view::{Tense, Voice};
 
-use super::{Chain, steps_of};
+use super::Chain;
 use crate::report::{Check, Report, Verdict};
 use crate::text::{clock, has_count, has_no_placeholder, has_time, has_word, names_all, repeat_counts};
 
@@ -89,7 +89,7 @@ fn gives_cell<'a>(chain: &Chain, text: &str, column: usize, values: impl IntoIte
 
 /// The details of a line with several steps say which of them they belong to.
 fn detail(chain: &Chain, line: &Line, event: &ChainEvent) -> Verdict {
-    let steps = steps_of(line);
+    let steps = line.steps();
     if steps.len() < 2 || event.detail.is_empty() {
         return Ok(());
     }
@@ -151,7 +151,7 @@ fn subject(chain: &Chain, line: &Line, event: &ChainEvent) -> Verdict {
 
 /// Each number of times in the text is that of a statement, of equal notes in one step, or is part of a note.
 fn counts(chain: &Chain, line: &Line, event: &ChainEvent) -> Verdict {
-    let steps = steps_of(line);
+    let steps = line.steps();
     let mut stated = vec![steps.len()];
     for step in steps {
         stated.push(steps.iter().filter(|other| other.node == step.node).count());

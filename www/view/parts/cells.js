@@ -137,7 +137,7 @@ function tally({ drawing, drawingWas }, { row, labels, hue, isRoomy }) {
   if (drawing?.kind !== 'tally') {
     // Without a label, the winner's cleared votes would look lost.
     const hasWon = row.cells.some(({ tone, isChanged }) => tone === 'leader' && isChanged);
-    return [drawingWas ? h('span', { class: 'none', text: hasWon ? 'won, cleared' : 'cleared' }) : none()];
+    return [drawingWas ? h('span', { class: 'none', text: hasWon ? 'won' : 'cleared' }) : none()];
   }
   const { granted, refused, voters, quorum } = drawing;
   const count =

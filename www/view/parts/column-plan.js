@@ -166,7 +166,8 @@ function measure({ widths }, kind, index, cell) {
 export function planColumns(setup, survey, wishes, rows, hostWidth) {
   const { isCompact = false, isNarrow = false } = wishes;
   const isTight = isCompact || isNarrow;
-  const longestName = Math.min(TEXT_MAX / 2, Math.max(0, ...survey.names.map(textWidth)));
+  const names = [...survey.names, ...(setup.parts ?? []).map(({ id }) => id)];
+  const longestName = Math.min(TEXT_MAX / 2, Math.max(0, ...names.map(textWidth)));
   const widthFor = (/** @type {number} */ text) => text * survey.scale + (isTight ? 1.15 : 1.6);
   let nameWidth = widthFor(Math.max(isCompact ? 0 : STATUS_WIDTH, longestName));
   const { ranks, late } = rankColumns(setup, survey, wishes, rows);

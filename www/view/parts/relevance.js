@@ -2,53 +2,41 @@
  * Ranks rows and columns by their part in a run's story, for tables that have no room for all of them.
  */
 
-import { proseParts } from './prose.js';
-
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
 /** @typedef {import('../../engine/messages.js').Row} Row */
 /** @typedef {import('../../engine/messages.js').Setup['columns']} Columns */
 /** @typedef {{nodes: string[], columns: string[]}} Named - node names and column ids, the most important first */
-/** @typedef {{frame: Pick<Frame, 'rows'>, caption: {headline: string, text: string}}} Told - a table and its caption */
+/** @typedef {Pick<Frame, 'rows'>} Table */
 
 /**
  * The ranks of columns, as `planColumns` takes them: lower is more important, and a required column is never dropped.
  */
 const RANK = { required: 0, named: 0.25, failed: 0.3, role: 0.4, changed: 0.5 };
 /** A card grows for so many named columns. Further ones are shown if they fit. */
-const REQUIRED_MAX = 3;
+export const REQUIRED_COLUMNS = 2;
 /** So many failing nodes stand for all. */
 const FAILED_MAX = 3;
-/** So many of the nodes that a headline or an explanation names must have a row. */
-const HEADLINED_MAX = 2;
+/** So many of the nodes of an explanation must have a row. */
+const NEEDED_NODES = 3;
+/** How much more a change counts if it is in the row of the table's own step. */
+const OWN_STEP = 3;
 /** How much a table still counts once one of its changes is shown. */
 const COVERED = 0.3;
 
 /**
- * The nodes that a text names, in its order.
- * @param {string} text
- * @param {readonly string[]} names
- */
-function namedIn(text, names) {
-  // Only the parser can tell the node "a" from the article.
-  const isName = (/** @type {{text: string, kind: string}} */ { text: word, kind }) =>
-    kind === 'name' || (!/^(a|\d+)$/i.test(word) && names.includes(word));
-  return proseParts(text, names).flatMap((part) => (isName(part) ? [part.text] : []));
-}
-
-/**
  * The nodes without whose rows some tables would not show what is said about them.
- * @param {Told[]} tables - the most important first
+ * @param {Table[]} tables - the most important first
  * @param {readonly string[]} [named] - by an explanation, the most important first
  */
 export function neededNodes(tables, named = []) {
-  const all = [...new Set(tables.flatMap(({ frame }) => frame.rows.map(({ name }) => name)))];
+  const all = [...new Set(tables.flatMap(({ rows }) => rows.map(({ name }) => name)))];
   const first = (/** @type {(cell: Row['cells'][number]) => boolean} */ test) =>
-    tables.flatMap(({ frame }) => frame.rows.find(({ cells }) => cells.some(test))?.name ?? []);
+    tables.flatMap(({ rows }) => rows.find(({ cells }) => cells.some(test))?.name ?? []);
   // One node of each kind, so that twenty failed nodes do not hide the leader.
   const needed = [
-    ...named.filter((name) => all.includes(name)).slice(0, HEADLINED_MAX),
+    ...named.filter((name) => all.includes(name)).slice(0, NEEDED_NODES),
     ...first(({ isFailed }) => isFailed),
-    ...tables.flatMap(({ caption }) => namedIn(caption.headline, all).slice(0, HEADLINED_MAX)),
+    ...tables.flatMap(({ rows }) => rows.find(({ acted }) => acted)?.name ?? []),
     ...first(({ tone }) => tone === 'leader'),
   ];
   return [...new Set(needed)];
@@ -56,34 +44,33 @@ export function neededNodes(tables, named = []) {
 
 /**
  * Chooses the rows that neighbouring tables share, so that they line up.
- * @param {Told[]} tables - the most important first
+ * @param {Table[]} tables - the most important first
  * @param {number} most - how many rows there is room for
  * @param {{named?: readonly string[] | undefined, before?: readonly string[]}} [wishes] - `named` are those of an
  *   explanation; the nodes in `before` stay unless their place is needed
  * @returns {string[]} node names, in the order of the nodes
  */
 export function chooseRows(tables, most, { named = [], before = [] } = {}) {
-  const rows = tables.flatMap(({ frame }) => frame.rows).sort((one, other) => one.node - other.node);
+  const rows = tables.flatMap(({ rows }) => rows).sort((one, other) => one.node - other.node);
   const all = [...new Set(rows.map(({ name }) => name))];
   const where = (/** @type {(row: Row) => boolean} */ test) =>
-    tables.map(({ frame }) => frame.rows.filter(test).map(({ name }) => name));
+    tables.map(({ rows }) => rows.filter(test).map(({ name }) => name));
   const failed = where(({ cells }) => cells.some(({ isFailed }) => isFailed));
   const leaders = where(({ cells }) => cells.some(({ tone }) => tone === 'leader'));
   const down = where(({ status }) => status === 'crashed' || status === 'paused');
-  const headlined = tables.map(({ caption }) => namedIn(caption.headline, all));
+  const present = where(({ status }) => status !== 'left').flat();
   const wanted = [
     neededNodes(tables, named),
     named,
     down.flatMap((names) => names.slice(0, 1)),
     ...failed,
     ...leaders,
-    ...headlined,
-    ...where(({ statusWas }) => statusWas !== '' && statusWas !== 'absent'),
-    ...tables.map(({ caption }) => namedIn(caption.text, all)),
-    ...where(({ cells }) => cells.some(({ isChanged }) => isChanged)).map((list) =>
+    ...where(({ statusWas }) => statusWas !== '' && statusWas !== 'absent').map((names) => names.slice(0, 1)),
+    ...where(({ cells, status }) => status !== 'left' && cells.some(({ isChanged }) => isChanged)).map((list) =>
       list.toSorted((one, other) => Number(before.includes(other)) - Number(before.includes(one))),
     ),
-    before,
+    before.filter((name) => present.includes(name)),
+    present,
     all,
   ];
   const chosen = [...new Set(wanted.flat())].filter((name) => all.includes(name)).slice(0, most);
@@ -94,14 +81,14 @@ export function chooseRows(tables, most, { named = [], before = [] } = {}) {
  * Ranks the columns that fail or change in some tables. After the role, each next column is the one that shows most of
  * what the earlier ones do not, so that every caption finds its change in its table.
  * @param {Columns} columns
- * @param {Told[]} tables
+ * @param {Table[]} tables
  * @returns {Map<number, number>} by column index
  */
 export function rankByStory(columns, tables) {
   /** @type {Map<number, number>} */
   const ranks = new Map();
-  const stories = tables.map(({ frame: { rows }, caption }) => {
-    const changed = columns.flatMap(({ kind, title, isDetail }, index) => {
+  const stories = tables.map(({ rows }) => {
+    const changed = columns.flatMap(({ kind, isDetail }, index) => {
       if (rows.some(({ cells }) => cells[index]?.isFailed)) ranks.set(index, RANK.failed);
       // A crash or a start changes every cell of a row, which says nothing about the column.
       const isChanged = rows.some(
@@ -109,10 +96,8 @@ export function rankByStory(columns, tables) {
           ((status === 'running' && statusWas === '') || kind === 'role') && cells[index]?.isChanged,
       );
       if (isChanged && kind === 'role' && !ranks.has(index)) ranks.set(index, RANK.role);
-      const stem = title.toLowerCase().replace(/s$/, '');
-      const isIn = (/** @type {string} */ text) => ` ${text.toLowerCase()}`.includes(` ${stem}`);
-      const weight = isIn(caption.headline) ? 3 : isIn(caption.text) ? 1.5 : 1;
-      return isChanged && (!isDetail || isIn(caption.headline)) ? [{ index, weight }] : [];
+      const isOwn = rows.some(({ acted, cells }) => acted && cells[index]?.isChanged);
+      return isChanged && !isDetail ? [{ index, weight: isOwn ? OWN_STEP : 1 }] : [];
     });
     return new Map(changed.map(({ index, weight }) => [index, weight / changed.length]));
   });
@@ -142,7 +127,7 @@ export function withNamed(ranks, columns, ids) {
   const indices = [...new Set(ids)].map((id) => columns.findIndex((one) => one.id === id)).filter((at) => at >= 0);
   const all = new Map(ranks);
   for (const [place, index] of indices.entries())
-    all.set(index, place < REQUIRED_MAX ? RANK.required : RANK.named + place / (100 * indices.length));
+    all.set(index, place < REQUIRED_COLUMNS ? RANK.required : RANK.named + place / (100 * indices.length));
   return all;
 }
 

@@ -6,6 +6,8 @@
 
 /** More sides than this would be mostly headings. */
 const SIDES_MAX = 4;
+/** A longer table scrolls, so there the nodes that have left come last. */
+const IN_VIEW_MAX = 9;
 
 /**
  * The rows in sets that cannot exchange messages in either direction; one untitled group if there is no such
@@ -14,7 +16,9 @@ const SIDES_MAX = 4;
  * @returns {{title: string, rows: Frame['rows']}[]}
  */
 export function rowGroups({ rows, cuts }) {
-  const whole = [{ title: '', rows }];
+  const isGone = (/** @type {Frame['rows'][number]} */ row) => Number(row.status === 'left' && !row.statusWas);
+  const ordered = rows.length > IN_VIEW_MAX ? rows.toSorted((one, other) => isGone(one) - isGone(other)) : rows;
+  const whole = [{ title: '', rows: ordered }];
   if (cuts.length === 0) return whole;
   const cut = new Set(cuts.map(({ from, to }) => `${from} ${to}`));
   const areLinked = (/** @type {{name: string}} */ one, /** @type {{name: string}} */ other) =>

@@ -1,0 +1,204 @@
+//! Picks from the chain what a reader sees first: the lines of the short chain, and those that get a table. It goes by
+//! the order in which [`select`](super::select) has chosen the steps, and scores nothing itself.
+
+use super::acts::importance_of;
+use super::record::{Kind, Record, index_of, record_at};
+use super::remarks::ends_of_fault;
+use super::select::Ranking;
+use super::statement::{Act, Difference, Line, Remark, StepFacts, Subject};
+use crate::node::NodeId;
+use crate::world::Action;
+
+/// The number of lines that a short chain has at most, and up to which the likeliest causes fill it.
+const LINES_MAX: usize = 6;
+const LINES_MIN: usize = 4;
+/// The number of tables before the failure's own.
+pub(super) const EARLIER_TABLES: usize = 2;
+
+/// Indices of lines, in the order of time.
+pub(super) struct Outline {
+    /// The turning point. It is known only if a rule prevents the failure.
+    pub mistake: Option<usize>,
+    /// The lines after which there is a table, apart from the failure's.
+    pub tables: Vec<usize>,
+    /// The lines of the short chain.
+    pub short: Vec<usize>,
+}
+
+pub(super) fn is_mistake(line: &Line) -> bool {
+    matches!(line.subject, Subject::Missing { .. })
+        || line.remarks.iter().any(|it| matches!(it, Remark::Instead { .. }))
+}
+
+/// The frame that shows the state after a line.
+pub(super) fn frame_after(line: &Line, records: &[Record]) -> usize {
+    match &line.subject {
+        Subject::Steps(steps) => steps[steps.len() - 1].frame,
+        Subject::Missing { after_frame: frame, .. } | Subject::EarlierAssertion { frame, .. } => *frame,
+        Subject::Deadline { .. } => records[records.len() - 1].frame,
+    }
+}
+
+/// The step that a line is mainly about: the one that goes wrong, or else its last. A missing one is of the variation.
+pub(super) fn main_step(line: &Line) -> Option<&StepFacts> {
+    if let Subject::Missing { step, .. } = &line.subject {
+        return Some(step);
+    }
+    let goes_wrong = |step: &&StepFacts| {
+        line.remarks.iter().any(|it| matches!(it, Remark::Instead { frame, .. } if *frame == step.frame))
+    };
+    line.steps().iter().find(goes_wrong).or(line.steps().last())
+}
+
+fn is_of_node(line: &Line) -> bool {
+    main_step(line).is_some_and(|step| step.node.is_some())
+}
+
+impl Outline {
+    pub fn new(lines: &[Line], ranking: &Ranking, records: &[Record]) -> Self {
+        let line_of = |frame: &usize| lines.iter().position(|line| line.steps().iter().any(|it| it.frame == *frame));
+        let established: Vec<usize> = ranking.established.iter().filter_map(line_of).collect();
+        let likely: Vec<usize> = ranking.likely.iter().filter_map(line_of).collect();
+        let last = lines.len() - 1;
+        let mistake = lines.iter().position(is_mistake);
+        let assertion = lines.iter().position(|line| matches!(line.subject, Subject::EarlierAssertion { .. }));
+        let tables = tables(lines, mistake.or(assertion), &established, records);
+
+        let mut short = vec![last];
+        let mut add = |indices: &[usize], lines_max: usize| {
+            for index in indices {
+                if short.len() < lines_max
+                    && let Err(place) = short.binary_search(index)
+                {
+                    short.insert(place, *index);
+                }
+            }
+        };
+        add(mistake.or(assertion).as_slice(), LINES_MAX);
+        let (of_nodes, faults): (Vec<usize>, Vec<usize>) = established.iter().partition(|it| is_of_node(&lines[**it]));
+        add(&of_nodes, LINES_MAX);
+        // Without a turning point, the best guess at it matters more than a table does.
+        add(if mistake.is_some() { &tables } else { &likely[..likely.len().min(1)] }, LINES_MAX);
+        add(&faults, LINES_MAX);
+        add(&likely, LINES_MIN + usize::from(mistake.is_none()));
+        Self { mistake, tables, short }
+    }
+
+    /// A line without its circumstances, and with only the main act of each step.
+    pub fn shortened(&self, lines: &[Line], index: usize, records: &[Record]) -> Line {
+        let line = &lines[index];
+        let mut short = line.clone();
+        short.remarks.retain(|it| !is_circumstance(it) && !matches!(it, Remark::Lost { .. }));
+        // This remark refers to all that the step does.
+        if is_mistake(line) || line.remarks.iter().any(|it| matches!(it, Remark::Repeats { .. })) {
+            return short;
+        }
+        let Subject::Steps(steps) = &mut short.subject else { return short };
+        for step in steps {
+            let record = record_at(records, step.frame);
+            let main = main_act(line, step, record);
+            let is_kept = |act: &Act| match act {
+                Act::Action | Act::GetsRequest | Act::Answers { .. } | Act::IsCutShort => true,
+                // Without a turning point, the mistake may be in any of these.
+                Act::Receives { fields, .. } => self.mistake.is_none() && !fields.is_empty(),
+                Act::Note { .. } | Act::Keeps { .. } => self.mistake.is_none() || *act == main,
+                _ => false,
+            };
+            if matches!(main, Act::Note { .. } | Act::Answers { .. }) {
+                step.acts.retain(is_kept);
+            } else if record.kind == Kind::Repair {
+                step.acts.retain(|act| !matches!(act, Act::Note { .. }));
+            }
+        }
+        short
+    }
+
+    /// The statements of the short chain. A fault whose repair has lost its line says itself when it ends.
+    pub fn short_lines(&self, lines: &[Line], records: &[Record]) -> Vec<Line> {
+        let indices = |line: &Line| Vec::from_iter(line.steps().iter().filter_map(|it| index_of(records, it.frame)));
+        let mut short: Vec<Line> = self.short.iter().map(|index| self.shortened(lines, *index, records)).collect();
+        let listed: Vec<usize> = short.iter().flat_map(indices).collect();
+        for line in &mut short {
+            line.remarks.retain(|remark| !matches!(remark, Remark::Ends { .. }));
+            if let Subject::Steps(steps) = &mut line.subject {
+                for step in steps.iter_mut().filter(|step| step.acts.iter().any(|act| matches!(act, Act::Note { .. })))
+                {
+                    step.acts.retain(|act| *act != Act::GetsRequest);
+                }
+            }
+            for index in indices(line) {
+                line.remarks.extend(ends_of_fault(records, index, &listed));
+            }
+        }
+        short
+    }
+}
+
+/// The lines that get a table before the failure's. A turning point has one, after its set-up. If it is not known, or
+/// shares the failure's table, the last step that is known to matter has one, and so has a step halfway there.
+fn tables(lines: &[Line], turn: Option<usize>, established: &[usize], records: &[Record]) -> Vec<usize> {
+    let frame = |index: usize| frame_after(&lines[index], records);
+    let last = lines.len() - 1;
+    // The steps of nodes change cells, so they make better tables than faults of the network.
+    let before = |next: usize| {
+        let all: Vec<usize> = (0..next).filter(|index| frame(*index) < frame(next)).collect();
+        let of_nodes: Vec<usize> = all.iter().copied().filter(|index| is_of_node(&lines[*index])).collect();
+        if of_nodes.is_empty() { all } else { of_nodes }
+    };
+    let candidates = before(last);
+    if let Some(turn) = turn.filter(|turn| frame(*turn) < frame(last)) {
+        // Nothing sets the stage for the first step of a run.
+        let sequel = candidates.last().copied().filter(|index| frame(turn) <= 1 && frame(*index) > frame(turn));
+        return set_up(lines, turn, records).into_iter().chain([turn]).chain(sequel).collect();
+    }
+    let known = candidates.iter().rfind(|index| 2 * **index >= last && established.contains(index));
+    let Some(&middle) = known.or(candidates.last()) else { return Vec::new() };
+    let halfway = before(middle).into_iter().min_by_key(|index| index.abs_diff(middle / 2));
+    halfway.into_iter().chain([middle]).collect()
+}
+
+/// The line that sets the stage for the one with the index `next`. That is the last to write a cell that `next`
+/// overwrites, or else the last step at which its node is up, so that the table has the node's earlier state.
+fn set_up(lines: &[Line], next: usize, records: &[Record]) -> Option<usize> {
+    let frame = |index: usize| frame_after(&lines[index], records);
+    let steps = |index: usize| lines[index].steps().iter().map(|step| record_at(records, step.frame));
+    let earlier = || (0..next).rev().filter(|index| frame(*index) < frame(next));
+    let Some(node) = main_step(&lines[next]).and_then(|step| step.node) else { return earlier().next() };
+    let own = steps(next).filter(|record| record.step.node == Some(node));
+    let cells: Vec<_> = own.flat_map(Record::changes).map(|change| (node, change.column)).collect();
+    let is_writer = |index: &usize| steps(*index).any(|record| cells.iter().any(|cell| record.writes(*cell)));
+    let shows_node = |index: &usize| is_of_node(&lines[*index]) && !is_down(node, frame(*index), records);
+    earlier().find(is_writer).or_else(|| earlier().find(shows_node)).or_else(|| earlier().next())
+}
+
+fn is_down(node: NodeId, frame: usize, records: &[Record]) -> bool {
+    records.iter().rfind(|record| record.frame <= frame && record.node() == Some(node)).is_some_and(|record| {
+        record.step.is_cut_short
+            || matches!(record.step.action, Action::Crash { .. } | Action::Wipe { .. } | Action::Leave { .. })
+    })
+}
+
+/// Whether a remark says what a table shows anyway, or is no part of the failing run's story.
+pub(super) fn is_circumstance(remark: &Remark) -> bool {
+    matches!(remark, Remark::Forced | Remark::Cells { .. } | Remark::Awaited { .. })
+}
+
+/// The act that best stands for a step: a fault itself, what a rule would prevent, or else the most important note.
+pub(super) fn main_act(line: &Line, step: &StepFacts, record: &Record) -> Act {
+    let is_prevented = |act: &&Act| {
+        line.remarks.iter().any(|remark| {
+            matches!(remark, Remark::Instead { difference: Difference::Otherwise { omits, .. }, .. } if omits.contains(act))
+        })
+    };
+    let importance = |act: &&Act| match act {
+        Act::Note { index, .. } => Some(importance_of(&record.step.notes[*index])),
+        _ => None,
+    };
+    let acts = || step.acts.iter();
+    let main = acts()
+        .find(|_| record.is_outside())
+        .or_else(|| acts().find(is_prevented))
+        .or_else(|| acts().rev().filter(|act| importance(act).is_some()).max_by_key(importance))
+        .or_else(|| acts().find(|act| matches!(act, Act::Answers { .. })));
+    main.unwrap_or(&step.acts[0]).clone()
+}

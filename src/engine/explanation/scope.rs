@@ -1,0 +1,104 @@
+//! The rows, columns and frames that an explanation is about. They come from the cells that the property marks and that
+//! the chain's steps change.
+
+use std::cmp::Reverse;
+
+use super::chain::Findings;
+use super::dataflow::Dataflow;
+use super::failure::Failure;
+use super::outline::{Outline, main_step};
+use super::record::{Change, Record, record_at};
+use super::statement::{Line, Remark};
+use crate::collections::sort_by_key;
+use crate::node::NodeId;
+
+/// The nodes and columns are in the order of their importance.
+pub(super) struct Scope {
+    pub nodes: Vec<NodeId>,
+    pub columns: Vec<&'static str>,
+    pub frames: Vec<usize>,
+}
+
+pub(super) fn of(flow: &Dataflow<'_>, findings: &Findings, lines: &[Line], outline: &Outline) -> Scope {
+    let Dataflow { records, failure, .. } = *flow;
+    let steps_of = |index: usize| lines[index].steps().iter().map(|step| record_at(records, step.frame));
+    let turn = findings.turn.as_ref();
+    let wrong = turn.and_then(|turn| Some(&records[turn.index()?]));
+    let right = turn.and_then(|turn| Some(record_at(&turn.good.records, turn.good_frame()?)));
+    let witnesses = findings.witnesses.iter().rev().map(|index| &records[*index]);
+    let tabled = outline.tables.iter().rev().copied().flat_map(steps_of);
+    let main: Vec<&Record> = wrong.into_iter().chain(right).chain(witnesses).chain(tabled).collect();
+    let all: Vec<&Record> =
+        outline.short.iter().copied().rev().chain((0..lines.len()).rev()).flat_map(steps_of).collect();
+
+    let mut nodes = Vec::from_iter(failure.found.nodes.first().copied());
+    nodes.extend(outline.mistake.and_then(|index| main_step(&lines[index])?.node));
+    nodes.extend(failure.found.nodes.get(1));
+    nodes.extend(main.iter().filter_map(|record| record.node()));
+    nodes.extend(&failure.found.nodes);
+    nodes.extend(all.iter().filter_map(|record| record.node()));
+
+    // Each of the main steps gets one column before any gets a second. The rest go by how often they change.
+    let marked = || failure.found.cells.iter().map(|(_, column)| *column);
+    let read = column_read(flow, &findings.witnesses);
+    let mut columns = Vec::from_iter(marked().next().or(read));
+    let differs = |column: &usize| {
+        wrong.and_then(|record| record.change_of(*column)) != right.and_then(|record| record.change_of(*column))
+    };
+    let mistaken = wrong.into_iter().chain(right).flat_map(|record| changed_columns(record, failure));
+    columns.extend(mistaken.filter(differs).find(|column| !columns.contains(column)));
+    columns.extend(read);
+    columns.extend(all.iter().find_map(|record| record.members_column));
+    columns.extend(flow.replicated.filter(|column| all.iter().any(|record| record.change_of(*column).is_some())));
+    columns.extend(main.iter().filter_map(|record| changed_columns(record, failure).first().copied()));
+    columns.extend(marked());
+    let changed: Vec<usize> = main.iter().chain(&all).flat_map(|record| changed_columns(record, failure)).collect();
+    let mut others = distinct(changed.clone());
+    sort_by_key(&mut others, |column| Reverse(changed.iter().filter(|other| *other == column).count()));
+    columns.extend(others);
+
+    let mut frames = vec![failure.frame];
+    for remark in lines.iter().flat_map(|line| &line.remarks) {
+        if let Remark::Ends { end_frame, .. } = remark {
+            frames.push(*end_frame);
+        }
+    }
+    frames.extend(all.iter().flat_map(|record| [Some(record.frame), record.sender_frame()]).flatten());
+    sort_by_key(&mut frames, |frame| *frame);
+    frames.dedup();
+    Scope {
+        nodes: distinct(nodes),
+        columns: distinct(columns).into_iter().map(|column| failure.info.columns[column].id).collect(),
+        frames,
+    }
+}
+
+/// A plug-in's property need not name a column. It reads what its witnesses write, and other steps seldom do.
+fn column_read(flow: &Dataflow<'_>, witnesses: &[usize]) -> Option<usize> {
+    let Dataflow { records, failure, .. } = *flow;
+    let last = &records[*witnesses.last().filter(|_| failure.info.loaded.is_some())?];
+    let written = last.changes().iter().filter(|it| !it.now.values.is_empty() && !failure.is_of_nodes(&it.now));
+    written.map(|change| change.column).min_by_key(|column| {
+        let writes = |record: &&Record| record.change_of(*column).is_some();
+        let by_witnesses = witnesses.iter().map(|index| &records[*index]).filter(writes).count();
+        (Reverse(by_witnesses), records.iter().filter(writes).count())
+    })
+}
+
+/// The columns that a step changes. Those that last come first, and one that it only clears comes last, unless that is
+/// a loss by a fault.
+fn changed_columns(record: &Record, failure: &Failure) -> Vec<usize> {
+    let mut changes: Vec<&Change> = record.changes().iter().collect();
+    sort_by_key(&mut changes, |it| (!failure.is_lasting(it.column), it.now.values.is_empty() != record.is_outside()));
+    changes.into_iter().map(|change| change.column).collect()
+}
+
+fn distinct<T: PartialEq>(items: Vec<T>) -> Vec<T> {
+    let mut kept = Vec::new();
+    for item in items {
+        if !kept.contains(&item) {
+            kept.push(item);
+        }
+    }
+    kept
+}

@@ -1,0 +1,170 @@
+//! The tables that tell a failure. Their captions share out the lines of the chain, in order, and so claim nothing that
+//! the chain does not.
+
+use std::ops::Range;
+
+use serde::Serialize;
+
+use super::outline::{EARLIER_TABLES, Outline, frame_after, is_circumstance, main_act, main_step};
+use super::record::{Record, record_at};
+use super::statement::{Act, Difference, Line, Remark, Subject};
+use super::wording::Writer;
+use crate::erased::Erased;
+use crate::lab::actions::request_text;
+use crate::lab::words::{beginning, envelope_words};
+use crate::model::Presentation;
+use crate::node::{NodeId, Roster};
+use crate::scenario::envelope_kind;
+use crate::view::count_of;
+use crate::world::Action;
+
+/// A longer content of a message is abbreviated.
+const CONTENT_CHARS_MAX: usize = 56;
+/// A caption of up to this many lines has room for their causes.
+const WITH_CAUSES_MAX: usize = 2;
+/// More receivers than this are only counted.
+const RECEIVERS_MAX: usize = 4;
+
+/// One of the tables of an [`Explanation`](super::Explanation).
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct FailureTable {
+    /// The frame that it shows.
+    pub frame: usize,
+    /// The frame that it is compared with.
+    pub since: usize,
+    /// Its time, in milliseconds. That of a deadline or of a missing step can be later than its frame.
+    pub time_ms: f64,
+    /// Its event, without a full stop. It is empty if the chain has no line for this table.
+    pub headline: String,
+    /// The events of the chain since the previous table, in sentences. It may be empty.
+    pub text: String,
+    /// What would have happened instead in a run that holds. Empty except at the mistake.
+    pub instead: String,
+    /// The message or timer that the mistake's step handles, what it sends, and what it fails to send. Empty elsewhere.
+    pub messages: Vec<String>,
+}
+
+pub(super) fn write(writer: Writer<'_>, lines: &[Line], outline: &Outline) -> Vec<FailureTable> {
+    let mut tables: Vec<FailureTable> = Vec::new();
+    let mut since = lines[0].steps().first().map_or(frame_after(&lines[0], writer.records), |step| step.frame);
+    since = since.saturating_sub(1);
+    // The state before the first line is the set-up, if no line is.
+    if outline.tables.len() < EARLIER_TABLES
+        && let Some(record) = writer.records.iter().rfind(|record| record.frame <= since)
+    {
+        since = record.frame;
+        tables.push(FailureTable { frame: since, time_ms: record.step.at_ms as f64, ..FailureTable::default() });
+    }
+    let mut first = 0;
+    for last in outline.tables.iter().copied().chain([lines.len() - 1]) {
+        let table = FailureTable { since, ..table(writer, lines, first..last + 1, outline) };
+        since = table.frame;
+        first = last + 1;
+        tables.push(table);
+    }
+    tables
+}
+
+/// The table after the last of the lines that it tells.
+fn table(writer: Writer<'_>, lines: &[Line], told: Range<usize>, outline: &Outline) -> FailureTable {
+    let own = &lines[told.end - 1];
+    let event = writer.event(own);
+    let headline = if told.end == lines.len() { writer.failure.headline.clone() } else { headline(writer, own) };
+    let text_of = |index: usize| {
+        // Without a turning point, the mistake may be in any detail.
+        let is_suspect = outline.mistake.map_or(outline.short.contains(&index), |mistake| mistake == index);
+        if !is_suspect && index + 1 < lines.len() {
+            let writer = Writer { has_causes: told.len() <= WITH_CAUSES_MAX && index + 1 < told.end, ..writer };
+            return writer.event(&outline.shortened(lines, index, writer.records)).text;
+        }
+        let mut line = lines[index].clone();
+        line.remarks.retain(|it| !is_circumstance(it));
+        writer.event(&line).text
+    };
+    let mut sentences: Vec<String> = told.clone().map(text_of).collect();
+    let repeat = format!("{headline}.");
+    let mut remarks = lines[told.clone()].iter().flat_map(|line| &line.remarks);
+    let looks_ahead = remarks.any(|it| matches!(it, Remark::Ends { .. } | Remark::Repeats { .. }));
+    if sentences.pop_if(|last| *last == repeat && !looks_ahead).is_some() && !sentences.is_empty() {
+        sentences.insert(0, "Before that:".to_owned());
+    } else if let (Subject::Deadline { .. }, Some(last)) = (&own.subject, sentences.last_mut()) {
+        // A script's own headline may not say what was found.
+        let found = writer.failure.found.words.split(". ").next().filter(|found| *found != headline);
+        *last = last.replacen(&format!(" {repeat}"), &found.map(|found| format!(" {found}.")).unwrap_or_default(), 1);
+    }
+    let mistake = outline.mistake.filter(|index| told.contains(index)).map(|index| &lines[index]);
+    FailureTable {
+        frame: event.last_frame,
+        since: 0,
+        time_ms: event.last_time_ms,
+        headline,
+        text: sentences.join(" "),
+        instead: mistake.map(|line| writer.event(line).instead).unwrap_or_default(),
+        messages: mistake.map(|line| messages(writer, line)).unwrap_or_default(),
+    }
+}
+
+/// A line in one clause.
+fn headline(writer: Writer<'_>, line: &Line) -> String {
+    let mut subject = line.subject.clone();
+    if let Subject::Steps(steps) = &mut subject {
+        // Unlike the steps of nodes, the faults of one line need not be alike.
+        if record_at(writer.records, steps[0].frame).is_outside() {
+            *steps = Vec::from_iter(main_step(line).cloned());
+        }
+        for step in steps {
+            let mut act = main_act(line, step, record_at(writer.records, step.frame));
+            if let Act::Receives { fields, .. } | Act::Sends { fields, .. } = &mut act {
+                fields.clear();
+            }
+            step.acts = vec![act];
+        }
+    }
+    let text = Writer { has_causes: false, ..writer }.event(&Line { subject, remarks: Vec::new() }).text;
+    text.strip_suffix('.').unwrap_or(&text).to_owned()
+}
+
+fn messages(writer: Writer<'_>, mistake: &Line) -> Vec<String> {
+    let Some(step) = main_step(mistake) else { return Vec::new() };
+    let is_missing = matches!(mistake.subject, Subject::Missing { .. });
+    let record = record_at(if is_missing { writer.good } else { writer.records }, step.frame);
+    let roster = &*writer.failure.names;
+    let Some(name) = step.node.map(|node| roster.name(node)) else { return Vec::new() };
+    let missing = |message: String| format!("Missing: {message}");
+    let (handled, sent) = (input(record, name, roster), output(&record.sent, name, roster));
+    if is_missing {
+        return handled.into_iter().chain(sent).map(missing).collect();
+    }
+    let mut unsent = Vec::new();
+    for remark in &mistake.remarks {
+        if let Remark::Instead { difference: Difference::Otherwise { other, .. }, .. } = remark {
+            unsent.extend(record_at(writer.good, other.frame).sent.iter().filter(|sent| !record.sent.contains(sent)));
+        }
+    }
+    handled.into_iter().chain(sent).chain(output(&unsent, name, roster).map(missing)).collect()
+}
+
+fn input(record: &Record, name: &str, roster: &Roster) -> Option<String> {
+    match (&record.step.envelope, &record.step.action) {
+        (Some(envelope), _) => {
+            let route = format!("{} {} → {name}", envelope_kind::<Erased>(envelope), roster.name(envelope.from));
+            let content = beginning(&envelope_words::<Erased>(envelope, roster), CONTENT_CHARS_MAX);
+            Some(if content.is_empty() { route } else { format!("{route}: {content}") })
+        }
+        (_, Action::Request { request, .. }) => Some(format!("“{}” → {name}", request_text::<Erased>(request, roster))),
+        (_, Action::Fire { timer, .. }) => Some(format!("Timer “{}” at {name}", Erased::timer_title(timer, roster))),
+        _ => None,
+    }
+}
+
+/// The first kind of message that a step sends.
+fn output(sent: &[(&'static str, NodeId)], name: &str, roster: &Roster) -> Option<String> {
+    let (kind, _) = sent.first()?;
+    let mut to: Vec<&str> = sent.iter().filter(|(its, _)| its == kind).map(|(_, to)| roster.name(*to)).collect();
+    to.dedup();
+    let receivers = if to.len() > RECEIVERS_MAX { count_of(to.len() as u64, "node") } else { to.join(", ") };
+    Some(format!("{kind} {name} → {receivers}"))
+}

@@ -1,0 +1,72 @@
+/**
+ * The failures of a run. The engine explains one on demand, and the scene is drawn again once it has.
+ */
+
+import { mainFailureOf } from '../run/marks.js';
+
+/** @typedef {import('./scene.js').Scene} Scene */
+/** @typedef {import('../engine/shapes.js').Explanation} Explanation */
+/**
+ * @typedef {{frame: import('../engine/messages.js').Frame, explanation?: Explanation | null, error?: string,
+ *   isAsked?: boolean, isWhole?: boolean, marks?: unknown}} Known
+ */
+
+/** How many failures of a run are remembered. */
+const KNOWN_MAX = 16;
+
+/** @type {WeakMap<object, Map<string, Known>>} */
+const runs = new WeakMap();
+
+/**
+ * The frame of a failure, and its explanation if that has been computed. This starts the computation.
+ * @param {Scene} scene
+ * @param {number} at
+ */
+export function failureAt({ lab, model, shown, redraw }, at) {
+  const all = runs.get(lab) ?? new Map();
+  runs.set(lab, all);
+  const key = `${model.status.branch}.${at}`;
+  /** @type {Known} */
+  let known = all.get(key);
+  // A run that was rolled back has new marks, and may have another failure at the same frame.
+  if (known?.marks !== model.marks) {
+    const frame = lab.frame({ frame: at, isTextOnly: true });
+    if (known?.frame.fingerprint !== frame.fingerprint || known.frame.timeMs !== frame.timeMs) known = { frame };
+    known.marks = model.marks;
+  }
+  all.delete(key);
+  all.set(key, known);
+  if (all.size > KNOWN_MAX) all.delete(all.keys().next().value);
+  if (!known.isAsked && !shown.isSkimmed) {
+    known.isAsked = true;
+    const done = (/** @type {Explanation | null} */ explanation) => {
+      known.explanation = explanation;
+      // The branch was left before the work began.
+      if (!explanation && lab.status().branch !== model.status.branch) all.delete(key);
+    };
+    const failed = (/** @type {Error} */ { message }) => Object.assign(known, { explanation: null, error: message });
+    lab.explain(at).then(done).catch(failed).then(redraw);
+  }
+  return known;
+}
+
+/**
+ * The failure that Over time and Space-time are about: the one that the user follows or is at, or else the main one.
+ * @param {Scene} scene
+ * @param {number} frame
+ */
+export function failureFor({ lab, model, shown }, frame) {
+  if (shown.followed?.branch === model.status.branch && frame <= shown.followed.frame) return shown.followed.frame;
+  const isFailure = model.marks.some((mark) => mark.kind === 'failure' && mark.frame === frame);
+  return isFailure ? frame : mainFailureOf(lab, model.marks);
+}
+
+/**
+ * The latest explanation that was asked for on a branch.
+ * @param {Scene['lab']} lab
+ * @param {number | null} branch
+ */
+export function explainedOn(lab, branch) {
+  const all = [...(runs.get(lab) ?? [])];
+  return all.findLast(([key, { explanation }]) => explanation && key.startsWith(`${branch}.`))?.[1].explanation;
+}
