@@ -175,7 +175,7 @@ fn the_steps_of_a_counterexample_are_numbered_as_the_checker_counts_them() {
         assert!(text.contains("> step 5  ") && text.contains("✗ step 6  "), "{text}");
     }
     assert!(out(&call(&["render", "--at", "end", "--as", "markdown", file])).contains("step 6: c becomes leader"));
-    let text = out(&call(&["run", "--tables", file]));
+    let text = out(&call(&["run", "--tables", "--rules=-vote_once", file]));
     assert!(text.contains("\nstep 5 (frame 8)  ") && text.contains("at step 6 (frame 9)"), "{text}");
 }
 
@@ -236,4 +236,17 @@ fn a_chain_compares_only_the_parts_that_have_a_field_and_a_missing_part_gets_a_w
     let text = run("c s1 s2 s3");
     assert!(text.contains("x at s1 and s2, and empty at s3.") && !text.contains("Too few"), "{text}");
     assert!(run("c").contains("Too few nodes play the part “server”: the parts need 2 nodes, and the cluster has 1."));
+}
+
+#[test]
+fn the_first_column_is_the_one_that_the_property_reads_although_it_names_none() {
+    let code = "export default {
+      name: 'tally', init: () => ({ asked: 0, owner: false }), watch: (s) => s.owner,
+      requests: { take(ctx, s) { s.asked += 1; s.owner = s.asked > 1; } },
+      invariants: { single: (owners) => owners.filter(Boolean).length < 2 },
+    };";
+    let script = "protocol tally\nnodes a b\nat 1s take at a\nat 2s take at a\nat 3s take at b\nat 4s take at b\nrun 5s\n\
+                  expect property single\n";
+    let text = out(&super::plugins::with_plugin("column-read", code, &["run", "--json", "-"], script));
+    assert!(text.contains(r#""columns":["owner","asked"]"#), "{text}");
 }

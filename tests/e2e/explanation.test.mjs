@@ -97,7 +97,10 @@ eachBrowser('on a phone the page scrolls as one, to the chain and back to the ta
   await untilChain(page);
   assert.deepEqual(await scrollersOf(page), []);
   await press(page, '.violation .link:nth-of-type(2)');
-  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.explanation').getBoundingClientRect().top < 200);
+  await until(page, ({ shadowRoot }) => {
+    const [chain, bar] = ['.causes', '.bar'].map((part) => shadowRoot.querySelector(part).getBoundingClientRect());
+    return chain.top > 0 && chain.bottom < bar.top;
+  });
   await press(page, '.chain-go');
   await until(page, ({ shadowRoot }) => Math.abs(shadowRoot.querySelector('.main').getBoundingClientRect().top) < 2);
 });

@@ -127,7 +127,7 @@ eachBrowser(
       await element.pause();
       await element.lab.finish();
       await element.seek(4);
-      return element.link();
+      return element.toURL();
     });
     const opened = await open(PAGE + link.slice(link.indexOf('#')), { width: 1900, height: 900 });
     assert.match(await textOf(opened, '.pane-state thead'), /Deaf to/);

@@ -11,6 +11,7 @@ use super::record::{Change, Record, record_at};
 use super::statement::{Line, Remark};
 use crate::collections::sort_by_key;
 use crate::node::NodeId;
+use crate::view::CellKind;
 
 /// The nodes and columns are in the order of their importance.
 pub(super) struct Scope {
@@ -38,20 +39,22 @@ pub(super) fn of(flow: &Dataflow<'_>, findings: &Findings, lines: &[Line], outli
     nodes.extend(&failure.found.nodes);
     nodes.extend(all.iter().filter_map(|record| record.node()));
 
-    // Each of the main steps gets one column before any gets a second. The rest go by how often they change.
-    let marked = || failure.found.cells.iter().map(|(_, column)| *column);
-    let read = column_read(flow, &findings.witnesses);
-    let mut columns = Vec::from_iter(marked().next().or(read));
+    // A narrow table has room for two columns: one that the property reads, and one that the mistake gets wrong.
+    let mut read = distinct(failure.found.cells.iter().map(|(_, column)| *column).collect());
+    // The picture shows the roles too.
+    sort_by_key(&mut read, |column| Some(*column) == failure.column_of(CellKind::Role));
+    read.extend(columns_read(flow, &findings.witnesses));
+    let mut columns = Vec::from_iter(read.first().copied());
     let differs = |column: &usize| {
         wrong.and_then(|record| record.change_of(*column)) != right.and_then(|record| record.change_of(*column))
     };
     let mistaken = wrong.into_iter().chain(right).flat_map(|record| changed_columns(record, failure));
     columns.extend(mistaken.filter(differs).find(|column| !columns.contains(column)));
-    columns.extend(read);
     columns.extend(all.iter().find_map(|record| record.members_column));
+    columns.extend(read);
     columns.extend(flow.replicated.filter(|column| all.iter().any(|record| record.change_of(*column).is_some())));
+    // Each of the main steps gets one column before any gets a second. The rest go by how often they change.
     columns.extend(main.iter().filter_map(|record| changed_columns(record, failure).first().copied()));
-    columns.extend(marked());
     let changed: Vec<usize> = main.iter().chain(&all).flat_map(|record| changed_columns(record, failure)).collect();
     let mut others = distinct(changed.clone());
     sort_by_key(&mut others, |column| Reverse(changed.iter().filter(|other| *other == column).count()));
@@ -73,16 +76,20 @@ pub(super) fn of(flow: &Dataflow<'_>, findings: &Findings, lines: &[Line], outli
     }
 }
 
-/// A plug-in's property need not name a column. It reads what its witnesses write, and other steps seldom do.
-fn column_read(flow: &Dataflow<'_>, witnesses: &[usize]) -> Option<usize> {
+/// A plug-in's property need not name a column. It reads what its witnesses write: two columns of each, those that other
+/// steps seldom change. It cannot read one that changes while the watched state, and so the key fields, stay the same.
+fn columns_read(flow: &Dataflow<'_>, witnesses: &[usize]) -> Vec<usize> {
     let Dataflow { records, failure, .. } = *flow;
-    let last = &records[*witnesses.last().filter(|_| failure.info.loaded.is_some())?];
-    let written = last.changes().iter().filter(|it| !it.now.values.is_empty() && !failure.is_of_nodes(&it.now));
-    written.map(|change| change.column).min_by_key(|column| {
-        let writes = |record: &&Record| record.change_of(*column).is_some();
-        let by_witnesses = witnesses.iter().map(|index| &records[*index]).filter(writes).count();
-        (Reverse(by_witnesses), records.iter().filter(writes).count())
-    })
+    let writers = |column: usize| records.iter().filter(move |record| record.change_of(column).is_some());
+    let mut columns = Vec::new();
+    for witness in witnesses.iter().rev().filter(|_| failure.info.loaded.is_some()) {
+        let mut written: Vec<&Change> = records[*witness].changes().iter().collect();
+        written.retain(|it| !it.now.values.is_empty() && !failure.is_of_nodes(&it.now));
+        written.retain(|it| writers(it.column).all(|record| record.step.key_fields.0 != record.step.key_fields.1));
+        sort_by_key(&mut written, |it| writers(it.column).count());
+        columns.extend(written.iter().take(2).map(|change| change.column));
+    }
+    columns
 }
 
 /// The columns that a step changes. Those that last come first, and one that it only clears comes last, unless that is
