@@ -33,6 +33,7 @@ fn text(output: &Output) -> String {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn each_witness_fails_with_its_bug_and_not_without() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/planted");
     let read = |path: &Path| fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));

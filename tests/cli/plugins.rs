@@ -117,6 +117,7 @@ fn a_misspelled_protocol_gets_a_suggestion() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn paxos_survives_random_faults() {
     assert_passes(&call(&["swarm", "--protocol", "paxos", "--transport", "direct", "--seeds", "3"]));
     assert_passes(&call(&["sweep", "--protocol", "paxos", "--transport", "direct", "--seeds", "1"]));

@@ -165,6 +165,7 @@ fn script(events: &[Event], holds: bool) -> String {
 }
 
 #[test]
+#[ignore = "slow: plays many inputs"]
 fn the_verdict_on_a_random_history_is_that_of_a_brute_force_search() {
     let mut rng = Rng(1);
     let histories: Vec<_> = (0..HISTORIES).map(|_| draw(&mut rng)).collect();

@@ -184,6 +184,7 @@ fn itchain_recovers_when_terms_and_peer_tables_have_diverged() {
 
 /// In these runs two proposers need each other's vote, and their wait outlasts phase 1 but not phase 2.
 #[test]
+#[ignore = "slow: plays many runs"]
 fn competing_paxos_proposers_back_off_until_a_whole_ballot_fits() {
     let deaf = copy_of("paxos", &[("if (ballot < round?.ballot && ctx.rules.back_off) waitLonger(ctx, round);", "")]);
     assert_status(&call(&words("sweep --faults recovery --protocol paxos --transport direct --seed 697")), 0);

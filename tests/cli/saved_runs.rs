@@ -45,6 +45,7 @@ fn changed(name: &str, change: impl FnOnce(&mut Value)) -> String {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn the_saved_runs_of_every_release_play_as_they_were_saved() {
     let list = |folder: PathBuf| fs::read_dir(folder).into_iter().flatten().map(|entry| entry.expect("listed").path());
     let files = list(RELEASED.into()).flat_map(|release| list(release.join("records")));

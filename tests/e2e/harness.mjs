@@ -83,7 +83,7 @@ export function eachBrowser(name, body, options) {
   if (runsLong()) registerUsual(name, body, { needsFullBrowser: isFull(), ...options });
 }
 
-/** The same, but `npm test` runs it, in the full Chromium. Each part of the page has one. @type {typeof register} */
+/** The same, but `npm test` runs it, in the full Chromium. Most parts of the page have one. @type {typeof register} */
 eachBrowser.short = (name, body, options) => {
   if (runsShort()) registerUsual(name, body, options);
 };
@@ -92,6 +92,11 @@ eachBrowser.short = (name, body, options) => {
 eachBrowser.main = (name, body, { browsers: names = BROWSER_NAMES, ...options } = {}) => {
   const chosen = names.filter((one) => (one === 'chromium' ? runsShort() : runsLong()));
   if (chosen.length > 0) register(name, body, { ...options, browsers: chosen });
+};
+
+/** A main path that takes long: `npm run test:long` runs it in both browsers. @type {typeof register} */
+eachBrowser.both = (name, body, options) => {
+  if (runsLong()) register(name, body, options);
 };
 
 /** @type {typeof register} */

@@ -53,7 +53,7 @@ function finish(page) {
   });
 }
 
-eachBrowser.main('a custom core plays the same run in workers and in the page', async (scene) => {
+eachBrowser.both('a custom core plays the same run in workers and in the page', async (scene) => {
   const page = await openBlank(scene);
   assert.equal(await embed(page, { core: `..${CORE}`, script: SCRIPT }), '');
   const inWorkers = await finish(page);

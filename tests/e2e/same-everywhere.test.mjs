@@ -50,7 +50,7 @@ async function assertSame({ open }, wanted, engine) {
   );
 }
 
-eachBrowser.main('scenarios run as natively, nodes in-page', (scene) =>
+eachBrowser.both('scenarios run as natively, nodes in-page', (scene) =>
   assertSame(
     scene,
     sampled(runs, (_, index) => index % (scene.browserName === 'chromium' ? 3 : 10) === 0),

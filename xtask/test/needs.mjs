@@ -54,7 +54,8 @@ export function prepare(wanted) {
       await Promise.all([ready('modules'), ready('packages')]);
       await (isRelease ? buildRelease() : buildPackage({ isQuick: true }));
     },
-    example: () => ready('bundle').then(buildExample),
+    // Only tests of the long tier load it.
+    example: async () => runsLong() && ready('bundle').then(buildExample),
     async handbook() {
       // Compressing the bundle reads all of pkg/, where the handbook is written.
       await Promise.all([ready('bundle'), ready('program')]);

@@ -95,7 +95,7 @@ export const PARTS = {
   },
   compat: {
     title: 'Compatibility with earlier releases',
-    tiers: ['short'],
+    tiers: ['long'],
     needs: ['program', 'bundle'],
     lock: 'cargo',
     run: () => nodeTests('tests/compat'),

@@ -11,6 +11,7 @@ fn fares(settings: &str, asks: &str, shows: &str) -> (bool, bool) {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn a_cluster_with_a_warning_does_not_converge() {
     let raft = |network: &str| fares(&format!("protocol raft\n{network}"), "write x=1 to b", "store everyone is x=1");
     assert_eq!([raft("network latency=2s"), raft("network latency=3s")], [(false, true), (true, false)]);
