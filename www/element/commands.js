@@ -3,7 +3,7 @@
  */
 
 import { addColumn, namedColumns, removeColumn } from './columns.js';
-import { loadPanes, loadedExplanation, loadedHelp, loadedWorkbench, needsPanes } from './load-parts.js';
+import { loadPanes, loadedPanes, loadedWorkbench, needsPanes } from './load-parts.js';
 import { nameOf } from './scene.js';
 import { note } from './view-state.js';
 import { loadEngine } from '../run/open.js';
@@ -59,11 +59,7 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
   /** Past the last table, an unfinished run advances to its next key frame. @param {number} by */
   const toTable = (by) => {
     const status = lab.status();
-    const frame = loadedExplanation()?.nextTable(
-      shown.series?.tables.map(({ frame }) => frame) ?? [],
-      status.frame,
-      by,
-    );
+    const frame = loadedPanes()?.nextTable(shown.series?.tables.map(({ frame }) => frame) ?? [], status.frame, by);
     if (frame !== undefined) return walk.seek(frame);
     return by > 0 && !shown.recorded.has(status.branch) ? walk.step(1, 'key') : undefined;
   };
@@ -229,7 +225,7 @@ function viewing({ lab, exclusive, shown, layout }) {
 /** @param {Needs<'host' | 'layout' | 'menus' | 'send'>} needs */
 function popups({ host, layout, menus, send }) {
   return /** @satisfies {Partial<Handlers>} */ ({
-    'column-menu': menus.openColumnMenu,
+    'column-menu': () => loadPanes().then(menus.openColumnMenu),
     'pause-menu': menus.openPauseMenu,
     'more-views': menus.openViewMenu,
     panel: ({ panel }) => menus.openPanel(panel),
@@ -238,7 +234,7 @@ function popups({ host, layout, menus, send }) {
     'compare-close': () => show(layout.compare, false),
     help: async () => {
       await loadPanes();
-      loadedHelp()?.({ layout, send });
+      loadedPanes()?.drawHelp({ layout, send });
       layout.pauseMenu.hidePopover();
       layout.help.togglePopover();
     },

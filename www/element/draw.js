@@ -4,7 +4,7 @@
 
 import { drawBar } from './bar.js';
 import { TABS, arrange } from './layout.js';
-import { loadedExplanation, loadedMode, loadedPanes, loadedWorkbench } from './load-parts.js';
+import { loadedExplanation, loadedPanes, loadedWorkbench } from './load-parts.js';
 import { drawPicture } from './picture.js';
 import { clockOf, hasTools, isInteractive, isOffered, isSplit, isTimeless } from './scene.js';
 import { drawTable } from './table.js';
@@ -14,9 +14,7 @@ import { stepOf } from '../run/steps.js';
 import { verdictOf } from '../run/verdict.js';
 import { button, h, icon, keep, setAttribute, setText, show } from '../view/dom.js';
 import { renderCaption } from '../view/caption.js';
-import { renderColumns } from '../view/columns.js';
 import { renderOutcome } from '../view/outcome.js';
-import { drawnColumns } from '../view/state.js';
 import { renderStory } from '../view/story.js';
 import { renderViolation } from '../view/violation.js';
 
@@ -39,11 +37,11 @@ export function drawScene(scene) {
   drawStory(scene, violation);
   drawTabs(scene);
   shown.drawSource?.(scene);
-  ({ state: drawTable, picture: drawPicture, ...loadedPanes() })[shown.tab]?.(scene);
+  ({ state: drawTable, picture: drawPicture, ...loadedPanes()?.PANES })[shown.tab]?.(scene);
   if (isSplit(shown) && !isPictureHeld(scene)) drawPicture(scene);
   drawBar(scene);
-  loadedMode()?.(scene);
-  drawColumnMenu(scene);
+  loadedPanes()?.drawMode(scene);
+  loadedPanes()?.drawColumnMenu(scene);
   if (shown.controls === 'full') loadedWorkbench()?.draw(scene);
 }
 
@@ -191,23 +189,4 @@ function drawTabs({ layout, shown, lab }) {
     setAttribute(moreTabs, 'aria-label', hasTab ? 'More views' : `View: ${title}`);
     moreTabs.classList.toggle('is-current', !hasTab);
   }
-}
-
-/** @param {Scene} scene */
-function drawColumnMenu(scene) {
-  const { layout, lab, shown, send } = scene;
-  if (!layout.columnMenu.matches(':popover-open')) return;
-  const places = drawnColumns(layout.panes.state);
-  const own = lab.setup.columns.slice(0, lab.setup.columns.length - shown.computed.length);
-  const columns = own.map(({ title, help, isDurable }, index) => ({
-    index,
-    title,
-    help,
-    isDurable,
-    isShown: places.includes(index),
-    isUsed: shown.usedColumns.has(index),
-  }));
-  const { computed, columnError: error } = shown;
-  const isAsUsual = shown.columnChoice.size === 0;
-  renderColumns(layout.columnMenu, { columns, isAsUsual, computed, error, example: `${own[0]?.id} is …` }, send);
 }

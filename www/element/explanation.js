@@ -12,9 +12,6 @@ import { lastFrameOf, placeOf, shortChainOf } from '../text/chain.js';
 import { show } from '../view/dom.js';
 import { renderExplanation } from '../view/explanation.js';
 
-export { nextTable } from '../run/tables.js';
-export { renderTable } from '../view/parts-table.js';
-
 /** @typedef {import('./scene.js').Scene} Scene */
 /** @typedef {import('../engine/shapes.js').Explanation} Explanation */
 

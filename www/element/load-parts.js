@@ -5,10 +5,10 @@
 
 import { withTimeout } from '../engine/engine-error.js';
 
-/** @type {typeof import('./panes.js').PANES | null} */
+/** @type {typeof import('./panes.js') | null} */
 let panes = null;
 
-/** The render functions of the other views, or null before they have loaded. */
+/** The other views and the menus, or null before they have loaded. */
 export function loadedPanes() {
   return panes;
 }
@@ -17,36 +17,14 @@ export async function loadPanes() {
   const load = async () => {
     const loaded = await import('./panes.js');
     await loaded.loadPaneStyle();
-    explanation = loaded.explanation;
-    help = loaded.drawHelp;
-    mode = loaded.drawMode;
-    return loaded.PANES;
+    return loaded;
   };
   panes ??= await withTimeout(load(), 'The lab could not be loaded.');
 }
 
-/** @type {typeof import('./explanation.js') | null} */
-let explanation = null;
-
-/** The module that explains a failure, or null before the views have loaded. */
+/** The module that explains a failure, once the views have loaded. */
 export function loadedExplanation() {
-  return explanation;
-}
-
-/** @type {typeof import('./mode.js').drawMode | null} */
-let mode = null;
-
-/** What draws the label “Simulated” or “Real time”, or null before the views have loaded. */
-export function loadedMode() {
-  return mode;
-}
-
-/** @type {typeof import('./help.js').drawHelp | null} */
-let help = null;
-
-/** What draws the list of shortcuts, or null before the views have loaded. */
-export function loadedHelp() {
-  return help;
+  return panes?.explanation;
 }
 
 /** @param {string} tab - or a value of the `view` attribute */

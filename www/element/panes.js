@@ -32,8 +32,11 @@ const DIAGRAM_MESSAGES = 160;
 const SMALL_GRIDS = 5;
 const SMALL_GRID_NODES_MAX = 16;
 
+export { drawColumnMenu } from './column-menu.js';
 export { drawHelp } from './help.js';
 export { drawMode } from './mode.js';
+export { nextTable } from '../run/tables.js';
+export { renderTable } from '../view/parts-table.js';
 
 export const loadPaneStyle = () =>
   insertStyle(

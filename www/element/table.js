@@ -3,7 +3,7 @@
  */
 
 import { noteUsedColumns, shownColumns } from './columns.js';
-import { loadedDiagrams, loadedExplanation } from './load-parts.js';
+import { loadedDiagrams, loadedExplanation, loadedPanes } from './load-parts.js';
 import { clockOf, isInteractive, placeOf, showsTrace, sinceOf } from './scene.js';
 import { count } from '../text/format.js';
 import { renderState } from '../view/state.js';
@@ -12,6 +12,8 @@ import { renderState } from '../view/state.js';
 
 /** How many frames of a run are sampled to find its columns and their widths. */
 const SAMPLES = 24;
+/** In a simulated run, each sample is replayed from a checkpoint. */
+const REPLAYED_SAMPLES = 6;
 
 /** @param {Scene} scene */
 export function drawTable(scene) {
@@ -38,7 +40,7 @@ export function drawTable(scene) {
     isSkimmed: shown.isSkimmed,
     aheadMs: nowMs - frame.timeMs,
   };
-  (loadedExplanation()?.renderTable ?? renderState)(layout.panes.state, data, send);
+  (loadedPanes()?.renderTable ?? renderState)(layout.panes.state, data, send);
   loadedDiagrams()?.(scene);
 }
 
@@ -53,7 +55,8 @@ const sampled = new WeakMap();
 function samplesOf({ lab, shown, model: { status } }) {
   let frames = sampled.get(lab);
   if (!frames) {
-    const length = showsTrace(lab) || shown.hasActions ? Math.min(SAMPLES, status.frames + 1) : 0;
+    const most = showsTrace(lab) ? SAMPLES : shown.hasActions && !shown.isCrowd ? REPLAYED_SAMPLES : 0;
+    const length = Math.min(most, status.frames + 1);
     const at = (/** @type {number} */ place) => Math.round((place * status.frames) / Math.max(1, length - 1));
     frames = Array.from({ length }, (_, place) => lab.frame({ frame: at(place), isTextOnly: true }));
     sampled.set(lab, frames);

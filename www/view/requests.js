@@ -19,7 +19,7 @@ import { button, h, keep, onPress, setText } from './dom.js';
  * @property {string[]} all - the names of all nodes that ever existed
  * @property {string[]} [roles] - the roles that a request can target instead of a node
  * @property {StandingFault[]} [standing] - includes the requests that are repeating
- * @property {boolean} canSpawn - a new node can become a member
+ * @property {string[] | null} unstarted - if the members are fixed, those that can still be started
  * @property {string} latest - the latest request and its answer
  */
 
@@ -34,7 +34,7 @@ const NAMES = ['Zoë', 'Ravi', 'Ines', 'Omar', 'Lena', 'Kofi', 'Yuki', 'Bruno', 
  * @param {RequestsData} data
  * @param {Send} send
  */
-export function renderRequests(host, { requests, names, all, roles = [], standing = [], canSpawn, latest }, send) {
+export function renderRequests(host, { requests, names, all, roles = [], standing = [], unstarted, latest }, send) {
   const signature = [requests.map(({ line }) => line), names, roles, all.length].join('#');
   if (host.dataset['drawn'] !== signature) {
     host.dataset['drawn'] = signature;
@@ -42,7 +42,7 @@ export function renderRequests(host, { requests, names, all, roles = [], standin
     const targets = { names, roles: roles.filter((role) => !all.includes(role)) };
     const forms = requests.map((request) => requestForm(request, targets, send));
     const repeating = h('div', { class: 'repeating' });
-    const spawn = canSpawn ? [spawnForm(names, all, send)] : [];
+    const spawn = unstarted?.length === 0 ? [] : [spawnForm(names, unstarted?.[0] ?? freeName(all), send)];
     replaceKeepingInput(host, [h('p', { class: 'latest-answer' }), ...forms, repeating, ...spawn]);
   }
   setText(/** @type {Element} */ (host.firstElementChild), latest);
@@ -188,12 +188,10 @@ function requestForm({ pieces, title, help, takers }, targets, send) {
 
 /**
  * @param {string[]} names
- * @param {string[]} all
+ * @param {string} free - the name to offer
  * @param {Send} send
  */
-function spawnForm(names, all, send) {
-  const taken = new Set(all.map(plain));
-  const free = NAMES.find((name) => !taken.has(plain(name))) ?? `n${all.length + 1}`;
+function spawnForm(names, free, send) {
   const name = h('input', {
     type: 'text',
     class: 'new-name',
@@ -223,6 +221,12 @@ function spawnForm(names, all, send) {
     send(contact.value === '' ? `spawn ${name.value.trim()}` : `spawn ${name.value.trim()} through ${contact.value}`);
   });
   return form;
+}
+
+/** @param {string[]} all */
+function freeName(all) {
+  const taken = new Set(all.map(plain));
+  return NAMES.find((name) => !taken.has(plain(name))) ?? `n${all.length + 1}`;
 }
 
 /** Strips accents and case, to avoid suggesting a name that looks like an existing one. @param {string} name */
