@@ -85,7 +85,7 @@ eachBrowser('cells say what changed, are updated in place, and send commands', a
     sent: [{ do: 'node-menu', node: 1 }, { do: 'column-menu' }],
     isKept: true,
     buttons: 0,
-    won: ['won, cleared'],
+    won: ['won'],
     rows: ['Majority side', 'Ann', 'Cy', 'Minority side', 'Bobpaused'],
   });
 });

@@ -24,7 +24,6 @@ const loadLate = () =>
     'style/embed.css',
     'style/responsive.css',
     'style/accessibility.css',
-    'style/present.css',
     'style/print.css',
   );
 

@@ -21,7 +21,9 @@ export { toursByRule } from '../run/tours-by-rule.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 
-export const loadWorkbenchStyle = lazySheet(() => fetchCss(import.meta.url, 'style/panels.css', 'style/history.css'));
+export const loadWorkbenchStyle = lazySheet(() =>
+  fetchCss(import.meta.url, 'style/present.css', 'style/panels.css', 'style/history.css'),
+);
 
 /** The rules seldom change, so their description is cached. @type {WeakMap<object, {of: string, words: string}>} */
 const ruleWords = new WeakMap();
