@@ -68,7 +68,9 @@ impl Go {
             if is_stopped() {
                 report.skipped.push(Skipped { what: part, why: "the search was interrupted".to_owned() });
             } else if !report.failures.is_empty() && !self.keeps_going {
-                report.skipped.push(Skipped { what: part, why: "the search stops at the first failure".to_owned() });
+                let way = if assignment.scope.has_service() { "--part kv or --keep-going" } else { "--keep-going" };
+                let why = format!("the search stops at the first failure; {way} checks it anyway");
+                report.skipped.push(Skipped { what: part, why });
             } else {
                 let checked = Lab::load(environment, assignment, &mut report)
                     .and_then(|lab| lab.check(environment, self.is_fresh, &is_stopped, &mut report));

@@ -41,6 +41,17 @@ pub const EPISODES: [Episode; 10] = [
     Planner::crash_several,
 ];
 
+/// The ending that turns a hint of one of the adapter's rules into a violation, where the paper says how.
+pub fn aimed_at(rule: &str) -> Option<Episode> {
+    match rule {
+        "old_term_committed" => Some(Planner::overwrite_old_term),
+        "no_conflict" | "committed_removed" | "entry_ignored" => Some(Planner::elect_without_leader),
+        "log_unsaved" => Some(Planner::lose_unsaved),
+        "stale_match" => Some(Planner::commit_alone),
+        _ => None,
+    }
+}
+
 impl Planner {
     pub fn new(rng: SimRng, scope: Scope, nodes: usize) -> Self {
         Self {
@@ -80,6 +91,44 @@ impl Planner {
         self.moves.extend([Restart, AwaitLeader]);
         self.submit(80, Leader);
         self.wait(100, 300);
+    }
+
+    /// Figure 8: two leaders in a row take a command in a minority. The first one's is committed in a later term, and the second
+    /// one's then wins an election.
+    fn overwrite_old_term(&mut self) {
+        self.moves.extend([Heal, Restart, AwaitLeader, Wait { ms: 300 }, AwaitLeader]);
+        for companions in [self.nodes / 2 - 1, 0] {
+            self.split(Leader, &[companions]);
+            self.moves.extend([Submit { at: Leader, count: 1 }, AwaitLeader]);
+        }
+        self.moves.push(Await("Applies"));
+        self.elect_without_leader();
+    }
+
+    /// A bare majority elects a leader from what it has now.
+    fn elect_without_leader(&mut self) {
+        self.split(Leader, &[self.nodes / 2 - 1]);
+        self.moves.extend([Restart, AwaitLeader, Submit { at: Leader, count: 1 }, Wait { ms: 300 }]);
+    }
+
+    /// The followers crash once the leader has counted their copies.
+    fn lose_unsaved(&mut self) {
+        self.moves.push(Await("Commits"));
+        for follower in 1..self.nodes {
+            self.remove(100, Other(follower));
+        }
+        self.elect_without_leader();
+    }
+
+    /// A new leader takes commands in a minority, and may count what it remembers of the others.
+    fn commit_alone(&mut self) {
+        self.split(Subject, &[self.nodes / 2 - 1]);
+        self.moves.extend([
+            Submit { at: Subject, count: 2 },
+            AwaitLeader,
+            Submit { at: Leader, count: 2 },
+            Wait { ms: 300 },
+        ]);
     }
 
     pub fn one_of<T: Copy>(&mut self, items: &[T]) -> T {

@@ -10,15 +10,18 @@ use consensus_lab_host::system::shown;
 use serde::Serialize;
 
 use crate::faults::Faults;
-use crate::play::{Answered, COMPACTED, Hint, LINEARIZABLE, Record, Signature, Stage, Violation};
+use crate::options::RAFT_CHECKS;
+use crate::play::{Answered, COMPACTED, Hint, LINEARIZABLE, Record, Signature, Stage, node_name};
 use crate::saved::{Failure, MODULE, SCRIPT};
-use crate::sources::{Mention, Place, SOURCES, Sources};
+use crate::sources::{Place, SOURCES, Sources};
+use crate::trace::{Step, Trace};
 use crate::{Environment, page};
 
 const HINTS_MAX: usize = 4;
 const ANSWERS_MAX: usize = 12;
 const EXCERPTS_MAX: usize = 6;
-const AT_FAILURE_MAX: usize = 3;
+/// A line is shown with this many of its frames.
+const FRAMES_MAX: usize = 3;
 /// The condition that has led to a line is usually above it.
 const LINES_BEFORE: usize = 6;
 const LINES_AFTER: usize = 2;
@@ -38,11 +41,29 @@ enum Culprit {
 /// A few lines of the student's code.
 #[derive(Serialize)]
 struct Excerpt {
-    /// Why they are shown, as in "from a hint".
+    /// Why they are shown, as in "a caller".
     reason: &'static str,
     #[serde(flatten)]
     place: Place,
     text: String,
+}
+
+/// A step of a [`Trace`], as a sentence.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Traced {
+    frame: u64,
+    time_ms: u64,
+    text: String,
+}
+
+impl Traced {
+    fn new(Step { when, text, at, .. }: &Step, servers: usize) -> Self {
+        let frames: Vec<String> = at.0.iter().take(FRAMES_MAX).map(Place::to_string).collect();
+        let place = if frames.is_empty() { String::new() } else { format!(" ({})", frames.join(", called from ")) };
+        let text = format!("{} {text}{place}.", node_name(when.node, servers));
+        Self { frame: when.frame, time_ms: when.time_ms, text }
+    }
 }
 
 #[derive(Serialize)]
@@ -61,6 +82,7 @@ pub struct Finding {
     faults: Vec<&'static str>,
     needs_harsh: bool,
     differences: Vec<String>,
+    trace: Vec<Traced>,
     hints: Vec<Hint>,
     answers: Vec<Answered>,
     code: Vec<Excerpt>,
@@ -83,7 +105,9 @@ impl Finding {
             differences.push(format!("{tests} a server that applies an index again"));
         }
         let (at_fault, blame) = blame(stage, record, violation.property);
-        let hints = distinct_hints(record);
+        let trace = Trace::of(record, stage.sources);
+        let mut steps: Vec<Traced> = trace.steps.iter().map(|step| Traced::new(step, record.servers)).collect();
+        steps.sort_by_key(|step| step.frame);
         let explanation = explain(stage, script);
         let sources_file = folder.join(SOURCES);
         Self {
@@ -97,8 +121,9 @@ impl Finding {
             faults: faults.names(),
             needs_harsh: faults.scope().is_harsh,
             differences,
-            code: excerpts(stage.sources, &hints, violation, explanation.as_ref()),
-            hints,
+            code: excerpts(stage.sources, &trace, violation.property),
+            trace: steps,
+            hints: distinct_hints(record),
             answers: record.answers[record.answers.len().saturating_sub(ANSWERS_MAX)..].to_vec(),
             explanation,
             script: script.clone(),
@@ -106,6 +131,23 @@ impl Finding {
             module_file: shown(&folder.join(MODULE)),
             sources_file: sources_file.is_file().then(|| shown(&sources_file)),
         }
+    }
+
+    fn write_trace(&self, out: &mut dyn Write) -> io::Result<()> {
+        match (&self.signature.place, self.trace.is_empty()) {
+            (Some(place), true) => writeln!(out, "Traced to {place}.")?,
+            (Some(place), false) => writeln!(out, "Traced to {place}:")?,
+            (None, true) => writeln!(out, "No line is established. Start from the step that is marked ✗.")?,
+            (None, false) => writeln!(out, "No line is established. The failure is about these steps:")?,
+        }
+        for Traced { time_ms, text, .. } in &self.trace {
+            writeln!(out, "  {}  {text}", seconds(*time_ms))?;
+        }
+        writeln!(out)?;
+        for Excerpt { reason, place, text } in &self.code {
+            writeln!(out, "{place}, {reason}:\n{text}")?;
+        }
+        Ok(())
     }
 
     pub fn write(&self, environment: &Environment<'_>, out: &mut dyn Write) -> io::Result<()> {
@@ -124,15 +166,13 @@ impl Finding {
             }
             writeln!(out)?;
         }
+        self.write_trace(out)?;
         if !self.hints.is_empty() {
-            writeln!(out, "Hints, which are no verdict:")?;
+            writeln!(out, "Hints, which may have nothing to do with this failure:")?;
             for Hint { time_ms, text, .. } in &self.hints {
                 writeln!(out, "  {}  {text}", seconds(*time_ms))?;
             }
             writeln!(out)?;
-        }
-        for Excerpt { reason, place, text } in &self.code {
-            writeln!(out, "{place}, {reason}:\n{text}")?;
         }
         let faults = if self.faults.is_empty() { "none".to_owned() } else { self.faults.join(", ") };
         let fairness = if self.differences.is_empty() {
@@ -164,11 +204,11 @@ fn explain(stage: Stage<'_>, script: &str) -> Option<Explanation> {
     Some(explanation)
 }
 
-/// The first hint of each class. If those are too many, the last one stays, as it is nearest to the failure.
+/// The first hint of each rule. If those are too many, the last one stays, as it is nearest to the failure.
 fn distinct_hints(record: &Record) -> Vec<Hint> {
     let mut hints: Vec<Hint> = Vec::new();
     for hint in &record.hints {
-        if hints.iter().all(|known| known.class != hint.class) {
+        if hints.iter().all(|known| known.rule != hint.rule) {
             hints.truncate(HINTS_MAX - 1);
             hints.push(hint.clone());
         }
@@ -192,6 +232,11 @@ fn blame(stage: Stage<'_>, record: &Record, property: &str) -> (Culprit, String)
             Culprit::Raft,
             "Raft is at fault, unless the service has called it wrongly: the panic is in Raft.".to_owned(),
         ),
+        LINEARIZABLE | "answered" | "service_runs" | "no_service_panic"
+            if stage.built.checks_off.iter().any(|check| RAFT_CHECKS.contains(&check.as_str())) =>
+        {
+            unknown("Raft has passed its checks in this run, but --skip has left some out")
+        }
         LINEARIZABLE | "answered" | "service_runs" | "no_service_panic" => match service.shared_variables.first() {
             Some(variable) => (
                 Culprit::Unknown,
@@ -211,46 +256,27 @@ fn blame(stage: Stage<'_>, record: &Record, property: &str) -> (Culprit, String)
     }
 }
 
-/// The code at the places of the failure and of the hints. Without any, that at the last place of a safety violation's
-/// chain.
-fn excerpts(
-    sources: &Sources,
-    hints: &[Hint],
-    violation: &Violation,
-    explanation: Option<&Explanation>,
-) -> Vec<Excerpt> {
-    let at_failure = sources.mentions(&violation.text).into_iter().take(AT_FAILURE_MAX);
-    let mut wanted: Vec<(&'static str, Mention)> = at_failure.map(|mention| ("from the failure", mention)).collect();
-    let mut hints: Vec<&Hint> = hints.iter().collect();
-    // A wrong answer follows soon after its cause.
-    if violation.property == LINEARIZABLE {
-        hints.reverse();
-    }
-    for hint in hints {
-        wanted.extend(sources.mentions(&hint.text).into_iter().take(2).map(|mention| ("from a hint", mention)));
-    }
-    if wanted.is_empty() && !violation.is_liveness {
-        let mut lines = explanation.iter().flat_map(|it| it.chain.iter().rev());
-        let last = lines.find_map(|line| deciding_mention(sources, &line.text));
-        wanted.extend(last.map(|mention| ("from the last step with a line", mention)));
-    }
+/// The code at the line of a trace, and at the other lines that have written the same thing.
+fn excerpts(sources: &Sources, trace: &Trace, property: &str) -> Vec<Excerpt> {
     let mut all: Vec<Excerpt> = Vec::new();
-    for (reason, Mention { place, is_caller }) in wanted {
-        if all.len() < EXCERPTS_MAX && all.iter().all(|known| known.place != place) {
-            let needs_function = all.is_empty() && [LINEARIZABLE, COMPACTED].contains(&violation.property);
-            let text = match sources.lines_into_function(&place) {
+    if trace.place().is_none() {
+        return all;
+    }
+    let others = trace.steps.iter().filter(|step| step.has_code).map(|step| ("from its trace", &step.at));
+    for (reason, stack) in [("from the failure", &trace.line)].into_iter().chain(others) {
+        for (depth, place) in stack.0.iter().take(FRAMES_MAX).enumerate() {
+            if all.len() == EXCERPTS_MAX || all.iter().any(|known| known.place == *place) {
+                continue;
+            }
+            let needs_function = depth == 0 && [LINEARIZABLE, COMPACTED].contains(&property);
+            let text = match sources.lines_into_function(place) {
                 // The place stands for a whole function, so the lines above it belong to another.
-                Some(0) => sources.excerpt(&place, 0, LINES_BEFORE + LINES_AFTER),
-                Some(lines) if needs_function => sources.excerpt(&place, lines.min(FUNCTION_LINES_MAX), LINES_AFTER),
-                _ => sources.excerpt(&place, LINES_BEFORE, LINES_AFTER),
+                Some(0) => sources.excerpt(place, 0, LINES_BEFORE + LINES_AFTER),
+                Some(lines) if needs_function => sources.excerpt(place, lines.min(FUNCTION_LINES_MAX), LINES_AFTER),
+                _ => sources.excerpt(place, LINES_BEFORE, LINES_AFTER),
             };
-            all.push(Excerpt { reason: if is_caller { "a caller" } else { reason }, place, text });
+            all.push(Excerpt { reason: if depth > 0 { "a caller" } else { reason }, place: place.clone(), text });
         }
     }
     all
-}
-
-/// The last place of a sentence. A statement goes before the head of a function, which says less.
-fn deciding_mention(sources: &Sources, text: &str) -> Option<Mention> {
-    sources.mentions(text).into_iter().max_by_key(|mention| sources.lines_into_function(&mention.place) != Some(0))
 }

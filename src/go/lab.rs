@@ -23,7 +23,7 @@ use crate::sources::Sources;
 use crate::tester::Trial;
 use crate::toolchain::Built;
 use crate::totals::Totals;
-use crate::{Environment, page, shrink};
+use crate::{Environment, pace, page, shrink};
 
 /// The percentages of the time limit at which the shrinking of the plan, that of the script, and that of the stalls end.
 const SHRINK_ENDS_PERCENT: [u64; 3] = [65, 90, 100];
@@ -124,7 +124,11 @@ impl<'a> Lab<'a> {
             report.skipped.push(Skipped { what: "further failures", why });
         }
         let has_failures = !groups.all.is_empty();
+        let first = report.failures.len();
         self.report_groups(stage, groups, report);
+        if stage.scope.has_service() {
+            report.note_hidden_service(first, totals.runs);
+        }
         let prefix = format!("{}: warning: ", self.assignment.built.module().display());
         for warning in (environment.warnings)().iter().filter_map(|it| it.strip_prefix(&prefix)) {
             if !report.warnings.iter().any(|known| known == warning) {
@@ -132,6 +136,9 @@ impl<'a> Lab<'a> {
             }
         }
         let is_unchecked = !has_failures && totals.runs == totals.undecided_runs && !is_stopped();
+        if !has_failures && !is_unchecked && limited.is_none() {
+            report.warnings.extend(pace::warnings(stage));
+        }
         let runs = totals.runs;
         report.add_search(self.assignment, totals);
         match limited {
@@ -177,7 +184,7 @@ impl<'a> Lab<'a> {
     }
 
     fn failure(&self, trial: Trial) -> Failure {
-        Failure::new(&self.assignment.built.work, &trial.script.text(trial.record.end_ms), trial.record)
+        Failure::new(self.stage(&|| false), &trial.script.text(trial.record.end_ms), trial.record)
     }
 
     fn shrunk(&self, stage: Stage<'_>, trial: Trial, run: u64, report: &mut Report) -> Failure {
@@ -203,7 +210,7 @@ impl<'a> Lab<'a> {
         self.failure(trial)
     }
 
-    /// Shrinking drops the hints that do not matter, so two groups may turn out to be one.
+    /// Shrinking may change the line of a failure, so two groups may turn out to be one.
     fn report_groups(&self, stage: Stage<'_>, groups: Groups, report: &mut Report) {
         let first = report.failures.len();
         for group in groups.all {

@@ -10,6 +10,7 @@
 mod clerks;
 mod command;
 mod episodes;
+mod facts;
 mod faults;
 mod finding;
 mod follow_up;
@@ -17,6 +18,7 @@ mod groups;
 mod lab;
 mod links;
 mod options;
+mod pace;
 mod page;
 mod plan;
 mod play;
@@ -31,6 +33,7 @@ mod sources;
 mod tester;
 mod toolchain;
 mod totals;
+mod trace;
 
 use std::path::Path;
 

@@ -3,11 +3,21 @@
 use std::num::{NonZeroU64, NonZeroUsize};
 use std::path::PathBuf;
 
+use clap::builder::PossibleValuesParser;
 use consensus_lab_host::args::{DEFAULT_SEED, duration_ms, seed};
 
 use crate::scope::Part;
 
 const FIELDS: [&str; 7] = ["currentTerm", "votedFor", "role", "log", "commitIndex", "lastIncludedIndex", "matchIndex"];
+
+/// The checks that can be switched off. A run cannot go on after a panic.
+pub const RAFT_CHECKS: [&str; 7] =
+    ["one_leader", "same_commands", "applied_in_order", "nothing_lost", "snapshots_agree", "no_deadlock", "progress"];
+const SERVICE_CHECKS: [&str; 5] = ["linearizable", "answered", "compacted", "service_runs", "no_mutual_wait"];
+
+pub fn checks() -> impl Iterator<Item = &'static str> {
+    RAFT_CHECKS.into_iter().chain(SERVICE_CHECKS)
+}
 
 /// Find bugs in your Go Raft and key/value service for the labs of MIT 6.5840 (6.824), without editing them
 ///
@@ -26,6 +36,9 @@ pub struct Go {
     /// Search on after a failure, and report one for each check and line
     #[arg(long = "keep-going")]
     pub(crate) keeps_going: bool,
+    /// Switch a check off, to see what fails behind it; may be repeated
+    #[arg(long = "skip", value_name = "CHECK", value_parser = PossibleValuesParser::new(checks()), value_delimiter = ',')]
+    pub(crate) checks_off: Vec<String>,
     /// Search each lab for this long [default: 60s, or no limit with --runs]
     #[arg(long = "time-limit", value_name = "TIME", value_parser = duration_ms)]
     pub(crate) time_limit_ms: Option<u64>,

@@ -250,10 +250,14 @@ impl Plan {
     }
 
     /// This plan, which ends at a hint, with moves that may turn the damage at that node into a violation.
-    pub fn followed_up(mut self, scope: Scope, attempt: u64) -> Self {
+    pub fn followed_up(mut self, scope: Scope, rule: &str, attempt: u64) -> Self {
         let rng = SimRng::new(fingerprint_of(&(self.seed, self.moves.len() as u64, attempt)));
         let mut p = Planner { moves: self.moves, ..Planner::new(rng, scope, self.nodes) };
-        p.press(attempt + self.seed);
+        // The other half covers what the aimed ending has not thought of.
+        match episodes::aimed_at(rule).filter(|_| p.chance(50)) {
+            Some(ending) => ending(&mut p),
+            None => p.press(attempt + self.seed),
+        }
         self.moves = p.finish();
         self
     }

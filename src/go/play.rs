@@ -1,5 +1,6 @@
 //! Plays a script of the student's nodes, and records what the search and the report need to know of it.
 
+use std::collections::VecDeque;
 use std::fmt::Write;
 
 use consensus_lab_api::info::PropertyKind;
@@ -10,9 +11,11 @@ use consensus_lab_engine::scenario::{Diagnostic, read_with};
 use consensus_lab_host::args::DEFAULT_SEED;
 use serde::{Deserialize, Serialize};
 
+use crate::facts::Moment;
 use crate::scope::Scope;
 use crate::sources::{Place, Sources};
 use crate::toolchain::Built;
+use crate::trace::Trace;
 
 /// The invariant that fails if the lab cannot go on. That is no finding about Raft.
 pub const LAB_LIMIT: &str = "plugin_runs";
@@ -72,21 +75,43 @@ pub struct Hint {
     pub frame: u64,
     pub time_ms: u64,
     pub text: String,
-    /// The same for hints that differ only in their numbers.
+    /// The adapter's id of the rule that it is about.
     #[serde(skip)]
-    pub class: u64,
+    pub rule: String,
 }
 
-pub fn class_of(hint: &str) -> u64 {
-    // A hint about the service quotes values and replies, so only its verb and its place are the same each time.
-    if let Some((start, place)) = hint.rsplit_once('(').filter(|_| hint.ends_with("suspicious).")) {
-        return fingerprint_of(&(start.split(' ').nth(1), place));
+impl Hint {
+    /// Stands for its rule in a plan.
+    pub fn class(&self) -> u64 {
+        fingerprint_of(&self.rule)
     }
-    fingerprint_of(&hint.replace(|c: char| c.is_ascii_digit() || c == ' ', "").replace("to", ""))
+}
+
+/// A script with another value for one of the adapter's parameters. 0 leaves the parameter out.
+pub fn with_param(script: &str, id: &str, value: u64) -> String {
+    let mut params: Vec<String> = Vec::new();
+    let mut lines: Vec<String> = Vec::new();
+    for line in script.lines() {
+        match line.strip_prefix("params ") {
+            Some(rest) => params.extend(rest.split_whitespace().map(str::to_owned)),
+            None => lines.push(format!("{line}\n")),
+        }
+    }
+    params.retain(|param| param.split('=').next() != Some(id));
+    params.extend((value > 0).then(|| format!("{id}={value}")));
+    if !params.is_empty() {
+        let place = lines.iter().position(|line| line.starts_with("seed ")).unwrap_or(lines.len());
+        lines.insert(place, format!("params     {}\n", params.join(" ")));
+    }
+    lines.concat()
 }
 
 pub fn clerk_name(clerk: usize) -> String {
     format!("c{clerk}")
+}
+
+pub fn node_name(node: usize, servers: usize) -> String {
+    node.checked_sub(servers).map_or_else(|| format!("s{node}"), clerk_name)
 }
 
 /// What a clerk has returned.
@@ -105,8 +130,7 @@ pub struct Answered {
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Signature {
     pub property: String,
-    /// The first place that the violation names, or else the first that a hint does. A wrong answer takes that of the
-    /// last hint, since it follows soon after its cause.
+    /// The line that it is traced to.
     pub place: Option<Place>,
 }
 
@@ -126,9 +150,15 @@ pub struct Record {
     pub is_unsettled: bool,
     pub end_ms: u64,
     pub frames: u64,
+    /// The node of the last step.
+    pub last_node: usize,
     /// The winner of each election.
     pub leaders: Vec<usize>,
     pub hints: Vec<Hint>,
+    /// The JSON of each [fact](crate::facts).
+    pub facts: Vec<(Moment, String)>,
+    /// Their number, which is the index of the first clerk among the nodes.
+    pub servers: usize,
     /// The lines of its script that were impossible.
     pub skipped: Vec<(u64, String)>,
     pub answers: Vec<Answered>,
@@ -146,12 +176,7 @@ impl Record {
     /// That of its violation.
     pub fn signature(&self, sources: &Sources) -> Signature {
         let violation = self.violation.as_ref().expect("the run has failed");
-        let mut hints: Vec<&String> = self.hints.iter().map(|hint| &hint.text).collect();
-        if violation.property == LINEARIZABLE {
-            hints.reverse();
-        }
-        let mut texts = [&violation.text].into_iter().chain(hints);
-        let place = texts.find_map(|text| sources.mentions(text).into_iter().next()).map(|mention| mention.place);
+        let place = Trace::of(self, sources).place().cloned();
         Signature { property: violation.property.to_owned(), place }
     }
 }
@@ -171,13 +196,16 @@ pub struct Run<'a> {
     pub notes: (usize, Vec<&'static str>),
     /// The number of requests that a leader has accepted.
     pub accepted: usize,
-    /// The index of the first clerk among the nodes.
-    servers: usize,
 }
 
 impl<'a> Run<'a> {
     /// Also returns the time at which the script ends.
     pub fn open(stage: Stage<'a>, script: &str) -> Result<(Self, u64), Diagnostic> {
+        Self::open_as_written(stage, &with_param(script, "facts", 1))
+    }
+
+    /// The same for a script that says itself which facts it wants.
+    pub fn open_as_written(stage: Stage<'a>, script: &str) -> Result<(Self, u64), Diagnostic> {
         let scenario = read_with(stage.registry, script, None)?;
         if let Some(loaded) = &scenario.info()?.loaded {
             loaded.set_sampling(true);
@@ -187,7 +215,7 @@ impl<'a> Run<'a> {
         let nodes = script.lines().find_map(|line| line.strip_prefix("nodes ")).unwrap_or_default();
         let servers = nodes.split_whitespace().filter(|name| name.starts_with('s')).count();
         let stepper = Stepper::new(scenario, seed)?;
-        let record = Record::default();
+        let record = Record { servers, ..Record::default() };
         Ok((
             Self {
                 stage,
@@ -197,8 +225,6 @@ impl<'a> Run<'a> {
                 leading: Vec::new(),
                 notes: (0, Vec::new()),
                 accepted: 0,
-
-                servers,
             },
             end_ms,
         ))
@@ -212,6 +238,11 @@ impl<'a> Run<'a> {
         self.notes = stepper.notes().map(|(node, kinds)| (node.index(), kinds)).unwrap_or_default();
         self.accepted += usize::from(stepper.has_granted());
         let node = self.notes.0;
+        record.last_node = node;
+        let mut when = Moment { frame: record.frames, time_ms: record.end_ms, node, id: 0 };
+        // The lab puts the node's name before a note, and a full stop after it.
+        let data = |index| Some(stepper.note_text(index)?.split_once(' ')?.1.strip_suffix('.')?.to_owned());
+        let mut hints = VecDeque::new();
         for (index, kind) in self.notes.1.iter().enumerate() {
             match *kind {
                 "Leads" => {
@@ -223,19 +254,19 @@ impl<'a> Run<'a> {
                 "Snapshots" => record.has_snapshot = true,
                 "Misuses" => record.has_misuse = true,
                 "Uncertain" => record.is_uncertain = true,
-                "Hint" if record.hints.len() < HINTS_MAX => {
-                    let hint = |text: String| Hint {
-                        class: class_of(&text),
-                        frame: record.frames,
-                        time_ms: record.end_ms,
-                        text,
-                    };
-                    record.hints.extend(stepper.note_text(index).map(hint));
+                "Step" => when.id = data(index).and_then(|id| id.parse().ok()).unwrap_or(0),
+                "Fact" => record.facts.push((when, data(index).unwrap_or_default())),
+                "Hint" | "Aside" => hints.push_back(index),
+                // The rules come in the order of their hints.
+                "Rule" if record.hints.len() < HINTS_MAX => {
+                    let hint = |(text, rule)| Hint { frame: when.frame, time_ms: when.time_ms, text, rule };
+                    let text = hints.pop_front().and_then(|hint| stepper.note_text(hint));
+                    record.hints.extend(text.zip(data(index)).map(hint));
                 }
                 _ => {}
             }
         }
-        if let Some(clerk_index) = node.checked_sub(self.servers) {
+        if let Some(clerk_index) = node.checked_sub(record.servers) {
             for (request, answer) in stepper.answers() {
                 let clerk = clerk_name(clerk_index);
                 let answer = answer.text().to_owned();

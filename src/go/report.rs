@@ -8,6 +8,7 @@ use serde::{Serialize, Serializer};
 
 use crate::finding::Finding;
 use crate::lab::Assignment;
+use crate::options::{RAFT_CHECKS, checks};
 use crate::saved::{Outcome, Retried};
 use crate::scope::{Part, Scope, Skipped};
 use crate::toolchain::Built;
@@ -68,6 +69,7 @@ fn with_first<S: Serializer>(failures: &[Finding], serializer: S) -> Result<S::O
 
 impl Report {
     pub fn new(options: &Go, version: u32) -> Self {
+        let checks_off = checks().filter(|check| options.checks_off.iter().any(|it| it == check));
         Self {
             version,
             kind: "go",
@@ -76,7 +78,7 @@ impl Report {
             part: Part::Elections,
             is_harsh: options.is_harsh,
             unimplemented: BTreeMap::new(),
-            skipped: Vec::new(),
+            skipped: checks_off.map(|what| Skipped { what, why: "left out by --skip".to_owned() }).collect(),
             seed: options.seed.to_string(),
             is_interrupted: false,
             totals: Totals::default(),
@@ -110,7 +112,30 @@ impl Report {
         self.skipped.push(Skipped { what, why: "its search could not go on; see the warning".to_owned() });
     }
 
+    /// Says so if Raft's checks have ended runs of the service's search, whose failures begin at the index `first`.
+    pub fn note_hidden_service(&mut self, first: usize, runs: u64) {
+        let is_rafts =
+            |it: &&Finding| it.signature.property == "no_panic" || RAFT_CHECKS.contains(&&*it.signature.property);
+        let of_raft: Vec<&Finding> = self.failures[first..].iter().filter(is_rafts).collect();
+        let ended: u64 = of_raft.iter().map(|it| it.runs).sum();
+        if of_raft.is_empty() || self.keeps_going && ended == 0 {
+            return;
+        }
+        let mut why = if self.keeps_going {
+            format!("a failure of Raft has ended {ended} of its {}", count_of(runs, "run"))
+        } else {
+            "a failure of Raft has ended its search; --keep-going tries further runs".to_owned()
+        };
+        let failed: Vec<&str> =
+            RAFT_CHECKS.into_iter().filter(|check| of_raft.iter().any(|it| it.signature.property == *check)).collect();
+        if !failed.is_empty() {
+            why += &format!("; --part kv --skip {} goes on past it", failed.join(","));
+        }
+        self.skipped.push(Skipped { what: "the service", why });
+    }
+
     pub fn finish(&mut self, is_interrupted: bool) {
+        self.totals.hint_rules.clear();
         self.is_interrupted = is_interrupted;
         self.passed = self.verdict() == Verdict::Passed;
         if self.totals.uncertain_runs > 0 && self.failures.is_empty() {

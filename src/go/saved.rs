@@ -7,19 +7,22 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use crate::faults::Faults;
-use crate::play::{Record, Signature, Stage, Violation, replay};
+use crate::play::{Record, Signature, Stage, Violation, replay, with_param};
 use crate::scope::Part;
 use crate::sources::SOURCES;
+use crate::trace::Trace;
 use consensus_lab_host::system::{cannot_read, cannot_write, shown, write_with_folders};
 use consensus_lab_host::to_json;
 
-/// Version 1 has no sources, `failed` or `signature`, and its adapter drew other random numbers.
-const VERSION: u32 = 2;
+/// Version 1 has no sources, `failed` or `signature`, and its adapter drew other random numbers. Up to version 2,
+/// the line in those two may be that of a hint, and a run may take another course now.
+const VERSION: u32 = 3;
 /// The most seeds that are tried for such a failure, and the most frames in all.
 const OTHER_SEEDS_MAX: u64 = 40;
 const OTHER_SEEDS_FRAMES: u64 = 15_000;
 pub const SCRIPT: &str = "run.txt";
 pub const MODULE: &str = "node.wasm";
+const CAUSE_STEP: &str = "cause_step";
 const FACTS: &str = "failure.json";
 
 #[derive(Serialize, Deserialize)]
@@ -45,13 +48,15 @@ pub struct Failure {
 }
 
 impl Failure {
-    /// A new failure. Its script gets the title and the expectation of the record's violation.
-    pub fn new(work: &Path, script: &str, record: Record) -> Self {
+    /// A new failure. Its script gets the title and the expectation of the record's violation. The page opens on the
+    /// line in that title, and its chain has the step that `cause_step` marks.
+    pub fn new(stage: Stage<'_>, script: &str, record: Record) -> Self {
         let violation = record.violation.as_ref().expect("the run has failed");
-        let folder = violation.is_limit().then(|| work.join("stopped"));
+        let folder = violation.is_limit().then(|| stage.built.work.join("stopped"));
+        let script = with_cause_marked(stage, script, &record);
         let lines = script.lines().filter(|line| !line.starts_with("title ") && !line.starts_with("expect "));
         let lines: String = lines.flat_map(|line| [line, "\n"]).collect();
-        let title = violation.title;
+        let title = record.signature(stage.sources).described(violation.title);
         let when = if violation.is_liveness { "" } else { "from 0s " };
         let script = format!("title      Violated: {title}\n{lines}expect     {when}property {}\n", violation.property);
         Self { folder, script, record }
@@ -94,6 +99,16 @@ impl Failure {
         }
         Ok(())
     }
+}
+
+/// Leaves the script as it is if the mark changes the course of its run.
+fn with_cause_marked(stage: Stage<'_>, script: &str, record: &Record) -> String {
+    let id = Trace::of(record, stage.sources).steps.first().map_or(0, |step| step.when.id);
+    let marked = with_param(script, CAUSE_STEP, id);
+    let is_liveness = record.violation.as_ref().is_some_and(|it| it.is_liveness);
+    let end = |record: &Record| (record.frames, record.violation.as_ref().map(|it| it.text.clone()));
+    let is_same = marked == script || replay(stage, &marked, is_liveness).is_ok_and(|it| end(&it) == end(record));
+    if is_same { marked } else { script.to_owned() }
 }
 
 /// The numbers of a solution's failures, the latest first.
@@ -163,13 +178,17 @@ pub fn retry(stage: Stage<'_>, number: u32) -> Retried {
     let leaders = &leaders[..leaders.len().saturating_sub(1).max(leaders.len().min(1))];
     let differs = match &record.violation {
         Some(it) if it.is_limit() => {
-            return retried(Outcome::Skipped, "was not played to its end.", Some(Failure::new(work, &script, record)));
+            return retried(Outcome::Skipped, "was not played to its end.", Some(Failure::new(stage, &script, record)));
         }
         Some(_) if !is_gone => {
-            return retried(Outcome::Fails, "still fails.", Some(Failure { folder: Some(folder), script, record }));
+            return retried(
+                Outcome::Fails,
+                "still fails.",
+                Some(Failure { folder: Some(folder), ..Failure::new(stage, &script, record) }),
+            );
         }
         Some(_) => {
-            return retried(Outcome::Fails, "now fails another check.", Some(Failure::new(work, &script, record)));
+            return retried(Outcome::Fails, "now fails another check.", Some(Failure::new(stage, &script, record)));
         }
         None if version < VERSION => match with_other_seed(stage, &script, is_liveness, record.frames) {
             Some(failure) => {
@@ -192,16 +211,20 @@ pub fn retry(stage: Stage<'_>, number: u32) -> Retried {
 
 /// Whether a run violates the property that its saved script expects.
 fn has_failed_again(script: &str, record: &Record) -> bool {
-    record.violation.as_ref().is_some_and(|it| script.trim_end().ends_with(&format!("property {}", it.property)))
+    record.violation.as_ref().is_some_and(|it| expects(script, it.property))
 }
 
-/// The same seed gives another run than it did when a failure of version 1 was saved, so its faults get a few more tries.
+fn expects(script: &str, property: &str) -> bool {
+    script.trim_end().ends_with(&format!("property {property}"))
+}
+
+/// The same seed may give another run than it did when an earlier version saved a failure, so its faults get a few more tries.
 fn with_other_seed(stage: Stage<'_>, script: &str, is_liveness: bool, frames: u64) -> Option<Failure> {
     let seed_line = script.lines().find(|line| line.starts_with("seed "))?;
     (1..=OTHER_SEEDS_MAX.min(OTHER_SEEDS_FRAMES / frames.max(1))).find_map(|seed| {
         let script = script.replacen(seed_line, &format!("seed       {seed}"), 1);
         let record = replay(stage, &script, is_liveness).ok()?;
-        has_failed_again(&script, &record).then(|| Failure::new(&stage.built.work, &script, record))
+        has_failed_again(&script, &record).then(|| Failure::new(stage, &script, record))
     })
 }
 
@@ -216,6 +239,9 @@ fn play(stage: Stage<'_>, folder: &Path) -> Result<(Facts, String, Record), Stri
         return Err("it needs --harsh.".to_owned());
     }
     let script = read(SCRIPT)?;
+    if let Some(check) = stage.built.checks_off.iter().find(|check| expects(&script, check)) {
+        return Err(format!("--skip {check} leaves out its check."));
+    }
     if Faults::of(&script).scope().has_crashes && !stage.scope.has_crashes {
         return Err("it has crashes, which are not checked now.".to_owned());
     }

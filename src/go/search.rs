@@ -17,7 +17,7 @@ use crate::totals::Totals;
 use consensus_lab_host::lanes::{self, Receive};
 use consensus_lab_host::to_json;
 
-/// The first plans, which show what hints are common and get no follow-ups. They are few, as every lane plays them.
+/// The first plans, which show what hints are common. Their follow-ups come later. They are few, as every lane plays them.
 const SAMPLED_PLANS: u64 = 12;
 /// The lane that takes the results of the others.
 const MAIN_LANE: usize = 0;
@@ -137,10 +137,10 @@ impl Search<'_> {
             return Some(trial);
         }
         if number < SAMPLED_PLANS {
-            sample.add(&trial);
+            sample.add(trial);
             return None;
         }
-        for plan in sample.follow_ups(stage.scope, &trial, number) {
+        for plan in sample.follow_ups(stage.scope, &trial, number - SAMPLED_PLANS) {
             if (stage.is_stopped)() {
                 break;
             }

@@ -113,6 +113,7 @@ pub fn shrunk(stages: [Stage<'_>; 3], failing: Trial) -> Trial {
     }
     shrinker.simplify_settings();
     shrinker.stage = stages[2];
+    shrinker.drop_idle_repairs();
     shrinker.find_last_stall();
     shrinker.best
 }
@@ -184,6 +185,28 @@ impl Shrinker<'_> {
         is_better
     }
 
+    /// Removes the lines that heal what no remaining line has cut, and those that reconnect clerks if none is needed.
+    fn drop_idle_repairs(&mut self) {
+        let mut lines = self.best.script.lines.clone();
+        let mut is_cut = false;
+        lines.retain(|(_, line)| match line.split(' ').next() {
+            Some("partition" | "cut") => {
+                is_cut = true;
+                true
+            }
+            Some("merge") => std::mem::take(&mut is_cut),
+            Some("heal") => is_cut,
+            _ => true,
+        });
+        let unconnected = lines.iter().filter(|(_, line)| !line.starts_with("heal ")).cloned().collect();
+        self.frames_left = SCRIPT_FRAMES_MAX;
+        for lines in [lines, unconnected] {
+            if lines.len() < self.best.script.lines.len() {
+                self.try_lines(&lines);
+            }
+        }
+    }
+
     /// A short script may do without a setting that its plan has needed.
     fn simplify_settings(&mut self) {
         for change in SIMPLIFICATIONS {
@@ -244,7 +267,8 @@ impl Shrinker<'_> {
             return false;
         }
         let mut script = Script { head: self.best.script.head.clone(), lines: lines.to_vec() };
-        let Ok(record) = replay(self.stage, &script.text(self.best.record.end_ms), false) else { return false };
+        let is_liveness = self.best.record.violation.as_ref().is_some_and(|it| it.is_liveness);
+        let Ok(record) = replay(self.stage, &script.text(self.best.record.end_ms), is_liveness) else { return false };
         if !self.accepts(&record) {
             return false;
         }

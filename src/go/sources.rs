@@ -10,8 +10,6 @@ use serde::{Deserialize, Serialize};
 
 /// The file in which `adapter/prepare` keeps them, and from which the page shows them.
 pub const SOURCES: &str = "sources.json";
-/// What the adapter writes between a place in a helper and that of its caller.
-const CALLED_FROM: &str = ", called from ";
 /// An excerpt ends a longer line, such as one with embedded data, with an ellipsis.
 const LINE_CHARS_MAX: usize = 240;
 
@@ -33,12 +31,12 @@ impl fmt::Display for Place {
     }
 }
 
-/// A place that a sentence names.
-#[derive(Debug, PartialEq)]
-pub struct Mention {
-    pub place: Place,
-    /// Whether it is the caller of the one before it.
-    pub is_caller: bool,
+impl Place {
+    /// Reads `FILE:LINE`.
+    pub fn parse(text: &str) -> Option<Self> {
+        let (file, line) = text.rsplit_once(':')?;
+        Some(Self { file: file.to_owned(), line: line.parse().ok()? })
+    }
 }
 
 impl Sources {
@@ -50,15 +48,14 @@ impl Sources {
     }
 
     /// Each `FILE:LINE` of a text whose file is one of these, in order.
-    pub fn mentions(&self, text: &str) -> Vec<Mention> {
+    pub fn places_in(&self, text: &str) -> Vec<Place> {
         let mut found = Vec::new();
         for (colon, _) in text.match_indices(':') {
             let (before, after) = (&text[..colon], &text[colon + 1..]);
             let digits = after.split(|c: char| !c.is_ascii_digit()).next().unwrap_or_default();
             let file = self.files.keys().filter(|name| before.ends_with(*name)).max_by_key(|name| name.len());
             if let (Some(file), Ok(line)) = (file, digits.parse()) {
-                let is_caller = before[..before.len() - file.len()].ends_with(CALLED_FROM);
-                found.push(Mention { place: Place { file: file.clone(), line }, is_caller });
+                found.push(Place { file: file.clone(), line });
             }
         }
         found
@@ -68,6 +65,17 @@ impl Sources {
     pub fn lines_into_function(&self, place: &Place) -> Option<usize> {
         let above: Vec<&str> = self.files.get(&place.file)?.lines().take(place.line).collect();
         above.iter().rev().position(|line| line.starts_with("func "))
+    }
+
+    /// Whether a place is further down in the function of another.
+    pub fn follows(&self, place: &Place, other: &Place) -> bool {
+        let is_below = place.file == other.file && place.line > other.line;
+        is_below && self.lines_into_function(place).is_some_and(|lines| lines >= place.line - other.line)
+    }
+
+    /// Whether the function of a place has a name up to there.
+    pub fn has_used(&self, place: &Place, name: &str) -> bool {
+        self.lines_into_function(place).is_some_and(|lines| self.excerpt(place, lines, 0).contains(name))
     }
 
     /// The numbered lines around a place, with `>` at the place itself.
@@ -106,9 +114,8 @@ mod tests {
 
     #[test]
     fn a_place_has_the_longest_known_name() {
-        let mentions = sources().mentions("x: 1 (kv/util.go:12, called from util.go:3; other.go:4) util.go:");
-        let found: Vec<_> = mentions.iter().map(|it| (it.place.to_string(), it.is_caller)).collect();
-        assert_eq!(found, [("kv/util.go:12".to_owned(), false), ("util.go:3".to_owned(), true)]);
+        let places = sources().places_in("x: 1 (kv/util.go:12, called from util.go:3; other.go:4) util.go:");
+        assert_eq!(places.iter().map(Place::to_string).collect::<Vec<_>>(), ["kv/util.go:12", "util.go:3"]);
     }
 
     #[test]

@@ -43,7 +43,7 @@ impl Trial {
             Some(count) => plan.moves.truncate(*count),
             None => plan.moves.extend(recovery),
         }
-        plan.moves.push(Move::AwaitHint(self.record.hints[index].class));
+        plan.moves.push(Move::AwaitHint(self.record.hints[index].class()));
         plan
     }
 }
@@ -288,7 +288,7 @@ impl Tester<'_> {
                         .iter()
                         .rev()
                         .take_while(|it| it.frame == run.record.frames)
-                        .any(|it| it.class == class)
+                        .any(|it| it.class() == class)
                 };
                 self.subject = self.run.notes.0.min(nodes - 1);
                 if has_come(&self.run) { Ok(()) } else { self.wait(ELECTION_MS_MAX, has_come).map(drop) }

@@ -27,11 +27,11 @@ macro_rules! adapter {
 }
 
 const ADAPTER: &[(&str, &str)] = adapter! {
-    "node": "applied" "callers" "clerk" "codec" "describe" "effects" "fields" "generated" "hints" "hooks" "judge"
-        "kvserver" "late" "liveness" "log" "model" "operation" "origin" "persister" "rpc" "service" "solution" "stacks"
-        "step" "store" "story" "table" "tap" "values";
-    "prepare": "build" "connect" "course" "follow" "instrument" "layout" "main" "module" "persister" "service"
-        "solution" "source" "survey";
+    "node": "applied" "blocked" "callers" "clerk" "codec" "describe" "effects" "exchange" "facts" "fields" "generated"
+        "hints" "hooks" "host" "judge" "kvserver" "late" "liveness" "log" "model" "operation" "origin" "persister"
+        "retries" "rpc" "service" "solution" "stacks" "step" "store" "story" "table" "tap" "values" "writes";
+    "prepare": "build" "connect" "course" "follow" "instrument" "layout" "main" "module" "persister" "replies"
+        "service" "solution" "source" "survey";
 };
 
 /// Go downloads nothing, and the user's settings for other builds do not apply.
@@ -58,6 +58,8 @@ pub struct Built {
     pub missing: BTreeMap<Part, String>,
     pub unsupported: Unsupported,
     pub notes: Vec<String>,
+    /// The properties that the module leaves out.
+    pub checks_off: Vec<String>,
     /// Whether the repository has the key/value lab, in any state.
     pub has_service: bool,
     /// Whether that year's tester fails a server that applies an index again, in its tests of snapshots.
@@ -168,11 +170,13 @@ impl Toolchain {
             "store": self.store.to_string_lossy(),
             "fields": map(&options.fields),
             "env": map(&options.env),
+            "checksOff": options.checks_off,
             "isService": is_service,
         });
         let answer = run(&self.adapter.join(TOOL).to_string_lossy(), &[&job.to_string()], &[("GOROOT", &self.go_root)]);
         let built = answer.and_then(|text| serde_json::from_str::<Built>(&text).map_err(|error| error.to_string()));
         let mut built = built.map_err(|why| format!("The build has not finished: {why}."))?;
+        built.checks_off.clone_from(&options.checks_off);
         built.error.take().map_or(Ok(built), Err)
     }
 }
@@ -186,7 +190,7 @@ mod tests {
         for folder in ["node", "prepare"] {
             let files = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("adapter").join(folder)).unwrap();
             for name in files.map(|file| format!("{folder}/{}", file.unwrap().file_name().display())) {
-                assert!(ADAPTER.iter().any(|(known, _)| *known == name), "{name}");
+                assert_ne!(ADAPTER.iter().any(|(known, _)| *known == name), name.ends_with("_test.go"), "{name}");
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::play::{Record, class_of};
+use crate::play::Record;
 
 /// A report shows only a few hints, so that they do not bury the verdict.
 const HINTS_MAX: usize = 3;
@@ -19,8 +19,11 @@ pub struct Totals {
     pub simulated_ms: u64,
     pub frames: u64,
     pub elections: usize,
-    /// The first few that differ in more than their numbers.
+    /// The first hint of each of the first few rules.
     pub hints: Vec<String>,
+    /// Those rules. Only a lane's result has them in its JSON.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub hint_rules: Vec<String>,
 }
 
 impl Totals {
@@ -33,6 +36,7 @@ impl Totals {
             frames: record.frames,
             elections: record.leaders.len(),
             hints: record.hints.iter().map(|hint| hint.text.clone()).collect(),
+            hint_rules: record.hints.iter().map(|hint| hint.rule.clone()).collect(),
         }
     }
 
@@ -43,8 +47,9 @@ impl Totals {
         self.simulated_ms += other.simulated_ms;
         self.frames += other.frames;
         self.elections += other.elections;
-        for hint in other.hints {
-            if self.hints.len() < HINTS_MAX && !self.hints.iter().any(|known| class_of(known) == class_of(&hint)) {
+        for (hint, rule) in other.hints.into_iter().zip(other.hint_rules) {
+            if self.hints.len() < HINTS_MAX && !self.hint_rules.contains(&rule) {
+                self.hint_rules.push(rule);
                 self.hints.push(hint);
             }
         }

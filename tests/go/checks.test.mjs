@@ -4,7 +4,19 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'node:test';
 import { auditKept, keepForAudit } from './audit.mjs';
-import { PRINT, UNORDERED, check, files, importing, inHandler, lab, placeOf, student, write } from './student.mjs';
+import {
+  PRINT,
+  UNORDERED,
+  check,
+  files,
+  importing,
+  inHandler,
+  lab,
+  lineOf,
+  placeOf,
+  student,
+  write,
+} from './student.mjs';
 
 const HANDLER = placeOf(PRINT);
 const SEARCH = ['--runs', '80'];
@@ -29,6 +41,18 @@ const BUGS = [
   ['a forgotten follower', 'progress', 's1 does not apply index 1', ['peer := 1', 'peer := 2']],
 ];
 
+/** The line that each is traced to. The others lack code, so no line has written anything wrong. */
+const LINES = {
+  'another command': placeOf('rf.log = args.Entries'),
+  'a gap': placeOf(UNORDERED[0]),
+  'a repeat': placeOf(UNORDERED[0]),
+  'a restart below the snapshot': placeOf(UNORDERED[0]),
+  'a panic': HANDLER,
+  'log.Fatal': HANDLER,
+  'a lock taken twice': placeOf('rf.mu.Lock()'),
+  'an endless loop under the lock': HANDLER,
+};
+
 for (const [name, property, words, ...edits] of BUGS) {
   test(`${name} violates ${property}`, () => {
     const part = property === 'nothing_lost' ? ['--part', '3C'] : [];
@@ -37,6 +61,7 @@ for (const [name, property, words, ...edits] of BUGS) {
     keepForAudit(name, failure);
     assert.equal(failure.property, property, failure.words);
     assert.ok(failure.words.includes(words), failure.words);
+    assert.equal(lineOf(failure), LINES[name], JSON.stringify(failure.trace));
     assert.ok(failure.script.split('\n').length <= 25, failure.script);
     // The search and the lab's ordinary player take the same course.
     assert.equal(failure.explanation.frame, failure.frame);

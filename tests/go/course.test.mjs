@@ -99,6 +99,14 @@ for (const [name, words, ...edits] of [
   });
 }
 
+test('a pass warns of what would fail the course’s tests of speed and of counts', () => {
+  const warnings = (...edits) => check(student(...edits)).warnings.join('\n');
+  assert.equal(warnings(['80 * time', '10 * time']), '');
+  const slow = warnings(['100 * time', '20 * time'], ['copied < len', 'copied <= len']);
+  assert.match(slow, /make \d+ calls in an idle second. The course's TestCount allows 60/);
+  assert.match(slow, /applies a command \d+ ms after its Start.*TestSpeed allows 33 ms/);
+});
+
 test('a reply that is used again gets labgob’s warning', () => {
   const { warnings } = check(student(['&CopyReply{}', '&CopyReply{Success: true}']));
   assert.match(warnings[0], new RegExp(`${placeOf(CALL)} decodes into a reply whose Success is already set`));

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { UNORDERED, check, files, lab, placeOf, student, toy, write } from './student.mjs';
+import { UNORDERED, check, files, inHandler, lab, lineOf, placeOf, student, toy, write } from './student.mjs';
 
 const SEARCH = ['--runs', '80'];
 /** For a test that does not read the schedule. */
@@ -28,6 +28,53 @@ test('a commit index that goes back within a step gets a hint with that line', (
   const rewinds = ['rf.covered = index', 'rf.covered, rf.commitIndex = index, index'];
   const { failure } = check(student(rewinds), ...SEARCH);
   assert.match(failure.hints[0].text, new RegExp(`lowers commitIndex from \\d+ to \\d+ \\(${placeOf(rewinds[0])}`));
+  assert.equal(lineOf(failure), placeOf(rewinds[0]));
+});
+
+test('a hint stays out of the line, the code and the chain of an unrelated failure', () => {
+  const hinted = ['return len(rf.log), 1, true', 'rf.commitIndex--; rf.commitIndex++; $&'];
+  const { failure } = check(student(hinted, inHandler('args.Entries[0].Command = 7')));
+  assert.match(failure.hints[0].text, /lowers commitIndex/);
+  assert.deepEqual([lineOf(failure), failure.code.length], [placeOf(COPY), 1]);
+  const chain = failure.explanation.chain.map(({ text }) => text).join(' ');
+  assert.ok(chain.includes(placeOf(COPY)) && !chain.includes('lowers'), chain);
+});
+
+test('a handler that stalls keeps its hint, and a send in a helper has its caller', () => {
+  const folder = student(
+    ['if len(args.Entries) > len', 'if len(rf.log) == 2 { rf.log = rf.log[:1]; rf.save(nil) } else $&'],
+    [UNORDERED[0], 'hand(applyCh, message); hand(applyCh, message)'],
+    ['type Entry', 'func hand(c chan ApplyMsg, m ApplyMsg) { c <- m }; $&'],
+    ['80 * time', '900 * time'],
+  );
+  const { failure } = check(folder, '--part', 'log');
+  assert.ok(failure.words.includes(`(${placeOf('type Entry')}, called from ${placeOf(UNORDERED[0])})`), failure.words);
+  const head =
+    'protocol go-raft\nnodes s0 s1 s2\nspacing 3ms\nnetwork latency=1ms jitter=0ms\nparams stalls=100\nseed 2';
+  const input = `${head}\nat 20ms submit 101..102 at s0\nat 300ms submit 103 at s0\nrun 700ms\n`;
+  const { stdout } = lab(['run', '--notes', '--plugin', failure.moduleFile, '-'], { input });
+  assert.equal(stdout.match(/removes 102 at index 2 without a conflict/g)?.length, 2, stdout);
+});
+
+test('a refusal that repeats has its fields and its return, and its busy loop is slowed down', () => {
+  const folder = student(
+    ['Success bool', '$&; RetryAt int'],
+    [COPY, 'if rf.me == 1 { reply.RetryAt = 77; return }; $&'],
+    [
+      'if copied < len(args.Entries) && peer.Call("Raft.Copy", &args, &CopyReply{}) {',
+      'for copied < len(args.Entries) { var r CopyReply; if peer.Call("Raft.Copy", &args, &r); !r.Success { continue }',
+    ],
+  );
+  const { failure, warnings } = check(folder, '--part', 'log');
+  assert.equal(lineOf(failure), placeOf(COPY));
+  assert.match(failure.trace[0].text, /s0’s Copy “Term: 1, Entries: .*” with “Success: false, RetryAt: 77”/);
+  assert.match(warnings[0], /repeats the same Copy without waiting/);
+  assert.ok(failure.frame < 2000, String(failure.frame));
+});
+
+test('a lock that is not released is traced to where it was taken', () => {
+  const leaks = ['reply.Success = true', 'go func() { rf.mu.Lock() }()'];
+  assert.equal(lineOf(check(student(leaks)).failure), placeOf(leaks[0]));
 });
 
 test('a matchIndex that is a map gets its hint', () => {

@@ -64,6 +64,11 @@ for (const name of BROWSER_NAMES) {
       failure.explanation.chain,
     );
 
+    // The failing step applies the entry, and another line has written it.
+    assert.equal(`raft.go:${failure.place.line}`, placeOf('rf.log = args.Entries'));
+    const current = await page.waitForSelector('#lab >>> .source [aria-current] .source-number');
+    assert.equal(await current.evaluate((one) => Number(one.textContent)), failure.place.line);
+
     const story = await element.evaluate((one) => one.lab.story(1, one.frame));
     const { frame } = story.find((line) => JSON.stringify(line).includes('got 1 entries'));
     for (const [tab, words] of [

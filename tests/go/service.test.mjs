@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { auditKept, keepForAudit } from './audit.mjs';
-import { check, inHandler, lab, placeOf, serviceFiles, toy, write } from './student.mjs';
+import { check, inHandler, lab, lineOf, placeOf, serviceFiles, toy, write } from './student.mjs';
 
 const SEARCH = ['--part', 'kv', '--runs', '60'];
 const inServer = (text) => placeOf(text, 'kvraft/server.go');
@@ -16,7 +16,9 @@ const SLEEP = 'time.Sleep(20 * time.Millisecond)';
 
 test('the command finds the service by itself, and the toy passes', () => {
   const report = check(write(serviceFiles()), '--runs', '6');
-  assert.deepEqual([report.status, report.undecidedRuns, report.warnings], [0, 0, []], report.stderr);
+  assert.deepEqual([report.status, report.undecidedRuns, report.warnings.length], [0, 0, 2], report.stderr);
+  // The toy applies only every 80 ms.
+  assert.match(report.warnings.join('\n'), /^the leader applies .*TestSpeed.*\na clerk gets its answer .*TestSpeed/);
   assert.deepEqual(
     report.searches.map(({ part }) => part),
     ['snapshots', 'kv'],
@@ -88,13 +90,50 @@ for (const [name, property, atFault, place, edits] of [
     keepForAudit(name, failure);
     assert.deepEqual([failure.property, failure.atFault], [property, atFault], failure.words);
     assert.equal(failure.explanation.frame, failure.frame);
-    if (place)
-      assert.ok(
-        failure.code.some(({ file, line }) => `${file}:${line}` === place),
-        JSON.stringify(failure.code),
-      );
+    if (place) assert.equal(lineOf(failure), place, JSON.stringify(failure.trace));
   });
 }
+
+test('the last line names the way past a bug of Raft, here with a variadic Make', () => {
+  const raft = [
+    ['applyCh <- message', '$&; $&'],
+    ['ApplyMsg) *Raft', 'ApplyMsg, options ...int) *Raft'],
+  ];
+  const folder = write(serviceFiles({ raft, server: [[APPLIED, '$&; _ = []int{0, 0, 0, 0}[kv.applied]']] }));
+  const lastLine = (...args) =>
+    lab(['go', folder, '--runs', '1', ...args])
+      .stdout.trim()
+      .split('\n')
+      .at(-1);
+  assert.match(lastLine(), /kv \(the search stops at the first failure; --part kv or --keep-going checks it/);
+  assert.match(
+    lastLine('--part', 'kv', '--keep-going'),
+    /the service \(.* ended 1 of its 1 run; --part kv --skip applied_in_order/,
+  );
+  const { failure, skipped, saved } = check(folder, '--part', 'kv', '--skip', 'applied_in_order');
+  assert.deepEqual(
+    [failure.property, failure.atFault, skipped[0].what, saved[0].status],
+    ['no_service_panic', 'unknown', 'applied_in_order', 'skipped'],
+  );
+  assert.match(lab(['go', folder, '--skip', 'no_panic']).stderr, /possible values: one_leader/);
+});
+
+test('a command that overtakes its handler is traced to the stall, also without shrinking', () => {
+  const server = [
+    ['applied int', '$&; waiters [999]chan bool'],
+    ['for kv.applied < index {', 'if kv.waiters[index] = make(chan bool, 1); time.Second > 0 {'],
+    [SLEEP, '<-kv.waiters[index]'],
+    [APPLIED, '$&; if done := kv.waiters[kv.applied]; done != nil { done <- true }'],
+  ];
+  const raft = [
+    ['type Entry', 'var wake = make(chan int, 999); $&'],
+    ['rf.save(rf.persister.ReadSnapshot())', '$&; wake <- 1'],
+    ['time.Sleep(80 * time.Millisecond)', '<-wake'],
+  ];
+  const { failure } = check(write(serviceFiles({ raft, server })), ...SEARCH, '--shrink-limit', '0s');
+  assert.equal(lineOf(failure), inServer('kv.mu.Lock()'), JSON.stringify(failure.trace));
+  assert.ok(failure.explanation.chain.some(({ text }) => text.includes('is stalled after its Start')));
+});
 
 test('the handbook shows what go prints for the service', () => {
   const folder = write(serviceFiles({ server: [['kv.written[op.Value] = true', '']] }));

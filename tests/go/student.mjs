@@ -26,6 +26,9 @@ export function toy(name, ...edits) {
 export const placeOf = (text, name = 'raft/raft.go') =>
   `${path.basename(name)}:${toy(name, [text, text]).split(text)[0].split('\n').length}`;
 
+/** The place that a failure is traced to, if any. */
+export const lineOf = ({ place }) => (place ? `${place.file}:${place.line}` : undefined);
+
 export function write(files, folder = mkdtempSync(path.join(scratch, 'my lab é'))) {
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });

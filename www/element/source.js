@@ -4,6 +4,7 @@
  * link, record or export can have them.
  */
 
+import { mainFailureOf } from '../run/marks.js';
 import { stepOf } from '../run/steps.js';
 import { grouped } from '../text/format.js';
 import { filesOf, marksOf, placeFinder } from '../text/places.js';
@@ -51,6 +52,8 @@ export async function loadSource(url) {
 function createView(first, files, sheet) {
   const { layout, redraw, send } = first;
   const findPlaces = placeFinder(files);
+  /** The place that the run's title names. */
+  const titled = findPlaces(first.lab.setup.title)[0]?.place;
   const host = h('section', { class: 'card source', 'aria-label': 'Source', hidden: true });
   const toggle = h('button', { type: 'button', class: 'link source-toggle', text: 'Source' });
   let { status } = first.model;
@@ -106,21 +109,24 @@ function createView(first, files, sheet) {
   for (const part of [layout.story, layout.explanation, layout.panes['over-time'], layout.panes.logs, host])
     keepLinked(part, findPlaces);
 
-  return (/** @type {Scene} */ { model, shown }) => {
+  return (/** @type {Scene} */ { lab, model, shown }) => {
     status = model.status;
     if (shown.isSkimmed) return;
     const { sentence, reasons, frame } = model.narrated;
     const marks = marksOf([sentence, ...reasons.map(({ text }) => text)], findPlaces);
-    if (marks.length > 0 && shown.isWide) isOpen ??= true;
+    // The lines of the failing step itself may be innocent.
+    const lead = status.frame === mainFailureOf(lab, model.marks) ? titled : undefined;
+    if ((lead || marks.length > 0) && shown.isWide) isOpen ??= true;
     show(host, isOpen === true && ['state', askedTab].includes(shown.tab));
     setAttribute(toggle, 'aria-expanded', String(!host.hidden));
     setAttribute(layout.body, 'data-source', !host.hidden);
     if (!choice?.moments.includes(momentOf())) choice = null;
     if (host.hidden) return;
-    file = choice?.file ?? marks[0]?.place.file ?? file;
-    const line = choice?.line ?? marks.find(({ place }) => place.file === file)?.place.line ?? null;
+    file = choice?.file ?? lead?.file ?? marks[0]?.place.file ?? file;
+    const places = [lead, ...marks.map(({ place }) => place)];
+    const line = choice?.line ?? places.find((place) => place?.file === file)?.line ?? null;
     const step = `Step ${grouped(stepOf(frame, model.start))}`;
-    renderSource(host, { files, file, line, marks, step, visit: `${visits} ${momentOf(frame)}` }, actions);
+    renderSource(host, { files, file, line, lead, marks, step, visit: `${visits} ${momentOf(frame)}` }, actions);
     if (choice?.moments.at(-1) !== momentOf()) return;
     if (!choice.isRevealed) reveal(host, shown.isWide);
     Object.assign(choice, { moments: [momentOf()], isRevealed: true });

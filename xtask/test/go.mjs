@@ -1,4 +1,4 @@
-// Finds or installs Go, lints the Go sources, and runs the tests in tests/go.
+// Finds or installs Go, lints the Go sources, and runs their own tests and those in tests/go.
 
 import path from 'node:path';
 import { ROOT, Stop, run, say } from '../shell.mjs';
@@ -30,9 +30,15 @@ export async function goTests() {
     if (process.env['CONSENSUS_LAB_REQUIRE_GO']) throw new Stop(NO_GO);
     return { passed: 0, failed: 0, notRun: NO_GO };
   }
-  const counts = runsLong() ? [await lintGo()] : [];
+  const counts = runsLong() ? [await lintGo(), await adapterTests()] : [];
   const isChosen = (/** @type {string} */ name) => (SHORT_FILES.includes(name) ? runsShort() : runsLong());
   return sum([...counts, await nodeTests('tests/go', { isChosen })]);
+}
+
+/** @returns {Promise<import('./results.mjs').Count>} */
+async function adapterTests() {
+  const args = ['test', '-trimpath', '-vet=off', '-ldflags=-checklinkname=0', './...'];
+  return countExit(await run('go', args, { cwd: ADAPTER, env: { CGO_ENABLED: '0' } }));
 }
 
 /** @returns {Promise<import('./results.mjs').Count>} */

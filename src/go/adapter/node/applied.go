@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -9,12 +9,17 @@ import (
 	"strconv"
 )
 
+// Without the check of the order, the other checks go on after a gap of up to this many indices.
+const gapMax = 1000
+
 var (
 	applyChannel reflect.Value
 	// applied has the commands from index 1 on, and everApplied those from before the crashes too. A command is empty
 	// if only a snapshot of the student's service has it.
 	applied, everApplied []string
 	hasAppliedMore       bool
+	// appliedPlace has sent the last of them.
+	appliedPlace string
 	// covered is the index of the last snapshot that the service has loaded, and loaded says how if nothing has followed.
 	covered int
 	loaded  string
@@ -35,7 +40,8 @@ func hasOwnSnapshots() bool {
 }
 
 // apply returns whether the command is the next one.
-func apply(index int, command, place string) bool {
+func apply(index int, command, sentAt string) bool {
+	place := bracketed(sentAt)
 	if index > 0 && (isPositionUnknown || hasOwnSnapshots() && index != len(applied)+1) {
 		if index != len(applied)+1 {
 			note("Uncertain", "goes on with index %d, which a snapshot may explain", index)
@@ -52,9 +58,15 @@ func apply(index int, command, place string) bool {
 	if index != len(applied)+1 {
 		narrateApplied()
 		note("Misapplies", "applies %s at index %d%s", label(command), index, place)
-		reportMisplaced(index, place)
-		return false
+		property := reportMisplaced(index, place)
+		fact("Misplaced").text("check", property).number("index", index).number("next", len(applied)+1).at(sentAt)
+		if isChecked(property) || index <= len(applied) || index > len(applied)+gapMax {
+			return false
+		}
+		moveTo(index - 1)
 	}
+	appliedPlace = sentAt
+	fact("Apply").number("index", index).text("command", command).at(sentAt)
 	if index <= len(everApplied) && everApplied[index-1] != command && everApplied[index-1] != "" {
 		violate("nothing_lost", "applied %s at index %d, where it had applied %s before", command, index, everApplied[index-1])
 	} else {
@@ -68,7 +80,8 @@ func apply(index int, command, place string) bool {
 	return true
 }
 
-func reportMisplaced(index int, place string) {
+// reportMisplaced returns the property that it has violated.
+func reportMisplaced(index int, place string) string {
 	next := len(applied) + 1
 	if index < next {
 		note("Repeats", "has applied index %d before", index)
@@ -76,6 +89,7 @@ func reportMisplaced(index int, place string) {
 	switch {
 	case loaded != "":
 		violate("snapshots_agree", "applied index %d%s after %s, which ends at index %d", index, place, loaded, covered)
+		return "snapshots_agree"
 	case index < next:
 		violate("applied_in_order", "applied index %d again%s, when index %d was next", index, place, next)
 	case next == 1 && len(everApplied) > 0:
@@ -83,6 +97,7 @@ func reportMisplaced(index int, place string) {
 	default:
 		violate("applied_in_order", "applied index %d%s, when index %d was next", index, place, next)
 	}
+	return "applied_in_order"
 }
 
 // moveTo says that the service has the commands up to an index.

@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -74,6 +74,7 @@ func clerkArguments(signature reflect.Type) (args []reflect.Value) {
 	for i := range signature.NumIn() {
 		t := signature.In(i)
 		switch {
+		case signature.IsVariadic() && i == signature.NumIn()-1:
 		case isEnds(t):
 			// Up to 2024, the course gives each clerk the servers in another order.
 			order := make([]int, len(servers))
@@ -164,6 +165,7 @@ func serveRequest(request string) {
 	t := &task{}
 	setTask(unsafe.Pointer(t))
 	shownRequest, hasNews = request, true
+	fact("Ask").text("key", o.key).text("value", o.value).at("")
 	status, answer := "done", "OK"
 	if o.verb == "fill" {
 		fill(request, o.count)
@@ -175,20 +177,8 @@ func serveRequest(request string) {
 	}
 	shownRequest = request + " (" + answer + ")"
 	reply(request, status, answer)
-	if answer == "ErrVersion" && tried.count > 1 {
-		suspect("returns ErrVersion although one of its %d earlier calls may have taken effect%s%s", tried.count-1, earlierOutcomes(), bracketed(t.returned))
-	}
-	note("Returns", "finishes its request%s", bracketed(t.returned))
-}
-
-// earlierOutcomes says what came of the calls to the servers other than the last.
-func earlierOutcomes() (text string) {
-	for peer, last := range tried.outcomes {
-		if peer != tried.peer && last.text != "" {
-			text += "; before, " + servers[peer] + " " + last.text
-		}
-	}
-	return text
+	fact("Return").text("answer", answer).number("calls", tried.count).at(t.returned)
+	note("Returns", "finishes its request")
 }
 
 // perform returns the answer in the words of the model.

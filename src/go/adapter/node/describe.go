@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -73,6 +73,10 @@ func params() []object {
 			"help": "How often in a hundred a request or a reply is lost, so that its Call returns false at once."},
 		{"id": "slow_replies", "title": "Slow replies", "max": 100,
 			"help": "How often in a hundred a reply to a server is held for 0.2 to 2.2 s. It arrives even if the link is cut meanwhile."},
+		{"id": "cause_step", "title": "Step of the cause",
+			"help": "Set by the command go: the id of the step that a failure is traced to. It takes the place of the hints in the chain."},
+		{"id": "facts", "title": "Facts", "max": factsWithCalls,
+			"help": "Set by the command go: 1 adds notes with the data from which it traces a failure, and 2 one for each call."},
 	}
 	if hasService {
 		all[1] = object{"id": "maxraftstate", "title": "maxraftstate", "max": 1_000_000,
@@ -108,9 +112,10 @@ func describe() object {
 	for _, name := range slices.Sorted(maps.Keys(handlers)) {
 		messages = append(messages, object{"id": name}, object{"id": name + replySuffix, "shape": "reply"})
 	}
+	checks := slices.DeleteFunc(properties(), func(it object) bool { return !isChecked(it["id"].(string)) })
 	description := object{
 		"interface": 1, "wasi": true, "name": "go-raft", "title": "Your Raft", "summary": summary(), "welcome": welcome,
-		"members": "fixed", "columns": specs, "properties": properties(), "notes": slices.Sorted(maps.Keys(importance)),
+		"members": "fixed", "columns": specs, "properties": checks, "notes": slices.Sorted(maps.Keys(importance)),
 		"messages": append(messages, object{"id": pendingKind, "shape": "heartbeat"}, object{"id": lostKind, "shape": "reply"}),
 		"roles":    []object{{"id": "leader", "unique": true}, {"id": "follower"}, {"id": "candidate"}},
 		"requests": []object{
@@ -122,10 +127,12 @@ func describe() object {
 	if hasService {
 		maps.Copy(description, object{
 			"name": "go-kv", "title": "Your key/value service", "welcome": serviceWelcome, "requests": serviceRequests(),
-			"roles":        append(description["roles"].([]object), object{"id": "clerk"}),
-			"workload":     object{"actions": [][]any{{1, "get x"}}},
-			"linearizable": object{"model": "custom", "read": "get"},
+			"roles":    append(description["roles"].([]object), object{"id": "clerk"}),
+			"workload": object{"actions": [][]any{{1, "get x"}}},
 		})
+		if isChecked("linearizable") {
+			description["linearizable"] = object{"model": "custom", "read": "get"}
+		}
 	}
 	return description
 }

@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -7,6 +7,7 @@ package node
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 )
 
@@ -66,6 +67,7 @@ var importance = map[string]string{
 	"Installs": "key", "Misapplies": "key", "Recovers": "key", "Hint": "major", "Stalls": "routine", "CallFails": "routine",
 	"LateReply": "routine", "Repeats": "trivial", "Changes": "trivial",
 	"Starts": "detail", "Stores": "key", "Answers": "detail", "Late": "key", "Returns": "key", "Uncertain": "routine", "Misuses": "trivial",
+	"Overtakes": "major", "Aside": "routine", "Rule": "trivial", "Step": "trivial", "Fact": "trivial",
 }
 
 func note(kind, format string, args ...any) {
@@ -73,7 +75,11 @@ func note(kind, format string, args ...any) {
 }
 
 func noteText(kind, text string) {
-	effects = appendItem(effects, `{"note":{"kind":`, kind, `,"importance":`, importance[kind], `,"text":`, text, "}}")
+	noteAs(kind, importance[kind], text)
+}
+
+func noteAs(kind, level, text string) {
+	effects = appendItem(effects, `{"note":{"kind":`, kind, `,"importance":`, level, `,"text":`, text, "}}")
 }
 
 // noteLater is for what deserves no frame of its own. It is noted only if the step has one anyway.
@@ -96,15 +102,25 @@ func warn(text string) {
 	}
 }
 
+func isChecked(property string) bool {
+	return !slices.Contains(checksOff, property)
+}
+
 // claim violates the property if any node has claimed another value for the key.
 func claim(property string, key int, value, column, text string) {
 	hasNews = true
+	if !isChecked(property) {
+		return
+	}
 	claims = appendItem(claims, `{"property":`, property, `,"key":`, strconv.Itoa(key), `,"value":`, value,
 		`,"column":`, column, `,"text":`, text, "}")
 }
 
 func violate(property, format string, args ...any) {
 	hasNews = true
+	if !isChecked(property) {
+		return
+	}
 	text := fmt.Sprintf(format, args...)
 	claims = appendItem(claims, `{"property":`, property, `,"column":"applied","text":`, text, "}")
 }

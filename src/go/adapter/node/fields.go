@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -28,6 +28,11 @@ type field struct {
 	last   int
 	// drop is the first assignment since then that has lowered the number.
 	drop change
+	// latest is the last of those places.
+	latest string
+	// cursor is the result of cursorOf, and peers has the last numbers of such a list.
+	cursor string
+	peers  []int
 }
 
 type change struct {
@@ -126,6 +131,7 @@ func findFields() {
 	}
 	endNames := []string{"nextindex", "lastlogindex", "lastindex", "loglen", "loglength", "logsize", "logcount"}
 	for _, f := range fields {
+		f.cursor = cursorOf(f)
 		if endField == nil && len(f.index) == 1 && isNumber(f.typ) && slices.Contains(endNames, normalised(f.name)) {
 			endField = f
 		}
@@ -195,12 +201,25 @@ func (f *field) number() int {
 
 func (f *field) wrote(place string) {
 	n, isNumber := number(f.value())
+	// A vote for the same server in a later term is a new one.
+	if f == voteField && n == f.last && n >= 0 && len(f.places) == 0 && termField.number() != reported.term {
+		f.places, f.latest = append(f.places, place), place
+	}
 	if isNumber && n == f.last || !server.IsValid() {
 		return
 	}
 	// Finding the callers is slow, and most assignments to a list such as nextIndex change nothing.
 	if isNumber || f == logField || f == roleField {
 		place = withCallers(place)
+	}
+	f.latest = place
+	if f.cursor != "" && isNumber {
+		f.reportMove(me, f.last, n, place)
+	} else if f.cursor != "" {
+		f.reportPeers(place)
+	}
+	if f == logField {
+		recentWrites.add(place, entriesNow())
 	}
 	if isNumber && n < f.last && f.drop.place == "" {
 		f.drop = change{f.last, n, place}
@@ -212,7 +231,7 @@ func (f *field) wrote(place string) {
 		f.places = append(f.places, place)
 	}
 	if f == commitField {
-		isCommitFromLeader = handlersRunning > 0
+		isCommitFromLeader = len(running) > 0
 	}
 	if f != matchField && slices.Contains(recognised, f) {
 		hasNews = hasNews || isNumber || f == logField || roleNow() != seen.role
@@ -225,6 +244,14 @@ func (f *field) at() string {
 		return ""
 	}
 	return bracketed(strings.Join(f.places, "; "))
+}
+
+// lastPlace is empty unless the field has been assigned since the last complete update.
+func (f *field) lastPlace() string {
+	if f == nil || len(f.places) == 0 {
+		return ""
+	}
+	return f.latest
 }
 
 func bracketed(place string) string {

@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -14,4 +14,8 @@ var (
 	helpers map[string]bool
 	// ownFiles are the student's, by their paths in stack traces.
 	ownFiles map[string]ownFile
+	// lockPlaces has the places at which each lock is taken. Locked gets its index.
+	lockPlaces [][]string
+	// checksOff are the ids of the properties that are left out.
+	checksOff []string
 )

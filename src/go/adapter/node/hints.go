@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -12,14 +12,6 @@ import (
 	"strconv"
 )
 
-// exchange is a call that was handled within the current step.
-type exchange struct {
-	name, from          string
-	term, previous      int
-	sent                []entry
-	args, reply, method reflect.Value
-}
-
 // durable is what Raft has to save before it answers.
 type durable struct {
 	term, vote int
@@ -32,10 +24,12 @@ func (saved durable) hasLogOf(now durable) bool {
 	return dropped >= 0 && slices.Equal(saved.entries[dropped:], now.entries)
 }
 
+func (saved durable) hasVoteOf(now durable) bool {
+	return saved.term == now.term && saved.vote == now.vote
+}
+
 var (
-	handled exchange
 	// isCommitFromLeader is set if the commit index was last assigned while one of Raft's handlers was running.
-	handlersRunning    int
 	isCommitFromLeader bool
 	atLastSave         durable
 	// checked is as of the last comparison.
@@ -48,26 +42,38 @@ var (
 	ballotTerm, ballotFor = -1, -1
 )
 
-func hint(format string, args ...any) {
-	noteHint("apparently against the paper", fmt.Sprintf(format, args...))
+// hint takes the id of its rule, by which the search tells hints apart.
+func hint(rule, format string, args ...any) {
+	remarkOn(rule, "apparently against the paper", fmt.Sprintf(format, args...))
 }
 
 // suspect is a hint about the student's service.
-func suspect(format string, args ...any) {
-	noteHint("suspicious", fmt.Sprintf(format, args...))
+func suspect(rule, format string, args ...any) {
+	remarkOn(rule, "suspicious", fmt.Sprintf(format, args...))
 }
 
-func noteHint(remark, text string) {
+func remarkOn(rule, remark, text string) {
 	if text == lastHint {
 		return
 	}
 	lastHint = text
 	// In brackets, because a sentence may go on with the step's next note.
 	if last := len(text) - 1; text[last] == ')' {
-		note("Hint", "%s; %s)", text[:last], remark)
+		text = text[:last] + "; " + remark + ")"
 	} else {
-		note("Hint", "%s (%s)", text, remark)
+		text += " (" + remark + ")"
 	}
+	// Once the cause is known, the hints of other steps stay out of the chain.
+	if ctx.Params.CauseStep > 0 && ctx.Params.CauseStep != stepID() {
+		noteHint("Aside", rule, text)
+	} else {
+		noteHint("Hint", rule, text)
+	}
+}
+
+func noteHint(kind, rule, text string) {
+	noteText(kind, text)
+	facts = append(appendQuoted(append(facts, `,{"note":{"kind":"Rule","importance":"trivial","text":`...), rule), "}}"...)
 }
 
 func durableNow() durable {
@@ -78,10 +84,10 @@ func durableNow() durable {
 func checkRecovery() {
 	fmt.Sscan(stored.Ballot, &ballotTerm, &ballotFor)
 	if termField != nil && (seen.term < ballotTerm || seen.term == ballotTerm && voteField != nil && seen.vote < 0) {
-		hint("has forgotten its vote for %s in term %d", nodeName(ballotFor), ballotTerm)
+		hint("vote_forgotten", "has forgotten its vote for %s in term %d", nodeName(ballotFor), ballotTerm)
 	}
 	if logField != nil && seen.isLogAligned && max(seen.log.last(), covered) < len(everApplied) {
-		hint("has lost the applied index %d", len(everApplied))
+		hint("applied_lost", "has lost the applied index %d", len(everApplied))
 	}
 }
 
@@ -107,9 +113,9 @@ func checkSavedSnapshot(now []byte) {
 	next, ok := snapshotEnd(now)
 	old, wasAmbiguous := snapshotIndex, isSavedIndexAmbiguous()
 	if snapshotIndex = next; len(now) == 0 {
-		hint("saves no snapshot in place of that of index %d (%s)", old, callers())
+		hint("snapshot_dropped", "saves no snapshot in place of that of index %d (%s)", old, callers())
 	} else if ok && next < old && !wasAmbiguous {
-		hint("saves a snapshot of index %d over that of index %d (%s)", next, old, callers())
+		hint("snapshot_older", "saves a snapshot of index %d over that of index %d (%s)", next, old, callers())
 	} else if ok {
 		if savedIndex, savedAt = next, ""; baseField != nil && baseField.number() != savedIndex {
 			savedAt = bracketed(callers())
@@ -119,10 +125,10 @@ func checkSavedSnapshot(now []byte) {
 
 func checkStep(was, now variables) {
 	if now.term < was.term {
-		hint("goes back from term %d to term %d%s", was.term, now.term, termField.at())
+		hint("term_lowered", "goes back from term %d to term %d%s", was.term, now.term, termField.at())
 	}
 	if now.term == was.term && now.term == ballotTerm && was.vote >= 0 && now.vote < 0 {
-		hint("clears its vote for %s within term %d%s", nodeName(was.vote), now.term, voteField.at())
+		hint("vote_cleared", "clears its vote for %s within term %d%s", nodeName(was.vote), now.term, voteField.at())
 	}
 	if now.vote == me && now.term > was.term && now.role != "follower" {
 		castVote(now.term, me)
@@ -131,7 +137,7 @@ func checkStep(was, now variables) {
 		checkRemoval(was, now)
 	}
 	if base := baseField.number(); savedIndex > 0 && base >= 0 && stalled == 0 && !isSavedIndexAmbiguous() && max(savedIndex-base, base-savedIndex) > 1 {
-		hint("saves a snapshot of index %d while %s is %d%s", savedIndex, baseField.name, base, savedAt)
+		hint("snapshot_misplaced", "saves a snapshot of index %d while %s is %d%s", savedIndex, baseField.name, base, savedAt)
 	}
 	if savedIndex = 0; stalled == 0 {
 		requestedIndex = 0
@@ -140,14 +146,14 @@ func checkStep(was, now variables) {
 	if now.role == "leader" && now.term == current.Term {
 		checkLeader(was, now)
 	}
-	if handled.name != "" && stalled == 0 {
-		handled.check(was, now)
+	for _, x := range unchecked {
+		x.check(now)
 	}
 }
 
 func castVote(term, candidate int) {
 	if term == ballotTerm && candidate != ballotFor {
-		hint("votes a second time in term %d, for %s after %s%s", term, nodeName(candidate), nodeName(ballotFor), voteField.at())
+		hint("second_vote", "has already given its vote of term %d to %s%s", term, nodeName(ballotFor), voteField.at())
 	}
 	ballotTerm, ballotFor = term, candidate
 	save("ballot", strconv.Itoa(term)+" "+strconv.Itoa(candidate))
@@ -155,31 +161,31 @@ func castVote(term, candidate int) {
 
 func checkRemoval(was, now variables) {
 	switch from := firstDifference(was.log, now.log); {
-	case from > was.log.last() || was.log.first != now.log.first || savedIndex > 0 || len(now.log.entries) == 0 && handled.name == "":
+	case from > was.log.last() || was.log.first != now.log.first || savedIndex > 0 || len(now.log.entries) == 0 && len(unchecked) == 0:
 	// In some solutions, the commit index is that of the first entry that is not committed.
 	case (from < was.commit || from == was.commit && from <= len(applied)) && !isCommitRelative && was.isLogAligned && now.isLogAligned:
-		hint("removes the committed entry at index %d%s", from, logField.at())
+		hint("committed_removed", "removes the committed entry at index %d%s", from, logField.at())
 	case was.hasSpareSlots:
 	case was.role == "leader" && now.role == "leader" && now.term == current.Term:
-		hint("removes index %d from its own log as leader%s", from, logField.at())
-	case from > now.log.last() && numberIn(handled.reply, "success") == 1:
+		hint("leader_removes", "removes index %d from its own log as leader%s", from, logField.at())
+	case from > now.log.last() && slices.ContainsFunc(unchecked, (*exchange).accepts):
 		// Entries of the sender's own term cannot conflict with its log.
 		if e, _ := was.log.at(from); e.term < 0 || e.term == now.term {
-			hint("removes %s without a conflict%s", was.log.tail(from), logField.at())
+			hint("no_conflict", "removes %s without a conflict%s", was.log.tail(from), logField.at())
 		}
 	}
 }
 
 func checkLeader(was, now variables) {
 	if e, ok := now.log.at(now.commit); ok && now.isLogAligned && !isCommitFromLeader && !isCommitRelative && now.commit > max(was.commit, snapshotIndex, len(applied)-1) && e.term > 0 && e.term < now.term {
-		hint("commits index %d of term %d by counting replicas in term %d%s", now.commit, e.term, now.term, commitField.at())
+		hint("old_term_committed", "commits index %d of term %d by counting replicas in term %d%s", now.commit, e.term, now.term, commitField.at())
 	}
 	if list := indirect(matchField.value()); was.role != "leader" && list.IsValid() && stalled == 0 {
 		for peer := range servers {
 			if n := numberAt(list, peer); peer != me && n > now.log.last() && logField != nil {
-				hint("starts to lead with %s[%d] = %d, beyond its own log%s", matchField.name, peer, n, roleField.at())
+				hint("stale_match", "starts to lead with %s[%d] = %d, beyond its own log%s", matchField.name, peer, n, roleField.at())
 			} else if peer != me && n > max(now.commit, len(applied)) {
-				hint("starts to lead with %s[%d] = %d instead of 0%s", matchField.name, peer, n, roleField.at())
+				hint("stale_match", "starts to lead with %s[%d] = %d instead of 0%s", matchField.name, peer, n, roleField.at())
 			}
 		}
 	}
@@ -197,40 +203,40 @@ func numberAt(list reflect.Value, peer int) int {
 	return n
 }
 
-func (x exchange) at() string {
-	return bracketed(placeOfFunction(x.method))
-}
-
-func (x exchange) check(was, now variables) {
+func (x *exchange) check(now variables) {
 	term, grants := x.term, numberIn(x.reply, "votegranted", "granted") == 1
 	if !grants && numberIn(x.reply, "success") != 1 {
 		return
 	}
-	if term >= 0 && term < was.term {
-		hint("accepts %s of term %d in term %d%s", x.name, term, was.term, x.at())
+	if term >= 0 && term < x.ownTerm {
+		hint("old_term_accepted", "accepts %s of term %d in term %d%s", x.name, term, x.ownTerm, x.at())
 	}
 	d := durableNow()
 	isLogSaved := atLastSave.hasLogOf(d)
-	isVoteSaved := d.term == atLastSave.term && d.vote == atLastSave.vote
-	if solution.Persists && (!isLogSaved || grants && !isVoteSaved) {
+	// A goroutine that has stalled may be about to save a change of its own.
+	if solution.Persists && stalled == 0 && (!isLogSaved || grants && !atLastSave.hasVoteOf(d)) {
 		if !isLogSaved && logField.at() != "" {
-			hint("answers %s before it has saved a change of its log%s", x.name, logField.at())
+			hint("log_unsaved", "answers %s before it has saved a change of its log%s", x.name, logField.at())
 		} else {
-			hint("answers %s before its state is saved%s", x.name, x.at())
+			hint("state_unsaved", "answers %s before its state is saved%s", x.name, x.at())
 		}
 	}
 	if grants && term == now.term && now.vote >= 0 {
-		castVote(term, now.vote)
+		castVote(term, slices.Index(servers, x.from))
 		last, ok := now.log.at(now.log.last())
-		if theirs := numberIn(x.args, "lastlogterm"); ok && !now.hasSpareSlots && theirs >= 0 && theirs < last.term {
-			hint("votes for a log that ends in term %d, while its own ends in term %d%s", theirs, last.term, voteField.at())
+		if theirs := numberIn(x.args, "lastlogterm"); ok && len(unchecked) == 1 && !now.hasSpareSlots && theirs >= 0 && theirs < last.term {
+			hint("older_log_elected", "votes for a log that ends in term %d, while its own ends in term %d%s", theirs, last.term, voteField.at())
 		}
+	}
+	// A later handler may have replaced the entries.
+	if x != unchecked[len(unchecked)-1] || len(running) > 0 {
+		return
 	}
 	for _, e := range x.sent {
 		isSame := func(own entry) bool { return own.command == e.command }
 		if isCommand(e.command) && now.log.first <= len(applied)+1 && (!hasService || now.log.first <= x.previous+1) && !slices.ContainsFunc(now.log.entries, isSame) &&
 			!slices.Contains(applied, e.command) {
-			hint("accepts %s without storing its entry %s%s", x.name, label(e.command), x.at())
+			hint("entry_ignored", "accepts %s without storing its entry %s%s", x.name, label(e.command), x.at())
 			return
 		}
 	}

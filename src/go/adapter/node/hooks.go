@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -9,6 +9,7 @@ import (
 	"os"
 	"reflect"
 	"runtime"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -29,7 +30,8 @@ var (
 	stallsMs   = [...]int{0, 0, 1, 1, 2, 3, 5, 10, 20}
 	stalled    int
 	iterations int
-	applyPlace string
+	// sendPlaces are those of the sends on the apply channel that the service has not received, the oldest first.
+	sendPlaces []*string
 )
 
 // Stall may let other goroutines overtake this one, as they can on several cores.
@@ -46,11 +48,15 @@ func Stall(place string) {
 		return
 	}
 	ms := stallsMs[draw(len(stallsMs))]
-	nowMs, lastMs := int(callTime.UnixMilli()-epochMs), ctx.Params.LastStall
+	nowMs, lastMs := runTimeMs(), ctx.Params.LastStall
 	if lastMs > 0 && nowMs > lastMs {
 		return
 	}
 	noteStall(place, ms, nowMs == lastMs && lastMs > 0)
+	if t := ownTask(); hasService && t != nil && t.index > 0 && t.woke == "" && isInService(place) {
+		t.stalledAt = place
+		defer func() { t.stalledAt = "" }()
+	}
 	if ms == 0 {
 		runtime.Gosched()
 		return
@@ -71,7 +77,7 @@ func noteStall(place string, ms int, isLast bool) {
 	}
 	// As a hint, it gets a line in the chain of a failure.
 	if isLast {
-		noteText("Hint", what)
+		noteHint("Hint", "last_stall", what)
 	} else if ms > 0 {
 		noteLater("Stalls", what)
 	}
@@ -82,25 +88,39 @@ func noteResumption(place string, ms int) {
 	noteLater("Stalls", "resumes a goroutine that has stalled at "+place+" for "+strconv.Itoa(ms)+" ms")
 }
 
-// Sending precedes a send on a channel, and returns whether that is the apply channel.
-func Sending(channel any, place string) bool {
+// Sending precedes a send on a channel. Its result is for Sent, and nil unless that is the apply channel.
+func Sending(channel any, place string) *string {
 	Stall(place)
 	if !isApplyChannel(channel) {
-		return false
+		return nil
 	}
-	applyPlace = place
+	send := withCallers(place)
+	sendPlaces = append(sendPlaces, &send)
 	sendsBlocked++
-	return true
+	return &send
 }
 
 // Sent follows it. isDone is false if a select has taken another case.
-func Sent(isApply, isDone bool) {
-	if isApply {
-		sendsBlocked--
+func Sent(send *string, isDone bool) {
+	if send == nil {
+		return
 	}
-	if isApply && isDone {
+	sendsBlocked--
+	if isDone {
 		sendsUnseen++
+	} else {
+		sendPlaces = slices.DeleteFunc(sendPlaces, func(other *string) bool { return other == send })
 	}
+}
+
+// takeSendPlace says where the message was sent that the service has just received. A channel serves its senders in order.
+func takeSendPlace() string {
+	if len(sendPlaces) == 0 {
+		return ""
+	}
+	place := *sendPlaces[0]
+	sendPlaces = sendPlaces[1:]
+	return place
 }
 
 func isApplyChannel(channel any) bool {

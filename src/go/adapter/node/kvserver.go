@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -35,6 +35,11 @@ type task struct {
 	// what names the request, as in "c0’s Get".
 	what   string
 	isFill bool
+	// clerk is the index of its node, and label that of what it asks.
+	clerk int
+	label string
+	// stalledAt is set while it is stalled between its Start and its first receive.
+	stalledAt string
 	// index is what the last Start has returned for command, and 0 without one.
 	index   int
 	command string
@@ -108,6 +113,8 @@ func serviceArguments(signature reflect.Type) (args []reflect.Value) {
 		t := signature.In(i)
 		arg := reflect.New(t).Elem()
 		switch {
+		case signature.IsVariadic() && i == signature.NumIn()-1:
+			continue
 		case isEnds(t):
 			arg = makeEnds(t, nil)
 		case t == reflect.TypeFor[int]() && len(numbers) > 0:
@@ -125,9 +132,9 @@ func serviceArguments(signature reflect.Type) (args []reflect.Value) {
 }
 
 func handleRequest(e event, h *handler, in []reflect.Value) {
-	t := &task{what: e.From + "’s " + e.Kind}
+	t := &task{what: e.From + "’s " + e.Kind, clerk: slices.Index(ctx.Nodes, e.From)}
 	t.isFill = strings.Contains(text(in[1]), fillerKey)
-	isRead := operationLabel(in[1]) == readLabel
+	t.label = operationLabel(in[1])
 	setTask(unsafe.Pointer(t))
 	handling.begin(t.what)
 	hasServiceRun = true
@@ -140,7 +147,7 @@ func handleRequest(e event, h *handler, in []reflect.Value) {
 	if t.woke == "" {
 		t.woke = placeOfFunction(h.method)
 	}
-	narrateAnswer(t, in[2], isRead)
+	narrateAnswer(t, in[2])
 	t.releaseCommand(t.woke)
 	if waiters[t.index] == t {
 		delete(waiters, t.index)
@@ -168,33 +175,47 @@ func describeReply(reply reflect.Value) string {
 	return strings.Join(parts, ", ")
 }
 
-func narrateAnswer(t *task, reply reflect.Value, isRead bool) {
+func (t *task) reportAnswer(reply reflect.Value, hasResult bool) {
+	// A helper that has decided the answer returns just before the handler does.
+	helper := ""
+	if t.woke == t.returned {
+		helper = t.returnedBefore
+	}
+	fact("Answer").number("clerk", t.clerk).number("index", t.index).text("command", t.command).number("applied", len(applied)).
+		flag("has_result", hasResult).text("fields", describeReply(reply)).places("after", helper).at(t.woke)
+}
+
+func narrateAnswer(t *task, reply reflect.Value) {
 	hasResult := isResult(reply)
 	if t.index == 0 && !hasResult {
+		if current.Leads {
+			t.reportAnswer(reply, false)
+		}
 		return
 	}
 	narrateApplied()
 	narrateStore()
 	answer := fmt.Sprintf("answers %s with “%s”", t.what, describeReply(reply))
 	place := bracketed(t.woke)
-	isApplied := slices.Contains(applied, t.command)
+	t.reportAnswer(reply, hasResult)
+	// An earlier try of a write may be in the log as another command.
+	isApplied := slices.ContainsFunc(applied, func(command string) bool {
+		return command == t.command || t.label != readLabel && t.label != unknownLabel && label(command) == t.label
+	})
 	switch {
-	case t.index == 0 && isRead:
-		if t.returnedBefore != "" && t.woke == t.returned {
-			place = bracketed(t.returned + ", after the return at " + t.returnedBefore)
-		}
-		suspect("%s without calling Start%s", answer, place)
+	case t.index == 0 && t.label == readLabel:
+		note("Answers", "%s without calling Start%s", answer, place)
 	case t.index == 0 || isApplied && hasResult:
 		note("Answers", "%s%s", answer, place)
 	case !hasResult && t.index > len(applied):
 		note("Answers", "%s before index %d is applied%s", answer, t.index, place)
 	case hasResult && t.index > len(applied):
-		suspect("%s before index %d is applied%s", answer, t.index, place)
+		suspect("early_answer", "%s before index %d is applied%s", answer, t.index, place)
 	case hasResult && applied[t.index-1] != "":
 		if lastNotice != "" {
 			place = bracketed(t.woke + ", after the send at " + lastNotice)
 		}
-		suspect("%s, although another command than its %s is at index %d%s", answer, label(t.command), t.index, place)
+		suspect("other_command", "%s, although another command than its %s is at index %d%s", answer, label(t.command), t.index, place)
 	default:
 		note("Answers", "%s%s", answer, place)
 	}

@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -39,6 +39,14 @@ func holdCommand(index int) {
 		note("Late", "gets index %d late by %s ms, just as the handler of %s wakes%s", index, heldMs, t.what, bracketed(place))
 	case <-time.After(lateMax):
 		waitsForEver, t.release = true, nil
+	}
+}
+
+// noteOvertaking says if a command arrives before its handler has begun to wait for it.
+func noteOvertaking(index int) {
+	if t := waiters[index]; t != nil && t.stalledAt != "" {
+		fact("Overtaken").number("index", index).at(t.stalledAt)
+		note("Overtakes", "gets index %d while the handler of %s is stalled after its Start (%s)", index, t.what, t.stalledAt)
 	}
 }
 

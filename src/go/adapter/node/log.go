@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -112,7 +112,7 @@ var (
 	// isLogAligned is false while the indices of the log are only a guess, and lastShift is what the last guess was off by.
 	isLogAligned = true
 	lastShift    int
-	// logBytes is the memory of the slice from which allEntries and cachedLog were read.
+	// logBytes is the memory of the slice from which allEntries were read. cachedBase is -1 while cachedLog is older.
 	logBytes   []byte
 	allEntries []entry
 	cachedLog  = raftLog{first: 1}
@@ -121,19 +121,28 @@ var (
 	logVersion int
 )
 
-func logNow() raftLog {
-	list, base := indirect(logField.value()), max(0, baseField.number())
+// entriesNow has the items of the log's slice, whatever their indices are.
+func entriesNow() []entry {
+	list := indirect(logField.value())
 	if !list.IsValid() {
-		return cachedLog
+		return allEntries
 	}
 	memory := unsafe.Slice((*byte)(list.UnsafePointer()), list.Len()*int(list.Type().Elem().Size()))
-	if base+snapshotIndex == cachedBase && bytes.Equal(memory, logBytes) {
+	if !bytes.Equal(memory, logBytes) {
+		if !bytes.HasPrefix(memory, logBytes) {
+			allEntries = nil
+		}
+		allEntries = readEntries(allEntries, list)
+		logBytes, cachedBase = append(logBytes[:0], memory...), -1
+	}
+	return allEntries
+}
+
+func logNow() raftLog {
+	list, base := indirect(logField.value()), max(0, baseField.number())
+	if entriesNow(); !list.IsValid() || base+snapshotIndex == cachedBase {
 		return cachedLog
 	}
-	if !bytes.HasPrefix(memory, logBytes) {
-		allEntries = nil
-	}
-	allEntries = readEntries(allEntries, list)
 	log := raftLog{firstIndex(list, base), allEntries}
 	if hasService {
 		log = aligned(log)
@@ -144,7 +153,7 @@ func logNow() raftLog {
 	if log.first != cachedLog.first || !slices.Equal(log.entries, cachedLog.entries) {
 		logVersion++
 	}
-	logBytes, cachedBase, cachedLog = append(logBytes[:0], memory...), base+snapshotIndex, log
+	cachedBase, cachedLog = base+snapshotIndex, log
 	return log
 }
 

@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -24,6 +24,8 @@ type origin struct {
 	// Place is where the one for the last index was made, and Maps has the service's maps as they were then.
 	Place string
 	Maps  map[string]string
+	// Local are those of the maps that handlers write. They are about one server's waiting requests.
+	Local []string
 }
 
 var (
@@ -68,19 +70,20 @@ func recordSnapshot(index int, data []byte, place string) {
 	narrateApplied()
 	narrateStore()
 	place, requestedIndex = withCallers(place), index
-	addOrigin(&origin{crc32.ChecksumIEEE(data), []int{index}, place, serviceMaps()})
+	addOrigin(&origin{crc32.ChecksumIEEE(data), []int{index}, place, serviceMaps(), writtenByHandlers})
 	made := fmt.Sprintf("its service last called Snapshot for index %d (%s)", index, place)
 	if made == lastMade {
 		return
 	}
 	lastMade = made
+	fact("Snapshot").number("index", index).number("applied", len(applied)).at(place)
 	if len(data) == 0 || index > len(applied) && !isPositionUnknown {
 		note("Misuses", "gives Raft a snapshot that its service cannot have")
 	}
 	if len(data) == 0 {
-		suspect("calls Snapshot without any data (%s)", place)
-	} else if index != len(applied) && !isPositionUnknown && !(isUnprocessed && index == len(applied)-1) {
-		suspect("calls Snapshot for index %d when its service has received up to index %d (%s)", index, len(applied), place)
+		suspect("snapshot_empty", "calls Snapshot without any data (%s)", place)
+	} else if index > len(applied) && !isPositionUnknown {
+		suspect("snapshot_ahead", "calls Snapshot for index %d when its service has received up to index %d (%s)", index, len(applied), place)
 	}
 	note("Snapshots", "gets a snapshot up to index %d from its service (%s)", index, place)
 }
@@ -167,7 +170,8 @@ func recoverPosition() {
 	}
 }
 
-func observeSnapshot(message reflect.Value, place string) {
+func observeSnapshot(message reflect.Value, sentAt string) {
+	place := bracketed(sentAt)
 	index, data := numberIn(message, "snapshotindex"), member(message, "snapshot")
 	if !isBytes(data) || index < 0 {
 		isPositionUnknown = true
@@ -178,6 +182,7 @@ func observeSnapshot(message reflect.Value, place string) {
 		return
 	}
 	o := originOf(data.Bytes())
+	reportInstall(index, data.Len() > 0 && (o == nil || !hasArrived[o.Checksum] || slices.Contains(o.Indices, index)), sentAt)
 	switch {
 	case data.Len() == 0:
 		violate("snapshots_agree", "applied an empty snapshot for index %d%s", index, place)
@@ -191,7 +196,7 @@ func observeSnapshot(message reflect.Value, place string) {
 	mayRefuse := index < len(applied) || solution.Methods["CondInstallSnapshot"] != nil
 	if index < len(applied) && solution.Methods["CondInstallSnapshot"] == nil {
 		note("Uncertain", "leaves it to its service to ignore an old snapshot")
-		hint("applies a snapshot of index %d after index %d%s", index, len(applied), place)
+		note("Installs", "applies a snapshot of index %d after index %d%s", index, len(applied), place)
 	} else {
 		note("Installs", "applies a snapshot up to index %d%s", index, place)
 	}
@@ -212,8 +217,9 @@ func checkLoadedFields() {
 	}
 	now := serviceMaps()
 	for _, f := range serviceFields {
-		if then := loading.Maps[f.path]; then != "" && now[f.path] != then && now[f.path] == mapsBefore[f.path] {
-			suspect("has %s = %s after a snapshot that was made when it was %s (%s)", f.name, text(f.value()), then, loading.Place)
+		if then := loading.Maps[f.path]; then != "" && now[f.path] != then && now[f.path] == mapsBefore[f.path] && !slices.Contains(loading.Local, f.name) {
+			fact("Unrestored").text("name", f.name).at(loading.Place)
+			suspect("map_unrestored", "has %s = %s after a snapshot that was made when it was %s (%s)", f.name, text(f.value()), then, loading.Place)
 		}
 	}
 	loading, mapsBefore = nil, nil

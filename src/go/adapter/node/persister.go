@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -30,6 +30,8 @@ var (
 	// savesInProgress counts the persister's methods that call each other. The outermost may hold its lock.
 	savesInProgress int
 	isAssigned      bool
+	// isSaveUnreported is set from a save until the next facts.
+	isSaveUnreported bool
 )
 
 // restoredPersister makes a persister with the contents of the disk.
@@ -77,7 +79,7 @@ func Saved() {
 // Assigned follows an assignment to a field of the persister from outside its methods.
 func Assigned() {
 	isAssigned, hasNews = true, true
-	atLastSave = durableNow()
+	atLastSave, isSaveUnreported = durableNow(), true
 }
 
 func readPersister() {
@@ -96,7 +98,7 @@ func readPersister() {
 	if hasService && isOriginStale && originOf(stored.Snapshot) != nil {
 		snapshotIndex = originOf(stored.Snapshot).last()
 	}
-	atLastSave = durableNow()
+	atLastSave, isSaveUnreported = durableNow(), true
 }
 
 func saveDisk() {

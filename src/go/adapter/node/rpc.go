@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -113,12 +113,20 @@ func Call(peer int, method string, args, reply any) bool {
 		time.Sleep(time.Duration(draw(shortDelayMs)) * time.Millisecond)
 		return failCall(kind, peer, ", whose request is lost")
 	}
+	if ctx.Params.Facts == factsWithCalls {
+		fact("Call").at("")
+	}
+	_, idSize := binary.Uvarint(data)
+	request, sentAt := data[idSize:], callTime
 	post(servers[peer], kind, data, reflect.ValueOf(args))
 	if data = await(id); len(data) == 0 {
 		if data != nil {
 			return failCall(kind, peer, ", whose reply is lost")
 		}
 		return failCall(kind, peer, "")
+	}
+	if !isClerk {
+		pauseIfBusy(kind, peer, request, data, sentAt)
 	}
 	if !isClerk && happens(ctx.Params.SlowReplies) {
 		holdReply(kind, peer)
@@ -237,16 +245,7 @@ func (h *handler) handle(e event, id uint64, data []byte) {
 	if hasService && h.service != raftName {
 		handleRequest(e, h, in)
 	} else {
-		// The handler may change its arguments.
-		call, term, sent := calls, numberIn(args, "term"), entriesIn(args)
-		previous := numberIn(args, "prevlogindex")
-		requestedIndex = max(requestedIndex, numberIn(args, "lastincludedindex"))
-		handlersRunning++
-		h.method.Call(in)
-		handlersRunning--
-		if call == calls {
-			handled = exchange{e.Kind, e.From, term, previous, sent, args, reply, h.method}
-		}
+		handleInRaft(e, h, in)
 	}
 	stop()
 	if happens(ctx.Params.Loss) {

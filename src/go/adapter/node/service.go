@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -58,7 +58,7 @@ func serve() {
 		if !isOpen {
 			return
 		}
-		index, place := numberIn(message, "commandindex", "index"), bracketed(applyPlace)
+		index, place := numberIn(message, "commandindex", "index"), takeSendPlace()
 		Stall("the service")
 		switch {
 		case numberIn(message, "snapshotvalid") == 1:
@@ -80,7 +80,8 @@ func snapshotIfDue(index int) {
 	}
 }
 
-func install(message reflect.Value, place string) {
+func install(message reflect.Value, sentAt string) {
+	place := bracketed(sentAt)
 	index, data := numberIn(message, "snapshotindex"), member(message, "snapshot").Bytes()
 	if index <= 0 && len(data) == 0 {
 		return
@@ -89,7 +90,9 @@ func install(message reflect.Value, place string) {
 	if solution.Methods[condition] != nil && !invoke(condition, numberIn(message, "snapshotterm"), index, data)[0].Bool() {
 		return
 	}
-	switch commands, ok := readSnapshot(data); {
+	commands, ok := readSnapshot(data)
+	reportInstall(index, ok && len(commands) == index, sentAt)
+	switch {
 	case !ok:
 		violate("snapshots_agree", "applied a snapshot for index %d%s whose %d bytes no service has made", index, place, len(data))
 	case len(commands) != index:
@@ -97,11 +100,16 @@ func install(message reflect.Value, place string) {
 	default:
 		narrateApplied()
 		if index < len(applied) {
-			hint("takes its service back from index %d to a snapshot of index %d%s", len(applied), index, place)
+			hint("service_rewound", "takes its service back from index %d to a snapshot of index %d%s", len(applied), index, place)
 		}
 		note("Installs", "applies a snapshot up to index %d%s", index, place)
 		applied, covered, loaded = commands, index, "a snapshot"
 	}
+}
+
+// reportInstall precedes the move to a snapshot. fits says whether its data is that of the index.
+func reportInstall(index int, fits bool, sentAt string) {
+	fact("Install").number("index", index).number("applied", len(applied)).flag("fits", fits).at(sentAt)
 }
 
 // snapshots spares decoding those that this server has seen.

@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -78,16 +78,16 @@ func startRaft() {
 	if solution.ReadsDuringMake {
 		go serve()
 	}
-	makeRaft(create, args)
+	makeRaft(create.Call, args)
 	if !solution.ReadsDuringMake {
 		go serve()
 	}
 }
 
 // makeRaft calls Make, and from then on observes its result.
-func makeRaft(create reflect.Value, args []reflect.Value) []reflect.Value {
+func makeRaft(create func([]reflect.Value) []reflect.Value, args []reflect.Value) []reflect.Value {
 	waiting.begin("Make")
-	results := create.Call(args)
+	results := create(args)
 	waiting.end("Make")
 	server = reflect.ValueOf(results[0].Interface())
 	if !server.IsValid() || server.Type() != reflect.TypeOf(solution.Server) || server.IsNil() {

@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -18,8 +18,11 @@ const (
 	ownPrefix    = modulePrefix + "consensuslab/"
 	exitMark     = "exiting at "
 	refusalMark  = "cannot be simulated: "
-	framesMax    = 3
-	blockedMax   = 6
+	inFunction   = " in "
+	// lockSign is in the trace of a goroutine that waits for a lock.
+	lockSign   = "Mutex."
+	framesMax  = 3
+	blockedMax = 6
 )
 
 // refuse ends the run with an error that is no violation.
@@ -47,7 +50,7 @@ func places(trace string) (found []string) {
 		if end := strings.LastIndexByte(function, '('); isOwn && !isCourse && end > 0 && strings.HasSuffix(function, ")") {
 			_, name, _ := strings.Cut(path.Base(function[:end]), ".")
 			name, _, _ = strings.Cut(strings.TrimPrefix(name[strings.IndexByte(name, ')')+1:], "."), ".func")
-			found = append(found, file.label+":"+number+" in "+name)
+			found = append(found, file.label+":"+number+inFunction+name)
 		}
 	}
 	return found
@@ -78,20 +81,22 @@ func blockedInService() string {
 	})
 }
 
-// The goroutine that holds a lock is likely among the first.
+// waitReasons has a sign in a trace, and what it means. The goroutine that holds a lock is likely among the first.
+var waitReasons = [][2]string{
+	{"(*Loop).Next", "loops"}, {"[chan send", "sends on a channel"}, {"node.Call(", "waits for an RPC"},
+	{lockSign, "waits for a lock"}, {"[sync.WaitGroup", "waits for a WaitGroup"},
+	{"[chan receive", "receives from a channel"}, {"[select", "waits in a select"}, {"[sleep", "sleeps"},
+	{"[sync.Cond", "waits for a condition"},
+}
+
 func describeBlocked(isWanted func(trace string) bool) string {
-	reasons := [][2]string{
-		{"(*Loop).Next", "loops"}, {"[chan send", "sends on a channel"}, {"node.Call(", "waits for an RPC"},
-		{"Mutex.", "waits for a lock"}, {"[sync.WaitGroup", "waits for a WaitGroup"},
-		{"[chan receive", "receives from a channel"}, {"[select", "waits in a select"}, {"[sleep", "sleeps"},
-		{"[sync.Cond", "waits for a condition"},
-	}
 	traces := strings.Split(stack(512<<10, true), "\n\n")
+	reportBlocked(traces)
 	traces = slices.DeleteFunc(traces, func(trace string) bool { return !isWanted(trace) })
 	// A goroutine that locks twice is deeper in the student's code than those that only queue behind it.
 	slices.SortStableFunc(traces, func(a, b string) int { return len(places(b)) - len(places(a)) })
 	var found []string
-	for _, reason := range reasons {
+	for _, reason := range waitReasons {
 		for i, trace := range traces {
 			if !strings.Contains(trace, reason[0]) {
 				continue

@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 // Package node runs one server of a course's Raft, or one server or clerk of its key/value service, as a WASI plug-in
 // of the Consensus Lab (docs/wasi.md).
@@ -15,7 +15,6 @@ import (
 	"encoding/json"
 	"os"
 	"runtime"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -34,6 +33,8 @@ type settings struct {
 		SlowReplies   int `json:"slow_replies"`
 		LateApplies   int `json:"late_applies"`
 		MaxRaftState  int
+		Facts         int
+		CauseStep     int `json:"cause_step"`
 	}
 }
 
@@ -57,11 +58,9 @@ type request struct {
 }
 
 const (
-	idleDescriptor  = 3
 	callsPerHeapUse = 128
 	garbageBytesMin = 4 << 20
 	stackBytesMin   = 8 << 10
-	stackBytesMax   = 4 << 20
 )
 
 var (
@@ -69,8 +68,7 @@ var (
 	// servers are the nodes that are no clerks.
 	servers       []string
 	input, answer []byte
-	printed       [128 << 10]byte
-	idle          = os.NewFile(idleDescriptor, "idle")
+	idle          *os.File
 	// calls counts the host's calls, and so identifies the current one.
 	calls     int
 	callTime  time.Time
@@ -78,21 +76,11 @@ var (
 	collectAt uint64 = garbageBytesMin
 )
 
-//go:wasmimport lab output
-func setOutput(buffer *byte, size uint32)
-
 // Growing the stacks of short-lived goroutines takes a twentieth of a search. Each collection resets this. With a
 // Go that lacks the variable, it has no effect.
 //
 //go:linkname startingStackSize runtime.startingStackSize
 var startingStackSize uint32
-
-func init() {
-	startingStackSize = stackBytesMin
-	setOutput(&printed[0], uint32(len(printed)))
-	debug.SetGCPercent(-1)
-	debug.SetMaxStack(stackBytesMax)
-}
 
 //go:wasmexport lab_alloc
 func alloc(size int32) *byte {
@@ -213,9 +201,10 @@ func finishStep() *byte {
 	flushLateNotes()
 	answer = appendView(append(answer, `{"state":`...))
 	answer = appendStatus(append(answer, `,"watched":`...))
-	answer = append(append(answer, `,"effects":[`...), effects...)
-	answer = append(append(answer, `],"claims":[`...), claims...)
-	answer = append(answer, "]}"...)
+	markCause()
+	answer = append(append(answer, `,"claims":[`...), claims...)
+	answer = append(append(answer, `],"effects":[`...), effects...)
+	answer = append(appendFacts(answer), "]}"...)
 	effects, claims, hasNews = effects[:0], claims[:0], false
 	return sealed()
 }

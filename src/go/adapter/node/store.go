@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -94,8 +94,10 @@ func narrateStore() {
 			continue
 		}
 		narrateApplied()
+		key, _, _ := strings.Cut(word, "=")
+		fact("Store").text("key", key).text("item", word).number("index", len(applied)).flag("is_loaded", loaded != "").at(servicePlace(storeName))
 		if twice := repeatedValue(word); twice != "" && !slices.ContainsFunc(shownStore, func(old string) bool { return repeatedValue(old) == twice }) {
-			suspect("stores %s, which has %s twice%s", word, twice, bracketed(servicePlace(storeName)))
+			suspect("stored_twice", "stores %s, which has %s twice%s", word, twice, bracketed(servicePlace(storeName)))
 		} else if loaded != "" {
 			note("Stores", "has %s from the snapshot", word)
 		} else {

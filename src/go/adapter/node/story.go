@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -7,6 +7,7 @@ package node
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -30,6 +31,8 @@ var (
 	// requestedIndex is that of a snapshot that the service has given to Raft, or a leader has sent, since the last check.
 	requestedIndex   int
 	isCommitRelative bool
+	// ledTerm is the last in which this server has led.
+	ledTerm = -1
 )
 
 func roleNow() string {
@@ -80,7 +83,12 @@ func recall() {
 	seen, checked, atLastSave = variablesNow(), variablesNow(), durableNow()
 	for _, f := range fields {
 		f.last = f.number()
+		if f.cursor != "" {
+			f.recallPeers()
+		}
 	}
+	fact("Start").flag("has_log", logField != nil).at("")
+	reportVariables(seen)
 	if isFresh {
 		save("indexing", fmt.Sprint(dummies, commitOffset, endOffset))
 		return
@@ -103,11 +111,26 @@ func recall() {
 func narrate() {
 	was, now := seen, variablesNow()
 	narrateElection(was, now)
+	if now.role == "leader" && current.Term != ledTerm {
+		ledTerm = current.Term
+		fact("Leads").number("term", ledTerm).at(roleField.lastPlace())
+	}
 	if was.logVersion != now.logVersion {
 		narrateLog(was, now)
 	}
-	narrateRejection(now.term)
+	for _, x := range finished {
+		x.narrateRejection(now.term)
+	}
 	narrateCommit(was, now)
+	reportVariables(now)
+	for _, x := range finished {
+		x.report(was.logVersion != now.logVersion || was.commit != now.commit)
+	}
+	if isSaveUnreported {
+		isSaveUnreported = false
+		d := durableNow()
+		fact("Save").flag("has_log", atLastSave.hasLogOf(d)).flag("has_vote", atLastSave.hasVoteOf(d)).at("")
+	}
 	narrateApplied()
 	if hasSnapshotted > 0 {
 		note("Snapshots", "gets a snapshot up to index %d from its service", hasSnapshotted)
@@ -115,7 +138,7 @@ func narrate() {
 	// While GetState waits, a goroutine is in the middle of an update.
 	if !waiting.has("GetState") {
 		checkStep(checked, now)
-		checked = now
+		checked, unchecked = now, unchecked[:0]
 		for _, f := range recognised {
 			// The table still needs those of the other two.
 			if f != matchField && f != baseField {
@@ -123,7 +146,7 @@ func narrate() {
 			}
 		}
 	}
-	handled = exchange{}
+	finished = finished[:0]
 	seen, hasSnapshotted = now, 0
 }
 
@@ -139,7 +162,7 @@ func narrateCommit(was, now variables) {
 		isCommitRelative = true
 	}
 	if drop.place != "" && !isCommitRelative {
-		hint("lowers %s from %d to %d (%s)", commitField.name, drop.from, drop.to, drop.place)
+		hint("commit_lowered", "lowers %s from %d to %d (%s)", commitField.name, drop.from, drop.to, drop.place)
 	}
 	switch {
 	case now.commit <= was.commit || drop.place != "" && now.commit-commitOffset == drop.to:
@@ -166,11 +189,11 @@ func narrateElection(was, now variables) {
 	}
 	if now.vote >= 0 && now.vote != me && (now.vote != was.vote || now.term != was.term) {
 		kind := "Votes"
-		if handled.isReplication() {
+		if slices.ContainsFunc(finished, (*exchange).isReplication) {
 			kind = "Term"
 		}
 		// A vote that is only left over from an earlier term is not cast again.
-		if kind == "Votes" && (now.vote != was.vote || numberIn(handled.reply, "votegranted", "granted", "success") == 1) {
+		if kind == "Votes" && (now.vote != was.vote || slices.ContainsFunc(finished, (*exchange).consents)) {
 			note(kind, "votes for %s in term %d%s", nodeName(now.vote), now.term, voteField.at())
 		} else {
 			note(kind, "has %s = %s in term %d%s", voteField.name, nodeName(now.vote), now.term, voteField.at())
@@ -178,22 +201,26 @@ func narrateElection(was, now variables) {
 	}
 }
 
-func (x exchange) isReplication() bool {
+func (x *exchange) isReplication() bool {
 	return numberIn(x.reply, "success") >= 0 && !strings.Contains(x.name, "Vote")
 }
 
 // narrateRejection states what was asked. Why it was rejected is up to the student's code.
-func narrateRejection(term int) {
-	if !handled.isReplication() || numberIn(handled.reply, "success") != 0 {
+func (x *exchange) narrateRejection(term int) {
+	if !x.isReplication() || x.consents() {
 		return
 	}
 	what := ""
-	if handled.term >= 0 && handled.term < term {
-		what = fmt.Sprintf(" of term %d in term %d", handled.term, term)
-	} else if handled.previous >= 0 {
-		what = fmt.Sprintf(" after index %d", handled.previous)
+	if x.term >= 0 && x.term < term {
+		what = fmt.Sprintf(" of term %d in term %d", x.term, term)
+	} else if x.previous >= 0 {
+		what = fmt.Sprintf(" after index %d", x.previous)
 	}
-	note("Rejects", "replies false to %s’s %s%s%s", handled.from, handled.name, what, handled.at())
+	if x.hasWaited {
+		note("Rejects", "replies false to an earlier %s from %s%s%s", x.name, x.from, what, x.at())
+	} else {
+		note("Rejects", "replies false to %s’s %s%s%s", x.from, x.name, what, x.at())
+	}
 }
 
 // firstDifference is the first index after the snapshot at which the logs differ, or that one of them ends before.
@@ -209,10 +236,10 @@ func firstDifference(was, now raftLog) int {
 func narrateLog(was, now variables) {
 	from := firstDifference(was.log, now.log)
 	if from <= was.log.last() {
-		note("Truncates", "removes %s%s", was.log.tail(from), logField.at())
+		note("Truncates", "removes %s%s", was.log.tail(from), recentWrites.at(was.log, from, removes))
 	}
 	if from <= now.log.last() {
-		note("Appends", "appends %s%s", now.log.tail(from), logField.at())
+		note("Appends", "appends %s%s", now.log.tail(from), recentWrites.at(now.log, from, adds))
 	}
 }
 
@@ -249,7 +276,7 @@ func span(commands []string, first int) string {
 func narrateApplied() {
 	if count := len(newlyApplied); count > 0 {
 		first, last := newlyApplied[0], newlyApplied[count-1]
-		note("Applies", "applies %s%s", span(applied[first-1:last], first), bracketed(applyPlace))
+		note("Applies", "applies %s%s", span(applied[first-1:last], first), bracketed(appliedPlace))
 	}
 	newlyApplied = newlyApplied[:0]
 }

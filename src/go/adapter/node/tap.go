@@ -1,4 +1,4 @@
-//go:build wasip1 && go1.24
+//go:build go1.24
 
 package node
 
@@ -12,8 +12,8 @@ import (
 var (
 	// hasServiceRun is set if the service's fields may have changed since they were last read.
 	hasServiceRun bool
-	// isUnprocessed is set while the service has assigned nothing since its last message from Raft.
-	isUnprocessed bool
+	// writtenByHandlers has the names of the fields that a handler has assigned.
+	writtenByHandlers []string
 	// lastNotice is where a goroutine of the service that is no handler has last sent on a channel or closed one.
 	lastNotice string
 	// sendsBlocked counts Raft's sends on the apply channel that have not ended, and sendsUnseen those that have ended
@@ -33,7 +33,10 @@ func Making[F any](_ string, create F) F {
 		if i := slices.IndexFunc(args, func(arg reflect.Value) bool { return arg.Kind() == reflect.Chan }); i >= 0 {
 			applyChannel = args[i]
 		}
-		return makeRaft(function, args)
+		if function.Type().IsVariadic() {
+			return makeRaft(function.CallSlice, args)
+		}
+		return makeRaft(function.Call, args)
 	}).Interface().(F)
 }
 
@@ -54,6 +57,7 @@ func Starting[F any](place string, method F) F {
 				current.Accepted, current.AcceptedIn = index, term
 			}
 			t.index, t.command, waiters[index] = index, text, t
+			fact("Submit").number("clerk", t.clerk).number("index", index).at(place)
 			note("Starts", "gives %s to Raft as %s, for index %d%s", t.what, label(text), index, bracketed(place))
 		}
 		return index, term, isLeader
@@ -119,17 +123,21 @@ func Received[T any](value T, isOpen bool, channel func() any, place string) {
 	if len(unread.open) > 0 {
 		unread.end("")
 	}
-	message := reflect.ValueOf(value)
+	readAt = place
+	message, sentAt := reflect.ValueOf(value), takeSendPlace()
 	holdCommand(numberIn(message, "commandindex"))
-	observeMessage(message)
-	isUnprocessed = true
+	observeMessage(message, sentAt)
+	noteOvertaking(numberIn(message, "commandindex"))
 	Stall(place)
 	hasServiceRun = true
 }
 
 // ServiceWrote is like Wrote, for the service's code.
 func ServiceWrote(name int, place string) {
-	hasServiceRun, hasNews, isUnprocessed = true, true, false
+	hasServiceRun, hasNews = true, true
+	if ownTask() != nil && !slices.Contains(writtenByHandlers, fieldNames[name]) {
+		writtenByHandlers = append(writtenByHandlers, fieldNames[name])
+	}
 	if writePlaces[name] = place; storeName == "" || storeName == fieldNames[name] {
 		writePlaces[name] = withCallers(place)
 	}
@@ -151,19 +159,19 @@ func checkApplyChannel() {
 }
 
 // observeMessage takes in a message of the apply channel. The service has finished with the one before.
-func observeMessage(message reflect.Value) {
+func observeMessage(message reflect.Value, place string) {
 	narrateStore()
 	// After a restart, a service may wait for Raft to send it the snapshot.
 	if numberIn(message, "commandvalid") == 1 {
 		checkLoadedFields()
 	}
-	index, place := numberIn(message, "commandindex", "index"), bracketed(applyPlace)
+	index := numberIn(message, "commandindex", "index")
 	switch {
 	case numberIn(message, "snapshotvalid") == 1:
 		observeSnapshot(message, place)
 	case mayBeSnapshot(message):
 		isPositionUnknown = true
-		note("Uncertain", "applies a message that may be a snapshot%s", place)
+		note("Uncertain", "applies a message that may be a snapshot%s", bracketed(place))
 	case numberIn(message, "commandvalid") != 0:
 		apply(index, commandText(member(message, "command")), place)
 	default:

@@ -37,7 +37,7 @@ type build struct {
 }
 
 // generated is the file that takes the place of ../node/generated.go.
-const generated = `//go:build wasip1 && go1.24
+const generated = `//go:build go1.24
 
 package node
 
@@ -49,6 +49,8 @@ var (
 	fieldNames = %#v
 	helpers    = %#v
 	ownFiles   = map[string]ownFile{%s}
+	lockPlaces = %#v
+	checksOff  = %#v
 )
 
 func init() {
@@ -88,7 +90,8 @@ func (b build) sources(isInstrumented bool) map[string][]byte {
 			}
 		}
 	}
-	all["consensuslab/node/generated.go"] = fmt.Appendf(nil, generated, b.service != nil, survey.fieldNames, survey.helpers, &ownFiles, b.Env)
+	all["consensuslab/node/generated.go"] = fmt.Appendf(nil, generated, b.service != nil, survey.fieldNames, survey.helpers, &ownFiles,
+		survey.lockPlaces, b.ChecksOff, b.Env)
 	return all
 }
 

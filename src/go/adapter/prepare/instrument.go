@@ -12,6 +12,8 @@ import (
 var (
 	unavailablePattern = regexp.MustCompile(`^((os|ioutil)\.(Open|ReadFile|WriteFile|ReadDir|CreateTemp|TempFile)|` +
 		`(net|rpc|http)\.(Dial|Listen|Get|Post)\w*|exec\.Command\w*|signal\.Notify)$`)
+	wrapperPattern   = regexp.MustCompile(`(?i)lock|acquire`)
+	channelPattern   = regexp.MustCompile(`^\(?\*?[\w.]+\)?$`)
 	selectorsPattern = regexp.MustCompile(`^[\w.]+$`)
 )
 
@@ -34,8 +36,12 @@ func (file source) instrumented(all *survey, isService bool) []byte {
 			s.followService(declaration)
 		}
 		for node := range ast.Preorder(declaration) {
+			s.statements(statementsOf(node))
 			switch node := node.(type) {
 			case *ast.FuncDecl:
+				if !isService {
+					s.followReply(node)
+				}
 				if s.started[node.Name.Name] && node.Body != nil {
 					s.insert(node.Body.Lbrace+1, "%s.Stall(%s);", hooks, s.place(node))
 				}
@@ -43,12 +49,6 @@ func (file source) instrumented(all *survey, isService bool) []byte {
 				if literal, ok := node.Call.Fun.(*ast.FuncLit); ok {
 					s.insert(literal.Body.Lbrace+1, "%s.Stall(%s);", hooks, s.place(node))
 				}
-			case *ast.BlockStmt:
-				s.statements(node.List)
-			case *ast.CaseClause:
-				s.statements(node.Body)
-			case *ast.CommClause:
-				s.statements(node.Body)
 			case *ast.ForStmt:
 				s.loop(node)
 			case *ast.CallExpr:
@@ -65,7 +65,7 @@ func (s instrumenter) statements(list []ast.Stmt) {
 		switch statement := statement.(type) {
 		case *ast.SendStmt:
 			if s.send(statement, statement) {
-				s.insert(statement.End(), ";%s.Sent(%[1]sIsApply, true)}", hooks)
+				s.insert(statement.End(), ";%s.Sent(%[1]sSend, true)}", hooks)
 			}
 		case *ast.SelectStmt:
 			s.selectSends(statement)
@@ -93,11 +93,11 @@ func (s instrumenter) send(before ast.Stmt, send *ast.SendStmt) bool {
 		s.insert(before.Pos(), "%s.Notifying(%s);", hooks, s.place(send))
 		return false
 	}
-	if !selectorsPattern.MatchString(channel) {
+	if !channelPattern.MatchString(channel) {
 		s.insert(before.Pos(), "%s.Stall(%s);", hooks, s.place(send))
 		return false
 	}
-	s.insert(before.Pos(), "{%sIsApply := %[1]s.Sending(%s, %s);", hooks, channel, s.place(send))
+	s.insert(before.Pos(), "{%sSend := %[1]s.Sending(%s, %s);", hooks, channel, s.place(send))
 	return true
 }
 
@@ -109,7 +109,7 @@ func (s instrumenter) selectSends(statement *ast.SelectStmt) {
 			continue
 		}
 		for _, other := range statement.Body.List {
-			s.insert(other.(*ast.CommClause).Colon+1, "%s.Sent(%[1]sIsApply, %t);", hooks, other == clause)
+			s.insert(other.(*ast.CommClause).Colon+1, "%s.Sent(%[1]sSend, %t);", hooks, other == clause)
 		}
 		s.insert(statement.End(), "}")
 		return
@@ -140,11 +140,18 @@ func (s instrumenter) call(call *ast.CallExpr) {
 	switch name := lastName(call.Fun); {
 	case !ok && name == "delete" && len(call.Args) == 2:
 		s.wrote(call, call.Args[0])
+	case !ok && name == "copy" && len(call.Args) == 2 && !s.isService:
+		if slice, isSlice := call.Args[0].(*ast.SliceExpr); isSlice {
+			s.wrote(call, slice.X)
+		}
 	case !ok && name == "close" && s.isService:
 		s.insert(call.Pos(), "%s.Notifying(%s);", hooks, s.place(call))
 	case !ok:
 	case name == "Lock" || name == "RLock":
 		s.insert(call.Pos(), "%s.Stall(%s);", hooks, s.place(call))
+		s.locked(call, method)
+	case name == "Wait" && len(call.Args) == 0:
+		s.insert(call.End(), ";%s.Relocked()", hooks)
 	case strings.HasPrefix(name, "Fatal") || s.textOf(method) == "os.Exit":
 		s.insert(call.Pos(), "%s.Exiting();", hooks)
 	case name == "Store" || name == "Add":
@@ -152,6 +159,19 @@ func (s instrumenter) call(call *ast.CallExpr) {
 	case lastName(method.X) == "atomic" && len(call.Args) > 0:
 		each(call.Args[0], func(address *ast.UnaryExpr) { s.wrote(call, address.X) })
 	}
+}
+
+// locked gives no place for a function that only wraps the lock, and so returns with it on purpose.
+func (s instrumenter) locked(call *ast.CallExpr, method *ast.SelectorExpr) {
+	place := s.place(call)
+	number := s.lockNumber(s.textOf(method.X), strings.Trim(place, `"`))
+	isWrapper := func(f *ast.FuncDecl) bool {
+		return f.Pos() < call.Pos() && call.End() < f.End() && wrapperPattern.MatchString(f.Name.Name)
+	}
+	if method.Sel.Name == "RLock" || slices.ContainsFunc(s.functions(), isWrapper) {
+		place = `""`
+	}
+	s.insert(call.End(), ";%s.Locked(%d, %s)", hooks, number, place)
 }
 
 func (s instrumenter) loop(loop *ast.ForStmt) {

@@ -18,6 +18,8 @@ type job struct {
 	// Adapter has this module's source, and Store gets a folder for each solution.
 	Adapter, Store string
 	Fields, Env    map[string]string
+	// ChecksOff are the ids of the properties to leave out.
+	ChecksOff []string
 	// IsService asks for the key/value service instead of Raft alone.
 	IsService bool
 }

@@ -21,6 +21,9 @@ type survey struct {
 	helpers map[string]bool
 	// fieldNames are those that are assigned. The inserted calls have their indices.
 	fieldNames []string
+	// locks are the expressions that are locked, and lockPlaces has for each where.
+	locks      []string
+	lockPlaces [][]string
 }
 
 func surveyOf(m *module) *survey {
@@ -41,6 +44,16 @@ func surveyOf(m *module) *survey {
 		}
 	}
 	return s
+}
+
+func (s *survey) lockNumber(lock, place string) int {
+	if !slices.Contains(s.locks, lock) {
+		s.locks = append(s.locks, lock)
+		s.lockPlaces = append(s.lockPlaces, nil)
+	}
+	number := slices.Index(s.locks, lock)
+	s.lockPlaces[number] = append(s.lockPlaces[number], place)
+	return number
 }
 
 func (s *survey) fieldNumber(name string) int {

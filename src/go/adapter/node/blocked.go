@@ -1,0 +1,76 @@
+//go:build go1.24
+
+package node
+
+// The facts about a server that is stuck: where each goroutine waits, and where the lock that it wants was last taken.
+
+import (
+	"slices"
+	"strings"
+)
+
+const (
+	blockedFramesMax = 6
+	blockedFactsMax  = 40
+)
+
+var (
+	// lockedAt has the place at which each of the locks was last taken; empty if that does not tell who has it.
+	lockedAt = make([]string, len(lockPlaces))
+	// readAt is where the service has last received from the apply channel.
+	readAt string
+)
+
+// Locked follows Lock. After RLock the place is empty, since an earlier reader may be the one that stays.
+func Locked(lock int, place string) {
+	lockedAt[lock] = place
+}
+
+// Relocked follows the Wait of a sync.Cond, which takes a lock that the lab cannot tell.
+func Relocked() {
+	clear(lockedAt)
+}
+
+// waiterOf says what a goroutine does for the lab.
+func waiterOf(trace string) string {
+	has := func(function string) bool { return strings.Contains(trace, "/node."+function+"(") }
+	switch {
+	case has("answerStateQueries") || has("invoke") || has("makeRaft"):
+		return "Call"
+	case has("startService"):
+		return "Start"
+	case has("handleRequest"):
+		return "Handler"
+	case has("serveRequest"):
+		return "Clerk"
+	}
+	return "Own"
+}
+
+func reportBlocked(traces []string) {
+	if readAt == "" {
+		readAt = service.ApplyReceive
+	}
+	fact("Stuck").at(readAt)
+	var known []string
+	for _, trace := range traces {
+		frames := places(trace)
+		for i, frame := range frames {
+			frames[i], _, _ = strings.Cut(frame, inFunction)
+		}
+		place := strings.Join(frames[:min(len(frames), blockedFramesMax)], calledFrom)
+		if place == "" || slices.Contains(known, place) || len(known) == blockedFactsMax {
+			continue
+		}
+		known = append(known, place)
+		reason, holder := "waits", ""
+		if i := slices.IndexFunc(waitReasons, func(it [2]string) bool { return strings.Contains(trace, it[0]) }); i >= 0 {
+			reason = waitReasons[i][1]
+		}
+		if lock := slices.IndexFunc(lockPlaces, func(all []string) bool { return slices.Contains(all, frames[0]) }); lock >= 0 {
+			holder = lockedAt[lock]
+		}
+		fact("Blocked").text("waiter", waiterOf(trace)).text("reason", reason).
+			flag("wants_lock", strings.Contains(trace, lockSign)).places("locked_at", holder).at(place)
+	}
+}

@@ -1,0 +1,95 @@
+//! Traces a lack of progress to the exchange that repeats, or to the last write of what does not move.
+
+use super::{Trace, entries};
+use crate::facts::{Cursor, Event, Fact, History, Reply, Slot, label, select};
+
+/// An exchange repeats if the end of the run has it this often. The deadline is twice as long.
+const REPEATS_MIN: usize = 3;
+const END_MS: u64 = 10_000;
+
+pub fn stall(history: History<'_>, end_ms: u64) -> Option<Trace> {
+    let first = history.events.partition_point(|it| it.when.time_ms + END_MS < end_ms);
+    let end = History { events: &history.events[first..], ..history };
+    let term = (0..history.servers).map(|node| history.term(node)).max()?;
+    let Some(election) = history.election(term) else { return without_leader(history, end) };
+    let leader = election.when.node;
+    let last = history.last_entry(leader);
+    let applied = |node| {
+        let mut sent = select!(history.latest(node), Fact::Apply { index, .. } | Fact::Install { index, .. } => *index);
+        sent.next().map_or(0, |(_, index)| index)
+    };
+    let lacks = |node: &usize| last.map_or(applied(*node) < applied(leader), |entry| !history.holds(*node, entry));
+    let lagging: Vec<usize> = (0..history.servers).filter(lacks).collect();
+    if let Some(trace) = lagging.iter().find_map(|node| repeated(history, end, leader, *node)) {
+        return Some(trace);
+    }
+    if let Some(&node) = lagging.first() {
+        let (write, entry) = (1..=last?.index).find_map(|index| match history.slot(leader, index) {
+            Slot::Filled(write, entry) if !history.holds(node, entry) => Some((write, entry)),
+            _ => None,
+        })?;
+        let text = format!(
+            "appends {} at index {}, which {} lacks in the end",
+            label(&entry.command),
+            entry.index,
+            history.name(node)
+        );
+        return Some(entries::loss(history, node, entry).unwrap_or_default().with(write, text));
+    }
+    // All have the entries.
+    let node = (0..history.servers).min_by_key(|node| (applied(*node), *node != leader))?;
+    let next = applied(node) + 1;
+    if let Some((event, it)) = history.moves(node, Cursor::CommitIndex, node).take_while(|(_, it)| it.to >= next).last()
+    {
+        return Some(Trace::near(event, format!("moves {} to {}, and never applies index {next}", it.name, it.to)));
+    }
+    let Slot::Filled(write, _) = history.slot(node, next) else { return None };
+    Some(Trace::near(write, format!("appends index {next}, which all servers get, and which it never applies")))
+}
+
+/// A refusal of a vote is usually right, so it establishes no line.
+fn without_leader(history: History<'_>, end: History<'_>) -> Option<Trace> {
+    let (event, reply) = select!(end.all(), Fact::Reply(it) if it.is_vote => it).next_back()?;
+    let text = format!("{}, the last of the run, with “{}”", answers(history, event, reply)?, reply.fields);
+    Some(Trace::near(event, text))
+}
+
+/// "answers s0’s AppendEntries “Term: 1”"
+fn answers(history: History<'_>, event: &Event, reply: &Reply) -> Option<String> {
+    let position = history.all().position(|it| std::ptr::eq(it, event))?;
+    let Fact::Request { method, fields } = &history.events[..position].last()?.fact else { return None };
+    Some(format!("answers {}’s {method} “{fields}”", history.name(reply.peer)))
+}
+
+fn repeated(history: History<'_>, end: History<'_>, leader: usize, node: usize) -> Option<Trace> {
+    let replies =
+        |history| select!(History::of(history, node), Fact::Reply(it) if it.peer == leader && !it.is_vote => it);
+    let (last, reply) =
+        replies(end).rfind(|(_, it)| !it.consents).or_else(|| replies(end).rfind(|(_, it)| it.count > 0))?;
+    let is_same = |(event, it): &(&Event, &Reply)| {
+        event.at == last.at && (it.term, it.previous, &it.fields) == (reply.term, reply.previous, &reply.fields)
+    };
+    if replies(end).filter(is_same).count() < REPEATS_MIN {
+        return None;
+    }
+    let (first, _) = replies(history).find(is_same)?;
+    let more = replies(history).filter(is_same).count() - 1;
+    let text = format!("{} with “{}”, and does so {more} more times", answers(history, first, reply)?, reply.fields);
+    if reply.consents {
+        // The reply is in order. Either the entries do not stay in the log, or the leader does not send the next.
+        let lost = select!(end.of(node), Fact::Log { kept, .. } => *kept).find_map(|(cut, kept)| {
+            let Slot::Filled(_, entry) = history.before(cut).slot(node, kept + 1) else { return None };
+            entries::loss(history.up_to(cut), node, entry)
+        });
+        return Some(lost.unwrap_or_default().with(first, text));
+    }
+    let mut trace = Trace::to(first, text);
+    if !reply.written_at.0.is_empty() && reply.written_at != first.at {
+        trace = trace.with_code(first, &reply.written_at, "has last written to that reply");
+    }
+    if let Some((event, it)) = history.moves(leader, Cursor::NextIndex, node).next() {
+        let text = format!("moves {}[{node}] for the last time, from {} to {}", it.name, it.from, it.to);
+        trace = trace.with_code(event, &event.at, text);
+    }
+    Some(trace)
+}
