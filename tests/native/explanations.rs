@@ -194,7 +194,7 @@ fn a_fault_is_never_the_turning_point() {
 fn a_membership_bug_shows_both_changes_and_the_members() {
     let explanation = explain(&*played(include_str!("../scenarios/raft/f-change-single-server-bug.txt")));
     let changes = texts(&explanation).iter().filter(|text| text.contains("as the voting members")).count();
-    assert_eq!((changes, explanation.columns[2]), (2, "members"), "{explanation:#?}");
+    assert_eq!((changes, explanation.columns[1]), (2, "members"), "{explanation:#?}");
 }
 
 #[test]

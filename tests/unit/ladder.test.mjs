@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ladderData } from '../../www/element/ladder.js';
-import { replayWith } from '../../www/run/tour.js';
+import { replayWith } from '../../www/run/replay.js';
 import { openLab } from '../fixture/core.mjs';
 
 /** Presses the button up to the last step. @returns the button’s labels, by the step that each led to */

@@ -3,7 +3,8 @@
  */
 
 import { holdsNow, stopTimeMs, toMoment, seekUntil } from './moment.js';
-import { replayWith, turnOf } from './tour.js';
+import { replayWith } from './replay.js';
+import { turnOf } from './tour.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Chapter} Chapter */

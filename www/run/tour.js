@@ -1,10 +1,7 @@
 /**
- * Rule switches, as tours and the ladder make them: the script lines for a switch, and the replay with them.
+ * Rule switches, as tours and the ladder make them: the script lines for a switch.
  */
 
-import { toMoment } from './moment.js';
-
-/** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Setup} Setup */
 
 /**
@@ -50,19 +47,4 @@ export function turnOf(line, setup, enabled) {
   if (word === 'seek') return { do: 'seek', at: rest };
   if (word === 'view') return { do: 'view', view: rest };
   return { do: 'act', line };
-}
-
-/**
- * Replays the run on a new branch with rules switched at the start, up to the current time.
- * @param {Lab} lab
- * @param {string[]} lines
- * @param {string} name - the branch name
- */
-export async function replayWith(lab, lines, name) {
-  const { timeMs } = lab.status();
-  lab.seek(0, 0);
-  for (const line of lines) await lab.act(line, { timeMs: 0 });
-  const { branch } = lab.status();
-  if (branch !== 0) lab.rename(branch, name);
-  await toMoment(lab, `${timeMs}ms`, new AbortController().signal);
 }
