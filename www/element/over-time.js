@@ -138,10 +138,7 @@ function fillCard(scene, { table, isMain, isTurn, hasPictures, plan }, hosts) {
   /** @type {import('../view/over-time.js').Card['drawTable']} */
   const drawTable = (nodes, named) => {
     const ranks = wishes.isNamed ? new Map() : withNamed(plan.ranks, setup.columns, named);
-    // The tables of a failure have no column that only fills the room.
-    const idle = isTold && ranks.size > 0 ? [...setup.columns.keys()].filter((index) => !ranks.has(index)) : [];
-    const choice = new Map(shown.columnChoice);
-    for (const index of idle) if (!choice.has(index) && setup.columns[index]?.kind !== 'role') choice.set(index, false);
+    const choice = isTold && ranks.size > 0 ? withoutIdle(scene, frame, ranks) : shown.columnChoice;
     renderTable(hosts.table, { ...still, ...wishes, choice, nodes, ranks, samples: () => plan.samples }, send);
   };
   const hasTree = hasPictures && drawCardPicture(hosts.picture, lab, still, plan.tree, send);
@@ -160,6 +157,21 @@ function fillCard(scene, { table, isMain, isTurn, hasPictures, plan }, hosts) {
     status: frame.mark === 'failure' ? news : 'Still violated',
     kind: isMain ? 'failing' : 'bad',
   };
+}
+
+/**
+ * The user's choice of columns, with those turned off that would only fill the room beside a failure.
+ * @param {Scene} scene
+ * @param {Frame} frame - it may have a later failure, in another column
+ * @param {Map<number, number>} ranks
+ */
+function withoutIdle({ lab, shown }, { rows }, ranks) {
+  const choice = new Map(shown.columnChoice);
+  for (const [index, { kind }] of lab.setup.columns.entries()) {
+    const matters = kind === 'role' || ranks.has(index) || rows.some(({ cells }) => cells[index]?.isFailed);
+    if (!matters && !choice.has(index)) choice.set(index, false);
+  }
+  return choice;
 }
 
 /** Whether tables are placed by their steps, as the lines of the chain are. @param {Scene} scene */
