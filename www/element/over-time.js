@@ -162,13 +162,15 @@ function fillCard(scene, { table, isMain, isTurn, hasPictures, plan }, hosts) {
 /**
  * The user's choice of columns, with those turned off that would only fill the room beside a failure.
  * @param {Scene} scene
- * @param {Frame} frame - it may have a later failure, in another column
+ * @param {Frame} frame - it may have a later failure, which none of the ranked columns shows
  * @param {Map<number, number>} ranks
  */
 function withoutIdle({ lab, shown }, { rows }, ranks) {
   const choice = new Map(shown.columnChoice);
+  const fails = (/** @type {number} */ index) => rows.some(({ cells }) => cells[index]?.isFailed);
+  const showsFailure = [...ranks.keys()].some(fails);
   for (const [index, { kind }] of lab.setup.columns.entries()) {
-    const matters = kind === 'role' || ranks.has(index) || rows.some(({ cells }) => cells[index]?.isFailed);
+    const matters = kind === 'role' || ranks.has(index) || (fails(index) && !showsFailure);
     if (!matters && !choice.has(index)) choice.set(index, false);
   }
   return choice;

@@ -119,7 +119,8 @@ function inReplay({ lab, model: { marks, status } }, original) {
 export function scopeOf(scene, explanation) {
   const { nodes, columns } = explanation;
   const line = followedLine(scene, explanation);
-  if (!line) return { nodes, columns };
+  // The failure's own table has its marked cells already.
+  if (!line || lastFrameOf(line) === explanation.frame) return { nodes, columns };
   const { frame, since } = closeUp(line);
   const rows = scene.lab.frame({ frame, since, isTextOnly: true }).rows.filter((row) => row.acted || row.statusWas);
   const all = scene.lab.setup.columns.map(({ id }) => id);
