@@ -11,13 +11,14 @@ use super::{Context, SEED};
 /// The explanation of a script's failure, if it has one.
 pub fn of_script(cx: &Context, script: &str) -> Option<Explanation> {
     let scenario = cx.read(script, None).ok()?;
-    of_scenario(script, &scenario, scenario.seed.unwrap_or(SEED))
+    let seed = scenario.seed.unwrap_or(SEED);
+    of_scenario(&scenario, seed, start_frame(script, &scenario, seed))
 }
 
 /// The same for a script that has been read.
-pub fn of_scenario(script: &str, scenario: &Scenario, seed: u64) -> Option<Explanation> {
+pub fn of_scenario(scenario: &Scenario, seed: u64, start_frame: usize) -> Option<Explanation> {
     let mut explanation = Explanation::of(scenario, seed)?;
-    explanation.start_frame = start_frame(script, scenario, seed);
+    explanation.start_frame = start_frame;
     Some(explanation)
 }
 

@@ -106,10 +106,10 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         let (measured, remarks) = measured?;
         let ids: Vec<&str> = scenario.info()?.columns.iter().map(|column| column.id).collect();
         run.layout.named(&ids)?;
-        let explanation = needs_explanation(run, &measured, &remarks)
-            .then(|| explanation::of_scenario(text, &scenario, seed))
-            .flatten();
         let start_frame = explanation::start_frame(text, &scenario, seed);
+        let explanation = needs_explanation(run, &measured, &remarks)
+            .then(|| explanation::of_scenario(&scenario, seed, start_frame))
+            .flatten();
         Ok(Played { scenario, seed, seed_label, start_frame, measured, remarks, explanation })
     });
     let done = match &outcome {

@@ -34,6 +34,7 @@ export function failureAt({ lab, model, shown, redraw }, at) {
     if (known?.frame.fingerprint !== frame.fingerprint || known.frame.timeMs !== frame.timeMs) known = { frame };
     known.marks = model.marks;
   }
+  // The map keeps the order of use, which `explainedOn` reads.
   all.delete(key);
   all.set(key, known);
   if (all.size > KNOWN_MAX) all.delete(all.keys().next().value);

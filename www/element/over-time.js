@@ -5,7 +5,7 @@
 import { drawCardPicture, treeAt } from './card-picture.js';
 import { noteUsedColumns, shownColumns } from './columns.js';
 import { failureAt } from './failures.js';
-import { clockOf, isTimeless, showsTrace } from './scene.js';
+import { clockOf, isCounted, isTimeless, showsTrace } from './scene.js';
 import { scopeOf } from './table-series.js';
 import { violationAt, withoutRepeats } from './violation.js';
 import { stepOf } from '../run/steps.js';
@@ -126,12 +126,12 @@ function fillCard(scene, { table, isMain, isTurn, hasPictures, plan }, hosts) {
   const { setup } = lab;
   const { since, frame: at } = table;
   const frame = lab.frame({ since, frame: at });
-  const timeless = isCounted(scene);
   const violation = violationAt(scene, frame);
   // A deadline may expire long after the last step.
   const timeMs = table.timeMs ?? (violation?.frame === at ? violation.summary?.timeMs : undefined) ?? frame.timeMs;
   const step = stepOf(at, scene.model.start);
-  const when = timeless && step > 0 ? `Step ${grouped(step)}` : timeless ? 'Start' : clockOf(lab)(timeMs);
+  const stepLabel = step > 0 ? `Step ${grouped(step)}` : 'Start';
+  const when = isCounted(scene) ? stepLabel : clockOf(lab)(timeMs);
   const still = { setup, frame, caption: when, isInteractive: false, isCompact: true };
   const wishes = { columns: plan.columns, isNamed: shown.named.length > 0 };
   const isTold = Boolean(shown.series?.told);
@@ -174,11 +174,6 @@ function withoutIdle({ lab, shown }, { rows }, ranks) {
     if (!matters && !choice.has(index)) choice.set(index, false);
   }
   return choice;
-}
-
-/** Whether tables are placed by their steps, as the lines of the chain are. @param {Scene} scene */
-function isCounted(scene) {
-  return isTimeless(scene) || showsTrace(scene.lab) || scene.model.start > 0;
 }
 
 /**

@@ -75,6 +75,11 @@ function replaying(kept, lines) {
   return { do: 'replay-with', lines: [...kept, ...lines], name: lines.join(', ') };
 }
 
+/** The user's switches of rules at time 0, as a replay makes them. @param {Scene['model']['marks']} marks */
+export function initialSwitches(marks) {
+  return unscripted(marks).filter(({ timeMs, words }) => timeMs === 0 && words.startsWith('rule '));
+}
+
 /**
  * A branch that only switches rules at the start can be replayed with more of them.
  * @param {Scene} scene
@@ -82,9 +87,7 @@ function replaying(kept, lines) {
  */
 function replayingAgain({ model: { marks } }, lines) {
   const actions = unscripted(marks);
-  const kept = actions
-    .filter(({ timeMs, words }) => timeMs === 0 && words.startsWith('rule '))
-    .map(({ words }) => words);
+  const kept = initialSwitches(marks).map(({ words }) => words);
   return kept.length > 0 && kept.length === actions.length ? replaying(kept, lines) : null;
 }
 

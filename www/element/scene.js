@@ -186,6 +186,11 @@ export function isTimeless({ lab, model: { status, nowMs, frame } }) {
   return hasStarted && nowMs === 0 && (lab.setup.endMs ?? 0) <= 1 && status.branches.every(({ endMs }) => endMs === 0);
 }
 
+/** Whether tables and violations are placed by their steps, as the lines of the chain are. @param {Scene} scene */
+export function isCounted(scene) {
+  return isTimeless(scene) || showsTrace(scene.lab) || scene.model.start > 0;
+}
+
 /** @type {MediaQueryList | undefined} */
 let noMotion;
 

@@ -4,7 +4,8 @@
  */
 
 import { explainedOn, failureAt } from './failures.js';
-import { isChanged, mainFailureOf, unscripted } from '../run/marks.js';
+import { initialSwitches } from './remedy.js';
+import { isChanged, mainFailureOf } from '../run/marks.js';
 import { stopsOf } from '../run/stops.js';
 import { tablesOf } from '../run/tables.js';
 import { lastFrameOf } from '../text/chain.js';
@@ -91,7 +92,7 @@ const replays = new WeakMap();
  * @param {Explanation['tables']} original
  */
 function inReplay({ lab, model: { marks, status } }, original) {
-  const switches = unscripted(marks).filter(({ timeMs, words }) => timeMs === 0 && words.startsWith('rule '));
+  const switches = initialSwitches(marks);
   if (switches.length === 0 || isChanged(lab, marks)) return [];
   const key = `${status.branch}.${status.frames}`;
   const known = replays.get(original);

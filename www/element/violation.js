@@ -2,7 +2,7 @@
  * Finds what is violated at a frame.
  */
 
-import { clockOf, isTimeless, showsTrace } from './scene.js';
+import { clockOf, isCounted } from './scene.js';
 import { stepOf } from '../run/steps.js';
 import { grouped } from '../text/format.js';
 
@@ -70,10 +70,9 @@ export function violationAt(scene, frame) {
   const found = summaryAt(scene, start.frame);
   const summary = found?.frame === start.frame ? found : null;
   const step = `step ${grouped(stepOf(start.frame, model.start))}`;
-  const isCounted = isTimeless(scene) || showsTrace(lab) || model.start > 0;
   const common = {
     frame: start.frame,
-    when: isCounted ? step : clockOf(lab)(summary?.timeMs ?? start.timeMs),
+    when: isCounted(scene) ? step : clockOf(lab)(summary?.timeMs ?? start.timeMs),
     step,
     summary,
   };

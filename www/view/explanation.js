@@ -54,9 +54,9 @@ export function renderExplanation(host, data, send) {
     const sections = [whatOf(data, send), howOf(data, send), detailsOf(data, send)];
     const body = h('div', { class: 'explanation-body' }, ...sections);
     const close = { class: 'explanation-close', 'aria-label': 'Close the explanation' };
-    const wasFolded = host.querySelector('.whole-chain:focus') !== null;
+    const hadFocus = host.querySelector('.whole-chain:focus') !== null;
     host.replaceChildren(cueScrolling(body));
-    if (wasFolded) /** @type {HTMLElement | null} */ (host.querySelector('.whole-chain'))?.focus();
+    if (hadFocus) /** @type {HTMLElement | null} */ (host.querySelector('.whole-chain'))?.focus();
     if (remedy) host.append(remedyOf(remedy, send));
     if (isClosable) host.append(button(send, { do: 'explain', isOpen: false }, close, icon('cross')));
   });

@@ -281,7 +281,7 @@ pub fn loss(history: History<'_>, node: usize, entry: &Entry) -> Option<Trace> {
         if meanwhile().any(|it| matches!(it.fact, Fact::Save { has_log: true, .. })) {
             return Some(Trace::near(removal, restart + ", although it has saved its state since it got that entry"));
         }
-        // A crash may come just before the save. That does no harm unless the server has gone on.
+        // A crash may come just before the save. That is safe unless the server has gone on.
         meanwhile().find(|it| matches!(it.fact, Fact::Reply(Reply { consents: true, .. }) | Fact::Commit { .. }))?;
         return Some(
             Trace::to(write, format!("appends {}, and does not save it", named(entry))).with(removal, restart),
