@@ -41,6 +41,10 @@ pub const EPISODES: [Episode; 10] = [
     Planner::crash_several,
 ];
 
+/// These need snapshots, and goroutines that stall.
+pub const SNAPSHOT_EPISODES: [Episode; 3] =
+    [Planner::race_snapshot, Planner::race_snapshot, Planner::crash_between_saves];
+
 /// The ending that turns a hint of one of the adapter's rules into a violation, where the paper says how.
 pub fn aimed_at(rule: &str) -> Option<Episode> {
     match rule {
@@ -48,6 +52,7 @@ pub fn aimed_at(rule: &str) -> Option<Episode> {
         "no_conflict" | "committed_removed" | "entry_ignored" => Some(Planner::elect_without_leader),
         "log_unsaved" => Some(Planner::lose_unsaved),
         "stale_match" => Some(Planner::commit_alone),
+        "state_unsaved" | "vote_forgotten" | "vote_cleared" => Some(Planner::vote_twice),
         _ => None,
     }
 }
@@ -118,6 +123,41 @@ impl Planner {
             self.remove(100, Other(follower));
         }
         self.elect_without_leader();
+    }
+
+    /// A server that was down during an election asks its voters for the same term.
+    fn vote_twice(&mut self) {
+        for _ in 0..3 {
+            self.moves.extend([Heal, Restart, AwaitLeader, Wait { ms: 150 }]);
+            self.remove(100, Leader);
+            self.moves.push(AwaitLeader);
+            // A heartbeat may save the vote, or clear it.
+            self.wait(50, 150);
+            self.split(Leader, &[0]);
+            if self.scope.has_crashes {
+                self.moves.extend((1..self.nodes).map(Other).map(Crash));
+            }
+            self.moves.extend([Restart, AwaitLeader]);
+        }
+    }
+
+    /// A follower gets a snapshot, and at once the commands after it.
+    fn race_snapshot(&mut self) {
+        let follower = Other(self.pick());
+        self.moves.extend([AwaitLeader, Isolate(follower), Submit { at: Leader, count: self.snapshot_every }]);
+        self.moves.extend([Await("Snapshots"), Heal]);
+        for _ in 0..self.rng.between(2, 3) {
+            self.moves.push(Submit { at: Leader, count: 1 });
+            self.wait(100, 8);
+        }
+        self.wait(100, 150);
+    }
+
+    fn crash_between_saves(&mut self) {
+        self.moves.extend([AwaitLeader, Submit { at: Leader, count: self.snapshot_every }, Await("Saving")]);
+        self.maybe(30, Await("Saving"));
+        self.remove(100, Subject);
+        self.moves.extend([Restart, Heal]);
     }
 
     /// A new leader takes commands in a minority, and may count what it remembers of the others.

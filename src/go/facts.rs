@@ -5,6 +5,7 @@
 
 use serde::{Deserialize, Deserializer};
 
+use crate::align;
 use crate::play::node_name;
 use crate::sources::Place;
 
@@ -43,6 +44,15 @@ pub struct Move {
     pub peer: usize,
     pub from: i64,
     pub to: i64,
+    /// 1 if this code counts its entries from 0.
+    pub offset: i64,
+}
+
+impl Move {
+    /// `to` as an index of the apply channel.
+    pub fn index(&self) -> i64 {
+        self.to + self.offset
+    }
 }
 
 /// One of Raft's handlers has returned.
@@ -53,10 +63,24 @@ pub struct Reply {
     pub term: i64,
     pub previous: i64,
     pub count: i64,
+    /// The first of those entries.
+    pub first_term: i64,
+    pub first_command: String,
+    /// Whether `previous` comes from the place of that entry in the sender's log, and not from the request.
+    #[serde(skip)]
+    pub is_inferred: bool,
+    /// The last index of the request's snapshot.
+    pub snapshot: i64,
     pub is_vote: bool,
     pub consents: bool,
     pub fields: String,
     pub written_at: Stack,
+}
+
+impl Reply {
+    pub fn acknowledges(&self, entry: &Entry) -> bool {
+        self.consents && !self.is_vote && self.previous >= 0 && self.previous + self.count >= entry.index
+    }
 }
 
 /// One of the service's handlers has returned.
@@ -73,6 +97,8 @@ pub struct Answer {
     pub fields: String,
     /// The return of a helper just before the handler's own.
     pub after: Stack,
+    /// Where the service has last sent on a channel, outside its handlers.
+    pub notified_at: Stack,
 }
 
 /// A clerk begins a request.
@@ -122,12 +148,16 @@ pub enum Fact {
     },
     Leads {
         term: i64,
+        /// Whether its role has not been assigned since it has led in another term.
+        has_kept_role: bool,
     },
     /// The log begins at `first`, and has lost what it had after `kept`. Its new entries follow.
     Log {
         first: i64,
         kept: i64,
-        is_certain: bool,
+        /// Whether its indices are more than a guess, and whether it may end before its slice does.
+        is_aligned: bool,
+        has_spare_slots: bool,
     },
     Entry(Entry),
     Commit {
@@ -140,7 +170,28 @@ pub enum Fact {
         has_log: bool,
         has_vote: bool,
     },
+    /// A save has left the disk with a shortened log and without the `newest` snapshot, or has stored that.
+    Disk {
+        is_torn: bool,
+        newest: i64,
+    },
     Call,
+    /// The first request of a term to a peer, of those that only a leader may send.
+    Order {
+        peer: usize,
+        term: i64,
+    },
+    /// The first request for a vote in a term, with the term that it gives for the end of the log.
+    Candidacy {
+        term: i64,
+        last_term: i64,
+    },
+    /// An entry of a request that the sender's own log does not have at that index.
+    Sent(Entry),
+    /// A request has a snapshot whose data does not end at its index.
+    SentOtherData {
+        index: i64,
+    },
     /// Directly precedes its reply.
     Request {
         method: String,
@@ -242,7 +293,10 @@ pub fn read(recorded: &[(Moment, String)]) -> Vec<Event> {
         Ok(event) => Event { when: *when, ..event },
         Err(_) => Event { when: *when, fact: Fact::Omitted, at: Stack::default() },
     };
-    recorded.iter().map(event).collect()
+    let mut events: Vec<Event> = recorded.iter().map(event).collect();
+    align::logs(&mut events);
+    align::requests(&mut events);
+    events
 }
 
 /// A command without the checksum that the adapter adds to those of a service.
@@ -309,7 +363,7 @@ impl<'a> History<'a> {
 
     /// The first election of a term.
     pub fn election(self, of_term: i64) -> Option<&'a Event> {
-        self.all().find(|event| matches!(event.fact, Fact::Leads { term } if term == of_term))
+        self.all().find(|event| matches!(event.fact, Fact::Leads { term, .. } if term == of_term))
     }
 
     /// Whether an event is part of a start.
@@ -320,9 +374,12 @@ impl<'a> History<'a> {
     /// Whether the adapter knows the entries of all logs and their indices.
     pub fn has_logs(self) -> bool {
         (0..self.servers).all(|node| {
-            let mut known =
-                select!(self.of(node), Fact::Log { is_certain: it, .. } | Fact::Start { has_log: it } => *it);
-            known.next_back().is_some_and(|(_, is_known)| is_known)
+            let is_known = self.of(node).rev().find_map(|event| match event.fact {
+                Fact::Start { has_log } => Some(has_log),
+                Fact::Log { is_aligned, has_spare_slots, .. } => Some(is_aligned && !has_spare_slots),
+                _ => None,
+            });
+            is_known == Some(true)
         })
     }
 

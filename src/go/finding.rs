@@ -25,7 +25,7 @@ const FRAMES_MAX: usize = 3;
 /// The condition that has led to a line is usually above it.
 const LINES_BEFORE: usize = 6;
 const LINES_AFTER: usize = 2;
-/// What has led to a wrong answer, or has kept the service from its call of Snapshot, is spread over that function, such
+/// What has led to a wrong answer or request, or has kept the service from its call of Snapshot, is spread over that function, such
 /// as a clerk's loop with its count of tries. So it is shown from its start, up to this many lines.
 const FUNCTION_LINES_MAX: usize = 40;
 
@@ -268,7 +268,7 @@ fn excerpts(sources: &Sources, trace: &Trace, property: &str) -> Vec<Excerpt> {
             if all.len() == EXCERPTS_MAX || all.iter().any(|known| known.place == *place) {
                 continue;
             }
-            let needs_function = depth == 0 && [LINEARIZABLE, COMPACTED].contains(&property);
+            let needs_function = depth == 0 && (trace.is_message || [LINEARIZABLE, COMPACTED].contains(&property));
             let text = match sources.lines_into_function(place) {
                 // The place stands for a whole function, so the lines above it belong to another.
                 Some(0) => sources.excerpt(place, 0, LINES_BEFORE + LINES_AFTER),

@@ -7,6 +7,7 @@
 //! This crate is a part of the command line, and has no stable API of its own.
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
 
+mod align;
 mod clerks;
 mod command;
 mod episodes;

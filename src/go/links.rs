@@ -36,20 +36,28 @@ impl Links {
             return vec!["merge".to_owned()];
         }
         let mut lines = vec![format!("partition {}", sides.join(" | "))];
-        if firsts.len() > 1 {
-            lines.extend(clerks_with(Tie::Free).map(|name| format!("heal {name}")));
+        let mut healed = Vec::new();
+        for clerk in clerks_with(Tie::Free) {
+            let apart = (0..self.groups.len()).filter(|server| self.groups[*server] != self.largest());
+            healed.extend(apart.map(|server| format!("s{server} - {clerk}")));
+        }
+        if !healed.is_empty() {
+            lines.push(format!("heal {}", healed.join(" ")));
         }
         lines
     }
 
-    /// The nodes in a server's group. A free clerk is listed with the largest, where it stays if its own line is
+    fn largest(&self) -> usize {
+        let size = |group: &&usize| self.groups.iter().filter(|other| other == group).count();
+        *self.groups.iter().max_by_key(size).expect("there are servers")
+    }
+
+    /// The nodes in a server's group. A free clerk is listed with the largest, where it stays if the `heal` is
     /// shrunk away.
     fn side(&self, server: usize) -> String {
         let group = self.groups[server];
-        let size = |group: &&usize| self.groups.iter().filter(|other| other == group).count();
-        let largest = self.groups.iter().max_by_key(size);
         let is_member = |clerk: &usize| match self.ties[*clerk] {
-            Tie::Free => largest == Some(&group),
+            Tie::Free => self.largest() == group,
             Tie::With(server) => self.groups[server] == group,
             Tie::Cut => false,
         };
@@ -66,8 +74,8 @@ mod tests {
 
     #[test]
     fn clerks_are_tied_to_a_side_or_reach_both() {
-        let links = Links { groups: vec![7, 0, 0], ties: vec![Tie::With(0), Tie::Free, Tie::Cut] };
-        assert_eq!(links.lines(), ["partition s0 c0 | s1 s2 c1 | c2", "heal c1"]);
+        let links = Links { groups: vec![7, 0, 0], ties: vec![Tie::With(0), Tie::Free, Tie::Cut, Tie::Free] };
+        assert_eq!(links.lines(), ["partition s0 c0 | s1 s2 c1 c3 | c2", "heal s0 - c1 s0 - c3"]);
         assert_eq!(Links { groups: vec![2; 3], ties: vec![Tie::With(1)] }.lines(), ["merge"]);
     }
 }

@@ -12,6 +12,8 @@ use crate::faults::{COURSE_MAX_RAFT_STATE, COURSE_SERVICE_TIMEOUT_MS};
 use crate::scope::Scope;
 use crate::service_episodes;
 
+/// One in this many plans of Raft aims at the few milliseconds in which a snapshot is saved or handed on.
+const SNAPSHOT_PERIOD: u64 = 5;
 /// One in this many plans of the key/value lab only makes the log grow.
 const FILL_PERIOD: u64 = 100;
 /// For each of three clerks. Together they go well beyond the Raft state that the course allows.
@@ -168,6 +170,7 @@ impl Plan {
         match number {
             _ if scope.has_service() => calm.for_service(p, number),
             0 => calm,
+            _ if number % SNAPSHOT_PERIOD == SNAPSHOT_PERIOD - 1 && scope.has_snapshots() => calm.for_snapshots(p),
             _ => calm.for_raft(p, number),
         }
     }
@@ -195,6 +198,17 @@ impl Plan {
             self.network = Network::Slow;
         }
         Self { nodes: p.nodes, snapshot_every: p.snapshot_every, moves: p.finish(), ..self }
+    }
+
+    fn for_snapshots(mut self, mut p: Planner) -> Self {
+        p.snapshot_every = p.one_of(&[3, 4]);
+        let episode = p.one_of(&episodes::SNAPSHOT_EPISODES);
+        for _ in 0..p.rng.between(4, 7) {
+            episode(&mut p);
+        }
+        self.stalls = p.one_of(&[20, 50]);
+        self.call_timeout_ms = p.one_of(&[0, QUICK_TIMEOUT_MS]);
+        Self { snapshot_every: p.snapshot_every, moves: p.finish(), ..self }
     }
 
     fn for_service(mut self, mut p: Planner, number: u64) -> Self {

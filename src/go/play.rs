@@ -164,6 +164,8 @@ pub struct Record {
     pub answers: Vec<Answered>,
     /// Whether a server has applied an index again.
     pub has_repeat: bool,
+    /// Whether a server has refused a second vote although it no longer had the first in its fields.
+    pub keeps_lost_vote: bool,
     /// Whether a service has given its Raft a snapshot.
     pub has_snapshot: bool,
     /// Whether one of those was empty, or for an index that the service had not received.
@@ -252,6 +254,7 @@ impl<'a> Run<'a> {
                 "StepsDown" => self.leading.retain(|other| *other != node),
                 "Repeats" => record.has_repeat = true,
                 "Snapshots" => record.has_snapshot = true,
+                "KeepsVote" => record.keeps_lost_vote = true,
                 "Misuses" => record.has_misuse = true,
                 "Uncertain" => record.is_uncertain = true,
                 "Step" => when.id = data(index).and_then(|id| id.parse().ok()).unwrap_or(0),

@@ -135,7 +135,7 @@ impl Report {
     }
 
     pub fn finish(&mut self, is_interrupted: bool) {
-        self.totals.hint_rules.clear();
+        self.totals.finish();
         self.is_interrupted = is_interrupted;
         self.passed = self.verdict() == Verdict::Passed;
         if self.totals.uncertain_runs > 0 && self.failures.is_empty() {

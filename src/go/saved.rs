@@ -14,10 +14,10 @@ use crate::trace::Trace;
 use consensus_lab_host::system::{cannot_read, cannot_write, shown, write_with_folders};
 use consensus_lab_host::to_json;
 
-/// Version 1 has no sources, `failed` or `signature`, and its adapter drew other random numbers. Up to version 2,
-/// the line in those two may be that of a hint, and a run may take another course now.
-const VERSION: u32 = 3;
-/// The most seeds that are tried for such a failure, and the most frames in all.
+/// Version 1 has no sources, `failed` or `signature`. Up to version 2,
+/// the line in those two may be that of a hint, and up to version 3 there is no `adapter`.
+const VERSION: u32 = 4;
+/// The most seeds that are tried for a failure of another adapter, and the most frames in all.
 const OTHER_SEEDS_MAX: u64 = 40;
 const OTHER_SEEDS_FRAMES: u64 = 15_000;
 pub const SCRIPT: &str = "run.txt";
@@ -37,6 +37,8 @@ struct Facts {
     /// The check and the line, in words.
     failed: Option<String>,
     signature: Option<Signature>,
+    /// Any change of the adapter or of Go can move the runtime's random numbers, and with them the course of a run.
+    adapter: Option<String>,
 }
 
 /// A failing run.
@@ -87,6 +89,7 @@ impl Failure {
             leaders: self.record.leaders.clone(),
             failed: Some(signature.described(self.violation().title)),
             signature: Some(signature),
+            adapter: Some(stage.built.adapter.clone()),
         });
         let read = |file: PathBuf| fs::read(&file).map_err(|error| cannot_read(&file, &error));
         let module = read(stage.built.module())?;
@@ -170,7 +173,7 @@ pub fn retry(stage: Stage<'_>, number: u32) -> Retried {
         failed: failed.unwrap_or_else(|| format!("Saved failure {number}")),
         failure,
     };
-    let (Facts { leaders, version, is_liveness, .. }, script, record) = match played {
+    let (Facts { leaders, adapter, is_liveness, .. }, script, record) = match played {
         Ok(played) => played,
         Err(why) => return retried(Outcome::Skipped, &format!("was not tried: {why}"), None),
     };
@@ -190,15 +193,17 @@ pub fn retry(stage: Stage<'_>, number: u32) -> Retried {
         Some(_) => {
             return retried(Outcome::Fails, "now fails another check.", Some(Failure::new(stage, &script, record)));
         }
-        None if version < VERSION => match with_other_seed(stage, &script, is_liveness, record.frames) {
-            Some(failure) => {
-                return Retried {
-                    is_gone: false,
-                    ..retried(Outcome::Fails, "still fails, with another seed.", Some(failure))
-                };
+        None if adapter.as_ref() != Some(&stage.built.adapter) => {
+            match with_other_seed(stage, &script, is_liveness, record.frames) {
+                Some(failure) => {
+                    return Retried {
+                        is_gone: false,
+                        ..retried(Outcome::Fails, "still fails, with another seed.", Some(failure))
+                    };
+                }
+                None => "is from another version of the lab or of Go, whose runs differ",
             }
-            None => "is from an earlier version of the lab, whose runs differ",
-        },
+        }
         None if !record.leaders.starts_with(leaders) => "no longer applies: other servers are elected now",
         None if record.is_unsettled => "now ends before the servers have recovered",
         None => {
@@ -218,7 +223,7 @@ fn expects(script: &str, property: &str) -> bool {
     script.trim_end().ends_with(&format!("property {property}"))
 }
 
-/// The same seed may give another run than it did when an earlier version saved a failure, so its faults get a few more tries.
+/// The same seed may give another run than it did when another version saved a failure, so its faults get a few more tries.
 fn with_other_seed(stage: Stage<'_>, script: &str, is_liveness: bool, frames: u64) -> Option<Failure> {
     let seed_line = script.lines().find(|line| line.starts_with("seed "))?;
     (1..=OTHER_SEEDS_MAX.min(OTHER_SEEDS_FRAMES / frames.max(1))).find_map(|seed| {

@@ -11,7 +11,7 @@ use crate::plan::{Methods, Move, Treatment};
 /// This many requests take a small Raft state beyond the course's maxraftstate.
 const REQUESTS_PER_SNAPSHOT: u64 = 14;
 
-pub const EPISODES: [Episode; 7] = [
+pub const EPISODES: [Episode; 8] = [
     Planner::lose_answer,
     Planner::remove_waiting_leader,
     Planner::strand_clerk,
@@ -19,6 +19,7 @@ pub const EPISODES: [Episode; 7] = [
     Planner::return_to_waiter,
     Planner::remove_waiting_leader,
     Planner::read_from_former,
+    Planner::read_from_next,
 ];
 
 impl Planner {
@@ -128,6 +129,13 @@ impl Planner {
         self.split_clerks();
         self.moves.extend([Ask { clerk: 1, verb: Verb::Update }, Await("Returns"), Ask { clerk: 0, verb: Verb::Get }]);
         self.wait(100, 200);
+    }
+
+    /// The next leader is asked before it has heard that the last write is committed.
+    fn read_from_next(&mut self) {
+        self.settle();
+        self.moves.extend([Ask { clerk: 0, verb: Verb::Update }, Await("Commits"), Isolate(Leader), AwaitLeader]);
+        self.moves.extend([Tie { clerk: 1, node: Some(Leader) }, Ask { clerk: 1, verb: Verb::Get }, Await("Returns")]);
     }
 
     /// Ends a plan with another leader, so that the last reads see the store of a server that has been a follower.

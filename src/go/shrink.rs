@@ -185,20 +185,10 @@ impl Shrinker<'_> {
         is_better
     }
 
-    /// Removes the lines that heal what no remaining line has cut, and those that reconnect clerks if none is needed.
+    /// Removes the lines that no longer change any link, and those that reconnect clerks if none is needed.
     fn drop_idle_repairs(&mut self) {
-        let mut lines = self.best.script.lines.clone();
-        let mut is_cut = false;
-        lines.retain(|(_, line)| match line.split(' ').next() {
-            Some("partition" | "cut") => {
-                is_cut = true;
-                true
-            }
-            Some("merge") => std::mem::take(&mut is_cut),
-            Some("heal") => is_cut,
-            _ => true,
-        });
-        let unconnected = lines.iter().filter(|(_, line)| !line.starts_with("heal ")).cloned().collect();
+        let lines = without_idle_links(self.best.script.lines.iter());
+        let unconnected = without_idle_links(lines.iter().filter(|(_, line)| !line.starts_with("heal ")));
         self.frames_left = SCRIPT_FRAMES_MAX;
         for lines in [lines, unconnected] {
             if lines.len() < self.best.script.lines.len() {
@@ -278,5 +268,36 @@ impl Shrinker<'_> {
         self.best.script = script;
         self.best.record = record;
         true
+    }
+}
+
+fn without_idle_links<'a>(lines: impl Iterator<Item = &'a (u64, String)>) -> Vec<(u64, String)> {
+    let mut kept = Vec::new();
+    let mut last_change = "merge";
+    for (at_ms, line) in lines {
+        let verb = line.split(' ').next().unwrap_or_default();
+        if line == last_change || verb == "heal" && last_change == "merge" {
+            continue;
+        }
+        if ["partition", "cut", "merge", "heal"].contains(&verb) {
+            last_change = line;
+        }
+        kept.push((*at_ms, line.clone()));
+    }
+    kept
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_lines_that_change_a_link_stay() {
+        let split = "partition s0 | c0";
+        let heal = "heal s0 - c0";
+        let lines = ["merge", heal, split, "crash s0", split, heal, split, "merge", "merge"];
+        let lines: Vec<_> = (0..).zip(lines.map(str::to_owned)).collect();
+        let times: Vec<u64> = without_idle_links(lines.iter()).iter().map(|(at_ms, _)| *at_ms).collect();
+        assert_eq!(times, [2, 3, 5, 6, 7]);
     }
 }

@@ -73,6 +73,12 @@ impl Sources {
         is_below && self.lines_into_function(place).is_some_and(|lines| lines >= place.line - other.line)
     }
 
+    /// The lines from one place to a later one of its function; none for any other two.
+    pub fn lines_between(&self, from: &Place, to: &Place) -> impl Iterator<Item = &str> {
+        let text = self.files.get(&from.file).filter(|_| self.follows(to, from));
+        text.map_or("", String::as_str).lines().take(to.line).skip(from.line)
+    }
+
     /// Whether the function of a place has a name up to there.
     pub fn has_used(&self, place: &Place, name: &str) -> bool {
         self.lines_into_function(place).is_some_and(|lines| self.excerpt(place, lines, 0).contains(name))

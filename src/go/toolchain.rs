@@ -29,7 +29,7 @@ macro_rules! adapter {
 const ADAPTER: &[(&str, &str)] = adapter! {
     "node": "applied" "blocked" "callers" "clerk" "codec" "describe" "effects" "exchange" "facts" "fields" "generated"
         "hints" "hooks" "host" "judge" "kvserver" "late" "liveness" "log" "model" "operation" "origin" "persister"
-        "retries" "rpc" "service" "solution" "stacks" "step" "store" "story" "table" "tap" "values" "writes";
+        "requests" "retries" "rpc" "service" "solution" "stacks" "step" "store" "story" "table" "tap" "values" "writes";
     "prepare": "build" "connect" "course" "follow" "instrument" "layout" "main" "module" "persister" "replies"
         "service" "solution" "source" "survey";
 };
@@ -54,6 +54,8 @@ pub struct Built {
     pub package: String,
     /// The solution's folder in the cache.
     pub work: PathBuf,
+    /// A fingerprint of the adapter and of Go's version.
+    pub adapter: String,
     /// Why each part that seems unimplemented does.
     pub missing: BTreeMap<Part, String>,
     pub unsupported: Unsupported,
@@ -130,6 +132,7 @@ fn version() -> Result<String, String> {
 pub struct Toolchain {
     store: PathBuf,
     adapter: PathBuf,
+    fingerprint: String,
     go_root: String,
 }
 
@@ -142,7 +145,8 @@ impl Toolchain {
             return Err(format!("`go env` prints “{}”, which is not what was asked. {GET_GO}", settings.trim()));
         };
         let store = cache()?;
-        let adapter = store.join(format!("adapter-{:016x}", fingerprint_of(&(ADAPTER, version))));
+        let fingerprint = format!("{:016x}", fingerprint_of(&(ADAPTER, version)));
+        let adapter = store.join(format!("adapter-{fingerprint}"));
         for (name, text) in ADAPTER {
             let file = adapter.join(name);
             if fs::read_to_string(&file).ok().as_deref() != Some(text) {
@@ -158,7 +162,7 @@ impl Toolchain {
                 run("go", &["build", "-C", &adapter.to_string_lossy(), "-trimpath", "-o", TOOL, "./prepare"], &target);
             built.map_err(|why| format!("Go cannot build the lab's adapter: {why}. {GET_GO}"))?;
         }
-        Ok(Self { store, adapter, go_root: go_root.to_owned() })
+        Ok(Self { store, adapter, fingerprint, go_root: go_root.to_owned() })
     }
 
     /// Builds the student's Raft alone, or the key/value service on it.
@@ -177,6 +181,7 @@ impl Toolchain {
         let built = answer.and_then(|text| serde_json::from_str::<Built>(&text).map_err(|error| error.to_string()));
         let mut built = built.map_err(|why| format!("The build has not finished: {why}."))?;
         built.checks_off.clone_from(&options.checks_off);
+        built.adapter.clone_from(&self.fingerprint);
         built.error.take().map_or(Ok(built), Err)
     }
 }

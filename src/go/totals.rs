@@ -1,11 +1,14 @@
 //! The counts that a search reports, summed over its runs.
 
+use std::collections::BTreeSet;
+
 use serde::{Deserialize, Serialize};
 
 use crate::play::Record;
 
 /// A report shows only a few hints, so that they do not bury the verdict.
 const HINTS_MAX: usize = 3;
+const LOST_VOTE_RULES: [&str; 2] = ["vote_cleared", "vote_forgotten"];
 
 /// What a search has done.
 #[derive(Default, Serialize, Deserialize)]
@@ -19,11 +22,14 @@ pub struct Totals {
     pub simulated_ms: u64,
     pub frames: u64,
     pub elections: usize,
-    /// The first hint of each of the first few rules.
+    /// The first hint of each rule.
     pub hints: Vec<String>,
     /// Those rules. Only a lane's result has them in its JSON.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub hint_rules: Vec<String>,
+    hint_rules: Vec<String>,
+    /// The rules that a run has shown this design not to need. The same holds for its JSON.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    refuted_rules: BTreeSet<String>,
 }
 
 impl Totals {
@@ -37,6 +43,11 @@ impl Totals {
             elections: record.leaders.len(),
             hints: record.hints.iter().map(|hint| hint.text.clone()).collect(),
             hint_rules: record.hints.iter().map(|hint| hint.rule.clone()).collect(),
+            refuted_rules: if record.keeps_lost_vote {
+                LOST_VOTE_RULES.map(str::to_owned).into()
+            } else {
+                BTreeSet::new()
+            },
         }
     }
 
@@ -47,11 +58,35 @@ impl Totals {
         self.simulated_ms += other.simulated_ms;
         self.frames += other.frames;
         self.elections += other.elections;
+        self.refuted_rules.extend(other.refuted_rules);
         for (hint, rule) in other.hints.into_iter().zip(other.hint_rules) {
-            if self.hints.len() < HINTS_MAX && !self.hint_rules.contains(&rule) {
+            if !self.hint_rules.contains(&rule) {
                 self.hint_rules.push(rule);
                 self.hints.push(hint);
             }
         }
+    }
+
+    /// Keeps only what the report shows.
+    pub fn finish(&mut self) {
+        let refuted = std::mem::take(&mut self.refuted_rules);
+        let hints = self.hints.drain(..).zip(self.hint_rules.drain(..));
+        self.hints = hints.filter(|(_, rule)| !refuted.contains(rule)).map(|(hint, _)| hint).take(HINTS_MAX).collect();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::play::Hint;
+
+    #[test]
+    fn a_later_run_refutes_the_hints_about_a_lost_vote() {
+        let hint = |rule: &str| Hint { frame: 0, time_ms: 0, text: rule.to_owned(), rule: rule.to_owned() };
+        let mut totals =
+            Totals::of(&Record { hints: ["vote_cleared", "no_conflict"].map(hint).into(), ..Record::default() });
+        totals.add(Totals::of(&Record { keeps_lost_vote: true, ..Record::default() }));
+        totals.finish();
+        assert_eq!(totals.hints, ["no_conflict"]);
     }
 }

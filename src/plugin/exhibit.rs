@@ -20,6 +20,8 @@ use crate::wire::{Shown, Warned, quoted};
 
 /// For a smaller state, one call for all cells is cheap enough.
 const LARGE_STATE_BYTES: usize = 512;
+/// The kind of note with which a node that is itself a client describes its request.
+const OWN_REQUEST_KIND: &str = "OwnRequest";
 
 /// The cells of a node; `None` if it has never had a state. With `is_role_only`, the others may be empty.
 fn show(node: &NodeView<'_, Plugged>, is_role_only: bool) -> Option<Outcome<Shown>> {
@@ -120,7 +122,9 @@ impl Exhibit for Plugged {
     }
 
     fn narrate(note: &Note, _: Option<&State>, _: &Roster) -> Option<Phrase> {
-        if note.has_subject { phrase(&note.text) } else { None }
+        let phrase = if note.has_subject { phrase(&note.text)? } else { return None };
+        // With a label, a minor note stands for the request of its step.
+        Some(if note.kind.0 == OWN_REQUEST_KIND { phrase.label("request of @") } else { phrase })
     }
 
     fn note_kind(note: &Note) -> &'static str {

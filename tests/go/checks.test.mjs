@@ -46,7 +46,6 @@ const LINES = {
   'another command': placeOf('rf.log = args.Entries'),
   'a gap': placeOf(UNORDERED[0]),
   'a repeat': placeOf(UNORDERED[0]),
-  'a restart below the snapshot': placeOf(UNORDERED[0]),
   'a panic': HANDLER,
   'log.Fatal': HANDLER,
   'a lock taken twice': placeOf('rf.mu.Lock()'),

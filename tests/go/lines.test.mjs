@@ -1,7 +1,8 @@
 // The report leads to the student's line, and keeps several bugs apart.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import test from 'node:test';
 import { UNORDERED, check, files, inHandler, lab, lineOf, placeOf, student, toy, write } from './student.mjs';
 
@@ -75,6 +76,39 @@ test('a refusal that repeats has its fields and its return, and its busy loop is
 test('a lock that is not released is traced to where it was taken', () => {
   const leaks = ['reply.Success = true', 'go func() { rf.mu.Lock() }()'];
   assert.equal(lineOf(check(student(leaks)).failure), placeOf(leaks[0]));
+});
+
+test('a lock that a wrapper has taken is traced to the wrapper’s caller', () => {
+  const leaks = ['reply.Success = true', 'go func() { rf.lock() }()'];
+  const wrapper = ['type Entry', 'func (rf *Raft) lock() { rf.mu.Lock() }; $&'];
+  const { failure } = check(student(leaks, wrapper), ...UNSHRUNK);
+  assert.equal(lineOf(failure), placeOf(leaks[0]));
+  // The step is seconds into the run, so its id is large.
+  assert.match(failure.script, /cause_step=\d{7}/);
+});
+
+test('an entry that is wrong in its request is traced to the call, and not to the follower', () => {
+  const folder = student(
+    ['type CopyArgs struct {', '$& PrevLogIndex int;'],
+    ['Entries: rf.log}', 'Entries: append([]Entry{{1, 7}}, rf.log...)[:len(rf.log)]}'],
+  );
+  assert.equal(lineOf(check(folder, ...UNSHRUNK).failure), placeOf('peer.Call('));
+});
+
+test('a crash between the saves of a snapshot is found, and traced to the first save', () => {
+  const twice = ['rf.save(data)', 'rf.save(rf.persister.ReadSnapshot()); $&'];
+  const { failure } = check(student(twice, ['covered', 'lastIncludedIndex']), ...SEARCH, ...UNSHRUNK);
+  assert.deepEqual(
+    failure.code.map(({ file, line }) => `${file}:${line}`),
+    [placeOf('rf.persister.Save('), placeOf(twice[0])],
+  );
+});
+
+test('a saved failure of another adapter does not count as fixed', () => {
+  const folder = student(inHandler('panic(1)'));
+  const file = path.join(check(folder, ...UNSHRUNK).failure.scriptFile, '..', 'failure.json');
+  writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), adapter: 'other' }));
+  assert.equal(check(write(files(), folder)).saved[0].status, 'differs');
 });
 
 test('a matchIndex that is a map gets its hint', () => {

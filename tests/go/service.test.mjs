@@ -271,6 +271,9 @@ test('a snapshot without the table of duplicates gets a hint, and a late apply m
   const { stdout } = lab(['run', '--notes', '--plugin', moduleFile, file]);
   assert.match(stdout, /s0 has written = \[\] after a snapshot that was made when it was \[a1:true\]/);
   assert.match(stdout, /s0 gets index 1 late by \d+ ms, just as the handler of c0’s Do wakes/);
+  const tables = lab(['run', '--tables', '--plugin', moduleFile, file]).stdout;
+  assert.match(tables, /c0 call(s|ed) Append\(x, a1\)/);
+  assert.doesNotMatch(tables, /client sen/i);
 });
 
 test('a counter that the course’s clerks would share keeps a failure from being blamed on the service', () => {

@@ -44,11 +44,7 @@ pub fn wrong_answer(history: History<'_>) -> Option<Trace> {
         return Some(trace.with(event, text));
     }
     if let Some(other) = command_at(then, answer.index).filter(|it| *it != answer.command) {
-        return Some(to_answer(
-            event,
-            answer,
-            format!("{text}, although another command, {}, has index {}", label(other), answer.index),
-        ));
+        return Some(for_other_command(event, answer, &text, other));
     }
     for write in writes().filter(|it| it.result == "OK" && it.end.when.frame < disputed.begin.when.frame) {
         let value = &write.ask.value;
@@ -77,6 +73,16 @@ pub fn wrong_answer(history: History<'_>) -> Option<Trace> {
 
 fn answers(history: History<'_>, answer: &Answer) -> String {
     format!("answers {} with “{}”", history.name(answer.clerk), answer.fields)
+}
+
+/// Either the handler or the goroutine that wakes it has to compare the commands.
+fn for_other_command(event: &Event, answer: &Answer, text: &str, other: &str) -> Trace {
+    let text = format!("{text}, although another command, {}, has index {}", label(other), answer.index);
+    let trace = to_answer(event, answer, text);
+    if answer.notified_at.0.is_empty() {
+        return trace;
+    }
+    trace.with_code(event, &answer.notified_at, "has last sent on a channel of its service")
 }
 
 /// A helper that has returned just before the handler has usually made the answer.
@@ -128,6 +134,15 @@ fn misreported(history: History<'_>, write: &Finished<'_>) -> Option<Trace> {
             calls => Trace::to(write.end, format!("returns ErrVersion for {value} after {calls} calls")),
         };
         return Some(trace.with(store, format!("stores {value}")));
+    }
+    let stores = || select!(history.all(), Fact::Store { item, .. } => item);
+    if let Some(other) = command_at(history, answer.index).filter(|it| *it != answer.command)
+        && write.result == "OK"
+        && answer.has_result
+        && stores().next().is_some()
+        && stores().all(|(_, item)| occurrences(item, value) == 0)
+    {
+        return Some(for_other_command(event, answer, &text, other));
     }
     // The adapter may not recognise the value in this code's commands.
     let is_written =

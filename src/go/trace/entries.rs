@@ -1,11 +1,19 @@
 //! Traces two commands at one index. It follows the paper's proof of safety (§5.4.3) for these two entries, and stops at
 //! the first link that the run has broken: from the apply to the commit, to the majority, to the next leader.
 
-use super::{Trace, votes};
-use crate::facts::{Cursor, Entry, Event, Fact, History, Reply, Slot, label, select};
+use std::cmp::Ordering;
 
-fn named(entry: &Entry) -> String {
+use super::receipts::{miscount, of_acceptance};
+use super::senders::{false_candidacy, false_entry, false_leader, handler_of};
+use super::{Trace, votes};
+use crate::facts::{Entry, Event, Fact, History, Reply, Slot, label, select};
+
+pub fn named(entry: &Entry) -> String {
     format!("{} at index {}", label(&entry.command), entry.index)
+}
+
+fn entries_of(reply: &Reply) -> String {
+    if reply.count == 1 { "1 entry".to_owned() } else { format!("{} entries", reply.count) }
 }
 
 struct Applied<'a> {
@@ -61,10 +69,13 @@ fn of_origin(history: History<'_>, applied: &Applied<'_>) -> Option<Trace> {
     // Only a service's commands, which have a checksum, can be submitted twice.
     let is_moved = command.parse::<u64>().is_ok() && copies(then).next().is_some_and(|(_, it)| it.index != index);
     if is_moved || history.election(term).is_none_or(|it| it.when.node != origin.when.node) {
-        return Some(Trace::to(
-            origin,
-            format!("puts {} with term {term}, where no leader of that term has appended it", named(entry)),
-        ));
+        let text = format!("puts {} with term {term}, where no leader of that term has appended it", named(entry));
+        let cause = false_entry(history, origin, entry);
+        // Either side may have misplaced the entry if the lab cannot read where the request has put it.
+        if cause.is_none() && is_moved && handler_of(history, origin).is_some_and(|(_, it)| it.is_inferred) {
+            return Some(Trace::near(origin, text));
+        }
+        return Some(Trace::to_unless(cause, origin, text));
     }
     None
 }
@@ -120,17 +131,19 @@ fn of_commit(history: History<'_>, commit: &Event, entry: &Entry) -> Option<Trac
         return None;
     }
     let text = format!("commits {}, which no leader has committed", named(entry));
+    if let Some(cause) = false_leader(history, commit) {
+        return Some(cause.with(commit, text));
+    }
     let Some((event, reply)) = handler_of(history, commit) else { return Some(Trace::to(commit, text)) };
     let request =
-        format!("{}’s request with {} entries after index {}", history.name(reply.peer), reply.count, reply.previous);
-    let is_covered =
-        |it: &Reply| it.consents && !it.is_vote && it.previous >= 0 && it.previous + it.count >= entry.index;
-    if is_covered(reply) && !then.holds(leader, entry) {
-        let mut accepts = select!(history.of(node), Fact::Reply(it) if it.term == reply.term && is_covered(it) => it);
+        format!("{}’s request with {} after index {}", history.name(reply.peer), entries_of(reply), reply.previous);
+    if reply.acknowledges(entry) && !then.holds(leader, entry) {
+        let mut accepts =
+            select!(history.of(node), Fact::Reply(it) if it.term == reply.term && it.acknowledges(entry) => it);
         let (first, it) = accepts.next()?;
         let kept = format!(
-            "accepts a request with {} entries after index {}, and keeps {}, which its leader does not have",
-            it.count,
+            "accepts a request with {} after index {}, and keeps {}, which its leader does not have",
+            entries_of(it),
             it.previous,
             named(entry)
         );
@@ -139,11 +152,6 @@ fn of_commit(history: History<'_>, commit: &Event, entry: &Entry) -> Option<Trac
     let verb = if reply.consents { "accepts" } else { "answers" };
     let trace = Trace::to(commit, text);
     Some(if reply.previous >= 0 { trace.with(event, format!("{verb} {request}")) } else { trace })
-}
-
-/// The reply of the handler that has made a change.
-fn handler_of<'a>(history: History<'a>, change: &Event) -> Option<(&'a Event, &'a Reply)> {
-    select!(history.since(change).of(change.when.node), Fact::Reply(it) if !it.is_vote => it).next()
 }
 
 /// Checks the commit of a leader, and then that the entry has reached the later leaders.
@@ -157,10 +165,10 @@ fn of_count(history: History<'_>, commit: &Event, entry: &Entry) -> Option<Trace
     let text = format!("commits {}, which {holders} of {} servers have", named(entry), history.servers);
     if !history.is_majority(holders) {
         let lost = first_loss(then, entry);
-        let trace = lost.or_else(|| miscount(then, leader, &lacking, entry));
-        return Some(trace.map_or_else(|| Trace::to(commit, &text), |trace| trace.with(commit, &text)));
+        let cause = lost.or_else(|| miscount(then, leader, &lacking, entry));
+        return Some(Trace::to_unless(cause, commit, text));
     }
-    let elections = select!(history.all(), Fact::Leads { term: it } if *it > term => *it);
+    let elections = select!(history.all(), Fact::Leads { term: it, .. } if *it > term => *it);
     let lacks = |(election, _): &(&Event, i64)| !history.up_to(election).holds(election.when.node, entry);
     let Some((election, later)) = elections.filter(lacks).min_by_key(|(_, term)| *term) else {
         return Some(first_loss(history, entry)?.with(commit, text));
@@ -184,50 +192,6 @@ fn of_count(history: History<'_>, commit: &Event, entry: &Entry) -> Option<Trace
     }
 }
 
-/// Finds the matchIndex that has made a majority out of a minority.
-fn miscount(then: History<'_>, leader: usize, lacking: &[usize], entry: &Entry) -> Option<Trace> {
-    let raised =
-        |peer: &usize| then.moves(leader, Cursor::MatchIndex, *peer).take_while(|(_, it)| it.to >= entry.index).last();
-    let wrong: Vec<_> = lacking.iter().filter_map(raised).collect();
-    let (event, it) = *wrong.first().filter(|_| then.is_majority(then.servers - lacking.len() + wrong.len()))?;
-    let term = then.term(leader);
-    let election = then.election(term)?;
-    let set = format!("sets {}[{}] to {}", it.name, it.peer, it.to);
-    if event.when.frame < election.when.frame {
-        let text = format!("becomes leader of term {term}, and keeps that {}", it.name);
-        return Some(Trace::to(election, text).with(event, set));
-    }
-    let mut replies = select!(then.up_to(event).of(it.peer), Fact::Reply(it) if it.consents && !it.is_vote => it);
-    match replies.find(|(_, it)| it.term == term && it.previous >= 0 && it.previous + it.count >= entry.index) {
-        Some((reply, _)) if then.up_to(reply).holds(it.peer, entry) => {
-            Some(Trace::near(reply, format!("acknowledges {}, which it later loses", named(entry))).with(event, set))
-        }
-        Some((reply, its)) => Some(
-            of_acceptance(then, reply, its, entry.index, format!("acknowledges {} without having it", named(entry)))
-                .with(event, set),
-        ),
-        None if then.of(it.peer).all(|its| !matches!(its.fact, Fact::Reply(Reply { previous: 0.., .. })))
-            && then.of(it.peer).any(|its| matches!(its.fact, Fact::Reply(Reply { is_vote: false, .. }))) =>
-        {
-            // The adapter cannot read this code's requests, so the reply may be what is wrong.
-            Some(Trace::near(event, set))
-        }
-        None => {
-            let trace = Trace::to(
-                event,
-                format!("{set} in term {term}, although {} lacks {}", then.name(it.peer), named(entry)),
-            );
-            let is_old = |its: &Reply| {
-                its.consents && its.peer == leader && its.term < term && its.previous + its.count == it.to
-            };
-            Some(match select!(then.of(it.peer), Fact::Reply(its) if is_old(its) => its.term).next_back() {
-                Some((reply, old)) => trace.with(reply, format!("acknowledges index {} in term {old}", it.to)),
-                None => trace,
-            })
-        }
-    }
-}
-
 /// Finds why a server without a committed entry has won.
 fn of_election(history: History<'_>, election: &Event, term: i64, entry: &Entry) -> Option<Trace> {
     let winner = election.when.node;
@@ -235,7 +199,7 @@ fn of_election(history: History<'_>, election: &Event, term: i64, entry: &Entry)
         let vote = votes::vote(history, voter, election, term)?;
         let then = history.up_to(vote);
         if !then.holds(voter, entry) {
-            return loss(then, voter, entry);
+            return loss(then, voter, entry).or_else(|| votes::broken_promise(history, vote, term, entry));
         }
         let end = |node| then.last_entry(node).map(|last| (last.term, last.index));
         let is_behind = match (end(winner), end(voter)) {
@@ -243,7 +207,8 @@ fn of_election(history: History<'_>, election: &Event, term: i64, entry: &Entry)
             (its, _) => its.is_none_or(|its| its < (entry.term, entry.index)),
         };
         let text = format!("votes for {}, whose log is less up to date than its own", history.name(winner));
-        (is_behind && voter != winner).then(|| Trace::to(vote, text))
+        let cause = || false_candidacy(history, winner, term, Ordering::Greater);
+        (is_behind && voter != winner).then(|| Trace::to_unless(cause(), vote, text))
     };
     votes::without_majority(history, election, term).or_else(|| (0..history.servers).find_map(by_voter))
 }
@@ -251,21 +216,6 @@ fn of_election(history: History<'_>, election: &Event, term: i64, entry: &Entry)
 /// Later losses may only follow from it.
 fn first_loss(history: History<'_>, entry: &Entry) -> Option<Trace> {
     (0..history.servers).filter_map(|node| loss(history, node, entry)).min_by_key(|trace| trace.steps[0].when.frame)
-}
-
-/// Traces a reply that accepts a request, although the two logs then differ at an index that it covers.
-fn of_acceptance(history: History<'_>, event: &Event, reply: &Reply, index: i64, text: String) -> Trace {
-    let node = event.when.node;
-    let then = history.up_to(event);
-    if index <= reply.previous {
-        // If the entries before the request's own agree, the logs have parted earlier.
-        let differs = matches!(then.slot(reply.peer, reply.previous), Slot::Filled(_, it) if !then.holds(node, it));
-        return if differs { Trace::to(event, text) } else { Trace::near(event, text) };
-    }
-    match then.since(event).all().find(|it| matches!(it.fact, Fact::Log { .. })) {
-        Some(write) => Trace::to(write, "writes its log").with(event, text),
-        None => Trace::to(event, text),
-    }
 }
 
 /// The step in which a server has last lost an entry, unless it was right to drop it.
@@ -296,5 +246,6 @@ pub fn loss(history: History<'_>, node: usize, entry: &Entry) -> Option<Trace> {
     } else {
         format!("although its leader {} has it too", history.name(leader))
     };
-    is_leaders.then(|| Trace::to(removal, format!("removes {}, {whose}", named(entry))))
+    let text = format!("removes {}, {whose}", named(entry));
+    is_leaders.then(|| Trace::to_unless(false_leader(history, removal), removal, text))
 }

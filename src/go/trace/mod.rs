@@ -4,17 +4,20 @@
 //! about that thing alone. Hints play no part. Where the facts do not single out a line, the trace has steps and no line.
 
 mod answers;
+mod disks;
 mod entries;
 mod order;
 mod panics;
 mod progress;
+mod receipts;
+mod senders;
 #[cfg(test)]
 mod tests;
 mod votes;
 mod waits;
 
-use crate::facts::{self, Event, Fact, History, Moment, Stack, Waiter};
-use crate::play::{LINEARIZABLE, Record};
+use crate::facts::{self, Event, Fact, History, Moment, Stack, Waiter, select};
+use crate::play::{COMPACTED, LINEARIZABLE, Record};
 use crate::sources::{Place, Sources};
 
 pub struct Step {
@@ -32,23 +35,34 @@ pub struct Trace {
     pub line: Stack,
     /// The first is the one that the failure is traced to.
     pub steps: Vec<Step>,
+    /// Whether the line sends a request or a reply, which the lines above it have put together.
+    pub is_message: bool,
 }
 
 impl Trace {
     /// That of a run that has failed.
     pub fn of(record: &Record, sources: &Sources) -> Self {
         let violation = record.violation.as_ref().expect("the run has failed");
-        let events = facts::read(&record.facts);
+        let mut events = facts::read(&record.facts);
+        for event in &mut events {
+            senders::skip_wrapper(event, sources);
+        }
         let history = History { events: &events, servers: record.servers };
         // Such a violation has the stack of the panic, or the call of Snapshot.
-        let named = || Stack(sources.places_in(&violation.text));
+        // After a colon comes the student's own message.
+        let named = || Stack(sources.places_in(violation.text.split(": ").next().unwrap_or_default()));
+        let end = Moment { frame: record.frames, time_ms: record.end_ms, node: record.last_node, id: 0 };
         let trace = match violation.property {
-            "no_panic" => Some(panics::panic(history, sources, record.last_node, named())),
-            "no_service_panic" | "compacted" => Some(Self { line: named(), steps: Vec::new() }),
+            "no_panic" => Some(panics::panic(history, sources, end, named())),
+            // The service may be right to call Snapshot as it does, and Raft wrong to keep its log.
+            COMPACTED if record.has_snapshot => last_snapshot(history),
+            "no_service_panic" | COMPACTED => Some(Self { line: named(), ..Self::default() }),
             _ if history.all().any(|event| matches!(event.fact, Fact::Omitted)) => None,
             "one_leader" => votes::two_leaders(history),
             "same_commands" | "nothing_lost" => entries::two_commands(history),
-            "applied_in_order" | "snapshots_agree" => order::misplaced(history, violation.property),
+            "applied_in_order" | "snapshots_agree" => {
+                order::misplaced(history, violation.property).or_else(|| disks::torn_restart(history, end.node))
+            }
             "no_deadlock" | "no_mutual_wait" => waits::of_waiter(history, sources, Waiter::Call),
             "service_runs" => waits::of_service(history, sources),
             "progress" => progress::stall(history, record.end_ms),
@@ -68,8 +82,20 @@ impl Trace {
         Self::to_line(event, &event.at, text)
     }
 
+    fn to_message(event: &Event, text: String) -> Self {
+        Self { is_message: true, ..Self::to(event, text) }
+    }
+
     fn to_line(event: &Event, line: &Stack, text: impl Into<String>) -> Self {
-        Self { line: line.clone(), steps: Vec::new() }.with_code(event, line, text)
+        Self { line: line.clone(), ..Self::default() }.with_code(event, line, text)
+    }
+
+    /// Establishes the line of an event, unless it only follows from `cause`.
+    fn to_unless(cause: Option<Self>, event: &Event, text: String) -> Self {
+        match cause {
+            Some(cause) => cause.with(event, text),
+            None => Self::to(event, text),
+        }
     }
 
     /// Has a step, and no line.
@@ -84,8 +110,17 @@ impl Trace {
     }
 
     /// Adds a step whose line has written the same thing.
-    fn with_code(mut self, event: &Event, at: &Stack, text: impl Into<String>) -> Self {
-        self.steps.push(Step { when: event.when, text: text.into(), at: at.clone(), has_code: true });
+    fn with_code(self, event: &Event, at: &Stack, text: impl Into<String>) -> Self {
+        self.with_step(event.when, at, text)
+    }
+
+    fn with_step(mut self, when: Moment, at: &Stack, text: impl Into<String>) -> Self {
+        self.steps.push(Step { when, text: text.into(), at: at.clone(), has_code: true });
         self
     }
+}
+
+fn last_snapshot(history: History<'_>) -> Option<Trace> {
+    let (event, index) = select!(history.all(), Fact::Snapshot { index, .. } => index).next_back()?;
+    Some(Trace::near(event, format!("makes the run’s last call of Snapshot, for index {index}")))
 }

@@ -1,7 +1,7 @@
 //! Traces a message that has come out of order on the apply channel.
 
-use super::Trace;
-use crate::facts::{Cursor, Event, Fact, History, Move, select};
+use super::{Trace, disks, senders};
+use crate::facts::{Cursor, Event, Fact, History, Move, Slot, select};
 
 pub fn misplaced(history: History<'_>, property: &str) -> Option<Trace> {
     let last_frame = history.events.last()?.when.frame;
@@ -10,15 +10,20 @@ pub fn misplaced(history: History<'_>, property: &str) -> Option<Trace> {
         let before = History { events: &history.events[..position], ..history };
         match &send.fact {
             Fact::Install { index, fits: false, .. } if property == "snapshots_agree" => {
-                Some(Trace::to(send, format!("sends a snapshot for index {index} with other data")))
+                let cause =
+                    senders::false_snapshot(before, *index).or_else(|| disks::torn_restart(before, send.when.node));
+                Some(Trace::to_unless(cause, send, format!("sends a snapshot for index {index} with other data")))
             }
-            Fact::Misplaced { check, index, next } if check == property => Some(of_send(before, send, *index, *next)),
+            Fact::Misplaced { check, index, next } if check == property => {
+                Some(of_send(history, before, send, *index, *next))
+            }
             _ => None,
         }
     })
 }
 
-fn of_send(before: History<'_>, send: &Event, index: i64, next: i64) -> Trace {
+/// `history` also has the rest of the send's frame, at whose end the log is reported.
+fn of_send(history: History<'_>, before: History<'_>, send: &Event, index: i64, next: i64) -> Trace {
     let node = send.when.node;
     let sends = format!("sends index {index}, when index {next} is next");
     let previous = before.latest(node).find(|it| matches!(it.fact, Fact::Apply { .. } | Fact::Install { .. }));
@@ -29,16 +34,34 @@ fn of_send(before: History<'_>, send: &Event, index: i64, next: i64) -> Trace {
         let text = format!("sends a snapshot of index {end} after index {applied}");
         return Trace::to(install, text).with_code(send, &send.at, sends);
     }
+    if index > next
+        && let Some(cause) = disks::torn_restart(before, node)
+    {
+        return cause.with(send, sends);
+    }
     let set = |it: &Move| format!("moves {} from {} to {}", it.name, it.from, it.to);
     let has_own_cursor = before.moves(node, Cursor::LastApplied, node).next().is_some();
     let cursor = if has_own_cursor { Cursor::LastApplied } else { Cursor::CommitIndex };
     let rewind = before.moves(node, cursor, node).find(|(_, it)| it.to < it.from);
-    if let Some((event, it)) = rewind.filter(|(_, it)| index < next && it.to + 1 == index) {
+    if let Some((event, it)) = rewind.filter(|(_, it)| index < next && it.index() + 1 == index) {
         return Trace::to(event, set(it)).with_code(send, &send.at, sends);
     }
-    let mut trace = Trace::to(send, sends);
     let mut moves = before.moves(node, Cursor::LastApplied, node);
-    if let Some((event, it)) = moves.find(|(_, it)| index > next && it.from < next && next <= it.to) {
+    let skip = moves.find(|(_, it)| index > next && it.from + it.offset < next && next <= it.index());
+    // The send rightly goes on from where lastApplied has jumped to.
+    if let Some((event, it)) = skip.filter(|(_, it)| it.index() + 1 == index)
+        && matches!(history.slot(node, it.index()), Slot::Compacted)
+    {
+        let text = set(it) + " for a snapshot that its service has not received";
+        return Trace::to(event, text).with_code(send, &send.at, sends);
+    }
+    // The lab does not see which lines of Make decide where the applies go on.
+    if let Some(restart) = disks::fresh_restart(before, node) {
+        let text = format!("restarts with a service that is at index {}", next - 1);
+        return Trace::near(restart, text).with(send, sends);
+    }
+    let mut trace = Trace::to(send, sends);
+    if let Some((event, it)) = skip {
         trace = trace.with_code(event, &event.at, set(it));
     }
     let first = select!(before.latest(node), Fact::Apply { index: it, .. } if *it == index => ()).next();

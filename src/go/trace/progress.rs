@@ -1,6 +1,9 @@
 //! Traces a lack of progress to the exchange that repeats, or to the last write of what does not move.
 
-use super::{Trace, entries};
+use std::cmp::Ordering;
+
+use super::senders::false_candidacy;
+use super::{Trace, entries, receipts};
 use crate::facts::{Cursor, Event, Fact, History, Reply, Slot, label, select};
 
 /// An exchange repeats if the end of the run has it this often. The deadline is twice as long.
@@ -20,14 +23,32 @@ pub fn stall(history: History<'_>, end_ms: u64) -> Option<Trace> {
     };
     let lacks = |node: &usize| last.map_or(applied(*node) < applied(leader), |entry| !history.holds(*node, entry));
     let lagging: Vec<usize> = (0..history.servers).filter(lacks).collect();
-    if let Some(trace) = lagging.iter().find_map(|node| repeated(history, end, leader, *node)) {
-        return Some(trace);
-    }
-    if let Some(&node) = lagging.first() {
-        let (write, entry) = (1..=last?.index).find_map(|index| match history.slot(leader, index) {
+    let first_missing = |node| {
+        (1..=last?.index).find_map(|index| match history.slot(leader, index) {
             Slot::Filled(write, entry) if !history.holds(node, entry) => Some((write, entry)),
             _ => None,
-        })?;
+        })
+    };
+    for &node in &lagging {
+        let refusal = repeated(history, end, leader, node);
+        // A leader need not send an entry again that it takes as acknowledged, so the refusals only follow.
+        let cause = first_missing(node).and_then(|(_, entry)| {
+            receipts::false_receipt(history, node, term, entry).or_else(|| {
+                let (event, it) = receipts::counted(history.since(election), leader, node, entry)?;
+                let is_from_reply = history.has_logs() && event.when.frame > election.when.frame;
+                receipts::false_match(history, event, it, entry).filter(|_| is_from_reply)
+            })
+        });
+        if let Some(mut cause) = cause {
+            cause.steps.extend(refusal.unwrap_or_default().steps);
+            return Some(cause);
+        }
+        if refusal.is_some() {
+            return refusal;
+        }
+    }
+    if let Some(&node) = lagging.first() {
+        let (write, entry) = first_missing(node)?;
         let text = format!(
             "appends {} at index {}, which {} lacks in the end",
             label(&entry.command),
@@ -39,7 +60,8 @@ pub fn stall(history: History<'_>, end_ms: u64) -> Option<Trace> {
     // All have the entries.
     let node = (0..history.servers).min_by_key(|node| (applied(*node), *node != leader))?;
     let next = applied(node) + 1;
-    if let Some((event, it)) = history.moves(node, Cursor::CommitIndex, node).take_while(|(_, it)| it.to >= next).last()
+    if let Some((event, it)) =
+        history.moves(node, Cursor::CommitIndex, node).take_while(|(_, it)| it.index() >= next).last()
     {
         return Some(Trace::near(event, format!("moves {} to {}, and never applies index {next}", it.name, it.to)));
     }
@@ -47,11 +69,13 @@ pub fn stall(history: History<'_>, end_ms: u64) -> Option<Trace> {
     Some(Trace::near(write, format!("appends index {next}, which all servers get, and which it never applies")))
 }
 
-/// A refusal of a vote is usually right, so it establishes no line.
+/// A refusal of a vote is usually right, so only a wrong request establishes a line.
 fn without_leader(history: History<'_>, end: History<'_>) -> Option<Trace> {
     let (event, reply) = select!(end.all(), Fact::Reply(it) if it.is_vote => it).next_back()?;
     let text = format!("{}, the last of the run, with “{}”", answers(history, event, reply)?, reply.fields);
-    Some(Trace::near(event, text))
+    let mut refusals = select!(end.all().rev(), Fact::Reply(it) if it.is_vote && !it.consents => it);
+    let cause = refusals.find_map(|(_, it)| false_candidacy(history, it.peer, it.term, Ordering::Less));
+    Some(cause.unwrap_or_default().with(event, text))
 }
 
 /// "answers s0’s AppendEntries “Term: 1”"
@@ -64,8 +88,12 @@ fn answers(history: History<'_>, event: &Event, reply: &Reply) -> Option<String>
 fn repeated(history: History<'_>, end: History<'_>, leader: usize, node: usize) -> Option<Trace> {
     let replies =
         |history| select!(History::of(history, node), Fact::Reply(it) if it.peer == leader && !it.is_vote => it);
-    let (last, reply) =
-        replies(end).rfind(|(_, it)| !it.consents).or_else(|| replies(end).rfind(|(_, it)| it.count > 0))?;
+    let is_installed = |it: &Reply| it.snapshot > 0 && matches!(history.slot(node, it.snapshot), Slot::Compacted);
+    // A server that ignores a snapshot has to refuse the entries after it.
+    let ignored = replies(end).rfind(|(_, it)| it.snapshot > 0 && !is_installed(it));
+    let (last, reply) = ignored
+        .or_else(|| replies(end).rfind(|(_, it)| !it.consents))
+        .or_else(|| replies(end).rfind(|(_, it)| it.count > 0))?;
     let is_same = |(event, it): &(&Event, &Reply)| {
         event.at == last.at && (it.term, it.previous, &it.fields) == (reply.term, reply.previous, &reply.fields)
     };
@@ -75,7 +103,7 @@ fn repeated(history: History<'_>, end: History<'_>, leader: usize, node: usize) 
     let (first, _) = replies(history).find(is_same)?;
     let more = replies(history).filter(is_same).count() - 1;
     let text = format!("{} with “{}”, and does so {more} more times", answers(history, first, reply)?, reply.fields);
-    if reply.consents {
+    if reply.consents && ignored.is_none() || is_installed(reply) {
         // The reply is in order. Either the entries do not stay in the log, or the leader does not send the next.
         let lost = select!(end.of(node), Fact::Log { kept, .. } => *kept).find_map(|(cut, kept)| {
             let Slot::Filled(_, entry) = history.before(cut).slot(node, kept + 1) else { return None };

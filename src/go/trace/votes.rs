@@ -1,11 +1,11 @@
 //! Traces an election that should not have been won, through the votes of its term.
 
 use super::Trace;
-use crate::facts::{Event, Fact, History, select};
+use crate::facts::{Entry, Event, Fact, History, select};
 
 pub fn two_leaders(history: History<'_>) -> Option<Trace> {
     let (first, second, term) =
-        select!(history.all().rev(), Fact::Leads { term } => *term).find_map(|(second, term)| {
+        select!(history.all().rev(), Fact::Leads { term, .. } => *term).find_map(|(second, term)| {
             let first = history.election(term).filter(|first| first.when.node != second.when.node)?;
             Some((first, second, term))
         })?;
@@ -66,12 +66,10 @@ pub fn without_majority(history: History<'_>, election: &Event, term: i64) -> Op
     if history.is_majority(votes) {
         return None;
     }
-    let mut changes = select!(history.up_to(election).latest(winner), Fact::Term { .. } => ());
-    if let Some((change, ())) = changes.next().filter(|_| election.at.0.is_empty()) {
-        let has_led = history.before(election).latest(winner).any(|it| matches!(it.fact, Fact::Leads { .. }));
-        if has_led && change.when.frame == election.when.frame {
-            return Some(Trace::to(change, format!("moves to term {term}, and stays the leader")));
-        }
+    if matches!(election.fact, Fact::Leads { has_kept_role: true, .. })
+        && let Some((change, ())) = select!(history.of(winner), Fact::Term { term: it } if *it == term => ()).next()
+    {
+        return Some(Trace::to(change, format!("moves to term {term}, and stays the leader")));
     }
     let text = format!("becomes leader of term {term} with {votes} of the {} votes of that term", history.servers);
     Some(Trace::to(election, text))
@@ -87,7 +85,9 @@ fn second_vote(history: History<'_>, [(first, one), (second, other)]: [(&Event, 
         Fact::Vote { candidate, .. } => candidate != one as i64,
         _ => false,
     };
-    let undone = between.of(voter).filter(|it| it.when.frame > first.when.frame).find(undoes);
+    let undoings = || between.of(voter).filter(|it| it.when.frame > first.when.frame).filter(undoes);
+    // A server that leaves the term may vote in it again, whatever has become of its vote.
+    let undone = undoings().find(|it| matches!(it.fact, Fact::Term { .. })).or_else(|| undoings().next());
     let Some(undone) = undone.filter(|it| it.when.frame < second.when.frame || !it.at.0.is_empty()) else {
         return Trace::to(second, voted(other) + " too").with_code(first, &first.at, voted(one));
     };
@@ -107,4 +107,23 @@ fn second_vote(history: History<'_>, [(first, one), (second, other)]: [(&Event, 
         _ => Trace::to(undone, "clears that vote").with(first, voted(one)),
     };
     trace.with(second, voted(other))
+}
+
+/// `None` unless a server has acknowledged an entry to an earlier leader after its vote in a term.
+pub fn broken_promise(history: History<'_>, vote: &Event, of_term: i64, entry: &Entry) -> Option<Trace> {
+    let voter = vote.when.node;
+    let later = history.since(vote);
+    let mut replies = select!(later.of(voter), Fact::Reply(it) if it.acknowledges(entry) => it.term);
+    let (reply, old) = replies.find(|(reply, old)| (0..of_term).contains(old) && reply.when.frame > vote.when.frame)?;
+    let voted = format!("votes in term {of_term}");
+    let accepts = format!("accepts a request of term {old}");
+    let lowered = select!(later.up_to(reply).of(voter), Fact::Term { term } if *term < of_term => term).next();
+    let trace = match lowered {
+        None => Trace::to_message(reply, accepts),
+        Some((restart, term)) if history.is_recovered(restart) => {
+            Trace::near(restart, format!("restarts in term {term}")).with(reply, accepts)
+        }
+        Some((change, term)) => Trace::to(change, format!("goes back to term {term}")).with(reply, accepts),
+    };
+    Some(trace.with(vote, voted))
 }

@@ -37,6 +37,11 @@ impl<'a> Dump<'a> {
         self.goroutines.iter().copied().filter(is_past).collect()
     }
 
+    fn may_have_unlocked(&self, goroutine: &Event, lock: &Stack) -> bool {
+        let is_unlock = |line: &str| line.to_lowercase().contains("unlock") && !line.contains("defer ");
+        goroutine.at.0.iter().any(|frame| self.sources.lines_between(&lock.0[0], frame).any(is_unlock))
+    }
+
     /// Goes from a goroutine to the one that keeps it waiting.
     fn follow(&self, (mut event, mut blocked): Goroutine<'a>) -> Trace {
         let mut locks: Vec<&Stack> = Vec::new();
@@ -45,19 +50,34 @@ impl<'a> Dump<'a> {
             if lock.0.is_empty() {
                 return Trace::near(event, "waits for a lock whose holder the lab cannot tell");
             }
-            let [holder] = self.past(lock)[..] else {
-                return Trace::to_line(event, lock, "has taken a lock, and has not released it")
-                    .with(event, "waits for it");
+            let holder = match self.past(lock)[..] {
+                // One that wants the same lock may have released it in between.
+                [holder] if holder.1.locked_at != *lock || !self.may_have_unlocked(holder.0, lock) => holder,
+                [] => {
+                    let text = "has taken a lock, and has not released it";
+                    return Trace::to_line(event, lock, text).with(event, "waits for it");
+                }
+                ref several => {
+                    let text = "has last taken a lock, which is never released";
+                    let trace = Trace::to_line(event, lock, text);
+                    return several
+                        .iter()
+                        .fold(trace, |trace, (event, it)| trace.with_code(event, &event.at, waits(it)));
+                }
             };
             locks.push(lock);
             (event, blocked) = holder;
         }
-        let trace = Trace::to(event, format!("has a goroutine that {}", blocked.reason));
+        let trace = Trace::to(event, waits(blocked));
         locks
             .iter()
             .rev()
             .fold(trace, |trace, lock| trace.with_code(event, lock, "still holds the lock that it has taken"))
     }
+}
+
+fn waits(blocked: &Blocked) -> String {
+    format!("has a goroutine that {}", blocked.reason)
 }
 
 /// Those of the servers, the latest first. An early one may be of a wait that has ended.

@@ -51,13 +51,11 @@ func reportBlocked(traces []string) {
 	if readAt == "" {
 		readAt = service.ApplyReceive
 	}
+	note("Waits", "has a goroutine that has been waiting for %.0f s", suspectAfter.Seconds())
 	fact("Stuck").at(readAt)
 	var known []string
 	for _, trace := range traces {
-		frames := places(trace)
-		for i, frame := range frames {
-			frames[i], _, _ = strings.Cut(frame, inFunction)
-		}
+		frames := lines(trace)
 		place := strings.Join(frames[:min(len(frames), blockedFramesMax)], calledFrom)
 		if place == "" || slices.Contains(known, place) || len(known) == blockedFactsMax {
 			continue

@@ -80,6 +80,14 @@ func caller() string {
 	return ""
 }
 
+// CallerOfWrapper is the place that has called the student's running function.
+func CallerOfWrapper() string {
+	if frames := innermostFrames(); len(frames) > 1 {
+		return frames[1].place
+	}
+	return ""
+}
+
 // placeOfFunction is empty for a method of an embedded type.
 func placeOfFunction(method reflect.Value) string {
 	function := runtime.FuncForPC(method.Pointer())

@@ -151,9 +151,26 @@ func takeRequest(request string) {
 	}
 	select {
 	case queued <- request:
+		if o, err := readOperation(request); err == nil {
+			noteText("OwnRequest", "calls "+o.asCall())
+		}
 	default:
 		reply(request, "failed", "too many requests are waiting")
 	}
+}
+
+func (o operation) asCall() string {
+	switch {
+	case o.verb == "fill":
+		return fmt.Sprintf("Put %d times", o.count)
+	case o.verb == "get":
+		return fmt.Sprintf("Get(%s)", o.key)
+	case o.verb == "append":
+		return fmt.Sprintf("Append(%s, %s)", o.key, o.value)
+	case service.HasVersions:
+		return fmt.Sprintf("Put(%s, %s, %d)", o.key, o.value, o.version)
+	}
+	return fmt.Sprintf("Put(%s, %s)", o.key, o.value)
 }
 
 func serveRequest(request string) {

@@ -66,8 +66,8 @@ var importance = map[string]string{
 	"Appends": "detail", "Rejects": "detail", "Truncates": "key", "Commits": "key", "Applies": "detail", "Snapshots": "key",
 	"Installs": "key", "Misapplies": "key", "Recovers": "key", "Hint": "major", "Stalls": "routine", "CallFails": "routine",
 	"LateReply": "routine", "Repeats": "trivial", "Changes": "trivial",
-	"Starts": "detail", "Stores": "key", "Answers": "detail", "Late": "key", "Returns": "key", "Uncertain": "routine", "Misuses": "trivial",
-	"Overtakes": "major", "Aside": "routine", "Rule": "trivial", "Step": "trivial", "Fact": "trivial",
+	"Starts": "detail", "Stores": "key", "Answers": "detail", "Late": "key", "Waits": "detail", "Returns": "key", "Uncertain": "routine", "Misuses": "trivial",
+	"OwnRequest": "detail", "Saving": "trivial", "KeepsVote": "trivial", "Overtakes": "major", "Aside": "routine", "Rule": "trivial", "Step": "trivial", "Fact": "trivial",
 }
 
 func note(kind, format string, args ...any) {

@@ -32,16 +32,22 @@ var (
 	finished, unchecked []*exchange
 	// lastAccepted has the term of the last accepted request, and its last index.
 	lastAccepted [2]int
+	// These are of the last request that has come from a leader.
+	leaderTerm int
+	leaderName string
 )
 
 func handleInRaft(e event, h *handler, in []reflect.Value) {
 	args, call := in[1], calls
 	// The handler may change its arguments.
 	x := &exchange{
-		name: e.Kind, from: e.From, term: numberIn(args, "term"), previous: numberIn(args, "prevlogindex"),
+		name: e.Kind, from: e.From, term: numberIn(args, "term"), previous: previousIn(args),
 		ownTerm: seen.term, sent: entriesIn(args), args: args, reply: in[2], method: h.method,
 	}
-	requestedIndex = max(requestedIndex, numberIn(args, "lastincludedindex"))
+	requestSnapshot(max(requestedIndex, snapshotIndexIn(args)))
+	if x.previous >= 0 && x.term >= leaderTerm {
+		leaderTerm, leaderName = x.term, x.from
+	}
 	running = append(running, x)
 	h.method.Call(in)
 	running = slices.DeleteFunc(running, func(other *exchange) bool { return other == x })
@@ -90,7 +96,13 @@ func (x *exchange) at() string {
 
 // consent is 1 if the reply grants or accepts, 0 if it refuses, and -1 if it has no field for that.
 func (x *exchange) consent() int {
-	return numberIn(x.reply, "votegranted", "granted", "success")
+	answer := member(x.reply, "votegranted", "granted", "success")
+	// The numbers of an enumeration may mean anything.
+	if answer.Kind() != reflect.Bool {
+		return -1
+	}
+	n, _ := number(answer)
+	return n
 }
 
 func (x *exchange) consents() bool {
@@ -111,8 +123,13 @@ func (x *exchange) report(hasChanged bool) {
 		lastAccepted = end
 	}
 	isVote := x.consent() >= 0 && !x.isReplication()
+	first := entry{}
+	if len(x.sent) > 0 {
+		first = x.sent[0]
+	}
 	fact("Request").text("method", x.name).text("fields", describeMessage(x.args)).at("")
 	fact("Reply").number("peer", slices.Index(servers, x.from)).number("term", x.term).number("previous", x.previous).
 		number("count", len(x.sent)).flag("is_vote", isVote).flag("consents", x.consents()).
+		number("first_term", first.term).text("first_command", first.command).number("snapshot", snapshotIndexIn(x.args)).
 		text("fields", describeMessage(x.reply)).places("written_at", x.wrote).at(x.place())
 }

@@ -33,6 +33,8 @@ type field struct {
 	// cursor is the result of cursorOf, and peers has the last numbers of such a list.
 	cursor string
 	peers  []int
+	// movedIn has the term in which each of those has last changed.
+	movedIn []int
 }
 
 type change struct {
@@ -229,6 +231,9 @@ func (f *field) wrote(place string) {
 	}
 	if len(f.places) < framesMax && !slices.Contains(f.places, place) {
 		f.places = append(f.places, place)
+	}
+	if f == roleField {
+		hasKeptRole = false
 	}
 	if f == commitField {
 		isCommitFromLeader = len(running) > 0

@@ -136,7 +136,7 @@ func checkStep(was, now variables) {
 	if was.logVersion != now.logVersion {
 		checkRemoval(was, now)
 	}
-	if base := baseField.number(); savedIndex > 0 && base >= 0 && stalled == 0 && !isSavedIndexAmbiguous() && max(savedIndex-base, base-savedIndex) > 1 {
+	if base := baseField.number(); savedIndex > 0 && base > 0 && stalled == 0 && !isSavedIndexAmbiguous() && max(savedIndex-base, base-savedIndex) > 1 {
 		hint("snapshot_misplaced", "saves a snapshot of index %d while %s is %d%s", savedIndex, baseField.name, base, savedAt)
 	}
 	if savedIndex = 0; stalled == 0 {
@@ -177,14 +177,18 @@ func checkRemoval(was, now variables) {
 }
 
 func checkLeader(was, now variables) {
-	if e, ok := now.log.at(now.commit); ok && now.isLogAligned && !isCommitFromLeader && !isCommitRelative && now.commit > max(was.commit, snapshotIndex, len(applied)-1) && e.term > 0 && e.term < now.term {
+	if e, ok := now.log.at(now.commit); ok && now.isLogAligned && !isCommitFromLeader && !isCommitRelative && now.commit > max(was.commit, learnedCommit, snapshotIndex, len(applied)-1) && e.term > 0 && e.term < now.term {
 		hint("old_term_committed", "commits index %d of term %d by counting replicas in term %d%s", now.commit, e.term, now.term, commitField.at())
 	}
 	if list := indirect(matchField.value()); was.role != "leader" && list.IsValid() && stalled == 0 {
 		for peer := range servers {
-			if n := numberAt(list, peer); peer != me && n > now.log.last() && logField != nil {
+			// The first replies may have arrived by the time that the lock is free.
+			if peer == me || matchField.movedIn[peer] == now.term && numberAt(list, peer) <= now.log.last() {
+				continue
+			}
+			if n := numberAt(list, peer); n > now.log.last() && logField != nil {
 				hint("stale_match", "starts to lead with %s[%d] = %d, beyond its own log%s", matchField.name, peer, n, roleField.at())
-			} else if peer != me && n > max(now.commit, len(applied)) {
+			} else if n > max(now.commit, len(applied)) {
 				hint("stale_match", "starts to lead with %s[%d] = %d instead of 0%s", matchField.name, peer, n, roleField.at())
 			}
 		}
@@ -205,7 +209,10 @@ func numberAt(list reflect.Value, peer int) int {
 
 func (x *exchange) check(now variables) {
 	term, grants := x.term, numberIn(x.reply, "votegranted", "granted") == 1
-	if !grants && numberIn(x.reply, "success") != 1 {
+	if x.keepsLostVote(now) {
+		noteText("KeepsVote", "refuses a second vote in its term")
+	}
+	if !x.consents() {
 		return
 	}
 	if term >= 0 && term < x.ownTerm {
@@ -221,10 +228,11 @@ func (x *exchange) check(now variables) {
 			hint("state_unsaved", "answers %s before its state is saved%s", x.name, x.at())
 		}
 	}
-	if grants && term == now.term && now.vote >= 0 {
+	// A late vote for the server that has already won the term does no harm.
+	if grants && term == now.term && now.vote >= 0 && (term != leaderTerm || x.from != leaderName) {
 		castVote(term, slices.Index(servers, x.from))
 		last, ok := now.log.at(now.log.last())
-		if theirs := numberIn(x.args, "lastlogterm"); ok && len(unchecked) == 1 && !now.hasSpareSlots && theirs >= 0 && theirs < last.term {
+		if theirs := numberIn(x.args, "lastlogterm"); ok && len(unchecked) == 1 && !x.hasWaited && !now.hasSpareSlots && theirs >= 0 && theirs < last.term {
 			hint("older_log_elected", "votes for a log that ends in term %d, while its own ends in term %d%s", theirs, last.term, voteField.at())
 		}
 	}
@@ -240,6 +248,14 @@ func (x *exchange) check(now variables) {
 			return
 		}
 	}
+}
+
+// keepsLostVote recognises a design that needs no votedFor, such as one that votes only when it enters a term.
+func (x *exchange) keepsLostVote(now variables) bool {
+	last, _ := now.log.at(now.log.last())
+	isUpToDate := numberIn(x.args, "lastlogterm") >= last.term && numberIn(x.args, "lastlogindex") >= now.log.last()
+	isSecond := x.term == ballotTerm && x.term == now.term
+	return x.consent() == 0 && isUpToDate && isSecond && voteField != nil && now.vote < 0
 }
 
 func entriesIn(args reflect.Value) []entry {

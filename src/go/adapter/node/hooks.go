@@ -19,6 +19,8 @@ const (
 	busyRounds, roundsPerPause = 1000, 4
 	busyPause                  = 2 * time.Millisecond
 	iterationsMax              = 5_000_000
+	// savePlace stands for all calls of the persister.
+	savePlace = "a save"
 	// The lab's clock starts at this time since 1970.
 	epochMs = 1_767_225_600_000
 )
@@ -74,6 +76,12 @@ func noteStall(place string, ms int, isLast bool) {
 	what := "stalls a goroutine at " + place + " for " + strconv.Itoa(ms) + " ms"
 	if ms == 0 {
 		what = "lets other goroutines overtake one at " + place
+	}
+	if place == savePlace && isLast {
+		what += bracketed(callers())
+	}
+	if place == savePlace && ms > 0 && isSaveUnreported {
+		noteText("Saving", "is between two saves")
 	}
 	// As a hint, it gets a line in the chain of a failure.
 	if isLast {

@@ -182,7 +182,7 @@ func (t *task) reportAnswer(reply reflect.Value, hasResult bool) {
 		helper = t.returnedBefore
 	}
 	fact("Answer").number("clerk", t.clerk).number("index", t.index).text("command", t.command).number("applied", len(applied)).
-		flag("has_result", hasResult).text("fields", describeReply(reply)).places("after", helper).at(t.woke)
+		flag("has_result", hasResult).text("fields", describeReply(reply)).places("after", helper).places("notified_at", lastNotice).at(t.woke)
 }
 
 func narrateAnswer(t *task, reply reflect.Value) {
@@ -198,9 +198,9 @@ func narrateAnswer(t *task, reply reflect.Value) {
 	answer := fmt.Sprintf("answers %s with “%s”", t.what, describeReply(reply))
 	place := bracketed(t.woke)
 	t.reportAnswer(reply, hasResult)
-	// An earlier try of a write may be in the log as another command.
+	// An earlier try of a write may be in the log as another command, or in a snapshot.
 	isApplied := slices.ContainsFunc(applied, func(command string) bool {
-		return command == t.command || t.label != readLabel && t.label != unknownLabel && label(command) == t.label
+		return command == "" || command == t.command || t.label != readLabel && t.label != unknownLabel && label(command) == t.label
 	})
 	switch {
 	case t.index == 0 && t.label == readLabel:

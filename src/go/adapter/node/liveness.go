@@ -103,6 +103,9 @@ func answerStateQueries() {
 		waiting.end("GetState")
 		hasNews = hasNews || term != current.Term || leads != current.Leads
 		current.Term, current.Leads = term, leads
+		if leads && term != ledTerm {
+			reportLeadership(term)
+		}
 		// An answer in the middle of another goroutine's update may mix two terms. That is for the race detector.
 		if leads && term != claimedTerm && stalled == 0 && call == calls {
 			claimedTerm = term

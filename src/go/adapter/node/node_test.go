@@ -104,4 +104,36 @@ func TestASoundAnswerGetsNoHint(t *testing.T) {
 	}
 	cachedRead, repeat, early := task{label: readLabel}, task{label: "a1", index: 2}, task{label: "a2", index: 2}
 	expect(t, []bool{hints(cachedRead), hints(repeat), hints(early)}, []bool{false, false, true})
+	applied = []string{""}
+	expect(t, hints(early), false)
+}
+
+func TestOnlyATableOfDuplicatesIsMissedInASnapshot(t *testing.T) {
+	all := []*field{{name: "store", path: "store"}, {name: "seen", path: "seen"}, {name: "cache", path: "cache"}}
+	snapshot := &origin{Maps: map[string]string{"store": "a", "seen": "b", "cache": "c"}}
+	expect(t, len(unrestored(all, snapshot, nil, map[string]string{"store": "a", "seen": "b"})), 0)
+	snapshot.Local = []string{"cache"}
+	expect(t, unrestored(all, snapshot, nil, map[string]string{"store": "a"}), all[1:2])
+	service.HasVersions = true
+	defer func() { service.HasVersions = false }()
+	expect(t, len(unrestored(all, snapshot, nil, map[string]string{"store": "a"})), 0)
+}
+
+func TestAnEnumerationIsNeitherConsentNorRefusal(t *testing.T) {
+	consent := func(reply any) int { return (&exchange{reply: reflect.ValueOf(reply)}).consent() }
+	expect(t, []int{consent(struct{ VoteGranted bool }{true}), consent(struct{ VoteGranted int }{1})}, []int{1, -1})
+}
+
+func TestAVoteThatIsLeftOverIsNotToldAgain(t *testing.T) {
+	servers, me, voteField, effects = []string{"s0", "s1"}, 0, &field{name: "votedFor"}, nil
+	defer func() { voteField = nil }()
+	narrateElection(variables{term: 0, vote: -1}, variables{term: 1, vote: 1})
+	narrateElection(variables{term: 1, vote: 1}, variables{term: 2, vote: 1})
+	expect(t, strings.Count(string(effects), "votes for s1"), 1)
+}
+
+func TestATermIsFoundInAnEmbeddedStruct(t *testing.T) {
+	type Base struct{ Term int }
+	expect(t, numberIn(reflect.ValueOf(struct{ Base }{Base{3}}), "term"), 3)
+	expect(t, numberIn(reflect.ValueOf(struct{ Last Base }{Base{3}}), "term"), -1)
 }

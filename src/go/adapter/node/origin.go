@@ -69,7 +69,8 @@ func addOrigin(added *origin) {
 func recordSnapshot(index int, data []byte, place string) {
 	narrateApplied()
 	narrateStore()
-	place, requestedIndex = withCallers(place), index
+	place = withCallers(place)
+	requestSnapshot(index)
 	addOrigin(&origin{crc32.ChecksumIEEE(data), []int{index}, place, serviceMaps(), writtenByHandlers})
 	made := fmt.Sprintf("its service last called Snapshot for index %d (%s)", index, place)
 	if made == lastMade {
@@ -85,7 +86,7 @@ func recordSnapshot(index int, data []byte, place string) {
 	} else if index > len(applied) && !isPositionUnknown {
 		suspect("snapshot_ahead", "calls Snapshot for index %d when its service has received up to index %d (%s)", index, len(applied), place)
 	}
-	note("Snapshots", "gets a snapshot up to index %d from its service (%s)", index, place)
+	note("Snapshots", "gets a snapshot up to index %d from the service (%s)", index, place)
 }
 
 func describeLastSnapshot() string {
@@ -216,13 +217,31 @@ func checkLoadedFields() {
 		return
 	}
 	now := serviceMaps()
-	for _, f := range serviceFields {
-		if then := loading.Maps[f.path]; then != "" && now[f.path] != then && now[f.path] == mapsBefore[f.path] && !slices.Contains(loading.Local, f.name) {
-			fact("Unrestored").text("name", f.name).at(loading.Place)
-			suspect("map_unrestored", "has %s = %s after a snapshot that was made when it was %s (%s)", f.name, text(f.value()), then, loading.Place)
-		}
+	for _, f := range unrestored(serviceFields, loading, mapsBefore, now) {
+		fact("Unrestored").text("name", f.name).at(loading.Place)
+		suspect("map_unrestored", "has %s = %s after a snapshot that was made when it was %s (%s)",
+			f.name, text(f.value()), loading.Maps[f.path], loading.Place)
 	}
 	loading, mapsBefore = nil, nil
+}
+
+// unrestored is empty if both the store and a table of duplicates may have come back. Any further map is then a cache.
+func unrestored(all []*field, snapshot *origin, before, now map[string]string) (lost []*field) {
+	restored := 0
+	for _, f := range all {
+		switch then := snapshot.Maps[f.path]; {
+		case then == "":
+		case now[f.path] == then:
+			restored++
+		case now[f.path] == before[f.path] && !slices.Contains(snapshot.Local, f.name):
+			lost = append(lost, f)
+		}
+	}
+	// With versions, the store alone detects duplicates.
+	if restored > 1 || restored == 1 && service.HasVersions {
+		return nil
+	}
+	return lost
 }
 
 func hasChannel(t reflect.Type) bool {

@@ -64,7 +64,7 @@ func savedSnapshot() []byte {
 // Saving starts each of the persister's methods that change it.
 func Saving() {
 	if savesInProgress == 0 {
-		Stall("a save")
+		Stall(savePlace)
 	}
 	savesInProgress++
 }
@@ -89,6 +89,7 @@ func readPersister() {
 	if state := persister.ReadRaftState(); !bytes.Equal(state, stored.State) {
 		stored.State, hasSaved, hasNews = append(stored.State[:0], state...), true, true
 	}
+	indexBefore := snapshotIndex
 	if snapshot := savedSnapshot(); !bytes.Equal(snapshot, stored.Snapshot) {
 		checkSavedSnapshot(snapshot)
 		stored.Snapshot = slices.Clone(snapshot)
@@ -98,7 +99,33 @@ func readPersister() {
 	if hasService && isOriginStale && originOf(stored.Snapshot) != nil {
 		snapshotIndex = originOf(stored.Snapshot).last()
 	}
-	atLastSave, isSaveUnreported = durableNow(), true
+	now := durableNow()
+	reportDisk(indexBefore, len(now.entries) < len(atLastSave.entries))
+	atLastSave, isSaveUnreported = now, true
+}
+
+var (
+	// newestSnapshot is the highest index of those that Raft has been given, and savedFirst the log's first at the last save.
+	newestSnapshot, savedFirst int
+	isDiskTorn                 bool
+)
+
+func requestSnapshot(index int) {
+	requestedIndex, newestSnapshot = index, max(newestSnapshot, index)
+}
+
+// reportDisk says when the saved snapshot falls behind the saved log, and when it has caught up again.
+func reportDisk(indexBefore int, isLogShorter bool) {
+	first := max(cachedLog.first, baseField.number()+1)
+	isCut := isLogShorter || first > max(savedFirst, snapshotIndex+1)
+	savedFirst, newestSnapshot = first, max(newestSnapshot, indexBefore)
+	isTorn := snapshotIndex < newestSnapshot && (isDiskTorn || isCut || snapshotIndex < indexBefore)
+	if isTorn && !isDiskTorn {
+		fact("Disk").flag("is_torn", true).number("newest", newestSnapshot).at(chain(lines(stack(8<<10, false))))
+	} else if !isTorn && snapshotIndex > indexBefore {
+		fact("Disk").flag("is_torn", false).number("newest", newestSnapshot).at("")
+	}
+	isDiskTorn = isTorn
 }
 
 func saveDisk() {

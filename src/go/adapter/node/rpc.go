@@ -116,6 +116,9 @@ func Call(peer int, method string, args, reply any) bool {
 	if ctx.Params.Facts == factsWithCalls {
 		fact("Call").at("")
 	}
+	if !isClerk {
+		reportRequest(peer, reflect.ValueOf(args))
+	}
 	_, idSize := binary.Uvarint(data)
 	request, sentAt := data[idSize:], callTime
 	post(servers[peer], kind, data, reflect.ValueOf(args))
@@ -138,6 +141,7 @@ func Call(peer int, method string, args, reply any) bool {
 	if err := decode(data, reflect.ValueOf(reply)); err != nil {
 		fatal("labrpc cannot decode the reply of " + method + ": " + err.Error())
 	}
+	learnedCommit = max(learnedCommit, numberIn(reflect.ValueOf(reply), "commitindex", "committedindex", "commit"))
 	if hasService && isClerk {
 		afterClerkCall(peer, "answers “"+describeReply(reflect.ValueOf(reply))+"”")
 	}

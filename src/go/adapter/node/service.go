@@ -75,7 +75,8 @@ func serve() {
 
 func snapshotIfDue(index int) {
 	if every := ctx.Params.SnapshotEvery; every > 0 && (index+1)%every == 0 && solution.Methods["Snapshot"] != nil {
-		hasSnapshotted, requestedIndex = index, index
+		hasSnapshotted = index
+		requestSnapshot(index)
 		invoke("Snapshot", index, writeSnapshot())
 	}
 }

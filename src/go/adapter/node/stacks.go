@@ -56,6 +56,15 @@ func places(trace string) (found []string) {
 	return found
 }
 
+// lines is the same without the names of the functions.
+func lines(trace string) []string {
+	frames := places(trace)
+	for i, frame := range frames {
+		frames[i], _, _ = strings.Cut(frame, inFunction)
+	}
+	return frames
+}
+
 func chain(places []string) string {
 	return strings.Join(places[:min(len(places), framesMax)], calledFrom)
 }

@@ -31,8 +31,6 @@ var (
 	// requestedIndex is that of a snapshot that the service has given to Raft, or a leader has sent, since the last check.
 	requestedIndex   int
 	isCommitRelative bool
-	// ledTerm is the last in which this server has led.
-	ledTerm = -1
 )
 
 func roleNow() string {
@@ -40,18 +38,23 @@ func roleNow() string {
 	switch {
 	case current.Leads:
 		return "leader"
-	case v.Kind() == reflect.String && strings.Contains(strings.ToLower(v.String()), "candid"):
-		return "candidate"
 	case !v.IsValid() || v.Kind() != reflect.String && len(solution.Candidates) == 0:
 		return "non-leader"
+	case isCandidate():
+		return "candidate"
 	}
+	return "follower"
+}
+
+func isCandidate() bool {
+	v := indirect(roleField.value())
 	for _, constant := range solution.Candidates {
 		c := reflect.ValueOf(constant)
 		if n, ok := number(c); ok && n == roleField.number() || c.Kind() == reflect.String && c.String() == v.String() {
-			return "candidate"
+			return true
 		}
 	}
-	return "follower"
+	return v.Kind() == reflect.String && strings.Contains(strings.ToLower(v.String()), "candid")
 }
 
 func variablesNow() variables {
@@ -111,10 +114,6 @@ func recall() {
 func narrate() {
 	was, now := seen, variablesNow()
 	narrateElection(was, now)
-	if now.role == "leader" && current.Term != ledTerm {
-		ledTerm = current.Term
-		fact("Leads").number("term", ledTerm).at(roleField.lastPlace())
-	}
 	if was.logVersion != now.logVersion {
 		narrateLog(was, now)
 	}
@@ -133,7 +132,7 @@ func narrate() {
 	}
 	narrateApplied()
 	if hasSnapshotted > 0 {
-		note("Snapshots", "gets a snapshot up to index %d from its service", hasSnapshotted)
+		note("Snapshots", "gets a snapshot up to index %d from the service", hasSnapshotted)
 	}
 	// While GetState waits, a goroutine is in the middle of an update.
 	if !waiting.has("GetState") {
@@ -202,7 +201,7 @@ func narrateElection(was, now variables) {
 }
 
 func (x *exchange) isReplication() bool {
-	return numberIn(x.reply, "success") >= 0 && !strings.Contains(x.name, "Vote")
+	return member(x.reply, "success").Kind() == reflect.Bool && !strings.Contains(x.name, "Vote")
 }
 
 // narrateRejection states what was asked. Why it was rejected is up to the student's code.

@@ -76,12 +76,22 @@ func isBytes(v reflect.Value) bool {
 	return v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8
 }
 
-// member is the field of a struct that has one of these normalised names.
+// member is the field of a struct that has one of these normalised names. It may be in an embedded struct.
 func member(v reflect.Value, keys ...string) reflect.Value {
-	if v = indirect(v); v.Kind() == reflect.Struct {
-		for i, key := range shapeOf(v.Type()).keys {
-			if slices.Contains(keys, key) {
-				return v.Field(i)
+	if v = indirect(v); v.Kind() != reflect.Struct {
+		return reflect.Value{}
+	}
+	s := shapeOf(v.Type())
+	for i, key := range s.keys {
+		if slices.Contains(keys, key) {
+			return v.Field(i)
+		}
+	}
+	for i := range s.fields {
+		// A pointer could lead back to this struct.
+		if s.fields[i].Anonymous && v.Field(i).Kind() == reflect.Struct {
+			if found := member(v.Field(i), keys...); found.IsValid() {
+				return found
 			}
 		}
 	}

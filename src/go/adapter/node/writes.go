@@ -6,6 +6,7 @@ package node
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"strings"
 )
@@ -81,7 +82,7 @@ func reportVariables(now variables) {
 		fact("Vote").number("term", now.term).number("candidate", now.vote).at(voteField.lastPlace())
 	}
 	if now.logVersion != was.logVersion {
-		reportLog(was.log, now.log, now.isLogAligned && !now.hasSpareSlots)
+		reportLog(was.log, now.log, now.isLogAligned, now.hasSpareSlots)
 		recentWrites = append(recentWrites[:0], logWrite{entries: allEntries})
 	}
 	if now.commit > was.commit && !isCommitRelative {
@@ -89,7 +90,37 @@ func reportVariables(now variables) {
 	}
 }
 
-func reportLog(was, now raftLog, isCertain bool) {
+var (
+	// ledTerm is the last in which this server has led, and hasKeptRole is set if its role has not been assigned since.
+	ledTerm     = -1
+	hasKeptRole bool
+	// leaderRole is the value of the role when this server first led.
+	leaderRole string
+)
+
+// reportLeadership directly follows GetState, as the role may change again within the step.
+func reportLeadership(term int) {
+	ledTerm = term
+	leads := fact("Leads").number("term", term)
+	if roleField == nil || roleField.latest == "" {
+		leads.flag("has_kept_role", false).at("")
+		return
+	}
+	role := text(roleField.value())
+	leaderRole = cmp.Or(leaderRole, role)
+	switch {
+	case role != leaderRole || isCandidate():
+		// GetState goes by something else than the role.
+		leads.flag("has_kept_role", false).at(placeOfFunction(reflect.ValueOf(solution.Methods["GetState"])))
+	case hasKeptRole:
+		leads.flag("has_kept_role", true).at("")
+	default:
+		leads.flag("has_kept_role", false).at(roleField.latest)
+	}
+	hasKeptRole = true
+}
+
+func reportLog(was, now raftLog, isAligned, hasSpareSlots bool) {
 	from := firstDifference(was, now)
 	if now.first < was.first {
 		from = now.first
@@ -98,7 +129,8 @@ func reportLog(was, now raftLog, isCertain bool) {
 	if e, isRemoved := was.at(from); isRemoved {
 		removedAt = recentWrites.placeOf(e, removes)
 	}
-	fact("Log").number("first", max(now.first, snapshotIndex+1)).number("kept", min(from-1, now.last())).flag("is_certain", isCertain).at(removedAt)
+	fact("Log").number("first", max(now.first, snapshotIndex+1)).number("kept", min(from-1, now.last())).
+		flag("is_aligned", isAligned).flag("has_spare_slots", hasSpareSlots).at(removedAt)
 	for index := from; index <= now.last(); index++ {
 		e, _ := now.at(index)
 		fact("Entry").number("index", index).number("term", e.term).text("command", e.command).at(recentWrites.placeOf(e, adds))
@@ -114,17 +146,19 @@ func cursorOf(f *field) string {
 		return "commitIndex"
 	case isListOrMap(f.typ) && strings.HasPrefix(name, "nextind"):
 		return "nextIndex"
-	case isNumber(f.typ) && (strings.HasPrefix(name, "lastappl") || strings.HasPrefix(name, "applied")) && !strings.Contains(name, "term"):
+	case isNumber(f.typ) && (strings.HasPrefix(name, "lastappl") || strings.HasPrefix(name, "applied") || name == "applyindex") && !strings.Contains(name, "term"):
 		return "lastApplied"
 	}
 	return ""
 }
 
 func (f *field) reportMove(peer, from, to int, place string) {
-	fact("Move").text("cursor", f.cursor).text("name", f.name).number("peer", peer).number("from", from).number("to", to).at(place)
+	fact("Move").text("cursor", f.cursor).text("name", f.name).number("peer", peer).number("from", from).number("to", to).
+		number("offset", commitOffset).at(place)
 }
 
 func (f *field) recallPeers() {
+	f.movedIn = make([]int, len(servers))
 	for peer := range servers {
 		f.peers = append(f.peers, numberAt(indirect(f.value()), peer))
 	}
@@ -136,6 +170,9 @@ func (f *field) reportPeers(place string) {
 	for peer, was := range f.peers {
 		if now := numberAt(list, peer); now != was && peer != me {
 			f.peers[peer] = now
+			f.movedIn[peer] = termField.number()
+			// Without a frame, the fact would be lost in the panic that the number may cause.
+			hasNews = true
 			f.reportMove(peer, was, now, withCallers(place))
 		}
 	}

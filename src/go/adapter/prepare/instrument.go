@@ -161,15 +161,17 @@ func (s instrumenter) call(call *ast.CallExpr) {
 	}
 }
 
-// locked gives no place for a function that only wraps the lock, and so returns with it on purpose.
+// locked gives the caller's place for a function that only wraps the lock, and so returns with it on purpose.
 func (s instrumenter) locked(call *ast.CallExpr, method *ast.SelectorExpr) {
 	place := s.place(call)
 	number := s.lockNumber(s.textOf(method.X), strings.Trim(place, `"`))
 	isWrapper := func(f *ast.FuncDecl) bool {
 		return f.Pos() < call.Pos() && call.End() < f.End() && wrapperPattern.MatchString(f.Name.Name)
 	}
-	if method.Sel.Name == "RLock" || slices.ContainsFunc(s.functions(), isWrapper) {
+	if method.Sel.Name == "RLock" {
 		place = `""`
+	} else if slices.ContainsFunc(s.functions(), isWrapper) {
+		place = hooks + ".CallerOfWrapper()"
 	}
 	s.insert(call.End(), ";%s.Locked(%d, %s)", hooks, number, place)
 }

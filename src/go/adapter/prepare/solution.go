@@ -102,7 +102,7 @@ func (s solution) isCalled(m *module, name string) bool {
 		return raft.testerText == "" || strings.Contains(raft.testerText, "."+name+"(")
 	}
 	return name == "Start" || name == "Snapshot" || raft.has(s.server+"."+name) || raft.has(`"`+name+`"`) || raft.has("."+name+`"`) ||
-		slices.Contains([]string{"RequestVote", "AppendEntries", "InstallSnapshot"}, name)
+		slices.Contains([]string{"GetState", "RequestVote", "AppendEntries", "InstallSnapshot"}, name)
 }
 
 // registration is the source of the file that is added to the student's package.
