@@ -102,7 +102,7 @@ func TestASoundAnswerGetsNoHint(t *testing.T) {
 		narrateAnswer(&answered, reflect.ValueOf(struct{ Err string }{"OK"}))
 		return slices.Contains(strings.Split(string(effects), `"`), "Hint")
 	}
-	cachedRead, repeat, early := task{label: readLabel}, task{label: "a1", index: 2}, task{label: "a2", index: 2}
+	cachedRead, repeat, early := task{label: readLabel}, task{label: "a1", index: 2}, task{label: "a2", command: "a2", index: 2}
 	expect(t, []bool{hints(cachedRead), hints(repeat), hints(early)}, []bool{false, false, true})
 	applied = []string{""}
 	expect(t, hints(early), false)
