@@ -27,7 +27,7 @@ pub struct Totals {
     /// Those rules. Only a lane's result has them in its JSON.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     hint_rules: Vec<String>,
-    /// The rules that a run has shown this design not to need. The same holds for its JSON.
+    /// The rules that a run has shown this design not to need. They too are only in a lane's JSON.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     refuted_rules: BTreeSet<String>,
 }

@@ -3,6 +3,8 @@
 
 use std::cmp::Ordering;
 
+use consensus_lab_api::view::count_of;
+
 use super::receipts::{miscount, of_acceptance};
 use super::senders::{false_candidacy, false_entry, false_leader, handler_of};
 use super::{Trace, votes};
@@ -10,10 +12,6 @@ use crate::facts::{Entry, Event, Fact, History, Reply, Slot, label, select};
 
 pub fn named(entry: &Entry) -> String {
     format!("{} at index {}", label(&entry.command), entry.index)
-}
-
-fn entries_of(reply: &Reply) -> String {
-    if reply.count == 1 { "1 entry".to_owned() } else { format!("{} entries", reply.count) }
 }
 
 struct Applied<'a> {
@@ -135,15 +133,19 @@ fn of_commit(history: History<'_>, commit: &Event, entry: &Entry) -> Option<Trac
         return Some(cause.with(commit, text));
     }
     let Some((event, reply)) = handler_of(history, commit) else { return Some(Trace::to(commit, text)) };
-    let request =
-        format!("{}’s request with {} after index {}", history.name(reply.peer), entries_of(reply), reply.previous);
+    let request = format!(
+        "{}’s request with {} after index {}",
+        history.name(reply.peer),
+        count_of(reply.count as u64, "entry"),
+        reply.previous
+    );
     if reply.acknowledges(entry) && !then.holds(leader, entry) {
         let mut accepts =
             select!(history.of(node), Fact::Reply(it) if it.term == reply.term && it.acknowledges(entry) => it);
         let (first, it) = accepts.next()?;
         let kept = format!(
             "accepts a request with {} after index {}, and keeps {}, which its leader does not have",
-            entries_of(it),
+            count_of(it.count as u64, "entry"),
             it.previous,
             named(entry)
         );

@@ -6,6 +6,7 @@ use super::{Trace, disks, votes};
 use crate::facts::{Entry, Event, Fact, History, Reply, label, select};
 use crate::sources::Sources;
 
+/// A function only wraps its call if that is within this many lines of its start.
 const WRAPPER_LINES_MAX: usize = 4;
 
 /// The reply of the handler that has made a change.
@@ -22,7 +23,7 @@ pub fn false_leader(history: History<'_>, change: &Event) -> Option<Trace> {
     if let Some((election, ())) = elections.next() {
         return votes::without_majority(history, election, term);
     }
-    // The adapter may miss a very short reign, so another server has to be known as the leader.
+    // The adapter may miss a leader that steps down at once, so another server has to be known as the leader.
     let leader = history.name(history.election(term)?.when.node);
     let mut orders =
         select!(history.of(sender), Fact::Order { peer, term: it } if *peer == follower && *it == term => ());
@@ -55,12 +56,16 @@ pub fn false_candidacy(history: History<'_>, node: usize, of_term: i64, error: O
         select!(history.of(node), Fact::Candidacy { term, last_term } if *term == of_term => *last_term).next_back()?;
     let then = history.up_to(request);
     let last_index = then.last_index(node).filter(|_| then.has_logs())?;
-    // The last entry of a snapshot is committed, so it is the last that anyone has written at its index.
-    let compacted =
-        || select!(then.all(), Fact::Entry(it) if it.index == last_index => it).next_back().map(|(_, it)| it);
-    let own = if last_index == 0 { 0 } else { then.last_entry(node).or_else(compacted)?.term };
+    let own = if last_index == 0 { 0 } else { then.last_entry(node).or_else(|| only_entry_at(then, last_index))?.term };
     let text = format!("asks for votes with {claimed} as its last term, although index {last_index} has term {own}");
     (own >= 0 && claimed.cmp(&own) == error).then(|| Trace::to_message(request, text))
+}
+
+/// What a snapshot has at an index. That is known only if all servers have written the same entry there.
+fn only_entry_at(history: History<'_>, index: i64) -> Option<&Entry> {
+    let mut entries = select!(history.all(), Fact::Entry(it) if it.index == index => it);
+    let (_, first) = entries.next()?;
+    entries.all(|(_, other)| other == first).then_some(first)
 }
 
 /// Moves the place of a request out of a function that only makes the call, as those of the course's skeleton do.

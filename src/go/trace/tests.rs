@@ -182,6 +182,8 @@ fn a_vote_is_not_blamed_for_a_wrong_last_term() {
     let refused = "0 Term term=2\n+ Candidacy term=2 last_term=0 @7
         1 Request method=Vote\n+ Reply peer=0 term=2 is_vote=true consents=false";
     assert_eq!(traced("progress", &[&appends(0, 1, "x"), "0 Log first=2 kept=1", refused]), "a.go:7");
+    let rival = appends(2, 2, "y");
+    assert_eq!(traced("progress", &[&appends(0, 1, "x"), "0 Log first=2 kept=1", &rival, refused]), "");
 }
 
 #[test]

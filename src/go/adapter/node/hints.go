@@ -228,7 +228,7 @@ func (x *exchange) check(now variables) {
 			hint("state_unsaved", "answers %s before its state is saved%s", x.name, x.at())
 		}
 	}
-	// A late vote for the server that has already won the term does no harm.
+	// A late vote for the server that has already won the term elects nobody else.
 	if grants && term == now.term && now.vote >= 0 && (term != leaderTerm || x.from != leaderName) {
 		castVote(term, slices.Index(servers, x.from))
 		last, ok := now.log.at(now.log.last())
