@@ -8,6 +8,7 @@
 
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isFull, runsLong, runsShort } from '../../xtask/test/tier.mjs';
 import { BROWSER_NAMES, FRAME_RATE, UNWATCHED, findHeadlessShell, launch } from '../../xtask/test/browsers.mjs';
 import { resolve, serve } from '../../xtask/serve.mjs';
@@ -59,6 +60,12 @@ const TEST_HANG_MS = 2 * HANG_MS;
 /** Browsers request a favicon even if the page has none. */
 const FAVICON = /favicon\.ico/;
 
+/** Without memory for tiles, a page is laid out and painted, but not rasterised. No test reads its pixels. */
+const SHELL_FLAGS = [...UNWATCHED.chromium.args, '--force-gpu-mem-available-mb=0'];
+
+/** Delays every script and style, to expose a test that does not wait for code that is loaded on first use. */
+const LATENCY_MS = Number(process.env['CONSENSUS_LAB_LATENCY_MS'] ?? 0);
+
 /** All launched browsers, closed at the end. @type {Browser[]} */
 const browsers = [];
 
@@ -80,15 +87,15 @@ after(async () => {
  * @param {Options} [options]
  */
 export function eachBrowser(name, body, options) {
-  if (runsLong()) registerUsual(name, body, { needsFullBrowser: isFull(), ...options });
+  if (runsLong()) registerUsual(name, body, options);
 }
 
-/** The same, but `npm test` runs it, in the full Chromium. Most parts of the page have one. @type {typeof register} */
+/** The same, but `npm test` runs it. Most parts of the page have one. @type {typeof register} */
 eachBrowser.short = (name, body, options) => {
   if (runsShort()) registerUsual(name, body, options);
 };
 
-/** A main path: `npm test` runs it in Chromium, and `npm run test:long` in Firefox. @type {typeof register} */
+/** A main path: `npm test` runs it in the full Chromium, and `test:long` in Firefox. @type {typeof register} */
 eachBrowser.main = (name, body, { browsers: names = BROWSER_NAMES, ...options } = {}) => {
   const chosen = names.filter((one) => (one === 'chromium' ? runsShort() : runsLong()));
   if (chosen.length > 0) register(name, body, { ...options, browsers: chosen });
@@ -102,7 +109,7 @@ eachBrowser.both = (name, body, options) => {
 /** @type {typeof register} */
 function registerUsual(name, body, { browsers: names = BROWSER_NAMES, ...options } = {}) {
   const chosen = isFull() || names.length === 1 ? names : names.filter((one) => one === 'chromium');
-  register(name, body, { ...options, browsers: chosen });
+  register(name, body, { needsFullBrowser: isFull(), ...options, browsers: chosen });
 }
 
 /** A test that only `npm run test:release` runs. @type {typeof register} */
@@ -189,10 +196,11 @@ async function newSite(errors) {
   /** @type {Parameters<Scene['intercept']>[0] | undefined} */
   let interceptor;
   const { url, close } = await serve({
-    intercept(pathname) {
+    async intercept(pathname) {
       asked.push(pathname);
       const answer = resolve(ROOT, pathname);
       if ('status' in answer && !FAVICON.test(pathname)) errors.push(`${answer.status}: ${pathname}`);
+      if (LATENCY_MS > 0 && /\.(js|css)$/.test(pathname)) await sleep(LATENCY_MS);
       return interceptor?.(pathname);
     },
   });
@@ -222,7 +230,7 @@ async function started(name, isShell) {
     // The server sees every request anyway, and Firefox's network events add a fifth to a page's cost.
     networkEnabled: false,
     ...UNWATCHED[name],
-    ...(isShell && { executablePath: findHeadlessShell(), headless: 'shell' }),
+    ...(isShell && { executablePath: findHeadlessShell(), headless: 'shell', args: SHELL_FLAGS }),
   });
   browsers.push(browser);
   return browser;

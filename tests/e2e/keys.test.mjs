@@ -3,7 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from './harness.mjs';
-import { ask, focused } from './lab.mjs';
+import { ask, until } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -53,7 +53,7 @@ eachBrowser.short('keys that the lab handles do not reach the host page, and oth
   );
 
   assert.deepEqual(await heardOf(page, ['?']), []);
-  assert.notEqual(await focused(page), '', 'the list of keys is open');
+  await until(page, (element) => element.shadowRoot.querySelector('.help-panel:popover-open'));
   assert.deepEqual(await heardOf(page, ['Escape']), [], 'Escape closes the list, and not what the host has open');
   assert.deepEqual(await heardOf(page, ['Escape']), ['Escape']);
 });
