@@ -1,13 +1,14 @@
 // The queues of the build and of the tests, and the summary of a test run.
 
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { workQueue } from '../../xtask/build/queue.mjs';
 import { PARTS } from '../../xtask/test/parts.mjs';
 import { runQueue } from '../../xtask/test/queue.mjs';
-import { countLibtest, countTap, slowest, summary } from '../../xtask/test/results.mjs';
+import { countLibtest, countTap, slowest, sum, summary } from '../../xtask/test/results.mjs';
 
 test('a requested job goes first', async () => {
   const order = [];
@@ -82,6 +83,17 @@ test('the slowest tests are listed across parts, without their suites', () => {
     { name: 'rust', count: countLibtest(libtest, 0) },
   ]);
   assert.equal(text.replace(/ +/g, ' '), ' 2.0 s rust a::slow\n 1.5 s e2e links: firefox\n 0.1 s rust a::quick\n');
+});
+
+test('a failed test’s report is kept for the end of the run', () => {
+  const program = `const { describe, it } = require('node:test');
+    describe('keys', () => { it('passes', () => {}); it('fails', () => { throw new Error('one\\n...\\ntwo'); }); });`;
+  const env = { ...process.env, NODE_TEST_CONTEXT: undefined };
+  const tap = spawnSync(process.execPath, ['--test-reporter=tap', '--eval', program], { encoding: 'utf8', env }).stdout;
+  const libtest = 'failures:\n\n---- a stdout ----\nleft: 1\n---- b stdout ----\nleft: 2\nfailures:\n    a\n    b\n';
+  const [first, ...others] = sum([countTap(tap, 1), countLibtest(libtest, 1)]).reports;
+  assert.match(first, /^ *not ok 2 - fails.*one.*two.*stack:/s);
+  assert.deepEqual(others, ['in: keys', '---- a stdout ----\nleft: 1\n', '---- b stdout ----\nleft: 2\n']);
 });
 
 test('an ignored test fails a run unless another run has it', () => {

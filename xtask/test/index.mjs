@@ -58,6 +58,10 @@ export async function runParts(parts, notRun) {
   const slow = slowest(results);
   if (slow) heading('The slowest tests');
   process.stdout.write(slow);
+  // A part's own output may be thousands of lines back, and a CI service may keep only the end.
+  const reports = isAlone ? [] : results.flatMap(({ count }) => count.reports ?? []);
+  if (reports.length > 0) heading('The failed tests');
+  for (const report of reports) process.stdout.write(`${report}\n`);
   heading(`Total (${seconds(began)})`);
   const { text, status } = summary(results, notRun);
   process.stdout.write(text);

@@ -6,6 +6,7 @@
  * @property {number} failed
  * @property {string} [notRun]  why the part, or some of it, could not run
  * @property {Timing[]} [timings]
+ * @property {string[]} [reports]  what each failed test has reported
  */
 
 /** @typedef {{name: string, ms: number}} Timing */
@@ -30,7 +31,8 @@ export function countLibtest(output, status, { mayIgnore = false } = {}) {
   );
   const timed = [...output.matchAll(/^test (\S+) .*<([\d.]+)s>$/gm)];
   const timings = timed.map(([, name = '', s]) => ({ name, ms: Number(s) * 1000 }));
-  return { passed, failed: failed === 0 && status !== 0 ? 1 : failed, timings };
+  const reports = output.match(/^---- .* stdout ----$[\s\S]*?(?=^---- .* stdout ----$|^failures:$)/gm) ?? [];
+  return { passed, failed: failed === 0 && status !== 0 ? 1 : failed, timings, reports };
 }
 
 /**
@@ -42,7 +44,15 @@ export function countLibtest(output, status, { mayIgnore = false } = {}) {
 export function countTap(tap, status) {
   const number = (/** @type {string} */ word) => Number(new RegExp(`^# ${word} (\\d+)$`, 'm').exec(tap)?.[1] ?? 0);
   const failed = number('fail') + number('cancelled') + number('skipped') + number('todo');
-  return { passed: number('pass'), failed: failed === 0 && status !== 0 ? 1 : failed, timings: tapTimings(tap) };
+  const details = { timings: tapTimings(tap), reports: tapReports(tap) };
+  return { passed: number('pass'), failed: failed === 0 && status !== 0 ? 1 : failed, ...details };
+}
+
+/** The entry of each failed test, with its error and stack. Of its suites, only the names. @param {string} tap */
+function tapReports(tap) {
+  return [...tap.matchAll(/^( *)not ok \d+ - (.*)$[\s\S]*?^\1 {2}\.\.\.$/gm)].map(([entry, , name]) =>
+    entry.includes("failureType: 'subtestsFailed'") ? `in: ${name}` : entry,
+  );
 }
 
 /** The time of each innermost test, named after its suite and itself. @param {string} tap @returns {Timing[]} */
@@ -81,7 +91,8 @@ export function sum(counts) {
   const notRun = counts.flatMap((count) => count.notRun ?? []).join('; ');
   const total = (/** @type {'passed' | 'failed'} */ key) => counts.reduce((all, count) => all + count[key], 0);
   const timings = counts.flatMap((count) => count.timings ?? []);
-  return { passed: total('passed'), failed: total('failed'), timings, ...(notRun ? { notRun } : {}) };
+  const reports = counts.flatMap((count) => count.reports ?? []);
+  return { passed: total('passed'), failed: total('failed'), timings, reports, ...(notRun ? { notRun } : {}) };
 }
 
 /**
