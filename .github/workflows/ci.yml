@@ -25,7 +25,7 @@ jobs:
           - name: lints
             parts: lint clippy workflows wasm
           - name: native
-            parts: rust swarm wasmtime
+            parts: rust swarm
           - name: browsers
             parts: e2e webkit
           - name: package

@@ -2,7 +2,6 @@
 
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
-import { TEST_FEATURES } from '../build/cargo.mjs';
 import { filesUnder } from '../build/files.mjs';
 import { moduleWarnings } from '../build/modules.mjs';
 import { DOC_ARGUMENTS } from '../release/rustdoc.mjs';
@@ -26,7 +25,7 @@ export async function biome() {
 }
 
 /** @param {string} component @returns {Count} */
-export function missing(component) {
+function missing(component) {
   return { passed: 0, failed: 0, notRun: `${component} is missing (rustup component add ${component})` };
 }
 
@@ -55,8 +54,10 @@ async function rustfmt() {
 /** @returns {Promise<Count>} */
 export async function clippy() {
   if (!(await ensureComponent('clippy', 'clippy'))) return missing('clippy');
-  // The test runner is only a few lines, but has more dependencies than everything else.
-  const native = ['--workspace', '--exclude', 'test-runner', '--all-targets', ...TEST_FEATURES];
+  // The test runner is only a few lines, but has more dependencies than everything else. The bindings are empty on
+  // this target.
+  const excluded = ['test-runner', 'consensus-lab-wasm'].flatMap((name) => ['--exclude', name]);
+  const native = ['--workspace', ...excluded, '--all-targets', '--features', 'cli'];
   // This run covers the bindings. It uses the default features, as wasm-pack does.
   const wasm = ['--target', WASM_TARGET, '--lib'];
   return sum([

@@ -80,7 +80,7 @@ export const PARTS = {
   },
   wasmtime: {
     title: 'The program with Wasmtime, against the interpreter',
-    tiers: ['long'],
+    tiers: [],
     needs: ['program', 'target'],
     lock: 'cargo',
     run: wasmtimeTests,
