@@ -177,6 +177,7 @@ fn mutated(mut history: Vec<Op>, (at, what, value): (usize, u8, i64)) -> Vec<Op>
 }
 
 #[test]
+#[ignore = "slow: tries every order"]
 fn verdicts_and_orders_agree_with_brute_force() {
     let config = Config { cases: 3_000, failure_persistence: None, ..Config::default() };
     let mut runner = TestRunner::new_with_rng(config, TestRng::deterministic_rng(RngAlgorithm::ChaCha));

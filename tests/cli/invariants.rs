@@ -177,6 +177,7 @@ fn a_sweep_cuts_links_during_a_request() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn rules_sweep_and_swarm_cover_every_protocol() {
     let sweep = ["sweep", "--transport", "direct", "--faults", "loss", "--seeds", "1"];
     for args in [&["rules"][..], &sweep, &["swarm", "--transport", "direct", "--seeds", "1"]] {

@@ -278,6 +278,7 @@ fn wasm(description: &str, answer: &str, code: &[u8]) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "slow: uses up the fuel of a step"]
 fn a_wasm_module_is_a_plugin_with_the_same_limits() {
     const TOY: &str = r#"{"interface":1,"name":"toy"}"#;
     const STARTED: &str = r#"{"state":0,"effects":[{"note":{"text":"is ready"}}]}"#;

@@ -73,6 +73,7 @@ fn it_finds_followers_of_a_leader_that_crashed_behind_a_partition() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn it_finds_a_backoff_that_each_new_view_resets() {
     let code = copy_of("vr", &[("s.normalView = view;", "Object.assign(s, { normalView: view, doublings: 0 });")]);
     assert_finds("recovery-reset", &code, "--seed 4", "tries succeeded");

@@ -166,6 +166,7 @@ fn no_script_of_swarm_or_sweep_leaves_a_random_declaration_or_its_variant() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn each_strategy_violates_what_is_not_declared() {
     let code = spy(&json!({ "workload": { "lostDisks": 1 } }));
     for limits in STRATEGIES {
@@ -281,6 +282,7 @@ fn lease(trust_ms: u32) -> String {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_lease_that_reads_the_clock_must_allow_for_drift() {
     let found = find("lease", &lease(1_000), "--events 40000");
     assert!(found["script"].as_str().is_some_and(|script| script.contains(" clock ")), "{found}");
@@ -338,6 +340,7 @@ fn walks_use_more_than_three_values() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
 fn a_proof_names_its_cluster_and_the_faults_that_it_leaves_out() {
     let counter =
         "requests: { go(ctx, s) { s.gone = true; } }, workload: { nodes: [4, 5], excludedFaults: ['pause'] },";

@@ -1,5 +1,5 @@
-//! The library's searches and random runs, which `npm run test:long` runs. They have typed copies of the simulator and
-//! the checker, which are slow to compile. Select a module by name: `cargo native-test --test long swarm:: -- --ignored`.
+//! The library's random runs, which `npm run test:long` runs. They have typed copies of the simulator, which are slow
+//! to compile. Select a module by name: `cargo native-test --test long swarm:: -- --ignored`.
 #![cfg(not(target_arch = "wasm32"))]
 
 #[path = "../native/runs.rs"]
@@ -8,7 +8,6 @@ mod runs;
 #[path = "../native/shipped.rs"]
 mod shipped;
 
-mod check;
 mod itchain_latency;
 mod over_sockets;
 mod raft_cold_start;

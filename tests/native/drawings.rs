@@ -140,6 +140,7 @@ fn the_chain_and_its_phases_follow_the_first_peer_that_stores_a_block() {
 
 /// Covers malformed streams, tampered chains, crashes and restarts.
 #[test]
+#[ignore = "slow: plays many runs"]
 fn diagrams_do_not_depend_on_the_frames_that_were_shown_before() {
     let all = scripts().into_iter().filter(|(name, _)| name.contains("pocket/") || name.contains("itchain/"));
     for (name, script) in all.step_by(3) {

@@ -1,4 +1,5 @@
-//! The quick integration tests of the library; the others are in `tests/long`. One program links the engine only once.
+//! The quick integration tests of the library; the others are in `tests/long` and `tests/checker`. One program links
+//! the engine only once.
 //! Select a module by name: `cargo native-test --test native golden:: -- --ignored`.
 #![cfg(not(target_arch = "wasm32"))]
 

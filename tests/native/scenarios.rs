@@ -10,6 +10,7 @@ use consensus_lab::scenario::{Fix, Measured, Scenario, Verdict, measure, redunda
 
 use crate::runs::{in_parallel, scripts};
 use crate::shipped::{read, registry};
+use crate::tier::sampled;
 
 /// The default seed.
 const SEED: u64 = 1;
@@ -34,7 +35,7 @@ fn every_line_makes_a_difference() {
         let diagnostics = redundant_lines_with(registry(), script, SEED).unwrap_or_else(|diagnostic| vec![diagnostic]);
         diagnostics.into_iter().map(|diagnostic| format!("{name}: {diagnostic}")).collect::<Vec<_>>()
     };
-    let diagnostics = in_parallel(&scripts(), diagnostics).concat();
+    let diagnostics = in_parallel(&sampled(scripts()), diagnostics).concat();
     assert!(diagnostics.is_empty(), "{} lines:\n{}", diagnostics.len(), diagnostics.join("\n"));
 }
 

@@ -9,7 +9,8 @@ import { PKG } from './files.mjs';
 /** Writes pkg/own-protocol/core.js and its .wasm. The profile `page` reuses the engine of the built-in modules. */
 export async function buildExample() {
   const what = 'Compiling examples/own-protocol to WebAssembly';
-  const args = ['build', '--quiet', '--package', 'own-protocol', '--lib', '--profile', 'page', '--target', WASM_TARGET];
+  const args = ['rustc', '--quiet', '--package', 'own-protocol', '--lib', '--profile', 'page', '--target', WASM_TARGET];
+  args.push('--', '-Copt-level=0');
   await announced(what, () => must(what, 'cargo', args));
   const compiled = path.join(await targetFolder(), WASM_TARGET, 'page', 'own_protocol.wasm');
   const folder = path.join(PKG, 'own-protocol');

@@ -168,6 +168,9 @@ async function compile(key, workspace, { profile, isBackground }) {
   const beganMs = Date.now();
   const args = ['rustc', '--quiet', '--profile', profile, '--target', WASM_TARGET, '--lib', '--crate-type', 'cdylib'];
   args.push(...ROOT_PACKAGE, '--no-default-features', '--features', featuresOf(key, workspace).join());
+  // These modules rarely play long runs, and optimising their root crate triples its compile time.
+  const isLight = key.startsWith(STEP) || [EDITOR, ALL].includes(key);
+  if (profile === 'page' && isLight) args.push('--', '-Copt-level=0');
   const what = `Compiling ${key} to WebAssembly`;
   const { output } = await announced(what, () =>
     must(what, 'cargo', args, { mode: 'capture', env: { CARGO_TERM_COLOR: 'never' }, isBackground }),

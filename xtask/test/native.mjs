@@ -16,6 +16,9 @@ const SCENARIO_FOLDERS = { sockets: 'pocket' };
 /** The module of tests/native that the browser tests depend on. */
 const FRAMES = 'same_everywhere::';
 
+/** All tests of these programs are ignored, so the short tier need not compile them. */
+const LONG_PROGRAMS = ['long', 'checker'];
+
 /** Most test programs take less time to run than to optimise. Windows cannot run the wrapper, and a user's own stays. */
 const UNOPTIMISED =
   process.platform === 'win32' || process.env['RUSTC_WRAPPER']
@@ -51,9 +54,8 @@ export async function nativeTests() {
   const filter = ['--skip', FRAMES];
   if (runsLong()) filter.push(runsShort() ? '--include-ignored' : '--ignored');
   const root = (await workspace()).packages.find(({ name }) => name === 'consensus-lab');
-  // All tests of tests/long are ignored, so the short tier need not compile it.
   const programs = (root?.targets ?? [])
-    .filter(({ kind, name }) => kind.includes('test') && (name !== 'long' || runsLong()))
+    .filter(({ kind, name }) => kind.includes('test') && (runsLong() || !LONG_PROGRAMS.includes(name)))
     .flatMap(({ name }) => ['--test', name]);
   const counts = [
     await cargoTest([...TEST_FEATURES, '--lib', '--bins', '--examples', ...programs, ...TIMED, ...filter]),

@@ -8,6 +8,9 @@ import { countTap } from './results.mjs';
 
 /** @typedef {import('./results.mjs').Count} Count */
 
+/** Each test file has a short-lived process, in which V8 would optimise much wasm code that hardly runs again. */
+const LATE_TIERING = '--wasm-tiering-budget=50000000';
+
 /**
  * Runs the `*.test.mjs` of a folder with Node's own test runner.
  * @param {string} folder
@@ -35,7 +38,7 @@ export async function nodeTests(folder, { entry, isChosen = () => true, isFull =
     const atOnce = `--test-concurrency=${os.availableParallelism()}`;
     const started = (entry ? [entry] : files.filter(isChosen)).map((name) => path.join(absolute, name));
     const options = { env: isFull ? { ...env, CONSENSUS_LAB_TESTS: 'all' } : env };
-    const { status } = await run(process.execPath, ['--test', atOnce, ...reporters, ...started], options);
+    const { status } = await run(process.execPath, [LATE_TIERING, '--test', atOnce, ...reporters, ...started], options);
     return countTap(existsSync(report) ? readFileSync(report, 'utf8') : '', status);
   } finally {
     rmSync(scratch, { recursive: true, force: true });

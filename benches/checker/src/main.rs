@@ -2,10 +2,10 @@
 //! that both sides visit the same states. Prints one row per line: name, result, budget and whether it is met, separated
 //! by tabs. `--quick` runs one pair each, on a smaller model.
 
-#[path = "../../../tests/long/check/mc_raft.rs"]
+#[path = "../../../tests/checker/mc_raft.rs"]
 mod mc_raft;
 mod model;
-#[path = "../../../tests/long/check/slow.rs"]
+#[path = "../../../tests/checker/slow.rs"]
 mod slow;
 
 use std::time::Instant;

@@ -355,6 +355,7 @@ fn one_of(rng: &mut SimRng, len: usize) -> usize {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn tables_converge_in_every_quiet_period() {
     for seed in 0..10 {
         assert_eq!(soak(seed, &[], false), [] as [&str; 0], "seed {seed}");

@@ -460,6 +460,7 @@ fn due(world: &World<Toy>) -> [[Due; 2]; 2] {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
 fn schedule_matches_the_machines_under_random_faults() {
     for seed in 0..40 {
         let mut chaos = Chaos::quiet();

@@ -9,8 +9,8 @@ use consensus_lab::protocol::{self, Module, Transport};
 use consensus_lab::scenario::measure;
 use consensus_lab_engine::lab::checker::Search;
 
-use crate::is_full_tier;
 use crate::shipped::{read, registry};
+use crate::tier::is_full_tier;
 
 /// Proofs that need more states than this are not repeated.
 const STATES_MAX: u64 = 150_000;

@@ -1,4 +1,15 @@
 //! The model checker: the optimized search agrees with the reference search, and both match known state counts.
+//!
+//! Each of its many toy protocols has a typed copy of the checker. Those take longer to optimise than to run, so these
+//! tests are not in tests/long.
+#![cfg(not(target_arch = "wasm32"))]
+
+#[allow(dead_code, reason = "tests/native uses the rest")]
+#[path = "../native/shipped.rs"]
+mod shipped;
+#[path = "../native/tier.rs"]
+#[expect(dead_code, reason = "these tests choose their own samples")]
+mod tier;
 
 mod claims;
 mod counterexamples;
@@ -18,6 +29,11 @@ use consensus_lab::timeline::Cursor;
 
 use mc_raft::McRaft;
 use slow::{Found, Slow};
+
+/// The same allocator as in the program.
+#[cfg(feature = "program")]
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// The invariants of Figure 3.
 const INVARIANTS: [&str; 5] =
@@ -56,7 +72,7 @@ fn fast<P: Model>(start: &Cursor<P>, question: Question<P>) -> Found {
 
 /// Compares with independently counted results. Each case gives the servers, terms, requests and timeouts, and the
 /// expected states, transitions and depth, each including the initial state. `CONSENSUS_LAB_STATES=10000000 cargo
-/// native-test --release --test long mc_raft -- --ignored` also runs the large cases.
+/// native-test --release --test checker mc_raft -- --ignored` also runs the large cases.
 #[test]
 #[ignore = "slow: searches"]
 fn mc_raft_matches_the_known_state_counts() {
