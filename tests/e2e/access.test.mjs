@@ -19,6 +19,7 @@ import {
   tool,
   until,
   view,
+  untilInShadow,
 } from './lab.mjs';
 import { countTimers, untilIdle } from './timers.mjs';
 
@@ -67,7 +68,7 @@ for (const scheme of ['light', 'dark']) {
         await assertAccessible(page, { include: { fromShadowDom: ['consensus-lab', '.panels'] } });
       }
       await page.locator('#edit').click();
-      await page.waitForSelector('#code >>> .cm-content');
+      await untilInShadow(page, '#code >>> .cm-content');
       await playbackOption(page, '.help-button');
       await assertAccessible(page);
       // The phone layout has different headings in a different order.

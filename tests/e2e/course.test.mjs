@@ -7,7 +7,7 @@ import { allTours } from '../../xtask/build/tours.mjs';
 import { sampled } from '../../xtask/test/tier.mjs';
 import { publishedAddresses } from '../fixture/addresses.mjs';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drop, press, reload, until, untilHead, untilToast } from './lab.mjs';
+import { ask, drop, press, reload, until, untilHead, untilToast, untilInShadow } from './lab.mjs';
 
 const [tours, missions] = [allTours(), allMissions()];
 const LESSON = '#raft/4-one-vote-each';
@@ -169,7 +169,7 @@ eachBrowser('a link and an embed keep the card, until the reader changes the run
   );
   assert.deepEqual(offered, ['Copy link', 'Embed …', 'Present (p)', 'Export']);
   await page.locator('#share-menu ::-p-text(Embed)').click();
-  await page.waitForSelector('.embed consensus-lab >>> .guide-choice');
+  await untilInShadow(page, '.embed consensus-lab >>> .guide-choice');
   assert.match(await page.$eval('.embed textarea', ({ value }) => value), /<consensus-lab tour="raft\/3-[\w-]+\/6" /);
   await page.keyboard.press('Escape');
   await page.waitForSelector('.embed', { hidden: true });
@@ -227,7 +227,7 @@ eachBrowser('a dropped script stops at its failure, and takes the keys from an o
   const page = await open();
   await untilHead(page);
   await page.locator('#edit').click();
-  await page.waitForSelector('#code >>> .cm-content');
+  await untilInShadow(page, '#code >>> .cm-content');
   await page.focus('#code >>> .cm-content');
   const script = `title Dropped\nprotocol raft\nnodes a b c\nspacing 0ms\nnetwork latency=10ms\nrules ladder paper -vote_once
 at 100ms force no_leader at a\nat 100ms force no_leader at b\nrun 1h`;

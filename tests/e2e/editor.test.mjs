@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { choose, early, pauseLed, reload, until, untilHead, write } from './lab.mjs';
+import { choose, early, pauseLed, reload, until, untilHead, write, untilInShadow } from './lab.mjs';
 
 /** The modifier of the editor's standard keys. */
 const MOD = process.platform === 'darwin' ? 'Meta' : 'Control';
@@ -24,7 +24,7 @@ expect rol some is leader
 async function openEditor(page) {
   await pauseLed(page);
   await page.locator('#edit').click();
-  await page.waitForSelector('#code >>> .cm-content');
+  await untilInShadow(page, '#code >>> .cm-content');
 }
 
 /** The listed diagnostics. @param {Page} page @param {number} wanted */
@@ -132,7 +132,7 @@ eachBrowser('the editor works under a policy that forbids inline styles', async 
     document.head.append(policy);
   });
   await page.locator('#edit').click();
-  await page.waitForSelector('#code >>> .cm-content');
+  await untilInShadow(page, '#code >>> .cm-content');
   await write(page, FIVE);
   await problems(page, 5);
   const line = await page.$eval('#code >>> .cm-line .error', (word) => getComputedStyle(word).textDecorationStyle);
@@ -145,6 +145,7 @@ eachBrowser(
     const page = await open();
     await openEditor(page);
     await write(page, 'protocol raft\nnodes Jean Michel Zoé\nat 2s crash Jean\nat 4s restart Jean\nrun 6s\n');
+    await untilInShadow(page, '#code >>> .cm-line:nth-of-type(3)');
     await page.locator('#code >>> .cm-line:nth-of-type(3)').click();
     await chord(page, 'Control', 'Shift', 'Enter');
     await until(page, (element) => element.lab?.setup.endMs === 6000 && element.frame > 0);
@@ -164,6 +165,7 @@ eachBrowser(
     // A node's start is also caused by a line, and nothing runs beyond that line.
     const frames = () => page.$$eval('#code >>> .frames .cm-gutterElement span', (all) => all.length - 1);
     assert.equal(await frames(), 2);
+    await untilInShadow(page, '#code >>> .frames .cm-gutterElement:nth-of-type(2)');
     await page.locator('#code >>> .frames .cm-gutterElement:nth-of-type(2)').click();
     await until(page, (element) => element.frame === 1);
     await untilShown('nodes Jean Michel Zoé');
@@ -180,7 +182,7 @@ eachBrowser.slow(
     const page = await open();
     const reloaded = async () => {
       await reload(page);
-      await page.waitForSelector('#editor:not([hidden]) #code >>> .cm-content');
+      await untilInShadow(page, '#editor:not([hidden]) #code >>> .cm-content');
       return scriptOf(page);
     };
     await openEditor(page);

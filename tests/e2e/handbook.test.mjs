@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { addressOf, chapters } from '../../xtask/docs/chapters.mjs';
 import { assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drawn, pageOverflow } from './lab.mjs';
+import { ask, drawn, pageOverflow, untilInShadow } from './lab.mjs';
 
 const BOOK = '/pkg/handbook/';
 const PHONE = { width: 390, height: 800 };
@@ -116,7 +116,7 @@ eachBrowser('the sentences above a figure follow its frames, and lead to them', 
       index,
     );
   await isAt(0);
-  await page.waitForSelector('consensus-lab >>> [part~=cell-failed]');
+  await untilInShadow(page, 'consensus-lab >>> [part~=cell-failed]');
   await page.click('.moments li:nth-child(3)');
   await isAt(2);
   await lab.evaluate((element) => element.step(-1));
@@ -138,7 +138,7 @@ eachBrowser('a line of the algorithm opens the run that fails without it', async
     await drawn(page);
     assert.equal(await ask(page, ({ lab }) => lab.frame().rows.length), 3);
     await page.keyboard.press('x');
-    await page.waitForSelector('consensus-lab >>> [part~=cell-failed]');
+    await untilInShadow(page, 'consensus-lab >>> [part~=cell-failed]');
     const shown = await ask(page, ({ lab }) => [
       lab.setup.protocol.key,
       lab.frame().properties.find(({ standing }) => standing === 'broken')?.id,

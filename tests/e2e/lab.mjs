@@ -68,6 +68,26 @@ async function poll(page, question, word = '') {
 }
 
 /**
+ * Waits for an element in a shadow root, and returns its handle. Puppeteer's `locator`, and `waitForSelector` without
+ * `visible`, look again only when the document changes, and a change within a shadow root is none.
+ * @param {Page} page
+ * @param {string} selector  with `>>>`
+ */
+export async function untilInShadow(page, selector) {
+  const endMs = Date.now() + page.getDefaultTimeout();
+  let cause;
+  while (Date.now() < endMs && !page.isClosed()) {
+    // The page may be navigating.
+    const found = await page.$(selector).catch((error) => {
+      cause = error;
+    });
+    if (found) return found;
+    await sleep(100);
+  }
+  throw new Error(`Timed out waiting for ${selector}`, { cause });
+}
+
+/**
  * Reloads a page. In Firefox, `page.reload()` alone returns in the old document if that updates its address meanwhile.
  * @param {Page} page
  */

@@ -3,7 +3,20 @@
 import assert from 'node:assert/strict';
 import { BUDGETS, SMALL } from './budgets.mjs';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drawn, explore, pageOverflow, pauseLed, press, resize, textsOf, until, untilHead, view } from './lab.mjs';
+import {
+  ask,
+  drawn,
+  explore,
+  pageOverflow,
+  pauseLed,
+  press,
+  resize,
+  textsOf,
+  until,
+  untilHead,
+  view,
+  untilInShadow,
+} from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -195,7 +208,7 @@ eachBrowser('the sticky column does not cover a button that is scrolled or tabbe
     await element.lab?.finish();
     await element.seek(Number.MAX_SAFE_INTEGER);
   });
-  const fold = await page.waitForSelector('consensus-lab >>> .state .fold');
+  const fold = await untilInShadow(page, 'consensus-lab >>> .state .fold');
   const isCovered = () =>
     fold?.evaluate(
       (one) =>

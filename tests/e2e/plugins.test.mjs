@@ -9,7 +9,19 @@ import { commandLine, targetFolder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { FAILURES, toy, wasmToy } from '../fixture/plugins.mjs';
 import { HANG_MS, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, choose, drawn, openChecker, press, reload, textOf, until, untilHead, untilStoredRun } from './lab.mjs';
+import {
+  ask,
+  choose,
+  drawn,
+  openChecker,
+  press,
+  reload,
+  textOf,
+  until,
+  untilHead,
+  untilStoredRun,
+  untilInShadow,
+} from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -149,7 +161,7 @@ eachBrowser('a new protocol is edited, replayed, kept on an error, and saved', a
     new RegExp(`^line ${line}: TypeError.*when . handles RequestVote from .*kept`),
   );
   await page.click('#plugin-line');
-  const marked = await page.waitForSelector('#plugin-code >>> .cm-line .error');
+  const marked = await untilInShadow(page, '#plugin-code >>> .cm-line .error');
   assert.equal(await marked.evaluate((one) => one.textContent), bad.split('\n')[line - 1].trim());
   await edit(page, `${good}\n}`);
   await untilText(page, '#plugin-status', /line \d+: SyntaxError/);

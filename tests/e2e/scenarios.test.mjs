@@ -15,6 +15,7 @@ import {
   tool,
   until,
   write,
+  untilInShadow,
 } from './lab.mjs';
 
 eachBrowser('an invalid script is reported with line and column, and the run is kept', async ({ open }) => {
@@ -22,7 +23,7 @@ eachBrowser('an invalid script is reported with line and column, and the run is 
   await pauseLed(page);
   const before = await ask(page, (element) => element.lab?.setup.seed);
   await page.locator('#edit').click();
-  await page.waitForSelector('#code >>> .cm-content');
+  await untilInShadow(page, '#code >>> .cm-content');
   await write(page, 'protocol watercraft\nnodes a b c\nat 1s crsh a\n');
   await page.locator('#run').click();
   await page.waitForFunction(() => document.querySelector('#diagnostic')?.textContent !== '');
@@ -218,7 +219,7 @@ eachBrowser('opening another run keeps the previous one, which Back and the list
   await until(page, (element) => element.branch === 1);
   await runOn(page, 1000);
   await page.locator('#edit').click();
-  await page.waitForSelector('#code >>> .cm-content');
+  await untilInShadow(page, '#code >>> .cm-content');
   await write(page, 'title A draft\nprotocol watercraft\nnodes a b\n');
   const state = () =>
     ask(page, (element) => ({
@@ -316,6 +317,7 @@ eachBrowser.slow('rules are grouped and searchable, with non-default ones first'
   assert.equal(await textOf(page, '.rules-words'), 'Rule set B15 (“Commit entries stored on a majority”).');
   assert.ok((await seen('.rule-groups h4')).includes('Snapshots'));
   const all = (await seen('.rules li')).length;
+  await untilInShadow(page, 'consensus-lab >>> .rules-filter input');
   await page.locator('consensus-lab >>> .rules-filter input').fill('log vote shorter');
   assert.deepEqual(await seen('.rule-groups h4'), ['Election restriction']);
   assert.deepEqual(await seen('.rule-title'), ['No vote for a candidate with a shorter log']);

@@ -9,6 +9,7 @@ import test from 'node:test';
 import { inflateRawSync } from 'node:zlib';
 import { ROOT } from '../../xtask/shell.mjs';
 import { BROWSER_NAMES, UNWATCHED, launch } from '../../xtask/test/browsers.mjs';
+import { untilInShadow } from '../e2e/lab.mjs';
 import { check, inHandler, lab, placeOf, scratch, student } from './student.mjs';
 
 // The loop uses so much fuel that going back needs snapshots.
@@ -66,7 +67,7 @@ for (const name of BROWSER_NAMES) {
 
     // The failing step applies the entry, and another line has written it.
     assert.equal(`raft.go:${failure.place.line}`, placeOf('rf.log = args.Entries'));
-    const current = await page.waitForSelector('#lab >>> .source [aria-current] .source-number');
+    const current = await untilInShadow(page, '#lab >>> .source [aria-current] .source-number');
     assert.equal(await current.evaluate((one) => Number(one.textContent)), failure.place.line);
 
     const story = await element.evaluate((one) => one.lab.story(1, one.frame));

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { serveFiles } from '../../pkg/bin/file-server.js';
 import { ROOT } from '../../xtask/shell.mjs';
 import { eachBrowser } from '../e2e/harness.mjs';
-import { ask, openChecker, until, untilHead, write } from '../e2e/lab.mjs';
+import { ask, openChecker, until, untilHead, write, untilInShadow } from '../e2e/lab.mjs';
 import { MANIFEST, NPX, SCRIPT, start, succeed, withoutRust, writeFiles } from './projects.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -125,7 +125,7 @@ async function assertWholePage(page) {
   await page.waitForSelector('.checker-lines li');
 
   await page.locator('#edit').click();
-  await page.waitForSelector('#code >>> .cm-content');
+  await untilInShadow(page, '#code >>> .cm-content');
   await write(page, 'protocol raft\nnoeds a b c\n');
   await page.waitForFunction(() => document.querySelector('#problems li')?.textContent?.includes('noeds'));
 
