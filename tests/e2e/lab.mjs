@@ -39,6 +39,26 @@ export async function until(page, question) {
 }
 
 /**
+ * Repeats an attempt until its result is truthy, and returns that. Fails after the page's default timeout.
+ * @param {Page} page
+ * @param {() => Promise<any>} attempt
+ * @param {string} awaited  for the error's message
+ */
+async function retry(page, attempt, awaited) {
+  const endMs = Date.now() + page.getDefaultTimeout();
+  let cause;
+  while (Date.now() < endMs && !page.isClosed()) {
+    // The page may be navigating, or the queried part may not exist yet.
+    const result = await attempt().catch((error) => {
+      cause = error;
+    });
+    if (result) return result;
+    await sleep(100);
+  }
+  throw new Error(`Timed out waiting for: ${awaited}`, { cause });
+}
+
+/**
  * Returns the predicate's first truthy result, as plain data. Polls inside the page, for one second at a time.
  * @param {Page} page
  * @param {(element: ConsensusLab, word: string) => unknown} question
@@ -54,17 +74,7 @@ async function poll(page, question, word = '') {
       await new Promise((again) => setTimeout(again, 50));
     }
   })()`;
-  const endMs = Date.now() + page.getDefaultTimeout();
-  let cause;
-  while (Date.now() < endMs && !page.isClosed()) {
-    // The page may be navigating, or the queried part may not exist yet.
-    const answer = await page.evaluate(asking).catch((error) => {
-      cause = error;
-      return sleep(50);
-    });
-    if (answer) return answer;
-  }
-  throw new Error(`Timed out waiting for: ${word} ${question}`, { cause });
+  return retry(page, () => page.evaluate(asking), `${word} ${question}`);
 }
 
 /**
@@ -74,17 +84,7 @@ async function poll(page, question, word = '') {
  * @param {string} selector  with `>>>`
  */
 export async function untilInShadow(page, selector) {
-  const endMs = Date.now() + page.getDefaultTimeout();
-  let cause;
-  while (Date.now() < endMs && !page.isClosed()) {
-    // The page may be navigating.
-    const found = await page.$(selector).catch((error) => {
-      cause = error;
-    });
-    if (found) return found;
-    await sleep(100);
-  }
-  throw new Error(`Timed out waiting for ${selector}`, { cause });
+  return retry(page, () => page.$(selector), selector);
 }
 
 /**
