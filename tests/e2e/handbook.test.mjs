@@ -76,6 +76,9 @@ eachBrowser.slow(
     // The links that carry a script for the handbook's plug-in have a test of their own.
     const internal = [...links].filter((href) => href.startsWith(url) && !href.includes('?plugin='));
     assert.ok(internal.length > chapters().length);
+    for (const href of internal.filter((one) => one.startsWith(`${url}/pkg/examples/`))) {
+      if ((await fetch(href, { method: 'HEAD' })).ok) targets.add(href);
+    }
     assert.deepEqual(
       internal.filter((href) => !targets.has(href)),
       [],
