@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
+import { answerLabels } from '../../xtask/release/answers.mjs';
 import { coreKeys, coreNames, loadCore } from '../../xtask/release/cores.mjs';
 import { packageNames } from '../../xtask/release/element.mjs';
 import { brokenKeys } from '../../xtask/release/json-keys.mjs';
@@ -50,6 +51,7 @@ for (const release of releases()) {
     }
     for (const { key, script, keys } of release.has('core.json') ? release.json('core.json') : [])
       broken.push(...brokenKeys(keys, coreKeys(await loadCore(key), script)).map((name) => `${key} ${name}`));
+    if (release.has('answers.json')) broken.push(...missing('answer', release.json('answers.json'), answerLabels()));
     assertOnlyExceptions(release, 'core', broken);
   });
 }

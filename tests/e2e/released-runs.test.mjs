@@ -109,3 +109,26 @@ for (const release of fixtures().filter((one) => one.has('store.json'))) {
       assert.ok(shown.includes(link.shows.branches[side].name), shown);
   });
 }
+
+for (const release of fixtures().filter((one) => one.has('runtime'))) {
+  eachBrowser(`a cluster continues from what ${release.name} left in IndexedDB`, async ({ open }) => {
+    const page = await open('/tests/fixture/blank.html');
+    const value = await page.evaluate(async ({ members, stores }) => {
+      for (const { name, entries } of stores) {
+        // As that release's `indexedDbStore` laid out its database.
+        const opening = indexedDB.open(name, 1);
+        opening.onupgradeneeded = () => {
+          const list = opening.result.createObjectStore('entries', { autoIncrement: true });
+          for (const entry of entries) list.add(entry);
+        };
+        await new Promise((resolve) => opening.addEventListener('success', resolve));
+        opening.result.close();
+      }
+      const { indexedDbStore, startCluster } = await import('/pkg/runtime/index.js');
+      const { insist } = await import('/tests/fixture/real-time.mjs');
+      const cluster = await startCluster({ protocol: 'raft', members, store: indexedDbStore });
+      return insist(() => cluster.request('b', 'read x'));
+    }, release.json('runtime/raft.json'));
+    assert.equal(value, '1');
+  });
+}

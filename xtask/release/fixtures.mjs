@@ -6,6 +6,7 @@ import path from 'node:path';
 import { buildPackage, buildWasm, commandLine } from '../build/index.mjs';
 import { ensureNodeModules, ensureRust, ensureWasmTarget } from '../setup.mjs';
 import { ensureBrowsers } from '../test/browsers.mjs';
+import { answerLabels } from './answers.mjs';
 import { writeBrowserStore } from './browser-store.mjs';
 import { Cli } from './cli.mjs';
 import { ROOT, Stop, announced, say } from '../shell.mjs';
@@ -14,6 +15,7 @@ import { SAMPLE_SCRIPTS, coreKeys, loadCore } from './cores.mjs';
 import { elementNames } from './element.mjs';
 import { writeGoFailure } from './go-failure.mjs';
 import { RELEASED, releases } from './releases.mjs';
+import { writeRuntime } from './runtime.mjs';
 import { apiChecks } from './rust-api.mjs';
 import { buildLibrary, failingChecks, vocabulary } from './rustc.mjs';
 import { rustdocJson } from './rustdoc.mjs';
@@ -35,8 +37,10 @@ export async function main({ positionals: [name = '', ...rest] }) {
   // A step that fails must not leave half a release behind.
   await inScratch(async (folder) => {
     writeScripts(folder);
+    writeJson(folder, 'answers.json', answerLabels());
     await announced('Recording the package', () => writePackage(folder));
-    await announced('Recording links and saved runs', () => writeStoredRuns(folder));
+    const recordings = await announced('Recording the step and the runtime', () => writeRuntime(folder));
+    await announced('Recording links and saved runs', () => writeStoredRuns(folder, recordings));
     await announced('Recording the browser’s store', () => writeBrowserStore(folder));
     await announced('Recording a saved failure of go', () => writeGoFailure(folder));
     await announced('Recording the command line', () => writeCli(folder));

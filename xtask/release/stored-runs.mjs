@@ -33,9 +33,10 @@ const BRANCHES = ['go 60', 'crash b', 'go 40', 'show 70', 'cut Aïcha - c', 'go 
 /**
  * Each run is a script and what is done in it: `go N` plays N frames, `finish` plays to the end, `show N` and
  * `strike N` take a frame, and anything else is an action. A third item is the source of its plug-in.
+ * @param {Record<string, string>} recordings - of real-time clusters, by protocol
  * @returns {Record<string, [string, string[], string?]>}
  */
-const runs = () => ({
+const runs = ({ raft = '', watercraft = '' }) => ({
   'raft-fig-8': [scenario('raft/fig-8'), ['finish', 'show 144']],
   'raft-branches': [live('raft'), BRANCHES],
   'raft-rules-and-disks': [
@@ -56,6 +57,8 @@ const runs = () => ({
   '2pc-takes-over': [scenario('2pc/p-takes-over'), ['finish']],
   'vr-view-change': [scenario('vr/a-view-change'), ['finish']],
   'own-plugin': [live('gossip'), ['go 5', 'tell at b', 'go 4', 'tell at c', 'go 4'], PLUGIN],
+  'recording-raft': [raft, ['go 60', 'show 40', 'pause c', 'go 20']],
+  'recording-watercraft': [watercraft, ['go 120']],
 });
 
 /** The runs that also get a link that compares the shown branch with another. @type {Record<string, object>} */
@@ -96,8 +99,11 @@ function take(lab, step) {
   return lab.act(step);
 }
 
-/** @param {string} folder - of the release; gets `links.json` and `records/` */
-export async function writeStoredRuns(folder) {
+/**
+ * @param {string} folder - of the release; gets `links.json` and `records/`
+ * @param {Record<string, string>} recordings - of real-time clusters, by protocol
+ */
+export async function writeStoredRuns(folder, recordings) {
   const load = (/** @type {string} */ file) => import(pathToFileURL(path.join(ROOT, 'www', file)).href);
   // The page fetches its cores, and Node's fetch does not read files.
   const { fetch } = globalThis;
@@ -107,7 +113,7 @@ export async function writeStoredRuns(folder) {
   );
   mkdirSync(path.join(folder, 'records'), { recursive: true });
   const links = [];
-  for (const [name, [script, made, js]] of Object.entries(runs())) {
+  for (const [name, [script, made, js]] of Object.entries(runs(recordings))) {
     const lab = withJournal(await openLab(script, { engine: 'in-page', seed: '7', core: js && { js } }));
     for (const step of made) await take(lab, step);
     const view = { unit: 'key', tab: 'state', isFree: lab.setup.endMs === null };
