@@ -3,11 +3,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { brokenAnchors, chapters, renderChapter } from '../../xtask/docs/chapters.mjs';
+import { addressOf, brokenAnchors, chapters, renderChapter } from '../../xtask/docs/chapters.mjs';
 import { figureErrors, withMoments } from '../../xtask/docs/figures.mjs';
 import { buildHandbook } from '../../xtask/docs/handbook.mjs';
 import { withLabPage } from '../../xtask/docs/layout.mjs';
 import { messageIn, referencePages, timersIn } from '../../xtask/docs/reference.mjs';
+import { handbookPages } from '../fixture/handbook.mjs';
 
 /** @param {string} words */
 const withFigure = (words) => `${words}\n\n<div class="lab-embed">\n<consensus-lab label="Two">\n</consensus-lab>\n`;
@@ -62,6 +63,17 @@ test('a link to a missing heading is reported', async () => {
     'docs/deep/b.md: docs/a.md has no heading #c',
   ]);
   assert.match(pages[1].html, /href="..\/a.html#a-nodes-id"/);
+});
+
+test('every published page and anchor still exists', async () => {
+  const pages = new Map((await handbookPages()).map(({ file, html }) => [addressOf(file), html]));
+  const [, ...published] = read('tests/fixture/handbook-addresses.txt').trim().split(/\n\s*\n/);
+  assert.ok(published.length > 0);
+  const lost = published.flatMap((lines) => {
+    const [page, ...anchors] = lines.trim().split(/\s+#/);
+    return anchors.filter((id) => !pages.get(page)?.includes(` id="${id}"`)).map((id) => `${page}#${id}`);
+  });
+  assert.deepEqual(lost, []);
 });
 
 test('a link to a scenario opens it in the lab page', async () => {
