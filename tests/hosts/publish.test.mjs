@@ -90,14 +90,14 @@ const cdn = createServer((request, response) => {
 before(() => new Promise((listening) => cdn.listen(0, '127.0.0.1', listening)));
 after(() => cdn.close().closeAllConnections());
 
-/** The README's Content Security Policies for a CDN, by the file that each applies to. */
-const README = readFileSync(path.join(PACKAGE, 'README.md'), 'utf8');
+/** The handbook's Content Security Policies for a CDN, by the file that each applies to. */
+const REFERENCE = readFileSync(new URL('../../docs/element.md', import.meta.url), 'utf8');
 
 for (const file of ['element.js', 'consensus-lab.js']) {
-  eachBrowser(`${file} runs from another origin, with the policy of the README`, async ({ open, browserName }) => {
+  eachBrowser(`${file} runs from another origin, with the policy of the handbook`, async ({ open, browserName }) => {
     const origin = `http://127.0.0.1:${cdn.address().port}`;
     const policy = new RegExp(`^\\| \`${file}\` from a CDN \\| \`(.*)\``, 'm')
-      .exec(README)[1]
+      .exec(REFERENCE)[1]
       .replaceAll('CDN', origin);
     const strict = "default-src 'none'; img-src data:; require-trusted-types-for 'script'; trusted-types consensus-lab";
     writeProject(path.join(FOLDER, browserName), {

@@ -8,16 +8,13 @@ import { ConsensusLab } from '../../www/element.js';
 /** @param {string} file */
 const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 
-test('the package’s README documents the current element', () => {
-  const readme = read('pkg/README.md');
+test('the handbook documents the current element', () => {
+  const page = read('docs/element.md');
+  assert.match(page, /<!-- attributes: written/);
   if (process.env['CONSENSUS_LAB_UPDATE'])
-    writeFileSync(new URL('../../pkg/README.md', import.meta.url), withTables(readme));
+    writeFileSync(new URL('../../docs/element.md', import.meta.url), withTables(page));
   else
-    assert.equal(
-      readme,
-      withTables(readme),
-      'CONSENSUS_LAB_UPDATE=1 node --test tests/unit/attributes.test.mjs writes it',
-    );
+    assert.equal(page, withTables(page), 'CONSENSUS_LAB_UPDATE=1 node --test tests/unit/attributes.test.mjs writes it');
 });
 
 test('importing without a DOM defines nothing and does not throw', () => {

@@ -1,4 +1,4 @@
-// The element's properties, methods, events and styling hooks. The package's README, type declarations and
+// The element's properties, methods, events and styling hooks. docs/element.md, the type declarations and
 // custom-elements.json are generated from these tables.
 
 /** @typedef {{name: string, type: string, words: string, isWritable?: boolean}} Property */

@@ -58,10 +58,10 @@ const TABLES = { attributes: attributeTable, members: memberTable, events: event
 
 /**
  * Replaces the text between each pair of marker comments with the generated table.
- * @param {string} readme
+ * @param {string} markdown
  */
-export function withTables(readme) {
-  return readme.replace(
+export function withTables(markdown) {
+  return markdown.replace(
     /(<!-- (\w+): written[^\n]*-->\n)[\s\S]*?(<!-- \/\2 -->)/g,
     (_, begin, name, end) => `${begin}\n${TABLES[name]?.()}\n${end}`,
   );
