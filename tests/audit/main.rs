@@ -2,7 +2,7 @@
 //!
 //! The generators publish their claims as plain data (`lab::chain_statement`, `lab::caption_statement`). This program
 //! plays each run again and checks every claim with its own code. It calls the simulator and the protocols, and nothing
-//! of the generators, so an error would have to be made twice to pass. `docs/reliability.md` lists its options.
+//! of the generators, so an error would have to be made twice to pass. `CONTRIBUTING.md` lists its options.
 #![cfg(not(target_arch = "wasm32"))]
 
 /// Returns the reason as an error unless the condition holds.

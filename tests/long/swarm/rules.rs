@@ -85,7 +85,7 @@ fn each_rule_has_a_random_run_that_fails_without_it() {
 #[test]
 #[ignore = "slow: plays many runs"]
 fn generated_runs_violate_an_invariant_without_each_safety_rule_or_the_manual_names_it() {
-    let (table, manual) = (file("tests/swarm/rules.tsv"), file("docs/reliability.md"));
+    let (table, manual) = (file("tests/swarm/rules.tsv"), file("CONTRIBUTING.md"));
     let rows: Vec<Vec<&str>> = table.lines().map(|row| row.split('\t').collect()).collect();
     let protocols = crate::shipped::registry().modules().filter(|module| module.transport == Transport::Direct);
     for protocol in protocols.map(|module| module.protocol) {
@@ -98,6 +98,6 @@ fn generated_runs_violate_an_invariant_without_each_safety_rule_or_the_manual_na
         let mut named: Vec<&str> = cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)).collect();
         missed.sort_unstable();
         named.sort_unstable();
-        assert_eq!(missed, named, "the exceptions of {protocol} in docs/reliability.md");
+        assert_eq!(missed, named, "the exceptions of {protocol} in CONTRIBUTING.md");
     }
 }
