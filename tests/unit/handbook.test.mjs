@@ -67,7 +67,9 @@ test('a link to a missing heading is reported', async () => {
 
 test('every published page and anchor still exists', async () => {
   const pages = new Map((await handbookPages()).map(({ file, html }) => [addressOf(file), html]));
-  const [, ...published] = read('tests/fixture/handbook-addresses.txt').trim().split(/\n\s*\n/);
+  const [, ...published] = read('tests/fixture/handbook-addresses.txt')
+    .trim()
+    .split(/\n\s*\n/);
   assert.ok(published.length > 0);
   const lost = published.flatMap((lines) => {
     const [page, ...anchors] = lines.trim().split(/\s+#/);
@@ -99,7 +101,7 @@ test('each line of the Raft algorithm links to runs that its own switches fix', 
 
 test('the figures of the Raft course have one cast', () => {
   const cast = ['Michel', 'Jean-Pierre', 'Aïcha', 'Inès', 'Tom'];
-  const course = chapters().filter(({ part }) => part === 'Raft');
+  const course = chapters().filter(({ group }) => group === 'Raft');
   const blocks = course.flatMap(({ file }) => [...read(`docs/${file}`).matchAll(/^```consensus-lab (.*?)^```/gms)]);
   assert.ok(blocks.length > course.length);
   for (const [, block] of blocks) {
@@ -110,14 +112,11 @@ test('the figures of the Raft course have one cast', () => {
   }
 });
 
-test('every chapter and reference page is in the table of contents', () => {
+test('every page in docs/ is in the table of contents', () => {
+  const files = readdirSync(new URL('../../docs', import.meta.url), { recursive: true });
+  const pages = files.filter((file) => file.endsWith('.md')).map((file) => file.replaceAll('\\', '/'));
   const listed = chapters().map(({ file }) => file);
-  for (const folder of ['handbook', 'reference'])
-    for (const name of readdirSync(new URL(`../../docs/${folder}`, import.meta.url)))
-      assert.ok(
-        !name.endsWith('.md') || listed.includes(`${folder}/${name}`),
-        `docs/SUMMARY.md lacks ${folder}/${name}`,
-      );
+  assert.deepEqual(['SUMMARY.md', ...listed].sort(), pages.sort());
 });
 
 test('the protocol reference is current', async () => {

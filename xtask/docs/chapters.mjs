@@ -12,6 +12,7 @@ export const DOCS = path.join(ROOT, 'docs');
  * @property {string} title
  * @property {string} file - within docs/
  * @property {string} part - the heading that it is listed under
+ * @property {string} group - the subheading within that part; may be empty
  * @property {boolean} isNested - whether it is indented in the list
  */
 /** @typedef {{id: string, heading: string, text: string}} Section - a heading and the prose up to the next one */
@@ -21,14 +22,16 @@ export const DOCS = path.join(ROOT, 'docs');
 /** The chapters of docs/SUMMARY.md, in order. @returns {Chapter[]} */
 export function chapters() {
   const summary = readText(path.join(DOCS, 'SUMMARY.md'));
-  return summary.split(/^# /m).flatMap((text) =>
-    [...text.matchAll(/^( *)- \[(.+)\]\((.+)\)$/gm)].map(([, indent, title = '', file = '']) => ({
-      title,
-      file,
-      part: text.slice(0, text.indexOf('\n')),
-      isNested: indent !== '',
-    })),
-  );
+  /** @type {Chapter[]} */
+  const all = [];
+  let headings = { part: '', group: '' };
+  for (const line of summary.split('\n')) {
+    const [, indent, title, file] = /^( *)- \[(.+)\]\((.+)\)$/.exec(line) ?? [];
+    if (title && file) all.push({ title, file, ...headings, isNested: indent !== '' });
+    else if (line.startsWith('# ')) headings = { part: line.slice('# '.length), group: '' };
+    else if (line.startsWith('## ')) headings = { ...headings, group: line.slice('## '.length) };
+  }
+  return all;
 }
 
 /** The URL of a file of the handbook, relative to a chapter. @param {string} file @param {string} [from] */

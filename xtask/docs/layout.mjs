@@ -31,8 +31,12 @@ function contents(file, all) {
     return `<li${one.isNested ? ' class="nested"' : ''}>${link}${escaped(one.title)}</a></li>`;
   };
   const parts = [...new Set(all.map(({ part }) => part))].map((part) => {
-    const items = all.filter((one) => one.part === part).map(item);
-    return `<h2>${escaped(part)}</h2>\n<ul>${items.join('')}</ul>`;
+    const inPart = all.filter((one) => one.part === part);
+    const lists = [...new Set(inPart.map(({ group }) => group))].map((group) => {
+      const items = inPart.filter((one) => one.group === group).map(item);
+      return `${group && `<h3>${escaped(group)}</h3>`}<ul>${items.join('')}</ul>`;
+    });
+    return `<h2>${escaped(part)}</h2>\n${lists.join('\n')}`;
   });
   return parts.join('\n');
 }
@@ -46,7 +50,7 @@ function neighbours(file, all) {
 }
 
 /** @param {import('./chapters.mjs').Page} page @param {Chapter[]} all */
-export function documentOf({ title, file, part, html }, all) {
+export function documentOf({ title, file, part, group, html }, all) {
   const top = addressOf('.', file) || '.';
   const element = `<link rel="stylesheet" href="${top}/../embed.css">
 <script type="module" src="${top}/../element.js"></script>\n`;
@@ -76,7 +80,7 @@ ${html.includes('<consensus-lab ') ? element : ''}<link rel="stylesheet" href="$
 ${contents(file, all)}
 </nav>
 <main id="chapter">
-<p class="part">${escaped(part)}</p>
+<p class="part">${escaped(group ? `${part} › ${group}` : part)}</p>
 ${withLabPage(withMoments(html), `${top}/../page/`)}<nav class="neighbours" aria-label="Previous and next chapter">${neighbours(file, all)}</nav>
 </main>
 <dialog id="search" aria-label="Search the handbook">
