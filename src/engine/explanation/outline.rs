@@ -1,5 +1,8 @@
 //! Picks from the chain what a reader sees first: the lines of the short chain, and those that get a table. It goes by
 //! the order in which [`select`](super::select) has chosen the steps, and scores nothing itself.
+//!
+//! The short chain prefers, in this order: the failure, the turning point, the witnesses, the set-up and the needed
+//! faults. It leaves out causes and minor notes, except at the turning point.
 
 use super::acts::importance_of;
 use super::record::{Kind, Record, index_of, record_at};

@@ -1,4 +1,8 @@
 //! What prevents a failure: the rules to switch, and the faults that it needs. Each is established by replays.
+//!
+//! "Faults needed" promises that a reader can delete any one fault and get a script that runs and holds. So the claim
+//! is left out if a fault is spare, if deleting one makes another line impossible or shifts a line placed `at frame`,
+//! or if it only moves the failure away from the moment that an assertion checks.
 
 use super::failure::Failure;
 use super::rerun::{Outcome, Reruns};

@@ -1,4 +1,7 @@
 //! Plays a [`Variation`] of the failing run, and tells whether it has the failure.
+//!
+//! A WASI program is slow to replay, so its liveness failures get fewer steps. Such a rerun stops early once no fault
+//! is left, the property holds, and too little time remains for it to be violated.
 
 use std::sync::Arc;
 

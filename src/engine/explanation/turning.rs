@@ -1,4 +1,8 @@
 //! Finds the turning point: the first step at which the failing run differs from the run with the fix.
+//!
+//! The fix is applied at the latest moment at which it still prevents the failure. If it changes the run from its first
+//! step on, that step is the turning point. A failure that no rule prevents has none, because a fault is a condition
+//! that the protocol should survive, and not its mistake.
 
 use super::acts::{self, Telling};
 use super::failure::Failure;

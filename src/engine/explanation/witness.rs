@@ -3,6 +3,9 @@
 //! A property reads the observer and the nodes' states, so both are varied until its finding changes. The observer is
 //! told the run again, with answers turned into "unknown" and with states left out. For linearizability that leaves the
 //! conflicting operations. Then each node is moved back through its earlier states. No protocol needs code for this.
+//!
+//! A step is a witness if the property finds something else without it. A plug-in may throw on such an altered run, and
+//! that error is ignored.
 
 use std::cell::OnceCell;
 use std::collections::VecDeque;
