@@ -157,6 +157,25 @@ fn timer_word(timer: &Timer) -> String {
   assert.throws(() => timersIn(source.replace('    /// The tick.\n', '')), /Timer::Tick needs a doc comment/);
 });
 
+test('the reference lists a timer once, even if a second variant encodes it', () => {
+  const source = `
+pub enum AnswerTimer {
+    /// Waits for an answer.
+    Pending,
+}
+pub enum Timer {
+    /// An encoded timer.
+    Answer(u64),
+}
+fn timer_word(timer: &Timer) -> String {
+    Timer::Answer(number) => match decode(number) {
+        AnswerTimer::Pending => "answer:pending",
+    }
+}
+`;
+  assert.deepEqual(timersIn(source), [['`answer:pending`', 'Waits for an answer.']]);
+});
+
 test('the build says that it has begun, and every 15 seconds how many chapters are done', async (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });
   const lines = [];

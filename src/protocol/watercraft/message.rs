@@ -36,7 +36,7 @@ pub type Register = SortedMap<String, String>;
 pub enum Message {
     /// A newcomer asks to be introduced.
     New,
-    /// The reply to [`Message::New`]: the peer list, and the register in case the newcomer becomes host.
+    /// The reply to `WC_NEW`: the peer list, and the register in case the newcomer becomes host.
     Intro { list: List, register: Arc<Register> },
     /// A heartbeat from the host, or a member's reply to it. It carries the digests of the sender's peer list and
     /// register.
