@@ -142,7 +142,7 @@ function write(file, content) {
 }
 
 /** The serialized index, with one document per section. @param {Page[]} pages */
-async function searchIndex(pages) {
+export async function searchIndex(pages) {
   const { default: MiniSearch } = await import('minisearch');
   const index = new MiniSearch(INDEX_OPTIONS);
   for (const { file, sections } of pages) {
