@@ -1,6 +1,4 @@
 //! The phrases of [`Act`]s, and their negations.
-//!
-//! A protocol's note is never negated. If one run lacks it, it is quoted: “a commits x” does not happen.
 
 use super::failure::Failure;
 use super::record::Record;
