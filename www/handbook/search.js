@@ -11,6 +11,9 @@ const RESULTS_MAX = 12;
 const FUZZY_CHARS_MIN = 5;
 /** Relative to the text. A larger weight lets one word of a title outrank a section that has the whole question. */
 const FIELD_WEIGHTS = { heading: 1.5, chapter: 1 };
+/** The generated lists of rules mention nearly every subject, so a chapter that explains one should come first. */
+const GENERATED = /^(reference|counterexamples)\//;
+const GENERATED_WEIGHT = 0.6;
 
 /** @typedef {{url: URL, chapter: string, heading: string, excerpt: string}} Result */
 
@@ -38,6 +41,7 @@ export function searchIn(serialized) {
     prefix: (stem, _, all) => all.length === 1 || isUnknown(stem),
     fuzzy: (stem) => (stem.length >= FUZZY_CHARS_MIN && isUnknown(stem) ? 1 : false),
     boost: FIELD_WEIGHTS,
+    boostDocument: (id) => (GENERATED.test(id) ? GENERATED_WEIGHT : 1),
   };
   return (query) =>
     index
