@@ -36,6 +36,8 @@ for (const [question, address] of [
   test(`the search answers “${question}”`, () => assertFinds(question, address));
 }
 
+test('the id of a rule finds its reference', () => assertFinds('pre_vote', 'reference/raft.html#stable-leadership'));
+
 test('a word may be half typed, misspelled, or missing from the handbook', () => {
   for (const query of ['joint consen', 'joint concensus', 'joint consensus xyzzy'])
     assertFinds(query, 'raft-membership.html#joint-consensus');

@@ -11,9 +11,9 @@ const RESULTS_MAX = 12;
 const FUZZY_CHARS_MIN = 5;
 /** Relative to the text. A larger weight lets one word of a title outrank a section that has the whole question. */
 const FIELD_WEIGHTS = { heading: 1.5, chapter: 1 };
-/** The generated lists of rules mention nearly every subject, so a chapter that explains one should come first. */
+/** The generated lists of rules mention nearly every subject. They rank low, unless an id such as `pre_vote` is sought. */
 const GENERATED = /^(reference|counterexamples)\//;
-const GENERATED_WEIGHT = 0.6;
+const GENERATED_WEIGHTS = { forWords: 0.6, forId: 1.5 };
 
 /** @typedef {{url: URL, chapter: string, heading: string, excerpt: string}} Result */
 
@@ -41,11 +41,12 @@ export function searchIn(serialized) {
     prefix: (stem, _, all) => all.length === 1 || isUnknown(stem),
     fuzzy: (stem) => (stem.length >= FUZZY_CHARS_MIN && isUnknown(stem) ? 1 : false),
     boost: FIELD_WEIGHTS,
-    boostDocument: (id) => (GENERATED.test(id) ? GENERATED_WEIGHT : 1),
   };
-  return (query) =>
-    index
-      .search(query, options)
+  return (query) => {
+    const weight = query.includes('_') ? GENERATED_WEIGHTS.forId : GENERATED_WEIGHTS.forWords;
+    return index
+      .search(query, { ...options, boostDocument: (id) => (GENERATED.test(id) ? weight : 1) })
       .slice(0, RESULTS_MAX)
       .map(({ id, chapter, heading, excerpt }) => ({ url: new URL(id, import.meta.url), chapter, heading, excerpt }));
+  };
 }
