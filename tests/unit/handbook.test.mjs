@@ -1,8 +1,10 @@
 // The handbook's figures, links and generated pages.
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
+import { commandLine } from '../../xtask/build/cargo.mjs';
 import { addressOf, brokenAnchors, chapters, renderChapter } from '../../xtask/docs/chapters.mjs';
 import { figureErrors, withMoments } from '../../xtask/docs/figures.mjs';
 import { buildHandbook } from '../../xtask/docs/handbook.mjs';
@@ -117,6 +119,13 @@ test('every page in docs/ is in the table of contents', () => {
   const pages = files.filter((file) => file.endsWith('.md')).map((file) => file.replaceAll('\\', '/'));
   const listed = chapters().map(({ file }) => file);
   assert.deepEqual(['SUMMARY.md', ...listed].sort(), pages.sort());
+});
+
+test('the example of an explanation is what `run` prints', async () => {
+  const [, shown] = /```text\n(.*?)```/s.exec(read('docs/explanations.md'));
+  const input = read('tests/scenarios/raft/r-vote-once.txt');
+  const printed = execFileSync(await commandLine(), ['run', '-'], { input, encoding: 'utf8' }).replace(/^ {8}/gm, '');
+  assert.ok(printed.includes(shown), `docs/explanations.md should show:\n${printed}`);
 });
 
 test('the protocol reference is current', async () => {
