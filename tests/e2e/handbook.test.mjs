@@ -153,5 +153,6 @@ eachBrowser('a line of the algorithm opens the run that fails without it', async
 eachBrowser('the handbook’s folder leads to its first chapter', async ({ open }) => {
   const page = await open(BOOK);
   await page.waitForSelector('h1');
-  assert.ok(page.url().endsWith(BOOK + addressOf(chapters()[0].file)), page.url());
+  // In Firefox, `page.url()` can still be the address before the redirect.
+  assert.equal(await page.evaluate(() => location.pathname), BOOK + addressOf(chapters()[0].file));
 });
