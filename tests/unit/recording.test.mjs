@@ -5,7 +5,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { loadProtocol, memoryStore, startCluster } from 'consensus-lab/runtime';
 import { openLab } from '../fixture/core.mjs';
-import { MEMBERS, QUICK_RAFT, eventually, insist, sleep } from '../fixture/real-time.mjs';
+import { MEMBERS, PATIENT, QUICK_RAFT, eventually, insist, sleep } from '../fixture/real-time.mjs';
 import { REQUESTS } from '../fixture/step-network.mjs';
 
 const PARAMS = { raft: QUICK_RAFT, watercraft: { step: '200ms' } };
@@ -14,8 +14,8 @@ const stored = (name) => readFileSync(new URL(name, STORED), 'utf8');
 const far = (eventsMax) => ({ untilMs: Number.MAX_SAFE_INTEGER, eventsMax });
 
 /** A lab at the last frame of a recording. */
-async function replayed(script) {
-  const lab = await openLab(script);
+async function replayed(script, core) {
+  const lab = await openLab(script, { core });
   await lab.advance(far(script.match(/^> /gm).length));
   return lab;
 }
@@ -33,12 +33,22 @@ async function assertReproducible(lab) {
   assert.deepEqual([await again.chain(), again.status().timeMs], [await lab.chain(), lab.status().timeMs]);
 }
 
+/** A store whose writes first wait for something. */
+function delayedStore(wait) {
+  const inner = memoryStore();
+  const delayed = (write) => (entry) => wait().then(() => write(entry));
+  return { read: inner.read, append: delayed(inner.append), replace: delayed(inner.replace) };
+}
+const slowStore = () => delayedStore(() => sleep(60));
+
 describe('the simulator follows a real cluster through faults', { concurrency: 3 }, () => {
-  for (const key of ['raft', 'watercraft', 'itchain', 'pocket', 'paxos', 'raft-sockets', 'watercraft-sockets']) {
-    test(key, async (t) => {
+  const keys = ['raft', 'watercraft', 'itchain', 'pocket', 'paxos', 'raft-sockets', 'watercraft-sockets'];
+  const slow = ['raft', 'itchain', 'watercraft-sockets'].map((key) => [key, slowStore]);
+  for (const [key, store] of [...keys.map((key) => [key]), ...slow]) {
+    test(store ? `${key} with slow stores` : key, async (t) => {
       const [name, over] = key.split('-');
       const protocol = await loadProtocol(name, { sockets: over !== undefined });
-      const cluster = await startCluster({ protocol, members: MEMBERS, params: PARAMS[name], record: true });
+      const cluster = await startCluster({ protocol, members: MEMBERS, params: PARAMS[name], store, record: true });
       t.after(() => cluster.stop());
       await insist(() => cluster.request('a', REQUESTS[name]));
       for (const fault of [
@@ -89,6 +99,33 @@ test('a worker that dies during a write is recorded as its store has it', async 
   await Promise.all([crashing, cluster.restart('a')]);
   assert.equal(await insist(() => cluster.request('a', 'read x')), '4711');
   assertFollowed(await replayed(cluster.recording()));
+});
+
+test('a crash undoes the steps that wait for a later write, in the recording too', async (t) => {
+  const js = `export default { name: 'sum', init: (ctx, disk) => ({ sum: disk.sum ?? 0 }), on: { Added() {} }, requests: {
+    'add {value}'(ctx, s, { value }) { s.sum += Number(value); ctx.save({ sum: s.sum }); ctx.broadcast('Added', {}); },
+    'look {value}'(ctx) { ctx.broadcast('Added', {}); } } };`;
+  const writes = [];
+  const store = () => delayedStore(() => new Promise((resolve) => writes.push(resolve)));
+  const cluster = await startCluster({ protocol: { js }, members: ['a', 'b'], store, record: true });
+  t.after(() => cluster.stop());
+  const send = async (...requests) => {
+    for (const request of requests) void cluster.request('a', request, PATIENT);
+    await cluster.cells('a');
+  };
+  await send('add 1');
+  await eventually(() => writes[0]);
+  await send('add 2', 'add 4');
+  writes[0]();
+  await eventually(() => writes[1]);
+  await send('look 1', 'add 8', 'look 2');
+  const crashing = cluster.crash('a');
+  writes[1]();
+  await crashing;
+  await cluster.restart('a');
+  assert.deepEqual((await cluster.cells('a')).sum.values, ['7']);
+  assert.deepEqual(cluster.recording().match(/(add|look) \d/g), ['add 1', 'add 2', 'add 4', 'look 1']);
+  assertFollowed(await replayed(cluster.recording(), { js }));
 });
 
 test('a full recording says so and still replays, while the cluster goes on', async (t) => {

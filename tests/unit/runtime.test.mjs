@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { broadcastTransport, createBus, loadProtocol, memoryStore, runNode } from 'consensus-lab/runtime';
 import { Requests } from '../../www/runtime/requests.js';
-import { MEMBERS, QUICK_RAFT, eventually, insist, sleep } from '../fixture/real-time.mjs';
+import { MEMBERS, PATIENT, QUICK_RAFT, eventually, insist, sleep } from '../fixture/real-time.mjs';
 
 const raft = await loadProtocol('raft');
 
@@ -40,7 +40,8 @@ function wire() {
 
 /** A store whose writes end when the test says so, once `isHeld` is set. */
 function heldStore() {
-  const write = () => store.isHeld && new Promise((resolve, reject) => store.writes.push({ resolve, reject }));
+  const write = (entry) =>
+    store.isHeld && new Promise((resolve, reject) => store.writes.push({ entry, resolve, reject }));
   const store = { isHeld: false, writes: [], read: () => [], append: write, replace: write };
   return store;
 }
@@ -73,6 +74,43 @@ for (const outcome of ['resolve', 'reject']) {
     assert.equal((await node.request('put 8')).status, 'failed');
   });
 }
+
+test('a node steps on while a write is pending, and groups what it saves meanwhile', async (t) => {
+  const store = heldStore();
+  const node = await start(t, { protocol: SAVER, store });
+  store.isHeld = true;
+  const answered = [];
+  const put = (value) => node.request(`put ${value}`, PATIENT).then(({ text }) => answered.push(text));
+  void put(1);
+  await eventually(() => store.writes[0]);
+  const later = [2, 3, 4].map(put);
+  await sleep(0);
+  store.writes[0].resolve();
+  await eventually(() => store.writes[1]);
+  const between = [answered.join(), node.cells().value.text];
+  store.isHeld = false;
+  store.writes[1].resolve();
+  await Promise.all(later);
+  assert.deepEqual(between, ['1', '1']);
+  assert.deepEqual([answered.join(), JSON.parse(store.writes[1].entry).records.length], ['1,2,3,4', 3]);
+});
+
+test('a timer starts at its step, and not after the write', async (t) => {
+  const js = `export default { name: 'lease', init: () => ({ holds: false }),
+    requests: { take(ctx, s, _, request) { s.holds = true; ctx.save({ n: 1 }); ctx.setTimer('expire', 5); ctx.reply(request); } },
+    timers: { expire(ctx, s) { s.holds = false; } } };`;
+  const store = heldStore();
+  const node = await start(t, { protocol: { js }, store });
+  store.isHeld = true;
+  const taking = node.request('take', PATIENT);
+  await eventually(() => store.writes[0]);
+  // The timers of one thread fire in order, but the node's may wake early and be set once more.
+  await sleep(20);
+  await sleep(20);
+  store.writes[0].resolve();
+  await taking;
+  assert.deepEqual(node.cells().holds.values, ['false']);
+});
 
 test('a node keeps its store small, and restarts from it', async (t) => {
   const options = { members: ['a'], store: memoryStore() };

@@ -1,5 +1,5 @@
 /**
- * Keeps a node's durable state in a store, with one entry for each step that writes. The first entry names the node and
+ * Keeps a node's durable state in a store, with one entry for each group of steps. The first entry names the node and
  * has a snapshot. docs/links.md specifies the format.
  */
 
@@ -34,7 +34,7 @@ export async function openDisk(store, owner, firstAttempt) {
       dials[index] = (attempt + 1) & 0xffff;
       return attempt;
     },
-    /** @param {string[]} saved - a step's records @param {() => string[]} snapshot - of the disk after that step */
+    /** @param {string[]} saved - the records of some steps @param {() => string[]} snapshot - of the disk after them */
     async write(saved, snapshot) {
       const entry = JSON.stringify({ dials, records: saved });
       charsLeft -= entry.length;

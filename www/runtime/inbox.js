@@ -1,6 +1,6 @@
-/** A node's queue of work. Tasks run one at a time, so no step begins before the previous one's writes are durable. */
+/** A node's queue of work. Tasks run in order, and never within the call that adds them. */
 
-/** @typedef {() => Promise<void>} Task */
+/** @typedef {() => void} Task */
 
 const TASKS_MAX = 8192;
 const CHARS_MAX = 64 << 20;
@@ -13,12 +13,16 @@ export class Inbox {
   #chars = 0;
   #taken = 0;
   #isOpen = false;
-  /** @type {Promise<void> | null} */
-  #draining = null;
+  #isDraining = false;
+  #isBlocked;
   #onError;
 
-  /** @param {(error: unknown) => void} onError - a task has failed */
-  constructor(onError) {
+  /**
+   * @param {() => boolean} isBlocked - the tasks then wait for `resume`
+   * @param {(error: unknown) => void} onError - a task has failed
+   */
+  constructor(isBlocked, onError) {
+    this.#isBlocked = isBlocked;
     this.#onError = onError;
   }
 
@@ -30,35 +34,39 @@ export class Inbox {
   push(task, chars = 0) {
     this.#waiting.push({ task, chars });
     this.#chars += chars;
-    if (this.#isOpen) this.open();
+    this.resume();
   }
 
-  /** Starts to run the tasks. None runs within the caller's own turn. */
   open() {
     this.#isOpen = true;
-    this.#draining ??= Promise.resolve().then(() => this.#drain());
+    this.resume();
   }
 
-  /** Drops the waiting tasks, and resolves when the running one has ended. */
-  async close() {
+  resume() {
+    if (this.#isDraining) return;
+    this.#isDraining = true;
+    void Promise.resolve().then(() => this.#drain());
+  }
+
+  /** Drops the waiting tasks. */
+  close() {
     this.#isOpen = false;
     this.#waiting = [];
-    await this.#draining;
   }
 
   async #drain() {
-    while (this.#isOpen) {
+    while (this.#isOpen && !this.#isBlocked()) {
       const next = this.#waiting.shift();
       if (!next) break;
       this.#chars -= next.chars;
       try {
-        await next.task();
+        next.task();
       } catch (error) {
         this.#onError(error);
       }
       this.#taken += 1;
       if (this.#taken % TASKS_PER_TURN === 0) await new Promise((resolve) => setTimeout(resolve));
     }
-    this.#draining = null;
+    this.#isDraining = false;
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Runs one node: turns packets, timers and requests into events, and performs the effects of each step. Nothing of a
- * step can be seen before its writes are durable, and a failed write stops the node.
+ * Runs one node: turns packets, timers and requests into events, and performs the effects of each step. As in the
+ * simulator, a step's timers start at once, and its outputs wait until its writes are durable. A failed write stops the
+ * node.
  */
 
 import { createAdmission } from './admission.js';
@@ -9,6 +10,7 @@ import { Connections } from './connections.js';
 import { openDisk } from './disk.js';
 import { Inbox } from './inbox.js';
 import { listenersOf } from './listeners.js';
+import { Outbox } from './outbox.js';
 import { packetWriter, readPacket } from './packet.js';
 import { Requests } from './requests.js';
 import { Timers } from './timers.js';
@@ -74,12 +76,15 @@ class Runner {
   #admission;
   #writePacket;
   #boot = Math.random().toString(36).slice(2).padEnd(1, '0');
-  #inbox = new Inbox((error) => void this.halt(error instanceof Error ? error : new Error(messageOf(error))));
+  #inbox = new Inbox(
+    () => this.#outbox.isFull(),
+    (error) => this.#fail(error),
+  );
   #timers = new Timers((take) => this.#inbox.push(() => this.#fire(take())));
   #connections = new Connections((to, body) => this.#post(to, body), this.#timers);
   #requests = new Requests();
-  /** The node after its latest durable step. @type {WasmNode} */
-  #node;
+  /** @type {Outbox} */
+  #outbox;
   /** @type {Awaited<ReturnType<typeof openDisk>>['disk'] | undefined} */
   #disk;
   /** Set once the store is in use. @type {(() => Promise<void>) | undefined} */
@@ -103,7 +108,12 @@ class Runner {
   constructor(protocol, options, hosting) {
     const { name, members, rules, params, contact } = options;
     // This reports an invalid setting before the node takes its name. `start` replaces it.
-    this.#node = protocol.start({ name, members, rules, params, contact }).node;
+    const { node } = protocol.start({ name, members, rules, params, contact });
+    this.#outbox = new Outbox(node, {
+      write: (records, snapshot) => this.#write(records, snapshot),
+      onRoom: () => this.#inbox.resume(),
+      onError: (error) => this.#fail(error),
+    });
     this.#name = name;
     this.#hosting = hosting;
     this.#listeners = listenersOf(options);
@@ -136,7 +146,8 @@ class Runner {
     const nowMs = this.#hosting.startMs ?? this.#nowMs();
     const contact = wanted === undefined ? found : wanted;
     const { node } = protocol.start({ name, members, rules, params, contact, disk: stored.records, nowMs });
-    await this.#commit(node, node.output(), { event: null, atMs: nowMs });
+    this.#commit(node, node.output(), { event: null, atMs: nowMs });
+    await this.#outbox.flushed();
     if (this.#end) throw await this.stopped;
     this.#peers = members.filter((member) => member !== name);
     this.#inbox.open();
@@ -147,14 +158,14 @@ class Runner {
   }
 
   cells() {
-    return this.#node.cells();
+    return this.#outbox.durable.cells();
   }
 
   /** @param {string} text @param {RequestOptions} [options] @returns {Promise<Answer>} */
   async request(text, options = {}) {
     const request = plainRequest(text);
     const timeoutMs = timeoutOf(options);
-    const canonical = this.#node.canonical(request);
+    const canonical = this.#outbox.latest.canonical(request);
     if (this.#end) return { status: 'failed', text: `${this.#name} has stopped` };
     if (this.#inbox.isFull()) return { status: 'failed', text: `${this.#name} is overloaded` };
     return this.#requests.add(canonical, timeoutMs, (reject) =>
@@ -167,11 +178,13 @@ class Runner {
     if (this.#end) return void (await this.stopped);
     for (const peer of this.#peers ?? []) this.#post(peer, { type: 'gone' });
     this.#end = { error };
+    this.#inbox.close();
+    this.#outbox.close();
     this.#timers.cancelAll();
     this.#requests.abandon(`${this.#name} has stopped`);
     if (error && this.#peers) this.#report('stopped', `${this.#name} has stopped. ${error.message}`);
     // The name stays taken until a write in progress has ended.
-    await this.#inbox.close();
+    await this.#outbox.flushed();
     await this.#closeStore?.().catch((thrown) => {
       this.#report('stopped', `${this.#name} could not close its store: ${messageOf(thrown)}`);
     });
@@ -181,6 +194,11 @@ class Runner {
       this.#report('transport', `${this.#name} could not close its transport: ${messageOf(thrown)}`);
     }
     this.#onStopped(error);
+  }
+
+  /** @param {unknown} error */
+  #fail(error) {
+    void this.halt(error instanceof Error ? error : new Error(messageOf(error)));
   }
 
   #nowMs() {
@@ -223,9 +241,9 @@ class Runner {
   }
 
   /** @param {Header & Traffic} packet */
-  async #handle(packet) {
+  #handle(packet) {
     if (packet.type !== 'message') {
-      for (const event of this.#connections.receive(packet)) await this.#step(event);
+      for (const event of this.#connections.receive(packet)) this.#step(event);
       return;
     }
     const [event] = this.#connections.receive(packet);
@@ -234,12 +252,12 @@ class Runner {
       this.#hosting.onLoss?.(packet.id, 'dropped');
       this.#report('malformed', `${this.#name} drops a message from ${packet.from}. ${messageOf(error)}`);
     };
-    await this.#step(event, { onInvalid, messageId: packet.id });
+    this.#step(event, { onInvalid, messageId: packet.id });
   }
 
   /** @param {NodeEvent | null} event */
-  async #fire(event) {
-    if (event) await this.#step(event);
+  #fire(event) {
+    if (event) this.#step(event);
   }
 
   /**
@@ -247,10 +265,10 @@ class Runner {
    * @param {{onInvalid?: (error: unknown) => void, messageId?: string}} [more] - without `onInvalid`, an event that
    *   the protocol rejects stops the node
    */
-  async #step(event, { onInvalid, messageId } = {}) {
+  #step(event, { onInvalid, messageId } = {}) {
     if (this.#end) return;
     event.nowMs = this.#nowMs();
-    const next = this.#node.copy();
+    const next = this.#outbox.latest.copy();
     let output;
     try {
       output = next.advance(event);
@@ -259,34 +277,44 @@ class Runner {
       if (!onInvalid) throw error;
       return onInvalid(error);
     }
-    await this.#commit(next, output, { event, atMs: event.nowMs, messageId });
+    this.#commit(next, output, { event, atMs: event.nowMs, messageId });
   }
 
   /**
-   * Makes a step durable, and then performs its effects.
+   * Starts a step's timers, and passes the rest of it to the outbox.
    * @param {WasmNode} next
    * @param {Output} output
    * @param {Pick<Report, 'event' | 'atMs' | 'messageId'>} input
    */
-  async #commit(next, { effects, checksum, timerIndex }, input) {
+  #commit(next, { effects, checksum, timerIndex }, input) {
     const { event } = input;
     const decided = effects.map((effect) => ({ effect, chosen: this.#choose(effect) }));
     const hasWrite = effects.some(({ type }) => type === 'save' || type === 'connect');
     this.#hosting.onReport?.({ ...input, ...this.#choices(decided), checksum, timerIndex, hasWrite });
-    if (hasWrite) {
-      const records = effects.flatMap((effect) => (effect.type === 'save' ? [effect.record] : []));
-      await this.#disk
-        ?.write(records, () => next.disk())
-        .catch((error) => {
-          throw new Error(`A write to the store of ${this.#name} failed: ${messageOf(error)}`, { cause: error });
-        });
+    const records = [];
+    for (const { effect, chosen } of decided) {
+      if (effect.type === 'save') records.push(effect.record);
+      if (effect.type === 'cancelTimer') this.#timers.cancel(effect.timer);
+      if (effect.type === 'setTimer')
+        this.#timers.set(effect.timer, chosen, () => ({ type: 'timer', timer: effect.timer }));
     }
-    this.#node.free();
-    this.#node = next;
-    if (event?.type === 'connected' && event.connection.dialler !== this.#name)
-      this.#post(event.peer, { type: 'accept', connection: event.connection });
-    for (const one of decided) if (!this.#end) this.#perform(one);
-    if (!this.#end) this.#listeners.onStep?.({ name: this.#name, event, effects, cells: next.cells() });
+    const { onStep } = this.#listeners;
+    const step = onStep && { name: this.#name, event, effects, cells: next.cells() };
+    this.#outbox.add(next, hasWrite ? records : null, () => {
+      if (event?.type === 'connected' && event.connection.dialler !== this.#name)
+        this.#post(event.peer, { type: 'accept', connection: event.connection });
+      for (const one of decided) if (!this.#end) this.#output(one);
+      if (step && !this.#end) onStep(step);
+    });
+  }
+
+  /** @param {string[]} records @param {() => string[]} snapshot */
+  async #write(records, snapshot) {
+    try {
+      await this.#disk?.write(records, snapshot);
+    } catch (error) {
+      throw new Error(`A write to the store of ${this.#name} failed: ${messageOf(error)}`, { cause: error });
+    }
   }
 
   /** @param {Effect} effect */
@@ -309,7 +337,7 @@ class Runner {
   }
 
   /** @param {Decided} decided */
-  #perform({ effect, chosen }) {
+  #output({ effect, chosen }) {
     switch (effect.type) {
       case 'send': {
         const { to, message, connection } = effect;
@@ -323,10 +351,6 @@ class Runner {
       }
       case 'disconnect':
         return this.#connections.close(effect.peer, effect.connection);
-      case 'setTimer':
-        return this.#timers.set(effect.timer, chosen, () => ({ type: 'timer', timer: effect.timer }));
-      case 'cancelTimer':
-        return this.#timers.cancel(effect.timer);
       case 'reply':
         return this.#requests.answer(effect.request, { status: effect.status, text: effect.text });
     }

@@ -54,8 +54,8 @@ export class WorkerHandle {
   /** @type {Map<number, (result: {value?: unknown, error?: string}) => void>} */
   #calls = new Map();
   #lastCall = 0;
-  /** The step whose write has not arrived or is not durable yet. @type {Report | null} */
-  #unwritten = null;
+  /** The steps from the first whose write is not durable yet. A crash undoes them. @type {Report[]} */
+  #unwritten = [];
   #isRecorded = false;
   #isFirstStart;
   /** What the store is busy with: the end of the previous worker, a write, or this worker's end. */
@@ -188,12 +188,14 @@ export class WorkerHandle {
     switch (message.type) {
       case 'result':
         return this.#calls.get(message.id)?.(message);
-      case 'write':
+      case 'write': {
+        const steps = this.#unwritten.length;
         // The store is called in a later turn, so that `terminate` sees this write even from within it.
-        this.#pending = this.#pending.then(() => this.#write(message.method, message.entry));
+        this.#pending = this.#pending.then(() => this.#write(message.method, message.entry, steps));
         return;
+      }
       case 'report':
-        if (message.report.hasWrite) this.#unwritten = message.report;
+        if (message.report.hasWrite || this.#unwritten.length > 0) this.#unwritten.push(message.report);
         else this.#record(message.report);
         return;
       case 'loss':
@@ -209,15 +211,16 @@ export class WorkerHandle {
     }
   }
 
-  /** @param {'append' | 'replace'} method @param {string} entry */
-  async #write(method, entry) {
+  /** @param {'append' | 'replace'} method @param {string} entry @param {number} steps - how many of the unwritten it has */
+  async #write(method, entry, steps) {
     try {
       await this.#store[method](entry);
     } catch (error) {
       return this.#worker?.postMessage({ type: 'written', error: messageOf(error) });
     }
-    if (this.#unwritten) this.#record(this.#unwritten);
-    this.#unwritten = null;
+    let durable = steps;
+    while (this.#unwritten[durable]?.hasWrite === false) durable += 1;
+    for (const report of this.#unwritten.splice(0, durable)) this.#record(report);
     this.#worker?.postMessage({ type: 'written' });
   }
 

@@ -1,4 +1,4 @@
-// The real-time runtime in Chromium: a message between workers, the download, and memory over time.
+// The real-time runtime in Chromium: a message between workers, many writes at once, the download, and memory over time.
 //
 // A message is measured with two Raft nodes, by reads at the follower. Each takes six passages through the page, in a
 // row: four messages, the write of the follower's ticket to its store, and the request with its answer. The bare relay
@@ -18,6 +18,8 @@ import { launch } from '../test/browsers.mjs';
 /** @typedef {import('puppeteer-core').Page} Page */
 
 const RELAY_RATIO_MAX = 3;
+const BURST_WRITES = 200;
+const CLIENTS_RATIO_MIN = 15;
 const DOWNLOAD_MAX_KB = 390;
 /** From the end of the first tenth of the run to its end. */
 const GROWTH_MAX = 1.1;
@@ -51,6 +53,7 @@ export async function runtimeRows(quick) {
       budget: `${RELAY_RATIO_MAX} ×`,
       holds: own_us / bare_us <= RELAY_RATIO_MAX,
     },
+    ...(await writeRows(quick)),
     {
       what: 'a page that only runs Raft nodes, gzip',
       measured: `${kB.toFixed(1)} kB`,
@@ -58,6 +61,75 @@ export async function runtimeRows(quick) {
       holds: kB <= DOWNLOAD_MAX_KB,
     },
   ];
+}
+
+/** @param {boolean} quick @returns {Promise<Row[]>} */
+async function writeRows(quick) {
+  const { burst, pairs } = await inBlankPage((page) =>
+    page.evaluate(measureWrites, SETTINGS, BURST_WRITES, quick ? 3 : 7),
+  );
+  pairs.sort((first, second) => first.many / first.one - second.many / second.one);
+  const { one = Number.NaN, many = Number.NaN } = pairs[pairs.length >> 1] ?? {};
+  return [
+    {
+      what: `${BURST_WRITES} simultaneous Raft writes on IndexedDB`,
+      measured: `${burst.done} done, ${burst.newTerms} new terms`,
+      budget: 'all done, in one term',
+      holds: burst.done === BURST_WRITES && burst.newTerms === 0,
+    },
+    {
+      what: 'Raft writes a second with 100 clients, against one, with a store of 10 ms',
+      measured: `${(many / one).toFixed(1)} × (${many.toFixed(0)} and ${one.toFixed(0)})`,
+      budget: `at least ${CLIENTS_RATIO_MIN} ×`,
+      holds: many / one >= CLIENTS_RATIO_MIN,
+    },
+  ];
+}
+
+/** Runs in the page. @param {typeof SETTINGS} settings @param {number} burstWrites @param {number} pairCount */
+async function measureWrites({ entry }, burstWrites, pairCount) {
+  /** @type {typeof import('../../pkg/runtime.js')} */
+  const { startCluster, indexedDbStore } = await import(entry);
+  /** @param {number} ms @returns {Promise<void>} */
+  const sleep = (ms) => new Promise((wake) => setTimeout(wake, ms));
+  /** @param {(name: string) => import('../../pkg/runtime.js').Store} store */
+  async function start(store) {
+    // The handbook's.
+    const params = { heartbeat: '100ms', no_leader: '500ms', spread: '500ms' };
+    const cluster = await startCluster({ protocol: 'raft', members: ['a', 'b', 'c'], params, store });
+    while ((await cluster.request('a', 'write x=0')).status !== 'done') await sleep(100);
+    const leader = (await cluster.cells('a'))?.['leader']?.values[0] ?? 'a';
+    let value = 0;
+    return {
+      stop: () => cluster.stop(),
+      term: async () => Number((await cluster.cells(leader))?.['term']?.values[0]),
+      async write() {
+        value += 1;
+        return (await cluster.request(leader, `write x=${value}`)).status === 'done';
+      },
+    };
+  }
+
+  const durable = await start((name) => indexedDbStore(`burst-${name}`));
+  const term = await durable.term();
+  const areDone = await Promise.all(Array.from({ length: burstWrites }, durable.write));
+  const burst = { done: areDone.filter(Boolean).length, newTerms: (await durable.term()) - term };
+  await durable.stop();
+
+  const slow = await start(() => ({ read: () => [], append: () => sleep(10), replace: () => sleep(10) }));
+  const perSecond = async (/** @type {number} */ clients) => {
+    const began = performance.now();
+    let done = 0;
+    const client = async () => {
+      while (performance.now() - began < 2000) if (await slow.write()) done += 1;
+    };
+    await Promise.all(Array.from({ length: clients }, client));
+    return (1000 * done) / (performance.now() - began);
+  };
+  const pairs = [];
+  for (let pair = 0; pair < pairCount; pair += 1) pairs.push({ one: await perSecond(1), many: await perSecond(100) });
+  await slow.stop();
+  return { burst, pairs };
 }
 
 /** Runs in the page. @param {typeof SETTINGS} settings @param {number} count */
