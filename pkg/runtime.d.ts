@@ -96,8 +96,13 @@ export interface NodeOptions extends RunOptions {
 }
 
 export interface RequestOptions {
-  /** The default is 10,000. */
+  /** The default is 10,000. It includes the wait for a node that is still starting or joining. */
   timeoutMs?: number;
+  /**
+   * Also waits, within the timeout, while a node of Raft has no leader, or one of WaterCraft no connection to its
+   * host. Only what certainly had no effect is repeated: a request that `failed` in that state, and a read.
+   */
+  waitForLeader?: boolean;
 }
 
 /** Runs one node in this thread. Rejects if an option is invalid, its store cannot be used, or its peers refuse it. */

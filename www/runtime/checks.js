@@ -64,8 +64,10 @@ export function plainRequest(request) {
   return checkText('request', request).normalize().trim().replace(/\s+/g, ' ');
 }
 
-/** Checks a request's options, and returns its timeout. @param {{timeoutMs?: number}} options */
-export function timeoutOf(options) {
-  checkObject('options', options, ['timeoutMs']);
-  return checkNumber('timeoutMs', options.timeoutMs ?? 10_000, DELAY_MS_MAX);
+/** Checks a request's options, and adds the defaults. @param {import('../../pkg/runtime.js').RequestOptions} options */
+export function requestOptionsOf(options) {
+  checkObject('options', options, ['timeoutMs', 'waitForLeader']);
+  const { waitForLeader = false } = options;
+  if (typeof waitForLeader !== 'boolean') throw invalid('waitForLeader', 'true or false', waitForLeader);
+  return { timeoutMs: checkNumber('timeoutMs', options.timeoutMs ?? 10_000, DELAY_MS_MAX), waitForLeader };
 }

@@ -1,7 +1,7 @@
 /** A cluster with one worker for each node. The workers hear each other only through its bus. */
 
 import { PageBus } from './bus.js';
-import { checkMethods, checkObject, checkWhole, invalid, plainRequest, timeoutOf } from './checks.js';
+import { checkMethods, checkObject, checkWhole, invalid, plainRequest, requestOptionsOf } from './checks.js';
 import { listenersOf } from './listeners.js';
 import { Recorder, recordingHead } from './recorder.js';
 import { memoryStore } from './stores.js';
@@ -122,7 +122,7 @@ export class WorkerCluster {
 
   /** @param {string} name @param {string} request @param {RequestOptions} [options] */
   async request(name, request, options = {}) {
-    return this.#node(name).handle.request(plainRequest(request), timeoutOf(options));
+    return this.#node(name).handle.request(plainRequest(request), requestOptionsOf(options));
   }
 
   /** @param {string} name */

@@ -68,7 +68,7 @@ async function start({ settings, entries, recordedFromMs, isFirstStart, reportsS
 
 /** @param {import('./worker-handle.js').Call} call */
 async function resultOf(call) {
-  if (call.type === 'request') return node.request(call.request, { timeoutMs: call.timeoutMs });
+  if (call.type === 'request') return node.request(call.request, call.options);
   if (call.type === 'cells') return node.cells();
   if (call.type === 'load') protocol = await instantiate(call.program);
   else await start(call);

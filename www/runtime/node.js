@@ -5,15 +5,17 @@
  */
 
 import { createAdmission } from './admission.js';
-import { DELAY_MS_MAX, checkMethods, checkNumber, messageOf, plainRequest, timeoutOf } from './checks.js';
+import { DELAY_MS_MAX, checkMethods, checkNumber, messageOf, plainRequest, requestOptionsOf } from './checks.js';
 import { Connections } from './connections.js';
 import { openDisk } from './disk.js';
 import { Inbox } from './inbox.js';
 import { listenersOf } from './listeners.js';
 import { Outbox } from './outbox.js';
 import { packetWriter, readPacket } from './packet.js';
-import { Requests } from './requests.js';
+import { Requests, refuse } from './requests.js';
+import { Retries } from './retries.js';
 import { Timers } from './timers.js';
+import { traitsOf } from './traits.js';
 
 /** @import { Endpoint, NodeOptions, Problem, RequestOptions, RunningNode } from '../../pkg/runtime.js' */
 /** @import { Answer, Effect, NodeEvent } from '../../pkg/step.js' */
@@ -71,6 +73,7 @@ export async function openNode(protocol, options, hosting = {}) {
 
 class Runner {
   #name;
+  #traits;
   #hosting;
   #listeners;
   #admission;
@@ -83,6 +86,7 @@ class Runner {
   #timers = new Timers((take) => this.#inbox.push(() => this.#fire(take())));
   #connections = new Connections((to, body) => this.#post(to, body), this.#timers);
   #requests = new Requests();
+  #retries = new Retries(() => this.#obstacleOf(this.#outbox.latest));
   /** @type {Outbox} */
   #outbox;
   /** @type {Awaited<ReturnType<typeof openDisk>>['disk'] | undefined} */
@@ -115,6 +119,7 @@ class Runner {
       onError: (error) => this.#fail(error),
     });
     this.#name = name;
+    this.#traits = traitsOf(protocol.program);
     this.#hosting = hosting;
     this.#listeners = listenersOf(options);
     const { version } = protocol;
@@ -164,10 +169,21 @@ class Runner {
   /** @param {string} text @param {RequestOptions} [options] @returns {Promise<Answer>} */
   async request(text, options = {}) {
     const request = plainRequest(text);
-    const timeoutMs = timeoutOf(options);
+    const checked = requestOptionsOf(options);
     const canonical = this.#outbox.latest.canonical(request);
-    if (this.#end) return { status: 'failed', text: `${this.#name} has stopped` };
-    if (this.#inbox.isFull()) return { status: 'failed', text: `${this.#name} is overloaded` };
+    const isRead = this.#traits.reads?.includes(canonical.split(' ')[0] ?? '') ?? false;
+    return this.#retries.run((timeoutMs) => this.#submit(request, canonical, timeoutMs), { ...checked, isRead });
+  }
+
+  /** @param {WasmNode} node */
+  #obstacleOf(node) {
+    return this.#traits.obstacle?.(node.cells()) ?? null;
+  }
+
+  /** @param {string} request @param {string} canonical @param {number} timeoutMs */
+  #submit(request, canonical, timeoutMs) {
+    if (this.#end) return refuse(`${this.#name} has stopped`);
+    if (this.#inbox.isFull()) return refuse(`${this.#name} is overloaded`);
     return this.#requests.add(canonical, timeoutMs, (reject) =>
       this.#inbox.push(() => this.#step({ type: 'request', request }, { onInvalid: reject })),
     );
@@ -181,6 +197,7 @@ class Runner {
     this.#inbox.close();
     this.#outbox.close();
     this.#timers.cancelAll();
+    this.#retries.close();
     this.#requests.abandon(`${this.#name} has stopped`);
     if (error && this.#peers) this.#report('stopped', `${this.#name} has stopped. ${error.message}`);
     // The name stays taken until a write in progress has ended.
@@ -298,12 +315,14 @@ class Runner {
       if (effect.type === 'setTimer')
         this.#timers.set(effect.timer, chosen, () => ({ type: 'timer', timer: effect.timer }));
     }
+    const hasRefusal = effects.some((effect) => effect.type === 'reply' && effect.status === 'failed');
+    const obstacle = hasRefusal ? this.#obstacleOf(next) : null;
     const { onStep } = this.#listeners;
     const step = onStep && { name: this.#name, event, effects, cells: next.cells() };
     this.#outbox.add(next, hasWrite ? records : null, () => {
       if (event?.type === 'connected' && event.connection.dialler !== this.#name)
         this.#post(event.peer, { type: 'accept', connection: event.connection });
-      for (const one of decided) if (!this.#end) this.#output(one);
+      for (const one of decided) if (!this.#end) this.#output(one, obstacle);
       if (step && !this.#end) onStep(step);
     });
   }
@@ -336,8 +355,8 @@ class Runner {
     return { sent, drawnMs };
   }
 
-  /** @param {Decided} decided */
-  #output({ effect, chosen }) {
+  /** @param {Decided} decided @param {import('./traits.js').Obstacle | null} obstacle - at its step */
+  #output({ effect, chosen }, obstacle) {
     switch (effect.type) {
       case 'send': {
         const { to, message, connection } = effect;
@@ -352,7 +371,7 @@ class Runner {
       case 'disconnect':
         return this.#connections.close(effect.peer, effect.connection);
       case 'reply':
-        return this.#requests.answer(effect.request, { status: effect.status, text: effect.text });
+        return this.#requests.answer(effect.request, { status: effect.status, text: effect.text, obstacle });
     }
   }
 }

@@ -5,7 +5,10 @@
  * stale read. So equal requests take turns, and after a timeout, answers count only once all have come and agree.
  */
 
-/** @import { Answer } from '../../pkg/step.js' */
+/**
+ * `obstacle` is the state in which the node has refused the request.
+ * @typedef {import('../../pkg/step.js').Answer & {obstacle?: import('./traits.js').Obstacle | null}} Answer
+ */
 
 /**
  * @typedef {object} Call
@@ -27,8 +30,16 @@ export const REQUESTS_MAX = 4096;
 /** A protocol that has not answered this long after the timeout is taken never to answer. */
 const FORGET_MS = 60_000;
 
-/** @type {Answer} */
-export const TOO_MANY = { status: 'failed', text: `the node already has ${REQUESTS_MAX} unanswered requests` };
+export const TOO_MANY = `the node already has ${REQUESTS_MAX} unanswered requests`;
+
+/**
+ * Fails a request in a later turn of the event loop, so that a loop which repeats it cannot block its thread.
+ * @param {string} text
+ * @returns {Promise<Answer>}
+ */
+export function refuse(text) {
+  return new Promise((resolve) => setTimeout(() => resolve({ status: 'failed', text })));
+}
 
 export class Requests {
   /** @type {Map<string, Line>} */
@@ -42,7 +53,7 @@ export class Requests {
    * @returns {Promise<Answer>}
    */
   add(text, timeoutMs, submit) {
-    if (this.#count >= REQUESTS_MAX) return Promise.resolve({ ...TOO_MANY });
+    if (this.#count >= REQUESTS_MAX) return refuse(TOO_MANY);
     const line = this.#lines.get(text) ?? { calls: [], overdue: [], answers: [] };
     this.#lines.set(text, line);
     this.#count += 1;

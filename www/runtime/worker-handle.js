@@ -8,17 +8,17 @@
 
 import { DELAY_MS_MAX, checkTexts, messageOf } from './checks.js';
 import { spawnWorker } from './platform.js';
-import { REQUESTS_MAX, TOO_MANY } from './requests.js';
+import { REQUESTS_MAX, TOO_MANY, refuse } from './requests.js';
 import { stepFile } from './step-files.js';
 
-/** @import { Answer, Cells, Endpoint, Problem, Settings, Step, Store } from '../../pkg/runtime.js' */
+/** @import { Answer, Cells, Endpoint, Problem, RequestOptions, Settings, Step, Store } from '../../pkg/runtime.js' */
 /** @import { Cause, Recorder, Report } from './recorder.js' */
 
 /**
  * @typedef {{type: 'start', settings: Settings & {name: string, contact: string | null}, entries: string[],
  *   recordedFromMs?: number, isFirstStart: boolean, reportsSteps: boolean}} Start
  * @typedef {Start | {type: 'load', program: import('./protocol.js').Program} | {type: 'cells'}
- *   | {type: 'request', request: string, timeoutMs: number}} Call
+ *   | {type: 'request', request: string, options: RequestOptions}} Call
  * @typedef {string | Call & {id: number} | {type: 'written', error?: string} | {type: 'round-trip', ms: number}} ToWorker
  * @typedef {string | {type: 'result', id: number, value?: unknown, error?: string}
  *   | {type: 'write', method: 'append' | 'replace', entry: string} | {type: 'farewell', packet: string}
@@ -54,6 +54,8 @@ export class WorkerHandle {
   /** @type {Map<number, (result: {value?: unknown, error?: string}) => void>} */
   #calls = new Map();
   #lastCall = 0;
+  /** Wakes each request that waits for the start. @type {Set<() => void>} */
+  #early = new Set();
   /** The steps from the first whose write is not durable yet. A crash undoes them. @type {Report[]} */
   #unwritten = [];
   #isRecorded = false;
@@ -105,6 +107,7 @@ export class WorkerHandle {
     });
     this.#requireAlive();
     this.status = 'up';
+    for (const wake of this.#early) wake();
   }
 
   updateRoundTrip() {
@@ -112,12 +115,28 @@ export class WorkerHandle {
     this.#worker?.postMessage({ type: 'round-trip', ms: 2 * (latencyMs + jitterMs) });
   }
 
-  /** @param {string} request @param {number} timeoutMs @returns {Promise<Answer>} */
-  async request(request, timeoutMs) {
-    if (this.status !== 'up') return { status: 'failed', text: `${this.#name} is down` };
-    if (this.#calls.size >= REQUESTS_MAX) return { ...TOO_MANY };
-    const answer = /** @type {Answer | null} */ (await this.#call({ type: 'request', request, timeoutMs }, timeoutMs));
+  /** @param {string} request @param {Required<RequestOptions>} given @returns {Promise<Answer>} */
+  async request(request, given) {
+    if (this.#calls.size + this.#early.size >= REQUESTS_MAX) return refuse(TOO_MANY);
+    const timeoutMs = this.status === 'starting' ? await this.#awaitStart(given.timeoutMs) : given.timeoutMs;
+    if (this.status !== 'up') return refuse(`${this.#name} is down`);
+    const options = { ...given, timeoutMs };
+    const answer = /** @type {Answer | null} */ (await this.#call({ type: 'request', request, options }, timeoutMs));
     return answer ?? { status: 'unknown', text: `${this.#name} has stopped` };
+  }
+
+  /** @param {number} timeoutMs @returns {Promise<number>} what is left of it */
+  #awaitStart(timeoutMs) {
+    const endMs = performance.now() + timeoutMs;
+    return new Promise((resolve) => {
+      const wake = () => {
+        clearTimeout(timer);
+        this.#early.delete(wake);
+        resolve(Math.max(0, Math.floor(endMs - performance.now())));
+      };
+      const timer = setTimeout(wake, timeoutMs);
+      this.#early.add(wake);
+    });
   }
 
   async cells() {
@@ -128,6 +147,7 @@ export class WorkerHandle {
   terminate() {
     if (this.status === 'down') return this.#pending;
     this.status = 'down';
+    for (const wake of this.#early) wake();
     this.#worker?.terminate();
     for (const settle of this.#calls.values()) settle({ value: null });
     this.#pending = this.#pending.then(() => {
