@@ -73,8 +73,12 @@ export interface Step {
 export interface Problem {
   /** The node that reports it; empty for the cluster. */
   name: string;
-  /** `malformed` and `overflow` are dropped packets, and `refused` is a peer that does not belong to the cluster. */
-  kind: 'malformed' | 'overflow' | 'refused' | 'transport' | 'stopped' | 'recording-full';
+  /**
+   * `malformed` and `overflow` are dropped packets, and `refused` is a peer that does not belong to the cluster.
+   * `settings` is a peer with other rules or parameters, and `store` a store that was lost.
+   * Later versions may add kinds.
+   */
+  kind: 'malformed' | 'overflow' | 'refused' | 'settings' | 'store' | 'transport' | 'stopped' | 'recording-full';
   message: string;
 }
 
@@ -91,7 +95,7 @@ export interface NodeOptions extends RunOptions {
   store: Store;
   /** How long the node listens for its peers before it starts. The default is 500. */
   joinMs?: number;
-  /** The default is a peer that has answered in that time. */
+  /** The default is a peer that has answered in that time, and the node then also joins those that answer later. */
   contact?: string | null;
 }
 

@@ -1,65 +1,93 @@
 /**
  * Decides who belongs to a node's cluster. A starting node greets all members, and its own name too. They welcome it,
- * or refuse it with the reason. A running node only reports a stranger, so a newcomer cannot stop a cluster.
+ * or refuse it with the reason. A running node only reports a stranger, so a newcomer cannot stop a cluster. It goes on
+ * greeting the members that it has not met, so those that start during an outage find each other after it.
  */
+
+import { PeerChecks } from './peer-checks.js';
 
 /** @import { Greeting, Header, Packet, Traffic } from './packet.js' */
 
-/** A greeting may be lost, so it is sent this many times. */
+/**
+ * @typedef {object} Owner
+ * @property {string} settings - its rules and parameters, as the lines of a script
+ * @property {boolean} needsStore
+ * @property {(to: string, body: Greeting) => void} post
+ * @property {(peer: string) => boolean} meet - a running peer has answered; returns whether the protocol knows it yet
+ * @property {(kind: 'refused' | 'settings' | 'store', message: string) => void} report
+ * @property {(error: Error) => void} halt
+ */
+
+/** A greeting may be lost, so a starting node sends it this many times. */
 const GREETINGS = 5;
+/** The interval at which a running node greets. */
+const GREETING_MS = 1000;
+/** With more strangers than this, one can be reported again. */
+const STRANGERS_MAX = 256;
+
+/** The checksum of a plug-in's code. @param {Header} header */
+const codeOf = ({ version }) => version.split('+')[1];
 
 /** @param {Header} own @param {Header} other @returns {string} why they cannot work together, or '' */
 function mismatch(own, other) {
   const { from } = other;
+  if (other.format !== own.format)
+    return `${from} has version ${other.version} with packet format ${other.format}, but ${own.from} has format ${own.format}.`;
   if (other.protocol !== own.protocol) return `${from} runs ${other.protocol}, but ${own.from} runs ${own.protocol}.`;
-  if (other.version !== own.version) return `${from} has version ${other.version}, but ${own.from} has ${own.version}.`;
+  if (codeOf(other) !== codeOf(own)) return `${from} and ${own.from} have different code for ${own.protocol}.`;
   if (other.members !== own.members)
     return `${from} has the members “${other.members}”, but ${own.from} has “${own.members}”.`;
   return '';
 }
 
-/**
- * @param {Header} own
- * @param {object} node
- * @param {(to: string, body: Greeting) => void} node.post
- * @param {(message: string) => void} node.report - a peer was refused
- * @param {(error: Error) => void} node.halt
- */
-export function createAdmission(own, { post, report, halt }) {
-  const members = own.members.split(' ');
+export class Admission {
+  /** Whether a peer knows that this node has saved state in an earlier start. */
+  isStoreExpected = false;
+  #own;
+  #owner;
+  #members;
+  #checks;
   /** Whether each peer was running when it was first heard. @type {Map<string, boolean>} */
-  const heard = new Map();
-  let isRunning = false;
-  let refusal = '';
-  let reportedBoot = '';
+  #heard = new Map();
+  /** The peers that the running node still greets. @type {Set<string>} */
+  #unmet = new Set();
+  /** The boots that have been reported. @type {Set<string>} */
+  #strangers = new Set();
+  #isRunning = false;
+  #refusal = '';
+  /** @type {ReturnType<typeof setInterval> | undefined} */
+  #timer;
 
-  /** @param {Packet} packet @param {string} reason */
-  function refuse({ type, from, boot }, reason) {
-    if (type === 'hello') post(from, { type: 'refuse', about: boot, reason });
-    if (boot !== reportedBoot) report(`${own.from} refuses a peer: ${reason}`);
-    reportedBoot = boot;
+  /** @param {Header} own @param {Owner} owner */
+  constructor(own, owner) {
+    this.#own = own;
+    this.#owner = owner;
+    this.#members = own.members.split(' ');
+    const { settings, needsStore, report } = owner;
+    this.#checks = new PeerChecks({ name: own.from, settings, needsStore }, report);
   }
 
   /** @param {Packet} packet @returns {packet is Header & Traffic} whether it is for the protocol */
-  function admits(packet) {
+  admits(packet) {
+    const own = this.#own;
     const { from, boot } = packet;
-    const reason = mismatch(own, packet) || (members.includes(from) ? '' : `${from} is not a member.`);
+    const reason = mismatch(own, packet) || (this.#members.includes(from) ? '' : `${from} is not a member.`);
     if (packet.type === 'refuse') {
       if (packet.about !== own.boot) return false;
-      refusal = `${own.from} was refused: ${packet.reason}`;
-      if (from === own.from && !reason) halt(new Error(refusal));
+      this.#refusal = `${own.from} was refused: ${packet.reason}`;
+      if (from === own.from && !reason) this.#owner.halt(new Error(this.#refusal));
     } else if (reason) {
-      refuse(packet, reason);
-    } else if (from === own.from && boot !== own.boot) {
-      // A message can be one that this node sent to itself before its restart.
-      if (packet.type === 'message') return true;
-      // Of two nodes that start together, one keeps the name.
-      if (packet.type === 'hello' && (isRunning || own.boot < boot)) refuse(packet, `The name ${from} is in use.`);
-    } else if (packet.type !== 'hello' && packet.type !== 'welcome') {
-      return true;
+      this.#refuse(packet, reason);
     } else if (from !== own.from) {
-      if (!heard.has(from)) heard.set(from, packet.type === 'welcome' && packet.isRunning);
-      if (packet.type === 'hello') post(from, { type: 'welcome', about: boot, isRunning });
+      this.#checks.check(packet);
+      if (packet.type !== 'hello' && packet.type !== 'welcome') return true;
+      this.#handleGreeting(packet);
+    } else if (packet.type === 'hello' && boot !== own.boot) {
+      // Of two nodes that start together, one keeps the name.
+      if (this.#isRunning || own.boot < boot) this.#refuse(packet, `The name ${from} is in use.`);
+    } else {
+      // The node has sent it to itself, possibly before its restart.
+      return packet.type === 'message';
     }
     return false;
   }
@@ -69,16 +97,59 @@ export function createAdmission(own, { post, report, halt }) {
    * @param {number} joinMs
    * @returns {Promise<string | null>} a contact: a running peer, or else the first of those that start together
    */
-  async function join(joinMs) {
+  async join(joinMs) {
+    const members = this.#members;
     for (let round = 0; round < GREETINGS && joinMs > 0; round += 1) {
-      for (const name of members) if (!heard.has(name)) post(name, { type: 'hello' });
+      this.#greet(members);
       await new Promise((resolve) => setTimeout(resolve, joinMs / GREETINGS));
     }
-    if (refusal && heard.size === 0) throw new Error(refusal);
-    isRunning = true;
-    const earlier = members.slice(0, members.indexOf(own.from));
-    return members.find((name) => heard.get(name)) ?? earlier.find((name) => heard.has(name)) ?? null;
+    if (this.#refusal && this.#heard.size === 0) throw new Error(this.#refusal);
+    this.#isRunning = true;
+    const earlier = members.slice(0, members.indexOf(this.#own.from));
+    return members.find((name) => this.#heard.get(name)) ?? earlier.find((name) => this.#heard.has(name)) ?? null;
   }
 
-  return { admits, join };
+  /** Greets each of these until the node has met it. @param {string[]} peers */
+  keepGreeting(peers) {
+    this.#unmet = new Set(peers);
+    this.#timer = setInterval(() => {
+      if (this.#unmet.size === 0) this.close();
+      this.#greet(this.#unmet);
+    }, GREETING_MS);
+    // Greetings alone do not keep a Node.js process alive.
+    Object(this.#timer).unref?.();
+  }
+
+  close() {
+    clearInterval(this.#timer);
+  }
+
+  /** @param {Iterable<string>} names */
+  #greet(names) {
+    const { post, settings } = this.#owner;
+    for (const name of names) post(name, { type: 'hello', isRunning: this.#isRunning, settings });
+  }
+
+  /** @param {Packet & {type: 'hello' | 'welcome'}} packet */
+  #handleGreeting(packet) {
+    const { from, boot, isRunning = false } = packet;
+    const { post, meet, settings } = this.#owner;
+    if (!this.#heard.has(from)) this.#heard.set(from, isRunning);
+    if (packet.type === 'hello') {
+      const expectsStore = this.#checks.expectsStore(packet);
+      post(from, { type: 'welcome', about: boot, isRunning: this.#isRunning, settings, expectsStore });
+    } else if (packet.about === this.#own.boot) {
+      if (packet.expectsStore) this.isStoreExpected = true;
+      if (isRunning && this.#unmet.has(from) && meet(from)) this.#unmet.delete(from);
+    }
+  }
+
+  /** @param {Packet} packet @param {string} reason */
+  #refuse({ type, from, boot }, reason) {
+    if (type === 'hello') this.#owner.post(from, { type: 'refuse', about: boot, reason });
+    if (this.#strangers.has(boot)) return;
+    if (this.#strangers.size >= STRANGERS_MAX) this.#strangers.clear();
+    this.#strangers.add(boot);
+    this.#owner.report('refused', `${this.#own.from} refuses a peer: ${reason}`);
+  }
 }

@@ -20,7 +20,7 @@ let protocol;
 /** @type {import('../../pkg/runtime.js').RunningNode} */
 let node;
 /** @type {import('./node.js').Hosting} */
-const hosting = { onFarewell: (packet) => page.postMessage({ type: 'farewell', packet }) };
+const hosting = { isInCluster: true, onFarewell: (packet) => page.postMessage({ type: 'farewell', packet }) };
 /** @type {(packet: string) => void} */
 let receive = () => {};
 /** @type {(error: string | undefined) => void} */

@@ -4,18 +4,19 @@
  * node.
  */
 
-import { createAdmission } from './admission.js';
+import { Admission } from './admission.js';
 import { DELAY_MS_MAX, checkMethods, checkNumber, messageOf, plainRequest, requestOptionsOf } from './checks.js';
 import { Connections } from './connections.js';
 import { openDisk } from './disk.js';
 import { Inbox } from './inbox.js';
 import { listenersOf } from './listeners.js';
 import { Outbox } from './outbox.js';
-import { packetWriter, readPacket } from './packet.js';
+import { PACKET_FORMAT, packetWriter, readPacket } from './packet.js';
+import { lostStoreMessage } from './peer-checks.js';
 import { Requests, refuse } from './requests.js';
 import { Retries } from './retries.js';
 import { Timers } from './timers.js';
-import { traitsOf } from './traits.js';
+import { traitsOf, valuesOf } from './traits.js';
 
 /** @import { Endpoint, NodeOptions, Problem, RequestOptions, RunningNode } from '../../pkg/runtime.js' */
 /** @import { Answer, Effect, NodeEvent } from '../../pkg/step.js' */
@@ -27,6 +28,7 @@ import { traitsOf } from './traits.js';
 /**
  * What a cluster changes about its nodes.
  * @typedef {object} Hosting
+ * @property {boolean} [isInCluster] - the cluster introduces its nodes to each other
  * @property {number} [originMs] - the Unix time at which the node's clock is 0
  * @property {number} [startMs] - the time of its start on that clock, in place of the measured one
  * @property {number} [firstAttempt] - the number of the first dial from an empty store
@@ -77,6 +79,8 @@ class Runner {
   #hosting;
   #listeners;
   #admission;
+  /** @type {Header} */
+  #header;
   #writePacket;
   #boot = Math.random().toString(36).slice(2).padEnd(1, '0');
   #inbox = new Inbox(
@@ -123,11 +127,22 @@ class Runner {
     this.#hosting = hosting;
     this.#listeners = listenersOf(options);
     const { version } = protocol;
-    const header = { protocol: protocol.name, version, members: members.join(' '), from: name, boot: this.#boot };
-    this.#writePacket = packetWriter(header);
-    this.#admission = createAdmission(header, {
+    this.#header = {
+      format: PACKET_FORMAT,
+      protocol: protocol.name,
+      version,
+      members: members.join(' '),
+      from: name,
+      boot: this.#boot,
+    };
+    this.#writePacket = packetWriter(this.#header);
+    this.#admission = new Admission(this.#header, {
+      settings: node.settings(),
+      needsStore: !this.#traits.mayLoseStore,
+      // A program that names the contact decides itself whom its node joins.
+      meet: (peer) => contact !== undefined || this.#meet(peer),
       post: (to, body) => this.#post(to, body),
-      report: (message) => this.#report('refused', message),
+      report: (kind, message) => this.#report(kind, message),
       halt: (error) => void this.halt(error),
     });
     hosting.onFarewell?.(this.#writePacket({ type: 'gone' }));
@@ -148,14 +163,47 @@ class Runner {
     const stored = await opening;
     this.#throwIfEnded();
     this.#disk = stored.disk;
+    const beganEmpty = stored.records.length === 0;
+    this.#announce(beganEmpty ? { beganEmpty } : { hasSaved: true });
+    const hasLostStore = beganEmpty && this.#admission.isStoreExpected;
+    if (hasLostStore) this.#report('store', lostStoreMessage(name));
+    // Without a store, only the time gives a number that is higher than after the last loss.
+    const diskGeneration = hasLostStore ? Math.floor(Date.now() / 1000) : 0;
     const nowMs = this.#hosting.startMs ?? this.#nowMs();
     const contact = wanted === undefined ? found : wanted;
-    const { node } = protocol.start({ name, members, rules, params, contact, disk: stored.records, nowMs });
+    const { node } = protocol.start({
+      name,
+      members,
+      rules,
+      params,
+      contact,
+      disk: stored.records,
+      diskGeneration,
+      nowMs,
+    });
     this.#commit(node, node.output(), { event: null, atMs: nowMs });
     await this.#outbox.flushed();
     if (this.#end) throw await this.stopped;
     this.#peers = members.filter((member) => member !== name);
+    if (!this.#hosting.isInCluster) this.#admission.keepGreeting(this.#peers);
     this.#inbox.open();
+  }
+
+  /** Has the protocol join a peer, unless it knows it. @param {string} peer @returns {boolean} whether it does */
+  #meet(peer) {
+    const { peers } = this.#traits;
+    if (!peers || valuesOf(this.cells(), peers.column).includes(peer)) return true;
+    const request = `${peers.verb} ${peer}`;
+    // A node that is joining is about to be introduced.
+    if (this.#obstacleOf(this.#outbox.latest) !== 'joining')
+      this.#submit(request, request, DIAL_TIMEOUT_MS).catch((error) => this.#fail(error));
+    return false;
+  }
+
+  /** Adds fields to all further packets. @param {Partial<Header>} fields */
+  #announce(fields) {
+    this.#header = { ...this.#header, ...fields };
+    this.#writePacket = packetWriter(this.#header);
   }
 
   #throwIfEnded() {
@@ -194,6 +242,7 @@ class Runner {
     if (this.#end) return void (await this.stopped);
     for (const peer of this.#peers ?? []) this.#post(peer, { type: 'gone' });
     this.#end = { error };
+    this.#admission.close();
     this.#inbox.close();
     this.#outbox.close();
     this.#timers.cancelAll();
@@ -230,8 +279,11 @@ class Runner {
   /** @param {string} to @param {Greeting | Traffic} body */
   #post(to, body) {
     if (this.#end) return;
-    const fail = (/** @type {unknown} */ error) =>
+    const fail = (/** @type {unknown} */ error) => {
+      // A member that never starts is greeted without end.
+      if (body.type === 'hello' && body.isRunning) return;
       this.#report('transport', `${this.#name} could not send a packet to ${to}: ${messageOf(error)}`);
+    };
     try {
       const sending = /** @type {unknown} */ (this.#endpoint?.send(to, this.#writePacket(body)));
       if (sending instanceof Promise) sending.catch(fail);
@@ -334,6 +386,7 @@ class Runner {
     } catch (error) {
       throw new Error(`A write to the store of ${this.#name} failed: ${messageOf(error)}`, { cause: error });
     }
+    if (!this.#header.hasSaved) this.#announce({ hasSaved: true });
   }
 
   /** @param {Effect} effect */

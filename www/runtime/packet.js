@@ -4,17 +4,27 @@
 
 /**
  * `members` are separated by spaces. `boot` is drawn at each start, and tells two nodes with one name apart.
- * @typedef {{protocol: string, version: string, members: string, from: string, boot: string}} Header
+ * `beganEmpty` says that the sender had nothing saved at this start, and `hasSaved` that it has now.
+ * @typedef {{format: number, protocol: string, version: string, members: string, from: string, boot: string,
+ *   beganEmpty?: boolean, hasSaved?: boolean}} Header
  */
 
 /**
  * `about` is the boot of the node that is answered. `gone` says that the sender has stopped.
- * @typedef {{type: 'hello'} | {type: 'welcome', about: string, isRunning: boolean}
+ * `expectsStore` says that the receiver had saved state in an earlier start.
+ * @typedef {{type: 'hello', isRunning?: boolean, settings?: string}
+ *   | {type: 'welcome', about: string, isRunning: boolean, settings?: string, expectsStore?: boolean}
  *   | {type: 'refuse', about: string, reason: string}} Greeting
  * @typedef {{type: 'message', id: string, message: string, connection?: Connection}
  *   | {type: 'dial' | 'accept' | 'close', connection: Connection} | {type: 'gone'}} Traffic
  * @typedef {Header & (Greeting | Traffic)} Packet
  */
+
+/**
+ * Nodes work together if they have the same. It covers the JSON of the built-in protocols' messages too. An optional
+ * field needs no new number. Every format keeps the header, `hello` and `refuse`, so that a refusal is understood.
+ */
+export const PACKET_FORMAT = 1;
 
 const CHARS_MAX = 16 << 20;
 const HEADER = ['protocol', 'version', 'members', 'from', 'boot'];
@@ -46,6 +56,8 @@ export function readPacket(text, me) {
   if (typeof text !== 'string') throw new Error('It is not a string.');
   if (text.length > CHARS_MAX) throw new Error(`It has more than ${CHARS_MAX} characters.`);
   const packet = Object(JSON.parse(text));
+  packet.format ??= 1;
+  if (!Number.isInteger(packet.format)) throw new Error('It has no valid format.');
   const { type, from, connection } = packet;
   const fields = FIELDS.get(type);
   if (!fields) throw new Error('It has no known type.');

@@ -11,10 +11,13 @@
  * @typedef {object} Traits
  * @property {(cells: Cells) => Obstacle | null} [obstacle]
  * @property {string[]} [reads] - the verbs of the requests that go to the leader and change nothing
+ * @property {{column: string, verb: string}} [peers] - for a protocol that does not know its members from the start:
+ *   the column of those that it knows, and the request that joins another
+ * @property {boolean} [mayLoseStore]
  */
 
 /** @param {Cells} cells @param {string} column */
-const valuesOf = (cells, column) => cells[column]?.values ?? [];
+export const valuesOf = (cells, column) => cells[column]?.values ?? [];
 
 /** @type {Record<string, Traits>} */
 const BUILT_IN = {
@@ -28,7 +31,10 @@ const BUILT_IN = {
       const [host = ''] = valuesOf(cells, 'host');
       return valuesOf(cells, 'closed').includes(host) ? 'leaderless' : null;
     },
+    peers: { column: 'knows', verb: 'dial' },
+    mayLoseStore: true,
   },
+  itchain: { peers: { column: 'peers', verb: 'join' } },
 };
 
 /** @param {import('./protocol.js').Program} program @returns {Traits} */
