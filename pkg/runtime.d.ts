@@ -75,7 +75,7 @@ export interface Problem {
   name: string;
   /**
    * `malformed` and `overflow` are dropped packets, and `refused` is a peer that does not belong to the cluster.
-   * `settings` is a peer with other rules or parameters, and `store` a store that was lost.
+   * `settings` is a peer with other rules or parameters, and `store` a store that was lost or does not answer.
    * Later versions may add kinds.
    */
   kind: 'malformed' | 'overflow' | 'refused' | 'settings' | 'store' | 'transport' | 'stopped' | 'recording-full';

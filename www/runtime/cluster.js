@@ -2,9 +2,11 @@
 
 import { PageBus } from './bus.js';
 import { checkMethods, checkObject, checkWhole, invalid, plainRequest, requestOptionsOf } from './checks.js';
+import { Clock } from './clock.js';
 import { listenersOf } from './listeners.js';
 import { Recorder, recordingHead } from './recorder.js';
 import { memoryStore } from './stores.js';
+import { watchedStore } from './watched-store.js';
 import { WorkerHandle } from './worker-handle.js';
 
 /** @import { Cluster, ClusterOptions, RequestOptions, Store } from '../../pkg/runtime.js' */
@@ -61,12 +63,14 @@ export class WorkerCluster {
     /** The recording without its steps. */
     this.head = `${script}\n${this.bus.networkLine()}\n${recordingHead(version)}\n`;
     const settings = structuredClone({ members, rules, params });
-    this.#shared = { ...listenersOf(options), program, settings, bus: this.bus, recorder: null };
+    this.#shared = { ...listenersOf(options), program, settings, bus: this.bus, recorder: null, clock: new Clock() };
+    const stores = new Set();
     for (const name of members) {
-      const store = storeOf(name);
-      checkMethods('store', store, ['read', 'append', 'replace']);
-      if ([...this.#nodes.values()].some((other) => other.store === store))
-        throw new Error('Each node needs a store of its own.');
+      const given = storeOf(name);
+      checkMethods('store', given, ['read', 'append', 'replace']);
+      if (stores.has(given)) throw new Error('Each node needs a store of its own.');
+      stores.add(given);
+      const store = watchedStore(given, name, this.#shared.onProblem);
       this.#nodes.set(name, { store, handle: new WorkerHandle(name, store, this.#shared) });
     }
     this.#watchBus();
@@ -102,15 +106,17 @@ export class WorkerCluster {
   async startAll(charsMax) {
     const handles = [...this.#nodes.values()].map(({ handle }) => handle);
     const areEmpty = await Promise.all(handles.map((handle) => handle.prepare()));
+    const used = this.members[areEmpty.indexOf(false)];
+    // A used store may have times of an earlier run. The Unix time is later than all of them.
+    if (!used) this.#shared.clock = Clock.fromZero();
     if (charsMax !== null) {
-      const used = this.members[areEmpty.indexOf(false)];
       if (used) throw new Error(`A recording must begin with empty stores, but that of ${used} has entries.`);
       const message = `The recording is full: it has reached ${charsMax} characters.`;
       const onFull = () => this.#shared.onProblem({ name: '', kind: 'recording-full', message });
-      this.#shared.recorder = new Recorder(this.members, charsMax, onFull);
+      this.#shared.recorder = new Recorder(this.members, this.#shared.clock, charsMax, onFull);
     }
     const [founder = null] = this.members;
-    await Promise.all(handles.map((handle, index) => handle.start(index === 0 ? null : founder)));
+    await Promise.all(handles.map((handle, index) => handle.start(index === 0 ? null : founder, !used)));
   }
 
   /** @param {string} name */

@@ -7,6 +7,7 @@
  */
 
 import { messageOf } from './checks.js';
+import { Clock } from './clock.js';
 import { openNode } from './node.js';
 import { importBuiltIn } from './platform.js';
 import { instantiate } from './protocol.js';
@@ -35,11 +36,11 @@ function write(method, entry) {
 }
 
 /** @param {Start} start */
-async function start({ settings, entries, recordedFromMs, isFirstStart, reportsSteps }) {
-  if (recordedFromMs !== undefined) {
-    hosting.originMs = recordedFromMs;
-    // As in the simulator, all nodes start at time 0 and count their dials from 0.
-    if (isFirstStart) hosting.startMs = 0;
+async function start({ settings, entries, clock, isRecorded, startsAtZero, reportsSteps }) {
+  hosting.clock = new Clock(clock);
+  // As in the simulator, all nodes start at time 0, and a recording counts their dials from 0.
+  if (startsAtZero) hosting.startMs = 0;
+  if (isRecorded) {
     hosting.firstAttempt = 0;
     hosting.onReport = (report) => page.postMessage({ type: 'report', report });
     hosting.onLoss = (id, cause) => page.postMessage({ type: 'loss', id, cause });

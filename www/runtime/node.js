@@ -6,6 +6,7 @@
 
 import { Admission } from './admission.js';
 import { DELAY_MS_MAX, checkMethods, checkNumber, messageOf, plainRequest, requestOptionsOf } from './checks.js';
+import { Clock } from './clock.js';
 import { Connections } from './connections.js';
 import { openDisk } from './disk.js';
 import { Inbox } from './inbox.js';
@@ -17,6 +18,7 @@ import { Requests, refuse } from './requests.js';
 import { Retries } from './retries.js';
 import { Timers } from './timers.js';
 import { traitsOf, valuesOf } from './traits.js';
+import { watchedStore } from './watched-store.js';
 
 /** @import { Endpoint, NodeOptions, Problem, RequestOptions, RunningNode } from '../../pkg/runtime.js' */
 /** @import { Answer, Effect, NodeEvent } from '../../pkg/step.js' */
@@ -28,8 +30,8 @@ import { traitsOf, valuesOf } from './traits.js';
 /**
  * What a cluster changes about its nodes.
  * @typedef {object} Hosting
- * @property {boolean} [isInCluster] - the cluster introduces its nodes to each other
- * @property {number} [originMs] - the Unix time at which the node's clock is 0
+ * @property {boolean} [isInCluster] - the cluster introduces its nodes to each other, and watches their stores
+ * @property {Clock} [clock]
  * @property {number} [startMs] - the time of its start on that clock, in place of the measured one
  * @property {number} [firstAttempt] - the number of the first dial from an empty store
  * @property {number} [roundTripMs] - the longest on the transport; it may change
@@ -76,6 +78,7 @@ export async function openNode(protocol, options, hosting = {}) {
 class Runner {
   #name;
   #traits;
+  #clock;
   #hosting;
   #listeners;
   #admission;
@@ -124,6 +127,7 @@ class Runner {
     });
     this.#name = name;
     this.#traits = traitsOf(protocol.program);
+    this.#clock = hosting.clock ?? new Clock();
     this.#hosting = hosting;
     this.#listeners = listenersOf(options);
     const { version } = protocol;
@@ -149,8 +153,11 @@ class Runner {
   }
 
   /** @param {LoadedProtocol} protocol @param {Options} options */
-  async start(protocol, { name, members: given, rules, params, transport, store, joinMs = JOIN_MS, contact: wanted }) {
-    const members = [...given];
+  async start(protocol, options) {
+    const { name, rules, params, transport, joinMs = JOIN_MS, contact: wanted } = options;
+    const members = [...options.members];
+    const { onProblem } = this.#listeners;
+    const store = this.#hosting.isInCluster ? options.store : watchedStore(options.store, name, onProblem);
     const endpoint = await transport.open(name, (packet) => this.#receive(packet));
     checkMethods('result of open()', endpoint, ['send', 'close']);
     this.#endpoint = endpoint;
@@ -169,7 +176,7 @@ class Runner {
     if (hasLostStore) this.#report('store', lostStoreMessage(name));
     // Without a store, only the time gives a number that is higher than after the last loss.
     const diskGeneration = hasLostStore ? Math.floor(Date.now() / 1000) : 0;
-    const nowMs = this.#hosting.startMs ?? this.#nowMs();
+    const nowMs = this.#hosting.startMs ?? this.#clock.nowMs();
     const contact = wanted === undefined ? found : wanted;
     const { node } = protocol.start({
       name,
@@ -267,10 +274,6 @@ class Runner {
     void this.halt(error instanceof Error ? error : new Error(messageOf(error)));
   }
 
-  #nowMs() {
-    return Math.max(0, Math.floor(performance.timeOrigin + performance.now() - (this.#hosting.originMs ?? 0)));
-  }
-
   /** @param {Problem['kind']} kind @param {string} message */
   #report(kind, message) {
     this.#listeners.onProblem({ name: this.#name, kind, message });
@@ -336,7 +339,7 @@ class Runner {
    */
   #step(event, { onInvalid, messageId } = {}) {
     if (this.#end) return;
-    event.nowMs = this.#nowMs();
+    event.nowMs = this.#clock.nowMs();
     const next = this.#outbox.latest.copy();
     let output;
     try {

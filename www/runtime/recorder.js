@@ -24,12 +24,11 @@
 export const recordingHead = (version) => `> recording 1 ${version}`;
 
 export class Recorder {
-  /** The Unix time at which the recording begins. */
-  originMs = performance.timeOrigin + performance.now();
   /** @type {string[]} */
   lines = [];
   isClosed = false;
   #members;
+  #clock;
   #charsLeft;
   #onFull;
   /** The messages without a fate, oldest first. @type {Map<string, Flight>} */
@@ -39,15 +38,16 @@ export class Recorder {
   /** The lines that wait for those. @type {string[]} */
   #early = [];
 
-  /** @param {readonly string[]} members @param {number} charsMax @param {() => void} onFull */
-  constructor(members, charsMax, onFull) {
+  /** @param {readonly string[]} members @param {import('./clock.js').Clock} clock @param {number} charsMax @param {() => void} onFull */
+  constructor(members, clock, charsMax, onFull) {
+    this.#clock = clock;
     this.#members = members;
     this.#charsLeft = charsMax;
     this.#onFull = onFull;
   }
 
   nowMs() {
-    return Math.floor(performance.timeOrigin + performance.now() - this.originMs);
+    return this.#clock.nowMs();
   }
 
   /** @param {string} name @param {Report} report @param {string | null} contact - the one that the node started with */

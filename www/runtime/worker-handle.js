@@ -6,7 +6,8 @@
  * not, so the recording has a step exactly if the store has its write.
  */
 
-import { DELAY_MS_MAX, checkTexts, messageOf } from './checks.js';
+import { checkTexts, messageOf } from './checks.js';
+import { watchdog } from './clock.js';
 import { spawnWorker } from './platform.js';
 import { REQUESTS_MAX, TOO_MANY, refuse } from './requests.js';
 import { stepFile } from './step-files.js';
@@ -16,7 +17,7 @@ import { stepFile } from './step-files.js';
 
 /**
  * @typedef {{type: 'start', settings: Settings & {name: string, contact: string | null}, entries: string[],
- *   recordedFromMs?: number, isFirstStart: boolean, reportsSteps: boolean}} Start
+ *   clock: import('./clock.js').Reading, isRecorded: boolean, startsAtZero: boolean, reportsSteps: boolean}} Start
  * @typedef {Start | {type: 'load', program: import('./protocol.js').Program} | {type: 'cells'}
  *   | {type: 'request', request: string, options: RequestOptions}} Call
  * @typedef {string | Call & {id: number} | {type: 'written', error?: string} | {type: 'round-trip', ms: number}} ToWorker
@@ -29,7 +30,8 @@ import { stepFile } from './step-files.js';
 /**
  * What the nodes of a cluster share.
  * @typedef {ReturnType<typeof import('./listeners.js').listenersOf> & {program: import('./protocol.js').Program,
- *   settings: Settings, bus: import('./bus.js').PageBus, recorder: Recorder | null}} Shared
+ *   settings: Settings, bus: import('./bus.js').PageBus, recorder: Recorder | null,
+ *   clock: import('./clock.js').Clock}} Shared
  */
 
 /** A worker that is this late with a result is taken for dead. */
@@ -59,13 +61,11 @@ export class WorkerHandle {
   /** The steps from the first whose write is not durable yet. A crash undoes them. @type {Report[]} */
   #unwritten = [];
   #isRecorded = false;
-  #isFirstStart;
   /** What the store is busy with: the end of the previous worker, a write, or this worker's end. */
   #pending;
 
   /** @param {string} name @param {Store} store @param {Shared} shared @param {Promise<void>} [previous] - the end of the node's last worker */
   constructor(name, store, shared, previous) {
-    this.#isFirstStart = previous === undefined;
     this.#pending = previous ?? Promise.resolve();
     this.#name = name;
     this.#store = store;
@@ -88,9 +88,9 @@ export class WorkerHandle {
   }
 
   /** @param {string | null} contact */
-  async start(contact) {
+  async start(contact, startsAtZero = false) {
     this.#requireAlive();
-    const { bus, settings, recorder, onStep } = this.#shared;
+    const { bus, clock, settings, recorder, onStep } = this.#shared;
     this.#contact = contact;
     this.#endpoint = bus.open(this.#name, (packet) => {
       recorder?.move(packet, this.#name);
@@ -101,8 +101,9 @@ export class WorkerHandle {
       type: 'start',
       settings: { ...settings, name: this.#name, contact },
       entries: this.#entries.splice(0),
-      recordedFromMs: recorder?.originMs,
-      isFirstStart: this.#isFirstStart,
+      clock: clock.read(),
+      isRecorded: recorder !== null,
+      startsAtZero,
       reportsSteps: onStep !== undefined,
     });
     this.#requireAlive();
@@ -184,12 +185,9 @@ export class WorkerHandle {
   #resultOf(id, takesMs = 0) {
     if (this.status === 'down') return Promise.resolve(null);
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(
-        () => this.#fail('it does not answer'),
-        Math.min(takesMs + SILENCE_MS_MAX, DELAY_MS_MAX),
-      );
+      const cancel = watchdog(takesMs + SILENCE_MS_MAX, () => this.#fail('it does not answer'));
       this.#calls.set(id, ({ value, error }) => {
-        clearTimeout(timer);
+        cancel();
         this.#calls.delete(id);
         if (error === undefined) resolve(value);
         else reject(new Error(error));
