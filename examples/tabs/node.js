@@ -3,7 +3,7 @@
 // With a bundler, import these from 'consensus-lab/runtime'.
 import { broadcastTransport, memoryStore, runNode } from '../../runtime/index.js';
 
-/** @param {Error} error */
+/** @param {{message: string}} error */
 const showError = (error) => postMessage({ status: error.message });
 
 /** @param {import('consensus-lab/runtime').Step} step */
@@ -20,9 +20,12 @@ async function start() {
     transport: broadcastTransport('watercraft-in-tabs'),
     store: memoryStore(),
     onStep: showCells,
+    onProblem: showError,
   });
   self.onmessage = ({ data }) => {
-    node.request(data).then(({ status, text }) => postMessage({ status: `${status}: ${text}` }), showError);
+    node
+      .request(data, { waitForLeader: true })
+      .then(({ status, text }) => postMessage({ status: `${status}: ${text}` }), showError);
   };
   postMessage({ name: node.name, status: '' });
 }

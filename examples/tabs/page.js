@@ -10,6 +10,9 @@ if (name) {
     for (const [id, text] of Object.entries(data)) document.getElementById(id)?.replaceChildren(text);
     if (data.name) document.querySelector('section')?.removeAttribute('hidden');
   };
+  node.onerror = ({ message }) => {
+    document.getElementById('status')?.replaceChildren(`The node has failed: ${message || 'its code did not load'}`);
+  };
   form.onsubmit = (event) => {
     event.preventDefault();
     const fields = new FormData(form);

@@ -25,6 +25,7 @@ node.stopped.then((error) => process.exit(error ? 1 : 0));
 console.log(`${name} is running.`);
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const { status, text } = await node.request(line).catch((error) => ({ status: 'invalid', text: error.message }));
+  const answer = node.request(line, { waitForLeader: true });
+  const { status, text } = await answer.catch((error) => ({ status: 'invalid', text: error.message }));
   console.log(`${status}: ${text}`);
 }

@@ -2,7 +2,6 @@
 
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
-import { createInterface } from 'node:readline';
 
 const HOST = '127.0.0.1';
 /** Packets for a peer that does not read are dropped beyond this. The protocol sends again what matters. */
@@ -17,11 +16,13 @@ export function tcpTransport(ports) {
     async open(name, receive) {
       /** @type {Map<string, import('node:net').Socket>} */
       const outgoing = new Map();
+      /** @type {Set<import('node:net').Socket>} */
+      const incoming = new Set();
       const server = createServer((socket) => {
+        incoming.add(socket);
         // A peer may die at any time, which is no error here.
-        createInterface({ input: socket.unref() })
-          .on('line', receive)
-          .on('error', () => {});
+        socket.on('error', () => {}).on('close', () => incoming.delete(socket));
+        readLines(socket, receive);
       });
       await once(server.listen(ports[name], HOST), 'listening');
       return {
@@ -37,9 +38,25 @@ export function tcpTransport(ports) {
         },
         close() {
           server.close();
+          // A peer connects to this node's successor only once its old connection has ended.
+          for (const socket of incoming) socket.destroy();
           for (const socket of outgoing.values()) socket.end();
         },
       };
     },
   };
+}
+
+/**
+ * `node:readline` would also split at U+2028, and pass on a last line that was cut short.
+ * @param {import('node:net').Socket} socket
+ * @param {(line: string) => void} onLine
+ */
+function readLines(socket, onLine) {
+  let rest = '';
+  socket.setEncoding('utf8').on('data', (text) => {
+    const lines = (rest + text).split('\n');
+    rest = lines.pop() ?? '';
+    for (const line of lines) onLine(line);
+  });
 }

@@ -115,3 +115,21 @@ eachBrowser('a database serves one node at a time, in any tab', async ({ open })
   await first.reload();
   assert.equal(await start(first, 'cluster', 'read x'), '1');
 });
+
+eachBrowser(
+  'the tabs example says when its worker does not load',
+  async ({ open }) => {
+    const misdirect = () => {
+      window.Worker = class extends Worker {
+        constructor(_, options) {
+          super('index.html', options);
+        }
+      };
+    };
+    const page = await open('/pkg/examples/tabs/index.html?name=a', {
+      before: (one) => one.evaluateOnNewDocument(misdirect),
+    });
+    assert.match(await eventually(() => page.$eval('#status', (line) => line.textContent)), /The node has failed/);
+  },
+  { allowed: [/MIME/] },
+);
