@@ -39,7 +39,7 @@ export function memoryStore(): Store;
 export function indexedDbStore(database: string): Store;
 /** A transport between the tabs and workers of one origin that use this channel. */
 export function broadcastTransport(channel: string): Transport;
-/** The in-page bus. */
+/** A bus for nodes in this thread. */
 export function createBus(conditions?: BusConditions): Bus;
 
 /** All are 0 at first. */
@@ -126,13 +126,13 @@ export interface RunningNode {
 
 export interface ClusterOptions extends RunOptions {
   bus?: BusConditions;
-  /** Called once for each node. The default is `memoryStore`. */
+  /** Called once for each node. The default is `memoryStore`. Only a store of your own makes a node wait for this thread. */
   store?: (name: string) => Store;
   /** Records the run, up to a million characters by default. The stores must be empty. */
   record?: boolean | { charsMax: number };
 }
 
-/** Starts one worker for each member, connected by a new bus. */
+/** Starts one worker for each member, and one for the bus that connects them. */
 export function startCluster(options: ClusterOptions): Promise<Cluster>;
 
 export interface Cluster {
@@ -147,7 +147,10 @@ export interface Cluster {
   crash(name: string): Promise<void>;
   /** Starts a new worker from the node's store. */
   restart(name: string, options?: { contact?: string }): Promise<void>;
-  /** The run so far, as a script that the lab's page and `consensus-lab run` replay. It needs the option `record`. */
+  /**
+   * The run so far, as a script that the lab's page and `consensus-lab run` replay. It needs the option `record`. It
+   * has all that led to an answer which you have awaited, and after `stop` the whole run.
+   */
   recording(): string;
   /** Terminates all workers for good. */
   stop(): Promise<void>;

@@ -43,6 +43,19 @@ eachBrowser.main('no node hears another while the bus is cut', async ({ open, as
   );
 });
 
+eachBrowser('packets and the built-in stores do not wait for a blocked page', async ({ open }) => {
+  const page = await open(EMPTY);
+  const seen = await page.evaluate(async () => {
+    const { indexedDbStore, memoryStore } = await import('/pkg/runtime/index.js');
+    const { rallyWhileBlocked } = await import('/tests/fixture/rally.mjs');
+    const block = (ms) => {
+      for (const endMs = Date.now() + ms; Date.now() < endMs; );
+    };
+    return [await rallyWhileBlocked(memoryStore, block), await rallyWhileBlocked(indexedDbStore, block)];
+  });
+  assert.deepEqual(seen, [true, true]);
+});
+
 /** Runs tests/fixture/torture.mjs, and gives its history and its recording to the command line. */
 async function tortured(open, options) {
   const page = await open(EMPTY);

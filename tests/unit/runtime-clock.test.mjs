@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { createBus, memoryStore, runNode, startCluster } from 'consensus-lab/runtime';
-import { Clock, watchdog } from '../../www/runtime/clock.js';
+import { Clock, watchStalls, watchdog } from '../../www/runtime/clock.js';
 import { PATIENT } from '../fixture/real-time.mjs';
 
 const HOUR_MS = 3_600_000;
@@ -56,6 +56,20 @@ test('a watchdog does not count a stall', (t) => {
     return onTimeout.mock.callCount();
   });
   assert.deepEqual(counts, [0, 0, 1]);
+});
+
+test('a stall is reported once, and a small delay is not', (t) => {
+  let unixMs = 0;
+  t.mock.method(Date, 'now', () => unixMs);
+  const { mock } = t.mock.method(globalThis, 'setInterval', () => {});
+  const stalls = [];
+  watchStalls((lengthMs) => stalls.push(lengthMs));
+  const [tick, tickMs] = mock.calls[0].arguments;
+  for (const lateMs of [0, 500, HOUR_MS, 0]) {
+    unixMs += tickMs + lateMs;
+    tick();
+  }
+  assert.deepEqual(stalls, [HOUR_MS]);
 });
 
 test('a store that hangs is reported, also while its node stops', async (t) => {

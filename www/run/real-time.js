@@ -37,7 +37,12 @@ export async function openRealTime(simulated, open, signal) {
   const problems = new Map();
   const cluster = await openCluster(
     program,
-    { ...plan.options, record: true, onProblem: ({ kind, message }) => problems.set(kind, message) },
+    {
+      ...plan.options,
+      record: true,
+      onProblem: ({ kind, message }) => problems.set(kind, message),
+      onStall: (lengthMs) => problems.set('stall', stallNotice(lengthMs)),
+    },
     { script: plan.script, version: setup.version },
   );
   signal.addEventListener('abort', () => void cluster.stop());
@@ -54,6 +59,12 @@ export async function openRealTime(simulated, open, signal) {
     await cluster.stop();
     throw error;
   }
+}
+
+/** @param {number} lengthMs */
+function stallNotice(lengthMs) {
+  const seconds = Math.round(lengthMs / 1000);
+  return `All nodes stood still for about ${seconds} s, because the machine stalled or slept. Timeouts and missed deadlines in that time are not the protocol’s fault.`;
 }
 
 /** @param {Lab} lab */
@@ -99,7 +110,7 @@ export class Watch {
   constructor(lab, cluster, agenda, problems) {
     this.#lab = lab;
     this.#cluster = cluster;
-    this.#recorder = /** @type {import('../runtime/recorder.js').Recorder} */ (cluster.recorder);
+    this.#recorder = /** @type {import('../runtime/cluster.js').Recorded} */ (cluster.recorder);
     this.#agenda = agenda;
     this.#problems = problems;
   }
@@ -169,11 +180,9 @@ export class Watch {
 
   /** Terminates the workers. The first branch then continues in the simulator. */
   async stop() {
-    if (!this.isRunning) return;
+    await this.#cluster.stop();
+    if (this.isRunning) this.#feed();
     this.isRunning = false;
-    const stopping = this.#cluster.stop();
-    this.#feed();
-    await stopping;
   }
 
   /** Passes new lines to the core, and returns the number of frames that it has still to take. */
@@ -205,6 +214,7 @@ export class Watch {
     if (this.#agenda.cancel(line)) return this.#lab.status();
     const resolved = this.#lab.follower?.resolve(line) ?? line;
     if (!this.#agenda.add(resolved, this.#recorder.nowMs())) await perform(this.#lab, this.#cluster, resolved);
+    await this.#cluster.caughtUp();
     return this.toPresent();
   }
 }

@@ -1,4 +1,4 @@
-/** The in-page bus: a transport with latency, loss and partitions. Each link delivers in order. */
+/** A bus within one thread: a transport with latency, loss and partitions. Each link delivers in order. */
 
 import { checkNumber, checkObject, checkTexts, checkWhole, invalid } from './checks.js';
 
@@ -20,11 +20,11 @@ const LATENCY_MS_MAX = 60_000;
 
 /** @param {BusConditions} [conditions] @returns {Bus} */
 export function createBus(conditions = {}) {
-  return new PageBus(conditions);
+  return new LocalBus(conditions);
 }
 
 /** @implements {Bus} */
-export class PageBus {
+export class LocalBus {
   conditions = { latencyMs: 0, jitterMs: 0, loss: 0 };
   /** @type {Watcher | null} */
   watcher = null;

@@ -2,7 +2,11 @@
 
 /** What a clock showed at some Unix time. @typedef {{shownMs: number, unixMs: number}} Reading */
 
+/** A worker that is this late is taken for dead. */
+export const SILENCE_MS_MAX = 30_000;
 const TICK_MS = 1000;
+/** A shorter delay is usual on a busy machine. */
+const STALL_MS = 2000;
 
 /**
  * A clock that never goes back. Threads share one by a reading, because `performance.now()` may stand still during
@@ -46,4 +50,14 @@ export function watchdog(afterMs, onTimeout) {
   };
   wait(afterMs);
   return () => clearTimeout(timer);
+}
+
+/** Reports each time that this thread has not run, until it ends. @param {(lengthMs: number) => void} onStall */
+export function watchStalls(onStall) {
+  let lastMs = Date.now();
+  setInterval(() => {
+    const lateMs = Date.now() - lastMs - TICK_MS;
+    lastMs = Date.now();
+    if (lateMs >= STALL_MS) onStall(lateMs);
+  }, TICK_MS);
 }

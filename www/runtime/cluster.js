@@ -1,16 +1,30 @@
-/** A cluster with one worker for each node. The workers hear each other only through its bus. */
+/**
+ * A cluster as the page sees it. It checks the program's calls, and passes them to hub.js, which runs the nodes. Calls,
+ * results and the lines of the recording share one channel, so each arrives after all that caused it.
+ */
 
-import { PageBus } from './bus.js';
-import { checkMethods, checkObject, checkWhole, invalid, plainRequest, requestOptionsOf } from './checks.js';
+import {
+  checkMethods,
+  checkObject,
+  checkTexts,
+  checkWhole,
+  invalid,
+  plainRequest,
+  requestOptionsOf,
+} from './checks.js';
 import { Clock } from './clock.js';
+import { ClusterBus } from './cluster-bus.js';
 import { listenersOf } from './listeners.js';
-import { Recorder, recordingHead } from './recorder.js';
-import { memoryStore } from './stores.js';
-import { watchedStore } from './watched-store.js';
-import { WorkerHandle } from './worker-handle.js';
+import { recordingHead } from './recorder.js';
+import { Remote } from './remote.js';
+import { refuse } from './requests.js';
+import { startWorker } from './start-worker.js';
+import { lendStore } from './stores.js';
 
-/** @import { Cluster, ClusterOptions, RequestOptions, Store } from '../../pkg/runtime.js' */
-/** @typedef {Omit<ClusterOptions, 'protocol'>} Options */
+/** @import { Answer, Cluster, ClusterOptions, RequestOptions, Store } from '../../pkg/runtime.js' */
+/** @typedef {Omit<ClusterOptions, 'protocol'> & {onStall?: (lengthMs: number) => void}} Options */
+/** The page's copy of the recording. @typedef {{lines: string[], isClosed: boolean, nowMs: () => number}} Recorded */
+/** `readError` is what its store has thrown at its latest start. @typedef {{store?: Store, readError?: unknown, isUp: boolean, crashes: number}} Member */
 /** What a recording begins with: a script without a `network` line, and the lab's version. @typedef {{script: string, version: string}} Preamble */
 
 /** A browser takes many seconds to start more workers. */
@@ -28,7 +42,7 @@ const RECORDING_CHARS_MAX = 10_000_000;
 export async function openCluster(program, options, preamble) {
   const cluster = new WorkerCluster(program, options, preamble);
   try {
-    await cluster.startAll(recordedChars(options.record));
+    await cluster.startAll(options);
   } catch (error) {
     await cluster.stop();
     throw error;
@@ -45,78 +59,123 @@ function recordedChars(record = false) {
 
 /** @implements {Cluster} */
 export class WorkerCluster {
-  /** @type {import('./worker-handle.js').Shared} */
-  #shared;
-  /** @type {Map<string, {store: Store, handle: WorkerHandle}>} */
+  /** @type {Recorded | null} */
+  recorder = null;
+  /** @type {Map<string, Member>} */
   #nodes = new Map();
+  /** @type {Remote<import('./hub.js').Hub>} */
+  #hub;
+  /** @type {ReturnType<typeof startWorker> | undefined} */
+  #worker;
+  /** Terminates each node's worker, by the hub's number for it. @type {Map<number, () => void>} */
+  #terminators = new Map();
+  /** Set once the nodes have started. @type {Clock | undefined} */
+  #clock;
+  #listeners;
+  #failure = '';
   /** @type {Promise<void> | undefined} */
   #stopping;
 
   /** @param {import('./protocol.js').Program} program @param {Options} options @param {Preamble} preamble */
   constructor(program, options, { script, version }) {
-    const { rules, params, bus = {}, store: storeOf = memoryStore } = options;
-    const members = Object.freeze([...options.members]);
-    if (members.length > MEMBERS_MAX) throw new Error(`A real-time cluster has at most ${MEMBERS_MAX} nodes.`);
-    if (typeof storeOf !== 'function') throw invalid('store', 'a function from a node’s name to its store', storeOf);
-    this.members = members;
-    this.bus = new PageBus(bus);
+    const { bus = {}, store: storeOf } = options;
+    this.members = Object.freeze([...options.members]);
+    if (this.members.length > MEMBERS_MAX) throw new Error(`A real-time cluster has at most ${MEMBERS_MAX} nodes.`);
+    if (storeOf !== undefined && typeof storeOf !== 'function')
+      throw invalid('store', 'a function from a node’s name to its store', storeOf);
+    this.#listeners = listenersOf(options);
+    this.#hub = new Remote((message) => this.#worker?.postMessage(message), this.#servedToHub(program, options));
+    /** @type {ClusterBus} */
+    this.bus = new ClusterBus(bus, this.#hub, this, this.#listeners.onProblem);
     /** The recording without its steps. */
     this.head = `${script}\n${this.bus.networkLine()}\n${recordingHead(version)}\n`;
-    const settings = structuredClone({ members, rules, params });
-    this.#shared = { ...listenersOf(options), program, settings, bus: this.bus, recorder: null, clock: new Clock() };
-    const stores = new Set();
-    for (const name of members) {
-      const given = storeOf(name);
-      checkMethods('store', given, ['read', 'append', 'replace']);
-      if (stores.has(given)) throw new Error('Each node needs a store of its own.');
-      stores.add(given);
-      const store = watchedStore(given, name, this.#shared.onProblem);
-      this.#nodes.set(name, { store, handle: new WorkerHandle(name, store, this.#shared) });
+    for (const name of this.members) {
+      const store = storeOf?.(name);
+      if (storeOf) checkMethods('store', store, ['read', 'append', 'replace']);
+      if (store && [...this.#nodes.values()].some((other) => other.store === store))
+        throw new Error('Each node needs a store of its own.');
+      this.#nodes.set(name, { store, isUp: true, crashes: 0 });
     }
-    this.#watchBus();
   }
 
-  get recorder() {
-    return this.#shared.recorder;
-  }
-
-  #watchBus() {
-    let overflowMs = -Infinity;
-    this.bus.watcher = {
-      members: this.members,
-      onChange: (line) => {
-        this.recorder?.action(line);
-        for (const { handle } of this.#nodes.values()) handle.updateRoundTrip();
+  /** @param {import('./protocol.js').Program} program @param {Options} options @returns {import('./hub.js').Page} */
+  #servedToHub(program, { onStall = () => {} }) {
+    return {
+      runWorker: (id, port) => this.#runWorker(id, { program, port }),
+      terminateWorker: (id) => this.#terminators.get(id)?.(),
+      read: async (name) => {
+        const node = this.#node(name);
+        try {
+          return checkTexts('result of read()', await node.store?.read());
+        } catch (error) {
+          node.readError = error;
+          throw error;
+        }
       },
-      onLoss: (packet, name, cause) => {
-        this.recorder?.lose(this.recorder.idOf(packet), cause);
-        // One report a second is enough.
-        if (cause !== 'full' || performance.now() - overflowMs < 1000) return;
-        overflowMs = performance.now();
-        this.#shared.onProblem({
-          name,
-          kind: 'overflow',
-          message: `The bus drops packets of ${name}: a link is full.`,
-        });
+      write: async (name, method, entry) => {
+        await this.#node(name).store?.[method](entry);
       },
+      onPacket: (name, packet) => this.bus.deliver(name, packet),
+      onLine: (line) => this.recorder?.lines.push(line),
+      onStep: (step) => {
+        if (!this.#stopping) this.#listeners.onStep?.(step);
+      },
+      onProblem: (problem) => {
+        if (problem.kind === 'stopped') this.#node(problem.name).isUp = false;
+        if (problem.kind === 'recording-full' && this.recorder) this.recorder.isClosed = true;
+        this.#listeners.onProblem(problem);
+      },
+      onStall,
     };
   }
 
-  /** As in a script, the others join through the first member. @param {number | null} charsMax - of the recording */
-  async startAll(charsMax) {
-    const handles = [...this.#nodes.values()].map(({ handle }) => handle);
-    const areEmpty = await Promise.all(handles.map((handle) => handle.prepare()));
-    const used = this.members[areEmpty.indexOf(false)];
-    // A used store may have times of an earlier run. The Unix time is later than all of them.
-    if (!used) this.#shared.clock = Clock.fromZero();
-    if (charsMax !== null) {
-      if (used) throw new Error(`A recording must begin with empty stores, but that of ${used} has entries.`);
-      const message = `The recording is full: it has reached ${charsMax} characters.`;
-      const onFull = () => this.#shared.onProblem({ name: '', kind: 'recording-full', message });
-      this.#shared.recorder = new Recorder(this.members, this.#shared.clock, charsMax, onFull);
-    }
-    const [founder = null] = this.members;
-    await Promise.all(handles.map((handle, index) => handle.start(index === 0 ? null : founder, !used)));
+  /** @param {Options} options */
+  async startAll({ rules, params, record, onStep }) {
+    const charsMax = recordedChars(record);
+    if (charsMax !== null) this.recorder = { lines: [], isClosed: false, nowMs: () => this.#clock?.nowMs() ?? 0 };
+    this.#worker = startWorker(
+      'hub',
+      (message) => this.#hub.receive(message),
+      (reason) => this.#fail(reason),
+    );
+    const starting = this.#hub.call('start', {
+      settings: { members: this.members, rules: { ...rules }, params: { ...params } },
+      conditions: this.bus.conditions,
+      stores: [...this.#nodes].map(([name, { store }]) => [name, store ? lendStore(store) : { kind: 'hub-memory' }]),
+      charsMax,
+      reportsSteps: onStep !== undefined,
+    });
+    const reading = await starting.catch((error) => {
+      throw [...this.#nodes.values()].find(({ readError }) => readError)?.readError ?? error;
+    });
+    if (!reading) throw new Error(`The cluster’s worker did not start: ${this.#failure}.`);
+    this.#clock = new Clock(reading);
+  }
+
+  /** @param {number} id @param {import('./start-worker.js').Role} role @returns {Promise<void>} */
+  #runWorker(id, role) {
+    return new Promise((resolve, reject) => {
+      const worker = startWorker(
+        role,
+        () => {},
+        (reason) => reject(new Error(reason)),
+      );
+      this.#terminators.set(id, () => {
+        this.#terminators.delete(id);
+        worker.terminate();
+        resolve();
+      });
+    });
+  }
+
+  /** @param {string} reason - why the hub has failed */
+  #fail(reason) {
+    this.#failure = reason;
+    this.#terminateAll();
+    // An error from closing a store is for the program's own call of `stop`.
+    this.stop().catch(() => {});
+    const message = `The cluster’s worker has failed: ${reason}.`;
+    if (this.#clock) this.#listeners.onProblem({ name: '', kind: 'stopped', message });
   }
 
   /** @param {string} name */
@@ -126,41 +185,55 @@ export class WorkerCluster {
     return node;
   }
 
-  /** @param {string} name @param {string} request @param {RequestOptions} [options] */
-  async request(name, request, options = {}) {
-    return this.#node(name).handle.request(plainRequest(request), requestOptionsOf(options));
+  /** @param {string} name @param {string} text @param {RequestOptions} [options] @returns {Promise<Answer>} */
+  async request(name, text, options = {}) {
+    this.#node(name);
+    const request = plainRequest(text);
+    const checked = requestOptionsOf(options);
+    if (this.#stopping) return refuse(`${name} is down`);
+    const answer = await this.#hub.call('request', name, request, checked);
+    return answer ?? { status: 'unknown', text: `${name} has stopped` };
   }
 
   /** @param {string} name */
   async cells(name) {
-    return this.#node(name).handle.cells();
+    return this.isUp(name) ? this.#hub.call('cells', name) : null;
   }
 
   /** @param {string} name */
   isUp(name) {
-    return this.#node(name).handle.status === 'up';
+    return this.#node(name).isUp && !this.#stopping;
   }
 
   /** @param {string} name */
   async crash(name) {
-    await this.#node(name).handle.terminate();
+    const node = this.#node(name);
+    node.isUp = false;
+    node.crashes += 1;
+    await this.#hub.call('crash', name);
   }
 
   /** @param {string} name @param {{contact?: string}} [options] */
   async restart(name, options = {}) {
     checkObject('options', options, ['contact']);
     const node = this.#node(name);
+    const { crashes } = node;
+    this.#requireRunning();
+    node.readError = undefined;
+    await this.#hub.call('restart', name, options.contact ?? null).catch((error) => {
+      throw node.readError ?? error;
+    });
+    this.#requireRunning();
+    node.isUp = node.crashes === crashes;
+  }
+
+  #requireRunning() {
     if (this.#stopping) throw new Error('The cluster has stopped.');
-    if (node.handle.status !== 'down') throw new Error(`${name} is running. Crash it before you restart it.`);
-    const handle = new WorkerHandle(name, node.store, this.#shared, node.handle.terminate());
-    node.handle = handle;
-    try {
-      await handle.prepare();
-      await handle.start(options.contact ?? null);
-    } catch (error) {
-      await handle.terminate();
-      throw error;
-    }
+  }
+
+  /** Resolves when the recording has all changes to the bus so far. */
+  async caughtUp() {
+    await this.#hub.call('ping');
   }
 
   recording() {
@@ -174,8 +247,14 @@ export class WorkerCluster {
   }
 
   async #shutDown() {
+    if (this.#worker) await this.#hub.call('stop').finally(() => this.#terminateAll());
+    await Promise.all([...this.#nodes.values()].map(({ store }) => store?.close?.()));
+  }
+
+  #terminateAll() {
+    for (const terminate of this.#terminators.values()) terminate();
+    this.#worker?.terminate();
+    this.#hub.close();
     if (this.recorder) this.recorder.isClosed = true;
-    await Promise.all([...this.#nodes.values()].map(({ handle }) => handle.terminate()));
-    await Promise.all([...this.#nodes.values()].map(({ store }) => store.close?.()));
   }
 }

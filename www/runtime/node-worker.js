@@ -1,99 +1,18 @@
-/**
- * The worker of one node in a cluster. It owns the node's state and timers. Its transport and its store are the page's
- * bus and the page's store, reached by messages. worker-handle.js is the other side.
- *
- * A packet crosses as a string, which is copied much faster than an object. On its way out, its receiver's name and a
- * space come first.
- */
+/** The script of all workers of a cluster. Its first message says whether it is the hub or a node. */
 
-import { messageOf } from './checks.js';
-import { Clock } from './clock.js';
-import { openNode } from './node.js';
+import { hostNode } from './hosted-node.js';
+import { Hub } from './hub.js';
 import { importBuiltIn } from './platform.js';
-import { instantiate } from './protocol.js';
-
-/** @import { FromWorker, Start, ToWorker } from './worker-handle.js' */
-
-/** @type {{postMessage: (message: FromWorker) => void, onmessage: ((event: {data: ToWorker}) => void) | null}} */
-let page;
-/** @type {import('./protocol.js').LoadedProtocol} */
-let protocol;
-/** @type {import('../../pkg/runtime.js').RunningNode} */
-let node;
-/** @type {import('./node.js').Hosting} */
-const hosting = { isInCluster: true, onFarewell: (packet) => page.postMessage({ type: 'farewell', packet }) };
-/** @type {(packet: string) => void} */
-let receive = () => {};
-/** @type {(error: string | undefined) => void} */
-let onWritten = () => {};
-
-/** @param {'append' | 'replace'} method @param {string} entry @returns {Promise<void>} */
-function write(method, entry) {
-  return new Promise((resolve, reject) => {
-    onWritten = (error) => (error === undefined ? resolve() : reject(new Error(error)));
-    page.postMessage({ type: 'write', method, entry });
-  });
-}
-
-/** @param {Start} start */
-async function start({ settings, entries, clock, isRecorded, startsAtZero, reportsSteps }) {
-  hosting.clock = new Clock(clock);
-  // As in the simulator, all nodes start at time 0, and a recording counts their dials from 0.
-  if (startsAtZero) hosting.startMs = 0;
-  if (isRecorded) {
-    hosting.firstAttempt = 0;
-    hosting.onReport = (report) => page.postMessage({ type: 'report', report });
-    hosting.onLoss = (id, cause) => page.postMessage({ type: 'loss', id, cause });
-  }
-  /** @type {import('./node.js').Options} */
-  const options = {
-    ...settings,
-    // The cluster has given all its nodes the same settings, and the bus refuses a name in use.
-    joinMs: 0,
-    transport: {
-      open(_, given) {
-        receive = given;
-        return { send: (to, packet) => page.postMessage(`${to} ${packet}`), close() {} };
-      },
-    },
-    store: {
-      read: () => entries.splice(0),
-      append: (entry) => write('append', entry),
-      replace: (entry) => write('replace', entry),
-    },
-    onProblem: (problem) => page.postMessage({ type: 'problem', problem }),
-  };
-  if (reportsSteps) options.onStep = (step) => page.postMessage({ type: 'step', step });
-  node = await openNode(protocol, options, hosting);
-}
-
-/** @param {import('./worker-handle.js').Call} call */
-async function resultOf(call) {
-  if (call.type === 'request') return node.request(call.request, call.options);
-  if (call.type === 'cells') return node.cells();
-  if (call.type === 'load') protocol = await instantiate(call.program);
-  else await start(call);
-  return true;
-}
-
-/** @param {{data: ToWorker}} event */
-function onMessage({ data }) {
-  if (typeof data === 'string') receive(data);
-  else if (data.type === 'written') onWritten(data.error);
-  else if (data.type === 'round-trip') hosting.roundTripMs = data.ms;
-  else {
-    resultOf(data).then(
-      (value) => page.postMessage({ type: 'result', id: data.id, value }),
-      (error) => page.postMessage({ type: 'result', id: data.id, error: messageOf(error) }),
-    );
-  }
-}
 
 async function listen() {
-  page = 'postMessage' in globalThis ? globalThis : (await importBuiltIn('node:worker_threads')).parentPort;
-  page.onmessage = onMessage;
+  /** @type {MessagePort} */
+  const page = 'postMessage' in globalThis ? globalThis : (await importBuiltIn('node:worker_threads')).parentPort;
+  page.onmessage = (/** @type {{data: import('./start-worker.js').Role}} */ { data: role }) => {
+    if (role === 'hub') new Hub(page);
+    else hostNode(role.program, role.port);
+  };
   // A message that is posted before this line can be lost.
-  page.postMessage({ type: 'result', id: 0, value: true });
+  page.postMessage('listening');
 }
 
 void listen();

@@ -28,7 +28,7 @@ export async function readWasm(url) {
  * @param {URL} url
  * @param {(message: Message) => void} onMessage
  * @param {(reason: string) => void} onFailure
- * @returns {Promise<{postMessage: (message: unknown) => void, terminate: () => void}>}
+ * @returns {Promise<{postMessage: (message: unknown, transfer?: Transferable[]) => void, terminate: () => void}>}
  */
 export async function spawnWorker(url, onMessage, onFailure) {
   if (isNodeFile(url)) {
@@ -46,7 +46,7 @@ export async function spawnWorker(url, onMessage, onFailure) {
     onFailure(event.message || `the browser did not start ${url}`);
   };
   return {
-    postMessage: (message) => worker.postMessage(message),
+    postMessage: (message, transfer = []) => worker.postMessage(message, transfer),
     terminate() {
       worker.terminate();
       release();

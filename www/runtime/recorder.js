@@ -24,13 +24,11 @@
 export const recordingHead = (version) => `> recording 1 ${version}`;
 
 export class Recorder {
-  /** @type {string[]} */
-  lines = [];
   isClosed = false;
   #members;
   #clock;
   #charsLeft;
-  #onFull;
+  #output;
   /** The messages without a fate, oldest first. @type {Map<string, Flight>} */
   #flights = new Map();
   /** The first starts, by node. The simulator numbers nodes as they start, so these go first and in order. @type {Map<string, string>} */
@@ -38,16 +36,17 @@ export class Recorder {
   /** The lines that wait for those. @type {string[]} */
   #early = [];
 
-  /** @param {readonly string[]} members @param {import('./clock.js').Clock} clock @param {number} charsMax @param {() => void} onFull */
-  constructor(members, clock, charsMax, onFull) {
+  /**
+   * @param {readonly string[]} members
+   * @param {import('./clock.js').Clock} clock
+   * @param {number} charsMax
+   * @param {{onLine: (line: string) => void, onFull: () => void}} output
+   */
+  constructor(members, clock, charsMax, output) {
     this.#clock = clock;
     this.#members = members;
     this.#charsLeft = charsMax;
-    this.#onFull = onFull;
-  }
-
-  nowMs() {
-    return this.#clock.nowMs();
+    this.#output = output;
   }
 
   /** @param {string} name @param {Report} report @param {string | null} contact - the one that the node started with */
@@ -67,7 +66,7 @@ export class Recorder {
 
   /** @param {string} line - a fault or a repair, as in a script */
   action(line) {
-    this.#add(`> ${this.nowMs()} - ${line}`);
+    this.#add(`> ${this.#clock.nowMs()} - ${line}`);
   }
 
   /** @param {string} name @param {boolean} hasStarted - whether its worker has got as far as its first step */
@@ -120,10 +119,10 @@ export class Recorder {
       this.#early.push(line);
     } else if (line.length < this.#charsLeft) {
       this.#charsLeft -= line.length + 1;
-      this.lines.push(line);
+      this.#output.onLine(line);
     } else {
       this.isClosed = true;
-      this.#onFull();
+      this.#output.onFull();
     }
   }
 }

@@ -4,11 +4,32 @@ import { checkText } from './checks.js';
 
 /** @import { Store } from '../../pkg/runtime.js' */
 
+/**
+ * Where a cluster's hub finds a store. `page` is the program's own object, for which a node has to wait.
+ * @typedef {{kind: 'page' | 'page-memory' | 'hub-memory'} | {kind: 'database', database: string}} Placement
+ */
+
+/** @type {WeakMap<Store, {methods: [string, unknown][], lend: () => Placement}>} */
+const builtIn = new WeakMap();
+
+/** @param {() => Placement} lend @param {Store} store */
+function register(lend, store) {
+  builtIn.set(store, { methods: Object.entries(store), lend });
+  return store;
+}
+
+/** Gives a store to a cluster, until its `close`. @param {Store} store @returns {Placement} */
+export function lendStore(store) {
+  const found = builtIn.get(store);
+  const isUnchanged = found?.methods.every(([name, method]) => Object(store)[name] === method);
+  return found && isUnchanged ? found.lend() : { kind: 'page' };
+}
+
 /** @returns {Store} */
 export function memoryStore() {
   /** @type {string[]} */
   let entries = [];
-  return {
+  return register(() => ({ kind: 'page-memory' }), {
     read: () => [...entries],
     append(entry) {
       entries.push(entry);
@@ -16,7 +37,7 @@ export function memoryStore() {
     replace(entry) {
       entries = [entry];
     },
-  };
+  });
 }
 
 const ENTRIES = 'entries';
@@ -50,7 +71,16 @@ export function indexedDbStore(database) {
     });
   }
 
-  return {
+  /** @returns {Placement} */
+  function lend() {
+    // The program has read it, so this thread has the lock.
+    if (unlock) return { kind: 'page' };
+    // The hub takes the lock for this object.
+    unlock = () => {};
+    return { kind: 'database', database };
+  }
+
+  return register(lend, {
     async read() {
       unlock ??= await lock(database);
       // Only a start may reconnect. A node whose database was deleted must fail, and not continue in an empty one.
@@ -72,7 +102,7 @@ export function indexedDbStore(database) {
       unlock?.();
       unlock = undefined;
     },
-  };
+  });
 }
 
 /**

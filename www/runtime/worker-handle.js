@@ -1,5 +1,5 @@
 /**
- * The page's side of one node's worker, from its start to its termination. It connects the worker to the bus and the
+ * The hub's side of one node's worker, from its start to its termination. It connects the worker to the bus and the
  * store, and passes its reports to the recorder.
  *
  * The store is on this side because a worker can be terminated at any instruction. Here a write has either arrived or
@@ -7,18 +7,17 @@
  */
 
 import { checkTexts, messageOf } from './checks.js';
-import { watchdog } from './clock.js';
-import { spawnWorker } from './platform.js';
+import { SILENCE_MS_MAX, watchdog } from './clock.js';
 import { REQUESTS_MAX, TOO_MANY, refuse } from './requests.js';
-import { stepFile } from './step-files.js';
 
 /** @import { Answer, Cells, Endpoint, Problem, RequestOptions, Settings, Step, Store } from '../../pkg/runtime.js' */
 /** @import { Cause, Recorder, Report } from './recorder.js' */
 
 /**
  * @typedef {{type: 'start', settings: Settings & {name: string, contact: string | null}, entries: string[],
- *   clock: import('./clock.js').Reading, isRecorded: boolean, startsAtZero: boolean, reportsSteps: boolean}} Start
- * @typedef {Start | {type: 'load', program: import('./protocol.js').Program} | {type: 'cells'}
+ *   clock: import('./clock.js').Reading, isRecorded: boolean, startsAtZero: boolean, reportsSteps: boolean,
+ *   isStoreInstant: boolean}} Start
+ * @typedef {Start | {type: 'load'} | {type: 'cells'}
  *   | {type: 'request', request: string, options: RequestOptions}} Call
  * @typedef {string | Call & {id: number} | {type: 'written', error?: string} | {type: 'round-trip', ms: number}} ToWorker
  * @typedef {string | {type: 'result', id: number, value?: unknown, error?: string}
@@ -27,15 +26,21 @@ import { stepFile } from './step-files.js';
  *   | {type: 'step', step: Step} | {type: 'problem', problem: Problem}} FromWorker
  */
 
+/** @typedef {{postMessage: (message: ToWorker) => void, terminate: () => void}} NodeWorker */
+/** @typedef {(onMessage: (message: FromWorker) => void, onFailure: (reason: string) => void) => NodeWorker} Spawn */
+
 /**
  * What the nodes of a cluster share.
- * @typedef {ReturnType<typeof import('./listeners.js').listenersOf> & {program: import('./protocol.js').Program,
- *   settings: Settings, bus: import('./bus.js').PageBus, recorder: Recorder | null,
+ * @typedef {ReturnType<typeof import('./listeners.js').listenersOf> & {spawn: Spawn,
+ *   settings: Settings, bus: import('./bus.js').LocalBus, recorder: Recorder | null,
  *   clock: import('./clock.js').Clock}} Shared
  */
 
-/** A worker that is this late with a result is taken for dead. */
-const SILENCE_MS_MAX = 30_000;
+/**
+ * An instant store has a write before the hub handles the node's next message. All outputs of a node pass through the
+ * hub, so it need not wait for such a write.
+ * @typedef {Store & {isInstant: boolean}} HostedStore
+ */
 
 export class WorkerHandle {
   /** @type {'starting' | 'up' | 'down'} */
@@ -43,7 +48,7 @@ export class WorkerHandle {
   #name;
   #store;
   #shared;
-  /** @type {{postMessage: (message: ToWorker) => void, terminate: () => void} | undefined} */
+  /** @type {NodeWorker | undefined} */
   #worker;
   /** @type {Endpoint | undefined} */
   #endpoint;
@@ -64,7 +69,7 @@ export class WorkerHandle {
   /** What the store is busy with: the end of the previous worker, a write, or this worker's end. */
   #pending;
 
-  /** @param {string} name @param {Store} store @param {Shared} shared @param {Promise<void>} [previous] - the end of the node's last worker */
+  /** @param {string} name @param {HostedStore} store @param {Shared} shared @param {Promise<void>} [previous] - the end of the node's last worker */
   constructor(name, store, shared, previous) {
     this.#pending = previous ?? Promise.resolve();
     this.#name = name;
@@ -78,11 +83,10 @@ export class WorkerHandle {
     // A read may take a lock, so the store must not be closed before it has ended.
     this.#pending = Promise.allSettled([reading]).then(() => {});
     this.#entries = checkTexts('result of read()', await reading);
+    this.#requireAlive();
     const onMessage = (/** @type {FromWorker} */ message) => this.status !== 'down' && this.#onMessage(message);
-    this.#worker = await spawnWorker(stepFile('worker'), onMessage, (reason) => this.#fail(reason));
-    if (this.status === 'down') this.#worker.terminate();
-    await this.#resultOf(0);
-    await this.#call({ type: 'load', program: this.#shared.program });
+    this.#worker = this.#shared.spawn(onMessage, (reason) => this.fail(reason));
+    await this.#call({ type: 'load' });
     this.#requireAlive();
     return this.#entries.length === 0;
   }
@@ -101,6 +105,7 @@ export class WorkerHandle {
       type: 'start',
       settings: { ...settings, name: this.#name, contact },
       entries: this.#entries.splice(0),
+      isStoreInstant: this.#store.isInstant,
       clock: clock.read(),
       isRecorded: recorder !== null,
       startsAtZero,
@@ -161,12 +166,17 @@ export class WorkerHandle {
     return this.#pending;
   }
 
+  /** The handle of the node's next worker. */
+  successor() {
+    return new WorkerHandle(this.#name, this.#store, this.#shared, this.terminate());
+  }
+
   #requireAlive() {
     if (this.status === 'down') throw new Error(`The worker of ${this.#name} did not start: ${this.#failure}.`);
   }
 
   /** @param {string} reason */
-  #fail(reason) {
+  fail(reason) {
     const wasUp = this.status === 'up';
     this.#failure = reason;
     void this.terminate();
@@ -174,18 +184,14 @@ export class WorkerHandle {
     if (wasUp) this.#shared.onProblem({ name: this.#name, kind: 'stopped', message });
   }
 
-  /** @param {Call} call @param {number} [takesMs] */
-  #call(call, takesMs) {
-    this.#lastCall += 1;
-    this.#worker?.postMessage({ ...call, id: this.#lastCall });
-    return this.#resultOf(this.#lastCall, takesMs);
-  }
-
-  /** @param {number} id @returns {Promise<unknown>} null if the worker ends first */
-  #resultOf(id, takesMs = 0) {
+  /** @param {Call} call @returns {Promise<unknown>} null if the worker ends first */
+  #call(call, takesMs = 0) {
     if (this.status === 'down') return Promise.resolve(null);
+    this.#lastCall += 1;
+    const id = this.#lastCall;
+    this.#worker?.postMessage({ ...call, id });
     return new Promise((resolve, reject) => {
-      const cancel = watchdog(takesMs + SILENCE_MS_MAX, () => this.#fail('it does not answer'));
+      const cancel = watchdog(takesMs + SILENCE_MS_MAX, () => this.fail('it does not answer'));
       this.#calls.set(id, ({ value, error }) => {
         cancel();
         this.#calls.delete(id);
@@ -239,7 +245,7 @@ export class WorkerHandle {
     let durable = steps;
     while (this.#unwritten[durable]?.hasWrite === false) durable += 1;
     for (const report of this.#unwritten.splice(0, durable)) this.#record(report);
-    this.#worker?.postMessage({ type: 'written' });
+    if (!this.#store.isInstant) this.#worker?.postMessage({ type: 'written' });
   }
 
   /** @param {Report} report */

@@ -1,9 +1,9 @@
 // The real-time runtime in Chromium: a message between workers, many writes at once, the download, and memory over time.
 //
-// A message is measured with two Raft nodes, by reads at the follower. Each takes six passages through the page, in a
-// row: four messages, the write of the follower's ticket to its store, and the request with its answer. The bare relay
-// makes as many passages with a string of a packet's size, so the difference is the runtime and Raft's steps. The two
-// take turns, and the median pair counts.
+// A message is measured with two Raft nodes, by reads at the follower. Each is six passages in a row: four messages,
+// the write of the follower's ticket to its store, and the request with its answer. The bare relay makes as many
+// passages through the page with a string of a packet's size, so the difference is the runtime and Raft's steps. The
+// two take turns, and the median pair counts.
 //
 // Memory is the JavaScript heap of the page and of each worker after a garbage collection, with its buffers, and the
 // workers' wasm memories.
@@ -17,7 +17,7 @@ import { launch } from '../test/browsers.mjs';
 /** @typedef {import('./index.mjs').Row} Row */
 /** @typedef {import('puppeteer-core').Page} Page */
 
-const RELAY_RATIO_MAX = 3;
+const RELAY_RATIO_MAX = 2.2;
 const BURST_WRITES = 200;
 const CLIENTS_RATIO_MIN = 15;
 const DOWNLOAD_MAX_KB = 390;
@@ -147,16 +147,7 @@ async function messagePairs({ entry, params }, count) {
       if ((await cluster.request(follower, 'read x')).text !== '1') throw new Error('A read has failed.');
     }
   };
-  const { postMessage } = Worker.prototype;
-  let posted = 0;
-  Worker.prototype.postMessage = function (message) {
-    posted += 1;
-    postMessage.call(this, message);
-  };
   await own();
-  Worker.prototype.postMessage = postMessage;
-  // Heartbeats add a few.
-  if (Math.floor(posted / READS) !== PASSAGES) throw new Error(`A read takes ${posted / READS} passages.`);
   const echo = URL.createObjectURL(new Blob(['onmessage = ({ data }) => postMessage(data)']));
   const workers = [new Worker(echo), new Worker(echo)];
   const bare = () =>
