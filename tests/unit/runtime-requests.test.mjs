@@ -33,8 +33,9 @@ test('requests wait in order for a node that is joining', async (t) => {
 
 test('a request that waits in vain fails at its timeout, or when the node stops', async (t) => {
   const node = await start(t, { protocol: 'raft' });
-  const waiting = node.request('write x=1', LED);
   assert.equal((await node.request('write x=2', { ...LED, timeoutMs: 50 })).status, 'failed');
+  const waiting = node.request('write x=1', LED);
+  await node.request('read x', PATIENT);
   await node.stop();
   assert.equal((await waiting).status, 'failed');
   await assert.rejects(node.request('read x', { waitForLeader: 1 }), /waitForLeader: expected true or false/);

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { broadcastTransport, createBus, loadProtocol, memoryStore, runNode } from 'consensus-lab/runtime';
+import { Inbox } from '../../www/runtime/inbox.js';
 import { Requests } from '../../www/runtime/requests.js';
 import { MEMBERS, PATIENT, QUICK_RAFT, eventually, insist, sleep } from '../fixture/real-time.mjs';
 
@@ -84,7 +85,8 @@ test('a node steps on while a write is pending, and groups what it saves meanwhi
   void put(1);
   await eventually(() => store.writes[0]);
   const later = [2, 3, 4].map(put);
-  await sleep(0);
+  // The node takes at least one step in each turn.
+  for (const _ of later) await sleep(0);
   store.writes[0].resolve();
   await eventually(() => store.writes[1]);
   const between = [answered.join(), node.cells().value.text];
@@ -110,6 +112,20 @@ test('a timer starts at its step, and not after the write', async (t) => {
   store.writes[0].resolve();
   await taking;
   assert.deepEqual(node.cells().holds.values, ['false']);
+});
+
+test('a timer overtakes a backlog of requests, and endless packets do not starve them', async (t) => {
+  let served = 0;
+  t.mock.method(performance, 'now', () => served);
+  const inbox = new Inbox(() => false, assert.ifError);
+  t.after(() => inbox.close());
+  for (let count = 0; count < 100; count += 1) inbox.pushRequest(() => (served += 1));
+  inbox.open();
+  await sleep(0);
+  assert.ok((await new Promise((resolve) => inbox.push(() => resolve(served)))) < 100);
+  const echo = () => inbox.push(echo);
+  echo();
+  await eventually(() => served === 100);
 });
 
 test('a node keeps its store small, and restarts from it', async (t) => {

@@ -1,4 +1,7 @@
-/** A node's queue of work. Tasks run in order, and never within the call that adds them. */
+/**
+ * A node's queue of work. No task runs within the call that adds it. Packets and timers overtake requests, so that a
+ * burst of clients does not silence a leader.
+ */
 
 /** @typedef {() => void} Task */
 
@@ -6,10 +9,16 @@ const TASKS_MAX = 8192;
 const CHARS_MAX = 64 << 20;
 /** Nodes in one thread can keep each other busy without ever waiting, so timers get a turn after this many tasks. */
 const TASKS_PER_TURN = 1000;
+/** With a backlog, timers, packets and finished writes get a turn after this long. */
+const TURN_MS = 10;
+/** One in this many tasks is a request if any waits, so that endless packets cannot starve the clients. */
+const TASKS_PER_REQUEST = 8;
 
 export class Inbox {
   /** @type {{task: Task, chars: number}[]} */
   #waiting = [];
+  /** @type {Task[]} */
+  #requests = [];
   #chars = 0;
   #taken = 0;
   #isOpen = false;
@@ -26,14 +35,24 @@ export class Inbox {
     this.#onError = onError;
   }
 
+  #size() {
+    return this.#waiting.length + this.#requests.length;
+  }
+
   isFull() {
-    return this.#waiting.length >= TASKS_MAX || this.#chars >= CHARS_MAX;
+    return this.#size() >= TASKS_MAX || this.#chars >= CHARS_MAX;
   }
 
   /** @param {Task} task @param {number} [chars] - the size of its packet */
   push(task, chars = 0) {
     this.#waiting.push({ task, chars });
     this.#chars += chars;
+    this.resume();
+  }
+
+  /** @param {Task} task */
+  pushRequest(task) {
+    this.#requests.push(task);
     this.resume();
   }
 
@@ -52,20 +71,30 @@ export class Inbox {
   close() {
     this.#isOpen = false;
     this.#waiting = [];
+    this.#requests = [];
+  }
+
+  #take() {
+    this.#taken += 1;
+    const isRequestDue = this.#requests.length > 0 && this.#taken % TASKS_PER_REQUEST === 0;
+    const next = isRequestDue ? undefined : this.#waiting.shift();
+    if (!next) return this.#requests.shift();
+    this.#chars -= next.chars;
+    return next.task;
   }
 
   async #drain() {
-    while (this.#isOpen && !this.#isBlocked()) {
-      const next = this.#waiting.shift();
-      if (!next) break;
-      this.#chars -= next.chars;
+    let turnEndMs = performance.now() + TURN_MS;
+    while (this.#isOpen && this.#size() > 0 && !this.#isBlocked()) {
       try {
-        next.task();
+        this.#take()?.();
       } catch (error) {
         this.#onError(error);
       }
-      this.#taken += 1;
-      if (this.#taken % TASKS_PER_TURN === 0) await new Promise((resolve) => setTimeout(resolve));
+      if (this.#taken % TASKS_PER_TURN === 0 || (this.#size() > 0 && performance.now() >= turnEndMs)) {
+        await new Promise((resolve) => setTimeout(resolve));
+        turnEndMs = performance.now() + TURN_MS;
+      }
     }
     this.#isDraining = false;
   }

@@ -240,7 +240,7 @@ class Runner {
     if (this.#end) return refuse(`${this.#name} has stopped`);
     if (this.#inbox.isFull()) return refuse(`${this.#name} is overloaded`);
     return this.#requests.add(canonical, timeoutMs, (reject) =>
-      this.#inbox.push(() => this.#step({ type: 'request', request }, { onInvalid: reject })),
+      this.#inbox.pushRequest(() => this.#step({ type: 'request', request }, { onInvalid: reject })),
     );
   }
 
