@@ -38,11 +38,17 @@ export class Reader {
 
   /** An unsigned LEB128 number. It also skips a signed one. */
   number() {
-    for (let [sum, weight] = [0, 1]; ; weight *= 128) {
+    let sum = 0;
+    for (let weight = 1; ; weight *= 128) {
       const byte = this.byte();
       sum += (byte & 127) * weight;
       if (byte < 128) return sum;
     }
+  }
+
+  /** @param {number} count */
+  skipNumbers(count) {
+    for (let left = count; left > 0; left -= 1) this.number();
   }
 
   /** The next `length` bytes; by default, bytes that are preceded by their length. */
@@ -64,14 +70,19 @@ export class Reader {
   }
 }
 
-/** @param {number} number @returns {number[]} its unsigned LEB128 encoding */
-export function leb(number) {
-  return number < 128 ? [number] : [(number & 127) | 128, ...leb(number >>> 7)];
+/** Appends an unsigned LEB128 number. @param {number} number @param {number[]} [bytes] */
+export function leb(number, bytes = []) {
+  let rest = number;
+  for (; rest >= 128; rest >>>= 7) bytes.push((rest & 127) | 128);
+  bytes.push(rest);
+  return bytes;
 }
 
 /** @param {ArrayLike<number>[]} parts */
 export function joined(...parts) {
-  return Buffer.concat(parts.map((part) => Uint8Array.from(part)));
+  return Buffer.concat(
+    parts.map((part) => (part instanceof Uint8Array ? part : Buffer.from(/** @type {number[]} */ (part)))),
+  );
 }
 
 /** @param {Uint8Array} bytes */
@@ -103,26 +114,40 @@ export function writeSections(sections) {
  * @property {number} op
  * @property {number} [index]  of a function, a local or a global
  * @property {number} [offset]  of a load or store
- * @property {Uint8Array} [rest]  any other immediates
+ * @property {number[]} [rest]  any other immediates
  */
+
+/** The opcodes outside the numeric range that have no immediate. */
+const PLAIN = new Set([0x00, 0x01, 0x05, OP.end, 0x0f, 0x1a, 0x1b, 0xd1]);
+/** The opcodes with one immediate that is copied as it is. */
+const WITH_NUMBER = new Set([0x02, 0x03, 0x04, 0x0c, 0x0d, 0x25, 0x26, 0x3f, 0x40, OP.i32Const, 0x42, 0xd0]);
 
 /** @param {Reader} reader @returns {Instruction} */
 export function readInstruction(reader) {
   const op = reader.byte();
-  const between = (/** @type {number} */ low, /** @type {number} */ high) => low <= op && op <= high;
-  const numbers = (/** @type {number} */ count) => Array.from({ length: count }, () => reader.number());
-  const skip = (/** @type {() => unknown} */ read) => ({ op, rest: reader.span(read) });
-  if (op === OP.call || op === OP.refFunc || between(OP.localGet, 0x24)) return { op, index: reader.number() };
-  if (between(0x28, 0x3e)) return { op, offset: numbers(2)[1] ?? 0 };
-  if (between(0x45, 0xc4) || [0x00, 0x01, 0x05, OP.end, 0x0f, 0x1a, 0x1b, 0xd1].includes(op)) return { op };
-  if (between(0x02, 0x04) || between(0x3f, 0x42) || [0x0c, 0x0d, 0x25, 0x26, 0xd0].includes(op))
-    return skip(() => numbers(1));
-  if (op === 0x0e) return skip(() => numbers(reader.number() + 1)); // br_table
-  if (op === 0x11) return skip(() => numbers(2)); // call_indirect
-  if (op === 0x1c) return skip(() => reader.take()); // select with types
-  if (op === 0x43 || op === 0x44) return skip(() => reader.take(op === 0x43 ? 4 : 8)); // float constants
+  if (op === OP.call || op === OP.refFunc || (OP.localGet <= op && op <= 0x24)) return { op, index: reader.number() };
+  if ((0x45 <= op && op <= 0xc4) || PLAIN.has(op)) return { op };
+  if (0x28 <= op && op <= 0x3e) {
+    reader.skipNumbers(1); // the alignment
+    return { op, offset: reader.number() };
+  }
+  const from = reader.at;
+  skipImmediates(reader, op);
+  // A view on the module would take many times as long to create as these few bytes take to copy.
+  const rest = new Array(reader.at - from);
+  for (let at = 0; at < rest.length; at += 1) rest[at] = reader.bytes[from + at];
+  return { op, rest };
+}
+
+/** @param {Reader} reader @param {number} op */
+function skipImmediates(reader, op) {
+  if (WITH_NUMBER.has(op)) return reader.skipNumbers(1);
+  if (op === 0x0e) return reader.skipNumbers(reader.number() + 1); // br_table
+  if (op === 0x11) return reader.skipNumbers(2); // call_indirect
+  if (op === 0x1c) return reader.take(); // select with types
+  if (op === 0x43 || op === 0x44) return reader.take(op === 0x43 ? 4 : 8); // float constants
   const count = op === 0xfc ? PREFIXED_IMMEDIATES[reader.bytes[reader.at] ?? -1] : undefined;
-  if (count !== undefined) return skip(() => numbers(1 + count));
+  if (count !== undefined) return reader.skipNumbers(1 + count);
   throw new Error(`The WebAssembly instruction 0x${op.toString(16)} is unknown: see xtask/build/wasm-binary.mjs.`);
 }
 
@@ -135,10 +160,14 @@ const PREFIXED_IMMEDIATES = [0, 0, 0, 0, 0, 0, 0, 0, 2, 1, 2, 1, 2, 1, 2, 1, 1, 
  */
 export function writeInstructions(instructions) {
   const bytes = [];
-  for (const { op, index, offset, rest = [] } of instructions) {
-    bytes.push(op, ...rest);
-    if (index !== undefined) bytes.push(...leb(index));
-    if (offset !== undefined) bytes.push(0, ...leb(offset));
+  for (const { op, index, offset, rest } of instructions) {
+    bytes.push(op);
+    if (rest) for (const byte of rest) bytes.push(byte);
+    if (index !== undefined) leb(index, bytes);
+    if (offset !== undefined) {
+      bytes.push(0);
+      leb(offset, bytes);
+    }
   }
   return bytes;
 }

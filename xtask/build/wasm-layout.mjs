@@ -1,8 +1,9 @@
 // Rearranges a WebAssembly module so that it compresses better. It computes exactly what it did before.
 //
 // gzip finds a repetition only within 32 kB, and only if the bytes are equal. So similar functions become neighbours,
-// and every function keeps its frame pointer, the most used local, under the same number. Binaryen does neither.
+// and every function keeps its frame pointer, the most used local, under the same number.
 
+import { orderBySimilarity } from './function-order.mjs';
 import {
   I32,
   OP,
@@ -25,12 +26,6 @@ import {
 const SHORT_INDICES = 128;
 /** With fewer uses of the frame pointer, renumbering costs more than it saves. */
 const FRAME_USES_MIN = 6;
-/** Functions are similar if they share byte sequences of this length. */
-const GRAM_BYTES = 6;
-/** The next function is compared with this much of the preceding code. */
-const WINDOW_BYTES = 16_000;
-/** A sequence that occurs in more functions than this is always within reach. */
-const SHARERS_MAX = 200;
 
 /** @param {Uint8Array} module @returns {Buffer} without custom sections */
 export function rearrange(module) {
@@ -43,7 +38,7 @@ export function rearrange(module) {
   const places = new Map(ordered.map(({ index }, place) => [index, imported + place]));
   const moved = (/** @type {number} */ index) => places.get(index) ?? index;
   const relink = (/** @type {Instruction} */ one) =>
-    one.op === OP.call || one.op === OP.refFunc ? { ...one, index: moved(one.index ?? 0) } : one;
+    one.op === OP.call || one.op === OP.refFunc ? { op: one.op, index: moved(one.index ?? 0) } : one;
   /** @param {Reader} reader */
   const expression = (reader) => {
     const code = [readInstruction(reader)];
@@ -132,54 +127,8 @@ function splitByCalls(functions, count) {
   return [sorted.slice(0, count), sorted.slice(count)];
 }
 
-/**
- * Greedy: the next function is the one that shares the largest part of its byte sequences with the window before it.
- * A rare sequence counts more, because there are few other chances to use it.
- * @param {Func[]} functions
- */
+/** @param {Func[]} functions */
 function bySimilarity(functions) {
-  /** @typedef {{func: Func, size: number, grams: Gram[], score: number}} Candidate */
-  /** @typedef {{sharers: Candidate[], inWindow: number}} Gram */
-  /** @type {Map<number, Gram>} */
-  const grams = new Map();
-  const waiting = functions.map((func) => {
-    const bytes = Buffer.from(writeInstructions(func.code));
-    /** @type {Candidate} */
-    const candidate = { func, size: bytes.length, grams: [], score: 0 };
-    for (let at = 0; at + GRAM_BYTES <= bytes.length; at += 1) {
-      const key = bytes.readUIntLE(at, GRAM_BYTES);
-      const gram = grams.get(key) ?? { sharers: [], inWindow: 0 };
-      if (gram.sharers.at(-1) === candidate) continue;
-      grams.set(key, gram);
-      gram.sharers.push(candidate);
-      candidate.grams.push(gram);
-    }
-    return candidate;
-  });
-  /** @param {Candidate} candidate @param {1 | -1} change - whether it enters or leaves the window */
-  const slide = (candidate, change) => {
-    for (const gram of candidate.grams) {
-      gram.inWindow += change;
-      const isFlipped = gram.inWindow === (change === 1 ? 1 : 0);
-      if (!isFlipped || gram.sharers.length > SHARERS_MAX) continue;
-      for (const other of gram.sharers)
-        other.score += change / Math.sqrt(gram.sharers.length) / (other.grams.length + 20);
-    }
-  };
-  /** @type {Candidate[]} */
-  const window = [];
-  let windowBytes = 0;
-  return functions.map(() => {
-    const best = waiting.reduce((one, other) => (other.score > one.score ? other : one));
-    waiting.splice(waiting.indexOf(best), 1);
-    slide(best, 1);
-    window.push(best);
-    windowBytes += best.size;
-    for (let oldest = window[0]; oldest && windowBytes - oldest.size > WINDOW_BYTES; oldest = window[0]) {
-      slide(oldest, -1);
-      windowBytes -= oldest.size;
-      window.shift();
-    }
-    return best.func;
-  });
+  const bodies = functions.map(({ code }) => Buffer.from(writeInstructions(code)));
+  return orderBySimilarity(bodies).flatMap((index) => functions[index] ?? []);
 }
