@@ -11,9 +11,12 @@ import { Stop, command } from './shell.mjs';
  * @property {string} about
  * @property {string} [operands]  the positional arguments, as the help shows them
  * @property {Record<string, string>} [options]  `name` or `name VALUE`, and its description
+ * @property {string[]} [formerOptions]  are accepted, but not shown
  * @property {() => Promise<{main: (args: Arguments) => unknown, help?: string}>} load  a number that `main` returns is
  *   the exit status
  */
+
+const TARBALL_OPTION = { 'tarball FILE': 'test this tarball and the pkg/ that it was packed from, and build neither' };
 
 /** @type {Record<string, Command>} */
 const COMMANDS = {
@@ -24,15 +27,14 @@ const COMMANDS = {
   },
   build: {
     about: 'Build the npm package in pkg/',
-    options: {
-      'profile NAME': 'dist (default) is what is published; page is quicker and omits the CLI and the handbook',
-    },
+    options: { page: 'only what a browser loads, without the command line and the handbook' },
+    formerOptions: ['profile NAME'],
     load: () => import('./build/index.mjs'),
   },
   site: {
     about: 'Write the lab page and the handbook as a static site',
     operands: 'FOLDER',
-    options: { 'profile NAME': 'dist (default) is what is published; page is quicker, for tests' },
+    formerOptions: ['profile NAME'],
     load: () => import('./site.mjs'),
   },
   libraries: {
@@ -47,13 +49,14 @@ const COMMANDS = {
       long: 'the second tier',
       ci: 'both tiers, in one queue',
       'public FOLDER': 'also the checks on public data',
+      ...TARBALL_OPTION,
     },
     load: () => import('./test/index.mjs'),
   },
   'release-job': {
-    about: 'Run one job of the tests before a release',
-    operands: 'JOB',
-    options: { list: 'print the jobs as JSON' },
+    about: 'Run the tests that a release needs beyond CI',
+    operands: 'JOB…',
+    options: { 'seed N': 'of the random tests; the default is a fresh one', ...TARBALL_OPTION },
     load: () => import('./test/release-jobs.mjs'),
   },
   fuzz: {
@@ -152,7 +155,8 @@ function usage(name, { about, operands, options = {} }) {
 function parse(name, chosen, args) {
   /** @type {Record<string, {type: 'string' | 'boolean', short?: string}>} */
   const options = { help: { type: 'boolean', short: 'h' } };
-  for (const [option = '', value] of Object.keys(chosen.options ?? {}).map((one) => one.split(' '))) {
+  const accepted = [...Object.keys(chosen.options ?? {}), ...(chosen.formerOptions ?? [])];
+  for (const [option = '', value] of accepted.map((one) => one.split(' '))) {
     options[option] = { type: value ? 'string' : 'boolean' };
   }
   try {

@@ -6,7 +6,7 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { PKG, filesUnder, readText } from './build/files.mjs';
-import { buildRelease } from './build/index.mjs';
+import { buildPackage } from './build/index.mjs';
 import { Stop, say } from './shell.mjs';
 
 const RECORD = '.consensus-lab-site';
@@ -109,15 +109,14 @@ export function writeSite(folder, pkg = PKG) {
 }
 
 /** @param {import('./main.mjs').Arguments} args */
-export async function main({ values: { profile = 'dist' }, positionals: [given, ...others] }) {
+export async function main({ positionals: [given, ...others] }) {
   if (!given || others.length > 0) throw new Stop('Name one folder for the site: npm run site -- FOLDER');
-  if (!['page', 'dist'].includes(profile)) throw new Stop(`Unknown profile "${profile}": expected page or dist.`);
   // npm runs a script in the checkout's root, wherever the user is.
   const typedIn = process.env['npm_lifecycle_event'] === 'site' ? process.env['INIT_CWD'] : undefined;
   const folder = path.resolve(typedIn ?? '.', given);
   // Refuses a wrong folder before the build, which takes minutes.
   recordedFiles(folder);
-  await buildRelease({ profile });
+  await buildPackage();
   try {
     say(`The site is in ${folder}: ${writeSite(folder).length} files.`);
   } catch (error) {

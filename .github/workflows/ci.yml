@@ -1,4 +1,4 @@
-# The tests on Linux, and a short check of the packed tarball on macOS and Windows. See docs/publishing.md.
+# Packs once, tests that tarball on Linux, and checks it briefly on macOS and Windows. See docs/publishing.md.
 name: CI
 
 on:
@@ -11,26 +11,22 @@ permissions:
   contents: read
 
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.workflow }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # Together these are the parts of .ci/run, which a unit test checks.
-  test:
+  # Together, `source`, `pack` and `packed` have the parts of .ci/run, which a unit test checks.
+  source:
     name: ${{ matrix.name }}
     strategy:
       fail-fast: false
       matrix:
         include:
           - name: lints
-            parts: lint clippy workflows wasm
+            parts: lint clippy rustdoc workflows wasm-pack
           - name: native
-            parts: rust swarm
-          - name: browsers
-            parts: e2e webkit
-          - name: package
-            parts: modules types handbook unit compat go package
-    # This image has rustup, Chrome, Firefox, and conda, which installs actionlint.
+            parts: rust swarm wasmtime
+    # This image has rustup, Chrome, Firefox, and conda, which installs actionlint and wasm-pack.
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -41,8 +37,6 @@ jobs:
         with:
           cache: ${{ matrix.name }}
       - run: npm test -- ${{ matrix.parts }}
-        env:
-          CONSENSUS_LAB_REQUIRE_GO: '1'
 
   # What a Rust developer types, with nothing built or installed by npm.
   cargo:
@@ -69,11 +63,18 @@ jobs:
         with:
           cache: dist
       - run: npm pack ./pkg
+      # These parts need the compiler's files too.
+      - run: npm test -- modules wasm checkout
       - uses: actions/upload-artifact@v6
         with:
           name: tarball
           path: consensus-lab-*.tgz
           if-no-files-found: error
+      # Some tests load www/ unbundled, and so need the glue and the types that are not packed.
+      - uses: actions/upload-artifact@v6
+        with:
+          name: pkg
+          path: pkg
       # The site is written here, so that it has the same files as the tarball.
       - if: github.ref_type == 'tag'
         run: npm run site -- target/site
@@ -81,6 +82,31 @@ jobs:
         uses: actions/upload-pages-artifact@v5
         with:
           path: target/site
+
+  packed:
+    name: ${{ matrix.name }}
+    needs: pack
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: browsers
+            parts: e2e webkit
+          - name: package
+            parts: types handbook unit compat go package
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/tools
+        with:
+          cache: ${{ matrix.name }}
+      - uses: ./.github/actions/package
+      - run: npm test -- ${{ matrix.parts }} --tarball ./consensus-lab-*.tgz
+        env:
+          CONSENSUS_LAB_REQUIRE_GO: '1'
 
   smoke:
     needs: pack

@@ -1,40 +1,36 @@
-# The tests before a release, each job on a machine of its own. Start it by hand before you push a tag.
+# All of CI, and then the release jobs on its tarball, with fresh seeds. A tag requires this workflow.
 name: Release tests
 
-on: workflow_dispatch
+on:
+  schedule:
+    - cron: '17 3 * * 1'
+  workflow_call:
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 jobs:
-  list:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 5
-    outputs:
-      jobs: ${{ steps.list.outputs.jobs }}
-    steps:
-      - uses: actions/checkout@v6
-        with:
-          persist-credentials: false
-      - id: list
-        run: echo "jobs=$(node xtask/main.mjs release-job --list)" >> "$GITHUB_OUTPUT"
+  ci:
+    uses: ./.github/workflows/ci.yml
 
   test:
-    needs: list
+    needs: ci
     strategy:
       fail-fast: false
       matrix:
-        job: ${{ fromJSON(needs.list.outputs.jobs) }}
+        # A unit test checks this list against xtask/test/release-jobs.mjs.
+        job: [browsers, runs, integrations, source]
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - uses: ./.github/actions/tools
         with:
-          cache: dist
-      - run: npm run test:release -- "$JOB"
+          cache: release-${{ matrix.job }}
+      - uses: ./.github/actions/package
+      - run: npm run test:release -- ${{ matrix.job }} --tarball ./consensus-lab-*.tgz
         env:
-          JOB: ${{ matrix.job }}
           CONSENSUS_LAB_REQUIRE_GO: '1'

@@ -1,4 +1,4 @@
-# On a tag such as v1.2.0: all of CI, then the tarball as a release file and the site on GitHub Pages.
+# On a tag such as v1.2.0: CI and the release jobs, then their tarball as a release file and the site on GitHub Pages.
 name: Release
 
 on:
@@ -8,13 +8,13 @@ on:
 permissions: {}
 
 jobs:
-  ci:
-    uses: ./.github/workflows/ci.yml
+  tests:
+    uses: ./.github/workflows/release-tests.yml
     permissions:
       contents: read
 
   release:
-    needs: ci
+    needs: tests
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:

@@ -19,16 +19,10 @@ export function isCompressible(file) {
   return COMPRESSED.test(file) && statSync(file).size >= BYTES_MIN;
 }
 
-/** Whether both copies exist and are up to date. @param {string} file */
-export function isCompressed(file) {
-  const { mtimeMs } = statSync(file);
-  return ['.br', '.gz'].every((end) => (statSync(file + end, { throwIfNoEntry: false })?.mtimeMs ?? -1) >= mtimeMs);
-}
-
-/** @param {string} file @param {number} quality - Brotli's */
-export async function compressFile(file, quality = constants.BROTLI_MAX_QUALITY) {
+/** @param {string} file */
+export async function compressFile(file) {
   const bytes = readFileSync(file);
-  const params = { [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length, [constants.BROTLI_PARAM_QUALITY]: quality };
+  const params = { [constants.BROTLI_PARAM_SIZE_HINT]: bytes.length };
   const [brotli, zipped] = await Promise.all([
     promisify(brotliCompress)(bytes, { params }),
     promisify(gzip)(bytes, { level: 9 }),

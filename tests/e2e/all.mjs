@@ -9,11 +9,7 @@ const AT_ONCE = Math.min(4, availableParallelism());
 
 const here = new URL('./', import.meta.url);
 const files = readdirSync(here).filter((name) => name.endsWith('.test.mjs'));
-/** A release job runs a share of the files. */
-const [shard, shards] = (process.env['CONSENSUS_LAB_SHARD'] ?? '1/1').split('/').map(Number);
 
 describe('the lab in both browsers', { concurrency: AT_ONCE }, async () => {
-  for (const [index, name] of files.sort().entries()) {
-    if (index % shards === shard - 1) await import(new URL(name, here).href);
-  }
+  for (const name of files.sort()) await import(new URL(name, here).href);
 });

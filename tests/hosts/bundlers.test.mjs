@@ -1,4 +1,4 @@
-// Builds the package with real bundlers, configured as its README says, and checks that the lab runs in workers.
+// Builds the package with real bundlers, configured as docs/element.md says, and checks that the lab runs in workers.
 
 import assert from 'node:assert/strict';
 import { readFileSync, statSync } from 'node:fs';

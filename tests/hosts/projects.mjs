@@ -6,10 +6,12 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ROOT } from '../../xtask/shell.mjs';
+import { testedTarball } from '../../xtask/test/tarball.mjs';
 import { ask } from '../e2e/lab.mjs';
 import { kilobytes } from './costs.mjs';
 
 export const BUILT = fileURLToPath(new URL('built', import.meta.url));
+const TARBALL = await testedTarball();
 
 /** @param {string} line - for a shell, without which Windows cannot start npm @param {string} cwd */
 export function attempt(line, cwd) {
@@ -46,10 +48,7 @@ export function installPackage(folder, tools = {}) {
   rmSync(place, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   writeFileSync(path.join(folder, 'package.json'), JSON.stringify({ private: true, dependencies: tools }));
-  // The package is built already, and several test files pack it at once.
-  const name = succeed(`npm pack --silent --ignore-scripts "${path.join(ROOT, 'pkg')}"`, folder).stdout.trim();
-  succeed(`npm install --no-save --no-audit --no-fund ./${name}`, folder);
-  rmSync(path.join(folder, name));
+  succeed(`npm install --no-save --no-audit --no-fund "${TARBALL}"`, folder);
   return place;
 }
 

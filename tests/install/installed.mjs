@@ -3,13 +3,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { createInterface } from 'node:readline';
 import { test } from 'node:test';
-import { serveFiles } from '../../pkg/bin/file-server.js';
 import { ROOT } from '../../xtask/shell.mjs';
-import { eachBrowser } from '../e2e/harness.mjs';
+import { HANG_MS, eachBrowser } from '../e2e/harness.mjs';
 import { ask, openChecker, until, untilHead, write, untilInShadow } from '../e2e/lab.mjs';
-import { MANIFEST, NPX, SCRIPT, start, succeed, withoutRust, writeFiles } from './projects.mjs';
+import { README, assertPrints, promisedBy, sessionOf } from '../fixture/readme.mjs';
+import { PAGE_HEAD, whileServing, withSite } from './pages.mjs';
+import { MANIFEST, NPX, SCRIPT, offline, succeed, withoutRust, writeFiles } from './projects.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -41,7 +41,7 @@ console.log(JSON.stringify({ version, modules, keys: protocols.map(({ key }) => 
 
 /**
  * @param {() => Promise<string>} installed  installs the package on first use; gives the project's folder
- * @param {string} files  the folder of element.js within the project, as docs/install.md names it
+ * @param {string} files  the folder of the package's files within the project, as docs/install.md names it
  */
 export function testInstalledPackage(installed, files) {
   // First, and without a time limit: it waits for the install.
@@ -69,40 +69,44 @@ export function testInstalledPackage(installed, files) {
     assert.doesNotMatch(notices, /^(proptest|syn|signal-hook) /m, 'these are in no module');
   });
 
-  eachBrowser('the element runs in a page', async ({ open }) => {
+  test('the README’s program prints what it says', { timeout: HANG_MS }, async () => {
+    const cwd = path.join(await installed(), 'plain');
+    const [code] = README.blocks('js');
+    const command = README.command('node');
+    // As after `npm init`, the project does not declare ES modules.
+    writeFiles(cwd, { 'package.json': '{}', [command[1]]: code });
+    assert.notEqual(promisedBy(code), '');
+    assert.equal(await succeed(command, { cwd, env: withoutRust() }), promisedBy(code));
+  });
+
+  test('the README’s search prints what it shows', async () => {
+    const { command, shown } = sessionOf('find');
+    assertPrints(await succeed(command, { cwd: await installed(), env: offline() }), shown);
+  });
+
+  eachBrowser('the README’s embed shows tables over time, from workers', async ({ open }) => {
     const root = await installed();
-    writeFiles(root, {
-      'index.html': `<!doctype html><meta charset="utf-8"><link rel="icon" href="data:,">
-<script type="module" src="${files}/element.js"></script><consensus-lab scenario="raft/fig-8"></consensus-lab>`,
-    });
-    const site = await serveFiles({ root, home: '/index.html' });
-    try {
+    writeFiles(root, { 'index.html': PAGE_HEAD + README.blocks('html')[0] });
+    await withSite(root, async (url) => {
       const page = await open('/tests/fixture/blank.html');
-      await page.goto(site.url);
+      await page.goto(url);
+      await until(page, ({ shadowRoot }) => shadowRoot?.querySelectorAll('.moment table').length > 1);
       const shown = await ask(page, async (element) => {
         await element.seek(1);
         return [element.lab?.engine, element.lab?.setup.protocol.key, element.frame];
       });
       assert.deepEqual(shown, ['workers', 'raft', 1]);
-    } finally {
-      await site.close();
-    }
+    });
   });
 
   eachBrowser('npx consensus-lab serve has the whole lab page', async ({ open }) => {
-    const server = start([...NPX, 'serve', '--port', '0'], { cwd: await installed(), env: withoutRust() });
-    try {
-      const { value: line } = await createInterface(server.child.stdout)[Symbol.asyncIterator]().next();
-      const origin = /http:\/\/127\.0\.0\.1:\d+/.exec(line)?.[0];
-      assert.ok(origin, `no address in: ${line}`);
+    const options = { cwd: await installed(), env: offline() };
+    await whileServing(README.command('npx consensus-lab serve'), options, async ({ url }) => {
       const page = await open('/tests/fixture/blank.html');
-      await page.goto(origin);
+      await page.goto(new URL(url).origin);
       page.setDefaultTimeout(SERVED_PAGE_MS);
       await assertWholePage(page);
-    } finally {
-      server.signalAll('SIGINT');
-      await server.closed;
-    }
+    });
   });
 }
 

@@ -10,6 +10,8 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
 import { ROOT } from '../../xtask/shell.mjs';
+import { testedTarball } from '../../xtask/test/tarball.mjs';
+import { README } from '../fixture/readme.mjs';
 
 /** @typedef {{cwd: string, env?: NodeJS.ProcessEnv, input?: string}} CallOptions */
 
@@ -40,6 +42,9 @@ export function lazy(compute) {
 
 /** A user's shell on a machine that has every program of this one except Rust's. */
 export const withoutRust = lazy(() => ({ ...USER_ENV, PATH: pathWithoutRust(), CARGO_HOME: createFolder('no-cargo') }));
+
+/** The same, where `npx` fails instead of asking a registry for a package that is not installed. */
+export const offline = () => ({ ...withoutRust(), npm_config_offline: 'true', npm_config_yes: 'false' });
 
 function pathWithoutRust() {
   const isKept = (/** @type {string} */ name) => !/^(cargo|rust|consensus-lab)/.test(name);
@@ -135,21 +140,19 @@ export async function succeed(command, options) {
 }
 
 /**
- * Runs `npm pack` in a folder of the checkout and installs the tarball into a new project, without Rust.
- * @param {string} folder
- * @param {{isRebuilt?: boolean}} [options]  `isRebuilt`: let npm's hook build the package as it is published
+ * Installs a tarball into a new project, by the README's command and without Rust.
+ * @param {string} tarball
  * @returns {Promise<string>} the project
  */
-export async function installTarball(folder, { isRebuilt = false } = {}) {
-  const project = createProject();
-  const pack = ['npm', 'pack', '--json', '--pack-destination', project, ...(isRebuilt ? [] : ['--ignore-scripts'])];
-  const [{ filename }] = JSON.parse(await succeed(pack, { cwd: path.join(ROOT, folder) }));
-  await succeed(['npm', 'install', '--offline', `./${filename}`], { cwd: project, env: withoutRust() });
-  return project;
+export async function installTarball(tarball) {
+  const cwd = createProject();
+  cpSync(tarball, path.join(cwd, `consensus-lab-${MANIFEST.version}.tgz`));
+  await succeed(README.command('npm install ./'), { cwd, env: offline() });
+  return cwd;
 }
 
-/** A project with the package as it was last built. */
-export const publishedProject = lazy(() => installTarball('pkg'));
+/** A project with the tested tarball. */
+export const publishedProject = lazy(() => testedTarball().then(installTarball));
 
 /** The URL of a new git repository that holds the working tree, uncommitted changes included. */
 export const repositoryUrl = lazy(async () => {

@@ -8,7 +8,6 @@ import { text } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
 import { commandLine, filesUnder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
-import { fullTest, sampled } from '../../xtask/test/tier.mjs';
 import { FAILURES, toy } from '../fixture/plugins.mjs';
 import {
   NPX,
@@ -112,22 +111,8 @@ const CALLS = {
   'sweep of the shard that the environment names': [0, ['sweep', '--protocol', 'raft', '--seeds', '4', '--shard', '2']],
 };
 
-/** What CI compares. The program of its quick build is not optimised, so the others are left to `npm run test:release`. */
-const SAMPLE = [
-  'version',
-  'run with tables',
-  'run of the standard input',
-  'run of a failing scenario',
-  'run of relative paths',
-  'run that overwrites a report',
-  'run of a plug-in',
-  'render as HTML',
-  'find',
-  'trace of files of which some have a violation',
-];
-
 describe('npx consensus-lab equals the native program', () => {
-  for (const [name, [status, args, input]] of sampled(Object.entries(CALLS), ([one]) => SAMPLE.includes(one))) {
+  for (const [name, [status, args, input]] of Object.entries(CALLS)) {
     test(name, async () => {
       const expected = await observe([await native(), ...args], input);
       assert.equal(expected.status, status, `${expected.stdout.slice(-500)}${expected.stderr}`);
@@ -135,7 +120,7 @@ describe('npx consensus-lab equals the native program', () => {
     });
   }
 
-  fullTest('in a pipeline with a slow writer and a reader that leaves early', async () => {
+  test('in a pipeline with a slow writer and a reader that leaves early', async () => {
     const pipeline = '(sleep 2; cat crash.txt) | "$@" run --tables - "$0" | (sleep 3; head -c 200000)';
     const shell = ['bash', '-o', 'pipefail', '-c', pipeline, path.join(SCENARIOS, 'raft')];
     const expected = await observe([...shell, await native()]);
@@ -151,7 +136,7 @@ describe('npx consensus-lab equals the native program', () => {
   });
 });
 
-fullTest('merge accepts the shards of a sweep, which name the build that made them', async () => {
+test('merge accepts the shards of a sweep, which name the build that made them', async () => {
   const cwd = await workplace();
   for (const shard of ['1', '2']) {
     const sweep = ['sweep', '--json', '--protocol', 'watercraft', '--seeds', '2', '--shard', `${shard}/2`];

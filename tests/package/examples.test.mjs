@@ -1,17 +1,17 @@
-// The runtime's examples, the code in its chapter and its types, from the installed tarball.
+// The runtime's examples, from the installed tarball.
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { test } from 'node:test';
 import { serveFiles } from '../../pkg/bin/file-server.js';
-import { ROOT } from '../../xtask/shell.mjs';
 import { HANG_MS, eachBrowser } from '../e2e/harness.mjs';
+import { REAL_TIME } from '../fixture/readme.mjs';
 import { MEMBERS, eventually } from '../fixture/real-time.mjs';
-import { publishedProject, start, succeed, writeFiles } from '../install/projects.mjs';
+import { publishedProject, start } from '../install/projects.mjs';
 
 const installed = async () => path.join(await publishedProject(), 'node_modules', 'consensus-lab');
 
@@ -27,7 +27,7 @@ test('Raft in three processes keeps a write when all are killed', { timeout: HAN
   const cwd = path.join(await publishedProject(), 'tcp');
   cpSync(path.join(await installed(), 'examples', 'tcp'), cwd, { recursive: true });
   const launch = async (name, ports) => {
-    const { child, closed } = start(['node', 'node.mjs', name, ...ports], { cwd });
+    const { child, closed } = start([...REAL_TIME.command('node').with(-1, name), ...ports], { cwd });
     const kill = () => child.kill('SIGKILL') && closed;
     t.after(kill);
     const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
@@ -39,13 +39,13 @@ test('Raft in three processes keeps a write when all are killed', { timeout: HAN
       });
     return { insist, kill };
   };
-  const launchAll = (names) => freePorts().then((ports) => Promise.all(names.map((name) => launch(name, ports))));
-  const first = await launchAll(MEMBERS);
+  const launchAll = (names, ports) => Promise.all(names.map((name) => launch(name, ports)));
+  const first = await launchAll(MEMBERS, []);
   await first[0].insist('write x=41');
   await first[0].kill();
   await first[1].insist('write y=42');
   await Promise.all(first.map(({ kill }) => kill()));
-  const [a] = await launchAll(['a', 'c']);
+  const [a] = await launchAll(['a', 'c'], await freePorts());
   assert.deepEqual([await a.insist('read x'), await a.insist('read y')], ['done: 41', 'done: 42']);
 });
 
@@ -79,34 +79,5 @@ eachBrowser('WaterCraft’s values outlive the host’s tab, and its empty retur
     }
   } finally {
     await site.close();
-  }
-});
-
-test('the programs in the README and the chapter have valid types, and print what they say', {
-  timeout: HANG_MS,
-}, async () => {
-  const cwd = await publishedProject();
-  const text = ['README.md', 'docs/handbook/real-time.md']
-    .map((file) => readFileSync(path.join(ROOT, file), 'utf8'))
-    .join('');
-  const programs = [...text.matchAll(/```js\r?\n(import .*?)```/gs)].map(([, code], index) => [
-    `program-${index}.js`,
-    code,
-  ]);
-  assert.ok(programs.length >= 3);
-  writeFiles(cwd, Object.fromEntries(programs));
-  const tsc = [
-    'node',
-    path.join(ROOT, 'node_modules/typescript/bin/tsc'),
-    '--noEmit',
-    '--strict',
-    '--allowJs',
-    '--checkJs',
-  ];
-  await succeed([...tsc, '--module', 'nodenext', '--target', 'es2022', ...programs.map(([file]) => file)], { cwd });
-  for (const [file, code] of programs) {
-    const promised = [...code.matchAll(/^console\.log.*; \/\/ (.*)/gm)].map(([, line]) => `${line}\n`).join('');
-    // The others need a browser.
-    if (promised) assert.equal(await succeed(['node', file], { cwd }), promised);
   }
 });

@@ -5,20 +5,28 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { NO_GO, ensureGo } from '../../xtask/test/go.mjs';
-import { fullTest } from '../../xtask/test/tier.mjs';
+import { README, assertPrints, sessionOf } from '../fixture/readme.mjs';
 import { ENV, PROGRAM, UNHURRIED, UNORDERED, student } from '../go/student.mjs';
-import { MANIFEST, NPX, call, createFolder, publishedProject, succeed, withoutRust } from '../install/projects.mjs';
+import { NPX, call, createFolder, lazy, offline, publishedProject, succeed } from '../install/projects.mjs';
 
-/** Installs as docs/install.md tells a student to. Returns the program. */
-async function installGlobally() {
+/** Installs as the README tells a student to. Returns the program. */
+const installGlobally = lazy(async () => {
   const prefix = createFolder('global');
-  const install = ['npm', 'install', '--offline', '--global', '--prefix', prefix];
-  await succeed([...install, `./consensus-lab-${MANIFEST.version}.tgz`], {
+  await succeed(README.command('npm install --global'), {
     cwd: await publishedProject(),
-    env: withoutRust(),
+    env: { ...offline(), npm_config_prefix: prefix },
   });
   return path.join(prefix, process.platform === 'win32' ? '' : 'bin', 'consensus-lab');
-}
+});
+
+test('after a global install, go prints what the README shows', async (t) => {
+  if (!(await ensureGo())) return t.skip(NO_GO);
+  const { command, shown } = sessionOf('go');
+  const env = { ...ENV, PATH: path.dirname(await installGlobally()) + path.delimiter + process.env['PATH'] };
+  const { status, stdout, stderr } = await call(command, { cwd: student(UNORDERED), env });
+  assert.equal(status, 1, stderr);
+  assertPrints(stderr + stdout, shown);
+});
 
 test('npx consensus-lab go reports a failure, and how to open it', async (t) => {
   if (!(await ensureGo())) return t.skip(NO_GO);
@@ -36,7 +44,7 @@ test('after a global install, go leaves the repository untouched', async (t) => 
   assert.deepEqual(readdirSync(cwd, { recursive: true }), before);
 });
 
-fullTest('go finds the same after a global install as natively, on two threads', async (t) => {
+test('go finds the same after a global install as natively, on two threads', async (t) => {
   if (!(await ensureGo())) return t.skip(NO_GO);
   const installed = await installGlobally();
   const env = { ...ENV, PATH: process.env['PATH'] };

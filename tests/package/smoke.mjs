@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { README, promisedBy } from '../fixture/readme.mjs';
 import { CHECKS } from './windows/checks.mjs';
 
 const TESTS = fileURLToPath(new URL('..', import.meta.url));
@@ -58,6 +59,13 @@ function checkRun() {
 
 function checkFind() {
   assert.match(lab('find --protocol raft --off vote_once'), /election.safety/i);
+}
+
+/** The README's program: three workers keep a write through a crash. */
+function checkCluster() {
+  const [code] = README.blocks('js');
+  writeFileSync(path.join(project, 'cluster.mjs'), code);
+  assert.equal(succeed('node cluster.mjs'), promisedBy(code));
 }
 
 function checkFilesAndConsole() {
@@ -117,6 +125,7 @@ try {
   install();
   checkRun();
   checkFind();
+  checkCluster();
   checkFilesAndConsole();
   if (process.platform === 'win32') checkPowerShell();
   await checkServe();

@@ -1,28 +1,13 @@
-// Precompressed copies: those of the build, and `consensus-lab compress`.
+// `consensus-lab compress`, which writes precompressed copies.
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
-import { compress } from '../../xtask/build/extras.mjs';
-
-test('a full build recompresses a quick build’s files, and a quick build keeps smaller ones', async (t) => {
-  const folder = mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-'));
-  t.after(() => rmSync(folder, { recursive: true }));
-  const [file, marker] = [path.join(folder, 'a.js'), path.join(folder, '.quick')];
-  writeFileSync(file, readFileSync(new URL('../../www/element.js', import.meta.url)));
-  const bytesAfter = async (/** @type {boolean} */ isQuick) => {
-    await compress([file], { isQuick, marker });
-    return statSync(`${file}.br`).size;
-  };
-  const [quick, full] = [await bytesAfter(true), await bytesAfter(false)];
-  assert.ok(full < quick, `${full} bytes, and ${quick} quickly`);
-  assert.equal(await bytesAfter(true), full);
-});
 
 test('the command compresses the scripts of a folder, and names a folder that is missing', (t) => {
   const folder = mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-'));

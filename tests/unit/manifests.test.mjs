@@ -26,5 +26,5 @@ test('the root’s entry points and files are those of pkg/', () => {
     assert.deepEqual(root[field], inPkg(published[field]), field);
   }
   assert.deepEqual(root.exports, { ...inPkg(published.exports), './package.json': './package.json' });
-  assert.deepEqual(root.files, [...inPkg(published.files), 'pkg/README.md', '/LICENSE-*']);
+  assert.deepEqual(root.files, [...inPkg(published.files), 'pkg/README.md', '/element.js', '/LICENSE-*']);
 });

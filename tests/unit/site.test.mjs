@@ -66,7 +66,7 @@ test('the command refuses a folder that it did not write, before it builds', () 
     [[folder], /is not empty, and this command did not write it/],
     [[path.join(folder, 'notes.txt')], /is not a folder/],
     [[], /Name one folder/],
-    [[folder, '--profile', 'fast'], /Unknown profile "fast"/],
+    [[folder, '--fast'], /Unknown option '--fast'/],
   ]) {
     const command = [path.join(ROOT, 'xtask', 'main.mjs'), 'site', ...args];
     const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' });

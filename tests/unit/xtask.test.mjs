@@ -8,6 +8,7 @@ import { setImmediate } from 'node:timers/promises';
 import { workQueue } from '../../xtask/build/queue.mjs';
 import { PARTS } from '../../xtask/test/parts.mjs';
 import { runQueue } from '../../xtask/test/queue.mjs';
+import { JOBS } from '../../xtask/test/release-jobs.mjs';
 import { countLibtest, countTap, slowest, sum, summary } from '../../xtask/test/results.mjs';
 
 test('a requested job goes first', async () => {
@@ -101,9 +102,19 @@ test('an ignored test fails a run unless another run has it', () => {
   assert.deepEqual([countLibtest(output, 0).failed, countLibtest(output, 0, { mayIgnore: true }).failed], [2, 0]);
 });
 
+const workflow = (name) => readFileSync(new URL(`../../.github/workflows/${name}.yml`, import.meta.url), 'utf8');
+
+test('every part runs in CI or in a release job, and a tag waits for each job', () => {
+  const inJobs = Object.values(JOBS).flat();
+  const run = new Set([...inJobs, ...Object.keys(PARTS).filter((name) => PARTS[name].tiers.length > 0)]);
+  assert.deepEqual([...run].sort(), Object.keys(PARTS).sort());
+  assert.deepEqual(/job: \[(.*)\]/.exec(workflow('release-tests'))[1].split(', '), Object.keys(JOBS));
+  assert.match(workflow('release'), /tests:\s+uses: \S+release-tests\.yml.*release:\s+needs: tests/s);
+});
+
 test('the workflow’s jobs have each part of CI once', () => {
-  const workflow = readFileSync(new URL('../../.github/workflows/ci.yml', import.meta.url), 'utf8');
-  const listed = [...workflow.matchAll(/^ +parts: (.*)$/gm)].flatMap(([, names]) => names.split(' '));
+  const lists = workflow('ci').matchAll(/(?:parts:|npm test --) ([\w -]+)$/gm);
+  const listed = [...lists].flatMap(([, names]) => names.split(' '));
   const inCi = Object.keys(PARTS).filter((name) => PARTS[name].tiers.length > 0);
   assert.deepEqual(listed.sort(), inCi.sort());
 });

@@ -26,7 +26,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { Stop, heading, must, say, seconds } from '../shell.mjs';
 import { ensureNodeModules } from '../setup.mjs';
-import { buildPackage, buildWasm, filesUnder, targetFolder } from '../build/index.mjs';
+import { buildPackage, filesUnder, targetFolder } from '../build/index.mjs';
 import { ensureBrowsers, launch, machine } from '../test/browsers.mjs';
 import { serve } from '../serve.mjs';
 import { LIVE_MAX_MS, TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
@@ -156,7 +156,6 @@ export async function main({ values }) {
     await ensureBrowsers();
     if (!values['built']) {
       heading('Building');
-      await buildWasm({ profile: 'dist' });
       await buildPackage();
     }
   }

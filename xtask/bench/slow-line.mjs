@@ -8,6 +8,9 @@
 // docs/performance.md has the later times.
 
 import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { compressFile, isCompressible } from '../../pkg/bin/compress.js';
+import { MODULES, PKG, filesUnder, isUpToDate } from '../build/files.mjs';
 import { launch } from '../test/browsers.mjs';
 import { serve } from '../serve.mjs';
 import { Stop, say } from '../shell.mjs';
@@ -38,6 +41,13 @@ const KINDS = {
   tour: { tour: '1-first-steps' },
   hash: { scenario, hash: 'own' },
 };
+
+/** Writes compressed copies of the element and its cores, which the server then sends as a real host would. */
+async function compressDownloads() {
+  const files = filesUnder(PKG).filter((file) => path.dirname(file) === PKG || file.startsWith(MODULES));
+  const stale = files.filter((file) => isCompressible(file) && !isUpToDate([`${file}.br`], [file]));
+  await Promise.all(stale.map(compressFile));
+}
 
 /** Runs in the page. Moves the lab far below the fold, wherever the host page placed it. */
 function keepFar() {
@@ -123,6 +133,7 @@ export async function onSlowLine(kind = 'scenario', { page = FAR, speed = 0, cou
   if (!properties) throw new Stop(`Unknown kind of embed “${kind}”: expected one of ${Object.keys(KINDS).join(', ')}.`);
   const browser = await launch('chromium');
   // Allow caching, as GitHub Pages does. Otherwise each worker would fetch its script again.
+  await compressDownloads();
   const server = await serve({ cache: 'max-age=600' });
   try {
     return await measure(browser, server.url + page, { properties, speed, count });

@@ -56,7 +56,7 @@ function markRuntimeImports(file) {
 }
 
 /**
- * Bundles a node's worker. It must have no static imports, or some bundlers would not copy it (see pkg/README.md).
+ * Bundles a node's worker. It must have no static imports, or some bundlers would not copy it (see docs/element.md).
  * @param {string} folder
  */
 export function bundleWorker(folder) {

@@ -39,6 +39,15 @@ const executable = (name) => (process.platform === 'win32' ? `${name}.exe` : nam
 /** Without this, cargo selects every crate of the product. */
 export const ROOT_PACKAGE = ['--package', 'consensus-lab'];
 
+/** The Cargo profile of all WebAssembly. */
+export const PROFILE = 'dist';
+
+/** Cargo's environment for these flags. They replace the user's, which are meant for native code. @param {string[]} flags */
+export const rustflags = (flags) => ({ CARGO_ENCODED_RUSTFLAGS: flags.join('\x1f') });
+
+/** With bitcode beside the machine code, one build of the libraries serves the modules with LTO and those without. */
+export const WASM_ENV = rustflags(['-Cembed-bitcode=yes']);
+
 /** Everything but Wasmtime, which takes minutes to build. */
 export const TEST_FEATURES = ['--no-default-features', '--features', 'cli,protocols'];
 

@@ -1,9 +1,8 @@
-// Writes the package's auxiliary files: type declarations, the custom elements manifest for editors, and precompressed
-// copies for the development server, which are not published.
+// Writes the package's auxiliary files: type declarations, the custom elements manifest for editors, the cores' entry
+// points, and the adapters for documentation tools.
 
-import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { compressFile, isCompressed, isCompressible } from '../../pkg/bin/compress.js';
 import { FRAMEWORK_TYPES, elementTypes, manifest } from '../docs/element-docs.mjs';
 import { ROOT, must } from '../shell.mjs';
 import { readText, writeIfChanged } from './files.mjs';
@@ -46,23 +45,4 @@ export function writeAdapters(folder) {
   for (const file of ['markdown.mjs', 'mkdocs_hook.py', 'sphinx_lab.py', 'rustdoc/build.rs']) {
     writeIfChanged(path.join(folder, path.basename(file)), readText(path.join(ROOT, 'examples', 'documents', file)));
   }
-}
-
-/** Brotli's maximum quality saves another 10%, but takes a minute instead of a second. */
-const QUICK_QUALITY = 5;
-
-/**
- * Writes `FILE.br` and `FILE.gz` for each compressible file whose copies are missing or stale, and deletes the copies
- * of files that are gone.
- * @param {string[]} files
- * @param {{isQuick: boolean, marker: string}} how - `marker`: a file that exists while any copy has the quick quality
- */
-export async function compress(files, { isQuick, marker }) {
-  const orphans = files.filter((file) => /\.(br|gz)$/.test(file) && !existsSync(file.slice(0, -3)));
-  for (const file of orphans) rmSync(file);
-  const wanted = files.filter(isCompressible);
-  const stale = !isQuick && existsSync(marker) ? wanted : wanted.filter((file) => !isCompressed(file));
-  if (isQuick && stale.length > 0) writeFileSync(marker, '');
-  await Promise.all(stale.map((file) => compressFile(file, isQuick ? QUICK_QUALITY : undefined)));
-  if (!isQuick) rmSync(marker, { force: true });
 }

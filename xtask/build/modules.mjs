@@ -2,13 +2,13 @@
 // what it uses. All share one target directory, in which the engine is compiled once.
 //
 // Cargo keeps a single cdylib per crate and relinks it whenever the features differ. So each module has a stamp with
-// its profile and the source files that cargo reported for it, and is left alone while those are unchanged.
+// the source files that cargo reported for it, and is left alone while those are unchanged.
 
 import { copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { WASM_TARGET, ensureRust, ensureWasmTarget } from '../setup.mjs';
 import { ROOT, announced, must } from '../shell.mjs';
-import { ROOT_PACKAGE, toolProgram, workspace } from './cargo.mjs';
+import { PROFILE, ROOT_PACKAGE, WASM_ENV, toolProgram, workspace } from './cargo.mjs';
 import { MODULES, PKG, RUNTIME, modifiedMs, newest } from './files.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listRuleResults } from './rule-results.mjs';
@@ -17,14 +17,12 @@ import { PLUGIN, PLUGIN_TOOLS, completePluginModule } from './plugins.mjs';
 import { workQueue } from './queue.mjs';
 import { writeStepGlue } from './runtime.mjs';
 import { listScenarios } from './scenarios.mjs';
-import { shrink } from './shrink.mjs';
+import { SHRINK_SOURCES, shrink } from './shrink.mjs';
 
-/** @typedef {'page' | 'dist'} Profile  `page` builds quickly; `dist` is as small as possible, and is published */
 /** @typedef {import('./cargo.mjs').Workspace} Workspace */
 
 /**
  * @typedef {object} Stamp
- * @property {Profile} profile
  * @property {string[]} sources
  * @property {number} beganMs  when the compiler started
  * @property {number} [writtenMs]  modification time of the module in pkg/
@@ -42,10 +40,10 @@ export const CHECKER = 'checker';
 const OTHERS = [PLUGIN, EDITOR, CHECKER, PLUGIN_TOOLS, ALL];
 /** Starts the key of a module that has only a node's step function. The key of the protocol's own module follows. */
 export const STEP = 'step-';
+/** LTO takes about a quarter off the time of the checker's searches, and a tenth off a plug-in's. */
+const WITH_LTO = [CHECKER];
 /** Inputs of every module, besides its sources and the manifests. */
 const SETTINGS = ['Cargo.lock', '.cargo/config.toml', 'xtask/src/main.rs', 'xtask/build/glue.mjs'];
-/** Further inputs of a `dist` module. */
-const SHRINKERS = ['shrink', 'wasm-layout', 'wasm-binary'].map((name) => `xtask/build/${name}.mjs`);
 
 /** Every module, with the rarely used ones last. @param {Workspace} workspace */
 function buildOrder({ modules }) {
@@ -90,15 +88,13 @@ function stampOf(key, workspace) {
   return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
 }
 
-/** @param {string} key @param {Profile} profile @param {Workspace} workspace */
-function isFresh(key, profile, workspace) {
+/** @param {string} key @param {Workspace} workspace */
+function isFresh(key, workspace) {
   const stamp = stampOf(key, workspace);
   if (!stamp || stamp.writtenMs !== modifiedMs(moduleOf(key))) return false;
-  // A `dist` module satisfies any profile.
-  if (stamp.profile !== profile && stamp.profile !== 'dist') return false;
   const manifests = workspace.packages.map((one) => one.manifest_path);
-  const settings = [...SETTINGS, ...(profile === 'dist' ? SHRINKERS : [])].map((name) => path.join(ROOT, name));
-  return newest([...stamp.sources, ...manifests, ...settings]) < stamp.beganMs;
+  const settings = SETTINGS.map((name) => path.join(ROOT, name));
+  return newest([...stamp.sources, ...manifests, ...settings, ...SHRINK_SOURCES]) < stamp.beganMs;
 }
 
 /** The warnings from the last compilation of each module. */
@@ -110,37 +106,29 @@ export async function moduleWarnings() {
   });
 }
 
-/** @typedef {{profile?: Profile}} Options */
-
-/**
- * Brings all modules, their list and the list of scenarios up to date.
- * @param {Options} [options]
- */
-export async function buildWasm(options) {
-  const { queue, writeList } = await startModules(options);
+/** Brings all modules, their list and the list of scenarios up to date. */
+export async function buildWasm() {
+  const { queue, writeList } = await startModules();
   await queue.done;
   await writeList();
 }
 
-/**
- * Starts to build the stale modules.
- * @param {Options} [options]
- */
-export async function startModules({ profile = 'page' } = {}) {
+/** Starts to build the stale modules. */
+export async function startModules() {
   listScenarios();
   listRuleResults();
   await ensureRust();
   await ensureWasmTarget();
   const all = await workspace();
   removeStrays(all);
-  const stale = buildOrder(all).filter((key) => !isFresh(key, profile, all));
+  const stale = buildOrder(all).filter((key) => !isFresh(key, all));
   // The glue writer is in another profile's directory, so it compiles while the first module does.
   const tool = stale.length > 0 ? toolProgram('xtask') : Promise.resolve('');
   tool.catch(() => {});
   /** @type {import('./queue.mjs').Queue} */
   const queue = workQueue(
     stale,
-    (key) => compile(key, all, { profile, isBackground: key !== OPENING && queue.pending.has(OPENING) }),
+    (key) => compile(key, all, { isBackground: key !== OPENING && queue.pending.has(OPENING) }),
     async (key, stamp) => bind(key, all, stamp, await tool),
   );
   const writeList = () => {
@@ -154,29 +142,27 @@ export async function startModules({ profile = 'page' } = {}) {
 function removeStrays({ modules }) {
   const own = [TRACE, ...modules, 'protocols.js', 'protocols.d.ts', 'glue.js', 'glue.d.ts', 'core.d.ts'];
   for (const name of existsSync(MODULES) ? readdirSync(MODULES) : []) {
-    if (!own.includes(name.replace(/\.(br|gz)$/, ''))) rmSync(path.join(MODULES, name), { recursive: true });
+    if (!own.includes(name)) rmSync(path.join(MODULES, name), { recursive: true });
   }
 }
 
 /**
  * @param {string} key
  * @param {Workspace} workspace
- * @param {{profile: Profile, isBackground: boolean}} options  `isBackground`: at a low priority
+ * @param {{isBackground: boolean}} options  `isBackground`: at a low priority
  * @returns {Promise<Stamp>}
  */
-async function compile(key, workspace, { profile, isBackground }) {
+async function compile(key, workspace, { isBackground }) {
   const beganMs = Date.now();
-  const args = ['rustc', '--quiet', '--profile', profile, '--target', WASM_TARGET, '--lib', '--crate-type', 'cdylib'];
+  const args = ['rustc', '--quiet', '--profile', PROFILE, '--target', WASM_TARGET, '--lib', '--crate-type', 'cdylib'];
   args.push(...ROOT_PACKAGE, '--no-default-features', '--features', featuresOf(key, workspace).join());
-  // These modules rarely play long runs, and optimising their root crate triples its compile time.
-  const isLight = key.startsWith(STEP) || [EDITOR, ALL].includes(key);
-  if (profile === 'page' && isLight) args.push('--', '-Copt-level=0');
+  if (WITH_LTO.includes(key)) args.push('--', '-Clto=fat');
   const what = `Compiling ${key} to WebAssembly`;
   const { output } = await announced(what, () =>
-    must(what, 'cargo', args, { mode: 'capture', env: { CARGO_TERM_COLOR: 'never' }, isBackground }),
+    must(what, 'cargo', args, { mode: 'capture', env: { ...WASM_ENV, CARGO_TERM_COLOR: 'never' }, isBackground }),
   );
   process.stdout.write(output);
-  const compiled = path.join(workspace.target, WASM_TARGET, profile, 'consensus_lab');
+  const compiled = path.join(workspace.target, WASM_TARGET, PROFILE, 'consensus_lab');
   const kept = keptAt(key, workspace);
   mkdirSync(path.dirname(kept), { recursive: true });
   copyFileSync(`${compiled}.wasm`, `${kept}.wasm`);
@@ -184,7 +170,6 @@ async function compile(key, workspace, { profile, isBackground }) {
   const [rule = ''] = readFileSync(`${compiled}.d`, 'utf8').split('\n');
   const [, ...sources] = rule.trim().split(/(?<!\\) /);
   return {
-    profile,
     sources: sources.map((file) => path.resolve(ROOT, file.replaceAll('\\ ', ' '))),
     beganMs,
     warnings: /^warning/m.test(output) ? output : '',
@@ -202,7 +187,7 @@ async function bind(key, workspace, stamp, tool) {
   const [folder, kept] = [folderOf(key), keptAt(key, workspace)];
   rmSync(folder, { recursive: true, force: true });
   await must('Writing the JavaScript glue', tool, ['bindgen', `${kept}.wasm`, folder]);
-  if (stamp.profile === 'dist') await shrink(moduleOf(key));
+  await shrink(moduleOf(key), moduleOf(key));
   const [script, types] = [path.join(folder, 'core.js'), path.join(folder, 'core.d.ts')];
   writeFileSync(types, plainTypes(readFileSync(types, 'utf8')));
   const glue = readFileSync(script, 'utf8');

@@ -1,7 +1,7 @@
 // npm's lifecycle scripts, which build the package before it is packed or installed from git.
 
 import { spawnSync } from 'node:child_process';
-import { realpathSync } from 'node:fs';
+import { realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ROOT } from '../shell.mjs';
 
@@ -10,6 +10,9 @@ const HINT =
 
 /** Builds with the progress on stderr: scripts read the tarball's name or `npm pack --json` from stdout. */
 export function prepack() {
+  // A package that is packed in the root has its files in pkg/. With this, the README's script tag works there too.
+  const isInRoot = realpathSync('.') === realpathSync(ROOT);
+  if (isInRoot) writeFileSync(path.join(ROOT, 'element.js'), "export * from './pkg/element.js';\n");
   const args = [path.join(ROOT, 'xtask', 'main.mjs'), 'build'];
   return spawnSync(process.execPath, args, { stdio: ['ignore', 2, 2] }).status ?? 1;
 }

@@ -189,7 +189,7 @@ With \`transport sockets\`, those of the sockets apply as well.\n`;
 }
 
 export async function main() {
-  await buildWasm({ profile: 'page' });
+  await buildWasm();
   mkdirSync(path.join(ROOT, 'docs', 'reference'), { recursive: true });
   for (const [file, text] of await referencePages()) {
     writeFileSync(path.join(ROOT, file), text);

@@ -3,7 +3,7 @@
 
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { buildPackage, buildWasm, commandLine } from '../build/index.mjs';
+import { buildBundles, buildWasm, commandLine } from '../build/index.mjs';
 import { ensureNodeModules, ensureRust, ensureWasmTarget } from '../setup.mjs';
 import { ensureBrowsers } from '../test/browsers.mjs';
 import { answerLabels } from './answers.mjs';
@@ -33,7 +33,7 @@ export async function main({ positionals: [name = '', ...rest] }) {
 
   await Promise.all([ensureRust().then(ensureWasmTarget), ensureNodeModules(), ensureBrowsers()]);
   await buildWasm();
-  await buildPackage({ isQuick: true });
+  await buildBundles();
   // A step that fails must not leave half a release behind.
   await inScratch(async (folder) => {
     writeScripts(folder);

@@ -1,16 +1,16 @@
-// `npm start`: serves the lab page as soon as it can run, then builds the other modules, the package and the handbook.
+// `npm start`: serves the lab page as soon as it can run, then builds the rest of the package.
 
 import { portOf } from '../../pkg/bin/file-server.js';
 import { moduleKeys } from '../build/cargo.mjs';
-import { buildElement } from '../build/element.mjs';
 import { buildFonts } from '../build/fonts.mjs';
+import { buildPackage } from '../build/index.mjs';
 import { recordedCards } from '../build/module-list.mjs';
 import { OPENING, startModules } from '../build/modules.mjs';
 import { buildPage } from '../build/page.mjs';
-import { buildHandbook, handbookAddress } from '../docs/handbook.mjs';
+import { handbookAddress } from '../docs/handbook.mjs';
 import { serve } from '../serve.mjs';
 import { ensureNodeModules } from '../setup.mjs';
-import { Stop, announced, heading, say, seconds } from '../shell.mjs';
+import { Stop, heading, say, seconds } from '../shell.mjs';
 import { whileCompiling } from './compiling.mjs';
 
 /** @param {import('../main.mjs').Arguments} args */
@@ -34,10 +34,8 @@ export async function main({ values: { port: given } }) {
   process.stdout.write(`\n    ${url}${isBundled ? '/pkg/page/' : '/www/'}\n\n`);
   say(`Ctrl-C stops the server. ${url}/www/ shows a change in www/ after a reload; after one in src/, start again.`);
 
-  const bundleElement = () => announced('Bundling the package', buildElement);
   if (!(await attempt('Some modules could not be built', () => queue.done.then(writeList)))) return;
-  if (!isBundled || !(await attempt('The package could not be bundled', bundleElement))) return;
-  if (!(await attempt('The handbook could not be built', buildHandbook))) return;
+  if (!isBundled || !(await attempt('The package could not be built', buildPackage))) return;
   say(`Everything is built (${seconds(began)}). The handbook is at ${url}${handbookAddress()}`);
 }
 

@@ -53,7 +53,7 @@ const PLACES = {
 };
 
 /** Among other things, these turn off Chromium's background connections, which the tests do not need. */
-const CHROMIUM_FLAGS = [
+export const CHROMIUM_FLAGS = [
   '--no-sandbox', // root and most containers cannot have the sandbox; only pages of our own are opened
   '--disable-quic',
   '--no-first-run',

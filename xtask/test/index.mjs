@@ -1,5 +1,6 @@
 // Runs a tier of the tests, or some named parts of them, and sums up.
 
+import path from 'node:path';
 import { Stop, collected, heading, say, seconds } from '../shell.mjs';
 import { prepare } from './needs.mjs';
 import { PARTS, publicDataPart, quickParts } from './parts.mjs';
@@ -19,7 +20,7 @@ const rows = Object.entries(PARTS).map(
 export const help = `\nParts, with their tiers. A named part runs its tests of both tiers.\n${rows.join('')}`;
 
 /** @param {import('../main.mjs').Arguments} args */
-export async function main({ values: { quick, long, ci, public: folder }, positionals }) {
+export async function main({ values: { quick, long, ci, public: folder, tarball }, positionals }) {
   if ([quick, long, ci].filter(Boolean).length > 1) throw new Stop('Choose one of --quick, --long and --ci.');
   /** @type {Tier | undefined} */
   let tier;
@@ -29,17 +30,18 @@ export async function main({ values: { quick, long, ci, public: folder }, positi
 
   const parts = quick ? quickParts(positionals) : chosenParts(positionals, tier);
   if (folder) parts['public'] = publicDataPart(folder);
-  return runParts(parts, leftOut(parts, tier));
+  return runParts(parts, leftOut(parts, tier), tarball);
 }
 
 /**
  * @param {Record<string, Part>} parts
  * @param {string[]} notRun  for the summary
+ * @param {string} [tarball]  to test in place of a new build
  * @returns {Promise<number>} the exit status
  */
-export async function runParts(parts, notRun) {
+export async function runParts(parts, notRun, tarball) {
   const began = Date.now();
-  const ready = prepare(new Set(Object.values(parts).flatMap(({ needs }) => needs)));
+  const ready = prepare(new Set(Object.values(parts).flatMap(({ needs }) => needs)), tarball && path.resolve(tarball));
   const isAlone = Object.keys(parts).length === 1;
   /** @type {import('./results.mjs').Result[]} */
   const results = [];
@@ -70,10 +72,10 @@ export async function runParts(parts, notRun) {
 
 /**
  * @param {string[]} names
- * @param {Tier | undefined} tier  both if undefined
+ * @param {Tier} [tier]  both if undefined
  * @returns {Record<string, Part>}
  */
-function chosenParts(names, tier) {
+export function chosenParts(names, tier) {
   const unknown = names.find((name) => !Object.hasOwn(PARTS, name));
   if (unknown) throw new Stop(`Unknown part "${unknown}": expected one of ${Object.keys(PARTS).join(', ')}.`);
   const chosen = Object.entries(PARTS).filter(([name, { tiers }]) => {

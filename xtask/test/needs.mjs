@@ -4,35 +4,40 @@ import { copyFileSync, mkdirSync, renameSync } from 'node:fs';
 import path from 'node:path';
 import { PROGRAM_VARIABLE, buildTools, commandLine, targetFolder } from '../build/cargo.mjs';
 import { buildExample } from '../build/example.mjs';
-import { buildPackage, buildProgram, buildRelease, buildWasm, writeNotices } from '../build/index.mjs';
+import { buildBundles, buildWasm } from '../build/index.mjs';
+import { chapters } from '../docs/chapters.mjs';
 import { buildHandbook } from '../docs/handbook.mjs';
-import { WASI_TARGET, ensureNodeModules, ensureRust, ensureTarget, ensureWasmTarget } from '../setup.mjs';
+import { ensureNodeModules, ensureRust, ensureWasmTarget } from '../setup.mjs';
 import { announced, say } from '../shell.mjs';
 import { BROWSER_NAMES, ensureBrowsers, tryInstallingHeadlessShell } from './browsers.mjs';
 import { ensureGo } from './go.mjs';
 import { AUDIT_VARIABLE, auditProgram, writeNativeFrames } from './native.mjs';
+import { TARBALL_VARIABLE, checkPackedFrom, pack } from './tarball.mjs';
 import { isFull, runsLong } from './tier.mjs';
 
 /**
  * `program` is the native command line, and `frames` are its frames for the browsers to compare theirs with. `bundle` is
- * the element and the page, and `package` all that is packed. With `release`, and in a release job, that is built
- * as it is published. `auditor` is the test program that checks the explanations of Go failures, and `runner` serves
- * the wasm tests.
+ * the element and the page, and `tarball` the packed package. `auditor` is the test program that checks the
+ * explanations of Go failures, and `runner` serves the wasm tests.
  * @typedef {'rust' | 'target' | 'packages' | 'browsers' | 'program' | 'frames' | 'modules' | 'bundle' | 'example'
- *   | 'go' | 'handbook' | 'auditor' | 'package' | 'release' | 'runner'} Need
+ *   | 'go' | 'handbook' | 'auditor' | 'tarball' | 'runner'} Need
  */
 
 /** @type {Promise<number> | undefined} */
 let chapterCount;
-/** Builds the handbook once, for its own part and for its browser tests. */
-export const handbook = () => (chapterCount ??= buildHandbook());
+
+/** Builds the handbook once, for its own part and for its browser tests. A run with a tarball keeps the packed one. */
+export async function handbook() {
+  if (process.env[TARBALL_VARIABLE]) return chapters().length;
+  return (chapterCount ??= buildHandbook());
+}
 
 /**
  * @param {Set<Need>} wanted
+ * @param {string} [givenTarball]  if there is one, nothing that it contains is built
  * @returns {(need: Need) => Promise<unknown>} waits for a need
  */
-export function prepare(wanted) {
-  const isRelease = wanted.has('release') || isFull();
+export function prepare(wanted, givenTarball) {
   /** @type {Record<Need, () => Promise<unknown>>} */
   const steps = {
     rust: ensureRust,
@@ -49,27 +54,24 @@ export function prepare(wanted) {
     runner: () => ready('rust').then(() => buildTools(['xtask', 'test-runner'])),
     frames: () => ready('program').then(writeNativeFrames),
     auditor: () => ready('program').then(async () => (process.env[AUDIT_VARIABLE] = await auditProgram())),
-    modules: () => ready('target').then(() => buildWasm({ profile: isRelease ? 'dist' : 'page' })),
+    modules: () => (givenTarball ? ready('tarball') : ready('target').then(buildWasm)),
     async bundle() {
       await Promise.all([ready('modules'), ready('packages')]);
-      await (isRelease ? buildRelease() : buildPackage({ isQuick: true }));
+      if (!givenTarball) await buildBundles();
     },
     // Only tests of the long tier load it.
-    example: async () => runsLong() && ready('bundle').then(buildExample),
+    example: async () => runsLong() && Promise.all([ready('target'), ready('bundle')]).then(buildExample),
     async handbook() {
-      // Compressing the bundle reads all of pkg/, where the handbook is written.
       await Promise.all([ready('bundle'), ready('program')]);
       // An invalid chapter is reported by the part `handbook`, and must not keep other tests from running.
+      if (wanted.has('tarball')) await ready('tarball').catch(() => {});
       await handbook().catch(() => {});
     },
-    async package() {
-      await ready('target');
-      if (isRelease) return ready('release');
-      await ensureTarget(WASI_TARGET);
-      await ready('modules');
-      await Promise.all([buildProgram('page'), ready('handbook').then(handbook).then(writeNotices)]);
+    async tarball() {
+      const tarball = givenTarball ?? (await ready('bundle').then(pack));
+      await checkPackedFrom(tarball);
+      process.env[TARBALL_VARIABLE] = tarball;
     },
-    release: () => ready('bundle'),
   };
   /** @type {Partial<Record<Need, Promise<unknown>>>} */
   const started = {};

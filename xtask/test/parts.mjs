@@ -12,6 +12,7 @@ import { handbook } from './needs.mjs';
 import { nodeTests } from './node-tests.mjs';
 import { countExit } from './results.mjs';
 import { swarmTests } from './swarm.mjs';
+import { wasmPackTests } from './wasm-pack.mjs';
 import { wasmTests } from './wasm-tests.mjs';
 import { wasmtimeTests } from './wasmtime.mjs';
 import { webkitTests } from './webkit.mjs';
@@ -23,7 +24,7 @@ import { lintWorkflows } from './workflows.mjs';
 /**
  * @typedef {object} Part
  * @property {string} title
- * @property {Tier[]} tiers  a part in both has other tests in each; a part in neither is only a release job
+ * @property {Tier[]} tiers  a part in both has other tests in each; a part in neither runs only in a release job
  * @property {import('./needs.mjs').Need[]} needs
  * @property {'cargo' | 'processors'} [lock]  `cargo`: it compiles in target/debug, where cargo keeps only one build of
  *   the root crate. `processors`: it keeps them all busy, and its live clusters do more work the longer it takes
@@ -61,26 +62,32 @@ export const PARTS = {
   unit: {
     title: 'The page’s unit tests',
     tiers: ['short'],
-    needs: ['bundle', 'handbook', 'program'],
+    needs: ['bundle', 'handbook', 'program', 'target'],
     lock: 'processors',
     run: () => nodeTests('tests/unit'),
   },
   go: {
     title: 'WASI programs and the command go',
     tiers: ['short', 'long'],
-    needs: ['bundle', 'program', 'auditor', 'browsers', 'go'],
+    needs: ['bundle', 'program', 'auditor', 'browsers', 'go', 'target'],
     lock: 'processors',
     run: goTests,
   },
   package: {
     title: 'The tarball, installed and run with npx',
     tiers: ['long'],
-    needs: ['package', 'program', 'browsers', 'go'],
+    needs: ['tarball', 'packages', 'program', 'browsers', 'go'],
     run: () => nodeTests('tests/package', { entry: 'all.mjs' }),
+  },
+  checkout: {
+    title: 'The README’s commands in the checkout',
+    tiers: ['long'],
+    needs: ['tarball', 'browsers'],
+    run: () => nodeTests('tests/checkout'),
   },
   wasmtime: {
     title: 'The program with Wasmtime, against the interpreter',
-    tiers: [],
+    tiers: ['long'],
     needs: ['program', 'target'],
     lock: 'cargo',
     run: wasmtimeTests,
@@ -93,6 +100,13 @@ export const PARTS = {
     needs: ['runner', 'modules', 'packages', 'browsers'],
     run: wasmTests,
   },
+  'wasm-pack': {
+    title: 'The README’s command of wasm-pack',
+    tiers: ['long'],
+    needs: ['target', 'runner', 'browsers'],
+    lock: 'cargo',
+    run: wasmPackTests,
+  },
   compat: {
     title: 'Compatibility with earlier releases',
     tiers: ['long'],
@@ -100,7 +114,7 @@ export const PARTS = {
     lock: 'cargo',
     run: () => nodeTests('tests/compat'),
   },
-  rustdoc: { title: 'rustdoc', tiers: [], needs: ['rust'], lock: 'cargo', run: rustdoc },
+  rustdoc: { title: 'rustdoc', tiers: ['long'], needs: ['rust'], lock: 'cargo', run: rustdoc },
   webkit: { title: 'A journey in WebKit', tiers: ['long'], needs: ['bundle'], run: webkitTests },
   swarm: { title: 'Random runs of every protocol', tiers: ['long'], needs: ['program'], run: swarmTests },
   workflows: { title: 'actionlint', tiers: ['long'], needs: ['rust'], run: lintWorkflows },
@@ -134,7 +148,7 @@ export const PARTS = {
   hosts: {
     title: 'The element in frameworks, bundlers and sites',
     tiers: [],
-    needs: ['release', 'browsers'],
+    needs: ['tarball', 'packages', 'browsers'],
     run: hosts,
   },
 };

@@ -1,5 +1,5 @@
 // `npm run test:public -- FOLDER`: checks the lab against histories and traces that other projects have published.
-// The data is not in the repository; docs/reliability.md says where it comes from and how to lay out the folder.
+// The data is not in the repository; CONTRIBUTING.md says where it comes from and how to lay out the folder.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';

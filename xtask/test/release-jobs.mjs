@@ -1,29 +1,34 @@
-// `npm run test:release -- JOB`: the tests before a release, as jobs that each run alone in a fresh clone.
+// `npm run test:release -- JOB`: what takes too long for each commit. A tag requires every job.
 
-import { Stop } from '../shell.mjs';
-import { runParts } from './index.mjs';
-import { PARTS } from './parts.mjs';
+import { randomInt } from 'node:crypto';
+import { Stop, say } from '../shell.mjs';
+import { chosenParts, runParts } from './index.mjs';
 
-const E2E_SHARDS = 4;
-/** The parts of CI that have more cases in a release job, or use the published build there. */
-const WITH_FULL_FORM = ['rust', 'unit', 'compat', 'go', 'package', 'webkit'];
+/** The parts of each job. Those that CI has too run with every case. @type {Record<string, string[]>} */
+export const JOBS = {
+  browsers: ['e2e', 'access'],
+  runs: ['rust', 'unit', 'go', 'swarm', 'fuzz'],
+  integrations: ['hosts', 'libraries', 'sweep'],
+  source: ['install', 'api', 'audit'],
+};
 
-/** A job is a part, or a shard of the browser tests, like `e2e:1/4`. */
-export const JOBS = [
-  ...Array.from({ length: E2E_SHARDS }, (_, index) => `e2e:${index + 1}/${E2E_SHARDS}`),
-  ...WITH_FULL_FORM,
-  ...Object.keys(PARTS).filter((name) => PARTS[name]?.tiers.length === 0),
-];
+/** Every test can take a seed below this. */
+const SEED_END = 2 ** 31;
 
-export const help = `\nJobs: ${JOBS.join(' ')}\n`;
+const rows = Object.entries(JOBS).map(([job, parts]) => `  ${job.padEnd(16)}${parts.join(', ')}\n`);
+export const help = `\nJobs, with their parts. A part can be named in place of a job.\n${rows.join('')}`;
 
 /** @param {import('../main.mjs').Arguments} args */
-export async function main({ values: { list }, positionals: [job = '', ...rest] }) {
-  if (list) return void process.stdout.write(`${JSON.stringify(JOBS)}\n`);
-  const [name = '', shard] = job.split(':');
-  const part = PARTS[name];
-  if (!part || !JOBS.includes(job) || rest.length > 0) throw new Stop(`Name one job.${help}`);
-  process.env['CONSENSUS_LAB_TESTS'] = 'all';
-  if (shard) process.env['CONSENSUS_LAB_SHARD'] = shard;
-  return runParts({ [job]: part }, [`the jobs ${JOBS.filter((other) => other !== job).join(', ')}`]);
+export async function main({ values: { tarball, seed = String(randomInt(1, SEED_END)) }, positionals }) {
+  if (positionals.length === 0) throw new Stop(`Name a job.${help}`);
+  if (!/^\d+$/.test(seed) || Number(seed) >= SEED_END)
+    throw new Stop(`Invalid seed "${seed}": expected a whole number below ${SEED_END}.`);
+  const parts = chosenParts(positionals.flatMap((name) => JOBS[name] ?? [name]));
+  Object.assign(process.env, { CONSENSUS_LAB_TESTS: 'all', CONSENSUS_LAB_SEED: seed, PROPTEST_RNG_SEED: seed });
+  const repeat = `To repeat this run: npm run test:release -- ${positionals.join(' ')} --seed ${seed}`;
+  say(repeat);
+  const others = Object.values(JOBS).flatMap((names) => names.filter((name) => !(name in parts)));
+  const status = await runParts(parts, others.length > 0 ? [others.join(', ')] : [], tarball);
+  if (status !== 0) say(repeat);
+  return status;
 }

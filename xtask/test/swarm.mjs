@@ -1,4 +1,5 @@
-// Runs `consensus-lab swarm` on every protocol. The seeds are fixed, so a commit fails only for what it has changed.
+// Runs `consensus-lab swarm` on every protocol. CI's seeds are fixed, so a commit fails only for what it has changed.
+// A release job draws others.
 
 import os from 'node:os';
 import path from 'node:path';
@@ -25,12 +26,13 @@ const BATCHES = [
 /** @returns {Promise<import('./results.mjs').Count>} */
 export async function swarmTests() {
   const program = await commandLine();
+  const firstSeed = FIRST_SEED + Number(process.env['CONSENSUS_LAB_SEED'] ?? 0);
   /** @type {import('./results.mjs').Count[]} */
   const counts = [];
   await inParallel(BATCHES, os.availableParallelism(), async (batch) => {
     const { output, status } = await run(
       program,
-      ['swarm', '--threads=1', `--from=${FIRST_SEED}`, '--save', KEPT, ...batch],
+      ['swarm', '--threads=1', `--from=${firstSeed}`, '--save', KEPT, ...batch],
       {
         mode: 'tee',
       },

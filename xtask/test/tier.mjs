@@ -5,8 +5,6 @@
 //   (unset)  both of those, as in CI, or when a part is named or a file is given to `node --test`
 //   all      `npm run test:release`: both, and every case in both browsers
 
-import { test } from 'node:test';
-
 // Functions, because the runner sets the variable after its modules have loaded.
 export const isFull = () => process.env['CONSENSUS_LAB_TESTS'] === 'all';
 export const runsShort = () => process.env['CONSENSUS_LAB_TESTS'] !== 'long';
@@ -20,13 +18,4 @@ export const runsLong = () => process.env['CONSENSUS_LAB_TESTS'] !== 'short';
  */
 export function sampled(cases, isInSample) {
   return cases.filter((one, index) => isFull() || isInSample(one, index));
-}
-
-/**
- * A test that only `npm run test:release` runs.
- * @param {string} name
- * @param {import('node:test').TestFn} body
- */
-export function fullTest(name, body) {
-  if (isFull()) test(name, body);
 }

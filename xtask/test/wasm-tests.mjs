@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process';
 import path from 'node:path';
 import { ROOT, Stop, must, print, say, seconds } from '../shell.mjs';
 import { WASM_TARGET } from '../setup.mjs';
-import { ROOT_PACKAGE, toolProgram } from '../build/cargo.mjs';
+import { PROFILE, ROOT_PACKAGE, WASM_ENV, toolProgram } from '../build/cargo.mjs';
 import { BROWSER_NAMES, launch } from './browsers.mjs';
 import { countLibtest, sum } from './results.mjs';
 
@@ -65,7 +65,7 @@ async function compile() {
     ...ROOT_PACKAGE,
     // This reuses the engine of the modules.
     '--profile',
-    'page',
+    PROFILE,
     // They test the wasm boundary, which is the same for all protocols, so one protocol suffices.
     '--no-default-features',
     '--features',
@@ -78,7 +78,7 @@ async function compile() {
     '--message-format',
     'json-render-diagnostics',
   ];
-  const { output } = await must('Compiling the wasm tests', 'cargo', args, { mode: 'quiet' });
+  const { output } = await must('Compiling the wasm tests', 'cargo', args, { mode: 'quiet', env: WASM_ENV });
   return output
     .split('\n')
     .filter((line) => line.startsWith('{'))

@@ -1,5 +1,5 @@
 // The public files that `npm run test:public` reads, and what their sources say about them.
-// Paths are relative to the data folder. `origin` is REPOSITORY@COMMIT:PATH on GitHub; docs/reliability.md credits the
+// Paths are relative to the data folder. `origin` is REPOSITORY@COMMIT:PATH on GitHub; CONTRIBUTING.md credits the
 // sources of the files that have none.
 
 /** @typedef {{file: string, isLinearizable: boolean, origin?: string}} History */

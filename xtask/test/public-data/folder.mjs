@@ -8,7 +8,7 @@ import { EMPTY_HISTORY, ETCD_HISTORIES, ITF_TRACES, RAFT_LOG, STORE_HISTORIES, K
 /** @typedef {import('./catalog.mjs').History} History */
 
 const SUBFOLDERS = ['histories', 'traces'];
-const HINT = 'docs/reliability.md describes the layout and where the data comes from.';
+const HINT = 'CONTRIBUTING.md describes the layout and where the data comes from.';
 
 /**
  * @param {string} folder

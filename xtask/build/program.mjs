@@ -1,0 +1,38 @@
+// Compiles the npm package's command line for WASI. Its scripts in pkg/bin are source files.
+
+import { existsSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { WASI_TARGET, ensureTarget } from '../setup.mjs';
+import { announced, must } from '../shell.mjs';
+import { PROFILE, ROOT_PACKAGE, rustflags, targetFolder } from './cargo.mjs';
+import { PKG, fingerprintOf, readText } from './files.mjs';
+import { SHRINK_SOURCES, shrink } from './shrink.mjs';
+
+export const LAUNCHER = path.join(PKG, 'bin', 'consensus-lab.js');
+const PROGRAM = path.join(PKG, 'bin', 'consensus-lab.wasm');
+/** The same as a native main thread has. The linker's default is 1 MiB. */
+const STACK_BYTES = 8 << 20;
+/**
+ * LTO takes about a quarter off the time of a search, and needs only the libraries' bitcode. Cargo's own setting would
+ * have their machine code generated too, because the root crate is also a cdylib.
+ */
+const ONLY_BITCODE = rustflags(['-Cembed-bitcode=yes', '-Clinker-plugin-lto']);
+/** rustc optimises the whole program, so the linker only has to generate its code. */
+const LTO = ['-Clto=fat', '-Clink-arg=--lto-O0', '-Clink-arg=--lto-CGO2'];
+
+/** Brings the program up to date. */
+export async function buildProgram() {
+  await ensureTarget(WASI_TARGET);
+  const target = [...ROOT_PACKAGE, '--profile', PROFILE, '--target', WASI_TARGET, '--bin', 'consensus-lab'];
+  const flags = [...LTO, `-Clink-arg=-zstack-size=${STACK_BYTES}`, '-Cstrip=symbols'];
+  const args = ['rustc', '--quiet', ...target, '--', ...flags];
+  const what = 'Compiling the command line to WebAssembly';
+  await announced(what, () => must(what, 'cargo', args, { env: ONLY_BITCODE }));
+
+  const compiled = path.join(await targetFolder(), WASI_TARGET, PROFILE, 'consensus-lab.wasm');
+  const stamp = `${compiled}.shrunk`;
+  const fingerprint = () => fingerprintOf([compiled, PROGRAM, ...SHRINK_SOURCES]);
+  if (existsSync(stamp) && readText(stamp) === fingerprint()) return;
+  await shrink(compiled, PROGRAM);
+  writeFileSync(stamp, fingerprint());
+}
