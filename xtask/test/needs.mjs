@@ -68,7 +68,8 @@ export function prepare(wanted, givenTarball) {
       await handbook().catch(() => {});
     },
     async tarball() {
-      const tarball = givenTarball ?? (await ready('bundle').then(pack));
+      if (!givenTarball) await ready('bundle');
+      const tarball = givenTarball ?? (await pack());
       await checkPackedFrom(tarball);
       process.env[TARBALL_VARIABLE] = tarball;
     },
