@@ -2,7 +2,7 @@
 // what it uses. All share one target directory, in which the engine is compiled once.
 //
 // Cargo keeps a single cdylib per crate and relinks it whenever the features differ. So each module has a stamp with
-// the source files that cargo reported for it, and is left alone while those are unchanged.
+// its command and the source files that cargo reported for it, and is left alone while those are unchanged.
 
 import { copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -23,6 +23,7 @@ import { SHRINK_SOURCES, shrink } from './shrink.mjs';
 
 /**
  * @typedef {object} Stamp
+ * @property {string} command  cargo's arguments
  * @property {string[]} sources
  * @property {number} beganMs  when the compiler started
  * @property {number} [writtenMs]  modification time of the module in pkg/
@@ -40,8 +41,11 @@ export const CHECKER = 'checker';
 const OTHERS = [PLUGIN, EDITOR, CHECKER, PLUGIN_TOOLS, ALL];
 /** Starts the key of a module that has only a node's step function. The key of the protocol's own module follows. */
 export const STEP = 'step-';
-/** LTO takes about a quarter off the time of the checker's searches, and a tenth off a plug-in's. */
-const WITH_LTO = [CHECKER];
+/**
+ * LTO takes about a quarter off the time of the checker's searches, and about a tenth off the size of the other
+ * two, which link quickly. The remaining modules gain less.
+ */
+const WITH_LTO = [CHECKER, EDITOR, `${STEP}watercraft`];
 /** Inputs of every module, besides its sources and the manifests. */
 const SETTINGS = ['Cargo.lock', '.cargo/config.toml', 'xtask/src/main.rs', 'xtask/build/glue.mjs'];
 
@@ -60,6 +64,14 @@ function featuresOf(key, { modules }) {
   if (key === EDITOR) return [key, ...modules];
   if (key === ALL) return ['protocols', TRACE];
   return [key];
+}
+
+/** @param {string} key @param {Workspace} workspace */
+function cargoArguments(key, workspace) {
+  const args = ['rustc', '--quiet', '--profile', PROFILE, '--target', WASM_TARGET, '--lib', '--crate-type', 'cdylib'];
+  args.push(...ROOT_PACKAGE, '--no-default-features', '--features', featuresOf(key, workspace).join());
+  if (WITH_LTO.includes(key)) args.push('--', '-Clto=fat');
+  return args;
 }
 
 /** @param {string} key */
@@ -92,6 +104,7 @@ function stampOf(key, workspace) {
 function isFresh(key, workspace) {
   const stamp = stampOf(key, workspace);
   if (!stamp || stamp.writtenMs !== modifiedMs(moduleOf(key))) return false;
+  if (stamp.command !== cargoArguments(key, workspace).join(' ')) return false;
   const manifests = workspace.packages.map((one) => one.manifest_path);
   const settings = SETTINGS.map((name) => path.join(ROOT, name));
   return newest([...stamp.sources, ...manifests, ...settings, ...SHRINK_SOURCES]) < stamp.beganMs;
@@ -154,9 +167,7 @@ function removeStrays({ modules }) {
  */
 async function compile(key, workspace, { isBackground }) {
   const beganMs = Date.now();
-  const args = ['rustc', '--quiet', '--profile', PROFILE, '--target', WASM_TARGET, '--lib', '--crate-type', 'cdylib'];
-  args.push(...ROOT_PACKAGE, '--no-default-features', '--features', featuresOf(key, workspace).join());
-  if (WITH_LTO.includes(key)) args.push('--', '-Clto=fat');
+  const args = cargoArguments(key, workspace);
   const what = `Compiling ${key} to WebAssembly`;
   const { output } = await announced(what, () =>
     must(what, 'cargo', args, { mode: 'capture', env: { ...WASM_ENV, CARGO_TERM_COLOR: 'never' }, isBackground }),
@@ -170,6 +181,7 @@ async function compile(key, workspace, { isBackground }) {
   const [rule = ''] = readFileSync(`${compiled}.d`, 'utf8').split('\n');
   const [, ...sources] = rule.trim().split(/(?<!\\) /);
   return {
+    command: args.join(' '),
     sources: sources.map((file) => path.resolve(ROOT, file.replaceAll('\\ ', ' '))),
     beganMs,
     warnings: /^warning/m.test(output) ? output : '',
