@@ -110,7 +110,7 @@ eachBrowser('serve opens a cluster’s recording', async ({ open }) => {
     await page.goto(url);
     const shown = await ask(page, async (element) => {
       await element.pause();
-      await element.seek(2);
+      await element.seek(3);
       return [element.lab.follower.isRecorded(), ...element.lab.frame().rows.map(({ name }) => name)];
     });
     assert.deepEqual(shown, [true, 'north', 'south']);
