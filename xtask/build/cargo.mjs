@@ -73,7 +73,8 @@ const builtTools = new Map();
 export function buildTools(tools) {
   const what = `Building ${tools.join(' and ')}`;
   const packages = tools.flatMap((tool) => ['--package', tool]);
-  const built = announced(what, () => must(what, 'cargo', ['build', '--quiet', ...packages]));
+  // At a low priority, they compile while the engine does, which keeps only one processor busy.
+  const built = announced(what, () => must(what, 'cargo', ['build', '--quiet', ...packages], { isBackground: true }));
   for (const tool of tools) builtTools.set(tool, built);
   return built;
 }
