@@ -73,8 +73,9 @@ const builtTools = new Map();
 export function buildTools(tools) {
   const what = `Building ${tools.join(' and ')}`;
   const packages = tools.flatMap((tool) => ['--package', tool]);
+  const args = ['build', '--quiet', '--profile', 'tool', ...packages];
   // At a low priority, they compile while the engine does, which keeps only one processor busy.
-  const built = announced(what, () => must(what, 'cargo', ['build', '--quiet', ...packages], { isBackground: true }));
+  const built = announced(what, () => must(what, 'cargo', args, { isBackground: true }));
   for (const tool of tools) builtTools.set(tool, built);
   return built;
 }
@@ -87,5 +88,5 @@ export function buildTools(tools) {
  */
 export async function toolProgram(tool) {
   await (builtTools.get(tool) ?? buildTools([tool]));
-  return path.join(await targetFolder(), 'debug', executable(tool));
+  return path.join(await targetFolder(), 'tool', executable(tool));
 }
