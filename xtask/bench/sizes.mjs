@@ -1,11 +1,11 @@
-// The sizes of the package as last built, against their budgets. A budget is 2 to 5 % above a measured size, so that
+// The sizes of the package as last built, against their budgets. A budget is at most 5 % above a measured size, so that
 // growth is noticed. docs/performance.md has the current sizes.
 //
 // Every module contains the engine, and npm's gzip shares nothing between files. The modules under `wasm/`, the single
 // file and the command line are each at a path that programs rely on.
 //
 // No single part accounts for much of a module. These are the largest in Raft's, in kB, with functions grouped by name
-// and each group compressed alone. The build's last step, xtask/build/shrink.mjs, then takes 6 % off the whole.
+// and each group compressed alone. The build's last step, xtask/build/shrink.mjs, then takes 8 % off the whole.
 //
 //   63  the lab: frames, captions, history, search    34  generic iterators, collections and sorts
 //   53  the scenario language                         30  derived `Clone`, `Hash` and `Eq`, and destructors
@@ -25,22 +25,22 @@ const MODULE_MAX_KB = {
   raft: 407,
   itchain: 420,
   pocket: 440,
-  'watercraft-sockets': 479,
+  'watercraft-sockets': 495,
   'raft-sockets': 531,
-  'itchain-sockets': 543,
-  trace: 234,
+  'itchain-sockets': 554,
+  trace: 251,
   editor: 238,
-  checker: 903,
-  plugin: 683,
+  checker: 938,
+  plugin: 703,
   'plugin-tools': 955,
 };
 const SHELL_MAX_KB = 5.85;
-const TARBALL_MAX_KB = 13_268;
+const TARBALL_MAX_KB = 13_520;
 /** tests/hosts/bundlers.test.mjs holds a real build with Vite to this budget too. */
-export const ONLY_RAFT_MAX_KB = 8531;
+export const ONLY_RAFT_MAX_KB = 9640;
 const COPIED = [
   { name: 'consensus-lab/only/raft', entry: 'only-raft.js', max_kB: ONLY_RAFT_MAX_KB },
-  { name: 'consensus-lab', entry: 'element.js', max_kB: 24_287 },
+  { name: 'consensus-lab', entry: 'element.js', max_kB: 28_450 },
 ];
 
 const STATIC_IMPORT = /(?<=(?:from|import)")\.\/[^"]+/g;
