@@ -73,6 +73,13 @@ export const PARTS = {
     lock: 'processors',
     run: goTests,
   },
+  'wasm-pack': {
+    title: 'The README’s command of wasm-pack',
+    tiers: ['long'],
+    needs: ['target', 'runner', 'browsers'],
+    lock: 'cargo',
+    run: wasmPackTests,
+  },
   package: {
     title: 'The tarball, installed and run with npx',
     tiers: ['long'],
@@ -99,13 +106,6 @@ export const PARTS = {
     // It compiles where the modules do, and must not replace their build of the root crate meanwhile.
     needs: ['runner', 'modules', 'packages', 'browsers'],
     run: wasmTests,
-  },
-  'wasm-pack': {
-    title: 'The README’s command of wasm-pack',
-    tiers: ['long'],
-    needs: ['target', 'runner', 'browsers'],
-    lock: 'cargo',
-    run: wasmPackTests,
   },
   compat: {
     title: 'Compatibility with earlier releases',
