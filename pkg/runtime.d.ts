@@ -125,6 +125,8 @@ export interface RunningNode {
 }
 
 export interface ClusterOptions extends RunOptions {
+  /** To continue from the stores of a cluster that has grown: the names that `add` has given it, in their order. */
+  added?: readonly string[];
   bus?: BusConditions;
   /** Called once for each node. The default is `memoryStore`. Only a store of your own makes a node wait for this thread. */
   store?: (name: string) => Store;
@@ -136,9 +138,10 @@ export interface ClusterOptions extends RunOptions {
 export function startCluster(options: ClusterOptions): Promise<Cluster>;
 
 export interface Cluster {
+  /** All names so far, also those of nodes that were added or have left. */
   readonly members: readonly string[];
   readonly bus: Bus;
-  /** As the `request` of a single node. At a node that is down, the answer is `failed`. */
+  /** As the `request` of a single node. At a node that is down or paused, the answer is `failed`. */
   request(name: string, request: string, options?: RequestOptions): Promise<Answer>;
   /** Resolves with null if the node is down. */
   cells(name: string): Promise<Cells | null>;
@@ -147,6 +150,20 @@ export interface Cluster {
   crash(name: string): Promise<void>;
   /** Starts a new worker from the node's store. */
   restart(name: string, options?: { contact?: string }): Promise<void>;
+  /**
+   * Starts a node with a new name and an empty store. It joins through `contact`: by default the first node that is
+   * up, and nobody for null. Raft makes it a member only at the request `add NAME`.
+   */
+  add(name: string, options?: { contact?: string | null }): Promise<void>;
+  /** As `crash`, but the node is not expected back: nodes that are added later are not configured with it. */
+  leave(name: string): Promise<void>;
+  /** The node keeps its state and stays up, but takes no step. Its packets and timers wait. */
+  pause(name: string): Promise<void>;
+  resume(name: string): Promise<void>;
+  /** Fires a running timer now. Rejects for one that measures time which others rely on, such as a lease. */
+  force(name: string, timer: string): Promise<void>;
+  /** Switches a rule at all nodes at once, and for those that start later. Stores do not keep it. */
+  switchRule(id: string, isOn: boolean): Promise<void>;
   /**
    * The run so far, as a script that the lab's page and `consensus-lab run` replay. It needs the option `record`. It
    * has all that led to an answer which you have awaited, and after `stop` the whole run.

@@ -67,6 +67,11 @@ export class Admission {
     this.#checks = new PeerChecks({ name: own.from, settings, needsStore }, report);
   }
 
+  /** Admits these names too. Packets keep naming the cluster by its first members. @param {readonly string[]} added */
+  setAdded(added) {
+    this.#members = [...this.#own.members.split(' '), ...added];
+  }
+
   /** @param {Packet} packet @returns {packet is Header & Traffic} whether it is for the protocol */
   admits(packet) {
     const own = this.#own;

@@ -100,6 +100,12 @@ export class LocalBus {
     this.watcher?.onChange('merge');
   }
 
+  /** As in the simulator, a partition does not apply to a node that starts after it. @param {string} name @param {readonly string[]} peers */
+  linkNewcomer(name, peers) {
+    if (!this.#groups) return;
+    for (const peer of peers) this.#overrides.set(keyOf(name, peer), true).set(keyOf(peer, name), true);
+  }
+
   /** @param {'cut' | 'heal'} verb @param {Links} links */
   #override(verb, links) {
     this.#namesIn('links', links);

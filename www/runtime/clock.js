@@ -6,7 +6,8 @@
 export const SILENCE_MS_MAX = 30_000;
 const TICK_MS = 1000;
 /** A shorter delay is usual on a busy machine. */
-const STALL_MS = 2000;
+const STALL_MS = 1000;
+const STALL_TICK_MS = 200;
 
 /**
  * A clock that never goes back. Threads share one by a reading, because `performance.now()` may stand still during
@@ -52,12 +53,18 @@ export function watchdog(afterMs, onTimeout) {
   return () => clearTimeout(timer);
 }
 
-/** Reports each time that this thread has not run, until it ends. @param {(lengthMs: number) => void} onStall */
+/**
+ * Reports each time that this thread has not run, until it ends.
+ * @param {(lengthMs: number) => void} onStall
+ * @returns {() => void} checks at once, for work that may come before the overdue timer
+ */
 export function watchStalls(onStall) {
   let lastMs = Date.now();
-  setInterval(() => {
-    const lateMs = Date.now() - lastMs - TICK_MS;
-    lastMs = Date.now();
-    if (lateMs >= STALL_MS) onStall(lateMs);
-  }, TICK_MS);
+  const check = () => {
+    const gapMs = Date.now() - lastMs;
+    lastMs += gapMs;
+    if (gapMs >= STALL_MS + STALL_TICK_MS) onStall(gapMs);
+  };
+  setInterval(check, STALL_TICK_MS);
+  return check;
 }

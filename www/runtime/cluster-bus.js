@@ -25,7 +25,13 @@ export class ClusterBus {
    */
   constructor(conditions, hub, cluster, onProblem) {
     this.#idle = new LocalBus(conditions);
-    this.#idle.watcher = { members: cluster.members, onChange() {}, onLoss() {} };
+    this.#idle.watcher = {
+      get members() {
+        return cluster.members;
+      },
+      onChange() {},
+      onLoss() {},
+    };
     this.#hub = hub;
     this.#cluster = cluster;
     this.#onProblem = onProblem;

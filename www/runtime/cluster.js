@@ -6,6 +6,7 @@
 import {
   checkMethods,
   checkObject,
+  checkText,
   checkTexts,
   checkWhole,
   invalid,
@@ -22,9 +23,15 @@ import { startWorker } from './start-worker.js';
 import { lendStore } from './stores.js';
 
 /** @import { Answer, Cluster, ClusterOptions, RequestOptions, Store } from '../../pkg/runtime.js' */
-/** @typedef {Omit<ClusterOptions, 'protocol'> & {onStall?: (lengthMs: number) => void}} Options */
+/** @import { Entrance, TimerVerb } from './worker-handle.js' */
+/**
+ * A script can give `starts`, the first few members. It then starts the others with `spawn`, in their order.
+ * `validate` throws for rules or names that the protocol would refuse.
+ * @typedef {Omit<ClusterOptions, 'protocol'> & {starts?: (Entrance & {name: string})[],
+ *   validate?: (changes: {rules?: Record<string, boolean>, members?: string[]}) => void}} Options
+ */
 /** The page's copy of the recording. @typedef {{lines: string[], isClosed: boolean, nowMs: () => number}} Recorded */
-/** `readError` is what its store has thrown at its latest start. @typedef {{store?: Store, readError?: unknown, isUp: boolean, crashes: number}} Member */
+/** `readError` is what its store has thrown at its latest start. @typedef {{store?: Store, readError?: unknown, isUp: boolean, hasLeft?: boolean, crashes: number}} Member */
 /** What a recording begins with: a script without a `network` line, and the lab's version. @typedef {{script: string, version: string}} Preamble */
 
 /** A browser takes many seconds to start more workers. */
@@ -57,6 +64,19 @@ function recordedChars(record = false) {
   return checkWhole('charsMax', record.charsMax, RECORDING_CHARS_MAX);
 }
 
+/** As in a script, the others join through the first member. @param {Options} options */
+function startsOf({ members, added = [] }) {
+  const names = [...members, ...added];
+  return names.map((name, index) => ({
+    name,
+    contact: index === 0 ? null : (names[0] ?? null),
+    configured: index < members.length ? undefined : names.slice(0, index),
+  }));
+}
+
+/** @param {Store | undefined} store @returns {import('./stores.js').Placement} */
+const placementOf = (store) => (store ? lendStore(store) : { kind: 'hub-memory' });
+
 /** @implements {Cluster} */
 export class WorkerCluster {
   /** @type {Recorded | null} */
@@ -72,6 +92,11 @@ export class WorkerCluster {
   /** Set once the nodes have started. @type {Clock | undefined} */
   #clock;
   #listeners;
+  #storeOf;
+  #validate;
+  #starts;
+  /** Settles when the nodes that are being added have started. @type {Promise<unknown>} */
+  #adding = Promise.resolve();
   #failure = '';
   /** @type {Promise<void> | undefined} */
   #stopping;
@@ -79,32 +104,38 @@ export class WorkerCluster {
   /** @param {import('./protocol.js').Program} program @param {Options} options @param {Preamble} preamble */
   constructor(program, options, { script, version }) {
     const { bus = {}, store: storeOf } = options;
-    this.members = Object.freeze([...options.members]);
-    if (this.members.length > MEMBERS_MAX) throw new Error(`A real-time cluster has at most ${MEMBERS_MAX} nodes.`);
+    this.#storeOf = storeOf;
+    this.#validate = options.validate;
+    this.#starts = options.starts ?? startsOf(options);
+    this.members = Object.freeze(this.#starts.map(({ name }) => name));
     if (storeOf !== undefined && typeof storeOf !== 'function')
       throw invalid('store', 'a function from a node’s name to its store', storeOf);
     this.#listeners = listenersOf(options);
-    this.#hub = new Remote((message) => this.#worker?.postMessage(message), this.#servedToHub(program, options));
+    this.#hub = new Remote((message) => this.#worker?.postMessage(message), this.#servedToHub(program));
     /** @type {ClusterBus} */
     this.bus = new ClusterBus(bus, this.#hub, this, this.#listeners.onProblem);
     /** The recording without its steps. */
     this.head = `${script}\n${this.bus.networkLine()}\n${recordingHead(version)}\n`;
-    for (const name of this.members) {
-      const store = storeOf?.(name);
-      if (storeOf) checkMethods('store', store, ['read', 'append', 'replace']);
-      if (store && [...this.#nodes.values()].some((other) => other.store === store))
-        throw new Error('Each node needs a store of its own.');
-      this.#nodes.set(name, { store, isUp: true, crashes: 0 });
-    }
+    for (const name of [...options.members, ...(options.added ?? [])]) this.#enrol(name);
   }
 
-  /** @param {import('./protocol.js').Program} program @param {Options} options @returns {import('./hub.js').Page} */
-  #servedToHub(program, { onStall = () => {} }) {
+  /** Gets a node's store. @param {string} name */
+  #enrol(name) {
+    if (this.#nodes.size >= MEMBERS_MAX) throw new Error(`A real-time cluster has at most ${MEMBERS_MAX} nodes.`);
+    const store = this.#storeOf?.(name);
+    if (this.#storeOf) checkMethods('store', store, ['read', 'append', 'replace']);
+    if (store && [...this.#nodes.values()].some((other) => other.store === store))
+      throw new Error('Each node needs a store of its own.');
+    this.#nodes.set(name, { store, isUp: true, crashes: 0 });
+  }
+
+  /** @param {import('./protocol.js').Program} program @returns {import('./hub.js').Page} */
+  #servedToHub(program) {
     return {
       runWorker: (id, port) => this.#runWorker(id, { program, port }),
       terminateWorker: (id) => this.#terminators.get(id)?.(),
       read: async (name) => {
-        const node = this.#node(name);
+        const node = this.#enrolled(name);
         try {
           return checkTexts('result of read()', await node.store?.read());
         } catch (error) {
@@ -113,7 +144,7 @@ export class WorkerCluster {
         }
       },
       write: async (name, method, entry) => {
-        await this.#node(name).store?.[method](entry);
+        await this.#enrolled(name).store?.[method](entry);
       },
       onPacket: (name, packet) => this.bus.deliver(name, packet),
       onLine: (line) => this.recorder?.lines.push(line),
@@ -121,16 +152,15 @@ export class WorkerCluster {
         if (!this.#stopping) this.#listeners.onStep?.(step);
       },
       onProblem: (problem) => {
-        if (problem.kind === 'stopped') this.#node(problem.name).isUp = false;
+        if (problem.kind === 'stopped') this.#enrolled(problem.name).isUp = false;
         if (problem.kind === 'recording-full' && this.recorder) this.recorder.isClosed = true;
         this.#listeners.onProblem(problem);
       },
-      onStall,
     };
   }
 
   /** @param {Options} options */
-  async startAll({ rules, params, record, onStep }) {
+  async startAll({ members, added = [], rules, params, record, onStep }) {
     const charsMax = recordedChars(record);
     if (charsMax !== null) this.recorder = { lines: [], isClosed: false, nowMs: () => this.#clock?.nowMs() ?? 0 };
     this.#worker = startWorker(
@@ -139,9 +169,11 @@ export class WorkerCluster {
       (reason) => this.#fail(reason),
     );
     const starting = this.#hub.call('start', {
-      settings: { members: this.members, rules: { ...rules }, params: { ...params } },
+      settings: { members: [...members], rules: { ...rules }, params: { ...params } },
+      added: [...added],
+      starts: this.#starts,
       conditions: this.bus.conditions,
-      stores: [...this.#nodes].map(([name, { store }]) => [name, store ? lendStore(store) : { kind: 'hub-memory' }]),
+      stores: [...this.#nodes].map(([name, { store }]) => [name, placementOf(store)]),
       charsMax,
       reportsSteps: onStep !== undefined,
     });
@@ -178,11 +210,15 @@ export class WorkerCluster {
     if (this.#clock) this.#listeners.onProblem({ name: '', kind: 'stopped', message });
   }
 
-  /** @param {string} name */
+  /** @param {string} name - from the program */
   #node(name) {
-    const node = this.#nodes.get(name);
-    if (!node) throw invalid('node', `one of ${this.members.join(', ')}`, name);
-    return node;
+    if (!this.members.includes(name)) throw invalid('node', `one of ${this.members.join(', ')}`, name);
+    return this.#enrolled(name);
+  }
+
+  /** @param {string} name - from the hub, so its node may be starting for the first time */
+  #enrolled(name) {
+    return /** @type {Member} */ (this.#nodes.get(name));
   }
 
   /** @param {string} name @param {string} text @param {RequestOptions} [options] @returns {Promise<Answer>} */
@@ -206,11 +242,98 @@ export class WorkerCluster {
   }
 
   /** @param {string} name */
-  async crash(name) {
+  crash(name) {
+    return this.#stopNode('crash', name);
+  }
+
+  /** @param {string} name */
+  leave(name) {
+    return this.#stopNode('leave', name);
+  }
+
+  /** @param {'crash' | 'leave'} verb @param {string} name */
+  async #stopNode(verb, name) {
     const node = this.#node(name);
     node.isUp = false;
+    node.hasLeft ||= verb === 'leave';
     node.crashes += 1;
-    await this.#hub.call('crash', name);
+    await this.#hub.call(verb, name);
+  }
+
+  /** @param {string} name @param {{contact?: string | null}} [options] */
+  add(name, options = {}) {
+    const adding = this.#adding.then(() => {
+      checkObject('options', options, ['contact']);
+      this.#validate?.({ members: [...this.members, checkText('name', name)] });
+      const { contact = this.members.find((other) => this.isUp(other)) ?? null } = options;
+      if (contact !== null) this.#node(contact);
+      return this.spawn(name, { contact, configured: this.members.filter((other) => !this.#node(other).hasLeft) });
+    });
+    this.#adding = Promise.allSettled([adding]);
+    return adding;
+  }
+
+  /** Starts a node whose name has been checked. One call at a time. @param {string} name @param {Entrance} entrance */
+  async spawn(name, entrance) {
+    this.#requireRunning();
+    const isNew = !this.#nodes.has(name);
+    if (isNew) this.#enrol(name);
+    const node = this.#enrolled(name);
+    try {
+      await this.#hub.call('add', name, entrance, isNew ? placementOf(node.store) : null);
+    } catch (error) {
+      if (isNew) {
+        this.#nodes.delete(name);
+        await node.store?.close?.();
+      }
+      throw node.readError ?? error;
+    }
+    this.#requireRunning();
+    this.members = Object.freeze([...this.members, name]);
+  }
+
+  /** @param {string} name */
+  async pause(name) {
+    this.#node(name);
+    await this.#hub.call('setPaused', name, true);
+    this.#requireRunning();
+  }
+
+  /** @param {string} name */
+  async resume(name) {
+    this.#node(name);
+    await this.#hub.call('setPaused', name, false);
+    this.#requireRunning();
+  }
+
+  /** @param {string} name @param {string} timer */
+  force(name, timer) {
+    return this.operateTimer(name, 'force', timer);
+  }
+
+  /** @param {string} name @param {TimerVerb} verb @param {string} timer */
+  async operateTimer(name, verb, timer) {
+    this.#node(name);
+    await this.#hub.call('operateTimer', name, verb, checkText('timer', timer));
+    this.#requireRunning();
+  }
+
+  /** @param {string} id @param {boolean} isOn */
+  async switchRule(id, isOn) {
+    const rules = { [checkText('rule', id)]: isOn };
+    this.#validate?.({ rules });
+    await this.changeSettings({ rules }, `rule ${id} ${isOn ? 'on' : 'off'}`);
+  }
+
+  /** @param {Pick<Options, 'rules' | 'params'>} changes - valid ones @param {string} line - the same, as in a script */
+  async changeSettings(changes, line) {
+    await this.#hub.call('changeSettings', changes, line);
+    this.#requireRunning();
+  }
+
+  /** Records something that no node takes part in. @param {string} line */
+  annotate(line) {
+    this.#hub.notify('annotate', line);
   }
 
   /** @param {string} name @param {{contact?: string}} [options] */
@@ -225,6 +348,7 @@ export class WorkerCluster {
     });
     this.#requireRunning();
     node.isUp = node.crashes === crashes;
+    if (node.isUp) node.hasLeft = false;
   }
 
   #requireRunning() {

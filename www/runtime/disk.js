@@ -5,9 +5,9 @@
 
 import { checkTexts, messageOf } from './checks.js';
 
-/** @typedef {{protocol: string, name: string, members: readonly string[]}} Owner */
+/** `added` are the names that the cluster has gained since its start. @typedef {{protocol: string, name: string, members: readonly string[], added: readonly string[]}} Owner */
 
-const FORMAT = 1;
+const FORMAT = 2;
 /** A snapshot replaces the entries once they are this long, and longer than the last snapshot. */
 const COMPACT_CHARS = 64_000;
 
@@ -26,10 +26,17 @@ export async function openDisk(store, owner, firstAttempt) {
   const { records, dials = owner.members.map(() => firstAttempt) } = stored;
   /** The first write after a start is a snapshot. */
   let charsLeft = 0;
+  let { added } = owner;
   const disk = {
+    /** Records refer to nodes by position, so the next `write` stores these names. @param {readonly string[]} names */
+    setAdded(names) {
+      added = names;
+      charsLeft = 0;
+    },
     /** Numbers a dial. The next `write` stores the count. @param {string} peer */
     nextAttempt(peer) {
-      const index = owner.members.indexOf(peer);
+      const index = [...owner.members, ...added].indexOf(peer);
+      while (dials.length <= index) dials.push(firstAttempt);
       const attempt = dials[index] ?? 0;
       dials[index] = (attempt + 1) & 0xffff;
       return attempt;
@@ -39,7 +46,7 @@ export async function openDisk(store, owner, firstAttempt) {
       const entry = JSON.stringify({ dials, records: saved });
       charsLeft -= entry.length;
       if (charsLeft > 0) return store.append(entry);
-      const whole = JSON.stringify({ format: FORMAT, ...owner, dials, records: snapshot() });
+      const whole = JSON.stringify({ format: FORMAT, ...owner, added, dials, records: snapshot() });
       charsLeft = Math.max(COMPACT_CHARS, whole.length);
       return store.replace(whole);
     },
@@ -63,9 +70,12 @@ function parse(texts, owner) {
   const [first] = entries;
   if (!first) return { records: [] };
   if (first.format > FORMAT) throw new Error(`It has format ${first.format}, which needs a newer version of the lab.`);
-  if (first.format !== FORMAT) throw damaged(0);
+  const { added = [] } = first;
+  if (![1, FORMAT].includes(first.format) || !Array.isArray(added)) throw damaged(0);
   if (describe(first) !== describe(owner))
     throw new Error(`It belongs to ${describe(first)}, not to ${describe(owner)}.`);
+  if (added.some((name, index) => name !== owner.added[index]))
+    throw new Error(`Its cluster has grown: start it with the option “added”, beginning with ${added.join(', ')}.`);
   for (const [index, { records, dials }] of entries.entries()) {
     const hasDials = Array.isArray(dials) && dials.every((count) => count === (count & 0xffff));
     if (!hasDials || !Array.isArray(records)) throw damaged(index);

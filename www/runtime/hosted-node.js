@@ -21,8 +21,16 @@ let program;
 let protocol;
 /** @type {import('../../pkg/runtime.js').RunningNode} */
 let node;
+/** @type {import('./node.js').Controls} */
+let controls;
 /** @type {import('./node.js').Hosting} */
-const hosting = { isInCluster: true, onFarewell: (packet) => post({ type: 'farewell', packet }) };
+const hosting = {
+  isInCluster: true,
+  onControls: (given) => {
+    controls = given;
+  },
+  onFarewell: (packet) => post({ type: 'farewell', packet }),
+};
 /** @type {(packet: string) => void} */
 let receive = () => {};
 /** @type {(error: string | undefined) => void} */
@@ -38,7 +46,8 @@ function write(method, entry, isInstant) {
 }
 
 /** @param {Start} start */
-async function start({ settings, entries, isStoreInstant, clock, isRecorded, startsAtZero, reportsSteps }) {
+async function start({ settings, seat, entries, isStoreInstant, clock, isRecorded, startsAtZero, reportsSteps }) {
+  hosting.seat = seat;
   hosting.clock = new Clock(clock);
   // As in the simulator, all nodes start at time 0, and a recording counts their dials from 0.
   if (startsAtZero) hosting.startMs = 0;
@@ -74,6 +83,9 @@ async function resultOf(call) {
   if (call.type === 'request') return node.request(call.request, call.options);
   if (call.type === 'cells') return node.cells();
   if (call.type === 'load') protocol = await instantiate(program);
+  else if (call.type === 'freeze') await controls.freeze(call.awaitsWrites);
+  else if (call.type === 'reconfigure') controls.reconfigure(call.settings, call.added);
+  else if (call.type === 'timer') controls.operateTimer(call.verb, call.timer);
   else await start(call);
   return true;
 }
@@ -82,6 +94,7 @@ async function resultOf(call) {
 function onMessage(data) {
   if (typeof data === 'string') receive(data);
   else if (data.type === 'written') onWritten(data.error);
+  else if (data.type === 'thaw') controls.thaw();
   else if (data.type === 'round-trip') hosting.roundTripMs = data.ms;
   else {
     resultOf(data).then(

@@ -8,19 +8,21 @@
 
 import { LocalBus } from './bus.js';
 import { Clock, watchStalls } from './clock.js';
+import { Members } from './members.js';
 import { Recorder } from './recorder.js';
 import { Remote } from './remote.js';
 import { indexedDbStore, memoryStore } from './stores.js';
 import { watchedStore } from './watched-store.js';
-import { WorkerHandle } from './worker-handle.js';
 
 /** @import { BusConditions, Endpoint, Problem, RequestOptions, Settings, Step, Store } from '../../pkg/runtime.js' */
 /** @import { Placement } from './stores.js' */
-/** @import { HostedStore, Shared } from './worker-handle.js' */
+/** @import { Entrance, HostedStore, Shared, TimerVerb } from './worker-handle.js' */
 
 /**
  * @typedef {object} Plan
  * @property {Settings} settings
+ * @property {readonly string[]} added
+ * @property {(Entrance & {name: string})[]} starts - the first nodes, which start together
  * @property {BusConditions} conditions
  * @property {[name: string, placement: Placement][]} stores
  * @property {number | null} charsMax - of the recording; null for none
@@ -38,17 +40,24 @@ import { WorkerHandle } from './worker-handle.js';
  * @property {(line: string) => void} onLine - of the recording
  * @property {(step: Step) => void} onStep
  * @property {(problem: Problem) => void} onProblem
- * @property {(lengthMs: number) => void} onStall
  */
 
 export class Hub {
   #bus = new LocalBus({});
   /** @type {Remote<Page>} */
   #page;
-  /** @type {Recorder | null} */
-  #recorder = null;
-  /** @type {Map<string, {store: HostedStore, handle: WorkerHandle}>} */
-  #nodes = new Map();
+  /** @type {Shared} */
+  #shared = {
+    spawn: (onMessage, onFailure) => this.#spawn(onMessage, onFailure),
+    settings: { members: [] },
+    added: [],
+    bus: this.#bus,
+    recorder: null,
+    clock: new Clock(),
+    onStep: undefined,
+    onProblem: (problem) => this.#page.notify('onProblem', problem),
+  };
+  #members = new Members(this.#shared);
   /** The endpoints that the page has opened. @type {Map<string, Endpoint>} */
   #endpoints = new Map();
   #workerCount = 0;
@@ -62,43 +71,37 @@ export class Hub {
     page.onmessage = ({ data }) => this.#page.receive(data);
   }
 
-  /** As in a script, the others join through the first member. @param {Plan} plan @returns the cluster's time */
-  async start({ settings, conditions, stores, charsMax, reportsSteps }) {
-    const { members } = settings;
+  /** @param {Plan} plan @returns the cluster's time */
+  async start({ settings, added, starts, conditions, stores, charsMax, reportsSteps }) {
+    const shared = Object.assign(this.#shared, { settings, added });
+    if (reportsSteps) shared.onStep = (step) => this.#page.notify('onStep', step);
     this.#bus.configure(conditions);
-    this.#watchBus(members);
-    /** @type {Shared} */
-    const shared = {
-      spawn: (onMessage, onFailure) => this.#spawn(onMessage, onFailure),
-      settings,
-      bus: this.#bus,
-      recorder: null,
-      clock: new Clock(),
-      onStep: reportsSteps ? (step) => this.#page.notify('onStep', step) : undefined,
-      onProblem: (problem) => this.#page.notify('onProblem', problem),
-    };
-    for (const [name, placement] of stores) {
-      const isInstant = placement.kind === 'hub-memory' || placement.kind === 'page-memory';
-      const store = { ...watchedStore(this.#openStore(name, placement), name, shared.onProblem), isInstant };
-      this.#nodes.set(name, { store, handle: new WorkerHandle(name, store, shared) });
-    }
-    const areEmpty = await Promise.all(this.#handles().map((handle) => handle.prepare()));
-    const used = members[areEmpty.indexOf(false)];
+    this.#watchBus();
+    const areEmpty = await Promise.all(
+      stores.map(([name, placement]) => this.#members.prepare(name, this.#hostStore(name, placement))),
+    );
+    const [used] = stores[areEmpty.indexOf(false)] ?? [];
     // A used store may have times of an earlier run. The Unix time is later than all of them.
     if (!used) shared.clock = Clock.fromZero();
     if (charsMax !== null) {
       if (used) throw new Error(`A recording must begin with empty stores, but that of ${used} has entries.`);
       const message = `The recording is full: it has reached ${charsMax} characters.`;
-      this.#recorder = new Recorder(members, shared.clock, charsMax, {
+      const names = starts.map(({ name }) => name);
+      shared.recorder = new Recorder(names, shared.clock, charsMax, {
+        // A stall is recorded before the timeouts that it has caused.
+        beforeLine: () => {},
         onLine: (line) => this.#page.notify('onLine', line),
         onFull: () => shared.onProblem({ name: '', kind: 'recording-full', message }),
       });
-      shared.recorder = this.#recorder;
     }
-    const [founder = null] = members;
-    await Promise.all(this.#handles().map((handle, index) => handle.start(index === 0 ? null : founder, !used)));
-    watchStalls((lengthMs) => this.#page.notify('onStall', lengthMs));
+    await Promise.all(starts.map((start) => this.#members.start(start.name, start, !used)));
     return shared.clock.read();
+  }
+
+  /** @param {string} name @param {Placement} placement @returns {HostedStore} */
+  #hostStore(name, placement) {
+    const isInstant = placement.kind === 'hub-memory' || placement.kind === 'page-memory';
+    return { ...watchedStore(this.#openStore(name, placement), name, this.#shared.onProblem), isInstant };
   }
 
   /** @type {import('./worker-handle.js').Spawn} */
@@ -126,7 +129,7 @@ export class Hub {
       const writing = this.#page.call('write', name, method, entry);
       if (placement.kind === 'page') return writing.then(() => {});
       // The page's memory need not be waited for: it lasts as long as this message, and a later read comes after it.
-      writing.catch(({ message }) => this.#node(name).handle.fail(`a write to its store failed: ${message}`));
+      writing.catch(({ message }) => this.#members.handle(name).fail(`a write to its store failed: ${message}`));
     };
     return {
       read: async () => /** @type {string[]} */ (await this.#page.call('read', name)),
@@ -135,17 +138,16 @@ export class Hub {
     };
   }
 
-  /** @param {readonly string[]} members */
-  #watchBus(members) {
+  #watchBus() {
     let overflowMs = -Infinity;
     this.#bus.watcher = {
-      members,
+      members: this.#members.started,
       onChange: (line) => {
-        this.#recorder?.action(line);
-        for (const handle of this.#handles()) handle.updateRoundTrip();
+        this.#shared.recorder?.action(line);
+        for (const handle of this.#members.handles()) handle.updateRoundTrip();
       },
       onLoss: (packet, name, cause) => {
-        this.#recorder?.lose(this.#recorder.idOf(packet), cause);
+        this.#shared.recorder?.lose(this.#shared.recorder.idOf(packet), cause);
         // One report a second is enough.
         if (cause !== 'full' || performance.now() - overflowMs < 1000) return;
         overflowMs = performance.now();
@@ -155,43 +157,55 @@ export class Hub {
     };
   }
 
-  #handles() {
-    return [...this.#nodes.values()].map(({ handle }) => handle);
-  }
-
-  /** @param {string} name - the page has checked it */
-  #node(name) {
-    return /** @type {{store: HostedStore, handle: WorkerHandle}} */ (this.#nodes.get(name));
-  }
-
   /** @param {string} name @param {string} request @param {Required<RequestOptions>} options */
   request(name, request, options) {
-    return this.#node(name).handle.request(request, options);
+    return this.#members.handle(name).request(request, options);
   }
 
   /** @param {string} name */
   cells(name) {
-    return this.#node(name).handle.cells();
+    return this.#members.handle(name).cells();
   }
 
   /** @param {string} name */
   crash(name) {
-    return this.#node(name).handle.terminate();
+    return this.#members.handle(name).terminate();
   }
 
   /** @param {string} name @param {string | null} contact */
-  async restart(name, contact) {
-    const node = this.#node(name);
-    if (node.handle.status !== 'down') throw new Error(`${name} is running. Crash it before you restart it.`);
-    const handle = node.handle.successor();
-    node.handle = handle;
-    try {
-      await handle.prepare();
-      await handle.start(contact);
-    } catch (error) {
-      await handle.terminate();
-      throw error;
-    }
+  restart(name, contact) {
+    return this.#members.restart(name, contact);
+  }
+
+  /** @param {string} name @param {Entrance} entrance @param {Placement | null} placement - null for a first member that starts late */
+  add(name, entrance, placement) {
+    if (!placement) return this.#members.start(name, entrance);
+    return this.#members.add(name, this.#hostStore(name, placement), entrance);
+  }
+
+  /** @param {string} name */
+  leave(name) {
+    return this.#members.leave(name);
+  }
+
+  /** @param {string} name @param {boolean} isPaused */
+  setPaused(name, isPaused) {
+    return this.#members.setPaused(name, isPaused);
+  }
+
+  /** @param {string} name @param {TimerVerb} verb @param {string} timer */
+  operateTimer(name, verb, timer) {
+    return this.#members.operateTimer(name, verb, timer);
+  }
+
+  /** @param {Pick<Settings, 'rules' | 'params'>} changes @param {string} line */
+  changeSettings(changes, line) {
+    return this.#members.changeSettings(changes, line);
+  }
+
+  /** Records something that no node takes part in. @param {string} line */
+  annotate(line) {
+    this.#shared.recorder?.action(line);
   }
 
   /** @param {'configure' | 'partition' | 'cut' | 'heal'} method @param {any} argument - the page has checked it */
@@ -220,8 +234,7 @@ export class Hub {
   ping() {}
 
   async stop() {
-    if (this.#recorder) this.#recorder.isClosed = true;
-    await Promise.all(this.#handles().map((handle) => handle.terminate()));
-    await Promise.all([...this.#nodes.values()].map(({ store }) => store.close?.()));
+    if (this.#shared.recorder) this.#shared.recorder.isClosed = true;
+    await this.#members.stop();
   }
 }

@@ -1,6 +1,6 @@
 /** The entry point `consensus-lab/runtime`. `pkg/runtime.d.ts` documents it. */
 
-import { checkObject } from './checks.js';
+import { checkObject, checkTexts } from './checks.js';
 import { openCluster } from './cluster.js';
 import { openNode } from './node.js';
 import { loadProtocol } from './step.js';
@@ -28,11 +28,14 @@ export async function runNode(options) {
 
 /** @type {typeof import('../../pkg/runtime.js').startCluster} */
 export async function startCluster(options) {
-  checkObject('options', options, [...RUN_OPTIONS, 'bus', 'store', 'record']);
+  checkObject('options', options, [...RUN_OPTIONS, 'added', 'bus', 'store', 'record']);
   const { program, version, start } = await protocolOf(options);
-  const { members, rules, params } = options;
+  const { members, rules, params, added = [] } = options;
   // This reports an invalid setting before any worker starts.
-  const { node } = start({ name: members?.[0] ?? '', members, rules, params });
+  const first = { name: members?.[0] ?? '', members, rules, params };
+  if (checkTexts('added', added).length > 0 && options.record)
+    throw new Error('A recording must begin before any node is added.');
+  const { node } = start(first, { added });
   const script = [
     'title A real-time cluster',
     `protocol ${program.name}`,
@@ -42,5 +45,10 @@ export async function startCluster(options) {
     'seed 1',
   ];
   node.free();
-  return openCluster(program, options, { script: script.join('\n'), version: version.replace(/\+.*/, '') });
+  const validate = (/** @type {object} */ changes) => start({ ...first, ...changes }).node.free();
+  return openCluster(
+    program,
+    { ...options, validate },
+    { script: script.join('\n'), version: version.replace(/\+.*/, '') },
+  );
 }

@@ -31,6 +31,8 @@ import { watchedStore } from './watched-store.js';
  * What a cluster changes about its nodes.
  * @typedef {object} Hosting
  * @property {boolean} [isInCluster] - the cluster introduces its nodes to each other, and watches their stores
+ * @property {import('./protocol.js').Seat} [seat]
+ * @property {(controls: Controls) => void} [onControls]
  * @property {Clock} [clock]
  * @property {number} [startMs] - the time of its start on that clock, in place of the measured one
  * @property {number} [firstAttempt] - the number of the first dial from an empty store
@@ -39,6 +41,8 @@ import { watchedStore } from './watched-store.js';
  * @property {(report: Report) => void} [onReport] - called for each step, before its write
  * @property {(id: string, cause: Cause) => void} [onLoss]
  */
+
+/** What a cluster can do to a running node. @typedef {Pick<Runner, 'freeze' | 'thaw' | 'reconfigure' | 'operateTimer'>} Controls */
 
 /** A step's effect, with the number that the runtime chose for it: a timer's duration, a dial's attempt or a message's serial. @typedef {{effect: Effect, chosen: number}} Decided */
 
@@ -66,6 +70,7 @@ export async function openNode(protocol, options, hosting = {}) {
     await runner.halt(null);
     throw error;
   }
+  hosting.onControls?.(runner);
   return {
     name: options.name,
     request: (request, how) => runner.request(request, how),
@@ -87,7 +92,7 @@ class Runner {
   #writePacket;
   #boot = Math.random().toString(36).slice(2).padEnd(1, '0');
   #inbox = new Inbox(
-    () => this.#outbox.isFull(),
+    () => this.#isFrozen || this.#outbox.isFull(),
     (error) => this.#fail(error),
   );
   #timers = new Timers((take) => this.#inbox.push(() => this.#fire(take())));
@@ -106,6 +111,7 @@ class Runner {
   #peers = null;
   #sentCount = 0;
   #isOverflowing = false;
+  #isFrozen = false;
   /** @type {{error: Error | null} | null} */
   #end = null;
   /** @type {(error: Error | null) => void} */
@@ -119,7 +125,7 @@ class Runner {
   constructor(protocol, options, hosting) {
     const { name, members, rules, params, contact } = options;
     // This reports an invalid setting before the node takes its name. `start` replaces it.
-    const { node } = protocol.start({ name, members, rules, params, contact });
+    const { node } = protocol.start({ name, members, rules, params, contact }, hosting.seat);
     this.#outbox = new Outbox(node, {
       write: (records, snapshot) => this.#write(records, snapshot),
       onRoom: () => this.#inbox.resume(),
@@ -149,6 +155,7 @@ class Runner {
       report: (kind, message) => this.#report(kind, message),
       halt: (error) => void this.halt(error),
     });
+    this.#admission.setAdded(hosting.seat?.added ?? []);
     hosting.onFarewell?.(this.#writePacket({ type: 'gone' }));
   }
 
@@ -163,7 +170,7 @@ class Runner {
     this.#endpoint = endpoint;
     const found = await this.#admission.join(joinMs);
     this.#throwIfEnded();
-    const owner = { protocol: protocol.name, name, members };
+    const owner = { protocol: protocol.name, name, members, added: this.#hosting.seat?.added ?? [] };
     // A node that has lost its store must not repeat the numbers of its last connections.
     const opening = openDisk(store, owner, this.#hosting.firstAttempt ?? between(0, 0xffff));
     this.#closeStore = () => Promise.allSettled([opening]).then(() => store.close?.());
@@ -178,16 +185,19 @@ class Runner {
     const diskGeneration = hasLostStore ? Math.floor(Date.now() / 1000) : 0;
     const nowMs = this.#hosting.startMs ?? this.#clock.nowMs();
     const contact = wanted === undefined ? found : wanted;
-    const { node } = protocol.start({
-      name,
-      members,
-      rules,
-      params,
-      contact,
-      disk: stored.records,
-      diskGeneration,
-      nowMs,
-    });
+    const { node } = protocol.start(
+      {
+        name,
+        members,
+        rules,
+        params,
+        contact,
+        disk: stored.records,
+        diskGeneration,
+        nowMs,
+      },
+      this.#hosting.seat,
+    );
     this.#commit(node, node.output(), { event: null, atMs: nowMs });
     await this.#outbox.flushed();
     if (this.#end) throw await this.stopped;
@@ -205,6 +215,50 @@ class Runner {
     if (this.#obstacleOf(this.#outbox.latest) !== 'joining')
       this.#submit(request, request, DIAL_TIMEOUT_MS).catch((error) => this.#fail(error));
     return false;
+  }
+
+  /** Takes no step until `thaw`. Packets and timers wait. @param {boolean} awaitsWrites */
+  async freeze(awaitsWrites) {
+    this.#isFrozen = true;
+    if (awaitsWrites) await this.#outbox.flushed();
+  }
+
+  thaw() {
+    this.#isFrozen = false;
+    this.#inbox.resume();
+  }
+
+  /** @param {import('../../pkg/step.js').Settings} settings @param {readonly string[]} added */
+  reconfigure(settings, added) {
+    const next = this.#outbox.latest.copy();
+    for (const effect of next.reconfigure({ ...settings, name: this.#name }, { added }))
+      this.#updateTimer({ effect, chosen: this.#choose(effect) });
+    this.#outbox.add(next, null, () => {});
+    this.#admission.setAdded(added);
+    this.#disk?.setAdded(added);
+  }
+
+  /** @param {'force' | 'hold' | 'release'} verb @param {string} timer */
+  operateTimer(verb, timer) {
+    if (verb !== 'force') return this.#timers[verb](timer);
+    const nowMs = this.#clock.nowMs();
+    const next = this.#outbox.latest.copy();
+    let output;
+    try {
+      output = next.force(timer, nowMs);
+    } catch (error) {
+      next.free();
+      throw error;
+    }
+    this.#timers.cancel(timer);
+    this.#commit(next, output, { event: { type: 'timer', timer, nowMs }, atMs: nowMs, isForced: true });
+  }
+
+  /** @param {Decided} decided */
+  #updateTimer({ effect, chosen }) {
+    if (effect.type === 'cancelTimer') this.#timers.cancel(effect.timer);
+    if (effect.type === 'setTimer')
+      this.#timers.set(effect.timer, chosen, () => ({ type: 'timer', timer: effect.timer }));
   }
 
   /** Adds fields to all further packets. @param {Partial<Header>} fields */
@@ -356,7 +410,7 @@ class Runner {
    * Starts a step's timers, and passes the rest of it to the outbox.
    * @param {WasmNode} next
    * @param {Output} output
-   * @param {Pick<Report, 'event' | 'atMs' | 'messageId'>} input
+   * @param {Pick<Report, 'event' | 'atMs' | 'messageId' | 'isForced'>} input
    */
   #commit(next, { effects, checksum, timerIndex }, input) {
     const { event } = input;
@@ -364,11 +418,9 @@ class Runner {
     const hasWrite = effects.some(({ type }) => type === 'save' || type === 'connect');
     this.#hosting.onReport?.({ ...input, ...this.#choices(decided), checksum, timerIndex, hasWrite });
     const records = [];
-    for (const { effect, chosen } of decided) {
-      if (effect.type === 'save') records.push(effect.record);
-      if (effect.type === 'cancelTimer') this.#timers.cancel(effect.timer);
-      if (effect.type === 'setTimer')
-        this.#timers.set(effect.timer, chosen, () => ({ type: 'timer', timer: effect.timer }));
+    for (const one of decided) {
+      if (one.effect.type === 'save') records.push(one.effect.record);
+      this.#updateTimer(one);
     }
     const hasRefusal = effects.some((effect) => effect.type === 'reply' && effect.status === 'failed');
     const obstacle = hasRefusal ? this.#obstacleOf(next) : null;

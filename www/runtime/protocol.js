@@ -25,6 +25,12 @@ import {
  */
 /** A step's effects, and what a recording needs of it. @typedef {{effects: Effect[], checksum: number, timerIndex: number}} Output */
 /** @typedef {Awaited<ReturnType<typeof instantiate>>} LoadedProtocol */
+/**
+ * Where a node stands in a cluster that can grow.
+ * @typedef {object} Seat
+ * @property {readonly string[]} [added] - the names after the first members
+ * @property {readonly string[]} [configured] - the node's initial membership, unless that is the first members
+ */
 
 const START_OPTIONS = ['name', 'members', 'contact', 'rules', 'params', 'disk', 'diskGeneration', 'nowMs'];
 
@@ -53,9 +59,9 @@ export async function instantiate(program) {
     name: key,
     version: glue.stepVersion() + (plugin ? `+${crc32(plugin.code).toString(16)}` : ''),
     program: { ...program, name },
-    /** @param {StartOptions} options */
-    start(options) {
-      const config = configOf(options);
+    /** @param {StartOptions} options @param {Seat} [seat] */
+    start(options, seat = {}) {
+      const config = configOf(options, seat);
       const node = new WasmNode(inWasm(() => new glue.Step(key, config)));
       return { node, effects: node.output().effects };
     },
@@ -73,8 +79,8 @@ function inWasm(call, lead = '') {
   }
 }
 
-/** @param {StartOptions} options @returns {string} JSON */
-function configOf(options) {
+/** @param {StartOptions} options @param {Seat} seat @returns {string} JSON */
+function configOf(options, { added = [], configured }) {
   checkObject('options', options, START_OPTIONS);
   const { name, members, contact = null, rules = {}, params = {}, disk = [], diskGeneration = 0, nowMs = 0 } = options;
   checkObject('rules', rules);
@@ -82,7 +88,7 @@ function configOf(options) {
   for (const [id, isOn] of Object.entries(rules)) {
     if (typeof isOn !== 'boolean') throw invalid(`rule ${id}`, 'true or false', isOn);
   }
-  for (const member of checkTexts('members', members)) {
+  for (const member of [...checkTexts('members', members), ...added]) {
     if (member !== member.normalize()) throw invalid('member', 'a name in Unicode’s composed form (NFC)', member);
   }
   if (members.length === 0) throw new TypeError('Invalid members: expected at least one name.');
@@ -91,6 +97,8 @@ function configOf(options) {
   return JSON.stringify({
     name: checkText('name', name),
     members,
+    added,
+    configured: configured ?? members,
     contact: contact === null ? null : checkText('contact', contact),
     rules: Object.entries(rules),
     params: Object.entries(params).map(([id, value]) => [id, textOf(id, value)]),
@@ -160,6 +168,23 @@ export class WasmNode {
     if (event.nowMs !== undefined) checkNumber('nowMs', event.nowMs, Number.MAX_SAFE_INTEGER);
     this.#call((binding) => binding.step(event.type, text, peer, dialler, attempt, event.nowMs));
     return this.output();
+  }
+
+  /** Fires a timer before its time. Throws for a measured one. @param {string} timer @param {number} nowMs */
+  force(timer, nowMs) {
+    this.#call((binding) => binding.step('force', timer, '', undefined, 0, nowMs));
+    return this.output();
+  }
+
+  /**
+   * Takes over other names, rules and parameters. The effects start and stop the timers that depend on a rule.
+   * @param {StartOptions} options
+   * @param {Seat} seat
+   */
+  reconfigure(options, seat) {
+    const config = configOf(options, seat);
+    this.#call((binding) => binding.step('configure', config, '', undefined, 0, undefined));
+    return this.output().effects;
   }
 
   /** @returns {Output} of the latest step */

@@ -11,6 +11,7 @@
  * @property {import('../../pkg/step.js').NodeEvent | null} event
  * @property {string} [messageId]
  * @property {number} timerIndex
+ * @property {boolean} [isForced] - the timer has fired before its time
  * @property {number} atMs
  * @property {number} checksum
  * @property {{id: string, to: string}[]} sent
@@ -25,7 +26,10 @@ export const recordingHead = (version) => `> recording 1 ${version}`;
 
 export class Recorder {
   isClosed = false;
+  /** The nodes that start together, at time 0. */
   #members;
+  /** The last start or stop of each node, which decides what a script can do to it. @type {Map<string, 'start' | 'crash' | 'leave'>} */
+  #fates = new Map();
   #clock;
   #charsLeft;
   #output;
@@ -40,7 +44,7 @@ export class Recorder {
    * @param {readonly string[]} members
    * @param {import('./clock.js').Clock} clock
    * @param {number} charsMax
-   * @param {{onLine: (line: string) => void, onFull: () => void}} output
+   * @param {{beforeLine: () => void, onLine: (line: string) => void, onFull: () => void}} output
    */
   constructor(members, clock, charsMax, output) {
     this.#clock = clock;
@@ -49,14 +53,13 @@ export class Recorder {
     this.#output = output;
   }
 
-  /** @param {string} name @param {Report} report @param {string | null} contact - the one that the node started with */
-  step(name, { event, messageId = '', timerIndex, atMs, checksum, sent, drawnMs }, contact) {
+  /** @param {string} name @param {Report} report @param {import('./worker-handle.js').Entrance} entrance */
+  step(name, { event, messageId = '', timerIndex, isForced, atMs, checksum, sent, drawnMs }, entrance) {
     if (this.isClosed) return;
     const start = `> ${atMs} ${[checksum, ...drawnMs].join()}`;
-    const through = contact === null ? '' : ` through ${contact}`;
-    if (!event && !this.#spawns.has(name)) this.#spawn(name, `${start} spawn ${name}${through}`);
-    else if (!event) this.#add(`${start} restart ${name}${through}`);
+    if (!event) this.#start(start, name, entrance);
     else if (event.type === 'message') this.#add(`${start} message ${this.#land(messageId)}`);
+    else if (event.type === 'timer' && isForced) this.#add(`${start} force ${event.timer} at ${name}`);
     else if (event.type === 'timer') this.#add(`${start} timer ${name} ${timerIndex}`);
     else if (event.type === 'request') this.#add(`${start} request ${event.request} at ${name}`);
     else
@@ -69,11 +72,21 @@ export class Recorder {
     this.#add(`> ${this.#clock.nowMs()} - ${line}`);
   }
 
-  /** @param {string} name @param {boolean} hasStarted - whether its worker has got as far as its first step */
-  crash(name, hasStarted) {
-    if (hasStarted) this.action(`crash ${name}`);
+  /** @param {string} name @param {'crash' | 'leave'} verb */
+  stop(name, verb) {
+    // A worker can end before its first step, and a crashed node can still leave.
+    const fate = this.#fates.get(name);
+    if (fate === 'start' || (fate === 'crash' && verb === 'leave')) {
+      this.#fates.set(name, verb);
+      this.action(`${verb} ${name}`);
+    }
     for (const [id, { to, holder }] of this.#flights)
       if (holder === name) this.lose(id, to === name ? 'down' : 'closed');
+  }
+
+  /** @param {string} name */
+  hasSpawned(name) {
+    return this.#fates.has(name);
   }
 
   /** @param {string} packet @param {Flight['holder']} holder */
@@ -104,8 +117,14 @@ export class Recorder {
     return `${from} ${to} ${index}`;
   }
 
-  /** @param {string} name @param {string} line */
-  #spawn(name, line) {
+  /** @param {string} lead - the line's time and result @param {string} name @param {import('./worker-handle.js').Entrance} entrance */
+  #start(lead, name, { contact, configured }) {
+    const through = contact === null ? '' : ` through ${contact}`;
+    const isNew = !this.#fates.has(name);
+    this.#fates.set(name, 'start');
+    if (!isNew) return this.#add(`${lead} restart ${name}${through}`);
+    const line = `${lead} spawn ${name}${through}${configured ? ` | ${configured.join(' ')}` : ''}`;
+    if (!this.#members.includes(name)) return this.#add(line);
     this.#spawns.set(name, line);
     if (this.#spawns.size < this.#members.length) return;
     for (const member of this.#members) this.#add(this.#spawns.get(member) ?? '');
@@ -114,6 +133,7 @@ export class Recorder {
 
   /** @param {string} line */
   #add(line) {
+    this.#output.beforeLine();
     if (this.isClosed) return;
     if (this.#spawns.size < this.#members.length) {
       this.#early.push(line);

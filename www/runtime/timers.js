@@ -12,6 +12,8 @@ export class Timers {
    * @type {{id: ReturnType<typeof setTimeout>, atMs: number} | null}
    */
   #wake = null;
+  /** @type {Map<string, {leftMs: number, fire: () => NodeEvent}>} */
+  #held = new Map();
   #onDue;
 
   /**
@@ -25,6 +27,7 @@ export class Timers {
   /** @param {string} name @param {number} afterMs @param {() => NodeEvent} fire */
   set(name, afterMs, fire) {
     const dueMs = performance.now() + afterMs;
+    this.#held.delete(name);
     this.#running.set(name, { dueMs, fire });
     this.#wakeBy(dueMs);
   }
@@ -32,6 +35,23 @@ export class Timers {
   /** @param {string} name */
   cancel(name) {
     this.#running.delete(name);
+    this.#held.delete(name);
+  }
+
+  /** Suspends a timer until it is released, set again or cancelled. @param {string} name */
+  hold(name) {
+    const timer = this.#running.get(name);
+    if (!timer) throw new Error(`The timer “${name}” is not running.`);
+    this.#running.delete(name);
+    const leftMs = timer.dueMs === Infinity ? 0 : timer.dueMs - performance.now();
+    this.#held.set(name, { leftMs, fire: timer.fire });
+  }
+
+  /** @param {string} name */
+  release(name) {
+    const timer = this.#held.get(name);
+    if (!timer) throw new Error(`The timer “${name}” is not held.`);
+    this.set(name, timer.leftMs, timer.fire);
   }
 
   cancelAll() {

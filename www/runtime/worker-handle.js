@@ -16,23 +16,27 @@ import { REQUESTS_MAX, TOO_MANY, refuse } from './requests.js';
 /**
  * @typedef {{type: 'start', settings: Settings & {name: string, contact: string | null}, entries: string[],
  *   clock: import('./clock.js').Reading, isRecorded: boolean, startsAtZero: boolean, reportsSteps: boolean,
- *   isStoreInstant: boolean}} Start
- * @typedef {Start | {type: 'load'} | {type: 'cells'}
+ *   isStoreInstant: boolean, seat: import('./protocol.js').Seat}} Start
+ * @typedef {Start | {type: 'load'} | {type: 'cells'} | {type: 'freeze', awaitsWrites: boolean}
+ *   | {type: 'reconfigure', settings: Settings, added: readonly string[]} | {type: 'timer', verb: TimerVerb, timer: string}
  *   | {type: 'request', request: string, options: RequestOptions}} Call
- * @typedef {string | Call & {id: number} | {type: 'written', error?: string} | {type: 'round-trip', ms: number}} ToWorker
+ * @typedef {string | Call & {id: number} | {type: 'written', error?: string} | {type: 'round-trip', ms: number}
+ *   | {type: 'thaw'}} ToWorker
  * @typedef {string | {type: 'result', id: number, value?: unknown, error?: string}
  *   | {type: 'write', method: 'append' | 'replace', entry: string} | {type: 'farewell', packet: string}
  *   | {type: 'report', report: Report} | {type: 'loss', id: string, cause: Cause}
  *   | {type: 'step', step: Step} | {type: 'problem', problem: Problem}} FromWorker
  */
 
+/** @typedef {'force' | 'hold' | 'release'} TimerVerb */
+/** How a node starts. `configured` is its initial membership, unless that is the cluster's first members. @typedef {{contact: string | null, configured?: readonly string[]}} Entrance */
 /** @typedef {{postMessage: (message: ToWorker) => void, terminate: () => void}} NodeWorker */
 /** @typedef {(onMessage: (message: FromWorker) => void, onFailure: (reason: string) => void) => NodeWorker} Spawn */
 
 /**
  * What the nodes of a cluster share.
  * @typedef {ReturnType<typeof import('./listeners.js').listenersOf> & {spawn: Spawn,
- *   settings: Settings, bus: import('./bus.js').LocalBus, recorder: Recorder | null,
+ *   settings: Settings, added: readonly string[], bus: import('./bus.js').LocalBus, recorder: Recorder | null,
  *   clock: import('./clock.js').Clock}} Shared
  */
 
@@ -45,6 +49,7 @@ import { REQUESTS_MAX, TOO_MANY, refuse } from './requests.js';
 export class WorkerHandle {
   /** @type {'starting' | 'up' | 'down'} */
   status = 'starting';
+  isPaused = false;
   #name;
   #store;
   #shared;
@@ -54,8 +59,10 @@ export class WorkerHandle {
   #endpoint;
   /** What the store had before the start. @type {string[]} */
   #entries = [];
-  /** @type {string | null} */
-  #contact = null;
+  /** @type {Entrance} */
+  #entrance = { contact: null };
+  /** Settles when a start that has begun is over. @type {Promise<unknown> | undefined} */
+  #starting;
   #farewell = '';
   #failure = 'it was stopped';
   /** @type {Map<number, (result: {value?: unknown, error?: string}) => void>} */
@@ -65,7 +72,6 @@ export class WorkerHandle {
   #early = new Set();
   /** The steps from the first whose write is not durable yet. A crash undoes them. @type {Report[]} */
   #unwritten = [];
-  #isRecorded = false;
   /** What the store is busy with: the end of the previous worker, a write, or this worker's end. */
   #pending;
 
@@ -91,11 +97,19 @@ export class WorkerHandle {
     return this.#entries.length === 0;
   }
 
-  /** @param {string | null} contact */
-  async start(contact, startsAtZero = false) {
+  /** @param {Entrance} entrance */
+  start(entrance, startsAtZero = false) {
+    const starting = this.#start(entrance, startsAtZero);
+    this.#starting = Promise.allSettled([starting]);
+    return starting;
+  }
+
+  /** @param {Entrance} entrance @param {boolean} startsAtZero */
+  async #start(entrance, startsAtZero) {
     this.#requireAlive();
-    const { bus, clock, settings, recorder, onStep } = this.#shared;
-    this.#contact = contact;
+    const { bus, clock, settings, added, recorder, onStep } = this.#shared;
+    const { contact, configured } = entrance;
+    this.#entrance = entrance;
     this.#endpoint = bus.open(this.#name, (packet) => {
       recorder?.move(packet, this.#name);
       this.#worker?.postMessage(packet);
@@ -104,6 +118,7 @@ export class WorkerHandle {
     await this.#call({
       type: 'start',
       settings: { ...settings, name: this.#name, contact },
+      seat: { added, configured },
       entries: this.#entries.splice(0),
       isStoreInstant: this.#store.isInstant,
       clock: clock.read(),
@@ -116,6 +131,35 @@ export class WorkerHandle {
     for (const wake of this.#early) wake();
   }
 
+  /** Resolves when the node takes no further step, and the recording has all that it has taken. */
+  async freeze() {
+    await this.#starting;
+    const awaitsWrites = this.#shared.recorder !== null;
+    if (this.status === 'up') await this.#call({ type: 'freeze', awaitsWrites });
+    if (awaitsWrites) await this.#pending;
+  }
+
+  thaw() {
+    if (this.status === 'up' && !this.isPaused) this.#worker?.postMessage({ type: 'thaw' });
+  }
+
+  /** Gives a running node the cluster's present names, rules and parameters. */
+  async reconfigure() {
+    const { settings, added } = this.#shared;
+    if (this.status === 'up') await this.#call({ type: 'reconfigure', settings, added });
+  }
+
+  /** @param {TimerVerb} verb @param {string} timer */
+  async operateTimer(verb, timer) {
+    this.requireUp();
+    await this.#call({ type: 'timer', verb, timer });
+    this.requireUp();
+  }
+
+  requireUp() {
+    if (this.status !== 'up') throw new Error(`${this.#name} is not running.`);
+  }
+
   updateRoundTrip() {
     const { latencyMs, jitterMs } = this.#shared.bus.conditions;
     this.#worker?.postMessage({ type: 'round-trip', ms: 2 * (latencyMs + jitterMs) });
@@ -126,6 +170,7 @@ export class WorkerHandle {
     if (this.#calls.size + this.#early.size >= REQUESTS_MAX) return refuse(TOO_MANY);
     const timeoutMs = this.status === 'starting' ? await this.#awaitStart(given.timeoutMs) : given.timeoutMs;
     if (this.status !== 'up') return refuse(`${this.#name} is down`);
+    if (this.isPaused) return refuse(`${this.#name} is paused`);
     const options = { ...given, timeoutMs };
     const answer = /** @type {Answer | null} */ (await this.#call({ type: 'request', request, options }, timeoutMs));
     return answer ?? { status: 'unknown', text: `${this.#name} has stopped` };
@@ -149,17 +194,17 @@ export class WorkerHandle {
     return /** @type {Cells | null} */ (this.status === 'up' ? await this.#call({ type: 'cells' }) : null);
   }
 
-  /** Terminates the worker at once, and resolves when its store is free. */
-  terminate() {
+  /** Terminates the worker at once, and resolves when its store is free. @param {'crash' | 'leave'} [verb] */
+  terminate(verb = 'crash') {
     if (this.status === 'down') return this.#pending;
     this.status = 'down';
     for (const wake of this.#early) wake();
     this.#worker?.terminate();
     for (const settle of this.#calls.values()) settle({ value: null });
     this.#pending = this.#pending.then(() => {
-      this.#shared.recorder?.crash(this.#name, this.#isRecorded);
+      this.#shared.recorder?.stop(this.#name, verb);
       // As an operating system closes the sockets of a process that has died.
-      const peers = this.#shared.settings.members.filter((name) => name !== this.#name);
+      const peers = [...this.#shared.settings.members, ...this.#shared.added].filter((name) => name !== this.#name);
       if (this.#farewell) for (const peer of peers) this.#endpoint?.send(peer, this.#farewell);
       this.#endpoint?.close();
     });
@@ -250,7 +295,6 @@ export class WorkerHandle {
 
   /** @param {Report} report */
   #record(report) {
-    this.#isRecorded = true;
-    this.#shared.recorder?.step(this.#name, report, this.#contact);
+    this.#shared.recorder?.step(this.#name, report, this.#entrance);
   }
 }
