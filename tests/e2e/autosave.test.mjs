@@ -7,10 +7,12 @@ import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import {
   ask,
   choose,
+  continueStored,
   drop,
   early,
   openExports,
   reload,
+  startCourse,
   storedRuns,
   textOf,
   until,
@@ -158,6 +160,7 @@ for (const protocol of sampled(['watercraft', 'itchain', 'raft'], (one) => one =
     assert.equal(await noticeText(page), '');
     // Open without the fragment, as from a bookmark.
     await comeBack(page, `${url}${PAGE}`);
+    await continueStored(page);
     assert.deepEqual(await standing(page), before);
   });
 }
@@ -220,6 +223,7 @@ eachBrowser('a saved run that diverges opens, reports where, and keeps the origi
   }, run);
   await spoil(page, forged);
   await page.goto(`${url}${PAGE}`, { waitUntil: 'load' });
+  await continueStored(page);
   await until(page, (element) => element.status?.branches.length === 3);
   assert.match(await textOf(page, '.notice'), /differs from the saved one from step 16 on/);
   await untilNotice(page, /The original can be downloaded/);
@@ -319,7 +323,9 @@ eachBrowser.slow(
     const ofFirst = await standing(first);
     await untilStored(first);
     const second = await newTab(first, url + PAGE);
-    assert.equal(await ask(second, ({ lab }) => lab.setup.title), 'First steps', 'the other tab’s run stays there');
+    await untilHead(second);
+    assert.ok(await second.$('#home-continue[hidden]'), 'the other tab’s run stays there');
+    await startCourse(second);
     await ask(second, (element) => element.seek(30).then(() => element.act('crash Tom')));
     const ofSecond = await standing(second);
     await reload(second);

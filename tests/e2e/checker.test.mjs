@@ -1,7 +1,7 @@
 // The model checker in the page: with a rule turned off, it finds and plays the shortest counterexample.
 
 import assert from 'node:assert/strict';
-import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
+import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import { ask, explore, openChecker, press, reload, settle, textOf, textsOf, tool, until, view } from './lab.mjs';
 
 /**
@@ -10,7 +10,7 @@ import { ask, explore, openChecker, press, reload, settle, textOf, textsOf, tool
  * @param {string} rule - its id, '' for none
  */
 async function openPanel(open, rule) {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   await openChecker(page);
   await page.waitForSelector(`#checker-rule option[value="${rule}"]`);
   await page.select('#checker-rule', rule);
@@ -134,7 +134,7 @@ eachBrowser('a run in which something happens is found from the moment that is s
 });
 
 eachBrowser('a rule’s card says what breaks without it, and shows it', async ({ open }) => {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   await explore(page);
   await tool(page, 'rules');
   const card = await page.evaluateHandle(async () => {

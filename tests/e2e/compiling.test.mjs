@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { workQueue } from '../../xtask/build/queue.mjs';
 import { Stop } from '../../xtask/shell.mjs';
 import { whileCompiling } from '../../xtask/start/compiling.mjs';
-import { PAGE, eachBrowser } from './harness.mjs';
+import { LESSON_ONE, eachBrowser } from './harness.mjs';
 import { ask, explore, until, untilHead } from './lab.mjs';
 
 /** The harness reports the build status response as a missing file. */
@@ -20,7 +20,7 @@ async function openWhileCompiling({ open, intercept }, key) {
   const compile = () =>
     new Promise((finish, reject) => Object.assign(build, { finish, fail: () => reject(new Stop('no')) }));
   intercept(whileCompiling(workQueue([key], compile, async () => {})));
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   await untilHead(page);
   assert.equal(await page.$('#compiling'), null);
   return { page, build };

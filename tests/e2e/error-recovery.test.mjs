@@ -98,7 +98,7 @@ eachBrowser(
   'a missing scenario list can be reloaded',
   async ({ open, intercept }) => {
     const restore = failResponse(intercept, 'scenarios.json', { status: 404 });
-    const page = await open(PLAIN);
+    const page = await open(`${PLAIN}#live`);
     await page.waitForSelector('#scenario:not([disabled])');
     const options = async () => {
       await page.click('#scenario');

@@ -1,7 +1,7 @@
 // A newcomer's first minute: a table before any script runs, a story driven by one button, and no layout shifts.
 
 import assert from 'node:assert/strict';
-import { LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
+import { LESSON_ONE, LIVE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import { ask, drawn, explore, press, runOn, textOf, textsOf, until } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -55,7 +55,7 @@ function row(page, name) {
 }
 
 eachBrowser(
-  'without scripts the first screen shows a title, a caption and a table',
+  'without scripts the first screen shows a sentence, a table and the stories',
   async ({ open }) => {
     const page = await open('/tests/fixture/blank.html');
     const found = await page.evaluate(async (address) => {
@@ -73,23 +73,23 @@ eachBrowser(
           .map((one) => one.textContent ?? '');
       return {
         title: seen('h2')[0],
-        sentence: seen('.guide-text')[0],
+        stories: seen('#home-stories a').length,
         heads: seen('thead th'),
         nodes: seen('tbody th'),
         buttons: seen('main button, .waiting').length,
       };
     }, PAGE);
-    assert.equal(found.title, 'First steps');
-    assert.match(found.sentence ?? '', /^Raft lets several computers, .* nobody leads yet\.$/);
+    assert.match(found.title, /elect a new leader/);
+    assert.equal(found.stories, 4);
     assert.deepEqual(found.heads.slice(0, 2), ['Node', 'Role']);
-    assert.deepEqual(found.nodes, ['Michel', 'Jean-Pierre', 'Aïcha', 'Inès', 'Tom']);
+    assert.deepEqual(found.nodes, ['a', 'b', 'c', 'd', 'e']);
     assert.equal(found.buttons, 0, 'a button without an effect is hidden');
   },
   { allowed: [/Blocked script execution/] },
 );
 
 eachBrowser.short('one button drives the story: an election, a write, a crash and a branch', async ({ open }) => {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   await until(page, (element) => element.paused && element.lab);
   assert.deepEqual((await guide(page)).buttons, ['Watch an election']);
   await assertAccessible(page);
@@ -136,7 +136,7 @@ for (const [width, height] of [
   eachBrowser(
     `at ${width} px reduced motion shows a table, steps between events, and does not autoplay`,
     async ({ open }) => {
-      const page = await open(PAGE, {
+      const page = await open(LESSON_ONE, {
         ...(width && height ? { width, height } : {}),
         before: (one) => one.emulateMediaFeatures([{ name: 'prefers-reduced-motion', value: 'reduce' }]),
       });
@@ -203,7 +203,7 @@ for (const size of [
           });
         },
       });
-      await until(page, (element) => element.shadowRoot?.querySelectorAll('.state .node-name').length === 5);
+      await until(page, (element) => element.shadowRoot?.querySelector('.moment table'));
       await page.waitForSelector('#share-more:not([disabled])');
       await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
       const moved = await page.evaluate(() =>
@@ -241,20 +241,20 @@ eachBrowser(
           }
         }
         inside.close();
-        results.push({ width, moved: [...moved], hasGuide: places.has(inside.querySelector('.guide')) });
+        results.push({ width, moved: [...moved], hasTable: places.has(inside.querySelector('.opening')) });
       }
       return results;
     }, PAGE);
     assert.deepEqual(
       found,
-      [360, 1024, 1440].map((width) => ({ width, moved: [], hasGuide: true })),
+      [360, 1024, 1440].map((width) => ({ width, moved: [], hasTable: true })),
     );
   },
   { allowed: [/Blocked script execution/] },
 );
 
 eachBrowser('the story stops once the user changes the run', async ({ open }) => {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   await ask(page, async (element) => {
     await element.act('partition Michel Jean-Pierre | Aïcha Inès Tom');
     await element.seek('100%');
@@ -277,7 +277,7 @@ eachBrowser(
     const page = await open(PAGE, { width: 360, height: 740 });
     const bottomOf = (/** @type {string} */ part) =>
       page.$eval(part, (button) => button.getBoundingClientRect().bottom);
-    const before = await bottomOf('.opening .guide-go');
+    const before = await bottomOf('#home-actions button');
     // Set the animation's clock manually: the loading message is driven by CSS alone.
     const said = await page.$eval('p.waiting', (line) =>
       [500, 1500, 8500].map((timeMs) => {
@@ -290,21 +290,17 @@ eachBrowser(
         return seen.map((part) => part.textContent).join(' ');
       }),
     );
-    assert.deepEqual(said, [
-      '',
-      'Loading Raft …',
-      'Loading Raft … Still loading. You can already read the table and the text.',
-    ]);
+    assert.deepEqual(said, ['', 'Loading Raft …', 'Loading Raft … Still loading.']);
     letCoreIn();
-    await page.waitForSelector('[ready] [slot] .guide-go', { visible: true });
+    await page.waitForSelector('#lab[ready]');
     await drawn(page);
-    const after = await bottomOf('[slot] .guide-go');
+    const after = await bottomOf('#home-actions button');
     assert.ok(Math.abs(after - before) < 16, `from ${before} to ${after} px`);
   },
 );
 
 eachBrowser('a history entry seeks to its frame, and a menu opens at its node', async ({ open }) => {
-  const page = await open(PAGE, { width: 1440, height: 900 });
+  const page = await open(LESSON_ONE, { width: 1440, height: 900 });
   await explore(page);
   await ask(page, (element) => element.seek(20));
   await press(page, '.history-row');

@@ -1,7 +1,7 @@
 // The frame around the views: workbench, tour mode, tool panel, history, timeline, phone and embed.
 
 import assert from 'node:assert/strict';
-import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
+import { LESSON_ONE, assertAccessible, eachBrowser } from './harness.mjs';
 import { ask, drawn, explore, press, resize, settle, textOf, textsOf, tool, until, untilHead } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -112,7 +112,7 @@ eachBrowser(
 );
 
 eachBrowser('a tour has at most 14 controls beside the nodes and answers, until it is left', async ({ open }) => {
-  const page = await open(PAGE, { width: 1366, height: 700 });
+  const page = await open(LESSON_ONE, { width: 1366, height: 700 });
   await untilHead(page);
   await ask(page, (element) => element.seek('50%'));
   await drawn(page);
@@ -134,7 +134,7 @@ eachBrowser('a tour has at most 14 controls beside the nodes and answers, until 
 });
 
 eachBrowser('a phone shows picture, all rows, caption and controls without scrolling', async ({ open }) => {
-  const page = await open(PAGE, { width: 390, height: 800 });
+  const page = await open(LESSON_ONE, { width: 390, height: 800 });
   await untilHead(page);
   for (const share of ['0%', '30%', '55%', '100%']) {
     await ask(page, (element, at) => element.seek(at), share);
@@ -181,7 +181,7 @@ eachBrowser('in an untimed run the slider and the clock count steps', async ({ o
 });
 
 eachBrowser('the embed dialog leaves the run as it is, and says what to host', async ({ open }) => {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   await explore(page);
   await ask(page, (element) => element.seek('30%'));
   const state = () => ask(page, (element) => [element.frame, element.status?.frames]);

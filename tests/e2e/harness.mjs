@@ -40,9 +40,11 @@ import { limitFrameRate } from './frame-rate.mjs';
  * @property {number} [takesMs]  how long it runs on purpose
  */
 
-/** The lab page as `npm start` serves it, bundled. */
+/** The lab page as `npm start` serves it, bundled. It opens on the home screen. */
 export const PAGE = '/pkg/page/';
-/** The lab page with a live cluster instead of the introductory story. */
+/** The lab page at the start of the Raft course. */
+export const LESSON_ONE = `${PAGE}#raft/1-first-steps`;
+/** The lab page with a simulated cluster in the workbench. */
 export const LIVE = `${PAGE}#live`;
 
 const WIDTH = 1280;

@@ -1,13 +1,13 @@
 // Users' files in the page: Jepsen's histories, and scripts in other encodings.
 
 import assert from 'node:assert/strict';
-import { PAGE, eachBrowser } from './harness.mjs';
+import { LESSON_ONE, eachBrowser } from './harness.mjs';
 import { ask, drop, textOf, textsOf, until } from './lab.mjs';
 
 eachBrowser.short(
   'a dropped history opens in the Clients view at the answer that no order explains',
   async ({ open }) => {
-    const page = await open(PAGE);
+    const page = await open(LESSON_ONE);
     const call = (/** @type {number} */ process, /** @type {string} */ what) =>
       `INFO jepsen.util: ${process}\t:invoke\t${what}\rINFO jepsen.util: ${process}\t:ok\t${what}\r`;
     const writes = Array.from({ length: 100 }, (_, value) => call(value % 2, `:write\t${value}`));
@@ -24,7 +24,7 @@ eachBrowser.short(
 );
 
 eachBrowser('src is decoded by its byte order mark', async ({ open }) => {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   await ask(page, (element) => {
     const embedded = element.ownerDocument.createElement('consensus-lab');
     embedded.setAttribute('src', '/tests/inputs/script-utf16.txt');

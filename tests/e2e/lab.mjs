@@ -102,6 +102,19 @@ export async function untilHead(page) {
   await until(page, () => document.querySelector('#scenario:not([disabled])'));
 }
 
+/** Opens the stored run that the home screen offers. @param {Page} page */
+export async function continueStored(page) {
+  await page.locator('#home-continue').click();
+  await page.waitForSelector('#lab[ready]:not([data-home])');
+}
+
+/** Goes from the home screen to the first lesson. @param {Page} page */
+export async function startCourse(page) {
+  await untilHead(page);
+  await page.locator('#home-course').click();
+  await page.waitForSelector('#lab[ready] > .guide');
+}
+
 /** Waits until the page has shown a toast, which may have gone again. @param {Page} page @param {RegExp} pattern */
 export async function untilToast(page, pattern) {
   await poll(page, (_, source) => window.toasts.some((text) => new RegExp(source).test(text)), pattern.source);

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { sampled } from '../../xtask/test/tier.mjs';
-import { PAGE, eachBrowser } from './harness.mjs';
+import { LESSON_ONE, PAGE, eachBrowser } from './harness.mjs';
 import { ask, drawn, explore, resize, untilHead } from './lab.mjs';
 
 const LAPTOP = { width: 1366, height: 700 };
@@ -136,7 +136,7 @@ eachBrowser('the search for illegible text finds each kind, and accepts a cue', 
 });
 
 eachBrowser.short('the first tour is legible at each of its tables', async ({ open }) => {
-  const page = await open(PAGE, LAPTOP);
+  const page = await open(LESSON_ONE, LAPTOP);
   await untilHead(page);
   const tables = await ask(page, async (element) => {
     await element.pause();

@@ -50,7 +50,7 @@ eachBrowser('a page with only out-of-sight elements loads the shell alone', asyn
 });
 
 eachBrowser('the bundled page shows a live cluster in workers, and needs few files for it', async ({ open }) => {
-  const page = await open('/pkg/page/');
+  const page = await open('/pkg/page/#live');
   await page.waitForFunction(
     () => (document.querySelector('consensus-lab')?.shadowRoot?.querySelectorAll('.state tbody tr').length ?? 0) === 5,
   );

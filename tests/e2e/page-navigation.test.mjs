@@ -1,7 +1,7 @@
 // Moving between the runs of the lab page: by address, from the list, through a tour and out of it.
 
 import assert from 'node:assert/strict';
-import { PAGE, eachBrowser } from './harness.mjs';
+import { LESSON_ONE, PAGE, eachBrowser } from './harness.mjs';
 import { ask, choose, reload, textOf, until, untilHead } from './lab.mjs';
 
 const diagnostic = (page) =>
@@ -18,7 +18,7 @@ eachBrowser.short('an address opens a scenario of any protocol, and an unknown n
 });
 
 eachBrowser('exploring drops the tour’s script, survives a reload, and Back returns to the tour', async ({ open }) => {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   await untilHead(page);
   const moment = (element) => [element.frame, element.lab.frame().fingerprint];
   await ask(page, (element) => element.seek('34%'));

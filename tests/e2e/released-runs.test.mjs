@@ -5,7 +5,7 @@ import { releases as fixtures } from '../../xtask/release/releases.mjs';
 import { sampled } from '../../xtask/test/tier.mjs';
 import { assertShows, releases, shownBy } from '../fixture/stored-runs.mjs';
 import { PAGE, eachBrowser } from './harness.mjs';
-import { drop, textsOf, until, untilHead } from './lab.mjs';
+import { continueStored, drop, textsOf, until, untilHead } from './lab.mjs';
 
 /** The unit tests open all of them, without a browser. */
 const isInSample = (_, index) => index % 12 === 0;
@@ -51,6 +51,7 @@ for (const { release, records } of sampled(releases, (one) => ['10e1b73', '60552
       localStorage.setItem('consensus-lab.stored', 'yes');
     }, record.text);
     await page.goto(url + PAGE);
+    await continueStored(page);
     await assertOpens(page, record);
     await untilHead(page);
     assert.equal(await page.$eval('#kept', (offer) => offer.hidden), true);
@@ -91,6 +92,7 @@ for (const release of fixtures().filter((one) => one.has('store.json'))) {
       Object.assign(localStorage, settings);
     }, stored);
     await page.goto(url + PAGE);
+    await continueStored(page);
     await assertOpens(page, last);
     await untilHead(page);
     await page.locator('#scenario').click();

@@ -1,7 +1,7 @@
 // The request forms: a role as the target, a request that repeats, and what a link keeps of both.
 
 import assert from 'node:assert/strict';
-import { PAGE, eachBrowser } from './harness.mjs';
+import { LESSON_ONE, PAGE, eachBrowser } from './harness.mjs';
 import { ask, choose, press, runOn, settle, textOf, tool, until, untilHead } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -63,7 +63,7 @@ eachBrowser.short(
 );
 
 eachBrowser('a form works as it is, and its answer and its column appear', async ({ open }) => {
-  const page = await open(PAGE, { width: 1366, height: 768 });
+  const page = await open(LESSON_ONE, { width: 1366, height: 768 });
   await choose(page, 'protocol watercraft');
   await until(page, ({ lab }) => lab?.setup.protocol.key === 'watercraft');
   await runOn(page, 5000);

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { readLink } from '../../www/run/link.js';
-import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
+import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import {
   ask,
   choose,
@@ -38,7 +38,7 @@ async function standAt(page, frame) {
 }
 
 eachBrowser.short('a tour is found in the library, and its button does what it says', async ({ open }) => {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   await page.waitForSelector('#scenario:not([disabled])');
   await page.locator('#scenario').click();
   // From a cold start the third press is inside a tour.
@@ -85,7 +85,7 @@ async function untilScore(page, words) {
 }
 
 eachBrowser.slow('a mission counts actions, gives hints, and compares with par', async ({ open }) => {
-  const page = await open(PAGE, { width: 360, height: 740 });
+  const page = await open(LESSON_ONE, { width: 360, height: 740 });
   await page.waitForSelector('#scenario:not([disabled])');
   await page.locator('#scenario').click();
   await page.waitForSelector('[role="option"][data-id^="mission "]');

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { toEmbed } from '../../www/text/tables.js';
-import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
+import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import { ask, drop, textOf, textsOf, until, untilToast } from './lab.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -13,7 +13,7 @@ function sample(page, name) {
 }
 
 eachBrowser.short('a trace that is dropped on the page is a run that nobody can change', async ({ open }) => {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   await drop(page, await sample(page, 'token-lock.itf.json'));
   await until(page, (element) => element.lab?.setup.module === 'trace');
   assert.equal(await textOf(page, '.title'), 'Trace of TokenLock.tla');
@@ -40,7 +40,7 @@ eachBrowser.short('a trace that is dropped on the page is a run that nobody can 
 });
 
 eachBrowser('Raft’s invariants are checked on a log of etcd’s raft', async ({ open }) => {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   const log = await sample(page, 'raft-election.ndjson');
   // Make the first follower of the second term also claim to be its leader.
   await drop(page, log.replace(/("nid":"1","state":{"term":2.*?)StateFollower/, '$1StateLeader'));
@@ -55,7 +55,7 @@ eachBrowser('Raft’s invariants are checked on a log of etcd’s raft', async (
 });
 
 eachBrowser('an invalid file is reported with the error’s position, and the run is kept', async ({ open }) => {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   await drop(page, '{"vars": ["x"],\n "states": [{"y": 1}]}');
   await page.waitForSelector('#diagnostic:not([hidden])');
   const words = await page.$eval('#diagnostic', (said) => said.textContent);
@@ -64,7 +64,7 @@ eachBrowser('an invalid file is reported with the error’s position, and the ru
 });
 
 eachBrowser('an embed snippet keeps a script that contains an end tag', async ({ open }) => {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   const script = `${await sample(page, 'cases/script-embed.txt')}# </scr</scriptipt> <!-- <script> &lt;`;
   const moment = { table: '', sentence: '', title: '', link: '', source: '', scenario: '', script, frame: 1 };
   const snippet = toEmbed(moment).replace(/^.*\n/, '');
@@ -77,7 +77,7 @@ eachBrowser('an embed snippet keeps a script that contains an end tag', async ({
 });
 
 eachBrowser('an untitled trace has its file’s name, steps for times, and no verdict', async ({ open }) => {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   const looping = (await sample(page, 'cases/itf-two-change.itf.json')).replace('{', '{"loop": 0, ');
   await drop(page, looping, ['second.json', 'third.json']);
   await untilToast(page, /^Opened 3 files\./);
@@ -93,7 +93,7 @@ eachBrowser('an untitled trace has its file’s name, steps for times, and no ve
 });
 
 eachBrowser('a file that is dropped while the lab is out of view opens', async ({ open }) => {
-  const page = await open(PAGE);
+  const page = await open(LESSON_ONE);
   await until(page, (element) => element.hasAttribute('ready'));
   await page.evaluate(() => {
     document.body.style.paddingBottom = '900vh';

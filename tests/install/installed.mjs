@@ -6,7 +6,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { ROOT } from '../../xtask/shell.mjs';
 import { HANG_MS, eachBrowser } from '../e2e/harness.mjs';
-import { ask, openChecker, until, untilHead, write, untilInShadow } from '../e2e/lab.mjs';
+import { ask, openChecker, startCourse, until, untilHead, untilInShadow, write } from '../e2e/lab.mjs';
 import { README, assertPrints, promisedBy, sessionOf } from '../fixture/readme.mjs';
 import { PAGE_HEAD, whileServing, withSite } from './pages.mjs';
 import { MANIFEST, NPX, SCRIPT, offline, succeed, withoutRust, writeFiles } from './projects.mjs';
@@ -113,6 +113,8 @@ export function testInstalledPackage(installed, files) {
 /** Uses each part of the lab page that loads files of its own. @param {Page} page */
 async function assertWholePage(page) {
   await untilHead(page);
+  assert.ok(await ask(page, (element) => element.lab?.realTime?.isRunning), 'the home screen runs in real time');
+  await startCourse(page);
   assert.equal(await ask(page, (element) => element.lab?.engine), 'workers');
 
   // The page's own font faces are optional: Firefox marks one that arrives late as failed.

@@ -12,7 +12,7 @@ import { addressOf, chapters } from '../../xtask/docs/chapters.mjs';
 import { PLUGIN } from '../../xtask/docs/runs.mjs';
 import { writeSite } from '../../xtask/site.mjs';
 import { eachBrowser } from '../e2e/harness.mjs';
-import { ask, explore } from '../e2e/lab.mjs';
+import { ask, explore, startCourse } from '../e2e/lab.mjs';
 import { NPX, createFolder, publishedProject, start, withoutRust } from '../install/projects.mjs';
 import { crawl, linksOf } from './crawler.mjs';
 
@@ -134,6 +134,7 @@ eachBrowser(
       assert.ok(base, `no address in: ${line}`);
       const page = await open(BLANK);
       await page.goto(base);
+      await startCourse(page);
       await assertLinksWork(page, base);
       await page.close();
     } finally {

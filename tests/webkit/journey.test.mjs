@@ -58,6 +58,15 @@ async function explore(page) {
   await page.ask((element) => element.pause());
 }
 
+webkitTest('the home screen shows a crash on real workers, and the recovery', async (page) => {
+  await page.open(PAGE);
+  await page.until(() => document.querySelector('#home-actions > [aria-disabled="false"]:first-child') !== null);
+  await page.see('#home-clock', 'Real time');
+  await page.click('#home-actions button');
+  await page.see('.strip-track', 'Recovered in');
+  await page.screenshot('home');
+});
+
 webkitTest('links lead from one lesson to the next, and a reload then keeps the branches', async (page) => {
   await page.open(`${PAGE}#raft/1-first-steps/2`);
   await page.until(isStored, '');
@@ -87,7 +96,7 @@ webkitTest('links lead from one lesson to the next, and a reload then keeps the 
 });
 
 webkitTest('the checker finds a failure, which is played and explained', async (page) => {
-  await page.open(PAGE);
+  await page.open(`${PAGE}#raft/1-first-steps`);
   await page.until(isReady);
   await explore(page);
   await page.click('.tool-tabs [data-tool="check"]');

@@ -22,7 +22,7 @@ export { toursByRule } from '../run/tours-by-rule.js';
 /** @typedef {import('./scene.js').Scene} Scene */
 
 export const loadWorkbenchStyle = lazySheet(() =>
-  fetchCss(import.meta.url, 'style/present.css', 'style/panels.css', 'style/history.css'),
+  fetchCss(import.meta.url, 'style/present.css', 'style/panels.css', 'style/history.css', 'style/home.css'),
 );
 
 /** The rules seldom change, so their description is cached. @type {WeakMap<object, {of: string, words: string}>} */

@@ -4,6 +4,7 @@
  */
 
 import { createRunWriter } from './run-writer.js';
+import { isHome } from './runs.js';
 import * as store from './store.js';
 import { createStoredNotice } from './stored-notice.js';
 import { SHOWN, cannotContinue, createStoredRuns, newKey } from './stored-runs.js';
@@ -77,6 +78,12 @@ export function createAutosave(options) {
     changed: () => changed(autosave),
     /** The stored run that the page opens with; null if there is certainly none. */
     past: () => (isOn() && store.isUsed() ? firstPast(autosave) : null),
+    /** The stored run that the home screen offers: the last one shown, or else the last one edited. */
+    async latest() {
+      if (!isOn() || !store.isUsed()) return undefined;
+      const chosen = await stored.choose().catch((error) => report(options, error));
+      return chosen?.run ?? stored.edited()[0];
+    },
     stored: stored.edited,
     open: onOpen,
     discard: stored.discard,
@@ -122,7 +129,7 @@ function report({ parts: { box }, warn }, error) {
 function changed(autosave) {
   const run = autosave.runs.shown();
   if (run.element.lab) turnTo(autosave, run);
-  if (!isOn() || (autosave.timer !== 0 && !run.element.paused)) return;
+  if (!isOn() || isHome(run) || (autosave.timer !== 0 && !run.element.paused)) return;
   clearTimeout(autosave.timer);
   autosave.timer = window.setTimeout(() => void settled(autosave), WRITE_AFTER_MS);
 }

@@ -31,7 +31,7 @@ export const NEW_PROTOCOL = 'new protocol';
 export const PROTOCOL = 'protocol ';
 /** The prefix of a stored run's entry. */
 export const STORED = 'stored ';
-/** The tour that the page opens with, and its scenario. */
+/** The first lesson of the course, and its scenario. */
 export const FIRST_STEPS = 'raft/1-first-steps';
 export const STORY = 'raft/story-first-steps';
 /** The contents page of the courses, and its entry in the picker. */

@@ -93,7 +93,7 @@ export function createFirstSteps(element, tour, page) {
   });
   element.append(guide.container);
   draw(guide);
-  return { card: guide.container, next: () => next(guide) };
+  return guide.container;
 }
 
 /** The step that the current time belongs to, or that in which the reader changed the run. @param {Guide} guide */

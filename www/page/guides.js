@@ -106,9 +106,6 @@ export async function startHere(page, startAt = '0s', isInPlace = false) {
 
 /** @param {Page} page @returns {Promise<import('../engine/messages.js').Tour | undefined>} */
 async function firstTour(page) {
-  // The built page contains this tour, so that its first screen waits for no request.
-  const inPage = document.getElementById('first-tour')?.textContent;
-  if (inPage) return JSON.parse(inPage);
   if (await fetchTours(page.catalog)) page.onDone();
   return findTour(page.catalog.tours, FIRST_STEPS);
 }
@@ -123,7 +120,7 @@ export async function guideFirstSteps(page) {
   const tour = await firstTour(page);
   if (!tour) return;
   run.guide = { tour: FIRST_STEPS, edition: tour.edition, lines: linesOf(tour), place: {} };
-  const firstSteps = createFirstSteps(element, tour, {
+  const card = createFirstSteps(element, tour, {
     onNext: () => void takeTour(page, tour.next, { at: 0, focus: 'go' }),
     onReturn: (at) => void takeTour(page, tour.id, { at, focus: 'go' }),
     onMove: (at, isStep) => setAddress(page, run, at === null ? '' : guideAddress(tour.id, at), isStep),
@@ -132,13 +129,11 @@ export async function guideFirstSteps(page) {
       page.onDone();
     },
   });
-  onClosed(firstSteps.card, () => leaveTour(page, run, firstSteps.card));
-  // Handle clicks on the static placeholder's button while the lab is still loading.
-  element.querySelector('.opening button')?.addEventListener('click', () => void firstSteps.next());
+  onClosed(card, () => leaveTour(page, run, card));
 }
 
 /**
- * Shows a chapter of a tour; the first tour is the story that the page opens with.
+ * Shows a chapter of a tour.
  * @param {Page} page
  * @param {string} id
  * @param {import('../element/tour-card.js').Bookmark} [place]

@@ -33,7 +33,9 @@ import { examine, receiveFiles } from './open-file.js';
 import { createNotices } from './notices.js';
 import { createPicker } from './picker.js';
 import { createPlugins } from './plugins.js';
-import { createRuns } from './runs.js';
+import { homeInAddress } from './home/address.js';
+import { createHome } from './home/index.js';
+import { createRuns, isHome } from './runs.js';
 import { nodesOf, withTransport } from '../engine/script-head.js';
 import { readText } from '../engine/text-file.js';
 import { createSharing } from './sharing.js';
@@ -87,10 +89,13 @@ const transportMenu = byId('transport');
 const RUN = /^run (\d+)$/;
 const runOf = (/** @type {string} */ id) => Number(RUN.exec(id)?.[1]);
 
+const firstHome = homeInAddress();
+document.documentElement.toggleAttribute('data-home', firstHome !== null);
 const runs = createRuns(byId('lab'), Number(history.state?.run ?? 1));
 history.replaceState({ ...history.state, run: runs.shown().id }, '');
 /** The draft from before a reload; null once the first run is shown. */
 let restoredDraft = loadDraft();
+if (restoredDraft && firstHome !== null) restoredDraft.isShown = false;
 runs.shown().draft = restoredDraft?.isShown ? restoredDraft.text : null;
 const editor = createEditor({
   container: byId('editor'),
@@ -131,8 +136,12 @@ const sharing = createSharing(
     setUp: byId('set-up'),
     presenter: byId('present'),
   },
-  { shown, scenario: plainScenario, notify, openSlides: () => takeSlides(guided, plainScenario()), restart },
+  { shown, scenario: plainScenario, notify, openSlides, restart },
 );
+function openSlides() {
+  home.leave();
+  return takeSlides(guided, plainScenario());
+}
 /** Goes to the start of the shown run's tour, or else to the moment at which the run opens. */
 function restart() {
   const { guide, element } = runs.shown();
@@ -197,7 +206,7 @@ function followNamedAddress() {
   shown().setAttribute('autoplay', '');
   shown().replaceChildren();
 }
-followNamedAddress();
+if (firstHome === null) followNamedAddress();
 
 // Must run before the element becomes visible and opens.
 const autosave = createAutosave({
@@ -223,12 +232,35 @@ const autosave = createAutosave({
   warn,
   retract,
 });
-const past = autosave.past();
+const home = createHome({
+  shownRun: runs.shown,
+  open(script) {
+    runs.shown().draft = editor.draft();
+    closePanels();
+    byId('diagnostic').hidden = true;
+    runs.open(script, { scenario: OWN, isEdited: false, seed: null, past: null, startAt: '0s' });
+  },
+  onLeave: () => void showRun(),
+  async browse() {
+    byId('scenario').removeAttribute('disabled');
+    scenarioMenu.show(OWN, '');
+    scenarioMenu.open('protocols');
+    await listScenarios();
+  },
+  autosave,
+  notify,
+  warn,
+});
+const past = firstHome === null ? autosave.past() : null;
 shown().past = past;
 if (shown().hidden) void openFirstGuide();
 // The tour would write its address, and the next reload would then open it in place of the user's script.
 const isNewVisit = location.hash === '' && past === null && !restoredDraft?.isShown;
-if (isNewVisit && !query.core && !shown().src) void guideFirstSteps(guided);
+if (firstHome !== null) {
+  // A hidden element does not open.
+  shown().hidden = true;
+  void home.open(firstHome);
+} else if (isNewVisit && !query.core && !shown().src) void guideFirstSteps(guided);
 
 /** Opens the tour or mission that the page's address names, unless a reload continues the tab's own run. */
 async function openFirstGuide() {
@@ -249,6 +281,7 @@ const OWN = 'own';
 
 /** Updates the header, the settings and the editor for the shown run. */
 async function showRun() {
+  if (isHome(runs.shown())) return enable();
   const opened = shown().lab;
   if (opened) plugins.show(opened.setup);
   void showSources(shown());
@@ -633,7 +666,7 @@ document.addEventListener('lab-ready', (event) => {
   if (event.target === shown()) void showRun();
 });
 document.addEventListener('lab-error', (event) => {
-  if (event.target !== shown() || shown().lab) return;
+  if (event.target !== shown() || shown().lab || isHome(runs.shown())) return;
   // The element explains a bad link itself, and the static opening table must not show below that.
   if (isLink(location.hash)) {
     shown().replaceChildren();
@@ -683,6 +716,7 @@ document.addEventListener('lab-framechange', () => dropAddressIfChanged(guided))
 const showBranchOf = followBranches(runs.shown);
 // Back and Forward go through the runs and branches that were shown. A closed run is reopened from its address.
 window.addEventListener('popstate', ({ state }) => {
+  if (home.follow()) return;
   if (isGuideAddress(location.hash)) {
     const address = location.hash;
     const open = [runs.shown(), ...runs.others()].find(({ id }) => id === state?.run);
@@ -696,7 +730,8 @@ window.addEventListener('popstate', ({ state }) => {
 });
 document.addEventListener('lab-address', (event) => {
   // The address belongs to an open run, which its element would otherwise reopen.
-  if (history.state?.run === runs.shown().id || isGuideAddress(location.hash)) event.preventDefault();
+  if (history.state?.run === runs.shown().id || isGuideAddress(location.hash) || homeInAddress() !== null)
+    event.preventDefault();
   else if (isLink(location.hash) || NAMED.test(location.hash)) {
     // A link that is pasted into the address bar opens as another run: the shown one stays open behind it.
     event.preventDefault();

@@ -6,7 +6,7 @@
 import { BrokenCoreError } from '../engine/engine-error.js';
 import { captureRun } from '../run/capture.js';
 import { ownPlugin } from '../run/plugin-code.js';
-import { aboutOf, hasWork } from './runs.js';
+import { aboutOf, hasWork, isHome } from './runs.js';
 import { claimKey } from './stored-runs.js';
 
 /** @typedef {import('./runs.js').Run} Run */
@@ -20,7 +20,7 @@ import { claimKey } from './stored-runs.js';
 /**
  * @param {object} options
  * @param {(entries: Record<string, Entry | null>) => Promise<boolean>} options.write - resolves with its success
- * @param {(run: Run) => boolean} options.isFirstScreen - a visitor who has seen only that gets it again
+ * @param {(run: Run) => boolean} options.isFirstScreen - the start of the course, which is no place to return to
  * @param {(words: string) => void} options.warn
  */
 export function createRunWriter({ write, isFirstScreen, warn }) {
@@ -60,7 +60,7 @@ export function createRunWriter({ write, isFirstScreen, warn }) {
   function capture(run, isCurrent) {
     const { element, address } = run;
     const lab = /** @type {import('../run/journal.js').JournalledLab | null} */ (element.lab);
-    if (!lab) return;
+    if (!lab || isHome(run)) return;
     run.hasWork = hasWork(run);
     // A stranger's code must not run unasked on the next visit.
     const isShown = isCurrent && ownPlugin(lab.setup)?.from === undefined;

@@ -41,6 +41,9 @@ const NODES_KEPT_MAX = 8;
 const REFLECTED = [
   'data-file',
   'data-guided',
+  'data-home',
+  'nohotkeys',
+  'engine',
   'data-address',
   ...STAGING,
   'ready',
@@ -97,13 +100,13 @@ export function createRuns(first, id) {
     shown = { ...NEW_RUN, id: lastId, element, scenario, isEdited };
     all.push(shown);
     for (const run of all) release(run.element);
-    if (last.element.lab) {
+    if (last.element.lab && !isHome(last)) {
       putAside(last.element);
       if (isNext) keepInView(last.element, element);
       // The shown element comes first in the document.
       last.element.before(element);
     } else {
-      // It never opened.
+      // It never opened, or is not worth keeping.
       last.element.replaceWith(element);
       close(last, false);
     }
@@ -126,6 +129,7 @@ export function createRuns(first, id) {
     for (const run of all) release(run.element);
     wanted.element.id = 'lab';
     wanted.element.hidden = false;
+    if (isHome(shown)) close(shown, false);
     shown = wanted;
     return true;
   }
@@ -153,6 +157,11 @@ export function createRuns(first, id) {
       listener = given;
     },
   };
+}
+
+/** Whether it is the cluster of the home screen. @param {Run} run */
+export function isHome({ element }) {
+  return element.hasAttribute('data-home');
 }
 
 /** @param {Run} run */

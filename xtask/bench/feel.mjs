@@ -175,6 +175,8 @@ async function arriving(page, url) {
   await page.waitForSelector('#scenario:not([disabled])');
   const paint_ms = await page.evaluate(largestPaint);
   await page.emulateCPUThrottling(null);
+  await page.click('#home-course');
+  await page.waitForSelector('#lab[ready] > .guide');
   return [
     row('largest paint at 1.6 Mbit/s, CPU four times slower', paint_ms, 1500),
     row('from the first press until the clock moves', await page.evaluate(firstPress), 200),

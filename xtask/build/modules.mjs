@@ -11,6 +11,7 @@ import { ROOT, announced, must } from '../shell.mjs';
 import { PROFILE, ROOT_PACKAGE, WASM_ENV, toolProgram, workspace } from './cargo.mjs';
 import { MODULES, PKG, RUNTIME, modifiedMs, newest } from './files.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
+import { listHomes } from './homes.mjs';
 import { listRuleResults } from './rule-results.mjs';
 import { TRACE, writeModuleList } from './module-list.mjs';
 import { PLUGIN, PLUGIN_TOOLS, completePluginModule } from './plugins.mjs';
@@ -30,7 +31,7 @@ import { SHRINK_SOURCES, shrink } from './shrink.mjs';
  * @property {string} warnings
  */
 
-/** The module that plays the page's opening story. It is built first. */
+/** The module of the home screen's first tab. It is built first. */
 export const OPENING = 'raft';
 const EDITOR = 'editor';
 /** One core for all protocols and for traces. Without it, the single file would have the engine once for each. */
@@ -51,7 +52,9 @@ const SETTINGS = ['Cargo.lock', '.cargo/config.toml', 'xtask/src/main.rs', 'xtas
 
 /** Every module, with the rarely used ones last. @param {Workspace} workspace */
 function buildOrder({ modules }) {
-  return [...new Set([OPENING, ...modules, TRACE, ...OTHERS, ...[...modules, PLUGIN].map((key) => STEP + key)])];
+  // A real-time node's worker is bundled with the glue of both kinds of step module.
+  const home = [OPENING, STEP + OPENING, STEP + PLUGIN];
+  return [...new Set([...home, ...modules, TRACE, ...OTHERS, ...modules.map((key) => STEP + key)])];
 }
 
 /** @param {string} key @param {Workspace} workspace */
@@ -129,6 +132,7 @@ export async function buildWasm() {
 /** Starts to build the stale modules. */
 export async function startModules() {
   listScenarios();
+  listHomes();
   listRuleResults();
   await ensureRust();
   await ensureWasmTarget();

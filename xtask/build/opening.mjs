@@ -1,69 +1,66 @@
-// Prerenders the first frame of the lab page into its HTML, so that it shows before any script runs. The built core
-// plays the introductory scenario, so the columns and the text match the element that later replaces the markup.
+// Prerenders the home screen into the page's HTML, so that it shows before any script runs. The built core starts the
+// first protocol's nodes, so the table has their real state.
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ROOT, Stop } from '../shell.mjs';
-import { readText } from './files.mjs';
-import { allTours } from './tours.mjs';
+import { Stop } from '../shell.mjs';
+import { allHomes } from './homes.mjs';
 import { columnsAt } from '../../www/element/columns.js';
-import { FIRST_STEPS, STORY } from '../../www/page/catalog.js';
-import { lessonHead } from '../../www/text/lessons.js';
 
 /** The maximum number of events before the prerendered frame. */
 const EVENTS_MAX = 1000;
-
-/** The tour that the page opens with. */
-export function firstTour() {
-  const tour = allTours().find(({ id }) => id === FIRST_STEPS);
-  if (!tour) throw new Stop(`There is no tour ${FIRST_STEPS}.`);
-  return tour;
-}
+/** As many as a card of Over time has room for. */
+const COLUMNS_MAX = 3;
 
 /**
- * @param {string} folder - contains the core and its glue
- * @returns {Promise<string>} the placeholder markup for the element
+ * @param {string} html - of the page
+ * @param {string} folder - contains the first protocol's core and its glue
  */
-export async function openingHtml(folder) {
+export async function withOpening(html, folder) {
+  const homes = allHomes();
+  const [home] = homes;
+  if (!home) throw new Stop('No protocol has a home.json.');
   const { initSync, Core } = await import(pathToFileURL(path.join(folder, 'core.js')).href);
   initSync({ module: readFileSync(path.join(folder, 'core_bg.wasm')) });
-  const script = readText(path.join(ROOT, 'tests', 'scenarios', `${STORY}.txt`));
-  const core = new Core(script, undefined, false);
+  const core = new Core(home.script.join('\n'), '1', false);
   core.run(0, EVENTS_MAX);
-  return pageOf(core.setup(), core.frame());
+  /** The markup of each empty part, by the end of its id. @type {Record<string, string[]>} */
+  const parts = {
+    data: [JSON.stringify(homes).replaceAll('<', '\\u003c')],
+    tabs: homes.map(({ key, tab }) => `<a href="#home/${key}">${escaped(tab)}</a>`),
+    sentence: [escaped(home.sentence)],
+    actions: home.actions.map(({ title }) => `<button type="button" aria-disabled="true">${escaped(title)}</button>`),
+    stories: home.stories.map(({ title, about, href }) => {
+      const address = href.startsWith('#') ? href : `../${href}`;
+      return `<a href="${escaped(address)}"><b>${escaped(title)}</b> <span>${escaped(about)}</span></a>`;
+    }),
+  };
+  return html
+    .replace(/id="home-(\w+)"[^>]*>/g, (start, name) => start + (parts[name] ?? []).join(''))
+    .replace(/<!-- opening -->[\s\S]*<!-- \/opening -->/, () => tableOf(core.setup(), core.frame()));
 }
 
 /**
  * @param {import('../../www/engine/messages.js').Setup} setup
  * @param {import('../../www/engine/messages.js').Frame} frame
  */
-function pageOf(setup, frame) {
-  const tour = firstTour();
-  const { chapters } = tour;
-  const { course, count } = lessonHead(tour, `1 of ${chapters.length}`, 'course.html');
-  const [step] = chapters;
-  const columns = columnsAt(setup, frame, step?.columns);
+function tableOf(setup, frame) {
+  const columns = columnsAt(setup, frame, '').slice(0, COLUMNS_MAX);
   const heads = ['Node', ...columns.map((index) => setup.columns[index]?.title ?? '')];
   const rows = frame.rows.map(({ name, cells }) => {
     const values = columns.map((index) => `<td>${escaped(cells[index]?.text || '–')}</td>`);
     return `<tr><th scope="row">${escaped(name)}</th>${values.join('')}</tr>`;
   });
   return [
-    '<div class="opening">',
-    `<h2>${escaped(setup.title)}</h2>`,
-    `<div class="guide"><p class="guide-head"><a class="guide-course" href="${course.href}">${course.text}</a><span>${count}</span></p>`,
-    `<p class="guide-title">${escaped(step?.title ?? '')}</p>`,
-    `<p class="guide-text">${escaped(step?.text ?? '').replace(/\*\*(.+?)\*\*/g, '<b>$1</b>')}</p>`,
-    `<p class="guide-buttons"><button type="button" class="guide-go">${escaped(step?.button ?? '')}</button></p></div>`,
-    '<div class="opening-table"><table>',
-    `<caption>frame ${frame.frame} of ${frame.frame} · 0.00 s</caption>`,
+    '<div class="opening"><table>',
+    '<caption>At the start</caption>',
     `<thead><tr>${heads.map((head) => `<th scope="col">${escaped(head)}</th>`).join('')}</tr></thead>`,
     `<tbody>${rows.join('')}</tbody>`,
     '</table>',
-    `<p class="waiting"><span>Loading ${escaped(setup.protocol.title)} …</span> <span>Still loading. You can already read the table and the text.</span></p></div>`,
+    `<p class="waiting"><span>Loading ${escaped(setup.protocol.title)} …</span> <span>Still loading.</span></p>`,
+    '<noscript><p>To continue, enable JavaScript: the nodes run in this page.</p><style>.home-row,#home-lead,.waiting{display:none}</style></noscript>',
     '</div>',
-    '<noscript><p>To continue, enable JavaScript: the lab simulates the five computers in this page.</p><style>.guide-go,.waiting{display:none}</style></noscript>',
   ].join('\n      ');
 }
 

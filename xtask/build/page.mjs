@@ -9,8 +9,9 @@ import { courseHtml } from './course.mjs';
 import { PKG, WWW, isUpToDate, readText } from './files.mjs';
 import { buildFonts } from './fonts.mjs';
 import { gathered } from './gathered.mjs';
+import { HOMES } from './homes.mjs';
 import { OPENING, folderOf, moduleOf } from './modules.mjs';
-import { firstTour, openingHtml } from './opening.mjs';
+import { withOpening } from './opening.mjs';
 import { LIST as SCENARIOS } from './scenarios.mjs';
 
 const PAGE = path.join(PKG, 'page');
@@ -66,7 +67,7 @@ const BASES = { extras: 'run', diagrams: 'run', editor: 'run', source: 'run', 'r
 
 export async function buildPage() {
   const libraries = Object.keys(LIBRARIES).map((name) => path.join(LIB, `${name}.js`));
-  const inputs = [...bundleInputs(), SCENARIOS, ...CONTENTS_INPUTS, moduleOf(OPENING)];
+  const inputs = [...bundleInputs(), SCENARIOS, HOMES, ...CONTENTS_INPUTS, moduleOf(OPENING)];
   if (isUpToDate([path.join(PAGE, 'index.html'), ...libraries], inputs)) return;
   await ensureNodeModules();
   await buildFonts();
@@ -139,12 +140,6 @@ async function bundlePage() {
     .replace(/ *<script type="importmap">.*\n/, '')
     .replace(TO_PKG, '../')
     .replace(/(href|src)="page\//g, '$1="');
-  const opening = await openingHtml(folderOf(OPENING));
-  writeFileSync(
-    path.join(PAGE, 'index.html'),
-    flat
-      .replace(/( *<link rel="modulepreload".*\n)+/, () => links)
-      .replace(/<!-- opening -->[\s\S]*<!-- \/opening -->/, () => opening)
-      .replace('id="first-tour">', (start) => start + JSON.stringify(firstTour()).replaceAll('<', '\\u003c')),
-  );
+  const linked = flat.replace(/( *<link rel="modulepreload".*\n)+/, () => links);
+  writeFileSync(path.join(PAGE, 'index.html'), await withOpening(linked, folderOf(OPENING)));
 }

@@ -4,7 +4,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { LIST, PKG, RUNTIME } from '../build/files.mjs';
-import { OPENING, STEP, folderOf } from '../build/modules.mjs';
+import { recordedCards } from '../build/module-list.mjs';
+import { OPENING, STEP, folderOf, moduleOf } from '../build/modules.mjs';
 import { PLUGIN } from '../build/plugins.mjs';
 import { buildRuntime } from '../build/runtime.mjs';
 import { ROOT } from '../shell.mjs';
@@ -53,14 +54,14 @@ export function whileCompiling({ pending, request }) {
       return { status: 200, contentType: 'application/json', body };
     }
     if (pathname === urlOf(LIST) && pending.size > 0) {
-      const body = `${readFileSync(LIST, 'utf8')}(${inPage})([...protocols, traces], '${STATUS}');\n`;
+      const keys = Object.keys(recordedCards());
+      const late = keys.filter((key) => [key, OPENING, PLUGIN].some((one) => pending.has(STEP + one)));
+      const steps = JSON.stringify(Object.fromEntries(late.map((key) => [key, urlOf(moduleOf(STEP + key))])));
+      const body = `${readFileSync(LIST, 'utf8')}(${inPage})([...protocols, traces], ${steps}, '${STATUS}');\n`;
       return { status: 200, contentType: 'text/javascript; charset=utf-8', body };
     }
     const key = [...pending].find((one) => pathname.startsWith(`${urlOf(folderOf(one))}/`));
-    if (
-      pending.size > 0 &&
-      [RUNTIME, path.join(PKG, 'examples')].some((one) => pathname.startsWith(`${urlOf(one)}/`))
-    ) {
+    if ([RUNTIME, path.join(PKG, 'examples')].some((one) => pathname.startsWith(`${urlOf(one)}/`))) {
       const failure = (await waitFor(STEP + OPENING)) ?? (await waitFor(STEP + PLUGIN));
       if (failure) return failure;
       await (runtime ??= buildRuntime());
@@ -71,12 +72,26 @@ export function whileCompiling({ pending, request }) {
 
 /**
  * Runs in the browser, from its source text.
- * @param {{module: URL, built?: () => Promise<unknown>}[]} modules
+ * @param {{key: string, module: URL, built?: () => Promise<unknown>, stepBuilt?: () => Promise<unknown>}[]} modules
+ * @param {Record<string, string>} steps - the URL of each real-time module that cannot run yet, by its core's key
  * @param {string} statusUrl
  */
-async function inPage(modules, statusUrl) {
+async function inPage(modules, steps, statusUrl) {
   // The page waits for this before it starts the timeout of a download.
   for (const one of modules) one.built = () => fetch(one.module, { method: 'HEAD' }).catch(() => {});
+  // The home screen simulates its cluster meanwhile, so the core comes first.
+  for (const one of modules) {
+    const url = steps[one.key];
+    if (!url) continue;
+    /** @type {Promise<unknown> | undefined} */
+    let waiting;
+    const wait = async () => {
+      await one.built?.();
+      await fetch(url, { method: 'HEAD' }).catch(() => {});
+      delete one.stepBuilt;
+    };
+    one.stepBuilt = () => (waiting ??= wait());
+  }
   if (typeof document === 'undefined') return;
   const banner = Object.assign(document.createElement('p'), { id: 'compiling', role: 'status' });
   banner.style.cssText = `position: fixed; inset: auto 0 0; z-index: 1000; margin: 0; padding: 0.75em;
@@ -93,4 +108,5 @@ async function inPage(modules, statusUrl) {
     if (banner.textContent !== status.notice) banner.textContent = status.notice;
   }
   banner.remove();
+  for (const one of modules) delete one.stepBuilt;
 }
