@@ -42,7 +42,7 @@ export function drawBar(scene) {
   const [time, place] =
     steps || isCounted || isTimeless(scene)
       ? [`Step ${grouped(step)}`, `of ${grouped(total)}`]
-      : [clock(nowMs), frameOf(scene)];
+      : [clock(shown.series?.clockMs ?? nowMs), frameOf(scene)];
   renderPlayer(
     layout.player,
     {
@@ -92,11 +92,27 @@ function numberedMarks(scene) {
   /** @type {{frame: number, timeMs?: number, label?: string}[] | undefined} */
   const moments = compared ? [...new Set(compared)].map((frame, at) => ({ frame, label: labels[at] })) : series?.tables;
   if (!moments || moments.length > NUMBERED_MAX) return null;
-  return moments.map(({ frame, timeMs = status.endMs, label }, index) => {
+  return moments.map(({ frame, timeMs: own, label }, index) => {
+    // A table may come some steps after the event that it is about.
+    const latest = marks.findLast((one) => one.frame <= frame && one.frame > (moments[index - 1]?.frame ?? -1));
+    const isLate = !compared && own === undefined;
+    const timeMs = own ?? (isLate && latest?.frame !== frame ? timeAt(scene, frame) : status.endMs);
     const plain = { frame, timeMs, kind: /** @type {const} */ ('news'), words: '', label: '' };
-    const mark = marks.find((one) => one.frame === frame) ?? plain;
+    const mark = latest?.frame === frame ? latest : { ...plain, ...(isLate && latest), frame, timeMs };
     return { ...mark, label: (mark.kind !== 'failure' && label) || mark.label, number: index + 1 };
   });
+}
+
+/** The times of tables, which take a replay to find. @type {WeakMap<object, Map<string, number>>} */
+const timesOfLabs = new WeakMap();
+
+/** @param {Scene} scene @param {number} frame */
+function timeAt({ lab, model }, frame) {
+  const times = timesOfLabs.get(lab) ?? new Map();
+  timesOfLabs.set(lab, times);
+  const key = `${model.status.branch}.${frame}`;
+  if (!times.has(key)) times.set(key, frame > 0 ? lab.story(frame, 1)[0]?.timeMs : 0);
+  return times.get(key) ?? 0;
 }
 
 /** @param {Scene} scene @param {import('../run/stops.js').Stop[]} stops */

@@ -28,6 +28,7 @@ export function createCommands(needs) {
   /** @type {Handlers} */
   const handlers = {
     ...seeking({ host, lab, exclusive, shown, layout, walk, drawing }),
+    ...stepping({ lab, exclusive, shown, playback, walk, menus, send }),
     ...playing({ shown, playback, player }),
     ...branching({ host, lab, exclusive, shown, actions }),
     ...viewing({ lab, exclusive, shown, layout }),
@@ -43,10 +44,64 @@ export function createCommands(needs) {
       return actions.act(command);
     }
     const status = lab.status();
+    const wasPlaying = playback.isPlaying();
     const frame = withinStops(command, stopsOf(shown, status), status.frame);
     if (frame === null) await handlers[command.do](/** @type {never} */ (command));
     else await walk.seek(frame);
+    if (shown.tab === 'over-time' && endsAtTable(command, wasPlaying))
+      shown.snapFrom = await exclusive(() => lab.status().frame);
   };
+}
+
+/**
+ * Whether a command names no exact step, so that Over time goes on to a table.
+ * @param {PageCommand} command
+ * @param {boolean} wasPlaying
+ */
+function endsAtTable(command, wasPlaying) {
+  if (command.do === 'seek-time') return command.isFinal;
+  if (command.do === 'seek') return command.frame === 0 && command.branch === undefined;
+  if (command.do === 'pause' || command.do === 'toggle') return wasPlaying;
+  return ['tab', 'all-tables', 'replay-with'].includes(command.do);
+}
+
+/** @param {Needs<'lab' | 'exclusive' | 'shown' | 'playback' | 'walk' | 'menus' | 'send'>} needs */
+function stepping({ lab, exclusive, shown, playback, walk, menus, send }) {
+  const isRealTime = () => lab.realTime?.presentMs(lab.status()) !== undefined;
+  const toPresent = () => send({ do: 'real-time', what: 'present' });
+  const tables = () => shown.series?.tables.map(({ frame }) => frame) ?? [];
+  /** The frame of the selected table, or else the shown one. */
+  const selected = () => {
+    const { frame } = lab.status();
+    const hasSelection = playback.isPlaying() || shown.series?.clockMs !== undefined;
+    return (hasSelection ? tables().findLast((table) => table <= frame) : undefined) ?? frame;
+  };
+  /** The last table of a real-time run is its present. Any other unfinished run advances past it. @param {number} by */
+  const toTable = async (by) => {
+    const status = await exclusive(() => lab.status());
+    const frame = loadedPanes()?.nextTable(tables(), selected(), by);
+    if (by > 0 && isRealTime() && (frame === undefined || frame === tables().at(-1))) return toPresent();
+    if (frame !== undefined) return walk.seek(frame);
+    if (by < 0 || shown.series?.isPending || shown.recorded.has(status.branch) || stopsOf(shown, status).length > 0)
+      return;
+    await walk.seek(status.frames);
+    await walk.step(1, 'key');
+  };
+  return /** @satisfies {Partial<Handlers>} */ ({
+    step: ({ by, unit = shown.unit }) =>
+      shown.tab === 'over-time' && unit === 'key' ? toTable(by) : walk.step(by, unit),
+    table: ({ by }) => toTable(by),
+    'all-tables': () => {
+      const seen = shown.seenTables.get(lab.status().branch);
+      if (seen) Object.assign(seen, { isTold: !seen.isTold, added: [] });
+    },
+    // A running cluster is acted on as it is now, and any other at the table.
+    'table-node': async ({ node, frame }) => {
+      if (!playback.isLive() && isRealTime()) await toPresent();
+      else if (!playback.isLive() && (playback.isPlaying() || frame !== selected())) await walk.seek(frame);
+      menus.openMenu(node);
+    },
+  });
 }
 
 /** @param {Needs<'host' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'walk' | 'drawing'>} needs */
@@ -55,13 +110,6 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
   const reveal = (/** @type {HTMLElement} */ part) => {
     if (shown.controls !== 'full') layout.main.scrollTop = layout.side.offsetHeight;
     else if (!shown.isWide) part.scrollIntoView({ block: 'start' });
-  };
-  /** Past the last table, an unfinished run advances to its next key frame. @param {number} by */
-  const toTable = (by) => {
-    const status = lab.status();
-    const frame = loadedPanes()?.nextTable(shown.series?.tables.map(({ frame }) => frame) ?? [], status.frame, by);
-    if (frame !== undefined) return walk.seek(frame);
-    return by > 0 && !shown.recorded.has(status.branch) ? walk.step(1, 'key') : undefined;
   };
   return /** @satisfies {Partial<Handlers>} */ ({
     seek: ({ frame, branch }) => walk.seek(frame, branch),
@@ -75,12 +123,10 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
       const { timeMs, endMs } = lab.status();
       return walk.seekTime(Math.max(0, timeMs + endMs * share), true);
     },
-    step: ({ by, unit = shown.unit }) =>
-      shown.tab === 'over-time' && unit === 'key' ? toTable(by) : walk.step(by, unit),
-    table: ({ by }) => toTable(by),
     record: ({ untilMs }) =>
       exclusive(async () => {
-        const { frame } = lab.status();
+        const { branch, frame } = lab.status();
+        if (!untilMs) shown.recorded.add(branch);
         await (untilMs ? lab.advance({ untilMs, eventsMax: Infinity }) : lab.finish());
         lab.seek(frame);
       }),
@@ -165,7 +211,6 @@ function branching({ host, lab, exclusive, shown, actions }) {
 function viewing({ lab, exclusive, shown, layout }) {
   const set = (/** @type {Partial<typeof shown>} */ changed) => Object.assign(shown, changed);
   return /** @satisfies {Partial<Handlers>} */ ({
-    'all-tables': () => set({ hasAllTables: !shown.hasAllTables }),
     unit: ({ unit }) => set({ unit }),
     'switch-unit': () => set({ unit: shown.unit === 'key' ? 'all' : 'key' }),
     tab: async ({ tab }) => {

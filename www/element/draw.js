@@ -32,17 +32,21 @@ export function drawScene(scene) {
   shown.failure = loadedExplanation()?.chooseFailure(scene, violation);
   loadedExplanation()?.drawExplanation(scene, shown.isExplained ? shown.failure : undefined);
   drawFrame(scene);
-  drawHead(scene);
   drawNotice(scene);
-  drawStory(scene, violation);
+  if (!shown.isHome) {
+    drawHead(scene);
+    drawStory(scene, violation);
+  }
   drawTabs(scene);
   shown.drawSource?.(scene);
   ({ state: drawTable, picture: drawPicture, ...loadedPanes()?.PANES })[shown.tab]?.(scene);
   if (isSplit(shown) && !isPictureHeld(scene)) drawPicture(scene);
-  drawBar(scene);
-  loadedPanes()?.drawMode(scene);
+  if (!shown.isHome) {
+    drawBar(scene);
+    loadedPanes()?.drawMode(scene);
+  }
   loadedPanes()?.drawColumnMenu(scene);
-  if (shown.controls === 'full') loadedWorkbench()?.draw(scene);
+  if (shown.controls === 'full' && (!shown.isHome || shown.menuNode !== null)) loadedWorkbench()?.draw(scene);
 }
 
 /**
@@ -156,7 +160,7 @@ function captionLabel(scene) {
 function suggestionsOf(scene, violation) {
   const { lab, layout, shown, model } = scene;
   const { status } = model;
-  if (shown.controls === 'none' || shown.isSkimmed) return [];
+  if (shown.controls === 'none' || shown.isSkimmed || shown.tab === 'over-time') return [];
   const isBroken = !shown.isFree && status.outcome.standing === 'broken' && !isChanged(lab, model.marks);
   if (isBroken && mainFailureOf(lab, model.marks) !== undefined) {
     // A violation has its own link to the explanation, which has the only button that replays the run.

@@ -31,6 +31,7 @@ export function chooseFailure(scene, violation) {
   if (shown.followed?.branch !== branch || frame > shown.followed.frame || model.isPlaying) shown.followed = null;
   const isOverTime = shown.tab === 'over-time';
   shown.series = isOverTime ? chooseTables(scene) : null;
+  if (shown.isHome) return undefined;
   const failure = shown.series
     ? failureFor(scene, shown.series.tables.findLast((table) => table.frame <= frame)?.frame ?? 0)
     : (shown.followed?.frame ?? violation?.frame ?? mainFailureOf(lab, model.marks));
@@ -110,5 +111,5 @@ export function targetOf(event, tables) {
 export function explainedColumns(scene) {
   const { failure, isExplained } = scene.shown;
   const explanation = failure !== undefined && isExplained ? failureAt(scene, failure).explanation : replayedBy(scene);
-  return explanation ? scopeOf(scene, explanation).columns.slice(0, COLUMNS_MAX) : [];
+  return explanation ? scopeOf(scene, explanation).slice(0, COLUMNS_MAX) : [];
 }

@@ -10,7 +10,8 @@ import { PANELS } from './layout.js';
 export function createMenus({ root, layout, shown, drawing, signal }) {
   /** @param {string} node @returns {HTMLElement | null} */
   function nodeButton(node) {
-    return layout.panes[shown.tab].querySelector(`button[data-node="${node}"]`);
+    const pane = layout.panes[shown.tab];
+    return (pane.querySelector('.moment[aria-current]') ?? pane).querySelector(`button[data-node="${node}"]`);
   }
 
   /** @param {number} node */
@@ -35,7 +36,9 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
   function openColumnMenu() {
     layout.columnMenu.showPopover();
     drawing.draw();
-    const anchor = /** @type {HTMLElement | null} */ (layout.tableFoot.querySelector('.more-columns button'));
+    const anchor = /** @type {HTMLElement | null} */ (
+      layout.main.querySelector(shown.series ? '.strip-columns' : '.more-columns button')
+    );
     if (anchor) placeBeside(layout.columnMenu, anchor);
     /** @type {HTMLElement | null} */ (layout.columnMenu.querySelector('.column-choices input'))?.focus();
   }

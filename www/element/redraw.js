@@ -42,11 +42,14 @@ export function createDrawing(needs) {
   const throttle = createThrottle(() => performance.now());
   const skim = createSkim(request);
   let requested = 0;
+  let drawnAt = '';
   /** How many of the lab's notices have been shown. */
   let noticesSeen = 0;
 
   function draw() {
     if (signal.aborted) return;
+    shown.isHome = root.host.hasAttribute('data-home');
+    if (shown.tab !== 'over-time') root.host.removeAttribute('data-tall');
     if (!shown.isSpeedChosen) playback.setSpeed(isPictured(shown) && !isStill() ? FOLLOW : 1);
     const isSkimmed = skim.arrive(lab.neighbour(0, 'all'));
     const model = takeModel(lab, { ...viewStateOf({ shown, playback }), isSkimmed }, marksOf);
@@ -64,7 +67,8 @@ export function createDrawing(needs) {
       drawScene({ lab, layout, shown, send, model, storyLog, forks, redraw: request }),
     );
     reflection.reflect(model, isSkimmed);
-    throttle.drew(momentOf(status));
+    drawnAt = momentOf(status);
+    throttle.drew(drawnAt);
   }
 
   function request() {
@@ -84,7 +88,11 @@ export function createDrawing(needs) {
       // At top speed through recorded frames, every tick reaches a new key frame.
       const isAtTop = playback.speed() === Infinity;
       const isNew = isAtTop && status.frame < status.frames;
-      if (throttle.isDue({ moment: momentOf(status), isNew, isAtTop })) draw();
+      // The home screen has no clock of ours.
+      if (shown.isHome && momentOf(status) === drawnAt) return;
+      // In Over time, most steps move only the clock.
+      const moment = shown.tab === 'over-time' ? drawnAt : momentOf(status);
+      if (throttle.isDue({ moment, isNew, isAtTop })) draw();
       else if (!isAtTop && isPictured(shown) && !isStill()) moveMessages(layout.panes.picture, playback.position());
     },
     sliderMoved: skim.moved,

@@ -24,7 +24,10 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {boolean | null} isExplained - whether its explanation is open; null until it first opens or is put away
  * @property {{branch: number, frame: number} | null} followed - the failure whose chain the user is following backwards
  * @property {import('./table-series.js').Series | null} [series] - the tables of Over time, while it is shown
- * @property {boolean} [hasAllTables] - Over time shows every key moment, and not only those that tell the failure
+ * @property {Map<number, import('./table-series.js').Seen>} seenTables - by branch
+ * @property {number | undefined} snapFrom - if the run is at this frame, Over time moves it to a table
+ * @property {number | undefined} placedFrame - the frame at which Over time was told to open, until it has a table
+ * @property {boolean} [isHome] - the page shows only the tables, and draws its own controls around them
  * @property {(scene: Scene) => void} [drawSource] - draws the Source view, if the page has the plug-in's sources
  * @property {boolean} isComparing - a link's comparison is being opened
  * @property {boolean} isDimmed - Space-time dims what is not part of the chain
@@ -160,9 +163,9 @@ export function isPictured(shown) {
  * explained there.
  * @param {Shown} shown
  */
-export function hasTools({ controls, isGuided, isToolWanted, tab, failure, isExplained }) {
+export function hasTools({ controls, isGuided, isToolWanted, tab, failure, isExplained, isHome }) {
   const hasRoom = isGuided ? isExplained === true : tab !== 'over-time' || failure !== undefined;
-  return controls === 'full' && (isToolWanted || hasRoom);
+  return controls === 'full' && !isHome && (isToolWanted || hasRoom);
 }
 
 /** @param {Shown} shown */

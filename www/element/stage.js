@@ -105,6 +105,8 @@ export function createStage(host, root, given, opened, signal) {
   opened.chapter?.showCard({ root, layout });
   lookForGuide({ layout, shown });
   measure({ host, layout, shown });
+  const isAutoplay = host.autoplay && !opened.isPlaced && !isStill();
+  if (isAutoplay) shown.snapFrom = undefined;
   drawing.draw();
   // The width of the timeline is known only after the first draw.
   if (measure({ host, layout, shown })) drawing.draw();
@@ -122,7 +124,7 @@ export function createStage(host, root, given, opened, signal) {
     Object.assign(shown, { comparison: { a, b, at, search }, isComparing: true });
     void send({ do: 'compare', ...comparison }).then(() => Object.assign(shown, { isComparing: false }));
   }
-  if (lab.realTime || (host.autoplay && !opened.isPlaced && !isStill())) player.play();
+  if (lab.realTime || isAutoplay) player.play();
   if (lab.realTime) void send({ do: 'real-time', what: 'watch' });
   return {
     lab,

@@ -1,15 +1,16 @@
 /**
- * Chooses the tables of Over time. Up to a failure they are those of its explanation: the set-up, the mistake and the
- * failure. A replay with other rules has tables at the same moments. All others are the engine's key moments.
+ * Chooses the tables of Over time: the author's frames, or else the engine's choice. A failure that is known from the
+ * start is told by the tables of its explanation, and a replay with other rules has tables at the same moments.
+ *
+ * No table is shown until that is settled. From then on tables are only appended, unless the reader asks for others.
  */
 
 import { explainedOn, failureAt } from './failures.js';
 import { initialSwitches } from './remedy.js';
 import { isChanged, mainFailureOf } from '../run/marks.js';
 import { stopsOf } from '../run/stops.js';
-import { tablesOf } from '../run/tables.js';
+import { appended, tablesToEnd } from '../run/tables.js';
 import { lastFrameOf } from '../text/chain.js';
-import { REQUIRED_COLUMNS } from '../view/parts/relevance.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 /** @typedef {import('../engine/shapes.js').Explanation} Explanation */
@@ -19,46 +20,137 @@ import { REQUIRED_COLUMNS } from '../view/parts/relevance.js';
  */
 /**
  * @typedef {object} Series
+ * @property {number} branch
  * @property {Table[]} tables
- * @property {number} told - how many of them, from the first on, tell the failure or its replay
+ * @property {boolean} isPending - the scenario is being recorded, or its failure explained
+ * @property {number} told - how many of the tables, from the first on, tell the failure or its replay
  * @property {boolean} canTell - the user can choose between those and all tables
- * @property {number | undefined} failure - its frame
- * @property {Explanation | null | undefined} explanation - of the failure, or of the one that is replayed
+ * @property {Explanation | null | undefined} [explanation] - the one that the told tables come from
+ * @property {number} [clockMs] - the time of the selected table, while the run is paused there
  */
+/**
+ * What the reader has been shown of a branch.
+ * @typedef {object} Seen
+ * @property {Table[]} usual - all tables
+ * @property {string} extent - identifies how much of the run `usual` covers
+ * @property {Table[]} added - those of steps that the reader or the author has asked for
+ * @property {boolean} [isTold] - whether the tables tell the failure; undefined until the first are shown
+ * @property {number} [failure] - the frame of that failure
+ */
+
+/** A line of an explanation brings in its own column, unless that is among so many of the explanation's. */
+export const REQUIRED_COLUMNS = 2;
+
+/** Whether the scenario has yet to be run to its end. A guide reveals it step by step instead. @param {Scene} scene */
+export function isUnrecorded({ lab, shown, model: { isToRun, status } }) {
+  return isToRun && !shown.isFree && !shown.isGuided && !lab.realTime && !shown.recorded.has(status.branch);
+}
 
 /** @param {Scene} scene @returns {Series} */
 export function chooseTables(scene) {
   const { lab, shown, model } = scene;
-  const usual = tablesOf(lab, model.status, model.marks, !model.isPlaying);
-  const failure = failureToTell(scene);
+  const { branch } = model.status;
+  const seen = shown.seenTables.get(branch) ?? inherited(scene);
+  shown.seenTables.set(branch, seen);
+  const plain = { branch, tables: seen.usual, isPending: false, told: 0, canTell: false };
+  if (isUnrecorded(scene)) return { ...plain, isPending: true };
+  const stops = stopsOf(shown, model.status).map(({ frame }) => frame);
+  if (stops.length > 0) return { ...plain, tables: authored(stops, model.marks) };
+  extend(scene, seen);
+  if (shown.isHome || (shown.isGuided && !shown.isExplained)) {
+    if (shown.isHome) seen.isTold = false;
+    return { ...plain, tables: seen.usual };
+  }
+
+  chooseFailureToTell(scene, seen);
+  const { failure } = seen;
   const replayed = failure === undefined ? replayedBy(scene) : undefined;
   const explanation = failure === undefined ? replayed : failureAt(scene, failure).explanation;
-  const isAuthored = stopsOf(shown, model.status).length > 0 || (shown.isGuided && !shown.isExplained);
+  if (lab.realTime?.isRunning) seen.isTold ??= false;
+  if (failure !== undefined && explanation === undefined && seen.isTold !== false)
+    return { ...(shown.series?.branch === branch ? shown.series : { ...plain, tables: [] }), isPending: true };
   // An older core chooses no tables.
-  const own = isAuthored ? [] : (explanation?.tables ?? []);
+  const own = explanation?.tables ?? [];
   const chosen = replayed ? inReplay(scene, own) : own.map((table, index) => labelled(table, index, own.length));
-  const told = shown.hasAllTables ? [] : chosen;
-  /** @type {Table[]} */
-  const tables = [...told];
-  for (const frame of usual) {
-    const since = tables.at(-1)?.frame;
-    if (since === undefined || frame > since) tables.push({ frame, since: since ?? 0 });
-  }
-  const line = explanation && followedLine(scene, explanation);
-  const isAdded = line && !tables.some(({ frame }) => frame === lastFrameOf(line));
-  if (isAdded) tables.splice(tables.filter(({ frame }) => frame < lastFrameOf(line)).length, 0, closeUp(line));
-  const count = told.length > 0 && isAdded ? told.length + 1 : told.length;
-  return { tables, told: count, canTell: chosen.length > 0, failure, explanation };
+  seen.isTold ??= chosen.length > 0;
+  const told = seen.isTold ? chosen : [];
+  const frames = seen.usual.map(({ frame }) => frame);
+  const tables = withAdded(scene, seen, told.length > 0 ? appended(told, frames) : seen.usual, explanation);
+  const count = tables.findIndex((table) => table === told.at(-1)) + 1;
+  return { ...plain, tables, told: count, canTell: chosen.length > 0, explanation: count > 0 ? explanation : null };
 }
 
-/** The main failure, unless the user follows another, or has opened the view at another. @param {Scene} scene */
-function failureToTell({ lab, shown, model: { marks, status, isPlaying } }) {
-  const { branch, frame } = status;
-  const main = mainFailureOf(lab, marks);
-  const isAtOther = frame !== main && marks.some((mark) => mark.kind === 'failure' && mark.frame === frame);
+/** A branch that the reader makes in this view keeps the tables before its action. @param {Scene} scene @returns {Seen} */
+function inherited({ shown: { series }, model: { status } }) {
+  const { parent, fork = 0 } = status.branches.find(({ id }) => id === status.branch) ?? {};
+  if (!series || series.branch !== parent || fork === 0) return { usual: [], extent: '', added: [] };
+  const before = series.tables.filter(({ frame }) => frame <= fork);
+  return { usual: appended(before, [fork + 1]), extent: '', added: [], isTold: false };
+}
+
+/**
+ * As in a static figure, the first of an author's frames is compared with the key frame before it.
+ * @param {number[]} frames
+ * @param {Scene['model']['marks']} marks
+ */
+function authored([first = 0, ...others], marks) {
+  return appended([{ frame: first, since: marks.findLast(({ frame }) => frame < first)?.frame ?? 0 }], others);
+}
+
+/** Appends the tables of the frames that are new. @param {Scene} scene @param {Seen} seen */
+function extend({ lab, shown, model: { status, isPlaying, isToRun, frame } }, seen) {
+  const isGrowing = lab.realTime?.presentMs(status) !== undefined || (isPlaying && (shown.isFree || isToRun));
+  const extent = `${status.frames} ${status.marks} ${isGrowing}`;
+  if (extent === seen.extent) return;
+  // A run is rolled back if a worker fails.
+  const kept = seen.usual.filter((table) => table.frame <= status.frames);
+  const hasJustStarted = kept.length === 0 && frame.rows.length >= lab.setup.cast.length && lab.tables().length === 0;
+  const frames = isGrowing && !hasJustStarted ? lab.tables() : tablesToEnd(lab, status, kept.at(-1)?.frame);
+  Object.assign(seen, { extent, usual: appended(kept, frames) });
+}
+
+/**
+ * The failure to tell is the main one, until the user follows another or goes to one that has no table.
+ * @param {Scene} scene
+ * @param {Seen} seen
+ */
+function chooseFailureToTell(scene, seen) {
+  const { lab, shown, model } = scene;
+  const { frame } = model.status;
   const hasTable = shown.series?.tables.some((table) => table.frame === frame);
-  if (isAtOther && !hasTable && !isPlaying) shown.followed ??= { branch, frame };
-  return shown.followed?.frame ?? main;
+  const asked = shown.followed?.frame ?? (isFailure(scene, frame) && !hasTable && !model.isPlaying ? frame : undefined);
+  const isKept = seen.isTold && isFailure(scene, seen.failure);
+  const main = isKept ? seen.failure : mainFailureOf(lab, model.marks);
+  // The tables of a replay stay if it fails later on.
+  if (asked !== undefined || !seen.isTold || seen.failure !== undefined) seen.failure = asked ?? main;
+}
+
+/** @param {Scene} scene @param {number | undefined} frame */
+function isFailure({ model }, frame) {
+  return model.marks.some((mark) => mark.kind === 'failure' && mark.frame === frame);
+}
+
+/**
+ * Inserts a table for each step that was asked for: a line of the explanation, a failure, or the opening frame.
+ * @param {Scene} scene
+ * @param {Seen} seen
+ * @param {Table[]} tables
+ * @param {Series['explanation']} explanation
+ */
+function withAdded(scene, seen, tables, explanation) {
+  const { shown, model } = scene;
+  const { frame, frames } = model.status;
+  const lacks = (/** @type {Table[]} */ some, /** @type {number} */ at) => !some.some((table) => table.frame === at);
+  if (!model.isPlaying && lacks(tables, frame) && lacks(seen.added, frame)) {
+    const line = explanation && followedLine(scene, explanation);
+    const isOpening = frame === shown.placedFrame && frame < frames;
+    if (line) seen.added.push(closeUp(line));
+    else if (isOpening || isFailure(scene, frame))
+      seen.added.push({ frame, since: tables.findLast((table) => table.frame < frame)?.frame ?? 0 });
+  }
+  shown.placedFrame = undefined;
+  const added = seen.added.filter((table) => table.frame <= frames && lacks(tables, table.frame));
+  return added.length === 0 ? tables : [...tables, ...added].sort((one, other) => one.frame - other.frame);
 }
 
 /** @param {Table} table @param {number} index @param {number} count @returns {Table} */
@@ -83,7 +175,7 @@ export function replayedBy({ lab, model: { status } }) {
   return explainedOn(lab, status.branches.find(({ id }) => id === status.branch)?.parent ?? null);
 }
 
-/** @type {WeakMap<object, {key: string, tables: Table[]}>} */
+/** @type {WeakMap<object, {branch: number, tables: Table[]}>} */
 const replays = new WeakMap();
 
 /**
@@ -93,42 +185,34 @@ const replays = new WeakMap();
  */
 function inReplay({ lab, model: { marks, status } }, original) {
   const switches = initialSwitches(marks);
-  if (switches.length === 0 || isChanged(lab, marks)) return [];
-  const key = `${status.branch}.${status.frames}`;
   const known = replays.get(original);
-  if (known?.key === key) return known.tables;
+  if (known?.branch === status.branch) return known.tables;
+  if (switches.length === 0 || isChanged(lab, marks)) return [];
   /** @type {Table[]} */
   const tables = [];
   const timeAt = (/** @type {number} */ frame) => lab.story(frame, 1)[0]?.timeMs ?? 0;
-  for (const [index, { frame: own, since, timeMs }] of original.entries()) {
+  for (const [index, { frame: own, since, timeMs, columns }] of original.entries()) {
     // Each switch is a step. Once the runs have parted, only their times can be compared.
     const twin = Math.min(own + switches.length, status.frames);
     const frame = index + 1 < original.length && timeAt(twin) === timeMs ? twin : lab.frameAt(timeMs, 'all');
     const previous = tables.at(-1)?.frame ?? Math.min(since + switches.length, frame - 1);
-    if (frame > previous) tables.push({ frame, since: previous, timeMs: timeAt(frame) });
+    if (frame > previous) tables.push({ frame, since: previous, timeMs: timeAt(frame), columns });
   }
-  replays.set(original, { key, tables });
+  replays.set(original, { branch: status.branch, tables });
   return tables;
 }
 
 /**
- * The rows and columns that an explanation is about. While the user follows a line, they include what that changes.
+ * The ids of the columns that an explanation is about. While the user follows a line, they include that line's own.
  * @param {Scene} scene
  * @param {Explanation} explanation
- * @returns {import('../view/parts/relevance.js').Named}
  */
 export function scopeOf(scene, explanation) {
-  const { nodes, columns } = explanation;
+  const { columns } = explanation;
   const line = followedLine(scene, explanation);
   // The failure's own table has its marked cells already.
-  if (!line || lastFrameOf(line) === explanation.frame) return { nodes, columns };
-  const { frame, since } = closeUp(line);
-  const rows = scene.lab.frame({ frame, since, isTextOnly: true }).rows.filter((row) => row.acted || row.statusWas);
-  const all = scene.lab.setup.columns.map(({ id }) => id);
-  const changed = [...columns, ...all].find((id) => rows.some(({ cells }) => cells[all.indexOf(id)]?.isChanged));
-  const isShown = !changed || columns.slice(0, REQUIRED_COLUMNS).includes(changed);
-  return {
-    nodes: [...new Set([...nodes.slice(0, 1), ...rows.map(({ name }) => name), ...nodes])],
-    columns: isShown ? columns : [...new Set([...columns.slice(0, 1), changed, ...columns])],
-  };
+  if (!line || lastFrameOf(line) === explanation.frame) return columns;
+  const [own] = scene.lab.caption(closeUp(line)).columns ?? [];
+  if (!own || columns.slice(0, REQUIRED_COLUMNS).includes(own)) return columns;
+  return [...new Set([...columns.slice(0, 1), own, ...columns])];
 }

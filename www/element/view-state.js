@@ -20,13 +20,18 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
   const { relations, sheets, module } = lab.setup;
   const opening = notices.join(' ');
   const usual = options.tab === 'state' && showsHistory(lab) ? 'clients' : options.tab;
+  const first = tabOf(lab, TABS.find((one) => one.id === tab)?.id ?? usual);
+  const frame = first === 'over-time' && !lab.realTime ? lab.status().frame : undefined;
   return {
-    tab: tabOf(lab, TABS.find((one) => one.id === tab)?.id ?? usual),
+    tab: first,
     unit: unit ?? 'key',
     relation: relations[0]?.id ?? '',
     sheet: sheets[0]?.id ?? '',
     sheetNode: '',
     recorded: new Set(),
+    seenTables: new Map(),
+    snapFrom: isPlaced || isLinked ? undefined : frame,
+    placedFrame: isPlaced || isLinked ? frame : undefined,
     failure: undefined,
     isExplained: null,
     followed: null,

@@ -3,7 +3,7 @@
  */
 
 import { clockOf } from '../element/scene.js';
-import { tablesOf } from '../run/tables.js';
+import { tablesToEnd } from '../run/tables.js';
 
 const ROWS_MAX = 40;
 /** With more nodes than this, their columns would leave no room for the captions. */
@@ -16,7 +16,7 @@ const NODES_MAX = 9;
  */
 export function overTimeCells(lab) {
   const shown = lab.frame({ isTextOnly: true });
-  const all = tablesOf(lab, lab.status(), [], true).filter((frame) => frame <= shown.frame);
+  const all = tablesToEnd(lab, lab.status()).filter((frame) => frame <= shown.frame);
   if (all.length === 0) throw new Error('Nothing has happened yet. Go to a later frame.');
   const role = lab.setup.columns.findIndex(({ kind }) => kind === 'role');
   const nodes = role >= 0 && shown.rows.length <= NODES_MAX ? shown.rows : [];

@@ -1,22 +1,43 @@
 /**
- * The frames that Over time shows as tables: those that the engine chooses, and the last frame of the branch.
+ * Lists of the tables of Over time. A list only grows at its end, so that no table moves while it is being read.
  */
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
-
-/** The engine's choice changes only with the marks. @type {WeakMap<object, number[]>} */
-const chosen = new WeakMap();
+/** @typedef {{frame: number, since: number}} Span - a table shows `frame`, compared with `since` */
 
 /**
- * @param {Pick<Lab, 'tables'>} lab
- * @param {{frames: number}} status
- * @param {readonly object[]} marks - the current branch's marks; the array's identity is the cache key
- * @param {boolean} isAtRest - whether the run is paused, in which case its last frame gets a table too
+ * Adds a table for each of the frames that lie after the last table.
+ * @template {Span} T
+ * @param {readonly T[]} tables
+ * @param {readonly number[]} frames - in order
+ * @returns {(T | Span)[]}
  */
-export function tablesOf(lab, { frames }, marks, isAtRest) {
-  const tables = chosen.get(marks) ?? lab.tables();
-  chosen.set(marks, tables);
-  return isAtRest && frames > (tables.at(-1) ?? 0) ? [...tables, frames] : tables;
+export function appended(tables, frames) {
+  /** @type {(T | Span)[]} */
+  const all = [...tables];
+  for (const frame of frames) {
+    const since = all.at(-1)?.frame;
+    if (since === undefined || frame > since) all.push({ frame, since: since ?? 0 });
+  }
+  return all;
+}
+
+/**
+ * The frames that the engine chooses, and the last frame of the branch if it shows anything new.
+ * @param {Pick<Lab, 'tables' | 'frame' | 'setup'>} lab
+ * @param {{frames: number}} status
+ * @param {number} [known] - the frame of the last table that the reader already has
+ */
+export function tablesToEnd(lab, { frames }, known = 0) {
+  const tables = lab.tables();
+  const since = Math.max(known, tables.at(-1) ?? 0);
+  if (frames <= since) return tables;
+  const { rows, isKey } = lab.frame({ frame: frames, since, isTextOnly: true });
+  const hasChanged = rows.some(
+    ({ cells, statusWas }) =>
+      statusWas !== '' || cells.some(({ isChanged }, index) => isChanged && !lab.setup.columns[index]?.isDetail),
+  );
+  return isKey || hasChanged ? [...tables, frames] : tables;
 }
 
 /**

@@ -5,7 +5,7 @@
 
 import { h, keep, onPress, once, setAttribute, setText, show, svg } from './dom.js';
 import { DOTS_MAX, countFlights, describeFlight, placeFlights, tooFast } from './picture/flights.js';
-import { connectionsOf, cutLinks, drawGround, lineBetween } from './picture/ground.js';
+import { connectionsOf, cutLinks, drawGround, lineBetween, throughHubs } from './picture/ground.js';
 import { layOut, sidesOf } from './picture/layout.js';
 import { drawNodes, drawRings, colourOf, timeoutOf } from './picture/nodes.js';
 
@@ -149,7 +149,8 @@ function draw(picture) {
   Object.assign(picture, { layout, layoutKey });
   const down = new Set(frame.rows.filter(({ status }) => ['crashed', 'left'].includes(status)).map(({ name }) => name));
   const cuts = cutLinks(frame.cuts).filter(({ from, to }) => !down.has(from) && !down.has(to));
-  const connections = [...connectionsOf(data.links, frame.rows), ...(data.lines ?? [])];
+  const hub = data.setup?.columns.findIndex(({ id }) => id === data.setup?.appearance.hubColumn) ?? -1;
+  const connections = throughHubs([...connectionsOf(data.links, frame.rows), ...(data.lines ?? [])], frame.rows, hub);
   once(
     picture.ground,
     `${layoutKey}${JSON.stringify([cuts, connections, frame.rows.map(({ status }) => status)])}`,

@@ -6,37 +6,44 @@
  * cut: `saveHeight` says what gives way where the strip is too short.
  */
 
-import { button, h, icon, keep, once, setAttribute, setText, show } from './dom.js';
+import { button, h, icon, keep, onPress, once, setAttribute, setText, show } from './dom.js';
 import { chooseRows, neededNodes } from './parts/relevance.js';
 import { cueScrolling, updateCue } from './parts/scroll-cue.js';
 
 /** @typedef {import('./dom.js').Send} Send */
-/** @typedef {{picture: HTMLElement, table: HTMLElement, caption: HTMLElement}} CardHosts */
-/** @typedef {{when: string, status: string, kind: 'fine' | 'turn' | 'bad' | 'failing' | ''}} CardHead */
+/** @typedef {{picture: HTMLElement | null, table: HTMLElement, caption: HTMLElement}} CardHosts */
+/** @typedef {{status: string, kind: keyof typeof HEADINGS | ''}} Heading */
 /**
- * `drawTable` draws the rows of the given nodes, and prefers the columns of the given ids.
- * @typedef {CardHead & {frame: import('../engine/messages.js').Frame, hasTree: boolean,
- *   drawTable: (nodes: readonly string[], columns: readonly string[]) => void}} Card
+ * `drawTable` draws the rows of the given nodes.
+ * @typedef {Heading & {when: string, frame: import('../engine/messages.js').Frame, hasTree: boolean,
+ *   drawTable: (nodes: readonly string[]) => void}} Card
  */
 
 /**
  * @typedef {object} OverTimeData
- * @property {readonly number[]} tables - the frame of each table
+ * @property {readonly {frame: number, key: string}[]} tables - a card is built once for each key
  * @property {number} told - so many of the first tables tell a failure, and are kept in view together
  * @property {boolean} canTell - the user can choose between those and all tables
  * @property {number} current - the index of the last table that is not after the shown frame; -1 before the first
+ * @property {boolean} isSelected - false while the run is paused between two tables
+ * @property {boolean} isWaiting - tables will come without the reader's help
  * @property {string} edition - changes whenever a table of the same frame would look different
  * @property {boolean} canGoOn - the run can continue beyond its last table
  * @property {boolean} hasPictures
+ * @property {boolean} keepsPictures - the page grows rather than lose them
+ * @property {boolean} hasOwnColumns - the reader or the author has chosen columns, and the cards widen for them
+ * @property {boolean} hasColumnMenu
+ * @property {boolean} hasHeadButtons - a card's head selects its table
+ * @property {import('./story.js').Suggestion[] | null} actions - null where the reader cannot act
  * @property {number} nodes - how many the run has
- * @property {import('./parts/relevance.js').Named | undefined} [named] - shown in preference to other rows and columns
+ * @property {readonly string[] | undefined} [named] - the nodes whose rows are shown in preference to others
  * @property {(index: number, hosts: CardHosts) => Card} fill
  */
 
 /**
  * @typedef {ReturnType<typeof build> & {data: OverTimeData, send: Send, pitch: number, inset: number, width: number,
- *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean, isWidening: boolean,
- *   redraws: number}} Strip
+ *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean, drawn: string,
+ *   redraws: number, labWidth: number, windowHeight: number}} Strip
  */
 
 /** How many rows a table has at most where there is room, and where there is none. */
@@ -48,6 +55,22 @@ const TREE_ROWS_MIN = 3;
 const PICTURED_NODES = 5;
 /** How often the cards are redrawn for a new width within one frame. */
 const REDRAWS_MAX = 8;
+
+/** No scrollbar is wider. */
+const SCROLLBAR_PX = 20;
+/** Between two cards, as in over-time.css. */
+const SPACE_PX = 14;
+/** The least width of a card, in em: usually, and where that keeps the tables of a failure in view together. */
+const CARD_EM = { usual: 20.5, told: 19.5 };
+
+/** The classes of a card and of its label, and the label's icon. */
+const HEADINGS = /** @type {const} */ ({
+  fault: { card: 'is-fault', label: 'fault', sign: null },
+  recovery: { card: 'is-recovery', label: 'recovery', sign: 'tick' },
+  turn: { card: 'is-mistake', label: 'turn', sign: 'branch' },
+  violation: { card: 'is-failing', label: 'bad', sign: 'alert' },
+  violated: { card: 'is-violated', label: 'bad', sign: 'alert' },
+});
 
 /** @type {WeakMap<Element, Card & {index: number}>} */
 const cards = new WeakMap();
@@ -74,12 +97,12 @@ export function cardsInView({ left, width, pitch }, total) {
 export function renderOverTime(host, data, send) {
   let strip = strips.get(host);
   if (!strip) {
-    const fitting = { rows: [], fitted: '', rowsMax: ROWS_MAX, hasAllRows: false, isWidening: false, redraws: 0 };
-    const made = { ...build(host, send), ...fitting, data, send, pitch: 0, inset: 0, width: 0, revealed: '' };
+    const fitting = { rows: [], fitted: '', rowsMax: ROWS_MAX, hasAllRows: false, drawn: '', redraws: 0 };
+    const geometry = { pitch: 0, inset: 0, width: 0, labWidth: 0, windowHeight: 0 };
+    const made = { ...build(host, send), ...fitting, ...geometry, data, send, revealed: '' };
     made.scroller.addEventListener('scroll', () => drawCards(made), { passive: true });
     const sizes = new ResizeObserver(() =>
       requestAnimationFrame(() => {
-        measure(made);
         draw(made);
         fit(made);
       }),
@@ -91,25 +114,49 @@ export function renderOverTime(host, data, send) {
     strip = made;
   }
   Object.assign(strip, { data, send });
-  if (strip.width === 0) measure(strip);
+  drawActions(strip);
+  // Most steps of a running cluster change no table, and then nothing is measured or drawn.
+  const drawn = JSON.stringify({ ...data, actions: null });
+  if (drawn === strip.drawn && strip.width > 0) return;
+  strip.drawn = drawn;
   draw(strip);
+}
+
+/** @param {Strip} strip */
+function drawActions({ actions, data, send }) {
+  /** @type {import('./story.js').Suggestion} */
+  const more = { command: { do: 'panel', panel: 'partition' }, title: 'More actions', help: 'Opens the tools.' };
+  show(actions, data.actions !== null);
+  keep(
+    actions,
+    data.actions ? [...data.actions, more] : [],
+    ({ title }) => title,
+    ({ command, title }) => button(send, command, { class: 'button', text: title }),
+    (element, { command, help }) => {
+      setAttribute(element, 'title', help);
+      onPress(element, send, command);
+    },
+  );
 }
 
 /** @param {HTMLElement} host @param {Send} send */
 function build(host, send) {
   const parts = {
+    actions: h('div', { class: 'strip-actions', role: 'group', 'aria-label': 'Actions' }),
+    columns: button(send, { do: 'column-menu' }, { class: 'link strip-columns', 'aria-haspopup': 'dialog' }, 'Columns'),
     all: button(send, { do: 'all-tables' }, { class: 'link all-tables' }),
     back: button(send, { do: 'table', by: -1 }, { class: 'button table-back' }, icon('arrow'), 'Back'),
     range: h('span', { class: 'table-range' }),
     forward: button(send, { do: 'table', by: 1 }, { class: 'button primary table-forward' }, 'Forward', icon('arrow')),
     ruler: h('i', { class: 'strip-ruler' }),
     track: h('ol', { class: 'strip-track' }),
-    empty: h('p', { class: 'help strip-empty', text: 'Nothing has happened yet. Press Forward.' }),
+    empty: h('p', { class: 'help strip-empty' }),
   };
-  const { all, back, range, forward, ruler, track, empty } = parts;
+  const { actions, columns, all, back, range, forward, ruler, track, empty } = parts;
   const scroller = cueScrolling(h('div', { class: 'strip-view' }, ruler, track));
   host.replaceChildren(
-    h('div', { class: 'strip-nav' }, back, h('div', { class: 'table-choice' }, range, all), forward),
+    h('div', { class: 'strip-nav' }, columns, back, h('div', { class: 'table-choice' }, range, all), forward),
+    actions,
     scroller,
     empty,
   );
@@ -130,26 +177,45 @@ function draw(strip) {
   show(strip.all, canTell);
   setText(strip.all, told > 0 ? 'All tables' : 'Main tables');
   strip.host.classList.toggle('is-told', told > 0);
-  strip.host.style.setProperty('--across', told === 2 ? '2' : '3');
+  show(strip.columns, strip.data.hasColumnMenu);
   strip.track.style.setProperty('--count', String(tables.length));
   strip.track.classList.toggle('has-pictures', hasPictures);
   strip.empty.hidden = tables.length > 0;
-  setAttribute(strip.back, 'aria-disabled', current <= 0);
+  setText(strip.empty, strip.data.isWaiting ? 'Preparing the tables …' : 'Nothing has happened yet. Press Forward.');
+  setAttribute(strip.back, 'aria-disabled', current < (strip.data.isSelected ? 1 : 0));
   setAttribute(strip.forward, 'aria-disabled', current === tables.length - 1 && !canGoOn);
+  measure(strip);
   if (strip.width === 0) return;
-  // The window's width, because the strip's changes when the page gets a scrollbar.
-  const fitted = JSON.stringify([edition, strip.data.named, innerWidth, innerHeight]);
-  if (fitted !== strip.fitted) {
-    Object.assign(strip, { fitted, rowsMax: ROWS_MAX });
+  // Not the strip's own width: a scrollbar, or the explanation of a new failure, must not change the cards.
+  const labWidth = strip.host.closest('.lab')?.clientWidth ?? 0;
+  if (Math.abs(labWidth - strip.labWidth) > SCROLLBAR_PX) strip.labWidth = labWidth;
+  const em = Number.parseFloat(getComputedStyle(strip.host).fontSize);
+  const fitted = [edition, tables.length > 0, strip.labWidth, em].join();
+  if (fitted !== strip.fitted || innerHeight !== strip.windowHeight) {
+    Object.assign(strip, { rowsMax: ROWS_MAX, windowHeight: innerHeight });
     strip.track.classList.remove('is-short');
-    strip.host.classList.remove('is-wide', 'is-terse', 'is-tall');
-    strip.host.style.removeProperty('--needed');
-    measure(strip);
+    strip.host.classList.remove('is-terse');
+    setTall(strip, false);
   }
-  const wanted = `${edition}.${current}.${tables[current]}`;
+  if (fitted !== strip.fitted) {
+    strip.fitted = fitted;
+    sizeCards(strip, em);
+  }
+  const wanted = `${edition}.${current}.${tables[current]?.frame}`;
   if (wanted !== strip.revealed) reveal(strip);
   strip.revealed = wanted;
   drawCards(strip);
+}
+
+/** Makes a whole number of cards fill the strip. @param {Strip} strip @param {number} em - in pixels */
+function sizeCards(strip, em) {
+  const { host, width, inset, data } = strip;
+  const room = width - 2 * inset + SPACE_PX;
+  const fitting = Math.max(1, Math.floor(room / (em * (data.told > 0 ? CARD_EM.told : CARD_EM.usual) + SPACE_PX)));
+  const across = data.told > 1 ? Math.min(data.told, fitting) : fitting;
+  host.style.setProperty('--least', `${Math.floor(room / across) - SPACE_PX}px`);
+  host.style.removeProperty('--needed');
+  measure(strip);
 }
 
 /** How many cards fit side by side. @param {Strip} strip */
@@ -173,7 +239,7 @@ function reveal(strip) {
 /** @param {Strip} strip */
 function drawCards(strip) {
   const { scroller, track, pitch, width, data } = strip;
-  const { tables, current, edition } = data;
+  const { tables, current, isSelected } = data;
   if (width === 0) return;
   const left = scroller.scrollLeft;
   const indices = cardsInView({ left, width, pitch }, tables.length);
@@ -181,12 +247,12 @@ function drawCards(strip) {
   keep(
     track,
     indices,
-    (index) => `${edition}.${index}.${tables[index - 1]}.${tables[index]}`,
+    (index) => `${strip.fitted}.${index}.${tables[index]?.key}`,
     () => h('li'),
     (card, index) => {
       // The table and the picture measure their hosts, so the card is filled once it is in the document.
       if (!card.firstChild) fillCard(card, index, strip);
-      setAttribute(card, 'aria-current', index === current ? 'step' : null);
+      setAttribute(card, 'aria-current', index === current && isSelected ? 'step' : null);
     },
   );
   // At the end of the strip, the last card is whole and the first may be cut.
@@ -219,16 +285,16 @@ function drawTables(strip, first, last) {
   inView.sort((one, other) => Math.abs(one.index - current) - Math.abs(other.index - current));
   const total = Math.max(0, ...inView.map(({ frame }) => frame.rows.length));
   const frames = inView.map(({ frame }) => frame);
-  const needed = inView.some(({ hasTree }) => hasTree) ? 0 : neededNodes(frames, named?.nodes).length;
+  const needed = inView.some(({ hasTree }) => hasTree) ? 0 : neededNodes(frames, named).length;
   const room = Math.max(strip.rowsMax, Math.min(ROWS_MAX, needed));
   // The button would take the place of a single hidden row.
   const isFoldable = total > room + 1;
   const most = isFoldable && !strip.hasAllRows ? room : Infinity;
-  strip.rows = chooseRows(frames, most, { named: named?.nodes, before: strip.rows });
+  strip.rows = chooseRows(frames, most, { named, before: strip.rows });
   for (const { element, frame, drawTable } of all) {
     const more = /** @type {HTMLElement} */ (element.querySelector('.more-rows'));
-    once(more, `${strip.fitted} ${isFoldable} ${strip.rows}`, () => {
-      drawTable(strip.rows, named?.columns ?? []);
+    once(more, `${isFoldable} ${strip.rows}`, () => {
+      drawTable(strip.rows);
       const hidden = frame.rows.filter(({ name }) => !strip.rows.includes(name));
       const failed = hidden.filter(({ cells }) => cells.some(({ isFailed }) => isFailed)).length;
       const words = `${hidden.length} more ${hidden.length === 1 ? 'node' : 'nodes'}`;
@@ -240,7 +306,7 @@ function drawTables(strip, first, last) {
 }
 
 /**
- * Lines up the rows of all cards, widens the cards for their required columns, and saves height if the strip overflows.
+ * Lines up the rows of all cards, widens the cards for the chosen columns, and saves height if the strip overflows.
  * @param {Strip} strip
  */
 function fit(strip) {
@@ -256,7 +322,7 @@ function fit(strip) {
   for (const rows of rowsOfCards)
     for (const [place, row] of rows.entries())
       row.style.height = `${Math.max(...heights.map((own) => own[place] ?? 0))}px`;
-  if (excess > 1) host.style.setProperty('--needed', `${width + excess + 6}px`);
+  if (excess > 1 && strip.data.hasOwnColumns) host.style.setProperty('--needed', `${width + excess + 6}px`);
   measure(strip);
   if (strip.revealed === '') redraw(strip);
 
@@ -281,16 +347,15 @@ function redraw(strip) {
 }
 
 /**
- * Takes these steps in turn, for as long as the cards are too high: fewer rows, wider cards with shorter captions or
- * at a failure a folded description, and no pictures of a large cluster or of a failure. If that is not enough, the
- * page grows.
+ * Takes these steps in turn, for as long as the cards are too high: fewer rows, a folded description, and no pictures
+ * of a large cluster, of a failure or in an embed. If that is not enough, the element grows.
  * @param {Strip} strip
  * @param {number} rowHeight - in pixels
  */
 function saveHeight(strip, rowHeight) {
   const { host, track, scroller } = strip;
   const overflow = () => scroller.scrollHeight - scroller.clientHeight - 1;
-  if (overflow() <= 0 || strip.isWidening) return;
+  if (overflow() <= 0) return;
   if (!strip.hasAllRows) {
     const hasTree = cardsOf(strip).some((card) => card.hasTree);
     const fitting = strip.rows.length - 1 - Math.ceil(overflow() / rowHeight);
@@ -301,55 +366,55 @@ function saveHeight(strip, rowHeight) {
       drawCards(Object.assign(strip, { rowsMax }));
       if (strip.rows.join() !== before) return;
     }
-    // Wider cards would push the set-up out of view.
-    if (!host.classList.contains('is-wide') && strip.data.told === 0) return widen(strip);
-    if (strip.data.told > 0) host.classList.add('is-terse');
+    host.classList.add('is-terse');
     if (overflow() <= 0) return;
     // The table cannot stand in for a tree.
-    if (!hasTree && (strip.data.nodes > PICTURED_NODES || strip.data.told > 0)) track.classList.add('is-short');
+    const { nodes, told, keepsPictures } = strip.data;
+    if (!hasTree && !keepsPictures && (nodes > PICTURED_NODES || told > 0 || isEmbedded(strip)))
+      track.classList.add('is-short');
   }
-  if (overflow() > 0) host.classList.add('is-tall');
+  if (overflow() > 0) setTall(strip, true);
 }
 
-/** Makes the cards wider, and fits them again once their tables have adapted, two frames later. @param {Strip} strip */
-function widen(strip) {
-  strip.host.classList.add('is-wide');
-  strip.isWidening = true;
-  measure(strip);
-  draw(strip);
-  requestAnimationFrame(() =>
-    requestAnimationFrame(() => setTimeout(() => fit(Object.assign(strip, { isWidening: false })))),
-  );
+/** @param {Strip} strip */
+function isEmbedded({ host }) {
+  return host.closest('[data-controls="full"]') === null;
+}
+
+/** Lets the element grow with its cards, unless its author has given it a height. @param {Strip} strip @param {boolean} isTall */
+function setTall(strip, isTall) {
+  const { host } = strip;
+  const element = /** @type {ShadowRoot} */ (host.getRootNode()).host;
+  if (isTall && element?.hasAttribute('data-tall')) return;
+  host.classList.toggle('is-tall', isTall);
+  const mayGrow = isTall && isEmbedded(strip) && getComputedStyle(host).getPropertyValue('--lab-height') === '';
+  element?.toggleAttribute('data-tall', mayGrow);
 }
 
 /** @param {HTMLElement} card @param {number} index @param {Strip} strip */
 function fillCard(card, index, strip) {
   const { data, send } = strip;
   const hosts = {
-    picture: h('div', { class: 'moment-picture' }),
+    picture: data.hasPictures ? h('div', { class: 'moment-picture' }) : null,
     table: h('div', { class: 'moment-table', role: 'group', 'aria-label': `Table ${index + 1}`, tabindex: 0 }),
     caption: h('div'),
   };
-  const head = button(send, { do: 'seek', frame: data.tables[index] ?? 0 }, { class: 'moment-head' });
+  const frame = data.tables[index]?.frame ?? 0;
+  const look = { class: 'moment-head' };
+  const head = data.hasHeadButtons ? button(send, { do: 'seek', frame }, look) : h('div', look);
   card.className = 'card moment';
-  card.dataset['table'] = String(data.tables[index] ?? 0);
+  card.dataset['table'] = String(frame);
   const more = h('button', { type: 'button', class: 'more-rows' });
   more.addEventListener('click', () => drawCards(Object.assign(strip, { hasAllRows: !strip.hasAllRows })));
   const rows = h('div', {}, cueScrolling(hosts.table), more);
-  card.append(head, ...(data.hasPictures ? [hosts.picture] : []), rows, hosts.caption);
+  card.append(head, hosts.picture ?? '', rows, hosts.caption);
   const filled = data.fill(index, hosts);
   const { when, status, kind, hasTree } = filled;
   cards.set(card, { ...filled, index });
   card.classList.toggle('has-tree', hasTree);
-  card.classList.toggle('is-failing', kind === 'failing');
-  head.append(
-    h('span', { class: 'moment-number', text: index + 1 }),
-    h('b', { text: when }),
-    h(
-      'span',
-      { class: { fine: 'status', turn: 'status turn', bad: 'status bad', failing: 'status bad', '': '' }[kind] },
-      kind && icon(kind === 'fine' ? 'tick' : kind === 'turn' ? 'branch' : 'alert'),
-      status,
-    ),
-  );
+  head.append(h('span', { class: 'moment-number', text: index + 1 }), h('b', { text: when }));
+  if (kind === '') return;
+  const { card: cardClass, label, sign } = HEADINGS[kind];
+  card.classList.add(cardClass);
+  head.append(h('span', { class: `status ${label}` }, sign && icon(sign), status));
 }

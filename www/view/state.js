@@ -74,6 +74,8 @@ const tables = new WeakMap();
 const DEFAULT_WIDTH = { compact: 24.8, usual: 48 };
 /** A scrollbar that disappears frees less than this, in em, and must not change the columns. */
 const SCROLLBAR = 1.4;
+/** A card's table is set smaller, down to this share, if it then need not scroll. */
+const SHRUNK_MIN = 0.8;
 const SAMPLE = 'candidate PreCommit x=10';
 
 /** The font scale of the most recently measured table. */
@@ -151,8 +153,8 @@ function build(host, data, send) {
     state.survey.scale = scale;
     return true;
   };
-  // Compact tables are created by the dozen during scrolling, so they must not force a layout.
-  if (data.isCompact) state.survey.scale = lastScale;
+  // A table with ranks chooses its columns only once, so it cannot wait for its width.
+  if (data.isCompact && !data.ranks) state.survey.scale = lastScale;
   else measure();
   const sizes = new ResizeObserver(() => {
     if (measure()) requestAnimationFrame(() => draw(host, state));
@@ -176,7 +178,9 @@ function draw(host, state) {
   observe(survey, setup, [...sampled, ...frame.rows], measured);
   const failed = frame.rows.filter(({ cells }) => cells.some(({ isFailed }) => isFailed));
   const planned = sampled.length > 0 ? [...sampled, ...failed] : frame.rows;
-  let plan = planColumns(setup, survey, data, planned, hostWidth);
+  const kept =
+    data.ranks && state.layout ? { ...data, ranks: new Map(state.slots.map(({ index }) => [index, 0])) } : data;
+  let plan = planColumns(setup, survey, kept, planned, hostWidth);
   // A column that a failure or an explanation brings in has not been measured in this frame.
   if (plan.slots.some(({ index }) => index !== TIMER && !measured.includes(index))) {
     observe(survey, setup, frame.rows, everyColumn);
@@ -187,6 +191,10 @@ function draw(host, state) {
   if (layout !== state.layout) {
     Object.assign(state, { layout, slots, labels: chipLabels(survey.names), drawn: new WeakMap() });
     drawColumns(state, nameWidth);
+  }
+  if (data.ranks) {
+    const share = (hostWidth - 0.1) / slots.reduce((sum, { width }) => sum + width, nameWidth);
+    table.style.fontSize = share < 1 && share >= SHRUNK_MIN ? `calc(var(--cell) * ${share.toFixed(3)})` : '';
   }
   setText(/** @type {Element} */ (table.caption?.firstChild), data.caption ?? '');
   drawWindows(state);
@@ -293,7 +301,7 @@ function drawRow(tr, row, state) {
 
 /** Shows that a node is down, unless the role column already does, and a violation that has no cell. */
 function drawName(/** @type {HTMLElement} */ th, /** @type {Row} */ row, /** @type {Table} */ { data, slots, send }) {
-  const isInteractive = Boolean(data.isInteractive) && !data.isCompact;
+  const isInteractive = Boolean(data.isInteractive);
   const isFailing = failingNode(data.frame) === row.node;
   once(th, `${isInteractive} ${isFailing} ${row.name}`, () => {
     const look = {

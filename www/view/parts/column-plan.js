@@ -38,7 +38,7 @@
  * @property {number[]} columns - the non-empty columns, or those that the author named
  * @property {boolean} [isNamed] - the author named the columns, in this order
  * @property {Map<number, boolean>} [choice] - the columns that the user turned on or off
- * @property {Map<number, number>} [ranks] - for a compact table: ranks that replace the protocol's
+ * @property {Map<number, number>} [ranks] - the only columns to choose from, ranked as by `rankColumns`
  * @property {string[]} [explained] - for a full table: the ids of the columns that an open explanation is about
  * @property {string[]} [preferred] - for a full table: the ids of the columns that a request has changed
  * @property {boolean} [isCompact]
@@ -257,6 +257,8 @@ export function indicesIn({ widths, scale }, { index, width }) {
 function rankColumns({ columns, appearance, endMs, core }, survey, wishes, rows) {
   const { expected, hasRequests, isScripted } = survey.script;
   const { isCompact, isNarrow, isNamed, choice = new Map() } = wishes;
+  if (wishes.ranks)
+    return { ranks: new Map([...wishes.ranks].filter(([index]) => choice.get(index) !== false)), late: [] };
   const isDeclared = appearance.columns.length > 0;
   // A script without requests is about elections or membership, so what it asserts matters more than the log.
   const isAboutLog = hasRequests && columns.some(({ kind }) => kind === 'sequence');
@@ -285,8 +287,7 @@ function rankColumns({ columns, appearance, endMs, core }, survey, wishes, rows)
         ({ cells, status, statusWas }) =>
           ((status === 'running' && statusWas !== 'absent') || kind === 'role') && cells[index]?.isChanged,
       );
-      if (wishes.ranks?.has(index)) own = wishes.ranks.get(index) ?? own;
-      else if (isChanged && !isDetail && !wishes.ranks) own = 0.5 + Math.min(own, 10) / 100;
+      if (isChanged && !isDetail) own = 0.5 + Math.min(own, 10) / 100;
       else if (kind === 'sequence' && rows.every(({ cells }) => !cells[index]?.values.length)) own = Infinity;
       if (rows.some(({ cells }) => cells[index]?.isFailed)) own = Math.min(own, 0.2);
     } else {

@@ -8,7 +8,7 @@ import { h, svg } from '../dom.js';
 /** @typedef {import('./layout.js').Cut} Cut */
 /** @typedef {import('./layout.js').Layout} Layout */
 /** @typedef {import('./layout.js').Point} Point */
-/** @typedef {{a: number, b: number, look: 'open' | 'opening' | 'faulty' | 'closed' | 'tree'}} Connection */
+/** @typedef {{a: number, b: number, look: 'open' | 'opening' | 'faulty' | 'closed' | 'tree' | 'idle' | 'lost'}} Connection */
 
 /** With more connections, only those that are opening or faulty are drawn. */
 const CONNECTIONS_MAX = 300;
@@ -51,6 +51,26 @@ export function connectionsOf(grid, rows) {
     }),
   );
   return all.length > CONNECTIONS_MAX ? all.filter(({ look }) => look !== 'open') : all;
+}
+
+/**
+ * Where traffic goes through a hub, the other open connections are idle, and the line to a hub that is down is lost.
+ * @param {Connection[]} connections
+ * @param {{name: string, status: string, cells: {values: string[]}[]}[]} rows
+ * @param {number} column - the index of the column that names each node's hub; -1 if the protocol has none
+ * @returns {Connection[]}
+ */
+export function throughHubs(connections, rows, column) {
+  if (column < 0) return connections;
+  const isDown = (/** @type {number} */ row) => ['crashed', 'left'].includes(rows[row]?.status ?? '');
+  const hubs = rows.map(({ cells }) => rows.findIndex(({ name }) => name === cells[column]?.values[0]));
+  /** @type {Connection[]} */
+  const all = hubs.flatMap((b, a) => (isDown(b) && !isDown(a) ? [{ a, b, look: 'lost' }] : []));
+  for (const { a, b, look } of connections) {
+    if (isDown(a) || isDown(b)) continue;
+    all.push({ a, b, look: look === 'open' && hubs[a] !== b && hubs[b] !== a ? 'idle' : look });
+  }
+  return all;
 }
 
 /**
