@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { workQueue } from '../../xtask/build/queue.mjs';
 import { Stop } from '../../xtask/shell.mjs';
 import { whileCompiling } from '../../xtask/start/compiling.mjs';
-import { LESSON_ONE, eachBrowser } from './harness.mjs';
+import { LESSON_ONE, PAGE, eachBrowser } from './harness.mjs';
 import { ask, explore, until, untilHead } from './lab.mjs';
 
 /** The harness reports the build status response as a missing file. */
@@ -15,14 +15,14 @@ const STATUS = /404: \/compiling\.json/;
  * @param {import('./harness.mjs').Scene} scene
  * @param {string} key
  */
-async function openWhileCompiling({ open, intercept }, key) {
+async function openWhileCompiling({ open, intercept }, key, address = LESSON_ONE) {
   const build = { finish() {}, fail() {} };
   const compile = () =>
     new Promise((finish, reject) => Object.assign(build, { finish, fail: () => reject(new Stop('no')) }));
   intercept(whileCompiling(workQueue([key], compile, async () => {})));
-  const page = await open(LESSON_ONE);
+  const page = await open(address);
   await untilHead(page);
-  assert.equal(await page.$('#compiling'), null);
+  if (address === LESSON_ONE) assert.equal(await page.$('#compiling'), null);
   return { page, build };
 }
 
@@ -43,6 +43,18 @@ eachBrowser.short(
     build.finish();
     await until(page, (element) => element.lab?.setup.protocol.key === 'watercraft');
     await page.waitForSelector('#compiling', { hidden: true });
+  },
+  { allowed: [STATUS] },
+);
+
+eachBrowser(
+  'the home screen is simulated until its real-time module is built',
+  async (scene) => {
+    const { page, build } = await openWhileCompiling(scene, 'step-raft', PAGE);
+    assert.match(await page.$eval('#home-lead', (lead) => lead.textContent), /simulated until/);
+    await noticeOf(page);
+    build.finish();
+    await until(page, (element) => element.lab?.realTime?.isRunning);
   },
   { allowed: [STATUS] },
 );

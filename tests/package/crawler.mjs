@@ -2,6 +2,7 @@
 // never requested. Pages are parsed by the browser but not opened, so a crawl runs no script and draws nothing.
 
 import { isLink, readLink } from '../../www/run/link.js';
+import { allHomes } from '../../xtask/build/homes.mjs';
 import { publishedAddresses } from '../fixture/addresses.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -74,7 +75,7 @@ async function opensInLab(hash, scenarios) {
   if (isLink(hash)) return !('error' in (await readLink(hash)));
   // tests/e2e/course.test.mjs opens each of these.
   if (publishedAddresses().some(({ address }) => address === hash)) return true;
-  return ['live', ...scenarios].includes(hash.slice(1));
+  return ['live', 'home', ...allHomes().map(({ key }) => `home/${key}`), ...scenarios].includes(hash.slice(1));
 }
 
 /**

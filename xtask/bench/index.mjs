@@ -36,6 +36,7 @@ import { detectionRows } from './detection.mjs';
 import { failureRows } from './failures.mjs';
 import { mutantRows } from './mutants.mjs';
 import { historyRows, responseRows } from './responses.mjs';
+import { homeRows } from './home.mjs';
 import { goRows } from './go.mjs';
 import { runtimeRows, soakRows } from './runtime.mjs';
 import { searchRows } from './proof.mjs';
@@ -118,6 +119,7 @@ const GROUPS = {
   plugins: { about: 'a plug-in’s steps, search and edits in the page', rows: pluginRows },
   commit: { about: 'Raft’s commits, against the crate raft', rows: commitRows, isNative: true },
   embed: { about: 'an embed on a slow connection', rows: embedRows },
+  home: { about: 'the home screen: first table, clicks, controls, longest task', rows: homeRows },
   sizes: { about: 'download sizes', rows: sizeRows },
   memory: { about: 'the memory of 1,000 nodes', rows: memoryRows },
   soak: { about: 'the memory of a real-time cluster over ten minutes', rows: soakRows, isExtra: true },
