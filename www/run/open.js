@@ -11,6 +11,7 @@ import { EngineError, withTimeout } from '../engine/engine-error.js';
 import { readLink } from './link.js';
 import { readPlugin, restorePlugin } from './plugin-code.js';
 import { FRAMES_MAX, reopenLink, reopenRecord } from './reopen.js';
+import { fullIds } from './short-id.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/plugins.js').Plugin} Plugin */
@@ -172,7 +173,9 @@ async function reopen(engine, wanted, { script, settings, seed, plugin: stored }
  * @param {AbortSignal} signal
  */
 async function openPlain(engine, wanted, signal) {
-  const script = await wantedScript(engine, wanted, signal);
+  /** @type {string[]} */
+  const notices = [];
+  const script = await wantedScript(engine, wanted, signal, notices);
   const isFromCatalogue = wanted.text === null && !wanted.src && wanted.scenario;
   const seed = wanted.seed ?? (isFromCatalogue ? CATALOGUE_SEED : null);
   const over = wanted.transport ? { transport: wanted.transport } : {};
@@ -183,7 +186,7 @@ async function openPlain(engine, wanted, signal) {
     for (const [, id, , state] of wanted.rules.matchAll(/([\w-]+)(:(on|off))?/g))
       await lab.act(`rule ${id} ${state ?? 'on'}`);
     /** @type {Opened} */
-    const opened = { lab, notices: [], unit: null, tab: '', isPlaced: false, isLinked: false, isFree, traces: null };
+    const opened = { lab, notices, unit: null, tab: '', isPlaced: false, isLinked: false, isFree, traces: null };
     if (!wanted.isRealTime) return { ...opened, isPlaced: await place(lab, wanted, signal) };
     const { openRealTime } = await withTimeout(import('./real-time.js'), 'The lab could not be loaded.');
     return { ...opened, isFree: true, ...(await openRealTime(lab, (text) => engine.openLab(text, options), signal)) };
@@ -229,14 +232,15 @@ function engineOptions({ engine, core, plugin, seed, onOutline }, signal) {
  * @param {Engine} engine
  * @param {Wanted} wanted
  * @param {AbortSignal} signal
+ * @param {string[]} [notices] - receives what the user has to be told
  * @returns {Promise<string>}
  */
-export async function wantedScript(engine, { text, src, scenario, opener }, signal) {
+export async function wantedScript(engine, { text, src, scenario, opener }, signal, notices = []) {
   if (text !== null) return text;
   if (src) return fetchAs(readText, src, 'scenario', signal);
   if (!scenario) return '';
   // A replacement engine has its own scenarios.
-  return (opener ? null : await loadScenario(scenario)) ?? fromList(engine, scenario);
+  return (opener ? null : await loadScenario(scenario)) ?? fromList(engine, scenario, notices);
 }
 
 /**
@@ -255,16 +259,19 @@ function fetchAs(read, url, kind, signal) {
 }
 
 /**
- * The text of a scenario that has no file of its own.
+ * The text of a scenario that has no file of its own, or is named by its short id.
  * @param {Engine} engine
  * @param {string} id
+ * @param {string[]} notices
  */
-async function fromList(engine, id) {
+async function fromList(engine, id, notices) {
   const all = (await engine.listScenarios?.()) ?? [];
-  const found = all.find((one) => one.id === id);
-  if (found) return found.text;
   const ids = all.map((one) => one.id);
-  throw await notFound('scenario', id, ids);
+  const [first, ...others] = ids.includes(id) ? [id] : fullIds(id, ids);
+  const found = all.find((one) => one.id === first);
+  if (!found) throw await notFound('scenario', id, ids);
+  if (others.length > 0) notices.push(`This is ${first}. “${id}” is also short for ${others.join(', ')}.`);
+  return found.text;
 }
 
 /**
