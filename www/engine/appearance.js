@@ -16,6 +16,8 @@ const DEFAULT_APPEARANCE = {
   timeoutTitle: 'Timer',
   timeoutRank: 3,
   linkRelation: null,
+  tableColumns: [],
+  hubColumn: null,
   indexPrefix: '#',
   committedLabel: 'committed',
   pendingLabel: 'not known to be committed',
@@ -39,7 +41,7 @@ export function styledSetup(core) {
   /** @type {import('./shapes.js').Setup} */
   const setup = core.setup();
   /** @type {Appearance} */
-  const appearance = core.appearance?.() ?? DEFAULT_APPEARANCE;
+  const appearance = { ...DEFAULT_APPEARANCE, ...core.appearance?.() };
   const styles = appearance.columns;
   const columns = setup.columns.map((column, index) => {
     const place = styles.findIndex(({ id }) => id === column.id);

@@ -77,7 +77,7 @@
  *   or another one of the branch; `since` defaults to the previous frame; `isTextOnly` omits drawings and `isTimeout`
  * @property {(options?: {since?: number, frame?: number}) => Caption} caption - describes what happened after
  *   `since`, up to `frame`; the defaults are those of `frame()`
- * @property {() => number[]} tables - the key frames of the branch that Over time shows as tables
+ * @property {() => number[]} tables - the frames of the branch that Over time shows as tables; only ever appended to
  * @property {() => number | undefined} mainFailure - the frame of the failure that the branch is about
  * @property {(frame: number) => import('./shapes.js').Explanation | null} failure - what is wrong at the latest failure
  *   up to a frame, or else at the main one; it has no chain

@@ -6,10 +6,11 @@
 
 /** @param {Core} core @param {number} since @param {number} frame @returns {import('./shapes.js').Caption} */
 export function captionOf(core, since, frame) {
-  if (core.caption) return core.caption(since, frame);
+  const plain = { columns: [], highlight: null, violates: '' };
+  if (core.caption) return { ...plain, ...core.caption(since, frame) };
   const [before, line] = [since, frame].map((at) => (at > 0 ? core.story(at, 1)[0] : undefined));
   const headline = (line?.sentence ?? 'Nothing has happened yet').replace(/\.$/, '');
-  return { headline, text: '', label: headline, sinceMs: before?.timeMs ?? 0, steps: frame - since };
+  return { ...plain, headline, text: '', label: headline, sinceMs: before?.timeMs ?? 0, steps: frame - since };
 }
 
 /** @param {Core} core @param {number} from @returns {import('./messages.js').Mark[]} */

@@ -182,6 +182,14 @@ export type Appearance = {
    * The number of past frames that are replayed to collect notes and delivered messages for the diagrams.
    */
   historyFrames: number;
+  /**
+   * The ids of the columns that a table of Over time has besides those of its headline, the most important first.
+   */
+  tableColumns: Array<string>;
+  /**
+   * The id of the column that names the node through which a node's traffic goes.
+   */
+  hubColumn: string | null;
 };
 
 /**
@@ -1109,6 +1117,36 @@ export type Caption = {
    * The number of steps between the two frames.
    */
   steps: number;
+  /**
+   * The ids of the columns that the headline is about, the most important first.
+   */
+  columns: Array<string>;
+  /**
+   * The label of its table, unless that is an ordinary one.
+   */
+  highlight: Highlight | null;
+  /**
+   * The title of the property that the headline violates, or empty.
+   */
+  violates: string;
+};
+
+/**
+ * What sets a table apart from ordinary ones.
+ */
+export type Highlight = {
+  /**
+   * Its kind.
+   */
+  kind: 'fault' | 'recovery' | 'violation';
+  /**
+   * The label, such as `Fault: crash`.
+   */
+  text: string;
+  /**
+   * How long a recovery took, in milliseconds.
+   */
+  tookMs: number | null;
 };
 
 /**
@@ -1239,6 +1277,10 @@ export type FailureTable = {
    * The message or timer that the mistake's step handles, what it sends, and what it fails to send. Empty elsewhere.
    */
   messages: Array<string>;
+  /**
+   * The ids of the columns that the headline is about, the most important first.
+   */
+  columns: Array<string>;
 };
 
 /**
