@@ -1,12 +1,19 @@
 /**
- * Preloads the default core and a worker while the page's own modules are still downloading. A link may name another
- * core, so no core is preloaded for links.
+ * Starts to load what the first run needs while the page's own modules are still downloading. A link may name any
+ * core, so none is loaded for it. Errors are reported when the run is opened.
  */
 
 import { warmUp } from './engine/bus.js';
 import { loadCore } from './engine/cores.js';
+import { stepModule } from './runtime/step-module.js';
 
-warmUp();
-// First-time visitors see a Raft scenario. A load error is reported when the run is opened.
-if (location.hash === '' && !new URLSearchParams(location.search).has('core'))
-  loadCore('protocol raft').catch(() => {});
+/** The protocol of the home screen's first tab. */
+const FIRST = 'raft';
+
+if (document.documentElement.hasAttribute('data-home')) {
+  const key = location.hash.split('/')[1] ?? FIRST;
+  const loadStep = async () => stepModule(key);
+  void Promise.allSettled([loadCore(`protocol ${key}`), loadStep(), import('./run/real-time.js')]);
+} else {
+  warmUp();
+}
