@@ -39,6 +39,8 @@ export function drawScene(scene) {
   }
   drawTabs(scene);
   shown.drawSource?.(scene);
+  if (shown.series && isInteractive(scene) && !shown.isGuided && !shown.isHome)
+    shown.series.actions = loadedWorkbench()?.suggestActions(scene);
   ({ state: drawTable, picture: drawPicture, ...loadedPanes()?.PANES })[shown.tab]?.(scene);
   if (isSplit(shown) && !isPictureHeld(scene)) drawPicture(scene);
   if (!shown.isHome) {

@@ -4,7 +4,6 @@
 
 import { drawCardPicture, treeAt } from './card-picture.js';
 import { noteUsedColumns } from './columns.js';
-import { loadedWorkbench } from './load-parts.js';
 import { clockOf, isCounted, isInteractive, showsTrace } from './scene.js';
 import { REQUIRED_COLUMNS, isUnrecorded } from './table-series.js';
 import { violationAt } from './violation.js';
@@ -51,7 +50,6 @@ export function drawOverTime(scene) {
   const hasPictures = shown.canPicture && !shown.isGuided && shown.rowsMax <= NODES_MAX;
   const ownColumns = [...shown.columnChoice, ...shown.computed, ...shown.named];
   const look = [hasPictures, isCounted(scene), shown.controls, shown.isHome];
-  const canAct = isInteractive(scene) && !shown.isGuided && !shown.isHome;
   const isOpenEnded = !showsTrace(lab) && !status.isQuiet && !isAuthored && (lab.setup.endMs === null || model.isToRun);
   renderOverTime(
     layout.panes['over-time'],
@@ -69,7 +67,7 @@ export function drawOverTime(scene) {
       hasOwnColumns: ownColumns.length > 0,
       hasColumnMenu: shown.controls !== 'none' && !shown.isGuided,
       hasHeadButtons: !shown.isHome,
-      actions: canAct ? (loadedWorkbench()?.suggestActions(scene) ?? []) : null,
+      actions: series.actions ?? null,
       nodes: shown.rowsMax,
       named: explanation?.nodes,
       fill: (index, hosts) => fillCard(scene, series, index, hosts),

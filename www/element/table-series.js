@@ -26,6 +26,7 @@ import { lastFrameOf } from '../text/chain.js';
  * @property {number} told - how many of the tables, from the first on, tell the failure or its replay
  * @property {boolean} canTell - the user can choose between those and all tables
  * @property {Explanation | null | undefined} [explanation] - the one that the told tables come from
+ * @property {import('../view/story.js').Suggestion[]} [actions] - those to offer, if the user can act
  * @property {number} [clockMs] - the time of the selected table, while the run is paused there
  */
 /**
@@ -76,7 +77,7 @@ export function chooseTables(scene) {
   const told = seen.isTold ? chosen : [];
   const frames = seen.usual.map(({ frame }) => frame);
   const tables = withAdded(scene, seen, told.length > 0 ? appended(told, frames) : seen.usual, explanation);
-  const count = tables.findIndex((table) => table === told.at(-1)) + 1;
+  const count = tables.findLastIndex((table) => told.includes(table)) + 1;
   return { ...plain, tables, told: count, canTell: chosen.length > 0, explanation: count > 0 ? explanation : null };
 }
 

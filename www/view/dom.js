@@ -46,7 +46,7 @@
  *   | {do: 'columns', isAll: boolean}
  *   | {do: 'add-column', condition: string}
  *   | {do: 'remove-column', condition: string}
- *   | {do: 'panel', panel: 'choices' | 'links' | 'requests' | 'rules'}
+ *   | {do: 'panel', panel: 'partition' | 'choices' | 'links' | 'requests' | 'rules'}
  *   | {do: 'tool', tool: 'faults' | 'clients' | 'rules' | 'check'}
  *   | {do: 'node-menu', node: number}
  *   | {do: 'ask', name: string}
