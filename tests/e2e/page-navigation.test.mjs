@@ -11,10 +11,10 @@ eachBrowser.short('an address opens a scenario of any protocol, and an unknown n
   const page = await open(`${PAGE}#2pc/r-never-alone`);
   assert.equal(await ask(page, ({ lab }) => lab.setup.protocol.key), '2pc');
   await untilHead(page);
-  await page.evaluate(() => location.assign('#fig-8'));
-  assert.equal(await diagnostic(page), 'There is no scenario “fig-8”. Did you mean “raft/fig-8”?');
+  await page.evaluate(() => location.assign('#r-vote-once'));
+  assert.equal(await diagnostic(page), 'There is no scenario “r-vote-once”. Did you mean “raft/r-vote-once”?');
   assert.equal(await ask(page, ({ lab }) => lab.setup.protocol.key), '2pc');
-  assert.match(await diagnostic(await open(`${PAGE}#fig-8`)), /^There is no scenario “fig-8”/);
+  assert.match(await diagnostic(await open(`${PAGE}#r-vote-once`)), /^There is no scenario “r-vote-once”/);
 });
 
 eachBrowser('exploring drops the tour’s script, survives a reload, and Back returns to the tour', async ({ open }) => {

@@ -11,6 +11,7 @@ import { loadDraft } from './draft.js';
 import { createEditor } from './editor.js';
 import { createAutosave } from './autosave.js';
 import { isStill, showsTrace } from '../element/scene.js';
+import { SHORT_ID } from '../run/short-id.js';
 import { CATALOGUE_SEED, notFound } from '../run/open.js';
 import { freePlayFrom } from '../run/free-play.js';
 import { awaitedRole } from '../run/request-defaults.js';
@@ -393,10 +394,20 @@ function run(text, options = {}) {
     shown().scrollIntoView();
 }
 
+/** Opens a run in the view that the user has chosen for the shown one. @param {() => void} open */
+function inSameView(open) {
+  const tab = runs.shown().guide ? undefined : shown().shownView?.tab;
+  open();
+  if (!tab || tab === 'state') return;
+  shown().setAttribute('view', tab);
+  // A scenario's tables are all there at once, and are read from the first.
+  if (tab === 'over-time' && (runs.shown().scenario || shown().scenario)) shown().autoplay = false;
+}
+
 /** @param {string} script - of the shown run's protocol */
 function runInRealTime(script) {
   const { lab } = shown();
-  run(script, { scenario: OWN, plugin: (lab && ownPlugin(lab.setup)) ?? undefined });
+  inSameView(() => run(script, { scenario: OWN, plugin: (lab && ownPlugin(lab.setup)) ?? undefined }));
   shown().realTime = true;
 }
 
@@ -574,7 +585,7 @@ function liveScript(protocol, names) {
  */
 async function runLive(protocol, names, carried = (script) => script) {
   const text = carried(liveScript(protocol, names));
-  if (await editor.check(text)) run(text, { scenario: '' });
+  if (await editor.check(text)) inSameView(() => run(text, { scenario: '' }));
 }
 
 /** The current protocol's transports, default first. @param {import('../engine/messages.js').Setup} setup */
@@ -598,7 +609,7 @@ async function setTransport() {
   const setup = element.lab?.setup;
   if (!setup) return;
   const text = over(setup, transportMenu.value, madeOf(scenario, setup.script));
-  if (await editor.check(text)) run(text, { scenario, isEdited, seed: setup.seed });
+  if (await editor.check(text)) inSameView(() => run(text, { scenario, isEdited, seed: setup.seed }));
   else transportMenu.value = setup.transport;
 }
 
@@ -641,7 +652,7 @@ async function choose(id) {
   if (id.startsWith('tour ')) return takeTour(guided, id.slice('tour '.length));
   if (id.startsWith('mission ')) return takeMission(guided, id.slice('mission '.length));
   const found = (await catalog.listing).find((one) => one.id === id);
-  run(found?.text ?? liveCluster(), { scenario: id, seed: found ? CATALOGUE_SEED : null });
+  inSameView(() => run(found?.text ?? liveCluster(), { scenario: id, seed: found ? CATALOGUE_SEED : null }));
 }
 
 /** The live-cluster script for the current protocol; empty for the default. */
@@ -732,13 +743,18 @@ document.addEventListener('lab-address', (event) => {
   // The address belongs to an open run, which its element would otherwise reopen.
   if (history.state?.run === runs.shown().id || isGuideAddress(location.hash) || homeInAddress() !== null)
     event.preventDefault();
-  else if (isLink(location.hash) || NAMED.test(location.hash)) {
+  else if (isLink(location.hash) || NAMED.test(location.hash) || SHORT_ID.test(nameInAddress())) {
     // A link that is pasted into the address bar opens as another run: the shown one stays open behind it.
     event.preventDefault();
     runs.shown().draft = editor.draft();
     const plugin = isLink(location.hash) ? plugins.own() : undefined;
-    runs.open(null, { scenario: null, isEdited: false, seed: null, past: null, startAt: '', plugin });
-    followNamedAddress();
+    const open = () => {
+      runs.open(null, { scenario: null, isEdited: false, seed: null, past: null, startAt: '', plugin });
+      followNamedAddress();
+    };
+    // A link has a view of its own.
+    if (isLink(location.hash)) open();
+    else inSameView(open);
   } else if (location.hash !== '' && shown().lab) {
     // A fragment that names no run must not restart the shown one.
     event.preventDefault();

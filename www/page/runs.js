@@ -59,6 +59,7 @@ const REFLECTED = [
   'frame',
   'start-at',
   'real-time',
+  'view',
 ];
 
 /**
