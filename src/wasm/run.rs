@@ -315,6 +315,20 @@ macro_rules! export_core {
                 self.lab.resolve(&composed(line)).map_err(|error| diagnostic(&error))
             }
 
+            /// How the script plays in real time.
+            #[doc(hidden)]
+            #[wasm_bindgen(js_name = realTimePlan)]
+            pub fn real_time_plan(&self) -> Result<JsValue, JsValue> {
+                shown(&self.lab.real_time_plan().map_err(|error| diagnostic(&error))?)
+            }
+
+            /// An action line as data for a real-time cluster. With `nth`, it is that turn of a repeated request.
+            #[doc(hidden)]
+            #[wasm_bindgen(js_name = realTimeOrder)]
+            pub fn real_time_order(&self, line: &str, nth: Option<u32>) -> Result<JsValue, JsValue> {
+                shown(&self.lab.real_time_order(&composed(line), nth).map_err(|error| diagnostic(&error))?)
+            }
+
             /// Lets the run get ahead of its workers. A wrong or missing reply then rolls it back. After `run` has
             /// returned `"events"`, call it with a limit of 0 events while it is `"waiting"` to confirm the last frames.
             #[wasm_bindgen(js_name = runAhead)]

@@ -160,6 +160,11 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             (None, say(template, &[&write_duration_ms(*for_ms), seed]).label("random faults"))
         }
         Action::Follow { .. } => (None, say("a real-time cluster ^start", &[]).label("real time")),
+        Action::Stall { length_ms } => {
+            let template =
+                "the machine ^stall. no node ^run for $0, so the timeouts after it *be no fault of the protocol";
+            (None, say(template, &[&write_duration_ms(length_ms - length_ms % 100)]).label("stall"))
+        }
         Action::Calm => (None, say("random faults *be turned off", &[]).label("faults end")),
         Action::Repeat { repeat } => {
             let template = "a client ^start to send “$0” every $1. the last request ^be number $2";

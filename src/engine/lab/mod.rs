@@ -40,6 +40,7 @@ use crate::module::ProtocolSummary;
 use crate::node::NodeId;
 use crate::registry::Registry;
 use crate::scenario;
+use crate::scenario::real_time;
 use crate::view::{Appearance, Diagram, MessageStyle, RowDrawings};
 use crate::view::{Choice, EnvelopeInfo, Frame, Grid, KeyMoment, LabStatus, Listing, Mark, Setup, StoryLine};
 
@@ -369,6 +370,18 @@ pub trait Lab {
     /// Checks an action line at the current frame, and returns its canonical form, with names in place of roles.
     #[doc(hidden)]
     fn resolve(&self, _line: &str) -> Result<String, Diagnostic> {
+        Err(Diagnostic::plain(READ_ONLY))
+    }
+
+    /// How the run's script plays in real time, with the user's changes up to the current frame.
+    #[doc(hidden)]
+    fn real_time_plan(&self) -> Result<real_time::Plan, Diagnostic> {
+        Err(Diagnostic::plain(READ_ONLY))
+    }
+
+    /// Reads an action line for a real-time cluster. With `nth`, it is that turn of a repeated request.
+    #[doc(hidden)]
+    fn real_time_order(&self, _line: &str, _nth: Option<u32>) -> Result<real_time::Order, Diagnostic> {
         Err(Diagnostic::plain(READ_ONLY))
     }
 

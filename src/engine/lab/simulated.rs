@@ -17,7 +17,7 @@ use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::model::{Model, Presentation};
 use crate::node::{RuleInfo, RulePreset};
-use crate::scenario::{Diagnostic, EachNode, Fix, Scenario, opening, write_action, write_script};
+use crate::scenario::{Diagnostic, EachNode, Fix, Scenario, opening, real_time, write_action, write_script};
 use crate::schedule::upcoming;
 use crate::timeline::{Position, Timeline};
 use crate::view::{Appearance, Diagram, MessageStyle, RowDrawings};
@@ -490,6 +490,14 @@ impl Lab for SimulatedLab {
         let action = self.session.scenario.read_line(world, line)?;
         world.check(&action).map_err(super::session::plain)?;
         Ok(write_action(world, &action))
+    }
+
+    fn real_time_plan(&self) -> Result<real_time::Plan, Diagnostic> {
+        self.session.scenario.real_time_plan(&self.session.timeline)
+    }
+
+    fn real_time_order(&self, line: &str, nth: Option<u32>) -> Result<real_time::Order, Diagnostic> {
+        self.session.scenario.order(self.session.timeline.world(), line, nth)
     }
 
     fn run_ahead(&mut self) {

@@ -23,7 +23,7 @@ pub fn read_line<P: Presentation>(world: &World<P>, line: &str) -> Result<Action
 }
 
 /// The n-th request of a workload.
-fn read_repeated<P: Presentation>(world: &World<P>, text: &str, nth: u32) -> Result<Action<P>, String> {
+pub(super) fn read_repeated<P: Presentation>(world: &World<P>, text: &str, nth: u32) -> Result<Action<P>, String> {
     let line = text.replace(COUNTER, &nth.to_string());
     let turn = Choice::Turn(nth.saturating_sub(1) as usize);
     read_choosing(world, &line, turn, &|_| false).map_err(|diagnostic| diagnostic.message)
@@ -209,6 +209,7 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
             format!("chaos seed={seed}{settings} for {}", write_duration_ms(*for_ms))
         }
         Action::Follow { .. } => super::recording::FOLLOW_LINE.to_owned(),
+        Action::Stall { .. } => "# the machine stalls".to_owned(),
         Action::Calm => "calm".to_owned(),
         Action::Repeat { repeat } => {
             let end = repeat.for_ms.map_or_else(String::new, |for_ms| format!(" for {}", write_duration_ms(for_ms)));

@@ -269,6 +269,10 @@ impl<'a> Draft<'a> {
                 add(line, name);
             }
         }
+        for name in self.recorded.iter().filter_map(|(_, line)| recording::spawned_by(line)) {
+            // Most are in the `nodes` line too, and reading the recording reports an invalid one.
+            _ = roster.add(name);
+        }
         for First { name, .. } in networks.iter().flatten().filter(|first| waiting.contains(&first.name.text)) {
             if let Some(line) = self.heads.get("nodes") {
                 let message = format!("{0} never starts: write a line like: at 4s spawn {0}", name.text);

@@ -67,6 +67,8 @@ mod module_choice;
 mod opening;
 mod parsed_action;
 mod plan;
+#[doc(hidden)]
+pub mod real_time;
 mod recording;
 mod redundancy;
 mod request_status;

@@ -282,7 +282,8 @@ impl Scenario {
         let planned = self.timed.iter().chain(&self.framed);
         let spawned = planned.filter_map(|planned| planned.words.strip_prefix("spawn ")?.split(' ').next());
         let networks = self.networks.iter().flatten().map(String::as_str);
-        let names: Vec<&str> = networks.chain(spawned).collect();
+        let recorded = self.recording.as_ref().map(|recording| recording.cast().clone()).unwrap_or_default();
+        let names: Vec<&str> = networks.chain(recorded.ids().map(|node| recorded.name(node))).chain(spawned).collect();
         for name in names.into_iter().filter(|name| roster.find(name).is_none()) {
             // Two lines may start the same node, one after the other.
             let _ = cast.add(name);

@@ -20,7 +20,8 @@ pub(super) const BYTES_MAX: usize = 32 << 20;
 pub(super) const MARK: &str = "> ";
 /// Its first line starts with this, and continues with the format and the lab's version.
 const HEAD: &str = "> recording ";
-const FORMAT: &str = "1";
+/// Each format has all lines of those before it.
+const FORMAT_MAX: u32 = 2;
 /// The line of the action with which a run begins to follow its recording.
 pub(super) const FOLLOW_LINE: &str = "follow recording";
 
@@ -34,13 +35,15 @@ impl Scenario {
     pub(super) fn read_recording(&mut self, lines: &[(u32, &str)]) -> Result<(), Diagnostic> {
         let Some(((number, head), lines)) = lines.split_first() else { return Ok(()) };
         let (format, version) = head.strip_prefix(HEAD).and_then(|rest| rest.split_once(' ')).unwrap_or_default();
-        if format != FORMAT {
-            let message = format!("The recording has format {}, but this version reads {FORMAT}.", quoted(format));
+        let Some(format) = format.parse().ok().filter(|format| (1..=FORMAT_MAX).contains(format)) else {
+            let message =
+                format!("The recording has format {}, but this version reads up to {FORMAT_MAX}.", quoted(format));
             return Err(Diagnostic::at_line(*number, message));
-        }
-        let recording = Recording::new(self.members(), version.trim().to_owned());
+        };
+        let recording = Recording::new(self.members(), format, version.trim().to_owned());
         for (number, line) in lines {
-            let record = read_record(line, &recording.members).ok_or_else(|| Diagnostic::at_line(*number, DAMAGED))?;
+            let record =
+                read_record(line, &mut recording.cast()).ok_or_else(|| Diagnostic::at_line(*number, DAMAGED))?;
             self.recorded_ms = self.recorded_ms.max(record.at_ms);
             recording.push(record);
         }
@@ -81,7 +84,7 @@ impl Scenario {
     /// Appends a line to the recording of a cluster that is still running.
     pub(crate) fn record(&self, line: &str) -> Result<(), Diagnostic> {
         let recording = self.recording.as_ref().ok_or_else(|| Diagnostic::plain("This run has no recording."))?;
-        recording.push(read_record(line, &recording.members).ok_or_else(|| Diagnostic::plain(DAMAGED))?);
+        recording.push(read_record(line, &mut recording.cast()).ok_or_else(|| Diagnostic::plain(DAMAGED))?);
         Ok(())
     }
 
@@ -99,18 +102,56 @@ impl Scenario {
 
 /// Appends the first records of a recording to a script.
 pub(super) fn write(script: &mut String, recording: &Recording, count: usize) {
-    *script += &format!("{HEAD}{FORMAT} {}\n", recording.version);
+    *script += &format!("{HEAD}{} {}\n", recording.format, recording.version);
     for record in recording.records().take(count) {
         *script += &record.text;
         script.push('\n');
     }
 }
 
+/// The actions of scripts that a recording can have.
+const VERBS: [&str; 18] = [
+    "spawn",
+    "restart",
+    "crash",
+    "leave",
+    "pause",
+    "resume",
+    "force",
+    "hold",
+    "release",
+    "cut",
+    "heal",
+    "partition",
+    "merge",
+    "network",
+    "rule",
+    "param",
+    "every",
+    "cancel",
+];
+
 const DAMAGED: &str = "This line of the recording is damaged.";
 
-fn read_record(line: &str, members: &Roster) -> Option<Record> {
+/// The node that a line of a recording starts for the first time.
+pub(super) fn spawned_by(line: &str) -> Option<&str> {
+    let mut input = line.split_whitespace().skip(3);
+    input.next().filter(|verb| *verb == "spawn").and(input.next())
+}
+
+/// Also adds the name of a new node to `members`.
+fn read_record(line: &str, members: &mut Roster) -> Option<Record> {
     let words: Vec<&str> = line.strip_prefix(MARK)?.split_whitespace().collect();
     let [time, result, input @ ..] = &words[..] else { return None };
+    let mut input = input;
+    let mut configured = None;
+    if let Some(name) = spawned_by(line) {
+        members.find(name).or_else(|| members.add(name).ok())?;
+        if let Some(bar) = input.iter().position(|word| *word == "|") {
+            configured = Some(input[bar + 1..].iter().map(|name| members.find(name)).collect::<Option<_>>()?);
+            input = &input[..bar];
+        }
+    }
     let mut checksum = None;
     let mut drawn_ms = Vec::new();
     for number in result.split(',').filter(|_| *result != "-") {
@@ -121,7 +162,7 @@ fn read_record(line: &str, members: &Roster) -> Option<Record> {
         }
     }
     let at_ms = time.parse().ok().filter(|ms| *ms <= TIME_MS_MAX)?;
-    Some(Record { text: line.to_owned(), at_ms, input: read_input(input, members)?, checksum, drawn_ms })
+    Some(Record { text: line.to_owned(), at_ms, input: read_input(input, members)?, checksum, drawn_ms, configured })
 }
 
 fn read_input(words: &[&str], members: &Roster) -> Option<RecordedInput> {
@@ -147,7 +188,8 @@ fn read_input(words: &[&str], members: &Roster) -> Option<RecordedInput> {
             is_valid.then_some(RecordedInput::Connection { peer, node, over, is_open: kind == "connected" })
         }
         ("request", 4..) => Some(RecordedInput::Line { words: words[1..].join(" ").into(), is_request: true }),
-        ("spawn" | "restart" | "crash" | "cut" | "heal" | "partition" | "merge" | "network", _) => {
+        ("stalled", 2) => Some(RecordedInput::Stall { length_ms: words[1].parse().ok()? }),
+        (verb, _) if VERBS.contains(&verb) => {
             Some(RecordedInput::Line { words: words.join(" ").into(), is_request: false })
         }
         _ => None,
@@ -156,7 +198,8 @@ fn read_input(words: &[&str], members: &Roster) -> Option<RecordedInput> {
 
 /// A client's request is not read as a script's line, in which `#` starts a comment and a word can be a role.
 fn resolve<P: Presentation>(world: &World<P>, line: &str, is_request: bool) -> Option<Action<P>> {
-    let members = &world.following()?.recording.members;
+    let recording = &world.following()?.recording;
+    let members = world.recorded_names();
     if is_request {
         let words: Vec<&str> = line.split_whitespace().collect();
         let [request @ .., "at", name] = &words[..] else { return None };
@@ -166,8 +209,12 @@ fn resolve<P: Presentation>(world: &World<P>, line: &str, is_request: bool) -> O
     }
     let mut action = read_line(world, line).ok()?;
     if let Action::Spawn { name, cluster, .. } = &mut action {
-        members.find(name).filter(|node| node.index() == world.roster().len())?;
-        *cluster = members.ids().collect();
+        recording.cast().find(name).filter(|node| node.index() == world.roster().len())?;
+        *cluster = recording.members.ids().collect();
+    }
+    // The requests can run out between the click and its record.
+    if let (Action::Cancel { .. }, Err(error)) = (&action, world.check(&action)) {
+        return Some(Action::Skip { text: line.into(), why: error.to_string() });
     }
     Some(action)
 }

@@ -11,6 +11,7 @@ use super::script_cursor::ScriptCursor;
 use super::switches::is_on;
 use super::vocabulary::Vocabulary;
 use crate::collections::{SortedSet, sort_by_key};
+use crate::info::ProtocolInfo;
 use crate::model::Presentation;
 use crate::module::Transport;
 use crate::node::{Roster, RuleInfo, write_duration_ms};
@@ -32,35 +33,9 @@ pub fn write_script<P: Presentation>(
     let mut timeline = timeline.clone();
     timeline.seek(usize::MAX);
     let transcript = transcript(scenario, &timeline, plan);
-    let mut script = String::new();
-    let mut line = |head: &str, rest: &str| {
-        // Writing to a string cannot fail.
-        let _ = writeln!(script, "{head:<10} {rest}");
-    };
-    line("title", &scenario.title);
-    line("protocol", scenario.module.protocol);
-    if scenario.module.transport != Transport::default() {
-        line("transport", scenario.module.transport.word());
-    }
-    if !scenario.networks.is_empty() {
-        let name = |name: &String| match transcript.starting.contains(name) {
-            true => name.clone(),
-            false => format!("({name})"),
-        };
-        let network = |names: &Vec<String>| names.iter().map(name).collect::<Vec<_>>().join(" ");
-        line("nodes", &scenario.networks.iter().map(network).collect::<Vec<_>>().join(" | "));
-        line("spacing", &write_duration_ms(scenario.spacing_ms));
-    }
-    if !scenario.params.is_empty() {
-        line("params", &settings(&scenario.params));
-    }
     let info = P::info(timeline.world().rules());
-    if let Some(rules) = rules(info.rules, info.own_len, &scenario.switches) {
-        line("rules", &rules);
-    }
-    if !scenario.network.is_empty() {
-        line("network", &settings(&scenario.network));
-    }
+    let mut script = write_head(scenario, &info, &|name| !transcript.starting.contains(name));
+    let mut line = |head: &str, rest: &str| write_line(&mut script, head, rest);
     line("seed", &seed.to_string());
     for (at, words) in &transcript.plan {
         match at {
@@ -88,6 +63,38 @@ pub fn write_script<P: Presentation>(
         recording::write(&mut script, recording, left.map_or(usize::MAX, |following| following.taken));
     }
     script
+}
+
+/// The lines from `title` to `network`. A node for which `waits` is true gets parentheses.
+pub(super) fn write_head(scenario: &Scenario, info: &ProtocolInfo, waits: &dyn Fn(&String) -> bool) -> String {
+    let mut script = String::new();
+    let mut line = |head: &str, rest: &str| write_line(&mut script, head, rest);
+    line("title", &scenario.title);
+    line("protocol", scenario.module.protocol);
+    if scenario.module.transport != Transport::default() {
+        line("transport", scenario.module.transport.word());
+    }
+    if !scenario.networks.is_empty() {
+        let name = |name: &String| if waits(name) { format!("({name})") } else { name.clone() };
+        let network = |names: &Vec<String>| names.iter().map(name).collect::<Vec<_>>().join(" ");
+        line("nodes", &scenario.networks.iter().map(network).collect::<Vec<_>>().join(" | "));
+        line("spacing", &write_duration_ms(scenario.spacing_ms));
+    }
+    if !scenario.params.is_empty() {
+        line("params", &settings(&scenario.params));
+    }
+    if let Some(rules) = rules(info.rules, info.own_len, &scenario.switches) {
+        line("rules", &rules);
+    }
+    if !scenario.network.is_empty() {
+        line("network", &settings(&scenario.network));
+    }
+    script
+}
+
+fn write_line(script: &mut String, head: &str, rest: &str) {
+    // Writing to a string cannot fail.
+    let _ = writeln!(script, "{head:<10} {rest}");
 }
 
 /// The actions and expectations to export for a branch.

@@ -260,6 +260,9 @@ pub enum Action<P: Model> {
     /// The world begins to follow the recording of a real-time cluster.
     #[doc(hidden)]
     Follow { following: Box<Following<P>> },
+    /// The machine of a real-time cluster has stood still for this long. Like any fault, it restarts the deadlines.
+    #[doc(hidden)]
+    Stall { length_ms: u64 },
 }
 
 /// What an action does to the conditions of a run.
@@ -292,6 +295,7 @@ impl<P: Model> Action<P> {
             | Self::Drop { .. }
             | Self::Duplicate { .. }
             | Self::Delay { .. }
+            | Self::Stall { .. }
             | Self::Hold { .. } => Intervention::Fault,
             Self::Restart { .. }
             | Self::Start { .. }

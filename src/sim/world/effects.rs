@@ -103,7 +103,7 @@ impl<P: Model> World<P> {
         let posting = self.posting();
         match effect {
             Effect::Send { to, over, message } => {
-                let posted = if self.is_recorded() {
+                let posted = if self.is_recorded() && to.index() < self.recorded_names().len() {
                     self.network.send_recorded(posting, (node, to), over, message, &mut self.rng)
                 } else if self.machine(to).is_some() {
                     self.network.send(posting, (node, to), over, message, &mut self.rng)

@@ -12,7 +12,7 @@ use super::recording::{Record, RecordedInput, Recording};
 use super::{Action, Step, World, event_of};
 use crate::model::Model;
 use crate::network::{Arrival, EnvelopeId, Payload};
-use crate::node::{Context, Delay, Effect, Effects, Event, NodeId};
+use crate::node::{Context, Delay, Effect, Effects, Event, NodeId, Roster};
 
 /// Resolves the words of a [`RecordedInput::Line`], given whether they are a request.
 type ReadLine<P> = fn(&World<P>, &str, bool) -> Option<Action<P>>;
@@ -84,10 +84,22 @@ impl<P: Model> World<P> {
                 let envelope = self.network.control_envelope((peer, node), over, is_open);
                 self.is_running(node).then_some(Action::Deliver { envelope })
             }
+            RecordedInput::Stall { length_ms } => Some(Action::Stall { length_ms }),
             RecordedInput::Line { ref words, is_request } => {
-                (following.read)(self, words, is_request).filter(|action| self.check(action).is_ok())
+                let mut action = (following.read)(self, words, is_request)?;
+                if let (Action::Spawn { cluster, .. }, Some(configured)) = (&mut action, &record.configured) {
+                    cluster.clone_from(configured);
+                }
+                self.check(&action).is_ok().then_some(action)
             }
         }
+    }
+
+    /// The names that the real nodes know: the first members, started or not, and those that were added.
+    #[doc(hidden)]
+    pub fn recorded_names(&self) -> &Arc<Roster> {
+        let members = self.following().map(|it| &it.recording.members);
+        members.filter(|members| members.len() > self.roster.len()).unwrap_or(&self.roster)
     }
 
     /// Replaces the scheduler's choice by the next record. A recorded line is for the caller to take, so simulated
@@ -120,8 +132,9 @@ impl<P: Model> World<P> {
         let is_next = (is_due || is_made_up) && self.is_next_recorded(action);
         match &mut self.following {
             Some(following) if is_next => following.taken += 1,
-            _ => self.leave_recording(),
+            _ => return self.leave_recording(),
         }
+        self.skip_due_requests(at_ms);
     }
 
     pub(crate) fn leave_recording(&mut self) {
@@ -138,8 +151,8 @@ impl<P: Model> World<P> {
 
     /// Gives a recorded step the names and the time that the real node had.
     pub(super) fn recorded_context(&self, mut ctx: Context<P>) -> Context<P> {
-        let (Some(following), Some(record)) = (self.following(), self.current_record()) else { return ctx };
-        ctx.roster = Arc::clone(&following.recording.members);
+        let Some(record) = self.current_record() else { return ctx };
+        ctx.roster = Arc::clone(self.recorded_names());
         ctx.at(record.at_ms)
     }
 
@@ -203,7 +216,7 @@ impl<P: Model> World<P> {
             let mut overdue = self.network.envelopes().filter(|it| it.due_ms.saturating_add(GRACE_MS) < self.now_ms);
             let stale = overdue.find_map(|it| match (&it.content, self.network.arrival(it, self.is_running(it.to))) {
                 (Payload::Message(_), _) => None,
-                (_, Arrival::Lost(cause)) => Some((it.id, cause)),
+                (_, Arrival::Lost(cause)) if !self.network.waits(it) => Some((it.id, cause)),
                 _ => None,
             });
             drop(overdue);

@@ -110,6 +110,7 @@ impl<P: Model> World<P> {
             | Action::Repeat { .. }
             | Action::Cancel { .. }
             | Action::Skip { .. }
+            | Action::Stall { .. }
             | Action::Befall => {}
         }
         None

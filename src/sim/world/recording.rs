@@ -1,6 +1,6 @@
 //! The recording of a real-time cluster: the inputs of its nodes, in an order in which causes come first.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use consensus_lab_api::checksum::Checksum;
 
@@ -11,10 +11,13 @@ use crate::node::{Connection, NodeId, Roster};
 #[doc(hidden)]
 #[derive(Debug)]
 pub struct Recording {
-    /// Real nodes know all names from the start.
+    /// The names that real nodes know from the start.
     pub members: Arc<Roster>,
+    pub format: u32,
     /// The version of the lab that made it.
     pub version: String,
+    /// The members, and the nodes that the records add.
+    cast: Mutex<Roster>,
     records: Mutex<Vec<Arc<Record>>>,
 }
 
@@ -31,6 +34,8 @@ pub struct Record {
     pub checksum: Option<Checksum>,
     /// The durations that the node drew for its timers with a range.
     pub drawn_ms: Vec<u32>,
+    /// The initial membership of the node that it spawns, unless that is the recording's members.
+    pub configured: Option<Vec<NodeId>>,
 }
 
 #[doc(hidden)]
@@ -42,13 +47,25 @@ pub enum RecordedInput {
     Timer { node: NodeId, index: usize },
     /// A connection opens or closes at `node`.
     Connection { peer: NodeId, node: NodeId, over: Connection, is_open: bool },
+    /// The whole machine has stood still.
+    Stall { length_ms: u64 },
     /// A start, a fault or a request, as a line of a script.
     Line { words: Arc<str>, is_request: bool },
 }
 
 impl Recording {
-    pub fn new(members: Roster, version: String) -> Self {
-        Self { members: Arc::new(members), version, records: Mutex::default() }
+    pub fn new(members: Roster, format: u32, version: String) -> Self {
+        Self {
+            cast: Mutex::new(members.clone()),
+            members: Arc::new(members),
+            format,
+            version,
+            records: Mutex::default(),
+        }
+    }
+
+    pub fn cast(&self) -> MutexGuard<'_, Roster> {
+        self.cast.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub fn push(&self, record: Record) {

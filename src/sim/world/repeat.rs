@@ -74,6 +74,17 @@ impl<P: Model> World<P> {
         self.repeats.push(Repeating { repeat, sent: 0, due });
     }
 
+    /// Passes over the requests that are due by this time. A real-time cluster's recording has them already.
+    pub(super) fn skip_due_requests(&mut self, at_ms: u64) {
+        self.repeats.retain_mut(|Repeating { repeat, sent, due }| {
+            while due.0 <= at_ms && *sent < repeat.count() {
+                *sent += 1;
+                due.0 = due.0.saturating_add(repeat.every_ms);
+            }
+            *sent < repeat.count()
+        });
+    }
+
     /// The index of the workload that the next [`Action::Befall`] belongs to; `None` if a random fault comes first.
     pub(super) fn due_repeat(&self) -> Option<usize> {
         let next = self.next_fault()?;

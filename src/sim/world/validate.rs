@@ -182,7 +182,7 @@ impl<P: Model> World<P> {
                     if seen.insert(*node) { Ok(()) } else { Err(ActionError::InTwoGroups(name_of(*node))) }
                 })
             }
-            Action::Merge | Action::Follow { .. } => Ok(()),
+            Action::Merge | Action::Follow { .. } | Action::Stall { .. } => Ok(()),
             Action::Switch { rule, .. } => {
                 if *rule < P::rule_count(&self.rules) {
                     Ok(())
