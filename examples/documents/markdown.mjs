@@ -20,7 +20,7 @@ import { fileURLToPath } from 'node:url';
  * @typedef {{type: string, value?: string, lang?: string, meta?: string, children?: MdastNode[],
  *   position?: {start: {line: number}}}} MdastNode
  */
-/** @typedef {{type: string, info: string, content: string, map: number[] | null}} Token */
+/** @typedef {{type: string, info: string, content: string, map: number[] | null, children?: Token[] | null}} Token */
 
 const LANGUAGE = 'consensus-lab';
 /** A figure contains its plug-in, which can be a large wasm module. */
@@ -126,8 +126,61 @@ export function remarkLab({ jsx = false } = {}) {
     });
 }
 
+const OPENING_TAG = /<consensus-lab(?=[\s>])(?:"[^"]*"|'[^']*'|[^"'>])*>/g;
+const SCRIPT_TAG = /<script\s[^>]*?\btype=["']?text\/consensus-lab(-plugin)?\b[^>]*>/;
+const VUE_ATTRIBUTE = /\s(?:[:@]|v-|ref=)/;
+
+/**
+ * Rewrites handwritten elements for VitePress, which compiles a page as a Vue template. Vue drops every `<script>`
+ * there, and takes a tag without `v-pre` for a component.
+ * @param {string} html
+ */
+function forVue(html) {
+  const asText = (/** @type {string} */ text) => text.replace(/[&<{\n]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+  return html
+    .replace(
+      new RegExp(`${SCRIPT_TAG.source}(.*?)</script>`, 'gs'),
+      (_, plugin, text) =>
+        `<pre v-pre hidden class="lab-${plugin ? 'plugin' : 'script'}">${asText(text.trimStart())}</pre>`,
+    )
+    .replace(OPENING_TAG, (tag) => (VUE_ATTRIBUTE.test(tag) ? tag : tag.replace(LANGUAGE, '$& v-pre')));
+}
+
+/** Only VitePress gives a page this property. @param {{relativePath?: string} | undefined} env */
+const isVitePress = (env) => env?.relativePath !== undefined;
+
+/**
+ * A rule of markdown-it that makes one HTML block of an element with a script, which may have blank lines.
+ * @param {any} state
+ * @param {number} first
+ * @param {number} end
+ */
+function elementBlock(state, first, end) {
+  const linesUpTo = (/** @type {number} */ next) => state.getLines(first, next, state.blkIndent, true);
+  if (!isVitePress(state.env) || !/^\s*<consensus-lab[\s>]/.test(linesUpTo(first + 1))) return false;
+  const [element = ''] = /^.*?<\/consensus-lab>/s.exec(linesUpTo(end)) ?? [];
+  if (!SCRIPT_TAG.test(element)) return false;
+  state.line = first + element.split('\n').length;
+  Object.assign(state.push('html_block', '', 0), { content: linesUpTo(state.line), map: [first, state.line] });
+  return true;
+}
+
+/** @param {{tokens: Token[], env?: {relativePath?: string}}} state */
+function protectElements({ tokens, env }) {
+  if (!isVitePress(env)) return;
+  for (const token of tokens.flatMap((one) => one.children ?? [one])) {
+    if (!token.type.startsWith('html_')) continue;
+    token.content = forVue(token.content);
+    if (!SCRIPT_TAG.test(token.content)) continue;
+    const advice = 'Put a blank line before the element, or use a fenced block.';
+    throw new Error(`${env?.relativePath}: VitePress would drop the script of a <consensus-lab>. ${advice}`);
+  }
+}
+
 /** @param {any} md - a MarkdownIt */
 export function markdownItLab(md) {
+  md.block.ruler.before('html_block', LANGUAGE, elementBlock);
+  md.core.ruler.push(`${LANGUAGE}-elements`, protectElements);
   /** The text that each list of tokens was parsed from. @type {WeakMap<Token[], string>} */
   const texts = new WeakMap();
   md.core.ruler.push(LANGUAGE, (/** @type {{tokens: Token[], src: string}} */ { tokens, src }) => {

@@ -53,7 +53,7 @@ def find_program(folder):
 
 class Lab(SphinxDirective):
     has_content = True
-    option_spec = dict.fromkeys(OPTIONS, directives.unchanged_required)
+    option_spec = {**dict.fromkeys(OPTIONS, directives.unchanged_required), "real-time": directives.flag}
 
     def run(self):
         folder = os.path.dirname(self.env.doc2path(self.env.docname))
@@ -62,7 +62,8 @@ class Lab(SphinxDirective):
         # The prose of this section since its last figure: the command checks a verdict in it.
         before = takewhile(lambda node: not isinstance(node, nodes.raw), reversed(self.state.parent.children))
         prose = " ".join(node.astext() for node in before if isinstance(node, nodes.paragraph))
-        options = [f"{name}={','.join(value.replace(',', ' ').split())}" for name, value in self.options.items()]
+        options = [f"{name}={','.join(value.replace(',', ' ').split())}" if value else name
+                   for name, value in self.options.items()]
         # The script keeps its line numbers, so those in the command's messages are the file's.
         file, line = self.get_source_info()
         fence = max(line, self.content.offset(0)) if self.content else line

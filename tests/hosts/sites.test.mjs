@@ -42,6 +42,19 @@ verdict  holds
 
 ${PLUGIN_BLOCK}`;
 
+/** Handwritten elements, which Vue must leave alone. */
+const TAGS = `<consensus-lab real-time>
+  <script type="text/consensus-lab">
+    title {{ one. }} <leader>
+    protocol raft
+
+    nodes x y z
+  </script>
+</consensus-lab>
+
+<consensus-lab scenario="raft/fig-8"></consensus-lab>
+`;
+
 /**
  * @typedef {object} Site
  * @property {Record<string, string>} tools - the generator comes first
@@ -57,6 +70,7 @@ const SITES = {
     line: 'vitepress build --outDir dist',
     page: 'guide/start.md',
     files: (base) => ({
+      'tags.md': TAGS,
       '.vitepress/theme/index.js': `${IMPORTS} export { default } from 'vitepress/theme';`,
       '.vitepress/config.mjs': `import { markdownItLab } from 'consensus-lab/markdown';
 export default {
@@ -155,6 +169,12 @@ for (const [name, site] of Object.entries(SITES)) {
     if (name === 'Starlight') await assertLive(await open(`${base}mdx/`));
     assertCost(name, kilobytes(figure));
   });
+  if (name === 'VitePress')
+    eachBrowser(`${name} keeps the script of a handwritten element`, async ({ open }) => {
+      ensureBuilt();
+      const element = await (await open(`${base}tags.html`)).waitForSelector('consensus-lab[real-time][ready]');
+      assert.deepEqual(await element.evaluate(({ lab }) => lab.setup.cast), ['x', 'y', 'z']);
+    });
   if (name !== 'Starlight') continue;
   test(`${name} checks a cached page again when its plug-in has changed`, () => {
     ensureBuilt();

@@ -192,6 +192,7 @@ fn figure_of<'w>(
 ) -> Result<String, FigureError> {
     let invalid = |words: String| FigureError::Invalid(Diagnostic::plain(words));
     for option in options {
+        let option = if option == "real-time" { "real-time=true" } else { option };
         let Some((name, value)) = option.split_once('=') else {
             return Err(invalid(format!("Invalid option “{option}”: expected NAME=VALUE, such as at=4s.")));
         };
@@ -237,6 +238,19 @@ mod tests {
         let (figure, after) = after.split_once("</div>\n\n").expect("the figure has an end");
         assert_eq!((before, after), ("# Hosts\n\n", "```text\n~~~consensus-lab\n```\nEnd"));
         assert!(!figure.contains("\n\n") && figure.contains("protocol watercraft&#10;&#10;nodes"), "{figure}");
+    }
+
+    #[test]
+    fn a_real_time_block_names_no_frame_and_is_still_checked() {
+        let block = |options: &str, script: &str| rendered(&format!("```consensus-lab {options}\n{script}```\n"));
+        for options in ["real-time", "real-time=true view=over-time"] {
+            let figure = block(options, SCRIPT).expect("the run ends as declared");
+            assert!(figure.contains("<consensus-lab real-time seed="), "{figure}");
+        }
+        for options in ["real-time frames=1s,2s", "real-time as=svg", "real-time=soon"] {
+            assert!(block(options, SCRIPT).is_err(), "{options}");
+        }
+        assert!(block("real-time", &SCRIPT.replace("is b", "is c")).is_err());
     }
 
     /// Text before the block, the prefix of its first line and of its other lines, and text after it.

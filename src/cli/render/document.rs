@@ -21,7 +21,8 @@ pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
     let first = named.first().map_or(0, |capture| capture.frame.frame);
     let seed = escape_html(&figure.setup.seed);
     let title = escape_html(&figure.setup.title);
-    let mut attributes = format!("frame=\"{first}\" seed=\"{seed}\" label=\"{title}\"");
+    let start = if options.is_real_time { "real-time".to_owned() } else { format!("frame=\"{first}\"") };
+    let mut attributes = format!("{start} seed=\"{seed}\" label=\"{title}\"");
     let frames: Vec<String> = named.iter().map(|capture| capture.frame.frame.to_string()).collect();
     let frames = if frames.len() > 1 { frames.join(",") } else { String::new() };
     let controls = options.controls.as_deref().unwrap_or_default();

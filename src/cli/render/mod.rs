@@ -89,6 +89,9 @@ struct FigureOptions {
     /// The file with a block's protocol.
     #[arg(skip)]
     plugin: Option<PathBuf>,
+    /// Whether a block's element runs the cluster in real time. Its static figure is still simulated and checked.
+    #[arg(skip)]
+    is_real_time: bool,
 }
 
 fn moments(list: &str) -> Result<Vec<Moment>, String> {
@@ -117,6 +120,7 @@ impl Default for FigureOptions {
             seed: SEED,
             source: None,
             plugin: None,
+            is_real_time: false,
         }
     }
 }
@@ -128,7 +132,7 @@ impl FigureOptions {
 
     /// Whether the explanation of a failure chooses the tables. Several moments are the author's own choice.
     fn tells_failure(&self) -> bool {
-        self.view() == View::OverTime && self.moments.len() == 1
+        self.view() == View::OverTime && self.moments.len() == 1 && !self.is_real_time
     }
 
     /// Sets an option that is written after the fence of a block.
@@ -148,6 +152,7 @@ impl FigureOptions {
             "controls" => return Err(invalid("expected mini, full or none")),
             "seed" => self.seed = args::seed(value).map_err(|why| invalid(&why))?,
             "rules" => self.rules = Some(rules(value).map_err(|why| invalid(&why))?),
+            "real-time" => self.is_real_time = value.parse().map_err(|_| invalid("expected true or false"))?,
             "src" | "plugin" if value.is_empty() => return Err(invalid("expected a file")),
             "plugin" => self.plugin = Some(value.into()),
             "src" => self.source = Some(value.into()),
@@ -158,7 +163,7 @@ impl FigureOptions {
 }
 
 /// The end of the error message for an unknown option.
-const OPTIONS: &str = "expected at, frames, as, view, controls, rules, seed, src or plugin";
+const OPTIONS: &str = "expected at, frames, as, view, controls, rules, seed, real-time, src or plugin";
 /// The maximum number of frames that the element's `frames` attribute accepts.
 const MOMENTS_MAX: usize = 100;
 
@@ -174,6 +179,10 @@ fn draw(
 ) -> Result<String, FigureError> {
     if options.form == Format::Markdown && matches!(options.view(), View::Picture | View::SpaceTime) {
         let words = format!("Markdown has tables only: the view “{}” needs svg or html.", options.view().word());
+        return Err(Diagnostic::plain(words).into());
+    }
+    if options.is_real_time && (options.form != Format::Html || options.moments.len() > 1) {
+        let words = "A real-time figure needs html and at most one moment: its steps differ from run to run.";
         return Err(Diagnostic::plain(words).into());
     }
     let script = &composed(&script.replace("\r\n", "\n"));
