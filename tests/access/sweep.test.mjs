@@ -84,7 +84,7 @@ async function sweepPage(page, look) {
   const click = (/** @type {string} */ part) =>
     page.$eval(part, (button) => /** @type {HTMLElement} */ (button).click());
   await click('#scenario');
-  for (const shelf of ['tours', 'scenarios', 'runs']) {
+  for (const shelf of ['stories', 'tours', 'scenarios', 'runs']) {
     await click(`[data-shelf="${shelf}"]`);
     await look(`the library’s ${shelf}`, '.picker');
   }

@@ -62,7 +62,9 @@ async function actByHand(page) {
     const { frame } = lab.status();
     await element.strike(frame);
     await element.show(1, 16);
-    /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('[data-tab="messages"]'))?.click();
+    /** @type {HTMLElement | null | undefined} */ (
+      element.shadowRoot?.querySelector('.view-menu [data-view="messages"]')
+    )?.click();
   });
 }
 

@@ -58,7 +58,8 @@ eachBrowser(
     // A slider configures the network and shows the current branch's value.
     const latency = () => textOf(page, '.range:has([name="latency"]) > :last-child');
     await page.keyboard.press('Escape');
-    await page.waitForSelector('consensus-lab >>> .range input', { visible: true });
+    await press(page, '.panel-delays summary');
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.range input')?.checkVisibility());
     const before = await latency();
     await page.focus('consensus-lab >>> .range [name="latency"]');
     await page.keyboard.press('End');

@@ -118,7 +118,7 @@ eachBrowser.slow('a counterexample can be compared with the fixed run and turned
   await page.focus('#lab >>> .play');
   await page.keyboard.press('Escape');
   await openChecker(page);
-  await page.locator('.checker-buttons ::-p-text(Make it a mission)').click();
+  await page.locator('.checker-buttons ::-p-text(Find it yourself)').click();
   await page.waitForSelector('#lab .mission ::-p-text(0 actions · par 6)');
   await press(page, '.choose[title="force no_leader at a"]');
   await page.waitForSelector('#lab .mission ::-p-text(1 action · par 6)');

@@ -122,11 +122,7 @@ eachBrowser.short('one button drives the story: an election, a write, a crash an
   // The cluster has no leader yet, so it plays on, and a write is suggested once it has one.
   await until(page, (element) => element.isFree && !element.paused);
   await runOn(page, 8000);
-  assert.deepEqual(await textsOf(page, '.try'), [
-    'Crash Michel, the leader',
-    'Write x=1 through Michel',
-    'Split 3 | 2',
-  ]);
+  assert.deepEqual(await textsOf(page, '.try'), ['Crash Michel, the leader', 'Write x=1 through Michel']);
 });
 
 for (const [width, height] of [

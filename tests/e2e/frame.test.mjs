@@ -85,13 +85,14 @@ eachBrowser.main('the workbench fills the window, and the history keeps its curr
 });
 
 eachBrowser(
-  'the Faults tab partitions, heals, crashes and restarts; a badge shows disabled rules',
+  'the Cluster tab partitions, heals, crashes and restarts; a badge shows disabled rules',
   async ({ open }) => {
     const page = await open();
     await show(page);
     assert.deepEqual(await textsOf(page, '.side'), ['AJ', 'MNZ']);
     await press(page, '.heal');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.heal[hidden]'));
+    await press(page, '.choose-sides');
     await press(page, '[aria-label="Move Jean to the other side"]');
     await press(page, '.split');
     await until(page, (element) => element.script.includes('partition Aïcha | Jean Michel Noé Zoé'));
@@ -191,7 +192,7 @@ eachBrowser('the embed dialog leaves the run as it is, and says what to host', a
   const preview = await page.waitForSelector('.embed consensus-lab[ready]');
   assert.equal(await preview?.$eval('>>> .story .sentence', (text) => text.textContent?.replace(/\s+/g, ' ')), caption);
   assert.match(await page.$eval('.embed-hosting', (note) => note.textContent ?? ''), /\/pkg\/.*CORS.*host a copy/);
-  await page.locator('.embed ::-p-text(Use key moments)').click();
+  await page.locator('.embed ::-p-text(Use the main tables)').click();
   await page.waitForSelector('.embed consensus-lab[frames]');
   assert.deepEqual(await state(), before);
 });

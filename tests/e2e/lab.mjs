@@ -315,7 +315,7 @@ export async function choose(page, id) {
       field.value = words;
       field.dispatchEvent(new Event('input'));
     },
-    id === '' ? 'Live cluster' : id,
+    id === '' ? 'Free play' : id,
   );
   await page.keyboard.press('Enter');
 }

@@ -110,7 +110,7 @@ eachBrowser('the live cluster stays live over sockets', async ({ open }) => {
   await page.select('#transport', 'sockets');
   await until(page, (element) => element.lab?.setup.module === 'watercraft-sockets' && element.isFree);
   await page.waitForFunction(
-    () => /** @type {HTMLInputElement} */ (document.querySelector('#scenario')).value === 'Live cluster',
+    () => /** @type {HTMLInputElement} */ (document.querySelector('#scenario')).value === 'Free play',
   );
   assert.equal(await ask(page, (element) => element.lab?.setup.endMs), null);
 });

@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { eventually } from '../fixture/real-time.mjs';
 import { assertAccessible, eachBrowser } from './harness.mjs';
-import { ask, drop, press, reload, textOf, until, untilHead, untilStoredRun } from './lab.mjs';
+import { ask, drop, press, reload, textOf, textsOf, until, untilHead, untilStoredRun } from './lab.mjs';
 
-const untilMode = (page, words) => eventually(async () => (await textOf(page, '.run-mode span')) === words);
-const LIVE = 'Real time: one worker for each node';
+const untilMode = (page, words) => eventually(async () => (await textsOf(page, '.run-mode > *')).join(' | ') === words);
+const LIVE = 'Real time | Stop';
 
 /** Runs in the page: keeps the set of real-time workers that have not been terminated. */
 function countWorkers() {
@@ -45,7 +45,7 @@ async function embed(open, script, properties = {}) {
 eachBrowser.main('free play goes to real time, where the past branches and a reload keeps it all', async ({ open }) => {
   const page = await open(undefined, COUNTING);
   await untilHead(page);
-  await untilMode(page, 'Simulated');
+  await untilMode(page, 'Simulated | Run in real time');
   await press(page, '.run-mode button');
   await untilMode(page, LIVE);
   const names = await ask(page, ({ lab }) => lab.setup.cast);
@@ -61,19 +61,19 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   await assert.rejects(act(`pause ${names[1]}`), /Only the simulator can/);
 
   await ask(page, (element) => element.step(-1));
-  await untilMode(page, 'Real time, looking back');
+  await untilMode(page, 'Real time | Go to the present');
   const { frame, frames } = await ask(page, ({ status }) => status);
   await eventually(async () => (await ask(page, ({ status }) => status.frames)) > frames);
   assert.equal(await ask(page, (element) => element.frame), frame);
   await ask(page, (element) => element.step(1, { key: false }));
   assert.equal(await act(`crash ${names[2]}`), 1);
-  await untilMode(page, 'Simulated branch of a real-time run');
+  await untilMode(page, 'Simulated | Go to the present');
   assert.equal(await workersOf(page), HUB + names.length);
   await press(page, '.run-mode button');
   await untilMode(page, LIVE);
 
   await press(page, '.run-mode button');
-  await untilMode(page, 'Recorded in real time');
+  await untilMode(page, 'Real time | Run in real time');
   assert.equal(await workersOf(page), 0);
   const summary = async ({ lab, status, shadowRoot }) => ({
     chain: await lab.chain(),
@@ -87,7 +87,7 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   assert.deepEqual(before.notices, []);
   await untilStoredRun(page, (text) => text.includes(`"branches":[{"frames":${before.frames[0]},`));
   await reload(page);
-  await untilMode(page, 'Recorded in real time');
+  await untilMode(page, 'Real time | Run in real time');
   assert.deepEqual(await ask(page, summary), before);
 });
 
@@ -115,7 +115,7 @@ eachBrowser.slow('a full recording stops the cluster, and the page says so', asy
   const js = `export default { name: 'sink', init: () => ({}), requests: { 'say {text}'() {} } };`;
   const lines = [...'123456789'].map((digit) => `every 1ms say ${digit.repeat(3900)}{n} at a\n`).join('');
   const page = await embed(open, `protocol sink\nnodes a\n${lines}`, { pluginCode: { js } });
-  await untilMode(page, 'Recorded in real time');
+  await untilMode(page, 'Real time | Run in real time');
   assert.match(await textOf(page, '.notice'), /The recording is full.*The cluster has stopped/);
   assert.equal(await workersOf(page), 0);
 });
@@ -123,7 +123,7 @@ eachBrowser.slow('a full recording stops the cluster, and the page says so', asy
 eachBrowser('a failure in a recording is explained, with the rule that prevents it', async ({ open }) => {
   const page = await open();
   await drop(page, readFileSync(new URL('../fixture/real-time/lost-write.txt', import.meta.url), 'utf8'));
-  await untilMode(page, 'Recorded in real time');
+  await untilMode(page, 'Real time | Run in real time');
   const { rules, chain } = await ask(page, async (element) => {
     await element.seek(element.lab.follower.recording.split('\n').length - 1);
     return element.lab.explain(element.lab.mainFailure());
@@ -138,7 +138,7 @@ eachBrowser('a served recording opens at its failure', async ({ open }) => {
   assert.ok(frame > 0);
   assert.equal(frame, failure);
   await eventually(() => page.$eval('#scenario', (field) => !field.disabled));
-  assert.doesNotMatch(await page.$eval('#scenario', (field) => field.value + field.textContent), /Live cluster/);
+  assert.doesNotMatch(await page.$eval('#scenario', (field) => field.value + field.textContent), /Free play/);
 });
 
 eachBrowser('a served saved run opens with its branches', async ({ open }) => {

@@ -99,17 +99,13 @@ eachBrowser.slow(
           active: document.getElementById(field.getAttribute('aria-activedescendant') ?? '')?.textContent ?? '',
         };
       });
-    assert.deepEqual(
-      (await look()).groups.map((title) => title?.split(':')[0]),
-      ['Course', 'Course', 'Course', 'Tours', 'Tours', 'Tours', 'Tours', 'Missions'],
-    );
+    assert.equal((await look()).options[0], 'The Raft talk');
+    await page.keyboard.press('ArrowRight');
+    assert.equal((await look()).groups.at(-1), 'Cause the failure yourself');
     await page.keyboard.press('ArrowRight');
     const all = await look();
-    assert.deepEqual([all.isOpen, all.active, all.value], ['true', 'Live cluster', 'Live cluster']);
-    assert.ok(
-      all.options.length > 150 && all.groups.includes('Raft: the raft-conference talk, step by step'),
-      all.groups.join(),
-    );
+    assert.deepEqual([all.isOpen, all.active, all.value], ['true', '', 'Free play']);
+    assert.ok(all.options.length > 150 && all.groups.includes('Raft: the scenes of the talk'), all.groups.join());
     await assertAccessible(page);
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
     await page.keyboard.type('leader zebra');
@@ -119,14 +115,15 @@ eachBrowser.slow(
     const few = await look();
     assert.deepEqual(few.options, [few.active, '6. Logs that disagree · 9 min'], 'the hit, and its tour');
     assert.equal(few.active, '✗ fig-2 · A long log of stale entries wins the election');
-    assert.match(few.count, /^2 of \d+ scenarios/);
+    assert.match(few.count, /^2 found/);
     // Previewing an entry does not select it.
     await page.keyboard.press('Escape');
-    assert.deepEqual([(await look()).isOpen, (await look()).value], ['false', 'Live cluster']);
+    assert.deepEqual([(await look()).isOpen, (await look()).value], ['false', 'Free play']);
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('ArrowDown');
     const tour = await look();
-    assert.equal(tour.active, tour.options[1]);
+    assert.equal(tour.active, tour.options[0]);
+    await page.keyboard.press('ArrowRight');
     await page.keyboard.press('ArrowRight');
     for (let { active } = tour; !/^[✗✓]/.test(active); { active } = await look())
       await page.keyboard.press('ArrowDown');

@@ -43,7 +43,7 @@ eachBrowser.short('a tour is found in the library, and its button does what it s
   await page.locator('#scenario').click();
   // From a cold start the third press is inside a tour.
   await page.locator('[data-id="tour raft/4-one-vote-each"]').click();
-  const go = '.guide[aria-label="Tour"] .guide-go[aria-disabled="false"]';
+  const go = '.guide[aria-label="Lesson"] .guide-go[aria-disabled="false"]';
   await page.waitForSelector(go);
   assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Michel and Jean-Pierre have timed/);
   await assertAccessible(page);
@@ -88,6 +88,7 @@ eachBrowser.slow('a mission counts actions, gives hints, and compares with par',
   const page = await open(LESSON_ONE, { width: 360, height: 740 });
   await page.waitForSelector('#scenario:not([disabled])');
   await page.locator('#scenario').click();
+  await page.locator('[data-shelf="tours"]').click();
   await page.waitForSelector('[role="option"][data-id^="mission "]');
   await choose(page, 'mission raft/1-two-leaders');
   await untilScore(page, '0 actions · par 6');
@@ -116,7 +117,7 @@ eachBrowser.slow('a mission counts actions, gives hints, and compares with par',
   }
   assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Done with 6 actions\. The checker/);
   // “Show me” plays the next mission’s solution, which earns no star.
-  await pressIn('Next mission');
+  await pressIn('Next lesson');
   await untilScore(page, '0 actions · par 8');
   await settle(page);
   await drawn(page);

@@ -53,7 +53,7 @@ test('no line of a tour is dropped silently', () => {
     ['chapter a/c\ntext one\ntext two', /Repeated keyword in line 3 /],
     ['chapter a/c\ntext one\ncheck x\ncheck y', /Repeated keyword in line 4 /],
     ['minutes five', /whole number in line 1 /],
-    ['level easy', /first, regular, deep in line 1 /],
+    ['level easy', /first, regular, deep, talk in line 1 /],
   ]) {
     assert.throws(() => readTour('a/b', text), message);
     assert.throws(() => readTour('a/b', text.replaceAll('\n', '\r\n')), message);

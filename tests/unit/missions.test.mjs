@@ -187,7 +187,7 @@ test('a counterexample becomes a mission, which its steps win at par', async () 
       await lab.advance({ untilMs: 60_000, eventsMax: mission.after });
       lab.seek(1);
       await lab.act('network latency=1ms');
-      assert.match(followMission(lab, mission)().spoiled, /before the start of this mission/);
+      assert.match(followMission(lab, mission)().spoiled, /before the start of this lesson/);
       lab.dispose();
     }
     kinds.push(mission.from.replace(/[\d.]+m?s$/, 'time').replace(/\d\d+/, 'later'));

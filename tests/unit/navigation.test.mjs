@@ -46,7 +46,7 @@ test('without a further mark the position is unchanged, with a notice', async ()
   const { frame } = lab.status();
   await walk.toMark(1);
   assert.equal(lab.status().frame, frame);
-  assert.deepEqual(notes, ['There are no more key moments in this run.']);
+  assert.deepEqual(notes, ['There are no more tables in this run.']);
 });
 
 test('seeking elsewhere does not wait for a running advance', async () => {

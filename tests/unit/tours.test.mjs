@@ -172,13 +172,13 @@ test('an answer that the run contradicts is reported, whether it is a prediction
 
 test('the tours lead from one to the next, and each chapter has a text', () => {
   const ids = new Set(tours.map(({ id }) => id));
-  assert.equal(tours.length, 22);
+  assert.equal(tours.length, 23);
   for (const { id, next, minutes, chapters } of tours) {
     assert.ok(next === '' || ids.has(next), `${id}: there is no tour ${next}`);
     assert.ok(minutes > 0 && chapters.length > 0, id);
     for (const { title, text, result, say } of chapters) assert.ok(title && text && !result === !say, `${id}: ${text}`);
   }
-  assert.equal(tours.filter(({ next }) => next === '').length, 1, 'one tour is the last');
+  assert.equal(tours.filter(({ next, level }) => next === '' && level !== 'talk').length, 1, 'one tour is the last');
 });
 
 test('at every key moment of the first tour, its card is true and its button has something left to do', async () => {

@@ -59,10 +59,10 @@ test('the majority side of a partition counts only running nodes', async () => {
     'partition a | b c d e',
     'three of five running nodes are on one side, together with the crashed node',
   );
-  assert.equal(suggest(lab.frame()).at(-1)?.title, 'Split 4 | 1');
+  assert.equal(suggest(lab.frame()).at(-1)?.title, 'Partition 1 | 4');
   await lab.act('crash a');
   assert.equal(partition(), 'partition b | a c d e');
-  assert.equal(suggest(lab.frame()).at(-1)?.title, 'Split the network (no side will have a majority)');
+  assert.equal(suggest(lab.frame()).at(-1)?.title, 'Partition (no side will have a majority)');
   for (const name of ['b', 'c']) await lab.act(`crash ${name}`);
   assert.equal(partition(), undefined, 'a single node has no peer to lose');
 });

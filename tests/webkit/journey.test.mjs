@@ -72,7 +72,7 @@ webkitTest('links lead from one lesson to the next, and a reload then keeps the 
   await page.until(isStored, '');
   await page.screenshot('lesson-1');
   // A lesson saves its address while it is left, and WebKit then freezes the page for the Back button.
-  await page.follow('Raft course');
+  await page.follow('Raft lessons');
   await page.screenshot('course');
   await page.follow('From one node to three');
   await page.until(isReady);
@@ -178,7 +178,7 @@ webkitTest('a real-time cluster elects a leader and commits a write', async (pag
   await page.ask(embed, { script, realTime: true });
   await page.see('.state .tone-leader');
   await page.until(async ({ lab }) => (await lab.clients()).some(({ standing }) => standing === 'done'));
-  assert.equal(await page.see('.run-mode span'), 'Real time: one worker for each node');
+  assert.equal(await page.see('.run-mode span'), 'Real time');
   await page.screenshot('real-time');
 });
 

@@ -8,7 +8,7 @@ import { renderHelp } from '../view/help.js';
 /** What `?` shows, in this order. */
 const HELP = [
   { keys: 'Space', words: 'play or pause' },
-  { keys: '← →', words: 'previous or next key moment (or step, see v)' },
+  { keys: '← →', words: 'previous or next table (or step, see v)' },
   { keys: ', .', words: 'one step back or forward' },
   { keys: 'Shift + ← →', words: 'jump a tenth of the run' },
   { keys: '[ ]', words: 'previous or next mark: leader, fault, failure' },
@@ -19,7 +19,7 @@ const HELP = [
   { keys: '/', words: 'search this run' },
   { keys: 'n N', words: 'next or previous match' },
   { keys: 'x', words: 'the first failure' },
-  { keys: 'v', words: 'switch between key moments and all steps' },
+  { keys: 'v', words: 'switch between tables and all steps' },
   { keys: 'f', words: 'full screen' },
   { keys: '?', words: 'this list' },
   { keys: 'Esc', words: 'close a menu' },

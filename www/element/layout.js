@@ -16,8 +16,8 @@ import { cueScrolling } from '../view/parts/scroll-cue.js';
 export const TABS = [
   { id: 'state', title: 'Now', label: 'State of the nodes', isMain: true },
   { id: 'over-time', title: 'Over time', label: 'Tables over time', isMain: true },
-  { id: 'messages', title: 'Messages', label: 'Messages', isMain: true },
-  { id: 'space-time', title: 'Space-time', label: 'Space-time diagram', isMain: true },
+  { id: 'messages', title: 'Messages', label: 'Messages' },
+  { id: 'space-time', title: 'Space-time', label: 'Space-time diagram' },
   { id: 'picture', title: 'Picture', label: 'Picture of the cluster' },
   { id: 'relations', title: 'Who sees whom', label: 'Who sees whom' },
   { id: 'inside', title: 'Inside a node', label: 'Inside the nodes' },
@@ -25,14 +25,15 @@ export const TABS = [
   { id: 'logs', title: 'Event log', label: 'Event log' },
 ];
 
-export const TOOLS = { faults: 'Faults', clients: 'Clients', rules: 'Rules', check: 'Check' };
+export const TOOLS = { faults: 'Cluster', clients: 'Clients', rules: 'Rules', check: 'Check' };
 
 /** The sections of the tool tabs, in order. A fold is closed until the user opens it. */
 export const PANELS = /** @type {const} */ ([
+  { id: 'node', tool: 'faults', title: 'Nodes' },
+  { id: 'spawn', tool: 'faults', title: 'Add a node', isFold: true },
   { id: 'partition', tool: 'faults', title: 'Partition' },
+  { id: 'delays', tool: 'faults', title: 'Network', isFold: true },
   { id: 'links', tool: 'faults', title: 'Edit links', isFold: true },
-  { id: 'node', tool: 'faults', title: 'Node' },
-  { id: 'delays', tool: 'faults', title: 'Network' },
   { id: 'network', tool: 'faults', title: 'All network options', isFold: true },
   { id: 'shake', tool: 'faults', title: 'Random faults', isFold: true },
   { id: 'faults', tool: 'faults', title: 'More faults', isFold: true },

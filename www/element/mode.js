@@ -11,15 +11,11 @@ const OFFERS = { start: 'Run in real time', present: 'Go to the present', stop: 
 function modeOf(scene) {
   const { lab, model, shown } = scene;
   const isRecorded = lab.follower?.isRecorded();
-  if (lab.realTime?.isRunning) {
-    if (!isRecorded) return ['Simulated branch of a real-time run', 'present'];
-    return model.isLive ? ['Real time: one worker for each node', 'stop'] : ['Real time, looking back', 'present'];
-  }
+  const words = isRecorded ? 'Real time' : 'Simulated';
+  if (lab.realTime?.isRunning) return [words, isRecorded && model.isLive ? 'stop' : 'present'];
   const isOffered = isInteractive(scene) && !shown.isGuided;
   const offer = (isOffered || lab.realTime) && lab.follower ? 'start' : undefined;
-  if (isRecorded) return ['Recorded in real time', offer];
-  if (lab.follower?.recording) return ['Simulated after a real-time run', offer];
-  return [isOffered ? 'Simulated' : '', offer];
+  return [isOffered || isRecorded || lab.follower?.recording ? words : '', offer];
 }
 
 /** @param {Scene} scene */

@@ -7,6 +7,7 @@ import { ladderData } from './ladder.js';
 import { PANELS } from './layout.js';
 import { drawRequests } from './requests.js';
 import { showsTrace, titleOf } from './scene.js';
+import { sidesOf } from './suggest.js';
 import { baselineOf, rulesOf } from '../text/about.js';
 import { describeCounterexample } from '../text/counterexample.js';
 import { clock, count, left } from '../text/format.js';
@@ -16,6 +17,7 @@ import { setAttribute, setText, show } from '../view/dom.js';
 import { renderFaults } from '../view/faults.js';
 import { renderLadder } from '../view/ladder.js';
 import { linkOptions, renderLinks } from '../view/links.js';
+import { freeName, renderNewNode } from '../view/new-node.js';
 import { renderNodeTools } from '../view/node-tools.js';
 import { renderNetworkSliders, renderParams } from '../view/params.js';
 import { renderPartition } from '../view/partition.js';
@@ -41,10 +43,13 @@ const SECTIONS = {
       );
       return cut ? `since ${clock(cut.timeMs)}` : 'active';
     },
-    draw: (body, scene) => renderPartition(body, { names: present(scene), cuts: scene.model.frame.cuts }, scene.send),
+    draw: (body, scene) => {
+      const { rows, cuts } = scene.model.frame;
+      renderPartition(body, { names: present(scene), cuts, proposed: sidesOf(rows)?.other }, scene.send);
+    },
   },
   links: {
-    isOffered: (scene) => present(scene).length > 1,
+    isOffered: (scene) => present(scene).length > 1 && isUnfolded(scene, 'links'),
     draw: (body, scene) => {
       const { cuts, standing, network } = scene.model.frame;
       renderLinks(body, { names: present(scene), cuts, ...linkOptions(standing, network) }, scene.send);
@@ -54,12 +59,17 @@ const SECTIONS = {
     isOffered: ({ model }) => model.frame.rows.length > 0,
     draw: (body, { model, send }) => renderNodeTools(body, model.frame.rows, send),
   },
+  spawn: {
+    isOffered: (scene) => newName(scene) !== undefined,
+    draw: (body, scene) =>
+      renderNewNode(body, { names: named(scene, 'running'), free: newName(scene) ?? '' }, scene.send),
+  },
   delays: {
     isOffered: ({ model }) => model.frame.network.length > 0,
     draw: (body, { model, send }) => renderNetworkSliders(body, model.frame.network, send),
   },
   network: {
-    isOffered: ({ model }) => model.frame.network.length > 0,
+    isOffered: (scene) => scene.model.frame.network.length > 0 && isUnfolded(scene, 'network'),
     draw: (body, { model, send }) => renderParams(body, { params: model.frame.network, word: 'network' }, send),
   },
   // It fills itself once its code has loaded.
@@ -123,6 +133,17 @@ export function drawPanels(scene) {
 /** @param {Scene} scene @param {...import('../engine/messages.js').Row['status']} statuses */
 function named({ model }, ...statuses) {
   return model.frame.rows.filter(({ status }) => statuses.includes(status)).map(({ name }) => name);
+}
+
+/** A fold below “Network” is shown while either is open. @param {Scene} scene @param {PanelId} id */
+function isUnfolded({ layout: { panels } }, id) {
+  return [panels.delays, panels[id]].some(({ section }) => section.hasAttribute('open'));
+}
+
+/** The name to offer for a new node; none if all fixed members have started. @param {Scene} scene */
+function newName({ lab: { setup }, model }) {
+  const all = model.frame.rows.map(({ name }) => name);
+  return setup.hasFixedMembers ? setup.cast.find((name) => !all.includes(name)) : freeName(all);
 }
 
 /** The names of the nodes that have not left. @param {Scene} scene */

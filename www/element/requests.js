@@ -26,7 +26,7 @@ export function linesOf({ lab, model }) {
 
 /** @param {HTMLElement} body @param {Scene} scene */
 export function drawRequests(body, scene) {
-  const { requests, roles, parts, cast, hasFixedMembers } = scene.lab.setup;
+  const { requests, roles, parts } = scene.lab.setup;
   const { rows, standing } = scene.model.frame;
   const situation = { rows, lines: linesOf(scene), parts };
   const names = rows.filter(({ status }) => status === 'running').map(({ name }) => name);
@@ -41,7 +41,6 @@ export function drawRequests(body, scene) {
       roles,
       standing,
       names,
-      unstarted: hasFixedMembers ? cast.filter((name) => rows.every((row) => row.name !== name)) : null,
       all: rows.map(({ name }) => name),
       latest: latestAnswer(scene),
     },

@@ -14,10 +14,16 @@ const SUGGESTIONS_MAX = 4;
  * @param {Pick<Frame, 'rows' | 'cuts'>} frame
  * @param {Pick<import('../engine/messages.js').Setup, 'requests'>['requests']} [requests]
  * @param {string[]} [lines] - the script and the actions so far
- * @param {{roles?: string[], isPlaying?: boolean, parts?: import('../engine/messages.js').Part[]}} [run]
+ * @param {{roles?: string[], isPlaying?: boolean, hasPanel?: boolean, parts?: import('../engine/messages.js').Part[]}} [run] -
+ *   `hasPanel`: the tool panel is shown, which partitions and heals
  * @returns {Suggestion[]}
  */
-export function suggest({ rows, cuts }, requests = [], lines = [], { roles = [], isPlaying = false, parts } = {}) {
+export function suggest(
+  { rows, cuts },
+  requests = [],
+  lines = [],
+  { roles = [], isPlaying = false, hasPanel = false, parts } = {},
+) {
   const running = rows.filter((row) => row.status === 'running');
   const leader = running.find(leads);
   const isDown = rows.find((row) => row.status === 'crashed');
@@ -45,7 +51,8 @@ export function suggest({ rows, cuts }, requests = [], lines = [], { roles = [],
       title: `Wait for a ${awaited}`,
       help: `Plays on. Requests need a ${awaited}.`,
     });
-  const sides = sidesOf(rows, leader?.name);
+  if (hasPanel) return all;
+  const sides = sidesOf(rows);
   if (cuts.length > 0) {
     all.push({ command: 'merge', title: 'Heal the network', help: 'All links work again.' });
   } else if (sides) {
@@ -53,7 +60,7 @@ export function suggest({ rows, cuts }, requests = [], lines = [], { roles = [],
     const where = `${one.join(', ')} on one side, ${other.join(', ')} on the other`;
     all.push({
       command: `partition ${one.join(' ')} | ${other.join(' ')}`,
-      title: hasMajority ? `Split ${other.length} | ${one.length}` : 'Split the network (no side will have a majority)',
+      title: hasMajority ? `Partition ${one.length} | ${other.length}` : 'Partition (no side will have a majority)',
       help: hasMajority ? `${where}, which has a running majority.` : `${where}. Too few nodes are up for a majority.`,
     });
   }
@@ -93,10 +100,10 @@ function requestSuggestions(requests, situation) {
  * forces an election. If too few nodes are up for that, the first side is a single node. Returns null if fewer than two
  * are up.
  * @param {Frame['rows']} rows
- * @param {string | undefined} leader
  * @returns {{one: string[], other: string[], hasMajority: boolean} | null}
  */
-function sidesOf(rows, leader) {
+export function sidesOf(rows) {
+  const leader = rows.find((row) => row.status === 'running' && leads(row))?.name;
   const present = rows.filter((row) => row.status !== 'left');
   const running = present.filter((row) => row.status === 'running').map((row) => row.name);
   const majority = Math.floor(present.length / 2) + 1;

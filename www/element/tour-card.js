@@ -6,7 +6,7 @@
 
 import { createNotes } from './card-notes.js';
 import { createQuestion } from './question.js';
-import { changedCard, lessonHead } from '../text/lessons.js';
+import { CHANGED_CARD, lessonHead } from '../text/lessons.js';
 import { runToCondition } from '../run/chapter.js';
 import { FOLLOW } from '../run/playback.js';
 import { holdsNow, stopTimeMs, toMoment } from '../run/moment.js';
@@ -64,9 +64,9 @@ const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
  */
 
 function partsOf() {
-  const card = guideCard('Tour');
+  const card = guideCard('Lesson');
   const go = h('button', { type: 'button', class: 'guide-go' });
-  const more = h('button', { type: 'button', text: 'All tours' });
+  const more = h('button', { type: 'button', text: 'All lessons' });
   const own = h('button', { type: 'button', text: 'Play with this cluster' });
   const back = h('button', { type: 'button', class: 'guide-back', text: 'Back' });
   const skip = h('button', { type: 'button', class: 'guide-skip', text: 'Skip' });
@@ -229,8 +229,8 @@ function draw(card, isStep = false) {
     { at, hasSeen, tried: card.tried, outcome: card.outcome, hasEnded: card.hasEnded, answer, changes, isChanged },
     isStep,
   );
-  if (tour.course !== '') element.dataset['lesson'] = isChanged ? '' : 'brief dense';
-  const changed = isChanged ? changedCard(tour) : null;
+  if (tour.course !== '' || tour.level === 'talk') element.dataset['lesson'] = isChanged ? '' : 'brief dense';
+  const changed = isChanged ? CHANGED_CARD : null;
   const isFinished = isLast && isOver(card) && !isChanged;
   const place = `${at + 1} of ${tour.chapters.length}`;
   drawGuide(card, {
@@ -266,11 +266,8 @@ function ruleSentence({ tour, element: { lab } }, { tries }) {
 }
 
 /** The label of the button that leads to the next tour; '' if there is none. @param {Tour} tour @param {Tour[]} tours */
-function nextLabel({ next, course }, tours) {
-  const found = tours.find(({ id }) => id === next);
-  if (!found) return '';
-  if (found.course === '') return 'Next tour';
-  return found.course === course ? 'Next lesson' : 'Next course';
+function nextLabel({ next }, tours) {
+  return tours.some(({ id }) => id === next) ? 'Next lesson' : '';
 }
 
 /**

@@ -25,6 +25,9 @@ export const loadWorkbenchStyle = lazySheet(() =>
   fetchCss(import.meta.url, 'style/present.css', 'style/panels.css', 'style/history.css', 'style/home.css'),
 );
 
+/** A slide only counts the rules that are off if there are more than this. */
+const NAMED_MAX = 3;
+
 /** The rules seldom change, so their description is cached. @type {WeakMap<object, {of: string, words: string}>} */
 const ruleWords = new WeakMap();
 
@@ -41,7 +44,12 @@ export function drawWorkbench(scene) {
 /** @param {Scene} scene */
 export function suggestActions(scene) {
   const { requests, roles, parts } = scene.lab.setup;
-  return suggest(scene.model.frame, requests, linesOf(scene), { roles, parts, isPlaying: scene.model.isPlaying });
+  return suggest(scene.model.frame, requests, linesOf(scene), {
+    roles,
+    parts,
+    isPlaying: scene.model.isPlaying,
+    hasPanel: hasTools(scene.shown),
+  });
 }
 
 /** @param {Scene} scene */
@@ -50,7 +58,8 @@ function drawRulesOff({ lab, layout: { rulesOff: badge }, model: { frame } }) {
     const off = rulesOff(lab.setup, frame.rules);
     show(badge, off.length > 0);
     badge.title = off.map(({ title }) => `Off: ${title}`).join('\n');
-    const names = h('span', { class: 'rules-named', text: off.map(({ title }) => title).join(' · ') });
+    const named = off.length > NAMED_MAX ? [] : off;
+    const names = h('span', { class: 'rules-named', text: named.map(({ title }) => title).join(' · ') });
     badge.replaceChildren(icon('off'), h('b', { text: `${count(off.length, 'rule')} off` }), names);
   });
 }

@@ -167,7 +167,7 @@
  */
 /**
  * A tour with a `course` is a lesson of that course.
- * @typedef {{id: string, title: string, level: 'first' | 'regular' | 'deep', minutes: number, next: string,
+ * @typedef {{id: string, title: string, level: 'first' | 'regular' | 'deep' | 'talk', minutes: number, next: string,
  *   course: string, about: string, handbook: string, covers: string, formerly: string, edition: number,
  *   summary: string, chapters: Chapter[]}} Tour
  */

@@ -3,12 +3,16 @@
  */
 
 import { chaptersDone, starsWon } from './guide-progress.js';
-import { missionEntry, scenarioEntry, tourEntry } from './library.js';
+import { missionEntry, scenarioEntry, storyEntry, tourEntry } from './library.js';
 import { loadEngine } from '../run/open.js';
 import { clockOf } from '../element/scene.js';
 import { clock, count } from '../text/format.js';
 
-/** @typedef {import('../run/open.js').Scenario & {group?: string}} Scenario */
+/**
+ * A story's place among its protocol's, its line in the library, and the rules that “Break it” turns off.
+ * @typedef {{place: number, summary: string, breaks: string[]}} Story
+ */
+/** @typedef {import('../run/open.js').Scenario & {group?: string, story?: Story, nextScene?: string}} Scenario */
 
 /**
  * @typedef {object} Catalog
@@ -17,6 +21,7 @@ import { clock, count } from '../text/format.js';
  * @property {string} whyNoList
  * @property {import('../engine/messages.js').Tour[]} tours
  * @property {import('../engine/messages.js').Mission[]} missions
+ * @property {string[]} homes - the keys of the protocols that have a home screen
  * @property {Map<string, string>} ruleTitles - rule titles by id, for the protocols loaded so far; used for search
  */
 
@@ -29,6 +34,8 @@ export const FILE = 'file';
 export const NEW_PROTOCOL = 'new protocol';
 /** The prefix of the entry for a protocol's live cluster. */
 export const PROTOCOL = 'protocol ';
+/** The prefix of the entry for a protocol's home screen, which runs in real time. */
+export const REAL_TIME = 'real-time ';
 /** The prefix of a stored run's entry. */
 export const STORED = 'stored ';
 /** The first lesson of the course, and its scenario. */
@@ -40,7 +47,15 @@ export const COURSES = 'courses';
 
 /** @returns {Catalog} */
 export function emptyCatalog() {
-  return { listing: Promise.resolve([]), listed: [], whyNoList: '', tours: [], missions: [], ruleTitles: new Map() };
+  return {
+    listing: Promise.resolve([]),
+    listed: [],
+    whyNoList: '',
+    tours: [],
+    missions: [],
+    homes: [],
+    ruleTitles: new Map(),
+  };
 }
 
 /** @param {Catalog} catalog @param {(words: string) => void} notify */
@@ -79,22 +94,36 @@ export async function fetchTours(catalog) {
   }
 }
 
+/** A protocol's stories, in their order. @param {Scenario[]} scenarios @param {string} [key] */
+export function storiesIn(scenarios, key) {
+  return scenarios
+    .filter(({ protocol, story }) => story && protocol === key)
+    .sort((one, other) => (one.story?.place ?? 0) - (other.story?.place ?? 0));
+}
+
 /**
- * The picker's groups: open runs, the live cluster, tours, missions and scenarios.
+ * The picker's groups: open runs, stories, lessons, free play and all scenarios.
  * @param {Catalog} catalog
  * @param {import('../engine/messages.js').Setup | undefined} setup - the current run's setup, if it has opened
  * @param {import('./runs.js').Run[]} others
  * @param {import('./stored-runs.js').StoredRun[]} stored - the edited runs that are not open
  * @returns {import('./picker.js').Group[]}
  */
-export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, setup, others, stored) {
+export function groupsOf({ listed, whyNoList, tours, missions, homes, ruleTitles }, setup, others, stored) {
   // The shown protocol comes first, and within a protocol its stories.
   const rankOf = (/** @type {Scenario} */ { id, protocol }) =>
     (protocol === setup?.protocol.key ? 0 : 2) + (id.includes('/story-') ? 0 : 1);
   const scenarios = listed.toSorted((one, other) => rankOf(one) - rankOf(other));
   for (const rule of setup?.rules ?? []) ruleTitles.set(rule.id, rule.title);
-  const titleOf = (/** @type {Scenario} */ { protocol, group }) =>
-    `${setup?.protocols.find((one) => one.key === protocol)?.title ?? protocol}${group ? `: ${group}` : ''}`;
+  const nameOf = (/** @type {string} */ key) => setup?.protocols.find((one) => one.key === key)?.title ?? key;
+  const protocols = setup?.protocols ?? [];
+  const keys = [...new Set(scenarios.map(({ protocol }) => protocol))];
+  /** @param {string} key @param {boolean} isTalk */
+  const toursOf = (key, isTalk) =>
+    tours
+      .filter(({ id, level }) => id.startsWith(`${key}/`) && (level === 'talk') === isTalk)
+      .map((tour) => tourEntry(tour, chaptersDone(tour).length));
+  const titleOf = (/** @type {Scenario} */ { protocol, group }) => `${nameOf(protocol)}${group ? `: ${group}` : ''}`;
   const open = others.map((run) => ({ id: `run ${run.id}`, words: wordsOf(run), search: '', isOpen: true }));
   const closed = stored.map((run) => ({ id: STORED + run.key, words: storedWords(run), search: '', isOpen: true }));
   /** @param {import('./picker.js').PickerTab} tab @param {import('./picker.js').Group[]} groups */
@@ -104,10 +133,18 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
       { title: 'Open runs', entries: open },
       { title: 'Stored in this browser', entries: closed },
     ]),
+    ...on(
+      'stories',
+      keys.map((key) => ({
+        title: nameOf(key),
+        entries: [...toursOf(key, true), ...storiesIn(listed, key).map((one) => storyEntry(one, ruleTitles, tours))],
+      })),
+    ),
     {
       title: '',
+      tab: 'protocols',
       entries: [
-        { id: '', words: 'Live cluster', search: '' },
+        { id: '', words: 'Free play', search: 'live cluster simulated' },
         { id: NEW_PROTOCOL, words: 'New protocol', search: 'plugin plug-in javascript' },
         {
           id: FILE,
@@ -121,19 +158,25 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
       ? []
       : [{ title: NO_LIST, entries: [{ id: AGAIN, words: 'Try again', search: '', hint: whyNoList }] }]),
     ...on('tours', [
-      { title: '', entries: [{ id: COURSES, words: 'Contents of the courses', search: 'syllabus teach progress' }] },
+      {
+        title: '',
+        entries: [{ id: COURSES, words: 'Contents and progress', search: 'course syllabus teach progress' }],
+      },
     ]),
     ...on(
       'tours',
-      [...new Set(tours.map(({ id }) => id.split('/')[0]))].map((key) => ({
-        title: `${tours.some(({ id, course }) => course && id.startsWith(`${key}/`)) ? 'Course' : 'Tours'}: ${setup?.protocols.find((one) => one.key === key)?.title ?? key}`,
-        entries: tours
-          .filter(({ id }) => id.startsWith(`${key}/`))
-          .map((tour) => tourEntry(tour, chaptersDone(tour).length)),
+      [...new Set(tours.map(({ id }) => id.slice(0, id.indexOf('/'))))].map((key) => ({
+        title: nameOf(key),
+        entries: toursOf(key, false),
       })),
     ),
-    ...on('protocols', [{ title: 'Start a cluster', entries: (setup?.protocols ?? []).map(protocolEntry) }]),
-    ...on('tours', [{ title: 'Missions', entries: missions.map((one) => missionEntry(one, starsWon(one.id))) }]),
+    ...on('protocols', [
+      { title: 'Simulated', entries: protocols.map(protocolEntry) },
+      { title: 'Real time', entries: protocols.filter(({ key }) => homes.includes(key)).map(realTimeEntry) },
+    ]),
+    ...on('tours', [
+      { title: 'Cause the failure yourself', entries: missions.map((one) => missionEntry(one, starsWon(one.id))) },
+    ]),
     ...on(
       'scenarios',
       [...new Set(scenarios.map(titleOf))].map((title) => ({
@@ -149,6 +192,12 @@ export function groupsOf({ listed, whyNoList, tours, missions, ruleTitles }, set
 /** @param {import('../engine/messages.js').ProtocolCard} protocol */
 function protocolEntry({ key, title, summary }) {
   return { id: PROTOCOL + key, words: title, search: key, about: summary };
+}
+
+/** @param {import('../engine/messages.js').ProtocolCard} protocol */
+function realTimeEntry({ key, title }) {
+  const about = 'Each node runs in a Web Worker, on real timers';
+  return { id: REAL_TIME + key, words: `${title} in real time`, search: `${about} realtime`, about };
 }
 
 /** @param {import('./stored-runs.js').StoredRun} run */

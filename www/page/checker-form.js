@@ -51,7 +51,7 @@ export function createForm() {
     { id: 'checker-from' },
     option('a fresh cluster, then later starts', 'any'),
     option('a fresh cluster alone', 'first'),
-    option('this frame, replayed with these rules', HERE),
+    option('this step, replayed with these rules', HERE),
   );
   const scope = createScope();
   const find = h('button', { type: 'submit', class: 'main-button', text: 'Search' });

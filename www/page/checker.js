@@ -190,7 +190,7 @@ function renderSchedule(found, search, latest) {
       press('Copy its link', () => share(script)),
       property !== null &&
         lines.length > 0 &&
-        press('Make it a mission', () => challenge({ found, ending: latest().ending, setup, rules })),
+        press('Find it yourself', () => challenge({ found, ending: latest().ending, setup, rules })),
     ),
     renderChainOf(script, setup.core, (frame) => search.show(script, frame)),
     h('ol', { class: 'checker-lines' }, ...lines.map(item)),

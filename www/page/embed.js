@@ -26,7 +26,7 @@ import { h, setAttribute, setText } from '../view/dom.js';
  * @property {(text: string) => Promise<boolean>} copy
  */
 
-/** “Use key moments” fills in at most this many. */
+/** “Use the main tables” fills in at most this many. */
 const MOMENTS_MAX = 8;
 /** Debounce delay for updating the snippet. */
 const TYPING_MS = 400;
@@ -141,8 +141,8 @@ export function openMissionEmbed(link, copy) {
   const { snippet, buttons } = snippetParts(copy, () => {});
   snippet.value = `<iframe src="${escaped(link)}" title="A mission in the Consensus Lab" width="100%" height="720"></iframe>\n`;
   showDialog(
-    'Embed this mission',
-    h('p', { text: 'A mission needs the whole lab, so it is embedded as a frame.' }),
+    'Embed this lesson',
+    h('p', { text: 'This lesson needs the whole lab, so it is embedded in an iframe.' }),
     snippet,
     buttons,
   );
@@ -165,7 +165,7 @@ export async function openEmbed(offer) {
   // Keep the page from handling the preview's `lab-open` events.
   preview.addEventListener('lab-open', (event) => event.stopPropagation());
   const { snippet, statusLine, take, buttons } = snippetParts(copy, () => drawn);
-  const suggest = h('button', { type: 'button', text: 'Use key moments' });
+  const suggest = h('button', { type: 'button', text: 'Use the main tables' });
   // A tour chooses its own moments.
   const offered = Object.entries(fields).filter(([, { name }]) => !(run.tour && name.startsWith('frame')));
   const labels = offered.map(([text, field]) => h('label', {}, h('span', { text }), field));
@@ -216,7 +216,7 @@ export async function openEmbed(offer) {
   });
   await drawNow();
   showDialog(
-    run.tour ? 'Embed this tour' : 'Embed this run',
+    run.tour ? 'Embed this lesson' : 'Embed this run',
     choices,
     snippet,
     hostingNote(run.source),

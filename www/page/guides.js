@@ -70,8 +70,8 @@ export async function openAddress(page) {
   try {
     if (tour) return await takeTour(page, tour.id, { at: chapterIndex(tour, chapter), focus: null }, true);
     if (mission && chapter === '') return await startMission(page, mission, { isInPlace: true });
-    if (mission) throw new Error(`The mission “${mission.title}” has no chapters.`);
-    if (catalog.tours.length === 0) throw new Error('The tours could not be loaded. Reload the page to try again.');
+    if (mission) throw new Error(`The lesson “${mission.title}” has no chapters.`);
+    if (catalog.tours.length === 0) throw new Error('The lessons could not be loaded. Reload the page to try again.');
     const ids = [...catalog.tours, ...catalog.missions].map((one) => one.id);
     throw await notFound('tour', id, ids);
   } catch (error) {
@@ -213,7 +213,7 @@ async function showCard(page, run, tour, place) {
 }
 
 /**
- * Switches a scenario that is about to be presented to its lettered tour, if it has one.
+ * Switches a scenario that is about to be presented to its lettered tour, or to its place in a talk.
  * @param {Page} page
  * @param {string} scenario - its id
  */
@@ -223,7 +223,11 @@ export async function takeSlides(page, scenario) {
   const tour = page.catalog.tours.find(
     ({ covers, chapters: [first] }) => scenario !== '' && first?.part && [first.scenario, covers].includes(scenario),
   );
-  if (tour) await takeTour(page, tour.id);
+  if (tour) return takeTour(page, tour.id);
+  for (const { id, level, chapters } of page.catalog.tours) {
+    const at = chapters.findIndex((chapter) => chapter.scenario === scenario);
+    if (level === 'talk' && at >= 0) return takeTour(page, id, { at, focus: null });
+  }
 }
 
 /**

@@ -35,12 +35,13 @@ import { createNotices } from './notices.js';
 import { createPicker } from './picker.js';
 import { createPlugins } from './plugins.js';
 import { homeInAddress } from './home/address.js';
-import { createHome } from './home/index.js';
+import { createHome, loadHomes } from './home/index.js';
 import { createRuns, isHome } from './runs.js';
 import { nodesOf, withTransport } from '../engine/script-head.js';
 import { readText } from '../engine/text-file.js';
 import { createSharing } from './sharing.js';
 import { createSources } from './sources.js';
+import { showStory } from './stories.js';
 import { sendCommand } from '../view/guide.js';
 import {
   AGAIN,
@@ -49,6 +50,7 @@ import {
   FILE,
   NEW_PROTOCOL,
   PROTOCOL,
+  REAL_TIME,
   STORED,
   STORY,
   emptyCatalog,
@@ -293,9 +295,12 @@ async function showRun() {
   const id = scenarioOf(scenarios, setup);
   runs.shown().scenario = id;
   await listScenarios();
-  // The picker opens on the tours, unless the user is browsing scenarios.
-  const isBrowsed = id !== STORY && !element.hasAttribute('data-guided') && scenarios.some((one) => one.id === id);
-  scenarioMenu.show(id, id === '' ? 'Live cluster' : setup.title, isBrowsed ? 'scenarios' : 'tours');
+  scenarioMenu.show(
+    id,
+    id === '' ? 'Free play' : setup.title,
+    element.hasAttribute('data-guided') ? 'tours' : 'stories',
+  );
+  showStory(element, scenarios, id, { choose: (next) => void choose(next), warn });
   const isOurs = !showsTrace({ setup });
   byId('protocol-name').textContent = whatRuns(setup);
   element.append(findButton);
@@ -324,10 +329,14 @@ async function showRun() {
   if (isStory && draft === null) void guideFirstSteps(guided);
 }
 
-/** Adds the tours and missions to the picker. */
+/** Adds the tours, missions and home screens to the picker. */
 async function listTours() {
   byId('scenarios').setAttribute('aria-busy', 'true');
-  if (await fetchTours(catalog)) await listScenarios();
+  const [isNew, homes] = await Promise.all([fetchTours(catalog), loadHomes().catch(() => [])]);
+  if (isNew || homes.length > catalog.homes.length) {
+    catalog.homes = homes.map(({ key }) => key);
+    await listScenarios();
+  }
   byId('scenarios').removeAttribute('aria-busy');
 }
 
@@ -534,7 +543,7 @@ function reroll() {
  */
 function madeOf(scenario, script) {
   return scenario === ''
-    ? `title A live cluster\n${without(/^(title|seed|run|expect|verdict|at|every)\b/, script)}`
+    ? `title Free play\n${without(/^(title|seed|run|expect|verdict|at|every)\b/, script)}`
     : script;
 }
 
@@ -574,7 +583,7 @@ async function setNodes() {
 function liveScript(protocol, names) {
   const slow = shown().lab?.setup.protocols.find(({ key }) => key === protocol)?.live ?? '';
   const rest = names.length > ONE_BY_ONE_MAX ? 'spacing 0ms\n' : slow.replace('{node}', () => names[0] ?? '');
-  return `title A live cluster\nprotocol ${protocol}\nnodes ${names.join(' ')}\n${rest}`;
+  return `title Free play\nprotocol ${protocol}\nnodes ${names.join(' ')}\n${rest}`;
 }
 
 /**
@@ -647,12 +656,20 @@ async function choose(id) {
     return scenarioMenu.open('scenarios');
   }
   if (id.startsWith(PROTOCOL)) return runLive(id.slice(PROTOCOL.length), LIVE_NAMES);
+  if (id.startsWith(REAL_TIME)) return location.assign(`#home/${id.slice(REAL_TIME.length)}`);
   if (id === COURSES) return location.assign(CONTENTS);
   if (id === STORY) return startHere(guided);
-  if (id.startsWith('tour ')) return takeTour(guided, id.slice('tour '.length));
+  if (id.startsWith('tour ')) return chooseTour(id.slice('tour '.length));
   if (id.startsWith('mission ')) return takeMission(guided, id.slice('mission '.length));
   const found = (await catalog.listing).find((one) => one.id === id);
   inSameView(() => run(found?.text ?? liveCluster(), { scenario: id, seed: found ? CATALOGUE_SEED : null }));
+  if (found?.story) shown().setAttribute('view', 'over-time');
+}
+
+/** A talk is presented at once. @param {string} id */
+async function chooseTour(id) {
+  await takeTour(guided, id);
+  if (catalog.tours.find((tour) => tour.id === id)?.level === 'talk') await sharing.present();
 }
 
 /** The live-cluster script for the current protocol; empty for the default. */
@@ -717,11 +734,6 @@ byId('explore').addEventListener('click', () => {
 byId('scenario').addEventListener('focus', autosave.refresh);
 byId('scenario').addEventListener('focus', () => void listTours());
 byId('protocol-name').addEventListener('click', () => byId('scenario').click());
-for (const [id, by] of /** @type {const} */ ([
-  ['previous', -1],
-  ['next', 1],
-]))
-  byId(id).addEventListener('click', () => void choose(scenarioMenu.neighbour(by)));
 
 document.addEventListener('lab-framechange', () => dropAddressIfChanged(guided));
 const showBranchOf = followBranches(runs.shown);

@@ -8,7 +8,7 @@ import { starWords } from '../text/missions.js';
 
 /** @typedef {import('../engine/messages.js').Mission} Mission */
 /** @typedef {import('../engine/messages.js').Tour} Tour */
-/** @typedef {import('../run/open.js').Scenario} Scenario */
+/** @typedef {import('./catalog.js').Scenario} Scenario */
 /** @typedef {import('./picker.js').Entry} Entry */
 
 /** The difficulty indicator of each tour level. */
@@ -24,12 +24,14 @@ const ALSO = [
   [/\b(lost (write|update)s?|data loss)\b/, 'lost write'],
   [/\b(flaky|asymmetric)\b/, 'one way'],
   [/\b(byzantine|lying|liar)\b/, 'equivocation'],
+  [/\blifecycle\b/, 'life cycle'],
+  [/\b(fourteen|14) rules\b/, 'watercraft rule'],
   [/\b(compaction)\b/, 'snapshot'],
   [/\b(reconfiguration|membership change)\b/, 'membership'],
 ];
 
 /** The kinds of match, best first. */
-const RANKS = /** @type {const} */ (['id', 'start', 'title', 'tour', 'rule', 'text']);
+const RANKS = /** @type {const} */ (['id', 'story', 'start', 'title', 'tour', 'rule', 'text']);
 
 /** Removes accents, capitals, plurals and punctuation. @param {string} text */
 export function plain(text) {
@@ -72,7 +74,10 @@ function wordsOf(wanted) {
 export function search(entries, wanted) {
   const text = wordsOf(wanted);
   const words = text.split(' ').filter((word) => word !== '');
+  // A story is listed again among all scenarios.
+  const stories = new Set(entries.filter(({ topic }) => topic).map(({ id }) => id));
   const ranked = entries.flatMap((entry) => {
+    if (stories.has(entry.id) && !entry.topic) return [];
     const rank = rankOf(entry, text, words);
     return rank < 0 ? [] : [{ entry, rank }];
   });
@@ -91,12 +96,13 @@ export function search(entries, wanted) {
  * @param {string[]} words - the query's words
  * @returns {number} an index into `RANKS`, or -1 for no match
  */
-function rankOf({ id, words: shown, search: rest, rules = '' }, text, words) {
+function rankOf({ id, words: shown, search: rest, rules = '', topic }, text, words) {
   const [key, title, rule] = [indexed(id), indexed(shown), indexed(rules)];
   const has = (/** @type {string} */ where) => words.every((word) => ` ${where}`.includes(` ${word}`));
   const name = indexed(id.split('/').at(-1) ?? id);
   const fits = {
     id: key === text || name === text || name.startsWith(`${text} `),
+    story: topic !== undefined && has(`${title} ${indexed(topic)}`),
     start: title.startsWith(text),
     title: has(title) || has(id.includes(' ') ? name : key),
     tour: id.startsWith('tour ') && has(`${title} ${indexed(rest)} tour`),
@@ -112,6 +118,7 @@ function rankOf({ id, words: shown, search: rest, rules = '' }, text, words) {
  * @returns {Entry}
  */
 export function tourEntry({ id, title, level, minutes, course, about, chapters }, done = 0) {
+  if (level === 'talk') return { id: `tour ${id}`, words: title, search: 'slides conference', about, topic: about };
   const progress = done === 0 ? '' : done >= chapters.length ? ' · done' : ` · ${done} of ${chapters.length} done`;
   return {
     id: `tour ${id}`,
@@ -161,7 +168,26 @@ export function scenarioEntry({ id, title, verdict, text }, ruleTitles, tours) {
     about: descriptionOf(text),
     rules: verdict.includes('fixed') ? repairs.join(' ') : '',
     tours: tours
+      .filter(({ level }) => level !== 'talk')
       .filter(({ covers, chapters }) => covers === id || chapters.some(({ scenario }) => scenario === id))
       .map((tour) => `tour ${tour.id}`),
+  };
+}
+
+/**
+ * @param {Scenario} scenario - one that is a story
+ * @param {Map<string, string>} ruleTitles
+ * @param {Tour[]} tours
+ * @returns {Entry}
+ */
+export function storyEntry(scenario, ruleTitles, tours) {
+  const { summary = '', breaks = [] } = scenario.story ?? {};
+  const entry = scenarioEntry(scenario, ruleTitles, tours);
+  return {
+    ...entry,
+    words: breaks.length > 0 ? scenario.title : `✗ ${scenario.title}`,
+    search: `${entry.search} ${summary} ${breaks.join(' ')}`,
+    about: summary,
+    topic: `${scenario.protocol} ${summary}`,
   };
 }

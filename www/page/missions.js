@@ -27,13 +27,13 @@ import { drawGuide, guideCard } from '../view/guide.js';
 const CHANGES = ['lab-framechange', 'lab-branch', 'lab-pause', 'lab-ended'];
 
 function partsOf() {
-  const { buttons, ...card } = guideCard('Mission', 'Give up');
+  const { buttons, ...card } = guideCard('Lesson', 'Give up');
   const hint = h('p', { class: 'guide-hint', 'aria-live': 'polite' });
   const ask = h('button', { type: 'button' });
   const look = h('button', { type: 'button', text: 'Show me' });
   const again = h('button', { type: 'button' });
-  const next = h('button', { type: 'button', class: 'guide-go', text: 'Next mission' });
-  const more = h('button', { type: 'button', text: 'All missions' });
+  const next = h('button', { type: 'button', class: 'guide-go', text: 'Next lesson' });
+  const more = h('button', { type: 'button', text: 'All lessons' });
   card.container.classList.add('mission');
   card.text.after(hint);
   buttons.append(ask, look, again, more, next);
@@ -113,7 +113,7 @@ function draw({ mission, isShown, hints, ...parts }, { actions, spoiled, isDone 
   const task = isShown ? `This is one way. ${mission.text}` : mission.text;
   drawGuide(parts, {
     count: `${stars}${scoreWords(mission, actions)}`,
-    title: isWon ? 'Mission accomplished' : mission.title,
+    title: isWon ? 'Solved' : mission.title,
     text: isWon ? doneWords(mission, actions) : spoiled === '' ? task : `${spoiled} Go back to before it.`,
   });
   setText(parts.end, isWon ? 'Explore freely' : 'Give up');

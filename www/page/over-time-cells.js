@@ -17,7 +17,7 @@ const NODES_MAX = 9;
 export function overTimeCells(lab) {
   const shown = lab.frame({ isTextOnly: true });
   const all = tablesToEnd(lab, lab.status()).filter((frame) => frame <= shown.frame);
-  if (all.length === 0) throw new Error('Nothing has happened yet. Go to a later frame.');
+  if (all.length === 0) throw new Error('Nothing has happened yet. Go to a later step.');
   const role = lab.setup.columns.findIndex(({ kind }) => kind === 'role');
   const nodes = role >= 0 && shown.rows.length <= NODES_MAX ? shown.rows : [];
   const first = Math.max(0, all.length - ROWS_MAX);

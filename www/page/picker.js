@@ -9,9 +9,10 @@ import { h, setAttribute, setText, show } from '../view/dom.js';
 
 /**
  * `search` is extra searchable text, and `rules` the related rules. `isOpen` marks an open run, which can be discarded.
- * `tours` holds the entry ids of tours that cover it. `about` is a subtitle.
+ * `tours` holds the entry ids of tours that cover it. `about` is a subtitle. Only a story has a `topic`, by which it is
+ * found before other entries.
  * @typedef {{id: string, words: string, search: string, rules?: string, isOpen?: boolean, tours?: string[],
- *   hint?: string, about?: string}} Entry
+ *   hint?: string, about?: string, topic?: string}} Entry
  */
 /**
  * A group without a title has no heading. A group without a tab appears on every tab.
@@ -20,7 +21,13 @@ import { h, setAttribute, setText, show } from '../view/dom.js';
 /** @typedef {keyof typeof TABS} PickerTab */
 
 /** The tabs, in their order. */
-const TABS = { tours: 'Tours', scenarios: 'Scenarios', protocols: 'Protocols', runs: 'Open runs' };
+const TABS = {
+  stories: 'Stories',
+  tours: 'Lessons',
+  scenarios: 'All scenarios',
+  protocols: 'Free play',
+  runs: 'Open runs',
+};
 const TAB_IDS = /** @type {PickerTab[]} */ (Object.keys(TABS));
 
 /** How many options Page Up and Page Down move by. */
@@ -39,6 +46,7 @@ export function filterGroups(groups, wanted, tab) {
     entries.map((entry) => ({
       ...entry,
       search: `${entry.search} ${title}`,
+      ...(entry.topic && { topic: `${entry.topic} ${title}` }),
       // Results form one flat list, so move the group's title into the subtitle.
       ...(entry.about === undefined ? {} : { about: [title.split(':')[0], entry.about].filter(Boolean).join(' · ') }),
     })),
@@ -82,8 +90,8 @@ export function createPicker({ field, container, onChoose, onDiscard }) {
     onDiscard,
     groups: [],
     chosen: { id: '', words: '' },
-    tab: 'tours',
-    home: 'tours',
+    tab: 'stories',
+    home: 'stories',
     active: null,
   };
   tabs.append(...TAB_IDS.map((tab) => tabOf(picker, tab)));
@@ -117,13 +125,6 @@ export function createPicker({ field, container, onChoose, onDiscard }) {
     open(tab) {
       field.focus();
       turnTo(picker, tab);
-    },
-    /** The id of the scenario `by` positions from the selected one. @param {number} by */
-    neighbour(by) {
-      const entries = picker.groups.flatMap((group) => group.entries);
-      const ids = entries.filter(({ id }) => /^\w+\//.test(id)).map(({ id }) => id);
-      const at = ids.indexOf(picker.chosen.id);
-      return ids[at < 0 && by < 0 ? ids.length - 1 : (at + by + ids.length) % ids.length] ?? '';
     },
     /**
      * @param {string} id
@@ -170,21 +171,18 @@ function turnTo(picker, tab) {
 
 /**
  * The line below the list.
- * @param {Group[]} groups - all groups
  * @param {Group[]} left - the visible groups
  * @param {PickerTab | null} tab - null during a search
  */
-function countWords(groups, left, tab) {
-  const [some, all] = [left, groups].map(
-    (one) =>
-      one.flatMap(({ entries }) => entries).filter(({ id, isOpen }) => id.includes('/') || (tab && isOpen)).length,
-  );
+function countWords(left, tab) {
+  const some = left.flatMap(({ entries }) => entries).length;
   const signs = '✗ fails on purpose, ✓ passes.';
-  if (tab === null) return `${some} of ${all} scenarios, tours and missions. ${signs}`;
+  if (tab === null) return `${some} found. ${signs}`;
   const words = {
-    tours: `${some} tours and missions.`,
+    stories: 'Watch one work, then break it. ✗ shows a failure.',
+    tours: 'Each guides you step by step.',
     scenarios: `${some} scenarios. ${signs}`,
-    protocols: 'Each opens a live cluster.',
+    protocols: 'A cluster without a script.',
     runs:
       some === 0
         ? 'No other run is open.'
@@ -206,9 +204,10 @@ function open(picker, wanted) {
   for (const button of tabs.querySelectorAll('button'))
     setAttribute(button, 'aria-selected', String(button.dataset['shelf'] === tab));
   list.setAttribute('aria-label', tab === null ? 'Matches' : TABS[tab]);
+  setAttribute(list, 'data-shown', tab);
   list.replaceChildren(...left.map((group, index) => groupOf(group, `${list.id}-${index}`, list.id, chosen.id)));
   const found = optionsOf(picker);
-  setText(count, countWords(groups, left, tab));
+  setText(count, countWords(left, tab));
   show(list, found.length > 0);
   show(container, true);
   placeSheet(container, field.parentElement ?? field);

@@ -263,7 +263,7 @@ async function saveExcerpt({ shown, notify }, ending, make) {
   const { text, from, to } = make(lab);
   save(fileName(shown(), ending), new Blob([text], { type: 'text/plain' }));
   const { frames } = lab.status();
-  if (from > 1 || to < frames) notify(`Saved frames ${Math.min(from, to)} to ${to} of ${frames}.`);
+  if (from > 1 || to < frames) notify(`Saved steps ${Math.min(from, to)} to ${to} of ${frames}.`);
 }
 
 /**

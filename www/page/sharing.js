@@ -65,7 +65,7 @@ export function createSharing({ more, menu, setUp, presenter }, { shown, scenari
     document.documentElement.toggleAttribute('data-landscape', columns > PORTRAIT_COLUMNS_MAX);
   });
   const resumePresenting = () => import('./present.js').then(({ present }) => present(shown, notify, restart));
-  return { copyLink, resumePresenting };
+  return { copyLink, present: presentRun, resumePresenting };
 }
 
 /**

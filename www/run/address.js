@@ -34,5 +34,5 @@ export function findTour(tours, name) {
 export function chapterIndex({ title, chapters }, chapter) {
   if (chapter === '') return 0;
   if (/^\d+$/.test(chapter) && chapters[Number(chapter) - 1]) return Number(chapter) - 1;
-  throw new Error(`The tour “${title}” has no chapter “${chapter}”: expected 1 to ${chapters.length}.`);
+  throw new Error(`The lesson “${title}” has no chapter “${chapter}”: expected 1 to ${chapters.length}.`);
 }

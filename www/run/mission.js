@@ -127,7 +127,7 @@ export function followMission(lab, mission) {
   };
 }
 
-const TOO_EARLY = 'The run was changed before the start of this mission.';
+const TOO_EARLY = 'The run was changed before the start of this lesson.';
 
 /**
  * Whether a branch or one of its ancestors forks before a frame.

@@ -110,7 +110,7 @@ export function createNavigation({ lab, exclusive, pause, unit, note, isFree, on
   async function toMark(by) {
     const signal = beginMove();
     await exclusive(async () => {
-      if (!(await goToMark(lab, by, isFree, signal))) note('There are no more key moments in this run.');
+      if (!(await goToMark(lab, by, isFree, signal))) note('There are no more tables in this run.');
       onArrival(false);
     });
   }

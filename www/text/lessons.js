@@ -16,19 +16,16 @@ export function lessonNumber({ id }) {
  * @param {string} [contents] - the URL of the contents page
  */
 export function lessonHead(tour, place, contents = '') {
-  const course = { text: `${tour.course} course`, href: `${contents}#${tour.id.split('/')[0]}` };
+  const course = { text: `${tour.course} lessons`, href: `${contents}#${tour.id.split('/')[0]}` };
   return { course, count: `Lesson ${lessonNumber(tour)} · ${place}` };
 }
 
-/** What a card says once the reader has changed its run. @param {Pick<Tour, 'course'>} tour */
-export function changedCard({ course }) {
-  const noun = course === '' ? 'tour' : 'lesson';
-  return {
-    title: 'You have changed the run',
-    text: `The ${noun} describes the original run, so it waits here. Press Play to see what your change does. The script’s later events still happen.`,
-    button: `Back to the ${noun}`,
-  };
-}
+/** What a card says once the reader has changed its run. */
+export const CHANGED_CARD = {
+  title: 'You have changed the run',
+  text: 'The lesson describes the original run, so it waits here. Press Play to see what your change does. The script’s later events still happen.',
+  button: 'Back to the lesson',
+};
 
 /** A card has room for this many requests. */
 const ANSWERS_MAX = 2;

@@ -14,7 +14,7 @@ const EMPHASIS = /\*\*(.+?)\*\*|\b([Tt]erm (\d+))\b/g;
  * @param {string} [endWords] - the label of the button that closes it
  */
 export function guideCard(label, endWords = 'Explore freely') {
-  const course = h('a', { class: 'guide-course', title: 'Contents of the course', hidden: true });
+  const course = h('a', { class: 'guide-course', title: 'All lessons', hidden: true });
   const count = h('span');
   const progress = h('span', { class: 'guide-progress', 'aria-hidden': true });
   const end = h('button', { type: 'button', class: 'plain', text: endWords });

@@ -25,7 +25,7 @@ export function renderHelp(host, { keys, marks }, send) {
         h('dd', { text: words }),
       ]),
     ),
-    h('h3', { text: 'Key moments' }),
+    h('h3', { text: 'Marks on the timeline' }),
     h(
       'ul',
       { class: 'mark-list' },

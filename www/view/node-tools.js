@@ -1,5 +1,5 @@
 /**
- * A node selector with the two most common faults. It follows the leader until the user selects a node.
+ * A node selector with the most common fault, and the node's menu. It follows the leader until the user selects a node.
  */
 
 import { button, h, icon, keep, onPress, setAttribute, setText } from './dom.js';
@@ -16,9 +16,9 @@ const leads = (/** @type {Row} */ row) => row.status === 'running' && row.cells.
 export function renderNodeTools(host, rows, send) {
   if (!host.firstChild) build(host, send);
   const select = /** @type {HTMLSelectElement} */ (host.firstChild);
-  const [crash, pause, more] = host.querySelectorAll('button');
+  const [crash, more] = host.querySelectorAll('button');
   const row = rows.find(({ name }) => name === host.dataset['chosen']) ?? rows.find(leads) ?? rows[0];
-  if (!row || !crash || !pause || !more) return;
+  if (!row || !crash || !more) return;
   keep(
     select,
     rows,
@@ -32,15 +32,10 @@ export function renderNodeTools(host, rows, send) {
   );
   if (select.value !== row.name) select.value = row.name;
   const isDown = row.status === 'crashed' || row.status === 'left';
-  for (const [control, verb] of /** @type {const} */ ([
-    [crash, isDown ? 'Restart' : 'Crash'],
-    [pause, row.status === 'paused' ? 'Resume' : 'Pause'],
-  ])) {
-    setText(control, verb);
-    setAttribute(control, 'aria-label', `${verb} ${row.name}`);
-    onPress(control, send, `${verb.toLowerCase()} ${row.name}`);
-  }
-  setAttribute(pause, 'disabled', isDown);
+  const verb = isDown ? 'Restart' : 'Crash';
+  setText(crash, verb);
+  setAttribute(crash, 'aria-label', `${verb} ${row.name}`);
+  onPress(crash, send, `${verb.toLowerCase()} ${row.name}`);
   setAttribute(more, 'data-node', row.node);
   onPress(more, send, { do: 'node-menu', node: row.node });
 }
@@ -51,7 +46,6 @@ function build(host, send) {
   const buttons = h(
     'div',
     { class: 'tool-row' },
-    button(send, '', { class: 'button' }),
     button(send, '', { class: 'button' }),
     button(send, '', { class: 'button', 'aria-haspopup': 'dialog' }, 'More', icon('down')),
   );

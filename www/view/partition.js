@@ -9,10 +9,13 @@ import { describeCuts } from './parts/cuts.js';
 import { cueScrolling } from './parts/scroll-cue.js';
 import { cutLinks } from './picture/ground.js';
 
-/** @typedef {{names: string[], cuts: {from: string, to: string}[]}} PartitionData */
+/** `proposed` is the second side to offer. @typedef {{names: string[], cuts: {from: string, to: string}[], proposed?: string[]}} PartitionData */
 
 /** Cuts that need more phrases than this are counted. */
 const PHRASES_MAX = 4;
+
+/** The proposal at the time when the user pressed “Choose sides”. @type {WeakMap<HTMLElement, string[]>} */
+const chosenSides = new WeakMap();
 
 /**
  * The nodes of the second side, if the cuts are exactly a partition in two; otherwise null.
@@ -32,9 +35,11 @@ export function secondSideOf({ names, cuts }) {
  */
 export function renderPartition(host, data, send) {
   const { names, cuts } = data;
-  once(host, `${names}|${cuts.map(({ from, to }) => `${from}>${to}`)}`, () => {
+  // The proposal follows the leader until the user chooses the sides.
+  const proposed = chosenSides.get(host) ?? data.proposed ?? names.slice(Math.floor(names.length / 2));
+  once(host, `${names}|${cuts.length > 0 ? '' : proposed}|${cuts.map(({ from, to }) => `${from}>${to}`)}`, () => {
     const actual = secondSideOf(data);
-    const second = new Set(actual ?? names.slice(Math.floor(names.length / 2)));
+    const second = new Set(actual ?? proposed);
     const boxes = ['First side', 'Second side'].map((label) =>
       cueScrolling(h('div', { class: 'side', role: 'group', 'aria-label': label })),
     );
@@ -57,6 +62,7 @@ export function renderPartition(host, data, send) {
       const sides = [false, true].map((isSecond) => names.filter((name) => second.has(name) === isSecond));
       split.disabled = sides.some(({ length }) => length === 0);
       setText(split, split.disabled ? 'Each side needs a node' : `Partition ${sides.map((s) => s.length).join(' | ')}`);
+      split.title = sides.map((side) => side.join(', ')).join(' | ');
       onPress(split, send, `partition ${sides.map((side) => side.join(' ')).join(' | ')}`);
       const isProposal = !actual || names.some((name) => actual.has(name) !== second.has(name));
       show(split, isProposal);
@@ -67,7 +73,18 @@ export function renderPartition(host, data, send) {
     show(heal, cuts.length > 0);
     const sides = h('div', { class: 'sides' }, boxes[0], icon('split'), boxes[1]);
     const real = actual || cuts.length === 0 ? '' : h('p', { class: 'real-cuts', text: cutsInWords(cuts) });
-    host.replaceChildren(real, proposal, sides, h('div', { class: 'tool-row' }, heal, split));
+    const choose = h('button', { type: 'button', class: 'link choose-sides', text: 'Choose sides' });
+    const showSides = () => {
+      show(sides, cuts.length > 0 || chosenSides.has(host));
+      show(choose, Boolean(sides.hidden));
+    };
+    choose.addEventListener('click', () => {
+      chosenSides.set(host, proposed);
+      showSides();
+      chips[0]?.focus();
+    });
+    showSides();
+    host.replaceChildren(real, proposal, sides, h('div', { class: 'tool-row' }, heal, split, choose));
   });
 }
 
@@ -75,5 +92,5 @@ export function renderPartition(host, data, send) {
 function cutsInWords(cuts) {
   const phrases = describeCuts(cuts);
   if (phrases.length <= PHRASES_MAX) return `${phrases.join('; ')}.`;
-  return `${cutLinks(cuts).length} links are cut. “Edit links” shows which.`;
+  return `${cutLinks(cuts).length} links are cut. “Edit links”, under “Network”, shows which.`;
 }

@@ -47,7 +47,7 @@ export function renderPlayer(host, data, send) {
   const [when, where] = /** @type {HTMLElement[]} */ ([...(place?.children ?? [])]);
   if (!options || !pace || !back || !play || !forward || !when || !where) return;
   setText(pace, data.pace);
-  const noun = data.unit === 'key' ? 'key moment' : 'step';
+  const noun = data.unit === 'key' ? 'table' : 'step';
   name(back, `Previous ${noun}`);
   name(forward, `Next ${noun}`);
   setAttribute(back, 'aria-disabled', data.isAtStart);
@@ -138,7 +138,7 @@ function buildOptions(host, send) {
     h(
       'div',
       { class: 'tabs unit', role: 'group', 'aria-label': 'Step through' },
-      segment('key', 'Key moments'),
+      segment('key', 'Tables'),
       segment('all', 'All steps'),
     ),
     h(

@@ -1,6 +1,6 @@
 /**
- * The request forms: one per request of the protocol, which sends it once or periodically to a node or a role; the
- * requests that are repeating, each with a button to stop it; and a form that starts a new node.
+ * The request forms: one per request of the protocol, which sends it once or periodically to a node or a role; and
+ * the requests that are repeating, each with a button to stop it.
  */
 
 import { button, h, keep, onPress, setText } from './dom.js';
@@ -19,22 +19,18 @@ import { button, h, keep, onPress, setText } from './dom.js';
  * @property {string[]} all - the names of all nodes that ever existed
  * @property {string[]} [roles] - the roles that a request can target instead of a node
  * @property {StandingFault[]} [standing] - includes the requests that are repeating
- * @property {string[] | null} unstarted - if the members are fixed, those that can still be started
  * @property {string} latest - the latest request and its answer
  */
 
 /** The periods that a form offers. */
 const PERIODS = ['100ms', '500ms', '1s', '5s'];
 
-/** Names offered for new nodes, in this order. */
-const NAMES = ['Zoë', 'Ravi', 'Ines', 'Omar', 'Lena', 'Kofi', 'Yuki', 'Bruno', 'Dana', 'Emil'];
-
 /**
  * @param {HTMLElement} host
  * @param {RequestsData} data
  * @param {Send} send
  */
-export function renderRequests(host, { requests, names, all, roles = [], standing = [], unstarted, latest }, send) {
+export function renderRequests(host, { requests, names, all, roles = [], standing = [], latest }, send) {
   const signature = [requests.map(({ line }) => line), names, roles, all.length].join('#');
   if (host.dataset['drawn'] !== signature) {
     host.dataset['drawn'] = signature;
@@ -42,8 +38,7 @@ export function renderRequests(host, { requests, names, all, roles = [], standin
     const targets = { names, roles: roles.filter((role) => !all.includes(role)) };
     const forms = requests.map((request) => requestForm(request, targets, send));
     const repeating = h('div', { class: 'repeating' });
-    const spawn = unstarted?.length === 0 ? [] : [spawnForm(names, unstarted?.[0] ?? freeName(all), send)];
-    replaceKeepingInput(host, [h('p', { class: 'latest-answer' }), ...forms, repeating, ...spawn]);
+    replaceKeepingInput(host, [h('p', { class: 'latest-answer' }), ...forms, repeating]);
   }
   setText(/** @type {Element} */ (host.firstElementChild), latest);
   for (const [index, form] of host.querySelectorAll('form').entries()) fillIn(form, requests[index]?.pieces ?? []);
@@ -81,9 +76,7 @@ function fillIn(form, pieces) {
  */
 function replaceKeepingInput(host, children) {
   const fields = () =>
-    /** @type {(HTMLInputElement | HTMLSelectElement)[]} */ ([
-      ...host.querySelectorAll('input:not(.new-name), select'),
-    ]);
+    /** @type {(HTMLInputElement | HTMLSelectElement)[]} */ ([...host.querySelectorAll('input, select')]);
   const values = fields().map((field) => (isEdited(field) ? field.value : ''));
   host.replaceChildren(...children);
   fields().forEach((field, index) => {
@@ -184,52 +177,4 @@ function requestForm({ pieces, title, help, takers }, targets, send) {
     );
   });
   return form;
-}
-
-/**
- * @param {string[]} names
- * @param {string} free - the name to offer
- * @param {Send} send
- */
-function spawnForm(names, free, send) {
-  const name = h('input', {
-    type: 'text',
-    class: 'new-name',
-    size: 10,
-    value: free,
-    required: true,
-    'aria-label': 'New node: name',
-    autocomplete: 'off',
-  });
-  const contact = h(
-    'select',
-    { 'aria-label': 'New node: joins through' },
-    ...names.map((one) => h('option', { value: one, text: one })),
-    h('option', { value: '', text: 'none' }),
-  );
-  const form = h(
-    'form',
-    { class: 'request', title: 'Start a new node' },
-    h('span', { class: 'request-title', text: 'New node' }),
-    name,
-    h('span', { class: 'between', text: 'through' }),
-    contact,
-    h('button', { type: 'submit', class: 'quiet', text: 'Start it' }),
-  );
-  form.addEventListener('submit', (event) => {
-    event.preventDefault();
-    send(contact.value === '' ? `spawn ${name.value.trim()}` : `spawn ${name.value.trim()} through ${contact.value}`);
-  });
-  return form;
-}
-
-/** @param {string[]} all */
-function freeName(all) {
-  const taken = new Set(all.map(plain));
-  return NAMES.find((name) => !taken.has(plain(name))) ?? `n${all.length + 1}`;
-}
-
-/** Strips accents and case, to avoid suggesting a name that looks like an existing one. @param {string} name */
-function plain(name) {
-  return name.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
 }

@@ -204,7 +204,7 @@ function drawTours(item, tours, send) {
     tours,
     ({ id }) => id,
     ({ id, title }) =>
-      button(send, { do: 'open', scenario: null, script: '', tour: id }, { class: 'link', text: `Tour: ${title}` }),
+      button(send, { do: 'open', scenario: null, script: '', tour: id }, { class: 'link', text: `Lesson: ${title}` }),
   );
 }
 

@@ -39,8 +39,8 @@ export function courseHtml() {
   );
   const sections = [
     ...courses,
-    `<section id="missions"><h2>Missions</h2><p>Exercises in which you cause the failure yourself.</p><ul>${missions.join('\n')}</ul></section>`,
-    `<section id="tours"><h2>Other protocols</h2><ul>${others.join('\n')}</ul></section>`,
+    `<section id="missions"><h2>Cause the failure yourself</h2><p>Reach a goal in as few actions as you can.</p><ul>${missions.join('\n')}</ul></section>`,
+    `<section id="tours"><h2>More lessons</h2><ul>${others.join('\n')}</ul></section>`,
   ];
   return readText(path.join(WWW, 'course.html')).replace('<!-- contents -->', () => sections.join('\n'));
 }

@@ -1,6 +1,6 @@
 // Reads the tours in tests/scenarios/<protocol>/*.tour and writes pkg/tours.json. tests/unit/tours.test.mjs plays them.
 //
-//   tour      One vote each             # then level first | regular | deep, minutes N, next ID
+//   tour      One vote each             # then level first | regular | deep | talk, minutes N, next ID
 //   course    Raft                      # optional: makes it a lesson, with the number that its file's name begins with
 //   about     What a lesson teaches.    # for the contents page, as is the next line
 //   handbook  raft-elections.md         # one or more chapters in docs/handbook
@@ -31,6 +31,7 @@
 //   say       The text afterwards. After a `rule` or `ladder`, nothing may be violated.
 //   check     never role b is leader
 //
+// A `talk` is listed among the stories, and opens as a presentation.
 // Each text has a `check` line. Its conditions are search queries, and must be true at the frame where the text is
 // shown. `earlier` and `never` look at the frames up to that one, `later` at those after it, and `end` at the last.
 // An answer has conditions too, which after the button must all be true for the right one, and not for a wrong one. In
@@ -55,7 +56,7 @@ const LIST = path.join(ROOT, 'pkg', 'tours.json');
 
 const OF_TOUR = 'tour level minutes next course about summary handbook covers formerly edition'.split(' ');
 const NO_LESSON = { course: '', about: '', summary: '', handbook: '', covers: '', formerly: '' };
-const LEVELS = ['first', 'regular', 'deep'];
+const LEVELS = ['first', 'regular', 'deep', 'talk'];
 const OF_CHAPTER = 'at since rules part columns hide show lost title text ask button see result say'.split(' ');
 const REPEATABLE = ['try', 'wrong'];
 const EMPTY_CHAPTER = /** @type {Omit<Chapter, 'scenario' | 'tries' | 'choices' | 'fix'>} */ (
@@ -183,7 +184,7 @@ function headField(id, entry) {
   return { [word]: Number(value) };
 }
 
-/** All tours: first the courses' lessons, each of which leads to the next. Otherwise by protocol, and then by number. */
+/** All tours: first the courses' lessons, each of which leads to the next. Then the others by protocol and number, and talks last. */
 export function allTours() {
   const tours = protocolFolders().flatMap((folder) =>
     readdirSync(path.join(SCENARIOS, folder))
@@ -191,7 +192,8 @@ export function allTours() {
       .sort((one, other) => Number.parseInt(one, 10) - Number.parseInt(other, 10))
       .map((file) => readTour(`${folder}/${path.parse(file).name}`, readText(path.join(SCENARIOS, folder, file)))),
   );
-  return [...tours.filter(({ course }) => course), ...tours.filter(({ course }) => !course)];
+  const rankOf = (/** @type {Tour} */ { course, level }) => Number(course === '') + Number(level === 'talk');
+  return tours.sort((one, other) => rankOf(one) - rankOf(other));
 }
 
 /** Writes the list, if it has changed. */

@@ -28,7 +28,7 @@ const MARKS = ['data-home', 'data-address', 'nohotkeys'];
 const TABLE_KEYS = { ArrowLeft: -1, ArrowRight: 1 };
 
 /** @returns {Promise<import('./actions.js').Home[]>} */
-async function loadHomes() {
+export async function loadHomes() {
   // The built page contains them, so that it waits for no request.
   const inPage = homePart('data').textContent;
   return inPage ? JSON.parse(inPage) : (await fetch(new URL('../../../pkg/home.json', import.meta.url))).json();
