@@ -58,7 +58,17 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   assert.equal(await workersOf(page), HUB + names.length);
   assert.equal(await act(`isolate ${names[1]}`), 0);
   await until(page, ({ lab }) => lab.messages(50).some(({ cause }) => cause === 'the link is cut'));
-  await assert.rejects(act(`pause ${names[1]}`), /Only the simulator can/);
+  await assert.rejects(act(`wipe ${names[1]}`), /Only the simulator can/);
+  await press(page, 'button[data-node="2"]');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.offer'));
+  const disabled = await ask(page, ({ shadowRoot }) =>
+    [...shadowRoot.querySelectorAll('.offer:disabled')].map((offer) => [offer.firstChild.textContent, offer.title]),
+  );
+  assert.deepEqual(disabled, [
+    ['Crash, losing writes', 'Only the simulator can damage or slow down a disk.'],
+    ['Crash in a step', 'Only the simulator can stop a node within a step.'],
+  ]);
+  await page.keyboard.press('Escape');
 
   await ask(page, (element) => element.step(-1));
   await untilMode(page, 'Real time | Go to the present');
@@ -78,10 +88,7 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   const summary = async ({ lab, status, shadowRoot }) => ({
     chain: await lab.chain(),
     frames: status.branches.map((branch) => branch.frames),
-    // The machine of a test may well stall.
-    notices: [...status.notices, shadowRoot.querySelector('.notices').textContent].filter(
-      (text) => text && !/^\W*All nodes stood still[^.]*\.[^.]*\.[^.]*$/.test(text),
-    ),
+    notices: [...status.notices, shadowRoot.querySelector('.notices').textContent].filter(Boolean),
   });
   const before = await ask(page, summary);
   assert.deepEqual(before.notices, []);
@@ -113,7 +120,7 @@ for (const [protocol, lines, properties] of [
 
 eachBrowser.slow('a full recording stops the cluster, and the page says so', async ({ open }) => {
   const js = `export default { name: 'sink', init: () => ({}), requests: { 'say {text}'() {} } };`;
-  const lines = [...'123456789'].map((digit) => `every 1ms say ${digit.repeat(3900)}{n} at a\n`).join('');
+  const lines = [...'12345678'].map((digit) => `every 1ms say ${digit.repeat(3900)}{n} at a\n`).join('');
   const page = await embed(open, `protocol sink\nnodes a\n${lines}`, { pluginCode: { js } });
   await untilMode(page, 'Real time | Run in real time');
   assert.match(await textOf(page, '.notice'), /The recording is full.*The cluster has stopped/);

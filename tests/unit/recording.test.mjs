@@ -54,7 +54,9 @@ describe('the simulator follows a real cluster through faults', { concurrency: 3
       for (const fault of [
         () => cluster.bus.configure({ latencyMs: 10, jitterMs: 10, loss: 0.1 }),
         () => cluster.bus.partition([['a', 'c']]),
+        () => Promise.all([cluster.add('d'), cluster.pause('b')]),
         () => cluster.crash('a'),
+        () => Promise.all([cluster.resume('b'), cluster.leave('d')]),
         () => cluster.bus.heal(),
         () => cluster.restart('a'),
         () => cluster.bus.cut([['b', 'a']]),
@@ -70,7 +72,7 @@ describe('the simulator follows a real cluster through faults', { concurrency: 3
 
       const { frames } = lab.status();
       lab.seek(frames >> 1);
-      assert.equal((await lab.act('pause b')).branch, 1);
+      assert.equal((await lab.act('crash c')).branch, 1);
       assert.equal(lab.follower.isRecorded(), false);
       await assertReproducible(lab);
       lab.seek(frames, 0);
@@ -78,6 +80,56 @@ describe('the simulator follows a real cluster through faults', { concurrency: 3
       await assertReproducible(lab);
     });
   }
+});
+
+test('a cluster grows, switches a rule and forces a timer, and refuses what cannot be done', async (t) => {
+  const params = { ...QUICK_RAFT, no_leader: '60s', election: '60s' };
+  const cluster = await startCluster({ protocol: 'raft', members: MEMBERS, params, store: slowStore, record: true });
+  t.after(() => cluster.stop());
+  await cluster.crash('c');
+  await Promise.all([cluster.switchRule('pre_vote', false), cluster.restart('c'), cluster.add('d')]);
+  await cluster.force('c', 'no_leader');
+  await insist(() => cluster.request('c', 'add d', PATIENT));
+  await cluster.pause('d');
+  await insist(() => cluster.request('c', 'write x=1'));
+  assert.deepEqual((await cluster.cells('d')).store.values, []);
+  assert.deepEqual(await cluster.request('d', 'read x'), { status: 'failed', text: 'd is paused' });
+  for (const [attempt, error] of [
+    [() => cluster.pause('d'), /already paused/],
+    [() => cluster.resume('a'), /not paused/],
+    [() => cluster.force('d', 'no_leader'), /Resume it first/],
+    [() => cluster.force('a', 'nonsense'), /no running timer “nonsense”/],
+    [() => cluster.switchRule('nonsense', true), /no rule “nonsense”/],
+    [() => cluster.switchRule('pre_vote'), /true or false/],
+    [() => cluster.add('d'), /\bd\b/],
+    [() => cluster.add('two words'), /name/],
+    [() => cluster.add('e', { contact: 'z' }), /one of a, b, c, d/],
+    [() => cluster.leave('z'), /one of a, b, c, d/],
+  ])
+    await assert.rejects(attempt, error);
+  await cluster.resume('d');
+  await eventually(async () => (await cluster.cells('d')).store.values.includes('x=1'));
+  await cluster.stop();
+  const lab = await replayed(cluster.recording());
+  assertFollowed(lab);
+  assert.deepEqual([cluster.members, lab.setup.cast], [[...'abcd'], [...'abcd']]);
+  await lab.act('crash d');
+  await assertReproducible(lab);
+});
+
+test('a cluster that has grown continues from its stores only with the added names', async (t) => {
+  const stores = { a: memoryStore(), b: memoryStore(), c: memoryStore() };
+  const options = { protocol: 'raft', members: ['a'], params: QUICK_RAFT, store: (name) => stores[name] };
+  const first = await startCluster(options);
+  t.after(() => first.stop());
+  await first.add('b');
+  await insist(() => first.request('a', 'add b', PATIENT));
+  await insist(() => first.request('b', 'write x=1'));
+  await first.stop();
+  for (const added of [[], ['c', 'b']]) await assert.rejects(startCluster({ ...options, added }), /has grown.* b\./);
+  const second = await startCluster({ ...options, added: ['b'] });
+  t.after(() => second.stop());
+  assert.equal(await insist(() => second.request('b', 'read x')), '1');
 });
 
 test('a worker that dies during a write is recorded as its store has it', async (t) => {
@@ -163,7 +215,7 @@ test('a recorded line replays in the millisecond of the step before it', async (
 test('a recording that is damaged, too new or made with other settings says so', async () => {
   const text = stored('lost-write.txt');
   await assert.rejects(openLab(text.replace(' timer ', ' timer z')), /recording is damaged/);
-  await assert.rejects(openLab(text.replace('> recording 1', '> recording 2')), /has format “2”/);
+  await assert.rejects(openLab(text.replace('> recording 1', '> recording 3')), /has format “3”/);
   await assert.rejects(openLab(`${text}at 1ms crash a`), /before the end of the recording/);
   const other = await replayed(text.replace('spread=600ms', 'spread=900ms'));
   assert.match(other.status().notices.join(), /at step 2, and cannot follow it any further/);

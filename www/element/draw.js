@@ -49,6 +49,7 @@ export function drawScene(scene) {
   }
   loadedPanes()?.drawColumnMenu(scene);
   if (shown.controls === 'full' && (!shown.isHome || shown.menuNode !== null)) loadedWorkbench()?.draw(scene);
+  shown.restrict?.(scene);
 }
 
 /**
@@ -121,6 +122,7 @@ function drawNotice({ layout, shown, send }) {
 function drawStory(scene, violation) {
   const { layout, model, shown, send } = scene;
   const { narrated, frame, caption } = model;
+  const { verb, subject } = scene.lab.parseAction(narrated.line);
   const hosts = renderStory(
     layout.story,
     {
@@ -133,9 +135,7 @@ function drawStory(scene, violation) {
       hasDetails: hasTools(shown),
       // The start of the script's own nodes is not an action that anybody has taken.
       isInteractive:
-        isInteractive(scene) &&
-        !shown.isGuided &&
-        !scene.lab.setup.cast.includes(/^spawn (\S+)/.exec(narrated.line)?.[1] ?? ''),
+        isInteractive(scene) && !shown.isGuided && !(verb === 'spawn' && scene.lab.setup.cast.includes(subject)),
     },
     send,
   );

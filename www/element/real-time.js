@@ -1,7 +1,7 @@
 /** The element's part in a real-time run: it keeps the lab up to date, and starts and stops the cluster. */
 
+import { simulatorOnly } from './simulator-only.js';
 import { note } from './view-state.js';
-import { setUpOf } from '../run/real-time-script.js';
 
 /** @import { Needs } from './needs.js' */
 
@@ -23,7 +23,7 @@ export function createRealTime({ host, signal, lab, exclusive, shown, playback, 
   }
 
   function schedule() {
-    setTimeout(() => exclusive(tick).catch(showError), TICK_MS);
+    setTimeout(() => exclusive(tick).catch(showError), Math.min(TICK_MS, watch?.idleMs() ?? TICK_MS));
   }
 
   async function present() {
@@ -34,9 +34,9 @@ export function createRealTime({ host, signal, lab, exclusive, shown, playback, 
     player.play();
   }
 
-  /** Opens a new real-time run with the shown set-up. */
+  /** Opens a new real-time run of the shown story. */
   function start() {
-    const script = ['title A real-time cluster', ...setUpOf(lab), ''].join('\n');
+    const script = (watch?.plan ?? lab.follower?.plan())?.story;
     const detail = { scenario: null, script, tour: null, realTime: true };
     // A page that keeps several runs cancels the event and opens the run itself.
     if (host.dispatchEvent(new CustomEvent('lab-open', { detail, bubbles: true, composed: true, cancelable: true })))
@@ -53,6 +53,7 @@ export function createRealTime({ host, signal, lab, exclusive, shown, playback, 
 
   /** Keeps up with the cluster for as long as it runs. */
   function keepUp() {
+    shown.restrict = lab.follower && simulatorOnly(lab.follower);
     schedule();
     // Playback pauses in a hidden tab, and the cluster does not.
     let wasPresent = false;

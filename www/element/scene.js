@@ -28,6 +28,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {number | undefined} snapFrom - if the run is at this frame, Over time moves it to a table
  * @property {number | undefined} placedFrame - the frame at which Over time was told to open, until it has a table
  * @property {boolean} [isHome] - the page shows only the tables, and draws its own controls around them
+ * @property {(scene: Scene) => void} [restrict] - disables the controls that a real-time cluster lacks
  * @property {(scene: Scene) => void} [drawSource] - draws the Source view, if the page has the plug-in's sources
  * @property {boolean} isComparing - a link's comparison is being opened
  * @property {boolean} isDimmed - Space-time dims what is not part of the chain
@@ -82,6 +83,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {string} pauseOn - a search query at whose matches playback pauses, or ''
  * @property {Set<import('../view/dom.js').Pause>} pauses - other pause conditions
  * @property {boolean} isWatching - the lab stops advancing at matches of a query
+ * @property {number} [columnNotice] - the id of the notice about an unknown column
  * @property {number} noticesMade - the number of notices so far, used for ids
  * @property {Record<string, import('../engine/messages.js').RuleResult> | null} ruleResults - the counterexample for each rule;
  *   null until the Rules tab is opened

@@ -10,7 +10,6 @@ import {
   cardsWith,
   isForCustomCore,
   isShipped,
-  isTrace,
   loadCore,
   loadCustomCore,
   outlineOf,
@@ -23,7 +22,8 @@ import { explaining } from './explaining.js';
 import { RULE_RESULTS, SCENARIOS, TOURS, fetchFile } from './files.js';
 import { captionOf, labelledMarks, tablesOf } from './narration.js';
 import { pluginFor } from './plugins.js';
-import { nodesOf, whatRuns } from './script-head.js';
+import { hasRecording, isTrace, nodesOf, oldCoreStartFrame } from './fallbacks.js';
+import { linesWithout, parserOf, textOf } from './script.js';
 import { LOAD_TIMEOUT_MS, withTimeout } from './engine-error.js';
 import { withCrashGuard } from './crash-guard.js';
 
@@ -82,14 +82,15 @@ export async function nearestWord(word, words) {
 /**
  * Adds the shipped plug-ins, which no module lists, to a diagnostic about an unknown protocol.
  * @param {import('./messages.js').Diagnostic} diagnostic
- * @param {string} script
  */
-export async function withShipped(diagnostic, script) {
-  if (!diagnostic.message.startsWith('There is no protocol')) return diagnostic;
-  const keys = cards.map(({ key }) => key).filter(isShipped);
-  const message = diagnostic.message.replace(/ or (\S+)\.$/, `, ${['$1', ...keys].join(', ')}.`);
-  const nearest = diagnostic.nearest ?? (await nearestWord(whatRuns(script).protocol ?? '', keys).catch(() => null));
-  return { ...diagnostic, message: message.replace(/, (\S+)$/, ' or $1'), nearest: nearest ?? null };
+export async function withShipped(diagnostic) {
+  const { kind, found = '', expected: own = [] } = diagnostic;
+  if (kind !== 'unknown-protocol') return diagnostic;
+  const shipped = cards.map(({ key }) => key).filter(isShipped);
+  const expected = [...new Set([...own, ...shipped])];
+  const message = `There is no protocol “${found}”: expected ${expected.slice(0, -1).join(', ')} or ${expected.at(-1)}.`;
+  const nearest = diagnostic.nearest ?? (await nearestWord(found, shipped).catch(() => null));
+  return { ...diagnostic, message, expected, nearest: nearest ?? null };
 }
 
 /**
@@ -120,7 +121,7 @@ async function listAt(url) {
 export async function openLab(script, given = {}) {
   // A trace or a recording has no nodes to run, so it needs no workers.
   const options =
-    isTrace(script) || script.includes('\n> recording ')
+    isTrace(script) || hasRecording(script)
       ? { ...given, engine: /** @type {const} */ ('in-page'), transport: '' }
       : given;
   if (options.engine === 'in-page') return openWith(script, options);
@@ -164,13 +165,14 @@ async function openWith(script, options) {
   const isRemote = !isTrusted || (options.engine !== 'in-page' && nodesOf(text).length <= WORKERS_MAX);
   const create = () => new loaded.glue.Core(restored.script, options.seed, isRemote);
   const core = await (async () => guarded(() => withCrashGuard(create, onBreak)))().catch(async (error) => {
-    throw error instanceof LabError ? new LabError(await withShipped(error.detail, text)) : error;
+    throw error instanceof LabError ? new LabError(await withShipped(error.detail)) : error;
   });
   if (isTrusted) core.runAhead?.();
   const protocols = custom ? cardsWith(custom) : cards;
   // A trace has no roles, and neither has a module that was built with an earlier version.
   const roles = 'roles' in core ? core.roles() : [];
-  const setup = /** @type {import('./messages.js').Setup} */ ({ ...styledSetup(core), protocols, roles });
+  const parser = parserOf(loaded.glue);
+  const setup = /** @type {import('./messages.js').Setup} */ ({ ...styledSetup(core, parser), protocols, roles });
   if (own) setup.core = own.url;
   if (plugin) Object.assign(setup, { core: plugin.source }, JSON.parse(plugin.glue.pluginMembers(setup.cast)));
   if (plugin && !plugin.source.shipped) {
@@ -178,7 +180,7 @@ async function openWith(script, options) {
     setup.protocol.title = plugin.card.title;
   }
   const { columns } = setup;
-  const endMs = setup.endMs ?? recordingEndMs(setup.script);
+  const endMs = setup.endMs ?? recordingEndMs(setup);
   drive = createDrive(core);
   const bus = await createBus(drive, loaded, setup, options);
   drive.bus = bus;
@@ -194,6 +196,11 @@ async function openWith(script, options) {
       setup.module !== 'trace' && { follower: followerOf(core, setup, plugin?.program) }),
     ...(plugin && { pluginFailure: plugin.glue.pluginFailure, pluginWarnings: plugin.glue.pluginWarnings }),
     settingsOf: (script) => (isTrace(script) ? '' : guarded(() => loaded.glue.settingsOf(script))),
+    ...parser,
+    startFrame() {
+      const { steps } = setup.parsed;
+      return steps ? (core.startFrame?.() ?? oldCoreStartFrame(steps, labelledMarks(core, 0))) : 0;
+    },
     parseMoment: (text) => loaded.glue.parseMoment(text),
     // A custom core of an earlier release has no shrinker.
     shrinker: async () => loaded.glue.nextTrial ?? (await loadCore('')).glue.nextTrial,
@@ -212,28 +219,31 @@ async function openWith(script, options) {
   };
 }
 
-/** The time of a recording's last step, which stands for its `run` line; null if no time was recorded. @param {string} script */
-function recordingEndMs(script) {
-  const last = script.match(/\n> \d+/g)?.at(-1) ?? '';
-  return Number(last.replace('>', '')) || null;
+/**
+ * The time of a recording's last step, which stands for its `run` line; null if no time was recorded.
+ * @param {import('./messages.js').Setup} setup
+ */
+function recordingEndMs({ parsed }) {
+  return parsed.lines.findLast(({ keyword, timeMs }) => keyword === '>' && timeMs)?.timeMs ?? null;
 }
 
 /**
- * Also moves a recording out of `setup.script`, which the views search on every draw.
+ * Also moves a recording out of `setup.script`, which the editor shows.
  * @param {import('./drive.js').Core} core
  * @param {import('./messages.js').Setup} setup
  * @param {import('./plugin-host.js').Program} [program]
  * @returns {import('./messages.js').Follower}
  */
 function followerOf(core, setup, program) {
-  const recorded = /\n> [^\n]*/g;
-  const recording = setup.script.match(recorded)?.join('') ?? '';
-  setup.script = setup.script.replace(recorded, '');
+  const recording = setup.parsed.lines.map(({ keyword, text }) => (keyword === '>' ? `\n${text}` : '')).join('');
+  setup.parsed.lines = linesWithout(setup.parsed, ['>']);
+  setup.script = textOf(setup.parsed.lines);
   return {
     recording,
     record: (line) => guarded(() => core.record(line)),
     isRecorded: () => core.isRecorded(),
-    resolve: (line) => guarded(() => core.resolve(line)),
+    plan: () => guarded(() => core.realTimePlan()),
+    order: (line, nth) => guarded(() => core.realTimeOrder(line, nth)),
     plugin: program && { engine: program.engine, code: program.code },
   };
 }
@@ -258,13 +268,13 @@ const WORKERS_MAX = 100;
 async function createBus(
   drive,
   { glue, module, url: core, program },
-  { module: key, script },
+  { module: key, cast },
   { engine, workerUrl, reserve },
 ) {
   const events = eventsFor(drive);
   if (engine === 'in-page') return inPage(glue, key, events);
   try {
-    if (nodesOf(script).length > WORKERS_MAX) throw new Error(`there are more than ${WORKERS_MAX}`);
+    if (cast.length > WORKERS_MAX) throw new Error(`there are more than ${WORKERS_MAX}`);
     return await inWorkers(module, key, events, { workerUrl, reserve, core, plugin: program });
   } catch (error) {
     reserve?.end();
@@ -278,6 +288,7 @@ async function createBus(
  * The read-only methods of a lab.
  * @param {import('./drive.js').Core} core
  * @returns {Omit<Lab, 'setup' | 'engine' | 'rest' | 'dispose' | 'compute' | 'parseMoment' | 'shrinker' |
+ *   'parseScript' | 'parseAction' | 'startFrame' |
  *   keyof ReturnType<typeof explaining> | keyof ReturnType<typeof actions>>}
  */
 function queries(core) {

@@ -9,7 +9,6 @@
 /** @typedef {import('./shapes.js').Caption} Caption */
 /** @typedef {import('./shapes.js').Choice} Choice */
 /** @typedef {import('./shapes.js').ClientCall} ClientCall */
-/** @typedef {import('./shapes.js').Diagnostic} Diagnostic */
 /** @typedef {import('./shapes.js').Completion} Completion */
 /** @typedef {import('./shapes.js').Difference} Difference */
 /** @typedef {import('./shapes.js').Diagram} Diagram */
@@ -35,12 +34,22 @@
 /** @typedef {import('./shapes.js').Param} Param */
 /** @typedef {import('./shapes.js').Reason} Reason */
 /** @typedef {import('./shapes.js').RuleCard} RuleCard */
+/** @typedef {import('./shapes.js').ScriptAction} ScriptAction */
 /** @typedef {import('./shapes.js').SheetCard} SheetCard */
 /** @typedef {import('./shapes.js').Standing} Standing */
 /** @typedef {import('./shapes.js').StandingFault} StandingFault */
 /** @typedef {import('./shapes.js').Status} Status */
 /** @typedef {import('./shapes.js').StoryLine} StoryLine */
 /** @typedef {import('./shapes.js').Content['tone']} Tone */
+
+/**
+ * For an unknown protocol, `found` is its name and `expected` has those of the module. A core of an earlier release
+ * gives no `kind`.
+ * @typedef {import('./shapes.js').Diagnostic & {kind?: 'unknown-protocol' | 'script' | 'action' | 'input',
+ *   found?: string, expected?: string[]}} Diagnostic
+ */
+
+/** @typedef {Pick<Lab, 'parseScript' | 'parseAction'>} Parser */
 
 /**
  * The core's types, extended by appearance.js. `place` orders the columns from left to right. `drawingWas` is the
@@ -58,7 +67,7 @@
  * down enough to watch, with `{node}` for its first node. `core` is the custom core's absolute URL, or the plug-in.
  * `linkRelation` is the id of the relation whose pairs are connections. `cast` lists the nodes that the script names.
  * @typedef {Omit<import('./shapes.js').Setup, 'columns'> & {columns: Column[], protocols: ProtocolCard[],
- *   core?: string | Plugin, appearance: import('./shapes.js').Appearance,
+ *   core?: string | Plugin, appearance: import('./shapes.js').Appearance, parsed: import('./shapes.js').ParsedScript,
  *   linkRelation: string | null, cast: string[], roles: string[], hasFixedMembers?: boolean, parts?: Part[]}} Setup
  * @typedef {{id: string, nodes: string[], refusedVerbs: string[]}} Part
  * @typedef {import('./shapes.js').Card & {transports: string[], live: string}} ProtocolCard
@@ -103,6 +112,10 @@
  *   away from the current one
  * @property {(timeMs: number, unit: 'key' | 'all') => number} frameAt - the last frame or key frame at or before a
  *   time
+ * @property {(script: string) => import('./shapes.js').ParsedScript} parseScript - `setup.parsed` is the run's own
+ * @property {(line: string) => ScriptAction} parseAction
+ * @property {() => number} startFrame - the last frame of a counterexample's start state: Infinity until the branch has
+ *   left it, and 0 for any other run
  * @property {(text: string) => NamedMoment | null} parseMoment - a number without a unit means seconds
  * @property {() => Promise<(count: number, results: Uint8Array) => Uint32Array | undefined>} shrinker - the engine's
  *   delta debugging: the indices to try next, given whether each trial so far still failed
@@ -143,7 +156,8 @@
  * @property {string} recording - the recording that the lab was opened with, which `setup.script` leaves out; or empty
  * @property {(line: string) => void} record - appends a line to it
  * @property {() => boolean} isRecorded - whether the current frame is one of the recording
- * @property {(line: string) => string} resolve - checks an action, and returns it with names in place of roles
+ * @property {() => import('../run/real-time-orders.js').Plan} plan - how the script plays in real time
+ * @property {(line: string, nth?: number) => import('../run/real-time-orders.js').Order} order - checks and reads an action
  * @property {{engine: WebAssembly.Module | null, code: Uint8Array}} [plugin] - what a worker needs to run the plug-in
  */
 
@@ -160,10 +174,17 @@
  * @typedef {{label: string, isRight: boolean, why: string, cell?: {node: string, column: string}}} TourChoice
  */
 /**
- * A chapter of a tour; xtask/build/tours.mjs describes the fields.
+ * A chapter's `try` line.
+ * @typedef {{do: 'act', line: string} | {do: 'rule', id: string, state: string} | {do: 'ladder', id: string}
+ *   | {do: 'play', until: string} | {do: 'seek', at: string} | {do: 'view', view: string}} ChapterAction
+ */
+/**
+ * A chapter of a tour; xtask/build/tours.mjs describes the fields. `actions` are its parsed `tries`, and `seeAtEnd` is
+ * the condition of a `see end` line.
  * @typedef {{scenario: string, at: string, rules: string, part: string, title: string, text: string, button: string,
  *   columns: string, hide: string, ask: string, choices: TourChoice[], tries: string[], see: string, result: string,
- *   say: string, show: string, lost: string, since: string, fix?: string[]}} Chapter
+ *   say: string, show: string, lost: string, since: string, fix?: string[], actions: ChapterAction[],
+ *   seeAtEnd?: string}} Chapter
  */
 /**
  * A tour with a `course` is a lesson of that course.
@@ -183,9 +204,10 @@
 
 /**
  * The precomputed result for a rule, generated from docs/counterexamples: the shortest counterexample without the
- * rule, or a scenario that shows its purpose.
- * @typedef {{property: string, lines: number, proof: string, script: string}
- *   | {reason: string, measured: string, scenario: string | null}} RuleResult
+ * rule, or a scenario that shows its purpose. `missed` is a property that only the scenario violates, and `messages` are
+ * the numbers that it sends without and with the rule.
+ * @typedef {{property: string, lines: number, proof: string, isMinimal: boolean, script: string}
+ *   | {reason: string, measured: string, scenario: string | null, missed?: string, messages?: number[]}} RuleResult
  */
 
 export {};

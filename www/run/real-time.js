@@ -3,17 +3,19 @@
  * line of the recording. An action in the present goes to the cluster, and one in the past starts a simulated branch.
  */
 
+import { Agenda } from './agenda.js';
 import { withJournal } from './journal.js';
-import { conditionsOf, perform } from './real-time-actions.js';
-import { Agenda, setUpOf } from './real-time-script.js';
-import { argumentOf } from '../engine/script-head.js';
+import { carryOut } from './real-time-orders.js';
 import { openCluster } from '../runtime/cluster.js';
-import { readWasm } from '../runtime/platform.js';
-import { stepFile } from '../runtime/step-files.js';
+import { stepModule } from '../runtime/step-module.js';
 
 /** @import { Lab, Status } from '../engine/messages.js' */
 /** @import { JournalledLab } from './journal.js' */
 /** @import { WorkerCluster } from '../runtime/cluster.js' */
+/** @import { Plan } from './real-time-orders.js' */
+
+/** Nodes that start within this time of each other are all there when the run opens. It is the default `spacing`. */
+const AWAITED_SPACING_MS = 100;
 
 /**
  * Starts the cluster that a simulated lab describes, with the settings of its current frame.
@@ -25,35 +27,49 @@ import { stepFile } from '../runtime/step-files.js';
 export async function openRealTime(simulated, open, signal) {
   const { setup, follower } = simulated;
   let plan;
+  let settings;
   try {
-    plan = planOf(simulated);
+    if (!follower) throw new Error('Only a built-in protocol or a JavaScript plug-in can run in real time.');
+    plan = follower.plan();
+    settings = settingsOf(simulated);
   } finally {
     simulated.dispose();
   }
-  const plugin = follower?.plugin;
-  const module = await WebAssembly.compile(await readWasm(stepFile(plugin ? 'plugin' : setup.module)));
+  if (plan.starts.length === 0) throw new Error('A real-time cluster needs a script that starts its nodes.');
+  const { plugin } = follower;
+  const module = await stepModule(plugin ? 'plugin' : setup.module);
   const program = { name: setup.protocol.key, sockets: setup.transport === 'sockets', module, plugin };
+  const together = plan.agenda.filter(({ isStart, dueMs }) => isStart && dueMs === 0).length;
   /** The latest problem of each kind, until it is shown. @type {Map<string, string>} */
   const problems = new Map();
   const cluster = await openCluster(
     program,
     {
-      ...plan.options,
+      ...settings,
+      members: plan.members,
+      starts: plan.starts.slice(0, together).map((start) => ({ ...start, configured: start.configured ?? [] })),
+      bus: plan.bus,
       record: true,
       onProblem: ({ kind, message }) => problems.set(kind, message),
-      onStall: (lengthMs) => problems.set('stall', stallNotice(lengthMs)),
     },
-    { script: plan.script, version: setup.version },
+    { script: plan.head.trimEnd(), version: setup.version },
   );
   signal.addEventListener('abort', () => void cluster.stop());
   try {
     signal.throwIfAborted();
-    const watch = new Watch(withJournal(await open(cluster.head)), cluster, plan.agenda, problems);
-    await watch.toPresent();
-    const hasEnd = setup.endMs !== null || argumentOf(setup.script, 'expect') !== undefined;
-    const notices = hasEnd
+    const agenda = new Agenda(plan.agenda.slice(together));
+    const watch = new Watch(withJournal(await open(cluster.head)), { cluster, agenda, plan }, problems);
+    const notices = plan.hasEnd
       ? ['A real-time cluster ignores the script’s end and assertions. Invariants are checked.']
       : [];
+    const awaited = plan.agenda
+      .filter(({ isStart }) => isStart)
+      .findLast(({ dueMs }, index) => dueMs <= index * AWAITED_SPACING_MS);
+    while (watch.isRunning && awaited && agenda.has(awaited)) {
+      await new Promise((resolve) => setTimeout(resolve, watch.idleMs()));
+      notices.push(...(await watch.tick(true)));
+    }
+    await watch.toPresent();
     return { lab: watch.asLab(), notices };
   } catch (error) {
     await cluster.stop();
@@ -61,33 +77,13 @@ export async function openRealTime(simulated, open, signal) {
   }
 }
 
-/** @param {number} lengthMs */
-function stallNotice(lengthMs) {
-  const seconds = Math.round(lengthMs / 1000);
-  return `All nodes stood still for about ${seconds} s, because the machine stalled or slept. Timeouts and missed deadlines in that time are not the protocol’s fault.`;
-}
-
 /** @param {Lab} lab */
-function planOf(lab) {
-  const { setup } = lab;
-  if (!lab.follower) throw new Error('Only a built-in protocol or a JavaScript plug-in can run in real time.');
-  if (setup.cast.length === 0 || /[|(]/.test(argumentOf(setup.script, 'nodes') ?? ''))
-    throw new Error(
-      'A real-time cluster needs a “nodes” line without “|” and parentheses: all its nodes start together.',
-    );
-  const { rules, params, network } = lab.frame();
-  const options = {
-    members: setup.cast,
-    rules: Object.fromEntries(setup.rules.map(({ id }, index) => [id, rules[index] ?? false])),
+function settingsOf(lab) {
+  const { rules, params } = lab.frame();
+  return {
+    rules: Object.fromEntries(lab.setup.rules.map(({ id }, index) => [id, rules[index] ?? false])),
     params: Object.fromEntries(params.map(({ id, value }) => [id, value])),
-    // A real connection takes as long as its packets do.
-    bus: conditionsOf(
-      lab,
-      network.filter(({ id }) => !['connect', 'dial-timeout'].includes(id)),
-    ),
   };
-  const lines = setUpOf(lab).filter((line) => !line.startsWith('network '));
-  return { options, script: [`title ${setup.title}`, ...lines].join('\n'), agenda: new Agenda(lab) };
 }
 
 /** The methods that change the lab need exclusive access to it, as the lab's own do. */
@@ -106,8 +102,9 @@ export class Watch {
   /** What is shown while the core is away catching up, which can take several turns of the event loop. @type {Status | undefined} */
   #shown;
 
-  /** @param {JournalledLab} lab @param {WorkerCluster} cluster @param {Agenda} agenda @param {Map<string, string>} problems */
-  constructor(lab, cluster, agenda, problems) {
+  /** @param {JournalledLab} lab @param {{cluster: WorkerCluster, agenda: Agenda, plan: Plan}} run @param {Map<string, string>} problems */
+  constructor(lab, { cluster, agenda, plan }, problems) {
+    this.plan = plan;
     this.#lab = lab;
     this.#cluster = cluster;
     this.#recorder = /** @type {import('../runtime/cluster.js').Recorded} */ (cluster.recorder);
@@ -139,6 +136,11 @@ export class Watch {
     return this.isRunning && branch === 0 ? this.#recorder.nowMs() : undefined;
   }
 
+  /** The time until the script's next action. */
+  idleMs() {
+    return Math.max(0, this.#agenda.nextMs() - this.#recorder.nowMs());
+  }
+
   isAtPresent() {
     const { branch, frame, frames } = this.#lab.status();
     return this.isRunning && branch === 0 && frame === frames;
@@ -157,13 +159,11 @@ export class Watch {
    */
   async tick(isShowingPresent) {
     const notices = [];
-    const due = this.#agenda.takeDue(this.#recorder.nowMs());
-    if (due.length > 0 || (!isShowingPresent && this.#feed() > 0)) {
+    if (this.idleMs() === 0 || (!isShowingPresent && this.#feed() > 0)) {
       this.#shown = isShowingPresent ? undefined : this.#lab.status();
       try {
         await this.toPresent();
-        for (const line of due)
-          await this.#perform(line).catch(({ message }) => notices.push(`Skipped “${line}”: ${message}`));
+        notices.push(...(await this.#takeDue()));
         if (this.#shown) this.#lab.seek(this.#shown.frame, this.#shown.branch);
       } finally {
         this.#shown = undefined;
@@ -209,12 +209,22 @@ export class Watch {
     return status;
   }
 
-  /** @param {string} line */
-  async #perform(line) {
-    if (this.#agenda.cancel(line)) return this.#lab.status();
-    const resolved = this.#lab.follower?.resolve(line) ?? line;
-    if (!this.#agenda.add(resolved, this.#recorder.nowMs())) await perform(this.#lab, this.#cluster, resolved);
-    await this.#cluster.caughtUp();
+  /** Takes the actions that are due. @returns {Promise<string[]>} why some were skipped */
+  async #takeDue() {
+    /** @type {string[]} */
+    const notices = [];
+    const nowMs = this.#recorder.nowMs();
+    for (let due = this.#agenda.takeDue(nowMs); due; due = this.#agenda.takeDue(nowMs)) {
+      const { line, nth } = due;
+      await this.#perform(line, nth).catch(({ message }) => notices.push(`Skipped “${line}”: ${message}`));
+    }
+    return notices;
+  }
+
+  /** @param {string} line @param {number} [nth] - its turn, if it is a repeated request */
+  async #perform(line, nth) {
+    const follower = /** @type {import('../engine/messages.js').Follower} */ (this.#lab.follower);
+    await carryOut(follower.order(line, nth), { cluster: this.#cluster, agenda: this.#agenda, plan: this.plan });
     return this.toPresent();
   }
 }

@@ -89,7 +89,7 @@ export class Hub {
       const names = starts.map(({ name }) => name);
       shared.recorder = new Recorder(names, shared.clock, charsMax, {
         // A stall is recorded before the timeouts that it has caused.
-        beforeLine: () => {},
+        beforeLine: watchStalls((lengthMs) => shared.recorder?.action(`stalled ${lengthMs}`)),
         onLine: (line) => this.#page.notify('onLine', line),
         onFull: () => shared.onProblem({ name: '', kind: 'recording-full', message }),
       });

@@ -134,6 +134,9 @@ export function show(element, isShown) {
 /** @type {WeakMap<Element, {send: Send, command: Command}>} */
 const commands = new WeakMap();
 
+/** What a click on an element sends. @param {Element} element */
+export const commandOf = (element) => commands.get(element)?.command;
+
 /** @param {Event} event */
 function sendCommand(event) {
   const bound = commands.get(/** @type {Element} */ (event.currentTarget));

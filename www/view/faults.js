@@ -9,7 +9,7 @@ import { button, h, keep, onPress, setText, show } from './dom.js';
 
 /**
  * @typedef {object} FaultsData
- * @property {StandingFault[]} standing
+ * @property {(StandingFault & {undoVerb: string})[]} standing
  * @property {string[]} names - the nodes that have not left
  * @property {string[]} up - the running nodes
  * @property {string[]} down - the nodes that have crashed or left
@@ -24,7 +24,7 @@ import { button, h, keep, onPress, setText, show } from './dom.js';
  * @typedef {{label: string, text: string, size?: number, hint?: string, before?: string}} Text
  * @typedef {Choice | Text} Blank
  */
-/** @typedef {{title: string, help: string, parts: (string | Blank)[]}} Form */
+/** @typedef {{title: string, help: string, parts: (string | Blank)[], isReal?: boolean}} Form - `isReal`: real-time nodes have it too */
 
 /** The ways in which a crash can also damage the disk. */
 const CRASHES = ['losing 1 write', 'losing 2 writes', 'losing 1 flush', 'losing 2 flushes', 'tearing a flush'];
@@ -143,6 +143,7 @@ function formsOfMachines({ names, up, down, params }) {
     },
     {
       title: 'Rejoin',
+      isReal: true,
       help: 'Restarts a node that has left or lost its disk, and joins it through a member.',
       parts: ['restart ', { label: 'node', words: down }, ' through ', { label: 'member', words: up }],
     },
@@ -220,7 +221,7 @@ export function renderFaults(host, data, send) {
       const [words, back] = /** @type {HTMLElement[]} */ ([...item.children]);
       if (!words || !back) return;
       setText(words, fault.words);
-      setText(back, fault.undo.startsWith('flush ') ? 'Flush now' : 'Undo');
+      setText(back, fault.undoVerb === 'flush' ? 'Flush now' : 'Undo');
       back.title = fault.undo;
       show(back, fault.undo !== '');
       if (fault.undo !== '') onPress(back, send, fault.undo);
@@ -236,10 +237,14 @@ export function renderFaults(host, data, send) {
  * @param {Form} form
  * @param {Send} send
  */
-function drawForm({ title, help, parts }, send) {
+function drawForm({ title, help, parts, isReal }, send) {
   /** @type {(HTMLInputElement | HTMLSelectElement)[]} */
   const fields = [];
-  const drawn = h('form', { class: 'request', title: help }, h('span', { class: 'request-title', text: title }));
+  const drawn = h(
+    'form',
+    { class: 'request', title: help, 'data-simulated': !isReal },
+    h('span', { class: 'request-title', text: title }),
+  );
   for (const part of parts) {
     if (typeof part === 'string') {
       if (part.trim() !== '') drawn.append(h('span', { class: 'between', text: part.trim() }));
@@ -262,16 +267,11 @@ function drawForm({ title, help, parts }, send) {
             placeholder: part.hint ?? '',
             autocomplete: 'off',
           });
+    // The two ends of a link start out different.
+    if (part.label === 'to' && 'words' in part && part.words[0] !== 'any' && part.words[1]) field.value = part.words[1];
     fields.push(field);
     drawn.append(field);
   }
-  // The two ends of a link start out different.
-  const ends = fields.filter(
-    (field) => field instanceof HTMLSelectElement && /: to$/.test(field.getAttribute('aria-label') ?? ''),
-  );
-  for (const end of ends)
-    if (end instanceof HTMLSelectElement && end.options[0]?.value !== 'any' && end.options.length > 1)
-      end.selectedIndex = 1;
   drawn.append(h('button', { type: 'submit', class: 'button', text: 'Apply', 'aria-label': `${title}: apply` }));
   drawn.addEventListener('submit', (event) => {
     event.preventDefault();

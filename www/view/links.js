@@ -40,21 +40,17 @@ export function renderLinks(host, data, send) {
 
 /**
  * Reads the per-link options from the active faults.
- * @param {{words: string}[]} standing - the active faults, as script lines
+ * @param {import('../engine/messages.js').ScriptAction[]} faults - the active ones
  * @param {{id: string, value: string}[]} network - the options of all links
  * @returns {Pick<LinksData, 'own' | 'usual'>}
  */
-export function linkOptions(standing, network) {
+export function linkOptions(faults, network) {
   const ofAll = (/** @type {string} */ id) => network.find((param) => param.id === id)?.value ?? '0';
   const usual = { latency: ofAll('latency'), loss: ofAll('loss') };
   /** @type {Map<string, LinkOptions>} */
   const own = new Map();
-  for (const { words } of standing) {
-    const [, from, to, settings = ''] = /^link (\S+) -> (\S+) (.+)$/.exec(words) ?? [];
-    if (from === undefined) continue;
-    const set = Object.fromEntries(settings.split(' ').map((setting) => setting.split('=')));
-    own.set(`${from} -> ${to}`, { ...usual, ...set });
-  }
+  for (const { verb, subject, target, settings } of faults)
+    if (verb === 'link') own.set(`${subject} -> ${target}`, { ...usual, ...Object.fromEntries(settings) });
   return { own, usual };
 }
 
@@ -85,7 +81,7 @@ function linkForm(host, send) {
   const reset = h('button', { type: 'button', class: 'link', text: 'Reset' });
   const form = h(
     'form',
-    { class: 'link-form', hidden: true },
+    { class: 'link-form', 'data-simulated': true, hidden: true },
     h(
       'fieldset',
       {},

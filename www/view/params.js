@@ -7,7 +7,7 @@ import { h, keep, once, setAttribute, setText } from './dom.js';
 /** @typedef {import('../engine/messages.js').Param} Param */
 /** @typedef {import('./dom.js').Send} Send */
 
-/** The network options that have a slider. */
+/** The network options that have a slider. A real-time bus has no others. */
 const SLIDERS = ['latency', 'jitter', 'loss'];
 /** The sliders' discrete values. */
 const TIMES_MS = [0, 1, 2, 5, 10, 20, 50, 100, 150, 200, 300, 400, 500, 750, 1000, 2000];
@@ -50,7 +50,7 @@ function makeParam(param, word, send) {
   });
   return h(
     'label',
-    { class: 'param', title: param.help },
+    { class: 'param', title: param.help, 'data-simulated': word === 'network' && !SLIDERS.includes(param.id) },
     h('span', { text: param.title }),
     field,
     h('span', { class: 'param-unit' }),

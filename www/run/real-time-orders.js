@@ -1,0 +1,80 @@
+/** Carries out actions on a real-time cluster. `src/engine/scenario/real_time.rs` has read them, and defines these shapes. */
+
+/** @import { BusConditions } from '../../pkg/runtime.js' */
+/** @import { TimerVerb } from '../runtime/worker-handle.js' */
+
+/**
+ * @typedef {object} Plan
+ * @property {string} story
+ * @property {string} head
+ * @property {string[]} members
+ * @property {{name: string, contact: string | null, configured: string[] | null}[]} starts
+ * @property {{dueMs: number, line: string, isStart: boolean}[]} agenda
+ * @property {BusConditions} bus
+ * @property {boolean} hasEnd
+ */
+
+/**
+ * @typedef {{kind: 'spawn', node: string, contact: string | null, configured: string[]}
+ *   | {kind: 'restart', node: string, contact: string | null}
+ *   | {kind: 'node', verb: 'crash' | 'leave' | 'pause' | 'resume', node: string}
+ *   | {kind: 'timer', verb: TimerVerb, node: string, timer: string}
+ *   | {kind: 'request', node: string, request: string} | {kind: 'unheard', line: string}
+ *   | {kind: 'links', verb: 'cut' | 'heal', groups: [string, string][]}
+ *   | {kind: 'links', verb: 'partition', groups: string[][]} | {kind: 'links', verb: 'merge'}
+ *   | {kind: 'network', conditions: BusConditions}
+ *   | {kind: 'settings', rules: [string, boolean][], params: [string, string][], line: string}
+ *   | {kind: 'repeat', request: string, everyMs: number, count: number, line: string}
+ *   | {kind: 'cancel', only: [everyMs: number, request: string] | null, line: string}
+ *   | {kind: 'simulated', reason: string}} Order
+ */
+
+/** The tables show a request's answer, so nothing waits for it. */
+const REQUEST_MS = 1;
+
+/**
+ * Resolves when the recording has the action.
+ * @param {Order} order
+ * @param {{cluster: import('../runtime/cluster.js').WorkerCluster, agenda: import('./agenda.js').Agenda, plan: Plan}} run
+ */
+export async function carryOut(order, run) {
+  await begin(order, run);
+  await run.cluster.caughtUp();
+}
+
+/** @type {(...given: Parameters<typeof carryOut>) => unknown} */
+function begin(order, { cluster, agenda, plan }) {
+  switch (order.kind) {
+    case 'spawn': {
+      const configured = plan.starts.find(({ name }) => name === order.node)?.configured ?? order.configured;
+      return cluster.spawn(order.node, { contact: order.contact, configured });
+    }
+    case 'restart':
+      return cluster.restart(order.node, { contact: order.contact ?? undefined });
+    case 'node':
+      return cluster[order.verb](order.node);
+    case 'timer':
+      return cluster.operateTimer(order.node, order.verb, order.timer);
+    case 'request':
+      return cluster.request(order.node, order.request, { timeoutMs: REQUEST_MS });
+    case 'unheard':
+      return cluster.annotate(order.line);
+    case 'links':
+      if (order.verb === 'merge') return cluster.bus.heal();
+      return order.verb === 'partition' ? cluster.bus.partition(order.groups) : cluster.bus[order.verb](order.groups);
+    case 'network':
+      return cluster.bus.configure(order.conditions);
+    case 'settings': {
+      const changes = { rules: Object.fromEntries(order.rules), params: Object.fromEntries(order.params) };
+      return cluster.changeSettings(changes, order.line);
+    }
+    case 'repeat':
+      agenda.repeat(order, cluster.recorder?.nowMs() ?? 0);
+      return cluster.annotate(order.line);
+    case 'cancel':
+      agenda.cancel(order.only);
+      return cluster.annotate(order.line);
+    case 'simulated':
+      throw new Error(`${order.reason} Go back a step to try it on a simulated branch.`);
+  }
+}
