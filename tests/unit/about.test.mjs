@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { claimOf, descriptionOf, ofOriginal, rulesOf, withDescription, plainTitle } from '../../www/text/about.js';
+import { claimOf, ofOriginal, rulesOf, withDescription, plainTitle } from '../../www/text/about.js';
+import { loadParser } from '../fixture/core.mjs';
+
+const { parseScript } = await loadParser();
+
+const descriptionOf = (script) => parseScript(script).description;
 
 const rules = ['a', 'b', 'c', 'd', 'e', 'f'].map((id) => ({
   id,
@@ -19,8 +24,8 @@ test('a script’s header comment is its description, and carries over to a deri
   const script = '# What breaks,\n#and why.\n\ntitle t # a title\n# later\n';
   assert.equal(descriptionOf(script), 'What breaks, and why.');
   assert.equal(descriptionOf('title t\n# later'), '');
-  assert.equal(withDescription('title u\n', script), '# What breaks,\n#and why.\ntitle u\n');
-  assert.equal(withDescription('# its own\ntitle u\n', script), '# its own\ntitle u\n');
+  assert.equal(withDescription('title u\n', parseScript(script)), '# What breaks,\n#and why.\ntitle u\n');
+  assert.equal(withDescription('title u\n', parseScript('title t\n# later'), true), 'title u\n');
 });
 
 test('a scenario’s verdict names the rule that fixes it', () => {
@@ -47,7 +52,7 @@ test('a scenario’s verdict names the rule that fixes it', () => {
 test('rules are described relative to the closest rule set', () => {
   const described = (/** @type {string} */ on, script = '') =>
     rulesOf(
-      { rules, presets, script },
+      { rules, presets, parsed: parseScript(script) },
       rules.map(({ id }) => on.includes(id)),
     );
   assert.equal(described('abcde'), 'All rules at their defaults.');
@@ -58,7 +63,7 @@ test('rules are described relative to the closest rule set', () => {
   assert.equal(described('af'), 'Rule set A1 (“First”) with “F”.');
   assert.equal(
     rulesOf(
-      { rules, presets: [], script: '' },
+      { rules, presets: [], parsed: parseScript('') },
       rules.map(() => false),
     ),
     'Default rules without “A”, “B”, “C” and 2 more.',
@@ -66,16 +71,22 @@ test('rules are described relative to the closest rule set', () => {
 });
 
 test('a counterexample is shown with titles in place of ids', () => {
-  const shown = (title) => plainTitle({ title, rules, properties: [{ id: 'one_host', title: 'One host' }] });
+  const shown = (title) =>
+    plainTitle({
+      title,
+      parsed: parseScript(`title ${title}`),
+      rules,
+      properties: [{ id: 'one_host', title: 'One host' }],
+    });
   assert.equal(shown('Without a, b: one_host breaks'), 'Without “A” and “B”: “One host” is violated');
   assert.equal(shown('one_host breaks'), '“One host” is violated');
   assert.equal(shown('Without luck, alas: it breaks'), 'Without luck, alas: it breaks');
 });
 
 test('a description names its source run once, however often the run is changed and shared', () => {
-  const once = withDescription('title u\n', '# It breaks.\n', true);
+  const once = withDescription('title u\n', parseScript('# It breaks.\n'), true);
   assert.equal(descriptionOf(once), 'In the original run: It breaks.');
-  assert.equal(withDescription('title u\n', once, true), once);
-  assert.equal(ofOriginal(descriptionOf(once)), ofOriginal('It breaks.'));
-  assert.equal(ofOriginal(''), '');
+  assert.equal(withDescription('title u\n', parseScript(once), true), once);
+  assert.equal(ofOriginal(descriptionOf(once), parseScript(once)), ofOriginal('It breaks.', parseScript('')));
+  assert.equal(ofOriginal('', parseScript('')), '');
 });

@@ -73,7 +73,10 @@ test('reaching a goal is not reported as a failure', () => {
 
 test('a result lists what it depends on', () => {
   const details = ['Start state: a fresh cluster.', 'Requests: only “read x”.', 'Unrelated violation: another.'];
-  assert.equal(effortWords(known({ report: { details } })), 'Start state: a fresh cluster.\nRequests: only “read x”.');
+  assert.equal(
+    effortWords(known({ report: { details, unrelatedDetail: 2 } })),
+    'Start state: a fresh cluster.\nRequests: only “read x”.',
+  );
 });
 
 test('an incompletely searched alternative is not called safe', () => {
@@ -116,12 +119,18 @@ test('rule cards agree with the counterexample tables', () => {
     property: 'election_safety',
     lines: 6,
     proof: 'shortest within timers 3 (4952 states)',
+    isMinimal: true,
     script: 'text of raft/vote_once.txt',
   });
   assert.deepEqual(
     [ruleResults['batching'], ruleResults['alone']],
     [
-      { reason: 'It is slow.', measured: '`x` fails. The run sends 9 messages instead of 5.', scenario: 'raft/b-1' },
+      {
+        reason: 'It is slow.',
+        measured: '`x` fails. The run sends 9 messages instead of 5.',
+        scenario: 'raft/b-1',
+        messages: [9, 5],
+      },
       { reason: 'It is alone.', measured: 'Not measured.', scenario: null },
     ],
   );

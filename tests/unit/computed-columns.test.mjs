@@ -12,7 +12,9 @@ import {
   removeColumn,
   shownColumns,
 } from '../../www/element/columns.js';
-import { openLab } from '../fixture/core.mjs';
+import { loadParser, openLab } from '../fixture/core.mjs';
+
+const { parseScript } = await loadParser();
 
 /** A new Raft run and its view state. @param {string} nodes */
 async function opened(nodes) {
@@ -62,7 +64,10 @@ test('an error comes with a suggestion, and changes nothing', async () => {
 
 test('a table of more than seven columns hides all-zero ones, and an author can select any', () => {
   const ids = [...'abcdefghij'];
-  const setup = /** @type {any} */ ({ columns: ids.map((id) => ({ id })), script: 'expect j everyone is 1' });
+  const setup = /** @type {any} */ ({
+    columns: ids.map((id) => ({ id })),
+    parsed: parseScript('expect j everyone is 1'),
+  });
   /** @param {string} row - one character per cell; a space is an empty cell */
   const frameOf = (row) =>
     /** @type {any} */ ({ rows: [{ cells: [...row].map((sign) => ({ values: sign === ' ' ? [] : [sign] })) }] });

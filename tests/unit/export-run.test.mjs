@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { toItf } from '../fixture/checker.mjs';
-import { isTrace } from '../../www/engine/cores.js';
+import { isTrace } from '../../www/engine/fallbacks.js';
 import { csvOf, jsonLinesOf, mermaidOf, shiVizOf } from '../../www/page/export-run.js';
 import { openLab } from '../fixture/core.mjs';
 import { readCsv } from '../fixture/csv.mjs';

@@ -7,7 +7,9 @@ import { followMission, missionOf, missionScript, starsFor } from '../../www/run
 import { rulesOff } from '../../www/text/about.js';
 import { doneWords, foundWords, hintsOf } from '../../www/text/missions.js';
 import { startChecker } from '../fixture/checker.mjs';
-import { openLab } from '../fixture/core.mjs';
+import { loadParser, openLab } from '../fixture/core.mjs';
+
+const parser = await loadParser();
 
 /** @typedef {import('../../www/engine/messages.js').Mission} Mission */
 
@@ -140,7 +142,7 @@ test('the final message claims no more than the checker has proved', () => {
   assert.equal(words('raft/1-two-leaders', 8), 'Done with 8 actions. It can be done with 6.');
   assert.match(words('raft/4-stop-raft', 3), /^Done with 3 actions\. Two cuts leave three nodes/);
   const [mission] = missions;
-  assert.equal(mission && hintsOf(mission).at(-1), 'Begin with a timeout at Michel.');
+  assert.equal(mission && hintsOf(mission, parser).at(-1), 'Begin with a timeout at Michel.');
 });
 
 test('a mission from the checker names its means in plain words', () => {
@@ -179,7 +181,7 @@ test('a counterexample becomes a mission, which its steps win at par', async () 
     const checker = startChecker('hunt', question);
     while (!checker.advance() && checker.known().ending !== ending);
     const { found } = checker.known();
-    const mission = { ...missionOf(found, ending), title: 'Found', text: '', hints: [], because: '' };
+    const mission = { ...missionOf(found, ending, parser), title: 'Found', text: '', hints: [], because: '' };
     assert.deepEqual(await played(mission, true), { actions: found.lines.length, spoiled: '', isDone: true });
     assert.deepEqual(await played(mission, false), { actions: 0, spoiled: '', isDone: false });
     if (mission.after) {

@@ -12,7 +12,6 @@ import { readLink, writeLink } from '../../www/run/link.js';
 import { isChanged } from '../../www/run/marks.js';
 import { openWanted } from '../../www/run/open.js';
 import { readRecord } from '../../www/run/record.js';
-import { startOfSteps } from '../../www/run/steps.js';
 import { rulesOff } from '../../www/text/about.js';
 import { openLab } from '../fixture/core.mjs';
 import { assertShows, releases, shownBy } from '../fixture/stored-runs.mjs';
@@ -178,7 +177,7 @@ test('a link has the same rules off as its run, also one that lists every rule a
 });
 
 test('a counterexample has the checker’s number of steps in its run, its comparison and its links', async () => {
-  const stepsIn = (lab) => lab.status().frames - startOfSteps(lab.setup.script, lab.marks(0));
+  const stepsIn = (lab) => lab.status().frames - lab.startFrame();
   for (const rule of ['vote_once', 'own_term_commit', 'entry_term', 'incremental']) {
     const { script, lines } = built('harms').raft[rule];
     const lab = withJournal(await openLab(script));
@@ -198,7 +197,7 @@ test('the link of a counterexample without comments, as version 0.1.0 made it, d
   const lab = withJournal(await openLab(script));
   await lab.finish();
   const { lab: linked } = await reopened(lab, () => ({ script: lab.script() }));
-  assert.equal(linked.frame().frame - startOfSteps(linked.setup.script, linked.marks(0)), lines);
+  assert.equal(linked.frame().frame - linked.startFrame(), lines);
 });
 
 test('a link to a comparison has both branches, and a malformed one is refused', async () => {

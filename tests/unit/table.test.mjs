@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { freshColumns, noteUsedColumns, shownColumns } from '../../www/element/columns.js';
 import { drawnFrame, styledMessages, styledSetup } from '../../www/engine/appearance.js';
+import { parserOf } from '../../www/engine/script.js';
 import { placeTree } from '../../www/view/picture/tree.js';
 import { chipLabels } from '../../www/view/parts/chip.js';
 import { createSurvey, observe, planColumns } from '../../www/view/parts/column-plan.js';
@@ -155,7 +156,7 @@ test('a core of an earlier release gets default kinds, shapes and timeouts', () 
     frame: () => ({ since: 0, rows: [{ cells: [], timers: [{ word: 'tick' }, { word: 'tock' }] }] }),
     messages: () => [{ kind: 'PING' }],
   });
-  const setup = styledSetup(core);
+  const setup = styledSetup(core, parserOf({}));
   assert.deepEqual(
     [setup.columns.map(({ kind }) => kind), setup.linkRelation],
     [['role', 'text', 'term'], 'connection'],

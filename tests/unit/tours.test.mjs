@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { namedColumns } from '../../www/element/columns.js';
-import { CHECKS, allTours, readTour } from '../../xtask/build/tours.mjs';
+import { CHECKS, allTours, readTour, readTry } from '../../xtask/build/tours.mjs';
 import { holdsNow, stopTimeMs, toMoment } from '../../www/run/moment.js';
 import { scriptOf, tryOut } from '../../www/run/chapter.js';
 import { turnOf } from '../../www/run/tour.js';
@@ -62,7 +62,7 @@ const isFix = ({ tries }) => tries.some((line) => /^(rule|ladder) /.test(line));
 /** Whether a chapter's failure is prevented if its button makes another rule switch. */
 async function prevents(line, chapter, lab) {
   const tries = chapter.tries.map((one) => (isFix({ tries: [one] }) ? line : one));
-  const isSeen = await tryOut(lab, { ...chapter, tries }, ALIVE);
+  const isSeen = await tryOut(lab, { ...chapter, actions: tries.map(readTry) }, ALIVE);
   return isSeen && (await faultsOf(lab, '', CHECKS.get(chapter).say)).length === 0;
 }
 
@@ -247,7 +247,7 @@ test('an unknown tour line is rejected, and a rule is switched with the fewest l
     group: '',
   }));
   const presets = [{ id: 'A2', title: 'Second', rules: [0, 2] }];
-  assert.deepEqual(turnOf('ladder A2', { rules, presets }, [true, true, false]), {
+  assert.deepEqual(turnOf(readTry('ladder A2'), { rules, presets }, [true, true, false]), {
     do: 'replay',
     lines: ['rule b off', 'rule c on'],
     name: 'A2: Second',
@@ -261,7 +261,7 @@ test('every rule is switched in some tour, or has a documented exemption', async
     const lab = await openLab(scriptOf(scenario(chapter.scenario), chapter), { seed: SEED });
     const { key } = lab.setup.protocol;
     for (const { id } of lab.setup.rules) rules.add(`${key} ${id}`);
-    const turns = chapter.tries.map((line) => turnOf(line, lab.setup, lab.frame().rules));
+    const turns = chapter.actions.map((action) => turnOf(action, lab.setup, lab.frame().rules));
     for (const line of turns.flatMap((turn) => (turn.do === 'replay' ? turn.lines : []))) {
       toured.add(`${key} ${line.split(' ')[1]}`);
       switched.add(`${key} ${line.split(' ')[1]} in ${tour?.id}`);
@@ -309,7 +309,7 @@ test('in the Raft course, the explanation of a failure names the rule that the c
       await toMoment(lab, chapter.at, ALIVE);
       if (lab.mainFailure() !== undefined) {
         const { rules } = await lab.explain(lab.mainFailure());
-        const { lines } = turnOf(chapter.tries[0], lab.setup, lab.frame({ frame: 0 }).rules);
+        const { lines } = turnOf(chapter.actions[0], lab.setup, lab.frame({ frame: 0 }).rules);
         assert.deepEqual(
           rules.map((id) => `rule ${id} on`),
           lines,

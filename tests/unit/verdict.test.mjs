@@ -20,6 +20,7 @@ const brokenAt = (frame) => [{ id: 'complete', standing: 'broken', words: 'An en
 /** @param {Partial<Parameters<typeof verdictOf>[0]>} [run] @param {'holds' | 'broken'} [declared] */
 function verdict(run = {}, declared = 'holds') {
   const setup = {
+    parsed: { finding: null },
     verdict: { declared, fixedBy: [], fixedWithout: [] },
     properties: [{ id: 'complete', title: 'Leader completeness', help: '' }],
   };

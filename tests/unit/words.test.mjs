@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { suggest } from '../../www/element/suggest.js';
-import { clock, count, left, nextSpeed, withoutSign, speedWords } from '../../www/text/format.js';
+import { clock, count, left, nextSpeed, speedWords } from '../../www/text/format.js';
 import { openRaft } from '../fixture/core.mjs';
 
 test('times are formatted as on a clock', () => {
@@ -38,11 +38,6 @@ test('speeds are clamped at both ends', () => {
   assert.deepEqual([speedWords(0), speedWords(4), speedWords(Infinity)], ['follow messages', '4×', 'maximum']);
   assert.equal(nextSpeed(Infinity, 1), Infinity);
   assert.equal(nextSpeed(3, 1), 8);
-});
-
-test('the page renders its own icon before an outcome', () => {
-  assert.equal(withoutSign('❌ broken at frame 37'), 'broken at frame 37');
-  assert.equal(withoutSign('… 3 of 5 expectations checked'), '3 of 5 expectations checked');
 });
 
 test('the majority side of a partition counts only running nodes', async () => {

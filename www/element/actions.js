@@ -9,22 +9,25 @@ import { clock } from '../text/format.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Status} Status */
+/** An action or the name of a replay, and the words before it. @typedef {{line: string, prefix?: string}} Change */
 
 /** Maximum length of a branch name, in characters. */
 const BRANCH_NAME_MAX = 60;
 /**
  * Names a branch after its action, shortened if necessary, and its time. Rules are named by id, because their titles
  * are whole sentences.
- * @param {string} what
+ * @param {Change} change
  * @param {string} when
+ * @param {import('../engine/messages.js').Parser} parser
  */
-export function branchName(what, when) {
-  const [, without = '', id = '', state] = /^(without )?rule (\S+) (on|off)$/.exec(what) ?? [];
-  const [, seed] = /^chaos seed=(\d+)/.exec(what) ?? [];
-  const plain = seed === undefined ? what : `faults from seed ${seed}`;
-  const short = id === '' ? plain : `${without}${id.replaceAll('_', ' ')} ${state}`;
+export function branchName({ prefix = '', line }, when, parser) {
+  const { verb, switches, settings } = parser.parseAction(line);
+  const [id, state] = (switches.length === 1 && switches[0]) || [];
+  const seed = verb === 'chaos' && new Map(settings).get('seed');
+  const plain = seed ? `faults from seed ${seed}` : line;
+  const short = prefix + (id ? `${id.replaceAll('_', ' ')} ${state}` : plain);
   // A rule that is switched at time 0 applies to the whole run.
-  if (id !== '' && when === clock(0)) return short;
+  if (id && when === clock(0)) return short;
   const lengthMax = BRANCH_NAME_MAX - when.length - 2;
   return `${short.length > lengthMax ? `${short.slice(0, lengthMax - 1).trimEnd()}…` : short}, ${when}`;
 }
@@ -39,23 +42,23 @@ export function createActions({ lab, exclusive, playback, shown, forks, emit }) 
    * @param {number} [timeMs] - later than the frame's time if playback was paused between two frames
    */
   async function act(line, timeMs = Math.floor(playback.position())) {
-    await branching(line, 'You changed the past', () => lab.act(line, { timeMs }));
+    await branching({ line }, 'You changed the past', () => lab.act(line, { timeMs }));
     emitRules(line);
   }
 
   /** @param {string} line */
   function emitRules(line) {
-    if (line.startsWith('rule ')) emit('lab-ruleschange', { line });
+    if (lab.parseAction(line).verb === 'rule') emit('lab-ruleschange', { line });
   }
 
   /**
    * Runs a task and, if it creates a branch, names and announces that branch.
-   * @param {string} what
+   * @param {Change} change
    * @param {string} why - the reason shown to the user if a branch is created
    * @param {() => Promise<Status>} task
    * @param {number | null} [atMs] - the fork time, if it is not the current time
    */
-  async function branching(what, why, task, atMs = null) {
+  async function branching(change, why, task, atMs = null) {
     await exclusive(async () => {
       const before = lab.status();
       let after = await task();
@@ -65,7 +68,7 @@ export function createActions({ lab, exclusive, playback, shown, forks, emit }) 
       Object.assign(shown, { logFrom: null });
       shown.notice = null;
       if (after.branch === before.branch) return;
-      after = lab.rename(after.branch, branchName(what, clock(atMs ?? before.timeMs)));
+      after = lab.rename(after.branch, branchName(change, clock(atMs ?? before.timeMs), lab));
       forks.set(after.branch, atMs ?? before.timeMs);
       const [made, left] = [nameOf(after, after.branch), nameOf(after, before.branch)];
       shown.branched = {
@@ -78,7 +81,7 @@ export function createActions({ lab, exclusive, playback, shown, forks, emit }) 
         branch: after.branch,
         parent: before.branch,
         name: made,
-        line: what,
+        line: (change.prefix ?? '') + change.line,
       });
     });
   }
@@ -91,7 +94,7 @@ export function createActions({ lab, exclusive, playback, shown, forks, emit }) 
   async function replayWith(lines, name) {
     playback.pause();
     await branching(
-      name,
+      { line: name },
       'This is replayed from the start with other rules',
       async () => {
         await replay(lab, lines, name);
@@ -116,7 +119,7 @@ export function createActions({ lab, exclusive, playback, shown, forks, emit }) 
     const { branch, branches } = lab.status();
     const { timeMs } = lab.frame({ frame });
     await branching(
-      `without ${line}`,
+      { prefix: 'without ', line },
       'This is replayed without that action',
       async () => {
         const after = await lab.strike(frame);

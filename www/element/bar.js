@@ -6,7 +6,7 @@ import { clockOf, frameOf, isInteractive, isStill, isTimeless, placeOf, termColu
 import { axisOf, momentAt, positionOf } from '../run/axis.js';
 import { createEras } from '../run/eras.js';
 import { FOLLOW } from '../run/playback.js';
-import { countedSteps, stepOf } from '../run/steps.js';
+import { stepOf } from '../run/steps.js';
 import { stopsOf } from '../run/stops.js';
 import { MARKS, SPEEDS, clock, grouped, rateWords, speedWords } from '../text/format.js';
 import { show } from '../view/dom.js';
@@ -34,7 +34,7 @@ export function drawBar(scene) {
   const stops = stopsOf(shown, status);
   const slide = stops.findIndex(({ frame }) => frame === status.frame) + 1;
   const steps = comparedSteps(scene);
-  const planned = (status.branch === 0 && countedSteps(scene.lab.setup.script)?.count) || 0;
+  const planned = (status.branch === 0 && scene.lab.setup.parsed.steps?.count) || 0;
   const [step, total] = steps
     ? [new Set(steps.filter((frame) => frame <= status.frame)).size, new Set(steps).size]
     : [stepOf(status.frame, model.start), Math.max(planned, stepOf(status.frames, model.start))];

@@ -140,11 +140,7 @@ export function shownColumns(scene) {
  * @param {number} own - the number of columns that the protocol defines
  */
 function usualColumns({ lab: { setup }, model, shown }, own) {
-  const expected = setup.script
-    .split('\n')
-    .filter((line) => line.startsWith('expect'))
-    .join(' ')
-    .split(/\s+/);
+  const expected = setup.parsed.lines.flatMap(({ keyword, args }) => (keyword === 'expect' ? args : []));
   const isNeeded = (/** @type {number} */ index) =>
     expected.includes(setup.columns[index]?.id ?? '') || model.frame.rows.some((row) => row.cells[index]?.isFailed);
   const used = [...shown.usedColumns].filter(

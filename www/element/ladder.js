@@ -3,6 +3,7 @@
  * the same inputs under that step's rules.
  */
 
+import { isBranchOfStep } from '../engine/fallbacks.js';
 import { ladderLines } from '../run/tour.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
@@ -21,7 +22,7 @@ const NAMED_MAX = 3;
  *   only one
  */
 export function ladderData({ lab: { setup }, model: { status }, shown }) {
-  const named = /^[ \t]*rules\s+ladder\s+(\S+)/m.exec(setup.script)?.[1] ?? '';
+  const named = setup.parsed.ruleSet ?? '';
   const steps = setup.presets.filter(({ id }) => ladderOf(id) === ladderOf(named));
   const own = steps.find(({ id }) => id === named);
   if (!own || steps.length < 2) return { cards: [], shown: '', next: null };
@@ -29,7 +30,7 @@ export function ladderData({ lab: { setup }, model: { status }, shown }) {
   if (ladderOf(named) === '') steps.sort((a, b) => a.rules.length - b.rules.length);
   const enabled = setup.rules.map((_, index) => own.rules.includes(index));
   /** The latest branch that was created from a step. @param {string} id */
-  const branchOf = (id) => status.branches.findLast(({ name }) => name.startsWith(`${id}: `))?.id ?? null;
+  const branchOf = (id) => status.branches.findLast(({ name }) => isBranchOfStep(name, id))?.id ?? null;
   /** @param {Preset} step @returns {Card} */
   const cardOf = (step) => {
     const { id, title } = step;
@@ -48,7 +49,7 @@ export function ladderData({ lab: { setup }, model: { status }, shown }) {
     };
   };
   const name = status.branches.find(({ id }) => id === status.branch)?.name ?? '';
-  const there = steps.find(({ id }) => name.startsWith(`${id}: `)) ?? own;
+  const there = steps.find(({ id }) => isBranchOfStep(name, id)) ?? own;
   const after = steps.slice(steps.indexOf(there) + 1).find((step) => !isAlike(step, there));
   const next = after ? { ...cardOf(after), help: changeOf(setup, there, after) } : null;
   return { cards: steps.map(cardOf), shown: there.id, next };

@@ -78,7 +78,7 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
     const { body } = layout.panels.requests;
     for (const field of body.querySelectorAll('select')) {
       const isOffered = [...field.options].some(({ value }) => value === name);
-      if (isOffered && field.getAttribute('aria-label')?.endsWith(': at')) field.value = name;
+      if (isOffered && field.name === 'at') field.value = name;
     }
     /** @type {HTMLElement | null} */ (body.querySelector('input, select'))?.focus();
   }

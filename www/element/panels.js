@@ -27,6 +27,7 @@ import { renderRules } from '../view/rules.js';
 /** @typedef {import('./layout.js').PanelId} PanelId */
 
 const CHOICES_MAX = 12;
+const CUT_VERBS = ['partition', 'cut', 'heal', 'isolate'];
 
 /**
  * `isOffered` is false where the run has nothing for the section. `note` is shown beside its title, even when closed.
@@ -36,10 +37,10 @@ const CHOICES_MAX = 12;
 const SECTIONS = {
   partition: {
     isOffered: (scene) => present(scene).length > 1,
-    note: ({ model: { frame, marks } }) => {
+    note: ({ lab, model: { frame, marks } }) => {
       if (frame.cuts.length === 0) return '';
       const cut = marks.findLast(
-        (mark) => mark.frame <= frame.frame && /^(partition|cut|heal|isolate) /.test(mark.words),
+        (mark) => mark.frame <= frame.frame && CUT_VERBS.includes(lab.parseAction(mark.words).verb),
       );
       return cut ? `since ${clock(cut.timeMs)}` : 'active';
     },
@@ -52,7 +53,8 @@ const SECTIONS = {
     isOffered: (scene) => present(scene).length > 1 && isUnfolded(scene, 'links'),
     draw: (body, scene) => {
       const { cuts, standing, network } = scene.model.frame;
-      renderLinks(body, { names: present(scene), cuts, ...linkOptions(standing, network) }, scene.send);
+      const faults = standing.map(({ words }) => scene.lab.parseAction(words));
+      renderLinks(body, { names: present(scene), cuts, ...linkOptions(faults, network) }, scene.send);
     },
   },
   node: {
@@ -77,7 +79,8 @@ const SECTIONS = {
   faults: {
     note: ({ model: { frame } }) => (frame.standing.length === 0 ? '' : `${frame.standing.length} active`),
     draw: (body, scene) => {
-      const { standing, params } = scene.model.frame;
+      const { standing: faults, params } = scene.model.frame;
+      const standing = faults.map((fault) => ({ ...fault, undoVerb: scene.lab.parseAction(fault.undo).verb }));
       const names = { names: present(scene), up: named(scene, 'running'), down: named(scene, 'crashed', 'left') };
       const { kinds } = scene.lab.setup;
       renderFaults(body, { standing, ...names, kinds, params: params.map(({ id }) => id) }, scene.send);
@@ -181,7 +184,7 @@ function drawChoices(body, { lab, model: { frame, isPlaying }, send }) {
       choices: choices.slice(0, CHOICES_MAX),
       more: choices.length > CHOICES_MAX,
       timeMs: frame.timeMs,
-      titleOf: (choice) => choiceTitle(choice, frame.rows),
+      titleOf: (choice) => timerTitle(lab.parseAction(choice.line), frame.rows) ?? choice.title,
       left,
     },
     send,
@@ -190,11 +193,10 @@ function drawChoices(body, { lab, model: { frame, isPlaying }, send }) {
 
 /**
  * Labels a timer with the title that it has in the table.
- * @param {import('../engine/messages.js').Choice} choice
+ * @param {import('../engine/messages.js').ScriptAction} action
  * @param {import('../engine/messages.js').Row[]} rows
  */
-function choiceTitle({ line, title }, rows) {
-  const [, word, name] = /^force (\S+) at (\S+)$/.exec(line) ?? [];
-  const timer = rows.find((row) => row.name === name)?.timers.find((one) => one.word === word);
-  return timer ? `${name}: ${timer.title}` : title;
+function timerTitle({ verb, subject, target }, rows) {
+  const timer = rows.find(({ name }) => name === target)?.timers.find(({ word }) => word === subject);
+  return verb === 'force' && timer ? `${target}: ${timer.title}` : null;
 }

@@ -6,7 +6,6 @@ import { aim, aimAtPauses, dropAim } from './goal.js';
 import { showsTrace } from './scene.js';
 import { note } from './view-state.js';
 import { isAssertionAt, isChanged, isScriptsRun } from '../run/marks.js';
-import { startOfSteps } from '../run/steps.js';
 import { nextStop, stopsOf } from '../run/stops.js';
 import { verdictOf } from '../run/verdict.js';
 
@@ -92,7 +91,7 @@ function announceEnd({ lab, shown, emit, reflection }) {
   emit('lab-ended', { outcome });
   const isScript = isScriptsRun({ branch }, shown.hasActions, lab.marks(0));
   const seen = { setup: lab.setup, outcome, now: properties, last: properties, isFree: false, isScript };
-  const start = startOfSteps(lab.setup.script, lab.marks(0));
+  const start = lab.startFrame();
   const more = {
     start,
     isChanged: isChanged(lab, lab.marks(0)),

@@ -75,9 +75,9 @@ function replaying(kept, lines) {
   return { do: 'replay-with', lines: [...kept, ...lines], name: lines.join(', ') };
 }
 
-/** The user's switches of rules at time 0, as a replay makes them. @param {Scene['model']['marks']} marks */
-export function initialSwitches(marks) {
-  return unscripted(marks).filter(({ timeMs, words }) => timeMs === 0 && words.startsWith('rule '));
+/** The user's switches of rules at time 0, as a replay makes them. @param {Scene['lab']} lab @param {Scene['model']['marks']} marks */
+export function initialSwitches(lab, marks) {
+  return unscripted(marks).filter(({ timeMs, words }) => timeMs === 0 && lab.parseAction(words).verb === 'rule');
 }
 
 /**
@@ -85,9 +85,9 @@ export function initialSwitches(marks) {
  * @param {Scene} scene
  * @param {string[]} lines
  */
-function replayingAgain({ model: { marks } }, lines) {
+function replayingAgain({ lab, model: { marks } }, lines) {
   const actions = unscripted(marks);
-  const kept = initialSwitches(marks).map(({ words }) => words);
+  const kept = initialSwitches(lab, marks).map(({ words }) => words);
   return kept.length > 0 && kept.length === actions.length ? replaying(kept, lines) : null;
 }
 
@@ -97,8 +97,8 @@ function replayingAgain({ model: { marks } }, lines) {
  * @param {string[]} lines - script lines that enable rules
  * @returns {import('../view/dom.js').Command | null}
  */
-function undoing({ model: { marks } }, lines) {
-  const line = lines.length === 1 ? lines[0]?.replace(/on$/, 'off') : undefined;
+function undoing({ lab, model: { marks } }, lines) {
+  const line = lines.length === 1 ? `rule ${lab.parseAction(lines[0] ?? '').subject} off` : undefined;
   const mark = marks.findLast(({ words }) => words === line);
   return mark ? { do: 'strike', frame: mark.frame, line: mark.words } : null;
 }

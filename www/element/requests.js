@@ -3,7 +3,8 @@
  * that request's effect in view.
  */
 
-import { piecesOf, takes, targetsOf } from '../run/request-defaults.js';
+import { actionsIn } from '../engine/script.js';
+import { piecesOf, takes } from '../run/request-defaults.js';
 import { renderRequests } from '../view/requests.js';
 import { drawnColumns } from '../view/state.js';
 
@@ -18,10 +19,11 @@ const PLAYED_CALLS_MAX = 30;
 /** @type {WeakMap<object, {branch: number, frames: number, calls: ClientCall[], isAsking: boolean}>} */
 const histories = new WeakMap();
 
-/** The script, and the latest actions. @param {Pick<Scene, 'lab' | 'model'>} scene */
+/** The script's actions, and the latest ones of the run. @param {Pick<Scene, 'lab' | 'model'>} scene */
 export function linesOf({ lab, model }) {
   const marks = model.marks.slice(-RECENT_MARKS).flatMap((mark) => [...mark.earlier, mark]);
-  return [lab.setup.script, ...marks.filter(({ kind }) => kind === 'action').map(({ words }) => words)];
+  const latest = marks.filter(({ kind }) => kind === 'action').map(({ words }) => lab.parseAction(words));
+  return [...actionsIn(lab.setup.parsed), ...latest];
 }
 
 /** @param {HTMLElement} body @param {Scene} scene */
@@ -39,7 +41,7 @@ export function drawRequests(body, scene) {
         takers: names.filter((name) => takes(parts, name, request.verb)),
       })),
       roles,
-      standing,
+      repeating: standing.filter(({ undo }) => scene.lab.parseAction(undo).verb === 'cancel'),
       names,
       all: rows.map(({ name }) => name),
       latest: latestAnswer(scene),
@@ -81,11 +83,11 @@ const rowsBefore = new WeakMap();
  * @param {Scene} scene
  */
 export function revealEffect({ lab, layout, model: { frame }, shown, redraw }) {
-  const { columns, requests } = lab.setup;
+  const { columns } = lab.setup;
   const action = lab.actions().findLast((one) => one.do !== 'rename');
   if (action?.do !== 'act' || frame.frame <= action.frame || columns.some(({ kind }) => kind === 'sequence')) return;
   if (!rowsBefore.has(action)) {
-    const isRequest = requests.some(({ verb }) => targetsOf(verb, [action.line]).length > 0);
+    const isRequest = lab.parseAction(action.line).request !== '';
     rowsBefore.set(action, isRequest ? lab.frame({ frame: action.frame, isTextOnly: true }).rows : null);
   }
   const differs = (/** @type {number} */ index) =>

@@ -272,8 +272,10 @@ function configure({ host, lab, shown, layout, playback }, { tab, controls, spee
   if (columns !== undefined) {
     const { places, errorMessage } = namedColumns(lab.setup, columns);
     Object.assign(shown, { named: places, isNamedByGuide: false });
-    if (errorMessage !== '') note(shown, errorMessage, 'error');
-    else if (shown.notice?.words.startsWith('There is no column')) shown.notice = null;
+    if (errorMessage !== '') {
+      note(shown, errorMessage, 'error');
+      shown.columnNotice = shown.noticesMade;
+    } else if (shown.notice?.id === shown.columnNotice) shown.notice = null;
   }
   if (labPage !== undefined) pointAtLab(layout, labPage);
   // A long caption scrolls.

@@ -13,7 +13,7 @@ const SUGGESTIONS_MAX = 4;
 /**
  * @param {Pick<Frame, 'rows' | 'cuts'>} frame
  * @param {Pick<import('../engine/messages.js').Setup, 'requests'>['requests']} [requests]
- * @param {string[]} [lines] - the script and the actions so far
+ * @param {import('../engine/messages.js').ScriptAction[]} [lines] - the script's actions and those so far
  * @param {{roles?: string[], isPlaying?: boolean, hasPanel?: boolean, parts?: import('../engine/messages.js').Part[]}} [run] -
  *   `hasPanel`: the tool panel is shown, which partitions and heals
  * @returns {Suggestion[]}

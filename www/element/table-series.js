@@ -185,7 +185,7 @@ const replays = new WeakMap();
  * @param {Explanation['tables']} original
  */
 function inReplay({ lab, model: { marks, status } }, original) {
-  const switches = initialSwitches(marks);
+  const switches = initialSwitches(lab, marks);
   const known = replays.get(original);
   if (known?.branch === status.branch) return known.tables;
   if (switches.length === 0 || isChanged(lab, marks)) return [];

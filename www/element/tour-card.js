@@ -242,7 +242,7 @@ function draw(card, isStep = false) {
     parts: tour.chapters.map(({ part }) => part),
   });
   const next = isLast ? nextLabel(tour, owner.tours) : (!hasSeen && chapter.button) || 'Next';
-  setText(go, changed?.button ?? (isOver(card) ? next : buttonOf(chapter, element.lab)));
+  setText(go, changed?.button ?? (isOver(card) ? next : buttonOf(chapter)));
   go.toggleAttribute('data-playing', isBusy);
   go.setAttribute('aria-disabled', String(isBusy));
   go.toggleAttribute('data-leaves', isFinished);
@@ -257,10 +257,10 @@ function draw(card, isStep = false) {
 }
 
 /** Names the rules that the button switches. A lesson's own text does that. @param {Card} card @param {Chapter} chapter */
-function ruleSentence({ tour, element: { lab } }, { tries }) {
+function ruleSentence({ tour, element: { lab } }, { actions }) {
   if (tour.course !== '' || !lab) return '';
   const switches = lab.setup.rules.flatMap(({ id, title }) =>
-    ['on', 'off'].filter((state) => tries.includes(`rule ${id} ${state}`)).map((state) => `${state} “${title}”`),
+    actions.flatMap((action) => (action.do === 'rule' && action.id === id ? `${action.state} “${title}”` : [])),
   );
   return switches.length === 0 ? '' : ` The replay turns ${switches.join(' and ')}.`;
 }
@@ -273,16 +273,13 @@ function nextLabel({ next }, tours) {
 /**
  * The button's label: the chapter's own, or one derived from its first action.
  * @param {Chapter} chapter
- * @param {Lab | null} lab
  */
-function buttonOf({ button, tries, ask }, lab) {
-  const [first = ''] = tries;
+function buttonOf({ button, actions: [first], ask }) {
   if (ask !== '') return 'Just show me';
   if (button !== '') return button;
-  if (first.startsWith('play')) return first.endsWith('end') ? 'Play to the end' : 'Play on';
-  if (!lab) return 'Try it';
-  if (turnOf(first, lab.setup, lab.frame({ frame: 0 }).rules).do !== 'replay') return 'Try it';
-  return first.endsWith(' off') ? 'Replay with the fix' : 'Replay with the rule';
+  if (first?.do === 'play') return first.until === 'end' ? 'Play to the end' : 'Play on';
+  if (first?.do !== 'rule' && first?.do !== 'ladder') return 'Try it';
+  return first.do === 'rule' && first.state === 'off' ? 'Replay with the fix' : 'Replay with the rule';
 }
 
 /** Whether the chapter's button has nothing left to do. @param {Card} card */
@@ -319,7 +316,7 @@ async function press(card) {
     if (!(await tryIt(card, chapter)) || noticeChange(card)) return;
     if (onlyPlays(chapter)) card.hasEnded ||= playsToEnd(chapter);
     else if (chapter.say !== '') card.outcome = { branch: lab.status().branch, frame: lab.status().frame };
-    const fromMs = stopTimeMs(lab, chapter.tries.find((line) => line.startsWith('seek '))?.slice('seek '.length) ?? '');
+    const fromMs = stopTimeMs(lab, chapter.actions.find((action) => action.do === 'seek')?.at ?? '');
     const replayed = fromMs === null ? beforeLatestTable(lab) : lab.frameAt(fromMs, 'all');
     const next = chapter.say === '' ? tour.chapters[at + 1] : undefined;
     const since = card.element.branch === branch ? Number(next?.since || frame) : replayed;
@@ -348,13 +345,14 @@ async function goBack({ element }, lab, { at }) {
  * @param {Chapter} chapter
  * @returns {Promise<boolean>} false if playback was paused first; the next press resumes from there
  */
-async function tryIt(card, { tries, see }) {
+async function tryIt(card, chapter) {
+  const { actions, see, seeAtEnd } = chapter;
   const { element } = card;
   const lab = await element.ready;
   const standing = lab.frame({ frame: 0 }).rules;
-  for (const line of tries.slice(card.tried)) {
+  for (const action of actions.slice(card.tried)) {
     if (noticeChange(card)) return false;
-    const turn = turnOf(line, lab.setup, standing);
+    const turn = turnOf(action, lab.setup, standing);
     if (turn.do === 'act') card.changes += 1;
     if (turn.do === 'replay') card.changes += turn.lines.length;
     if (turn.do === 'act') await element.act(turn.line);
@@ -365,8 +363,7 @@ async function tryIt(card, { tries, see }) {
     card.tried += 1;
   }
   if (noticeChange(card)) return false;
-  const atEnd = see.startsWith('end ');
-  if (atEnd) await jump(element, lab, () => runToCondition(lab, see, ALIVE));
+  if (seeAtEnd) await jump(element, lab, () => runToCondition(lab, chapter, ALIVE));
   else if (!(await holdsNow(lab, see))) return playUntil(element, lab, see);
   return true;
 }

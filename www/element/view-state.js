@@ -5,7 +5,7 @@
 import { TABS } from './layout.js';
 import { choiceFor, restoreComputed } from './columns.js';
 import { isOffered, showsHistory } from './scene.js';
-import { claimOf, descriptionOf } from '../text/about.js';
+import { claimOf } from '../text/about.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('./scene.js').Shown} Shown */
@@ -105,7 +105,7 @@ export function tabOf(lab, wanted) {
  */
 function aboutOf({ setup }, isFree) {
   if (isFree) return { description: setup.protocol.summary, claim: '' };
-  return { description: descriptionOf(setup.script), claim: claimOf(setup) };
+  return { description: setup.parsed.description, claim: claimOf(setup) };
 }
 
 /**

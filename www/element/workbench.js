@@ -10,7 +10,7 @@ import { hasTools } from './scene.js';
 import { suggest } from './suggest.js';
 import { isScriptsRun } from '../run/marks.js';
 import { takes } from '../run/request-defaults.js';
-import { isFinding, ofOriginal, plainTitle, rulesOf, rulesOff } from '../text/about.js';
+import { ofOriginal, plainTitle, rulesOf, rulesOff } from '../text/about.js';
 import { count } from '../text/format.js';
 import { renderAbout } from '../view/about.js';
 import { fetchCss, lazySheet } from '../view/css.js';
@@ -76,16 +76,14 @@ function drawAbout({ lab, layout, shown, model, send }) {
   const of = frame.rules.join();
   if (ruleWords.get(lab)?.of !== of)
     ruleWords.set(lab, { of, words: isFree || of === '' ? '' : rulesOf(lab.setup, frame.rules) });
-  // A search describes its finding in the first sentence, and then its own bounds.
-  const [description = '', ...bounds] = isFinding(lab.setup)
-    ? about.description.split(/(?<=\.) /)
-    : [about.description];
+  const finding = isFree ? null : lab.setup.parsed.finding;
+  const description = finding?.summary ?? about.description;
   renderAbout(
     layout.about,
     {
       title: plainTitle(lab.setup),
-      description: isScript ? description : ofOriginal(description),
-      claim: [...bounds, about.claim].join(' '),
+      description: isScript ? description : ofOriginal(description, lab.setup.parsed),
+      claim: [finding?.bounds, about.claim].filter(Boolean).join(' '),
       rules: ruleWords.get(lab)?.words ?? '',
       measured: isToRun || isFree ? [] : resultsOf(status, shown),
       isToRun,

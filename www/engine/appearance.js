@@ -3,8 +3,6 @@
  * of earlier releases and protocols that declare none get defaults.
  */
 
-import { nodesOf } from './script-head.js';
-
 /** @typedef {import('./shapes.js').Appearance} Appearance */
 /** @typedef {import('./messages.js').Column} Column */
 /** @typedef {import('./messages.js').Frame} Frame */
@@ -35,9 +33,10 @@ const KINDS_BY_ID = [
 /**
  * A core's setup with the style of each column.
  * @param {Core} core
+ * @param {import('./messages.js').Parser} parser
  * @returns {Omit<import('./messages.js').Setup, 'protocols' | 'roles'>}
  */
-export function styledSetup(core) {
+export function styledSetup(core, parser) {
   /** @type {import('./shapes.js').Setup} */
   const setup = core.setup();
   /** @type {Appearance} */
@@ -49,7 +48,8 @@ export function styledSetup(core) {
     return { ...column, kind, rank: 0, chars: 0, ...styles[place], place: place < 0 ? styles.length + index : place };
   });
   const linkRelation = appearance.linkRelation ?? setup.relations.find(({ id }) => id === 'connection')?.id ?? null;
-  return { ...setup, columns, appearance, linkRelation, cast: setup.module === 'trace' ? [] : nodesOf(setup.script) };
+  const parsed = parser.parseScript(setup.script);
+  return { ...setup, columns, appearance, linkRelation, parsed, cast: parsed.nodes };
 }
 
 /**

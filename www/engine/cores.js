@@ -5,7 +5,7 @@
 
 import { plugins, protocols, traces, version } from '../../pkg/wasm/protocols.js';
 import { fetchFile } from './files.js';
-import { argumentOf, nodesOf, whatRuns, withTransport } from './script-head.js';
+import { argumentOf, firstNodesOf, isTrace, whatRuns, withTransport } from './fallbacks.js';
 import { EngineError, LOAD_TIMEOUT_MS, withTimeout } from './engine-error.js';
 
 export { version };
@@ -28,32 +28,6 @@ export const cards = protocols
 /** Whether a protocol is shipped as a plug-in. @param {string | undefined} protocol */
 export function isShipped(protocol) {
   return plugins.some(({ key }) => key === protocol);
-}
-
-/** Blanks, and comments that start with `//`, `#`, `\*`, `/*` or `(*`. */
-const COMMENTS = /(?:\s|(?:\/\/|#|\\\*)[^\n]*\n|\/\*(?:(?!\*\/).)*\*\/|\(\*(?:(?!\*\)).)*\*\))*/s.source;
-/** A line of TLC behind a logger's prefix. */
-const LOGGED_TLC = /^[^"\r\n]*(@!@!@|State \d+: +<| is violated by the initial state:)/m;
-
-/** JSON or a TLA+ sequence, also in a Markdown fence; an event of etcd's raft; a state of TLC. */
-const TRACE_SIGNS = [
-  new RegExp(`(^|(^|[\\r\\n])[ \\t\\ufeff]*(\`\`\`|~~~)[^\\r\\n]*[\\r\\n])${COMMENTS}([{[]|<<)`, 's'),
-  /^[^#{\r\n]*\{(?=.*"event":).*"nid":/m,
-  /^[ \t\ufeff]*((State )?\d+: +<|(Error: )?(Invariant|Property) .* is violated by the initial state:[ \t]*$)/m,
-];
-
-/**
- * Whether a text is another tool's trace or a history, and not a script. Rust's `is_trace` has the same rule.
- * @param {string} script
- */
-export function isTrace(script) {
-  if (LOGGED_TLC.test(script) && !/^[ \t\ufeff]*(protocol|nodes)(?!\S)/m.test(script)) return true;
-  return TRACE_SIGNS.some((sign) => sign.test(script)) || isHistory(script);
-}
-
-/** Whether a text that is not JSON is one of Jepsen's histories, like `is_history` in Rust. @param {string} text */
-function isHistory(text) {
-  return /(^|[\s{]):(invoke|nemesis|process)/.test(text) && !/^[ \t\ufeff]*protocol(?!\S)/m.test(text);
 }
 
 /** @type {Map<string, Promise<LoadedCore>>} */
@@ -88,9 +62,7 @@ export function outlineOf(script) {
   const core = protocols.find((one) => one.key === key);
   const { protocol } = whatRuns(script);
   if (!core || (protocol && protocol !== core.card.key)) return null;
-  // Nodes in parentheses start later.
-  const nodes = nodesOf(script.replace(/\([^()\n]*\)/g, ''));
-  return { title: argumentOf(script, 'title') || core.card.title, heads: core.heads, nodes };
+  return { title: argumentOf(script, 'title') || core.card.title, heads: core.heads, nodes: firstNodesOf(script) };
 }
 
 /**

@@ -2,6 +2,7 @@
  * Wraps a core in a proxy that detects crashes.
  */
 
+import { isPanic } from './fallbacks.js';
 import { BrokenCoreError } from './engine-error.js';
 
 /**
@@ -45,8 +46,6 @@ export function withCrashGuard(make, onBreak) {
 
 /** @param {Error} error */
 function brokenBy(error) {
-  // A panic has a location and a message; running out of memory has neither.
-  const isPanic = /panicked at/.test(error.message);
-  const what = isPanic ? 'The lab hit an internal error' : 'The lab has run out of memory';
+  const what = isPanic(error) ? 'The lab hit an internal error' : 'The lab has run out of memory';
   return new BrokenCoreError(`${what} and cannot continue. The run so far is not lost.`, error);
 }

@@ -3,6 +3,7 @@
  * when the editor or the export menu is opened.
  */
 
+import { isAtProtocol } from './fallbacks.js';
 import { plugins } from '../../pkg/wasm/protocols.js';
 import load, * as core from '../../pkg/editor/core.js';
 
@@ -56,7 +57,7 @@ export async function diagnose(script, url = '') {
   /** @type {Diagnostic[]} */
   const all = await askAbout(script, url, (editor) => editor.diagnose(script.normalize('NFC')));
   const { withShipped } = await import('./lab.js');
-  return Promise.all(all.map((diagnostic) => withShipped(diagnostic, script)));
+  return Promise.all(all.map(withShipped));
 }
 
 /**
@@ -70,7 +71,7 @@ export async function complete(script, line, column, url = '') {
   /** @type {Completion[]} */
   const offers = await askAbout(script, url, (editor) => editor.complete(script, line, column));
   // No module lists the shipped plug-ins beside its own protocols.
-  const isProtocol = /^\s*protocol\s+\S*$/.test(script.split('\n')[line - 1]?.slice(0, column - 1) ?? '');
+  const isProtocol = isAtProtocol(script, line, column);
   const others = plugins.filter(({ key }) => isProtocol && offers.every(({ word }) => word !== key));
   return [...offers, ...others.map(({ key, title }) => ({ word: key, help: title, insert: key }))];
 }

@@ -22,6 +22,7 @@ function asLabError(thrown) {
   const detail = /** @type {Partial<Diagnostic> | null} */ (typeof thrown === 'object' ? thrown : null);
   const message = detail?.message ?? String(thrown);
   return new LabError({
+    ...(detail?.kind && detail),
     message,
     line: detail?.line ?? null,
     column: detail?.column ?? null,

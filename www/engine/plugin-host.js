@@ -6,6 +6,7 @@
  * is bundled by itself, and is told where the other files are.
  */
 
+import { parserOf } from './script.js';
 import { importAgain } from './import-again.js';
 import { runtime, withRuntime } from './plugin-runtime.js';
 
@@ -166,12 +167,16 @@ function cardOf(glue) {
 }
 
 /** A live cluster gets the network of the default script, and one request so that it is not idle. @param {Glue} glue */
-function liveOf({ Core }) {
+function liveOf(glue) {
   try {
-    const core = new Core('', '1', false);
+    const core = new glue.Core('', '1', false);
     const { script, requests } = core.setup();
     core.free();
-    const settings = (script.match(/^(?:network|params) .*\n/gm) ?? []).join('').replace(/ +/g, ' ');
+    const { lines } = parserOf(glue).parseScript(script);
+    const settings = lines
+      .filter(({ keyword }) => keyword === 'network' || keyword === 'params')
+      .map(({ keyword, args }) => `${keyword} ${args.join(' ')}\n`)
+      .join('');
     const example = requests[0]?.example;
     return example ? `${settings}at 2s ${example} at {node}\n` : settings;
   } catch {

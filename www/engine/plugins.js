@@ -4,11 +4,11 @@
  */
 
 import { plugins } from '../../pkg/wasm/protocols.js';
-import { cards, isTrace } from './cores.js';
+import { cards } from './cores.js';
 import { EngineError, withTimeout } from './engine-error.js';
 import { LabError } from './error.js';
 import { pluginFiles } from './plugin-files.js';
-import { whatRuns } from './script-head.js';
+import { isTrace, whatRuns } from './fallbacks.js';
 
 /** @typedef {import('./messages.js').Plugin} Plugin */
 /**

@@ -1981,6 +1981,10 @@ export type HuntReport = {
    * Without a counterexample, the kinds of faults that no strategy has tried, by their words in scripts.
    */
   untried: Array<string>;
+  /**
+   * The index of the detail about a violation that also occurs with the rules restored.
+   */
+  unrelatedDetail?: number;
 };
 
 /**
@@ -2294,4 +2298,164 @@ export type Doubt = {
    * The number of steps from there; 0 if it is that frame itself.
    */
   lines: number;
+};
+
+/**
+ * The lines of a script, and what its title and comments say about it.
+ */
+export type ParsedScript = {
+  /**
+   * All lines, including blank ones and comments.
+   */
+  lines: Array<ScriptLine>;
+  /**
+   * The names in the `nodes` line.
+   */
+  nodes: Array<string>;
+  /**
+   * The id of the rule set with which the `rules` line starts.
+   */
+  ruleSet: string | null;
+  /**
+   * The number of lines of the leading comment.
+   */
+  commentLines: number;
+  /**
+   * The text of the leading comment.
+   */
+  description: string;
+  /**
+   * Whether the description says that it is about the run from which this one was derived.
+   */
+  describesOriginal: boolean;
+  /**
+   * The parts of the title between its colons.
+   */
+  title: Array<TitleClause>;
+  /**
+   * Present if a search wrote the script.
+   */
+  finding: Finding | null;
+  /**
+   * Present for a counterexample in which time stands still.
+   */
+  steps: CountedSteps | null;
+  /**
+   * The frame from which the sender of a link changed the run.
+   */
+  changedFrom: number | null;
+};
+
+/**
+ * A line of a script, or consecutive lines of a recording.
+ */
+export type ScriptLine = {
+  /**
+   * Its number, from 1.
+   */
+  number: number;
+  /**
+   * The line as written.
+   */
+  text: string;
+  /**
+   * Its first word: empty for a blank line or a comment, and `>` for a recording.
+   */
+  keyword: string;
+  /**
+   * The other words, without a comment. A recording has none.
+   */
+  args: Array<string>;
+  /**
+   * The time of an `at` or `run` line, or of the last step of a recording.
+   */
+  timeMs: number | null;
+  /**
+   * The frame of an `at frame` line.
+   */
+  frame: number | null;
+  /**
+   * The action of an `at` or `every` line.
+   */
+  action: ScriptAction | null;
+};
+
+/**
+ * An action. A part that it does not have is empty.
+ */
+export type ScriptAction = {
+  /**
+   * Its words, with single spaces.
+   */
+  text: string;
+  /**
+   * Its first word.
+   */
+  verb: string;
+  /**
+   * The word after the verb, such as the node of `spawn`, the timer of `force` or the sender of `link`.
+   */
+  subject: string;
+  /**
+   * The node or role after the last `at`, `to` or `->`.
+   */
+  target: string;
+  /**
+   * The verb of the request that it sends, once or periodically.
+   */
+  request: string;
+  /**
+   * The key and the value of each word with a `=`.
+   */
+  settings: Array<[string, string]>;
+  /**
+   * The id of each rule that it switches, with `on` or `off`.
+   */
+  switches: Array<[string, string]>;
+};
+
+/**
+ * A part of a title, with the ids that the checker has written into it.
+ */
+export type TitleClause = {
+  /**
+   * The clause as written.
+   */
+  text: string;
+  /**
+   * What it says the run is without.
+   */
+  without: Array<string>;
+  /**
+   * What it says is violated.
+   */
+  property: string | null;
+};
+
+/**
+ * The description of a script that a search wrote.
+ */
+export type Finding = {
+  /**
+   * What was found.
+   */
+  summary: string;
+  /**
+   * What was searched.
+   */
+  bounds: string;
+};
+
+/**
+ * The steps that the checker counted. The actions before them lead to the start state.
+ */
+export type CountedSteps = {
+  /**
+   * Their number, or 0 if it is unknown.
+   */
+  count: number;
+  /**
+   * The line of the first.
+   */
+  line: number;
 };

@@ -3,7 +3,6 @@
  */
 
 import { openLab } from '../engine/lab.js';
-import { startOfSteps } from '../run/steps.js';
 import { lastFrameOf, placeOf, shortChainOf } from '../text/chain.js';
 import { h } from '../view/dom.js';
 
@@ -19,7 +18,7 @@ export function renderChainOf(script, core, show) {
     const lab = await openLab(script, { engine: 'in-page', ...(core ? { core } : {}) });
     const explain = async () => {
       await lab.finish();
-      return { explanation: await lab.explain(lab.mainFailure() ?? 0), start: startOfSteps(script, lab.marks(0)) };
+      return { explanation: await lab.explain(lab.mainFailure() ?? 0), start: lab.startFrame() };
     };
     const { explanation, start } = await explain().finally(lab.dispose);
     if (!explanation) return;

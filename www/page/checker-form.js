@@ -31,6 +31,7 @@ const HERE = 'here';
  * The data about the current run that the panel needs.
  * @typedef {object} Shown
  * @property {Setup} setup
+ * @property {import('../engine/messages.js').Parser} parser
  * @property {boolean[]} standing - whether each rule is enabled
  * @property {() => Pick<HuntAsked, 'script' | 'moment'>} moment - returns the run's current position
  */
@@ -102,7 +103,7 @@ export function createForm() {
         option('a run in which …', REACH),
         option('what could happen next, and what still fails', ALTERNATIVES),
       );
-      const node = /^[ \t]*nodes\s+([^\s#|()]+)/m.exec(setup.script)?.[1] ?? 'a';
+      const node = setup.cast[0] ?? 'a';
       reach.placeholder = `${setup.columns[0]?.id ?? 'role'} ${node} is …`;
       offerReach();
     },

@@ -40,7 +40,8 @@ const PARTIAL_RESULT_MS = 6_000;
 
 /**
  * The context of a search. It stays fixed even if another run is shown meanwhile.
- * @typedef {CheckerOptions & {setup: Setup, rules: string[], showAlternatives: ReturnType<typeof createAlternatives>['show']}} Search
+ * @typedef {CheckerOptions & {setup: Setup, parser: Shown['parser'], rules: string[],
+ *   showAlternatives: ReturnType<typeof createAlternatives>['show']}} Search
  */
 
 /**
@@ -98,6 +99,7 @@ export function createChecker(options) {
       startFailureSearch(asked, {
         ...options,
         setup: shown.setup,
+        parser: shown.parser,
         rules: asked.off ?? [],
         showAlternatives: roads.show,
       });
@@ -151,7 +153,7 @@ function createResult(host, search) {
     setText(effort, effortWords(known));
     show(purpose, !known.found && cards.length > 0);
     if (known.found && known.found.script !== drawn) {
-      const script = withStepCount(known.found, titleOf(known.found.property));
+      const script = withStepCount(known.found, titleOf(known.found.property), search.parser);
       schedule.replaceChildren(...renderSchedule({ ...known.found, script }, search, () => latest));
     }
     [drawn, other] = [known.found?.script ?? '', known.other?.script ?? ''];
@@ -168,7 +170,7 @@ function createResult(host, search) {
  * @param {() => HuntKnown} latest - returns the search's latest status
  */
 function renderSchedule(found, search, latest) {
-  const { play, compare, share, challenge, setup, rules, showAlternatives } = search;
+  const { play, compare, share, challenge, setup, parser, rules, showAlternatives } = search;
   const { property, lines, script } = found;
   const item = (/** @type {HuntFound['lines'][number]} */ { words, sentence, without, before }) => {
     const small = h('small', { text: `${without} ` });
@@ -190,7 +192,7 @@ function renderSchedule(found, search, latest) {
       press('Copy its link', () => share(script)),
       property !== null &&
         lines.length > 0 &&
-        press('Find it yourself', () => challenge({ found, ending: latest().ending, setup, rules })),
+        press('Find it yourself', () => challenge({ found, ending: latest().ending, setup, parser, rules })),
     ),
     renderChainOf(script, setup.core, (frame) => search.show(script, frame)),
     h('ol', { class: 'checker-lines' }, ...lines.map(item)),

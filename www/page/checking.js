@@ -51,7 +51,9 @@ export function createChecking({ container, opener, shown, run, takeMission, cop
       }),
     );
     const moment = () => momentOf(shown());
-    checker.then((panel) => panel.show({ setup: lab.setup, standing: lab.frame().rules, moment })).catch(forget);
+    checker
+      .then((panel) => panel.show({ setup: lab.setup, parser: lab, standing: lab.frame().rules, moment }))
+      .catch(forget);
   }
 
   /** @param {boolean} isOpen */

@@ -8,7 +8,6 @@ import { createNotes } from '../element/card-notes.js';
 import { createQuestion } from '../element/question.js';
 import { seekUntil, toMoment } from '../run/moment.js';
 import { changesOf } from '../run/tour-progress.js';
-import { ORIGINAL } from '../text/about.js';
 import { changedCard, lessonHead } from '../text/lessons.js';
 import { h, setText, show } from '../view/dom.js';
 import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, showColumns } from '../view/guide.js';
@@ -43,12 +42,15 @@ const SPEED = { inFlight: 1, quiet: 4 };
  * @param {Chapter[]} chapters
  */
 function storyOf(chapters) {
-  const { tries: [seek = '', line = '', view = 'view state'] = [], result = '', say = '' } = chapters.at(-1) ?? {};
+  const { actions = [], result = '', say = '' } = chapters.at(-1) ?? {};
+  const at = actions.find((action) => action.do === 'seek')?.at ?? '';
+  const line = actions.find((action) => action.do === 'act')?.line ?? '';
+  const view = actions.find((action) => action.do === 'view')?.view ?? 'state';
   return {
     steps: chapters.map((chapter) => ({ ...chapter, fromMs: Number.parseInt(chapter.at, 10) })),
-    change: { atMs: Number.parseInt(seek.replace('seek ', ''), 10), line },
+    change: { atMs: Number.parseInt(at, 10), line },
     ending: { title: result, text: say },
-    endingTab: /** @type {import('../view/dom.js').Tab} */ (view.replace('view ', '')),
+    endingTab: /** @type {import('../view/dom.js').Tab} */ (view),
   };
 }
 
@@ -106,7 +108,7 @@ function placeOf({ element: { lab, status }, steps, change }) {
     (one) => !(one.do === 'act' && one.line === change.line && one.frame === fork && one.frames > fork),
   );
   // A link has its sender's actions in its script.
-  const isChanged = own !== undefined || Boolean(lab?.setup.script.includes(ORIGINAL));
+  const isChanged = own !== undefined || Boolean(lab?.setup.parsed.describesOriginal);
   const isOver = branch !== 0 && !isChanged;
   const at = isOver ? steps.length : stepAt(own?.do === 'act' ? (own.timeMs ?? timeMs) : timeMs);
   return { isOver, isChanged, at, step: isChanged ? undefined : steps[at] };

@@ -37,7 +37,8 @@ import { createPlugins } from './plugins.js';
 import { homeInAddress } from './home/address.js';
 import { createHome, loadHomes } from './home/index.js';
 import { createRuns, isHome } from './runs.js';
-import { nodesOf, withTransport } from '../engine/script-head.js';
+import { nodesOf, withTransport } from '../engine/fallbacks.js';
+import { lineOf, linesWithout, textOf } from '../engine/script.js';
 import { readText } from '../engine/text-file.js';
 import { createSharing } from './sharing.js';
 import { createSources } from './sources.js';
@@ -325,7 +326,7 @@ async function showRun() {
   checking.fill();
   // An old link has the story with other nodes than the card names.
   const story = scenarios.find((one) => one.id === STORY)?.text ?? '';
-  const isStory = id === STORY && nodesOf(setup.script).join() === nodesOf(story).join();
+  const isStory = id === STORY && setup.cast.join() === nodesOf(story).join();
   if (isStory && draft === null) void guideFirstSteps(guided);
 }
 
@@ -347,11 +348,11 @@ function whatRuns(setup) {
 }
 
 /** @param {import('../engine/messages.js').Setup} setup @param {string} id - the scenario's id */
-function showSeed({ seed, seedWasDrawn, script }, id) {
+function showSeed({ seed, seedWasDrawn, parsed }, id) {
   const seedOutput = byId('seed');
   seedOutput.textContent = seed;
   if (seedWasDrawn) seedOutput.title = 'Chosen at random for this run';
-  else if (/^[ \t]*seed\b/m.test(script)) seedOutput.title = 'Set by the script';
+  else if (lineOf(parsed, 'seed')) seedOutput.title = 'Set by the script';
   else seedOutput.title = id === '' || id === OWN ? 'Set by the link' : 'The same for everyone who opens this scenario';
 }
 
@@ -533,26 +534,19 @@ function closePanels() {
  */
 function reroll() {
   const { scenario, isEdited, element } = runs.shown();
-  run(without(/^seed\b/, madeOf(scenario, element.lab?.setup.script ?? '')), { scenario, isEdited });
+  if (element.lab) run(madeOf(scenario, element.lab.setup, ['seed']), { scenario, isEdited });
 }
 
 /**
  * A run's script. For the live cluster this is only its setup, without actions, end or assertions.
  * @param {string | null} scenario - its id
- * @param {string} script
+ * @param {import('../engine/messages.js').Setup} setup
+ * @param {string[]} [omitted] - the keywords of other lines to leave out
  */
-function madeOf(scenario, script) {
+function madeOf(scenario, { parsed }, omitted = []) {
   return scenario === ''
-    ? `title Free play\n${without(/^(title|seed|run|expect|verdict|at|every)\b/, script)}`
-    : script;
-}
-
-/** @param {RegExp} head @param {string} script */
-function without(head, script) {
-  return script
-    .split('\n')
-    .filter((line) => !head.test(line.trim()))
-    .join('\n');
+    ? `title Free play\n${textOf(linesWithout(parsed, ['title', 'seed', 'run', 'expect', 'verdict', 'at', 'every']))}`
+    : textOf(linesWithout(parsed, omitted));
 }
 
 /** Opens a live cluster of the requested size, keeping the current names. */
@@ -617,7 +611,7 @@ async function setTransport() {
   const { scenario, isEdited, element } = runs.shown();
   const setup = element.lab?.setup;
   if (!setup) return;
-  const text = over(setup, transportMenu.value, madeOf(scenario, setup.script));
+  const text = over(setup, transportMenu.value, madeOf(scenario, setup));
   if (await editor.check(text)) inSameView(() => run(text, { scenario, isEdited, seed: setup.seed }));
   else transportMenu.value = setup.transport;
 }
@@ -627,7 +621,7 @@ async function setTransport() {
  */
 function clusterNames() {
   const { lab } = shown();
-  const names = nodesOf(lab?.setup.script ?? '');
+  const names = lab?.setup.cast ?? [];
   return names.length > 0
     ? names
     : (lab?.frame().rows ?? []).filter((row) => row.status !== 'left').map((row) => row.name);

@@ -2,7 +2,7 @@
  * The picker's entries for tours, missions and scenarios, and the ranked search over them.
  */
 
-import { descriptionOf } from '../text/about.js';
+import { descriptionOf } from '../engine/fallbacks.js';
 import { lessonNumber } from '../text/lessons.js';
 import { starWords } from '../text/missions.js';
 

@@ -21,7 +21,7 @@ import { drawGuide, guideCard } from '../view/guide.js';
  * @property {() => void} library
  */
 
-/** @typedef {{mission: Mission, isShown: boolean, hints: number} & ReturnType<typeof partsOf>} Panel */
+/** @typedef {{element: ConsensusLab, mission: Mission, isShown: boolean, hints: number} & ReturnType<typeof partsOf>} Panel */
 
 /** Events after which the mission's progress may have changed. */
 const CHANGES = ['lab-framechange', 'lab-branch', 'lab-pause', 'lab-ended'];
@@ -46,12 +46,13 @@ function partsOf() {
  * @property {import('../engine/messages.js').HuntFound} found
  * @property {import('../engine/messages.js').HuntKnown['ending']} ending
  * @property {import('../engine/messages.js').Setup} setup
+ * @property {import('../engine/messages.js').Parser} parser
  * @property {string[]} rules - the ids of the disabled rules
  */
 
 /** Builds a mission whose goal is to reproduce a checker result. @param {Find} find @returns {Mission} */
-export function missionFrom({ found, ending, setup, rules }) {
-  const mission = missionOf(found, ending);
+export function missionFrom({ found, ending, setup, parser, rules }) {
+  const mission = missionOf(found, ending, parser);
   const property = setup.properties.find(({ id }) => id === found.property)?.title ?? '';
   const off = setup.rules.filter(({ id }) => rules.includes(id));
   return { ...mission, ...foundWords(mission, property, off) };
@@ -67,7 +68,7 @@ export async function takeMission(mission, page, isShown = false) {
   const wasHere = document.activeElement?.closest('.mission') !== null;
   const element = page.open(missionScript(mission, isShown), mission.from, isShown);
   /** @type {Panel} */
-  const panel = { mission, isShown, hints: 0, ...partsOf() };
+  const panel = { element, mission, isShown, hints: 0, ...partsOf() };
   const life = new AbortController();
   panel.end.addEventListener('click', () => {
     life.abort();
@@ -106,9 +107,9 @@ export async function takeMission(mission, page, isShown = false) {
 }
 
 /** @param {Panel} panel @param {import('../run/mission.js').Standing} standing */
-function draw({ mission, isShown, hints, ...parts }, { actions, spoiled, isDone }) {
+function draw({ element, mission, isShown, hints, ...parts }, { actions, spoiled, isDone }) {
   const isWon = isDone && spoiled === '';
-  const all = hintsOf(mission);
+  const all = hintsOf(mission, element.lab);
   const stars = isWon && !isShown ? `${starWords(starsFor(mission, actions))} ` : '';
   const task = isShown ? `This is one way. ${mission.text}` : mission.text;
   drawGuide(parts, {

@@ -3,6 +3,8 @@
  * if the plug-in does not fail there.
  */
 
+import { whatRuns, withLine } from '../engine/fallbacks.js';
+
 /** @typedef {import('../engine/plugins.js').Plugin} Plugin */
 /** @typedef {import('./plugins.js').Page} Page */
 /** @typedef {typeof import('./plugins.js').TOOLS} Tools */
@@ -50,7 +52,7 @@ function createStore(key) {
  */
 function recordOf(element, name) {
   const { plugin: _, ...seen } = /** @type {import('../run/journal.js').JournalledLab} */ (element.lab).lastSeen();
-  const script = seen.script.replace(/^([ \t]*protocol[ \t]+)\S+/m, `$1${name}`);
+  const script = whatRuns(seen.script).protocol === name ? seen.script : withLine(seen.script, 'protocol', name);
   return { ...seen, script, settings: '', isFree: element.isFree, address: '', ...element.shownView };
 }
 

@@ -31,13 +31,11 @@ export function createProgress({ script, lab, isShown, showError }) {
     script.follow({ frames, line: done.findLast(({ frame }) => frame <= status.frame)?.scriptLine ?? null });
   }
 
-  /** The last `at` or `nodes` line at or above the caret, or null. */
-  function lineOfCaret() {
-    const above = script.text().slice(0, script.caret()).split('\n').length;
-    const does = (/** @type {string} */ text, /** @type {number} */ index) =>
-      index < above && /^\s*(at|nodes)\s/.test(text);
-    const index = script.text().split('\n').findLastIndex(does);
-    return index < 0 ? null : index + 1;
+  /** The number of the last `at` or `nodes` line at or above the caret. @param {Lab} trial */
+  function lineOfCaret({ setup }) {
+    const caret = script.text().slice(0, script.caret()).split('\n').length;
+    return setup.parsed.lines.findLast(({ number, keyword }) => number <= caret && ['at', 'nodes'].includes(keyword))
+      ?.number;
   }
 
   /**
@@ -45,13 +43,13 @@ export function createProgress({ script, lab, isShown, showError }) {
    * @returns {Promise<{startAt: string, seed: string | null} | null>} null if the line never runs
    */
   async function upToCaret() {
-    const line = lineOfCaret();
-    if (line === null) return { startAt: '', seed: null };
     const { openLab } = await loadEngine();
     const trial = await openLab(script.text(), { engine: 'in-page', core: pageCore() });
-    const isDone = await toLine(trial, line, new AbortController().signal);
+    const line = lineOfCaret(trial);
+    const isDone = line !== undefined && (await toLine(trial, line, new AbortController().signal));
     const [{ frame }, { seed, seedWasDrawn }] = [trial.status(), trial.setup];
     trial.dispose();
+    if (line === undefined) return { startAt: '', seed: null };
     if (isDone) return { startAt: `frame ${frame}`, seed: seedWasDrawn ? seed : null };
     showError({ message: `Line ${line} is never executed in this run.`, detail: null });
     return null;

@@ -177,9 +177,10 @@ function actionsOf({ element }) {
 export function hasWork(run) {
   const { guide, given } = run;
   const lines = guide && 'tour' in guide ? guide.lines : null;
+  const isSwitch = (/** @type {string} */ line) => run.element.lab?.parseAction(line).verb === 'rule';
   const isOwn = (/** @type {import('../run/record.js').Action} */ action) =>
     lines === null ||
-    (action.do === 'act' ? !(lines.includes(action.line) || action.line.startsWith('rule ')) : action.do === 'strike');
+    (action.do === 'act' ? !(lines.includes(action.line) || isSwitch(action.line)) : action.do === 'strike');
   const actions = given === null ? [] : actionsOf(run).slice(given);
   const { realTime } = /** @type {import('../run/journal.js').JournalledLab | null} */ (run.element.lab) ?? {};
   return run.hasWork || realTime?.hasActed || run.isEdited || run.draft !== null || actions.some(isOwn);

@@ -3,6 +3,7 @@
  * reopen.js does the reverse.
  */
 
+import { lineOf, linesWithout } from '../engine/script.js';
 import { withDescription } from '../text/about.js';
 import { writeLink } from './link.js';
 import { changeComment, isChanged, isScriptsRun } from './marks.js';
@@ -21,8 +22,8 @@ import { isDecided } from './verdict.js';
 export async function captureLink(lab, { unit, isFree, tab, hasActions, removed }, comparison = null) {
   const status = lab.status();
   const { branch, frame, frames } = status;
-  const [marks, own] = [lab.marks(0), lab.setup.script];
-  const written = withDescription(withRulesOf(lab.script(), own), own, !isScriptsRun(status, hasActions, marks));
+  const marks = lab.marks(0);
+  const written = withDescription(branchScript(lab), lab.setup.parsed, !isScriptsRun(status, hasActions, marks));
   const script =
     status.outcome.expectations.length > 0 && isChanged(lab, marks) ? written + changeComment(lab, marks) : written;
   const { columns, at, trail } = lab.fingerprints;
@@ -47,15 +48,17 @@ export async function captureLink(lab, { unit, isFree, tab, hasActions, removed 
 }
 
 /**
- * The core writes each rule separately. The script's own line also names the set from which rules count as off.
- * @param {string} written
- * @param {string} own
+ * The script of the shown branch. The core writes each rule separately, so this keeps the run's own `rules` line, which
+ * also names the set from which rules count as off.
+ * @param {import('../engine/messages.js').Lab} lab
  */
-export function withRulesOf(written, own) {
-  const words = /^[ \t]*rules[ \t]+([^#\r\n]*)/m.exec(own)?.[1];
-  if (words === undefined) return written;
-  const line = `rules      ${/^(ladder|default)\b/.test(words) ? '' : 'default '}${words.trim()}\n`;
-  return written.replace(/^rules .*\n/m, '').replace(/^seed /m, (seed) => line + seed);
+export function branchScript(lab) {
+  const words = lineOf(lab.setup.parsed, 'rules')?.args;
+  if (!words) return lab.script();
+  const base = words[0] === 'ladder' || words[0] === 'default' ? '' : 'default ';
+  return linesWithout(lab.parseScript(lab.script()), ['rules'])
+    .flatMap(({ keyword, text }) => (keyword === 'seed' ? [`rules      ${base}${words.join(' ')}`, text] : text))
+    .join('\n');
 }
 
 /** Throws if the script exceeds the limits for scripts. @param {JournalledLab} lab @param {string} script */

@@ -2,6 +2,7 @@
  * A chapter of a tour, independent of the DOM: builds its script and runs its actions.
  */
 
+import { isDeclaredBroken, withFix, withLine, withoutLines } from '../engine/fallbacks.js';
 import { holdsNow, stopTimeMs, toMoment, seekUntil } from './moment.js';
 import { replayWith } from './replay.js';
 import { turnOf } from './tour.js';
@@ -21,12 +22,10 @@ const CONDITION_TIMEOUT_MS = 60_000;
  * @param {string} [title] - replaces the scenario's title, which would give away how the run ends
  */
 export function scriptOf(text, { rules, fix }, title) {
-  const titled = title ? text.replace(/^title\s.*/m, () => `title      ${title}`) : text;
-  const showsFailure = rules === '' && /^\s*verdict\s+broken/m.test(text);
-  const script = showsFailure ? titled : titled.replace(/^[ \t]*(expect|verdict)\s.*\n?/gm, '');
-  if (rules === '') return fix ? script.replace(/^(verdict .*fixed by )\w+$/m, `$1${fix.join(', ')}`) : script;
-  const line = `rules      ${rules}`;
-  return /^\s*rules\s.*$/m.test(script) ? script.replace(/^\s*rules\s.*$/m, line) : `${script.trimEnd()}\n${line}\n`;
+  const titled = title ? withLine(text, 'title', title) : text;
+  if (rules === '' && isDeclaredBroken(text)) return fix ? withFix(titled, fix) : titled;
+  const script = withoutLines(titled, ['expect', 'verdict']);
+  return rules === '' ? script : withLine(script, 'rules', rules);
 }
 
 /**
@@ -36,16 +35,16 @@ export function scriptOf(text, { rules, fix }, title) {
  * @param {AbortSignal} signal
  * @returns {Promise<boolean>} whether the chapter's `see` condition became true
  */
-export async function tryOut(lab, { tries, see }, signal) {
+export async function tryOut(lab, chapter, signal) {
   const enabled = lab.frame({ frame: 0 }).rules;
-  for (const line of tries) {
-    const turn = turnOf(line, lab.setup, enabled);
+  for (const action of chapter.actions) {
+    const turn = turnOf(action, lab.setup, enabled);
     if (turn.do === 'act') await lab.act(turn.line);
     else if (turn.do === 'replay') await replayWith(lab, turn.lines, turn.name);
     else if (turn.do === 'seek') await toMoment(lab, turn.at, signal);
     else if (turn.do === 'play') await playUntil(lab, turn.until, signal);
   }
-  return runToCondition(lab, see, signal);
+  return runToCondition(lab, chapter, signal);
 }
 
 /** @param {Lab} lab @param {string} until @param {AbortSignal} signal */
@@ -57,14 +56,13 @@ async function playUntil(lab, until, signal) {
 /**
  * Runs until a `see` condition holds or, for an `end` condition, checks it at the end.
  * @param {Lab} lab
- * @param {string} see
+ * @param {Chapter} chapter
  * @param {AbortSignal} signal
  */
-export async function runToCondition(lab, see, signal) {
-  const atEnd = /^end (.+)$/.exec(see)?.[1];
-  if (atEnd === undefined) return seekUntil(lab, see, latestMs(lab), signal);
+export async function runToCondition(lab, { see, seeAtEnd }, signal) {
+  if (seeAtEnd === undefined) return seekUntil(lab, see, latestMs(lab), signal);
   await toMoment(lab, 'end', signal);
-  return holdsNow(lab, atEnd);
+  return holdsNow(lab, seeAtEnd);
 }
 
 /** @param {Lab} lab */

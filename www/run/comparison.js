@@ -3,7 +3,6 @@
  */
 
 import { keysUpTo } from './marks.js';
-import { startOfSteps } from './steps.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 
@@ -117,13 +116,14 @@ const STEPS_MAX = 60;
  * @returns {Contrast[] | null}
  */
 export function stepsOf(lab, branches, conduct) {
-  const starts = inEach(lab, branches, () => startOfSteps(lab.setup.script, lab.marks(0)));
+  const starts = inEach(lab, branches, () => lab.startFrame());
   const [own = [], others = []] = inEach(lab, branches, (side, { frames }) => {
     /** @type {import('../engine/messages.js').Frame[]} */
     const steps = [];
     for (let at = frames; at > (starts[side] ?? 0) && steps.length <= STEPS_MAX; at -= 1) {
       const step = lab.frame({ frame: at });
-      const isSetup = step.line.startsWith('rule ') || step.rows.some(({ statusWas }) => statusWas === 'absent');
+      const isSetup =
+        lab.parseAction(step.line).verb === 'rule' || step.rows.some(({ statusWas }) => statusWas === 'absent');
       if (isSetup || step.timeMs !== (steps[0] ?? step).timeMs) break;
       steps.unshift(step);
     }

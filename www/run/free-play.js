@@ -3,7 +3,8 @@
  * actions, so nothing happens unasked later, also not after going back, and no assertion judges the run.
  */
 
-import { withRulesOf } from './capture-link.js';
+import { linesWithout, textOf } from '../engine/script.js';
+import { branchScript } from './capture-link.js';
 
 /** @typedef {import('./record.js').Record} Record */
 
@@ -16,15 +17,15 @@ const SUFFIX = ' (free play)';
  */
 export function freePlayFrom(lab, { tab, unit }) {
   const { frame } = lab.status();
-  const lines = withRulesOf(lab.script(), lab.setup.script).split('\n');
+  const script = lab.parseScript(branchScript(lab));
   const title = lab.setup.title + SUFFIX;
-  const header = lines.filter((line) => !/^(title|at|run|expect|verdict) /.test(line));
+  const header = linesWithout(script, ['title', 'at', 'run', 'expect', 'verdict']);
   return {
     ...lab.lastSeen(),
     title,
-    script: [`title      ${title}`, ...header].join('\n'),
+    script: `title      ${title}\n${textOf(header)}`,
     isFree: true,
-    actions: actionsUpTo(lab, lines, frame),
+    actions: actionsUpTo(lab, script.lines, frame),
     branches: [{ frames: frame, isDecided: false }],
     branch: 0,
     frame,
@@ -36,7 +37,7 @@ export function freePlayFrom(lab, { tab, unit }) {
 
 /**
  * @param {import('../engine/messages.js').Lab} lab
- * @param {string[]} lines - of the branch's script, which has the actions of each time in their order
+ * @param {import('../engine/shapes.js').ScriptLine[]} lines - of the branch's script, which has the actions of each time in their order
  * @param {number} last - a frame
  * @returns {import('./record.js').Action[]}
  */
@@ -44,15 +45,13 @@ function actionsUpTo(lab, lines, last) {
   const at = (/** @type {number} */ frame) => lab.frame({ frame, isTextOnly: true });
   /** @type {Map<number, string>} */
   const found = new Map();
-  const planned = lines.map((text) => /^at (frame )?(\S+) +(.*)/.exec(text) ?? []);
-  for (const [, isFramed, frame, line = ''] of planned) if (isFramed) found.set(Number(frame), line);
-  for (const [, isFramed, time, line = ''] of planned) {
-    const moment = time && !isFramed ? lab.parseMoment(time) : null;
-    if (moment?.kind !== 'time') continue;
-    const end = Math.min(last, lab.frameAt(moment.value, 'all'));
-    let frame = moment.value === 0 ? 1 : lab.frameAt(moment.value - 1, 'all') + 1;
-    while (frame <= end && (found.has(frame) || at(frame).line !== line)) frame += 1;
-    if (frame <= end) found.set(frame, line);
+  for (const { frame, action } of lines) if (action && frame !== null) found.set(frame, action.text);
+  for (const { timeMs, action } of lines) {
+    if (!action || timeMs === null) continue;
+    const end = Math.min(last, lab.frameAt(timeMs, 'all'));
+    let frame = timeMs === 0 ? 1 : lab.frameAt(timeMs - 1, 'all') + 1;
+    while (frame <= end && (found.has(frame) || at(frame).line !== action.text)) frame += 1;
+    if (frame <= end) found.set(frame, action.text);
   }
   return [...found]
     .filter(([frame]) => frame <= last)

@@ -108,29 +108,27 @@ export function isAssertionAt(lab, frame) {
   return failureKinds.get(lab)?.answer;
 }
 
-/** A link writes the user's actions into its script, and says so in its last line. The engine reads that line too. */
-const CHANGED = /\n# Changed by hand from frame (\d+) .*\n?$/;
-
 /**
  * The last line of a changed run's script. Failed assertions are marked before its frame, and on no later branch.
+ * The core reads it back as `changedFrom`.
  * @param {Lab} lab
  * @param {Mark[]} marks
  */
 export function changeComment(lab, marks) {
   const own = lab.status().branch > 0 ? 0 : unscripted(marks).find(({ frame }) => lab.frame({ frame }).isByHand)?.frame;
-  const frame = Math.min(own ?? lab.status().frames, Number(CHANGED.exec(lab.setup.script)?.[1] ?? Infinity));
+  const frame = Math.min(own ?? lab.status().frames, lab.setup.parsed.changedFrom ?? Infinity);
   return `# Changed by hand from frame ${frame} on. While this is the last line, the page ignores the assertions.\n`;
 }
 
 /**
  * Whether the user, or the sender of a link, has changed the run by more than switching rules. The script's assertions
  * then say nothing about it.
- * @param {Pick<import('./journal.js').JournalledLab, 'setup' | 'actions'>} lab
+ * @param {Pick<import('./journal.js').JournalledLab, 'setup' | 'actions' | 'parseAction'>} lab
  * @param {Mark[]} marks
  */
 export function isChanged(lab, marks) {
-  const isChange = (/** @type {string} */ line) => !line.startsWith('rule ');
+  const isChange = (/** @type {string} */ line) => lab.parseAction(line).verb !== 'rule';
   // The faults that a `chaos` line draws have no script line either.
   const hasActed = lab.actions().some((action) => action.do === 'act' && isChange(action.line));
-  return CHANGED.test(lab.setup.script) || (hasActed && unscripted(marks).some(({ words }) => isChange(words)));
+  return lab.setup.parsed.changedFrom !== null || (hasActed && unscripted(marks).some(({ words }) => isChange(words)));
 }

@@ -2,11 +2,14 @@
  * Mission logic, independent of the DOM: builds a mission's script and tracks the user's progress towards its goal.
  */
 
+import { propertyOfGoal } from '../engine/fallbacks.js';
+import { actionsIn, linesWithout, textOf } from '../engine/script.js';
 import { eachAction } from './marks.js';
 
 /** @typedef {import('../engine/messages.js').Frame} Frame */
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Mission} Mission */
+/** @typedef {import('../engine/messages.js').ScriptAction} ScriptAction */
 
 /** The maximum number of events counted. Goals take about a dozen. */
 const EVENTS_MAX = 200;
@@ -25,7 +28,7 @@ const NEAR = 3;
  * @param {boolean} [isShown] - includes the solution
  */
 export function missionScript({ title, script, goal, show }, isShown = false) {
-  const expected = brokenBy(goal) === null ? [`expect ${goal}`] : [];
+  const expected = propertyOfGoal(goal) === null ? [`expect ${goal}`] : [];
   return `title ${title}\n${[script.trimEnd(), ...(isShown ? show : []), ...expected].join('\n')}\n`;
 }
 
@@ -33,44 +36,41 @@ export function missionScript({ title, script, goal, show }, isShown = false) {
  * Turns a counterexample into a mission: the same script without the counterexample's steps, whose count is par.
  * @param {import('../engine/messages.js').HuntFound} found - a result that violates a property
  * @param {import('../engine/messages.js').HuntKnown['ending']} ending
+ * @param {import('../engine/messages.js').Parser} parser
  * @returns {Omit<Mission, 'title' | 'text' | 'hints' | 'because'>}
  */
-export function missionOf({ property, lines, script }, ending) {
-  const kept = script.split('\n').filter((line) => !/^(title|expect|verdict)\b/.test(line));
-  /** @type {string[]} */
+export function missionOf({ property, lines, script }, ending, { parseScript, parseAction }) {
+  const kept = linesWithout(parseScript(script), ['title', 'expect', 'verdict']);
+  /** @type {typeof kept} */
   const show = [];
   /** @type {Mission['allowed']} */
   const allowed = {};
   // Search from the end, because the prefix before the search's start state may contain identical lines.
   for (const { words } of lines.toReversed()) {
-    const at = kept.findLastIndex((line) => line.replace(/^at \S+\s+/, '') === words.replace(/^at \S+\s+/, ''));
+    const { text } = actionsIn(parseScript(words))[0] ?? parseAction(words);
+    const at = kept.findLastIndex(({ action }) => action?.text === text);
     if (at < 0) throw new Error(`The run that was found has no line “${words}”.`);
-    show.unshift(...kept.splice(at, 1).map((line) => line.replace(/\s+/g, ' ')));
+    show.unshift(...kept.splice(at, 1));
   }
-  for (const [, , verb = ''] of show.map((line) => line.split(' ')))
+  for (const { verb } of show.flatMap(({ action }) => action ?? []))
     if (verb !== 'deliver') allowed[verb] = (allowed[verb] ?? 0) + 1;
   // In an untimed search the user chooses every event; in a timed one only the user's own actions count.
   const after = lines[0]?.before?.frame;
   return {
     id: 'found',
-    ...(after === undefined ? { from: show[0]?.split(' ')[1] ?? '0s' } : { from: `frame ${after}`, after }),
+    ...(after === undefined ? { from: show[0]?.args[0] ?? '0s' } : { from: `frame ${after}`, after }),
     allowed,
     goal: `broken ${property}`,
     par: lines.length,
     proof: ending === 'shortest' || ending === 'fewest' ? ending : 'short',
-    show,
-    script: kept.join('\n'),
+    show: show.map(({ keyword, args }) => [keyword, ...args].join(' ')),
+    script: textOf(kept),
   };
 }
 
 /** Whether every event counts, not only the user's actions. @param {Pick<Mission, 'proof' | 'after'>} mission */
 function countsAll({ proof, after }) {
   return proof === 'shortest' || after !== undefined;
-}
-
-/** The id of the property to violate, or null if the goal is a condition. @param {string} goal */
-function brokenBy(goal) {
-  return /^broken (\S+)$/.exec(goal)?.[1] ?? null;
 }
 
 /**
@@ -84,12 +84,14 @@ export function starsFor({ par }, actions) {
 
 /**
  * Tracks an attempt at a mission.
- * @param {Pick<Lab, 'frame' | 'marks' | 'status' | 'setup'>} lab
+ * @param {Pick<Lab, 'frame' | 'marks' | 'status' | 'parseScript' | 'parseAction'>} lab
  * @param {Mission} mission
  * @returns {() => Standing} returns the progress at the current frame
  */
 export function followMission(lab, mission) {
-  const property = brokenBy(mission.goal);
+  const property = propertyOfGoal(mission.goal);
+  const script = lab.parseScript(mission.script);
+  const scripted = [...script.nodes.map((name) => lab.parseAction(`spawn ${name}`)), ...actionsIn(script)];
   /**
    * A cache of frames, which never change.
    * @type {Map<string, Pick<Frame, 'line' | 'isByHand' | 'properties'>>}
@@ -116,12 +118,12 @@ export function followMission(lab, mission) {
     const events = countsAll(mission)
       ? Array.from({ length: Math.min(last - after, EVENTS_MAX) }, (_, index) => after + index + 1)
       : marks.filter((mark) => mark.frame <= last).map((mark) => mark.frame);
-    const lines = events
+    const actions = events
       .map((event) => look(branch, event))
       .filter(({ isByHand }) => isByHand || countsAll(mission))
-      .map(({ line }) => line);
-    const own = after > 0 ? [] : linesOf(mission);
-    const done = lines.filter((line) => !isOwn(own, line));
+      .map(({ line }) => lab.parseAction(line));
+    const own = after > 0 ? [] : [...scripted];
+    const done = actions.filter((action) => !isOwn(own, action));
     const spoiled = partsBefore(branches, branch, after) ? TOO_EARLY : spoiledBy(done, mission);
     return { actions: done.length, spoiled, isDone: end <= frame };
   };
@@ -141,30 +143,24 @@ function partsBefore(branches, id, frame) {
   return parent !== null && (fork < frame || partsBefore(branches, parent, frame));
 }
 
-/** The actions that the mission's own script performs. @param {Mission} mission */
-function linesOf({ script }) {
-  const nodes = /^nodes\s+(.*)$/m.exec(script)?.[1]?.split(/\s+/) ?? [];
-  const planned = [...script.matchAll(/^at \S+\s+(.*)$/gm)].map(([, line = '']) => line.trim());
-  return [...nodes.map((name) => `spawn ${name}`), ...planned];
-}
-
-/** Removes a line from the script's actions, each of which happens once. @param {string[]} own @param {string} line */
-function isOwn(own, line) {
-  const at = own.findIndex((one) => line === one || (one.startsWith('spawn ') && line.startsWith(`${one} `)));
+/** Removes an action from the script's, each of which happens once. @param {ScriptAction[]} own @param {ScriptAction} action */
+function isOwn(own, { text, verb, subject }) {
+  const at = own.findIndex((one) =>
+    verb === 'spawn' ? one.verb === verb && one.subject === subject : one.text === text,
+  );
   if (at >= 0) own.splice(at, 1);
   return at >= 0;
 }
 
 /**
  * Why the actions violate the mission's limits, or '' if they do not.
- * @param {string[]} done
+ * @param {ScriptAction[]} done
  * @param {Mission} mission
  */
 function spoiledBy(done, { allowed }) {
   /** @type {Record<string, number>} */
   const left = { ...allowed, deliver: Infinity };
-  for (const line of done) {
-    const verb = line.split(' ')[0] ?? '';
+  for (const { text: line, verb } of done) {
     const count = left[verb];
     if (count === undefined) return `“${line}” is not allowed here.`;
     if (count === 0) return `“${line}” is one too many: only ${allowed[verb]} × “${verb}” is allowed.`;

@@ -2,6 +2,7 @@
  * Opens the run that an element's attributes, a link or a saved run describe, and seeks to the requested frame.
  */
 
+import { lacksRuleSet } from '../engine/fallbacks.js';
 import { runTo, withJournal } from './journal.js';
 import { toMoment } from './moment.js';
 import { loadScenario } from '../engine/catalogue.js';
@@ -155,11 +156,13 @@ async function reopen(engine, wanted, { script, settings, seed, plugin: stored }
   const lab = await engine.openLab(script, options);
   try {
     // A saved run has a seed, and the script as it was written.
-    if (seed === undefined && /^rules +(none|[+-])/m.test(script))
+    if (seed === undefined && lacksRuleSet(script)) {
       lab.setup.script = await import('./rule-set.js').then(
         ({ withRuleSet }) => withRuleSet(lab),
         () => lab.setup.script,
       );
+      lab.setup.parsed = lab.parseScript(lab.setup.script);
+    }
     return await play(withJournal(lab));
   } catch (error) {
     lab.dispose();

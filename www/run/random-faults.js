@@ -3,8 +3,8 @@
  * faults to a minimal failing set.
  */
 
+import { linesWithout } from '../engine/script.js';
 import { replay } from './journal.js';
-import { stopTimeMs } from './moment.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Mark} Mark */
@@ -31,8 +31,8 @@ export const AMOUNTS = /** @type {const} */ ({ none: 0, some: 2, many: 6 });
 const CONVERGENCE_MS = 60_000;
 /** How many events to run per call. */
 const EVENTS = 500;
-/** Script lines for ordinary events. Any other line that the user did not enter is an injected fault. */
-const OWN_EVENTS = /^(deliver|force) /;
+/** The verbs of ordinary events. Any other action that the user did not enter is an injected fault. */
+const OWN_EVENTS = ['deliver', 'force'];
 /** How many seeds a search tries. */
 export const SEEDS = 100;
 /** The lab is replaced at this many branches, because its limit is 64. */
@@ -197,23 +197,22 @@ export async function findSeed(open, { record, start }, profile, signal, onProgr
  * @returns {FaultPlan}
  */
 export function extractFaults(lab, { from, failure }) {
-  const scriptLines = lab.script().trimEnd().split('\n');
-  const chaosAt = scriptLines.findLastIndex((line) => /^at .*\bchaos seed=/.test(line));
-  const isKept = (/** @type {string} */ line, /** @type {number} */ at) =>
-    !/^(expect|verdict|title|run)\b/.test(line) && at !== chaosAt && !(at > chaosAt && /^at frame /.test(line));
-  const head = scriptLines.filter(isKept);
+  const lines = linesWithout(lab.parseScript(lab.script()), ['', 'expect', 'verdict', 'title', 'run']);
+  const chaosAt = lines.findLastIndex(({ action }) => action?.verb === 'chaos');
+  const kept = lines.filter(({ frame }, at) => at < chaosAt || (at > chaosAt && frame === null));
+  const head = kept.map(({ text }) => text);
   // Earlier random faults ended where these began.
   const { timeMs } = lab.frame({ frame: from });
-  if (head.some((line) => /^at .*\bchaos /.test(line))) head.push(`at ${timeMs}ms calm`);
+  if (kept.some(({ action }) => action?.verb === 'chaos')) head.push(`at ${timeMs}ms calm`);
   const faults = lab
     .marks(0)
     .filter(({ frame }) => frame > from && frame <= failure.frame)
     .map(({ frame }) => lab.frame({ frame }))
-    .filter(({ line, isByHand }) => !isByHand && line !== '' && !OWN_EVENTS.test(line))
+    .filter(({ line, isByHand }) => !isByHand && line !== '' && !OWN_EVENTS.includes(lab.parseAction(line).verb))
     .map(({ line, timeMs }) => `${`at ${timeMs}ms`.padEnd(10)} ${line}`);
-  // In a script a number without a unit means milliseconds.
-  const timeOf = (/** @type {string} */ line) =>
-    stopTimeMs(lab, /^at (\d\S*)/.exec(line)?.[1]?.replace(/\d$/, '$&ms') ?? '') ?? 0;
+  const planned = lab.parseScript([...head, ...faults].join('\n')).lines.filter(({ action }) => action);
+  const times = new Map(planned.map(({ text, timeMs }) => [text, timeMs]));
+  const timeOf = (/** @type {string} */ line) => times.get(line) ?? 0;
   return { head, faults, property: failure.property, endMs: failure.timeMs + 1, timeOf, shrinker: lab.shrinker };
 }
 

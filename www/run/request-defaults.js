@@ -6,7 +6,8 @@
 /** @typedef {import('../engine/shapes.js').RequestForm} RequestForm */
 /** @typedef {import('../engine/messages.js').Row} Row */
 /** @typedef {import('../engine/messages.js').Setup} Setup */
-/** `lines` are the script and the actions so far. @typedef {{rows: Row[], lines: string[], parts?: Setup['parts']}} Situation */
+/** @typedef {import('../engine/messages.js').ScriptAction} ScriptAction */
+/** `lines` are the script's actions and those so far. @typedef {{rows: Row[], lines: ScriptAction[], parts?: Setup['parts']}} Situation */
 
 /** The placeholders that take a node's name. */
 const NODE_BLANKS = ['node', 'at', 'to', 'from', 'peer'];
@@ -50,12 +51,9 @@ export function takes(parts, name, verb) {
   );
 }
 
-/** The nodes or roles to which lines send a request. @param {string} verb @param {string[]} lines */
+/** The nodes or roles to which lines send a request. @param {string} verb @param {ScriptAction[]} lines */
 export function targetsOf(verb, lines) {
-  const sent = lines
-    .join('\n')
-    .matchAll(/^(?:at (?:frame )?\S+ +)?(?:every \S+ +)?(\S.*?) (?:at|to) (\S+)(?: +#.*)?$/gm);
-  return [...sent].filter(([, words]) => `${words} `.startsWith(`${verb} `)).map(([, , name = '']) => name);
+  return lines.filter(({ request }) => request === verb).map(({ target }) => target);
 }
 
 /**
@@ -91,11 +89,11 @@ export function piecesOf({ verb, line, example }, { rows, lines, parts: played }
 /**
  * Replaces the number in a value like `x=1` by one that no line has used, so that two writes can be told apart.
  * @param {string} value
- * @param {string[]} lines
+ * @param {ScriptAction[]} lines
  */
 function unused(value, lines) {
   const key = /(\w+)=\d+$/.exec(value)?.[1];
   if (key === undefined) return value;
-  const used = [...lines.join('\n').matchAll(new RegExp(`\\b${key}=(\\d{1,9})\\b`, 'g'))];
+  const used = lines.flatMap(({ settings }) => settings).filter(([id, text]) => id === key && /^\d{1,9}$/.test(text));
   return value.replace(/\d+$/, String(used.reduce((most, [, number]) => Math.max(most, Number(number)), 0) + 1));
 }

@@ -3,11 +3,13 @@
  * rules that are off from the defaults, and not from the set that the sender's script started with.
  */
 
+import { withLine } from '../engine/fallbacks.js';
+
 /**
  * The lab's script with a `rules` line that starts from the nearest rule set, and has the same effect.
  * @param {Pick<import('../engine/messages.js').Lab, 'setup' | 'frame' | 'settingsOf'>} lab
  */
-export function withRuleSet({ setup: { script, title, rules, presets, verdict }, frame, settingsOf }) {
+export function withRuleSet({ setup: { script, parsed, rules, presets, verdict }, frame, settingsOf }) {
   const enabled = frame({ frame: 0 }).rules;
   // The rules that the scenario is about were switched on purpose, so they say nothing about the set.
   const fixed = rules.map(
@@ -17,13 +19,13 @@ export function withRuleSet({ setup: { script, title, rules, presets, verdict },
   const distance = (/** @type {{rules: number[]}} */ set, /** @type {(boolean | undefined)[]} */ wanted) =>
     wanted.filter((isOn, at) => Boolean(isOn) !== set.rules.includes(at)).length;
   // A counterexample lacks a rule of its set, even if that leaves exactly the set before it.
-  const exact = title.startsWith('Without ') ? undefined : presets.find((set) => distance(set, enabled) === 0);
+  const exact = parsed.title[0]?.without.length ? undefined : presets.find((set) => distance(set, enabled) === 0);
   const [nearest] = sets.toSorted((one, other) => distance(one, fixed) - distance(other, fixed));
   const set = nearest?.id ? (exact ?? nearest) : undefined;
   if (!set) return script;
   const switches = rules.flatMap(({ id }, at) =>
     enabled[at] === set.rules.includes(at) ? [] : [`${enabled[at] ? '+' : '-'}${id}`],
   );
-  const named = script.replace(/^rules .*/m, () => ['rules      ladder', set.id, ...switches].join(' '));
+  const named = withLine(script, 'rules', ['ladder', set.id, ...switches].join(' '));
   return settingsOf?.(named) === settingsOf?.(script) ? named : script;
 }

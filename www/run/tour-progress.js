@@ -14,13 +14,13 @@ export function changesOf(lab) {
 }
 
 /** Whether a chapter's button only plays the run on, and changes nothing. @param {Chapter} chapter */
-export function onlyPlays({ tries }) {
-  return tries.length > 0 && tries.every((line) => line.startsWith('play '));
+export function onlyPlays({ actions }) {
+  return actions.length > 0 && actions.every((action) => action.do === 'play');
 }
 
 /** Whether a chapter's button leads to the end of the run. @param {Chapter} chapter */
-export function playsToEnd({ tries, see }) {
-  return tries.includes('play until end') || see.startsWith('end ');
+export function playsToEnd({ actions, seeAtEnd }) {
+  return seeAtEnd !== undefined || actions.some((action) => action.do === 'play' && action.until === 'end');
 }
 
 /**
@@ -36,7 +36,7 @@ export async function isPlayedOut(lab, chapter, hasEnded) {
   const fromMs = stopTimeMs(lab, chapter.at) ?? 0;
   const hasHeld = async (/** @type {string} */ query) =>
     (await lab.search(query)).some((hit) => hit.timeMs >= fromMs && hit.frame <= frame);
-  const until = chapter.tries.at(-1)?.replace(/^play (until )?/, '') ?? '';
+  const until = chapter.actions.findLast((action) => action.do === 'play')?.until ?? '';
   const untilMs = stopTimeMs(lab, until);
   const isThere = untilMs === null ? await hasHeld(until) : frame >= lab.frameAt(untilMs, 'all');
   // The last recorded frame may lie before the goal, so the time alone does not settle it.

@@ -27,24 +27,20 @@ export function ladderLines({ rules, presets }, enabled, id) {
 }
 
 /**
- * Parses a chapter's `try` line.
- * @param {string} line
+ * What a chapter's action does in a run.
+ * @param {import('../engine/messages.js').ChapterAction} action
  * @param {Pick<Setup, 'rules' | 'presets'>} setup
  * @param {boolean[]} enabled - whether each rule is enabled at the start of the run
  * @returns {Turn}
  */
-export function turnOf(line, setup, enabled) {
-  const [, word = '', rest = ''] = /^(\S+) ?(.*)$/.exec(line) ?? [];
-  if (word === 'ladder') {
-    const name = setup.presets.find((preset) => preset.id === rest)?.title ?? rest;
-    return { do: 'replay', lines: ladderLines(setup, enabled, rest), name: `${rest}: ${name}` };
+export function turnOf(action, setup, enabled) {
+  if (action.do === 'ladder') {
+    const name = setup.presets.find(({ id }) => id === action.id)?.title ?? action.id;
+    return { do: 'replay', lines: ladderLines(setup, enabled, action.id), name: `${action.id}: ${name}` };
   }
-  if (word === 'rule') {
-    const name = setup.rules.find((rule) => rest.startsWith(`${rule.id} `))?.title ?? rest;
-    return { do: 'replay', lines: [line], name: `${name} · ${rest.split(' ').at(-1)}` };
+  if (action.do === 'rule') {
+    const name = setup.rules.find(({ id }) => id === action.id)?.title ?? action.id;
+    return { do: 'replay', lines: [`rule ${action.id} ${action.state}`], name: `${name} · ${action.state}` };
   }
-  if (word === 'play') return { do: 'play', until: rest.replace(/^until /, '') };
-  if (word === 'seek') return { do: 'seek', at: rest };
-  if (word === 'view') return { do: 'view', view: rest };
-  return { do: 'act', line };
+  return action;
 }

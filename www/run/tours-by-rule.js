@@ -2,8 +2,6 @@
  * Finds the tours that a rule's card links to.
  */
 
-import { turnOf } from './tour.js';
-
 /** @typedef {import('../engine/messages.js').Setup} Setup */
 /** @typedef {import('../engine/messages.js').Tour} Tour */
 
@@ -15,16 +13,16 @@ import { turnOf } from './tour.js';
  */
 export function toursByRule(tours, setup) {
   const { protocol, rules, presets } = setup;
-  const switched = (/** @type {string} */ line) => {
-    const card = presets.findIndex(({ id }) => line === `ladder ${id}`);
-    const enabled = rules.map((_, index) => presets[card - 1]?.rules.includes(index) ?? false);
-    const turn = turnOf(line, setup, enabled);
-    return turn.do === 'replay' ? turn.lines.map((one) => one.split(' ')[1]) : [];
+  const switched = (/** @type {import('../engine/messages.js').ChapterAction} */ action) => {
+    if (action.do !== 'ladder') return action.do === 'rule' ? [action.id] : [];
+    const step = presets.findIndex(({ id }) => id === action.id);
+    const [before, after] = [presets[step - 1]?.rules ?? [], presets[step]?.rules ?? []];
+    return rules.filter((_, index) => before.includes(index) !== after.includes(index)).map(({ id }) => id);
   };
   const used = tours.map(({ chapters }) =>
     chapters
       .filter(({ scenario }) => scenario.startsWith(`${protocol.key}/`))
-      .flatMap(({ tries }) => tries.flatMap(switched)),
+      .flatMap(({ actions }) => actions.flatMap(switched)),
   );
   return Object.fromEntries(rules.map(({ id }) => [id, tours.filter((_, at) => used[at]?.includes(id))]));
 }

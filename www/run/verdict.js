@@ -4,8 +4,7 @@
  */
 
 import { stepOf } from './steps.js';
-import { isFinding } from '../text/about.js';
-import { list, withoutSign } from '../text/format.js';
+import { list } from '../text/format.js';
 
 /** @typedef {import('../engine/messages.js').Outcome} Outcome */
 /** @typedef {import('../engine/messages.js').Standing} Standing */
@@ -31,7 +30,7 @@ function firstFailure(outcome, properties) {
 
 /**
  * @param {object} run
- * @param {Pick<Setup, 'script' | 'verdict' | 'properties'>} run.setup
+ * @param {Pick<Setup, 'parsed' | 'verdict' | 'properties'>} run.setup
  * @param {Outcome} run.outcome
  * @param {readonly Standing[]} run.now - the properties at the shown frame
  * @param {readonly Standing[]} run.last - the properties at the last frame of the branch
@@ -81,7 +80,7 @@ export function verdictOf({
   if (isMeasured)
     return {
       standing: outcome.standing,
-      words: withoutSign(outcome.words).replace(/^holds$/, 'works') + declared(setup, outcome.standing, isScript),
+      words: `works${declared(setup, outcome.standing, isScript)}`,
       frame: null,
     };
   const open = now.filter((one) => one.standing === 'open');
@@ -102,13 +101,13 @@ export function verdictOf({
 
 /**
  * A suffix that compares the result with the script's declared verdict.
- * @param {Pick<Setup, 'script' | 'verdict'>} setup
+ * @param {Pick<Setup, 'parsed' | 'verdict'>} setup
  * @param {'open' | 'holds' | 'broken'} standing
  * @param {boolean} isScript
  */
-function declared({ script, verdict }, standing, isScript) {
+function declared({ parsed, verdict }, standing, isScript) {
   if (!verdict || standing === 'open') return '';
-  if (verdict.declared === standing) return isFinding({ script }) ? '' : ', as intended';
+  if (verdict.declared === standing) return parsed.finding ? '' : ', as intended';
   if (isScript)
     return verdict.declared === 'holds'
       ? ' – the script promised it would work'

@@ -4,7 +4,6 @@
  */
 
 import { keysUpTo } from './marks.js';
-import { startOfSteps } from './steps.js';
 import { stopsOf } from './stops.js';
 import { isDecided } from './verdict.js';
 
@@ -89,7 +88,7 @@ export function createViewModel() {
     return Object.freeze({
       status,
       marks,
-      start: startOfSteps(lab.setup.script, marks),
+      start: lab.startFrame(),
       frame,
       narrated,
       last: end.properties,

@@ -9,78 +9,51 @@ import { list } from './format.js';
 /** Beyond this many rules, the rest are counted instead of named. */
 const NAMED_MAX = 3;
 /** Precedes the description of a run that has been changed. */
-export const ORIGINAL = 'In the original run:';
+const ORIGINAL = 'In the original run:';
 
 /**
- * A script's description: its leading comment.
+ * Puts the leading comment of one script before another, which the core has written and so has none.
  * @param {string} script
- */
-export function descriptionOf(script) {
-  return headOf(script)
-    .map((line) => line.replace(/^\s*#\s?/, '').trim())
-    .filter((line) => line !== '')
-    .join(' ');
-}
-
-/**
- * Copies the leading comment of one script to another that has none.
- * @param {string} script
- * @param {string} from - the script whose comment is copied
+ * @param {Setup['parsed']} from
  * @param {boolean} [isChanged] - the run was modified, so the comment may no longer be accurate
  */
-export function withDescription(script, from, isChanged = false) {
-  const head = headOf(from);
-  if (head.length === 0 || headOf(script).length > 0) return script;
-  const lead = isChanged && !descriptionOf(from).startsWith(ORIGINAL) ? [`# ${ORIGINAL}`] : [];
-  return [...lead, ...head, script].join('\n');
+export function withDescription(script, { lines, commentLines, describesOriginal }, isChanged = false) {
+  if (commentLines === 0) return script;
+  const lead = isChanged && !describesOriginal ? [`# ${ORIGINAL}`] : [];
+  return [...lead, ...lines.slice(0, commentLines).map(({ text }) => text), script].join('\n');
 }
 
-/** Marks a description as referring to the original run. @param {string} description */
-export function ofOriginal(description) {
-  return description === '' || description.startsWith(ORIGINAL) ? description : `${ORIGINAL} ${description}`;
+/** Marks a script's description as referring to the original run. @param {string} description @param {Setup['parsed']} script */
+export function ofOriginal(description, { describesOriginal }) {
+  return description === '' || describesOriginal ? description : `${ORIGINAL} ${description}`;
 }
 
 /**
  * A run's title for display. In one that the checker wrote, rules and properties get their titles in place of their ids.
- * @param {Pick<Setup, 'title' | 'rules' | 'properties'>} setup
+ * @param {Pick<Setup, 'title' | 'parsed' | 'rules' | 'properties'>} setup
  */
-export function plainTitle({ title, rules, properties }) {
-  const named = (/** @type {{id: string, title: string}[]} */ cards, /** @type {string} */ ids) => {
-    const titles = ids.split(', ').map((id) => cards.find((one) => one.id === id)?.title ?? '');
+export function plainTitle({ title, parsed, rules, properties }) {
+  const named = (/** @type {{id: string, title: string}[]} */ cards, /** @type {(string | null)[]} */ ids) => {
+    const titles = ids.map((id) => cards.find((one) => one.id === id)?.title ?? '');
     return titles.includes('') ? '' : list(titles.map(quoted));
   };
-  return title
-    .replace(/(?<=^Without )[\w, ]+(?=:)/, (ids) => named(rules, ids) || ids)
-    .replace(/(?:^Untitled: |(?<=^|: ))(\w+) breaks$/, (all, id) =>
-      named(properties, id) ? `${named(properties, id)} is violated` : all,
-    );
-}
-
-/**
- * Whether a search wrote the script. Its verdict then records a finding, and nobody's intention.
- * @param {Pick<Setup, 'script'>} setup
- */
-export function isFinding({ script }) {
-  return /^title +((.*: )?\w+ breaks|.*, violated by \d+ faults?)$/m.test(script);
-}
-
-/** @param {string} script @returns {string[]} the lines of its leading comment */
-function headOf(script) {
-  const lines = script.split('\n');
-  const end = lines.findIndex((line) => !line.trim().startsWith('#'));
-  return end < 0 ? lines : lines.slice(0, end);
+  const clauses = parsed.title.map(({ text, without, property }) => {
+    if (named(rules, without)) return `Without ${named(rules, without)}`;
+    return named(properties, [property]) ? `${named(properties, [property])} is violated` : text;
+  });
+  return parsed.title.every(({ text }, at) => text === clauses[at]) ? title : clauses.join(': ');
 }
 
 /**
  * Describes the scenario's declared verdict.
- * @param {Pick<Setup, 'verdict' | 'rules' | 'script'>} setup
+ * @param {Pick<Setup, 'verdict' | 'rules' | 'parsed'>} setup
  */
-export function claimOf({ verdict, rules, script }) {
+export function claimOf({ verdict, rules, parsed }) {
   if (!verdict) return '';
   if (verdict.declared === 'holds') return 'Should work.';
   const { fixedBy, fixedWithout } = verdict;
   if (fixedBy.length + fixedWithout.length === 0)
-    return isFinding({ script }) ? 'A search found this failure.' : 'Should fail.';
+    return parsed.finding ? 'A search found this failure.' : 'Should fail.';
   const names = (/** @type {string[]} */ ids) =>
     list(ids.map((id) => quoted(rules.find((rule) => rule.id === id)?.title ?? id)));
   const them = (/** @type {string[]} */ ids) => (ids.length === 1 ? 'it' : 'them');
@@ -91,16 +64,15 @@ export function claimOf({ verdict, rules, script }) {
 
 /**
  * Describes the enabled rules relative to the closest baseline: the defaults or a preset.
- * @param {Pick<Setup, 'rules' | 'presets' | 'script'>} setup
+ * @param {Pick<Setup, 'rules' | 'presets' | 'parsed'>} setup
  * @param {readonly boolean[]} enabled
  */
-export function rulesOf({ rules, presets, script }, enabled) {
+export function rulesOf({ rules, presets, parsed }, enabled) {
   const usual = { words: 'Default rules', rules: rules.flatMap((rule, index) => (rule.default ? [index] : [])) };
-  const named = /^[ \t]*rules\s+ladder\s+(\S+)/m.exec(script)?.[1];
   const steps = presets.map(({ id, title, rules: on }) => ({
     words: `Rule set ${id} (${quoted(title)})`,
     rules: on,
-    isNamed: id === named,
+    isNamed: id === parsed.ruleSet,
   }));
   // On a tie, prefer the preset that the script names.
   const [nearest = usual] = [...steps.filter((one) => one.isNamed), usual, ...steps].toSorted(
@@ -122,17 +94,16 @@ export function rulesOf({ rules, presets, script }, enabled) {
 
 /**
  * Which rules are on in the rule set that the script names, or else by default.
- * @param {Pick<Setup, 'rules' | 'presets' | 'script'>} setup
+ * @param {Pick<Setup, 'rules' | 'presets' | 'parsed'>} setup
  */
-export function baselineOf({ rules, presets, script }) {
-  const named = /^[ \t]*rules\s+ladder\s+(\S+)/m.exec(script)?.[1];
-  const preset = presets.find(({ id }) => id === named);
+export function baselineOf({ rules, presets, parsed }) {
+  const preset = presets.find(({ id }) => id === parsed.ruleSet);
   return rules.map((rule, index) => preset?.rules.includes(index) ?? rule.default);
 }
 
 /**
  * The rules that the script or the user has turned off, relative to `baselineOf`.
- * @param {Pick<Setup, 'rules' | 'presets' | 'script'>} setup
+ * @param {Pick<Setup, 'rules' | 'presets' | 'parsed'>} setup
  * @param {readonly boolean[]} enabled
  */
 export function rulesOff(setup, enabled) {

@@ -56,7 +56,7 @@ export function endingWords({ ending, found, summary, report }, titleOf) {
  */
 export function effortWords({ report }) {
   // The panel shows that detail separately, with its own button.
-  return report.details.filter((detail) => !detail.startsWith('Unrelated violation:')).join('\n');
+  return report.details.filter((_, index) => index !== report.unrelatedDetail).join('\n');
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * Adds to a counterexample's script the comment from which run/steps.js numbers its steps, as the command line does.
+ * Adds to a counterexample's script the comment from which the core numbers its steps, as the command line does.
  */
 
 import { count } from './format.js';
@@ -7,10 +7,11 @@ import { count } from './format.js';
 /**
  * @param {import('../engine/messages.js').HuntFound} found
  * @param {string} title - of the violated property
+ * @param {import('../engine/messages.js').Parser} parser
  */
-export function withStepCount({ property, lines, script }, title) {
+export function withStepCount({ property, lines, script }, title, parser) {
   if (property === null || lines.length === 0) return script;
-  const before = (script.match(/^at /gm) ?? []).length - lines.length;
+  const before = parser.parseScript(script).lines.filter(({ keyword }) => keyword === 'at').length - lines.length;
   const start = before > 0 ? ` They follow a start state: the script reaches it with ${count(before, 'action')}.` : '';
   return `# “${title}” is violated after ${count(lines.length, 'step')}.${start}\n${script}`;
 }

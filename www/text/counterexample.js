@@ -12,13 +12,13 @@ import { count } from './format.js';
  */
 export function describeCounterexample(result, titleOf) {
   if ('reason' in result) {
-    const [, id] = /Missed by the search.*`(\w+)`/.exec(result.measured) ?? [];
-    if (id !== undefined) return `“${titleOf(id)}” is violated in a scenario that the search does not find.`;
-    const [, messages = ''] = /( The run sends .*)$/.exec(result.measured) ?? [];
-    return `the search found no violation.${messages.replace('The run', 'Its scenario')}`;
+    const { missed, messages } = result;
+    if (missed) return `“${titleOf(missed)}” is violated in a scenario that the search does not find.`;
+    const cost = messages ? ` Its scenario sends ${messages[0]} messages instead of ${messages[1]}.` : '';
+    return `the search found no violation.${cost}`;
   }
   const violated = `“${titleOf(result.property)}” is violated`;
   if (result.lines === 0) return `${violated}, even without faults.`;
-  const isProved = /^(shortest|fewest)/.test(result.proof) && result.lines > 1;
+  const isProved = result.isMinimal && result.lines > 1;
   return `${violated} in ${count(result.lines, 'step')}${isProved ? ', and no fewer' : ''}.`;
 }

@@ -106,11 +106,3 @@ export const MARKS = {
   repair: { shape: 'heal', word: 'repair', weight: 6 },
   action: { shape: 'plus', word: 'action', weight: 2 },
 };
-
-/**
- * Strips the leading status symbol from an outcome's text, because the page draws its own icon.
- * @param {string} words
- */
-export function withoutSign(words) {
-  return words.replace(/^[✅❌…✓✗\s]+/u, '');
-}

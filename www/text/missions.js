@@ -45,11 +45,12 @@ export function doneWords({ par, proof, because }, actions) {
 /**
  * A mission's hints, in order. The last one reveals the first action.
  * @param {Mission} mission
+ * @param {import('../engine/messages.js').Parser | null} parser - null until the mission's run has opened
  */
-export function hintsOf({ hints, show }) {
-  const first = (show[0] ?? '').replace(/^at \S+ /, '');
-  const [, node] = /^force \S+ at (\S+)$/.exec(first) ?? [];
-  return [...hints, node ? `Begin with a timeout at ${node}.` : `Begin with “${first}”.`];
+export function hintsOf({ hints, show: [line = ''] }, parser) {
+  const first = parser?.parseScript(line).lines[0]?.action;
+  const action = first?.verb === 'force' ? `a timeout at ${first.target}` : `“${first?.text ?? line}”`;
+  return [...hints, `Begin with ${action}.`];
 }
 
 /**

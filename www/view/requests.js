@@ -18,7 +18,7 @@ import { button, h, keep, onPress, setText } from './dom.js';
  * @property {string[]} names - the names of the running nodes
  * @property {string[]} all - the names of all nodes that ever existed
  * @property {string[]} [roles] - the roles that a request can target instead of a node
- * @property {StandingFault[]} [standing] - includes the requests that are repeating
+ * @property {StandingFault[]} [repeating] - the requests that are repeating
  * @property {string} latest - the latest request and its answer
  */
 
@@ -30,7 +30,7 @@ const PERIODS = ['100ms', '500ms', '1s', '5s'];
  * @param {RequestsData} data
  * @param {Send} send
  */
-export function renderRequests(host, { requests, names, all, roles = [], standing = [], latest }, send) {
+export function renderRequests(host, { requests, names, all, roles = [], repeating = [], latest }, send) {
   const signature = [requests.map(({ line }) => line), names, roles, all.length].join('#');
   if (host.dataset['drawn'] !== signature) {
     host.dataset['drawn'] = signature;
@@ -43,7 +43,7 @@ export function renderRequests(host, { requests, names, all, roles = [], standin
   setText(/** @type {Element} */ (host.firstElementChild), latest);
   for (const [index, form] of host.querySelectorAll('form').entries()) fillIn(form, requests[index]?.pieces ?? []);
   const list = host.querySelector('.repeating');
-  if (list instanceof HTMLElement) renderRepeating(list, standing, send);
+  if (list instanceof HTMLElement) renderRepeating(list, repeating, send);
 }
 
 /** Whether a field holds something other than its default. @param {Field} field */
@@ -88,13 +88,13 @@ function replaceKeepingInput(host, children) {
 
 /**
  * @param {HTMLElement} list
- * @param {StandingFault[]} standing
+ * @param {StandingFault[]} repeating
  * @param {Send} send
  */
-function renderRepeating(list, standing, send) {
+function renderRepeating(list, repeating, send) {
   keep(
     list,
-    standing.filter(({ undo }) => undo.startsWith('cancel every ')),
+    repeating,
     ({ words }) => words,
     () => h('p', { class: 'request' }, h('code', {}), button(send, '', { class: 'quiet', text: 'Stop' })),
     (item, { words, undo }) => {
@@ -147,6 +147,7 @@ function requestForm({ pieces, title, help, takers }, targets, send) {
       field.value = part;
       field.dataset['usual'] = field.value;
       if (blank === 'at') field.addEventListener('change', () => send({ do: 'redraw' }));
+      if (blank === 'at') field.name = blank;
       parts.push(field);
       form.append(field);
     }

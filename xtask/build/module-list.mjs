@@ -76,15 +76,15 @@ export const traces = {
 
 /** @param {string} module - its key */
 async function cardOf(module) {
-  const { initSync, Core } = await import(pathToFileURL(path.join(MODULES, module, 'core.js')).href);
-  initSync({ module: readFileSync(path.join(MODULES, module, 'core_bg.wasm')) });
+  const glue = await import(pathToFileURL(path.join(MODULES, module, 'core.js')).href);
+  glue.initSync({ module: readFileSync(path.join(MODULES, module, 'core_bg.wasm')) });
   try {
-    const core = new Core('', '1', false);
+    const core = new glue.Core('', '1', false);
     const { protocol, transport, script } = core.setup();
     const settings = withLf(script).match(/^(?:network|params) .*\n/gm) ?? [];
     const live = settings.join('').replace(/ +/g, ' ') + (FIRST_REQUESTS[protocol.key] ?? '');
     const card = { key: protocol.key, title: protocol.title, summary: protocol.summary, live };
-    return { transport, card, heads: previewsOf(core)[''].heads };
+    return { transport, card, heads: previewsOf(core, glue)[''].heads };
   } catch (thrown) {
     const { message, line } = /** @type {{message: string, line: number}} */ (thrown);
     throw new Stop(`The default script of ${module} has an error in line ${line}: ${message}`);

@@ -1,6 +1,7 @@
 // Prerenders the home screen into the page's HTML, so that it shows before any script runs. The built core starts the
 // first protocol's nodes, so the table has their real state.
 
+import { parserOf } from '../../www/engine/script.js';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -21,9 +22,9 @@ export async function withOpening(html, folder) {
   const homes = allHomes();
   const [home] = homes;
   if (!home) throw new Stop('No protocol has a home.json.');
-  const { initSync, Core } = await import(pathToFileURL(path.join(folder, 'core.js')).href);
-  initSync({ module: readFileSync(path.join(folder, 'core_bg.wasm')) });
-  const core = new Core(home.script.join('\n'), '1', false);
+  const glue = await import(pathToFileURL(path.join(folder, 'core.js')).href);
+  glue.initSync({ module: readFileSync(path.join(folder, 'core_bg.wasm')) });
+  const core = new glue.Core(home.script.join('\n'), '1', false);
   core.run(0, EVENTS_MAX);
   /** The markup of each empty part, by the end of its id. @type {Record<string, string[]>} */
   const parts = {

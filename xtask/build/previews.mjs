@@ -2,6 +2,7 @@
 // playing the scenario on the built cores, and omit timers and change marks. Each file also contains the script, so
 // that a bundler has only one file per scenario to copy.
 
+import { parserOf } from '../../www/engine/script.js';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -36,10 +37,10 @@ export async function writePreviews() {
     // Under `npm start` this process also serves the page.
     await setImmediate();
     const plugin = isShipped(protocol) && (plugins[protocol] ??= await openShipped(protocol));
-    const { Core } = plugin ? plugin.glue : await openBuiltIn(coreOf(text));
+    const glue = plugin ? plugin.glue : await openBuiltIn(coreOf(text));
     try {
-      const core = new Core(text, CATALOGUE_SEED, false);
-      files.set(id, JSON.stringify({ script: text, tables: previewsOf(core) }).padEnd(BYTES_MIN));
+      const core = new glue.Core(text, CATALOGUE_SEED, false);
+      files.set(id, JSON.stringify({ script: text, tables: previewsOf(core, glue) }).padEnd(BYTES_MIN));
       core.free();
     } catch (thrown) {
       // An invalid script does not fail the build: the element and the tests report it.
@@ -63,10 +64,12 @@ async function openBuiltIn(key) {
 
 /**
  * @param {import('../../www/engine/drive.js').Core} core
+ * @param {object} glue - the exports of its module
  * @returns {{'': Preview} & Record<string, Preview>} by the values of `start-at`
  */
-export function previewsOf(core) {
+export function previewsOf(core, glue) {
   const setup = core.setup();
+  setup.parsed = parserOf(glue).parseScript(setup.script);
   const at = (/** @type {number} */ number) => {
     core.seek(number, undefined);
     // Key frames are compared with each other, and a column that has just become empty is shown.

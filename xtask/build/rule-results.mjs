@@ -25,10 +25,28 @@ export function readRuleResults(table, textOf) {
     if (id === undefined) continue;
     ruleResults[id] =
       proof === undefined
-        ? { reason: first, measured: lines, scenario: /([^/]+\/[^/]+)\.txt$/.exec(file)?.[1] ?? null }
-        : { property: first.replaceAll('`', ''), lines: Number(lines), proof, script: textOf(file) };
+        ? {
+            reason: first,
+            measured: lines,
+            scenario: /([^/]+\/[^/]+)\.txt$/.exec(file)?.[1] ?? null,
+            ...measuredIn(lines),
+          }
+        : {
+            property: first.replaceAll('`', ''),
+            lines: Number(lines),
+            proof,
+            isMinimal: /^(shortest|fewest)/.test(proof),
+            script: textOf(file),
+          };
   }
   return ruleResults;
+}
+
+/** What the row of a rule without a counterexample says about its scenario. @param {string} text */
+function measuredIn(text) {
+  const missed = /Missed by the search.*`(\w+)`/.exec(text)?.[1];
+  const messages = /The run sends (\d+) messages instead of (\d+)/.exec(text)?.slice(1).map(Number);
+  return { ...(missed && { missed }), ...(messages && { messages }) };
 }
 
 /** The results of each protocol's rules. */

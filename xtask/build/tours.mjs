@@ -59,7 +59,7 @@ const NO_LESSON = { course: '', about: '', summary: '', handbook: '', covers: ''
 const LEVELS = ['first', 'regular', 'deep', 'talk'];
 const OF_CHAPTER = 'at since rules part columns hide show lost title text ask button see result say'.split(' ');
 const REPEATABLE = ['try', 'wrong'];
-const EMPTY_CHAPTER = /** @type {Omit<Chapter, 'scenario' | 'tries' | 'choices' | 'fix'>} */ (
+const EMPTY_CHAPTER = /** @type {Omit<Chapter, 'scenario' | 'tries' | 'actions' | 'seeAtEnd' | 'choices' | 'fix'>} */ (
   Object.fromEntries(OF_CHAPTER.map((word) => [word, '']))
 );
 
@@ -121,12 +121,16 @@ export function readTour(id, text) {
     seen.add(key);
 
     if (word === 'chapter') {
-      tour.chapters.push({ ...EMPTY_CHAPTER, scenario: value, tries: [], choices: [] });
+      tour.chapters.push({ ...EMPTY_CHAPTER, scenario: value, tries: [], actions: [], choices: [] });
       seen.clear();
     } else if (!chapter) {
       Object.assign(tour, headField(id, entry));
     } else if (word === 'try') {
+      if (/^rule (?!\S+ (on|off)$)/.test(value)) throw invalid(id, entry, 'Expected one rule, and “on” or “off”');
       chapter.tries.push(value);
+      chapter.actions.push(readTry(value));
+    } else if (word === 'see' && value.startsWith('end ')) {
+      Object.assign(chapter, { see: value, seeAtEnd: value.slice('end '.length) });
     } else if (word === 'right' || word === 'wrong') {
       addChoice(id, entry, chapter);
     } else if (word === 'hide' && !['terms', 'sides'].includes(value)) {
@@ -150,13 +154,25 @@ export function readTour(id, text) {
   return tour;
 }
 
+/** @param {string} line - what follows `try` @returns {import('../../www/engine/messages.js').ChapterAction} */
+export function readTry(line) {
+  const [word, ...words] = line.split(' ');
+  const rest = words.join(' ');
+  if (word === 'ladder') return { do: word, id: rest };
+  if (word === 'rule') return { do: word, id: words[0] ?? '', state: words[1] ?? '' };
+  if (word === 'play') return { do: word, until: rest.replace(/^until /, '') };
+  if (word === 'seek') return { do: word, at: rest };
+  if (word === 'view') return { do: word, view: rest };
+  return { do: 'act', line };
+}
+
 /** Gives the chapters that share a run the rules that their last button turns on. @param {Chapter[]} chapters */
 function nameFixes(chapters) {
   /** @type {string[]} */
   let rules = [];
   for (const chapter of chapters.toReversed()) {
     if (chapter.say !== '' || chapter.tries.length === 0)
-      rules = chapter.tries.flatMap((line) => /^rule (\S+) on$/.exec(line)?.[1] ?? []);
+      rules = chapter.actions.flatMap((action) => (action.do === 'rule' && action.state === 'on' ? action.id : []));
     if (rules.length > 0) chapter.fix = rules;
   }
 }

@@ -83,12 +83,11 @@ export function textWidth(text) {
 
 /** @param {Setup} setup @returns {Survey} */
 export function createSurvey(setup) {
-  const lines = setup.script.split('\n').map((line) => line.trim().split(/\s+/));
-  const expected = lines.filter((words) => words[0] === 'expect' && words.at(-1) !== 'nothing').flat();
-  const verbs = new Set(setup.requests.map(({ verb }) => verb));
-  const asks = lines.some(
-    ([first, ...rest]) => /^(at|every|when)$/.test(first ?? '') && rest.some((one) => verbs.has(one)),
+  const { lines } = setup.parsed;
+  const expected = lines.flatMap(({ keyword, args }) =>
+    keyword === 'expect' && args.at(-1) !== 'nothing' ? args : [],
   );
+  const asks = lines.some(({ action }) => action?.request);
   const script = { expected, hasRequests: asks || setup.endMs === null, isScripted: asks };
   return {
     names: [...setup.cast],

@@ -1,0 +1,43 @@
+/**
+ * Scripts as data. The core parses them; these functions look up and select the lines that it returns.
+ */
+
+import { OLD_CORE_PARSER } from './fallbacks.js';
+
+/** @typedef {import('./shapes.js').ParsedScript} ParsedScript */
+/** @typedef {import('./messages.js').Parser} Parser */
+
+/** Every draw asks about the same few actions, so this many are remembered. */
+const CACHED_MAX = 4096;
+
+/**
+ * A module's parser. It needs no run, and its results must not be changed.
+ * @param {object} glue
+ * @returns {Parser}
+ */
+export function parserOf(glue) {
+  const { parseScript, parseAction } = 'parseScript' in glue ? /** @type {Parser} */ (glue) : OLD_CORE_PARSER;
+  /** @type {Map<string, import('./shapes.js').ScriptAction>} */
+  const cached = new Map();
+  return {
+    parseScript,
+    parseAction(line) {
+      if (cached.size >= CACHED_MAX) cached.clear();
+      const action = cached.get(line) ?? parseAction(line);
+      cached.set(line, action);
+      return action;
+    },
+  };
+}
+
+/** The first line with a keyword. @param {ParsedScript} script @param {string} keyword */
+export const lineOf = ({ lines }, keyword) => lines.find((line) => line.keyword === keyword);
+
+/** @param {ParsedScript} script @param {string[]} keywords */
+export const linesWithout = ({ lines }, keywords) => lines.filter(({ keyword }) => !keywords.includes(keyword));
+
+/** The actions of the `at` and `every` lines. @param {ParsedScript} script */
+export const actionsIn = ({ lines }) => lines.flatMap(({ action }) => action ?? []);
+
+/** The script that consists of these lines. @param {{text: string}[]} lines */
+export const textOf = (lines) => lines.map(({ text }) => text).join('\n');
