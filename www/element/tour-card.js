@@ -392,7 +392,9 @@ async function jump(element, lab, go) {
 async function playUntil(element, lab, until) {
   if (isAtOnce(element)) {
     const isMoment = stopTimeMs(lab, until) !== null;
-    await jump(element, lab, () => (isMoment ? toMoment(lab, until, ALIVE) : runToCondition(lab, until, ALIVE)));
+    await jump(element, lab, () =>
+      isMoment ? toMoment(lab, until, ALIVE) : runToCondition(lab, { see: until }, ALIVE),
+    );
     return true;
   }
   const isLong = (stopTimeMs(lab, until) ?? 0) - lab.status().timeMs > FOLLOWED_MAX_MS;

@@ -6,7 +6,7 @@
 
 /** @typedef {import('./shapes.js').ScriptLine} ScriptLine */
 
-// Before a core is loaded: choosing its module, and preparing the script that it will open.
+// Before a core is loaded: listing a script, choosing its module, and preparing it to be opened.
 
 /** The words of a line, without its comment. @param {string} line @returns {string[]} */
 const wordsOf = (line) => line.replace(/(^|\s)#.*/s, '').match(/\S+/g) ?? [];
@@ -85,6 +85,12 @@ export function withTransport(script, word) {
 
 /** @param {string} script */
 export const isDeclaredBroken = (script) => argumentOf(script, 'verdict')?.startsWith('broken') ?? false;
+
+/** The ids of the rules that a script's verdict names. @param {string} script */
+export function fixOf(script) {
+  const words = argumentOf(script, 'verdict')?.split(/[ ,]+/) ?? [];
+  return words.slice(1).filter((word) => !['fixed', 'by', 'without'].includes(word));
+}
 
 /** Replaces the rule of a verdict that names a single one. @param {string} script @param {string[]} rules */
 export const withFix = (script, rules) => script.replace(/^(verdict .*fixed by )\w+$/m, `$1${rules.join(', ')}`);

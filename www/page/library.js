@@ -2,7 +2,7 @@
  * The picker's entries for tours, missions and scenarios, and the ranked search over them.
  */
 
-import { descriptionOf } from '../engine/fallbacks.js';
+import { argumentOf, descriptionOf, fixOf, isDeclaredBroken } from '../engine/fallbacks.js';
 import { lessonNumber } from '../text/lessons.js';
 import { starWords } from '../text/missions.js';
 
@@ -156,17 +156,14 @@ function shortId(id) {
  * @returns {Entry}
  */
 export function scenarioEntry({ id, title, verdict, text }, ruleTitles, tours) {
-  const rules = /^\s*rules\s+([^#\n]*)/m.exec(text)?.[1] ?? '';
-  const repairs = verdict
-    .replace(/^.*fixed (by|without)\s*/, '')
-    .split(/[\s,]+/)
-    .flatMap((rule) => [rule, ruleTitles.get(rule) ?? '']);
+  const rules = argumentOf(text, 'rules') ?? '';
+  const repairs = fixOf(text).flatMap((rule) => [rule, ruleTitles.get(rule) ?? '']);
   return {
     id,
-    words: `${verdict.startsWith('broken') ? '✗' : '✓'} ${id.includes('/story-') ? '' : `${shortId(id)} · `}${title}`,
+    words: `${isDeclaredBroken(text) ? '✗' : '✓'} ${id.includes('/story-') ? '' : `${shortId(id)} · `}${title}`,
     search: `${descriptionOf(text)} ${verdict} ${rules}`,
     about: descriptionOf(text),
-    rules: verdict.includes('fixed') ? repairs.join(' ') : '',
+    rules: repairs.join(' '),
     tours: tours
       .filter(({ level }) => level !== 'talk')
       .filter(({ covers, chapters }) => covers === id || chapters.some(({ scenario }) => scenario === id))

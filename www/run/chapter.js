@@ -56,7 +56,7 @@ async function playUntil(lab, until, signal) {
 /**
  * Runs until a `see` condition holds or, for an `end` condition, checks it at the end.
  * @param {Lab} lab
- * @param {Chapter} chapter
+ * @param {Pick<Chapter, 'see' | 'seeAtEnd'>} chapter
  * @param {AbortSignal} signal
  */
 export async function runToCondition(lab, { see, seeAtEnd }, signal) {

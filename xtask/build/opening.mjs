@@ -1,13 +1,13 @@
 // Prerenders the home screen into the page's HTML, so that it shows before any script runs. The built core starts the
 // first protocol's nodes, so the table has their real state.
 
-import { parserOf } from '../../www/engine/script.js';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Stop } from '../shell.mjs';
 import { allHomes } from './homes.mjs';
 import { columnsAt } from '../../www/element/columns.js';
+import { parserOf } from '../../www/engine/script.js';
 
 /** The maximum number of events before the prerendered frame. */
 const EVENTS_MAX = 1000;
@@ -26,6 +26,8 @@ export async function withOpening(html, folder) {
   glue.initSync({ module: readFileSync(path.join(folder, 'core_bg.wasm')) });
   const core = new glue.Core(home.script.join('\n'), '1', false);
   core.run(0, EVENTS_MAX);
+  const setup = core.setup();
+  setup.parsed = parserOf(glue).parseScript(setup.script);
   /** The markup of each empty part, by the end of its id. @type {Record<string, string[]>} */
   const parts = {
     data: [JSON.stringify(homes).replaceAll('<', '\\u003c')],
@@ -39,7 +41,7 @@ export async function withOpening(html, folder) {
   };
   return html
     .replace(/id="home-(\w+)"[^>]*>/g, (start, name) => start + (parts[name] ?? []).join(''))
-    .replace(/<!-- opening -->[\s\S]*<!-- \/opening -->/, () => tableOf(core.setup(), core.frame()));
+    .replace(/<!-- opening -->[\s\S]*<!-- \/opening -->/, () => tableOf(setup, core.frame()));
 }
 
 /**

@@ -2,7 +2,6 @@
 // playing the scenario on the built cores, and omit timers and change marks. Each file also contains the script, so
 // that a bundler has only one file per scenario to copy.
 
-import { parserOf } from '../../www/engine/script.js';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -11,6 +10,7 @@ import { openShipped } from './plugins.mjs';
 import { LIST } from './scenarios.mjs';
 import { ROOT } from '../shell.mjs';
 import { columnsAt } from '../../www/element/columns.js';
+import { parserOf } from '../../www/engine/script.js';
 import { CATALOGUE_SEED } from '../../www/run/open.js';
 import { cellsOf } from '../../www/text/tables.js';
 
