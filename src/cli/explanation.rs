@@ -2,6 +2,7 @@
 
 use consensus_lab_api::erased::Erased;
 use consensus_lab_engine::lab::Explanation;
+use consensus_lab_engine::scenario::provenance::counted_steps;
 use consensus_lab_engine::scenario::{Scenario, play_up_to};
 
 use super::output::{one_line, wrapped};
@@ -22,10 +23,9 @@ pub fn of_scenario(scenario: &Scenario, seed: u64, start_frame: usize) -> Option
     Some(explanation)
 }
 
-/// The last frame of a counterexample's start state, and 0 for any other run. The page counts its steps from there
-/// (www/run/steps.js).
+/// The last frame of a counterexample's start state, and 0 for any other run. The page counts its steps from there.
 pub fn start_frame(script: &str, scenario: &Scenario, seed: u64) -> usize {
-    let Some(first) = line_of_first_step(script) else { return 0 };
+    let Some(first) = counted_steps(script).map(|steps| steps.line) else { return 0 };
     let Ok((timeline, _)) = play_up_to::<Erased>(scenario, seed, usize::MAX) else { return 0 };
     let line_of = |frame| scenario.line_of(timeline.entry(frame)?.line.as_ref()?, frame);
     (1..=timeline.branch().last()).take_while(|frame| line_of(*frame) < Some(first)).count()
@@ -49,34 +49,6 @@ pub fn with_step(verdict: &str, frame: Option<usize>, start_frame: usize) -> Str
         }
         _ => verdict.to_owned(),
     }
-}
-
-/// The line of the first step that the checker counted; `None` unless the script is its own, and time stands still.
-fn line_of_first_step(script: &str) -> Option<u32> {
-    let number_after =
-        |text: &str, words: &str, unit: &str| text.split_once(words)?.1.split_once(unit)?.0.parse::<usize>().ok();
-    let changed = script.strip_prefix("# In the original run:\n");
-    let head = changed.unwrap_or(script).lines().next()?;
-    let steps = number_after(head, " is violated after ", " step").filter(|_| head.starts_with('#'));
-    let is_exact = steps.is_some() && changed.is_none();
-    let mut end = "";
-    let mut actions = Vec::new();
-    for (number, line) in (1..).zip(script.lines()) {
-        match line.split_whitespace().collect::<Vec<_>>()[..] {
-            ["run", time, ..] => end = time,
-            ["at", "frame", _, "rule" | "spawn", ..] | ["at", _, "rule" | "spawn", ..] if !is_exact => {}
-            ["at", time, ..] => actions.push((number, time)),
-            _ => {}
-        }
-    }
-    let index = match (steps, &head.split_whitespace().collect::<Vec<_>>()[..]) {
-        (Some(steps), _) if is_exact => actions.len().checked_sub(steps)?,
-        // A changed branch may have lost or gained steps, so there the start state's actions are counted.
-        (Some(_), _) => number_after(script, "reaches it with ", " action").unwrap_or(0),
-        (None, ["title", "Without", .., "breaks"]) => actions.iter().position(|(_, time)| *time == end)?,
-        (None, _) => return None,
-    };
-    actions.get(index).filter(|(_, time)| *time == end).map(|(number, _)| *number)
 }
 
 /// What prevents the failure, as sentences.

@@ -10,7 +10,9 @@ macro_rules! export_editor {
         #[wasm_bindgen(wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn diagnose(script: &str) -> Result<JsValue, JsValue> {
             install_panic_hook();
-            shown(&lab::diagnose_with($registry, script))
+            let registry = $registry;
+            let errors = lab::diagnose_with(registry, script);
+            Ok(errors.iter().map(|error| script_error(registry, script, error)).collect::<Array>().into())
         }
 
         /// The completions at the 1-based `line` and `column`.

@@ -9,6 +9,7 @@
 
 mod checker;
 mod editor;
+mod error;
 #[doc(hidden)]
 pub mod figure;
 mod node;

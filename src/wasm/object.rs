@@ -10,16 +10,12 @@ use serde::Serialize;
 use wasm_bindgen::prelude::*;
 use web_sys::console;
 
+pub use crate::error::{action_error, diagnostic, script_error};
+
 /// Serializes a value to a plain JavaScript object.
 pub fn shown<T: Serialize>(value: &T) -> Result<JsValue, JsValue> {
     let serializer = serde_wasm_bindgen::Serializer::json_compatible();
     value.serialize(&serializer).map_err(|error| diagnostic(&Diagnostic::plain(error.to_string())))
-}
-
-/// The value that a call throws on bad input.
-pub fn diagnostic(diagnostic: &Diagnostic) -> JsValue {
-    let serializer = serde_wasm_bindgen::Serializer::json_compatible();
-    diagnostic.serialize(&serializer).unwrap_or_else(|_| JsValue::from_str(&diagnostic.message))
 }
 
 /// Installs a hook that logs a panic to the console and throws it as an `Error` with its message. Otherwise the caller

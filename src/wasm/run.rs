@@ -1,7 +1,7 @@
 //! Bindings for a run.
 //!
-//! Bad input throws an object with the fields of `Diagnostic` and changes nothing. A thrown `Error` means that the core
-//! has panicked or is out of memory.
+//! Bad input throws an object with the fields of `Diagnostic` and a `kind`, and changes nothing. A thrown `Error` means
+//! that the core has panicked or is out of memory.
 
 /// Exports `Core` and the functions that need no run. `$open` has the signature of `lab::open_with`. Unless
 /// `$reads_scripts` is true, the scenario language is not linked, and unless `$explains` is, a failure gets no chain.
@@ -20,6 +20,7 @@ macro_rules! export_core {
             /// The number of events that the last `run` processed.
             taken: usize,
             explainer: Option<lab::Explainer>,
+            steps: Option<scenario::provenance::CountedSteps>,
         }
 
         /// The version of the core.
@@ -34,7 +35,8 @@ macro_rules! export_core {
             if const { !$reads_scripts } {
                 return Err(only_traces());
             }
-            lab::stored::settings_with($registry, &composed(script)).map_err(|error| diagnostic(&error))
+            lab::stored::settings_with($registry, &composed(script))
+                .map_err(|error| script_error($registry, script, &error))
         }
 
         /// Prepares the script of a link or a saved run for this version: `{script, warnings}`. Format 1 has no
@@ -46,8 +48,22 @@ macro_rules! export_core {
             }
             shown(
                 &lab::stored::restore_script_with($registry, &composed(script), settings.as_deref())
-                    .map_err(|error| diagnostic(&error))?,
+                    .map_err(|error| script_error($registry, script, &error))?,
             )
+        }
+
+        /// A script as data. It is not validated.
+        #[doc(hidden)]
+        #[wasm_bindgen(js_name = parseScript, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn parse_script(script: &str) -> Result<JsValue, JsValue> {
+            shown(&if const { $reads_scripts } { scenario::syntax::parse_script(script) } else { Default::default() })
+        }
+
+        /// An action as data. It is not validated.
+        #[doc(hidden)]
+        #[wasm_bindgen(js_name = parseAction, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn parse_action(line: &str) -> Result<JsValue, JsValue> {
+            shown(&if const { $reads_scripts } { scenario::syntax::parse_action(line) } else { Default::default() })
         }
 
         /// Parses a moment as `{kind, value}`, or returns `null`. A number without a unit means seconds.
@@ -83,8 +99,9 @@ macro_rules! export_core {
             pub fn new(script: &str, seed: Option<String>, is_remote: bool) -> Result<Core, JsValue> {
                 install_panic_hook();
                 let lab = $open($registry, &composed(script), seed.as_deref(), is_remote)
-                    .map_err(|error| diagnostic(&error))?;
-                Ok(Core { lab, slice: Slice::default(), taken: 0, explainer: None })
+                    .map_err(|error| script_error($registry, script, &error))?;
+                let steps = if const { $reads_scripts } { scenario::provenance::counted_steps(script) } else { None };
+                Ok(Core { lab, slice: Slice::default(), taken: 0, explainer: None, steps })
             }
 
             pub fn setup(&self) -> Result<JsValue, JsValue> {
@@ -246,9 +263,21 @@ macro_rules! export_core {
                 self.lab.opening() as f64
             }
 
+            /// The last frame of a counterexample's start state: infinite until the branch has left it, and 0 for any
+            /// other run.
+            #[doc(hidden)]
+            #[wasm_bindgen(js_name = startFrame)]
+            pub fn start_frame(&self) -> f64 {
+                let Some(steps) = self.steps else { return 0.0 };
+                let (marks, labels) = (self.lab.marks(0), self.lab.mark_labels(0));
+                let actions = marks.iter().chain(labels.iter().flat_map(|label| &label.earlier));
+                let first = actions.filter(|mark| mark.script_line >= Some(steps.line)).map(|mark| mark.frame).min();
+                first.map_or(f64::INFINITY, |frame| frame as f64 - 1.0)
+            }
+
             /// Queues an action line at the current frame, for `run` to apply.
             pub fn enqueue(&mut self, line: &str, at_ms: Option<f64>) -> Result<(), JsValue> {
-                self.lab.enqueue(&composed(line), at_ms.map(whole)).map_err(|error| diagnostic(&error))
+                self.lab.enqueue(&composed(line), at_ms.map(whole)).map_err(|error| action_error(&error))
             }
 
             /// @deprecated Use `enqueue`.
@@ -312,7 +341,7 @@ macro_rules! export_core {
             /// Checks an action line at the current frame, and returns it with names in place of roles.
             #[doc(hidden)]
             pub fn resolve(&self, line: &str) -> Result<String, JsValue> {
-                self.lab.resolve(&composed(line)).map_err(|error| diagnostic(&error))
+                self.lab.resolve(&composed(line)).map_err(|error| action_error(&error))
             }
 
             /// How the script plays in real time.

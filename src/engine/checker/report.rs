@@ -46,6 +46,11 @@ pub struct Report {
     pub sampling: Option<Sampling>,
     /// Without a counterexample, the kinds of faults that no strategy has tried, by their words in scripts.
     pub untried: Vec<&'static str>,
+    /// The index of the detail about a violation that also occurs with the rules restored.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "typescript", ts(optional))]
+    pub unrelated_detail: Option<usize>,
     /// The random walks beyond the bounds, if the result rests on them.
     #[doc(hidden)]
     #[serde(skip)]
@@ -224,6 +229,7 @@ impl Report {
             let property = other.property.unwrap_or_default();
             let length = steps(other.lines.len() as u64);
             let runs = count(known.others, "such run", "such runs");
+            self.unrelated_detail = Some(details.len());
             details
                 .push(format!("Unrelated violation: {property} fails after {length} even with {restored} ({runs})."));
         }

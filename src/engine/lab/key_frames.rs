@@ -107,9 +107,7 @@ pub(crate) fn failed_assertions(
         let line = timeline.entry(key.frame).and_then(|entry| entry.line.as_ref());
         line.is_some_and(|line| scenario.line_of(line, key.frame).is_none())
     };
-    // The script of a link has its sender's actions, and ends with a comment that says so (www/run/marks.js).
-    let comment = script.lines().next_back().and_then(|line| line.strip_prefix("# Changed by hand from frame "));
-    let changed_from = comment.and_then(|rest| rest.split(' ').next()?.parse().ok()).unwrap_or(usize::MAX);
+    let changed_from = crate::scenario::provenance::changed_from(script).map_or(usize::MAX, |frame| frame as usize);
     let scripted_until = keys.iter().find(is_manual).map_or(usize::MAX, |key| key.frame).min(changed_from);
     let mut failed = Vec::new();
     for (expectation, result) in scenario.expectations.iter().zip(&outcome.expectations) {

@@ -13,6 +13,8 @@ use super::checker::{
 };
 use super::{Caption, Completion, Diagnostic, Difference, Hit, MarkLabel};
 use crate::check::{Coverage, Doubt};
+use crate::scenario::provenance::{CountedSteps, Finding, TitleClause};
+use crate::scenario::syntax::{ParsedScript, ScriptAction, ScriptLine};
 use crate::view::{
     ActiveFault, BranchInfo, Card, Cell, Change, Choice, ClientCall, ColumnInfo, Content, CutLink, EnvelopeInfo,
     Expected, Frame, Grid, GridNode, GridPair, ItemInfo, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark,
@@ -122,6 +124,12 @@ fn written() -> String {
         KnowledgeTable,
         FactRow,
         Doubt,
+        ParsedScript,
+        ScriptLine,
+        ScriptAction,
+        TitleClause,
+        Finding,
+        CountedSteps,
     ];
     head + &shapes
 }

@@ -601,7 +601,7 @@ fn warn_if_count(words: &Reader<'_, '_>) {
 }
 
 /// Reads `at 4s` or `at frame 37`.
-fn at(words: &mut Reader<'_, '_>) -> Result<At, Diagnostic> {
+pub(super) fn at(words: &mut Reader<'_, '_>) -> Result<At, Diagnostic> {
     words.must("at")?;
     if !words.take("frame") {
         return Ok(At::Time(time_ms(words, "a time, like 4.2s, or frame and a number")?));

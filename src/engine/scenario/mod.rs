@@ -68,6 +68,8 @@ mod opening;
 mod parsed_action;
 mod plan;
 #[doc(hidden)]
+pub mod provenance;
+#[doc(hidden)]
 pub mod real_time;
 mod recording;
 mod redundancy;
@@ -79,6 +81,8 @@ mod script_cursor;
 pub mod stepper;
 mod stored;
 mod switches;
+#[doc(hidden)]
+pub mod syntax;
 mod unmatched;
 mod violations;
 mod vocabulary;
