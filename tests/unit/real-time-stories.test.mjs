@@ -78,6 +78,13 @@ describe('real workers play', { concurrency: 5 }, () => {
     );
   });
 
+  test('a rule that wakes an idle timer', async (t) => {
+    const { lab, until } = await play(t, 'protocol itchain\nnodes a b\nparams rotation=1s');
+    await until(() => cellsOf(lab, 'leader').join() === 'a,a');
+    await lab.act('rule rotate_leader on');
+    await until(() => cellsOf(lab, 'leader').join() === 'b,b');
+  });
+
   test('repeated requests, of which one is cancelled', async (t) => {
     const { lab, until } = await play(t, 'protocol watercraft\nnodes a');
     for (const line of [
@@ -90,7 +97,7 @@ describe('real workers play', { concurrency: 5 }, () => {
     await assert.rejects(lab.act('cancel every'), /No such request/);
   });
 
-  test('a held timer, a rule whose timer was idle, and a request to a paused node', async (t) => {
+  test('a held timer, changed settings, and a request to a paused node', async (t) => {
     const { lab, until } = await play(
       t,
       'protocol raft\nnodes a b\nparams no_leader=60s election=60s\nrules -check_quorum',

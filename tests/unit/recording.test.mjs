@@ -1,7 +1,10 @@
 // Clusters of worker threads, and the simulator following their recordings.
 
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
+import { text as readText } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
 import { loadProtocol, memoryStore, startCluster } from 'consensus-lab/runtime';
 import { openLab } from '../fixture/core.mjs';
@@ -178,6 +181,34 @@ test('a crash undoes the steps that wait for a later write, in the recording too
   assert.deepEqual((await cluster.cells('a')).sum.values, ['7']);
   assert.deepEqual(cluster.recording().match(/(add|look) \d/g), ['add 1', 'add 2', 'add 4', 'look 1']);
   assertFollowed(await replayed(cluster.recording(), { js }));
+});
+
+const NEEDS_SIGNALS = { skip: process.platform === 'win32' && 'Windows cannot stop a process by a signal' };
+
+test('a stall of the machine gets a table, and violates no deadline', NEEDS_SIGNALS, async (t) => {
+  const program = `import { startCluster } from 'consensus-lab/runtime';
+    const cluster = await startCluster({ protocol: 'paxos', members: ['a', 'b', 'c'], bus: { latencyMs: 40 }, record: true });
+    const answer = cluster.request('a', 'propose x', { timeoutMs: 200000 });
+    await cluster.cells('a');
+    await new Promise((sent) => process.send('stalling', sent));
+    process.kill(process.pid, 'SIGSTOP');
+    await answer;
+    await cluster.stop();
+    process.stdout.write(cluster.recording());`;
+  const child = spawn(process.execPath, ['--input-type=module', '-e', program], {
+    stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
+  });
+  t.after(() => child.kill('SIGKILL'));
+  await once(child, 'message');
+  const waking = setInterval(() => child.kill('SIGCONT'), 6000);
+  const recording = await readText(child.stdout).finally(() => clearInterval(waking));
+  const lab = await replayed(recording);
+  assertFollowed(lab);
+  const hasFailure = (one) => one.marks(0).some(({ kind }) => kind === 'failure');
+  const headlines = lab.tables().map((frame) => lab.caption({ since: frame - 1, frame }).headline);
+  assert.match(headlines.join('\n'), /^The machine stalls/m);
+  assert.equal(hasFailure(lab), false);
+  assert.equal(hasFailure(await replayed(recording.replace(/.* stalled .*\n/g, ''))), true);
 });
 
 test('a full recording says so and still replays, while the cluster goes on', async (t) => {

@@ -61,9 +61,9 @@ export function watchdog(afterMs, onTimeout) {
 export function watchStalls(onStall) {
   let lastMs = Date.now();
   const check = () => {
-    const gapMs = Date.now() - lastMs;
-    lastMs += gapMs;
-    if (gapMs >= STALL_MS + STALL_TICK_MS) onStall(gapMs);
+    const lateMs = Date.now() - lastMs - STALL_TICK_MS;
+    lastMs = Date.now();
+    if (lateMs >= STALL_MS) onStall(lateMs);
   };
   setInterval(check, STALL_TICK_MS);
   return check;
