@@ -301,7 +301,7 @@ async function showRun() {
     id === '' ? 'Free play' : setup.title,
     element.hasAttribute('data-guided') ? 'tours' : 'stories',
   );
-  showStory(element, scenarios, id, { choose: (next) => void choose(next), warn });
+  showStory(element, scenarios, id, { choose: (next) => void choose(next), runBroken });
   const isOurs = !showsTrace({ setup });
   byId('protocol-name').textContent = whatRuns(setup);
   element.append(findButton);
@@ -657,7 +657,14 @@ async function choose(id) {
   if (id.startsWith('mission ')) return takeMission(guided, id.slice('mission '.length));
   const found = (await catalog.listing).find((one) => one.id === id);
   inSameView(() => run(found?.text ?? liveCluster(), { scenario: id, seed: found ? CATALOGUE_SEED : null }));
-  if (found?.story) shown().setAttribute('view', 'over-time');
+  if (!found?.story) return;
+  shown().setAttribute('view', 'over-time');
+  shown().autoplay = false;
+}
+
+/** @param {string} script - a story without its rules */
+function runBroken(script) {
+  inSameView(() => run(script, { scenario: OWN, seed: CATALOGUE_SEED, startAt: 'first-failure' }));
 }
 
 /** A talk is presented at once. @param {string} id */

@@ -31,7 +31,7 @@ const ALSO = [
 ];
 
 /** The kinds of match, best first. */
-const RANKS = /** @type {const} */ (['id', 'story', 'start', 'title', 'tour', 'rule', 'text']);
+const RANKS = /** @type {const} */ (['story', 'id', 'start', 'title', 'tour', 'rule', 'text']);
 
 /** Removes accents, capitals, plurals and punctuation. @param {string} text */
 export function plain(text) {
@@ -102,7 +102,7 @@ function rankOf({ id, words: shown, search: rest, rules = '', topic }, text, wor
   const name = indexed(id.split('/').at(-1) ?? id);
   const fits = {
     id: key === text || name === text || name.startsWith(`${text} `),
-    story: topic !== undefined && has(`${title} ${indexed(topic)}`),
+    story: topic !== undefined && words.every((word) => ` ${title} ${indexed(topic)} `.includes(` ${word} `)),
     start: title.startsWith(text),
     title: has(title) || has(id.includes(' ') ? name : key),
     tour: id.startsWith('tour ') && has(`${title} ${indexed(rest)} tour`),

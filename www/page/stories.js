@@ -1,82 +1,75 @@
 /**
- * The buttons below a story's description. “Break it” replays the story on a branch without the rules that it is about.
+ * The buttons below a story's description. “Break it” opens the story without the rules that it is about. That is a run
+ * of its own, because a failed assertion is marked and explained only on a script's first branch.
  */
 
 import { storiesIn } from './catalog.js';
+import { argumentOf, withLine } from '../engine/fallbacks.js';
 import { list } from '../text/format.js';
-import { h, setText } from '../view/dom.js';
-import { sendCommand } from '../view/guide.js';
+import { h } from '../view/dom.js';
 
-/** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
+/** @typedef {import('./catalog.js').Scenario} Scenario */
+/** @typedef {import('../engine/messages.js').Setup} Setup */
 
-/** Identifies the broken branch, also after a reload. */
-const BROKEN = 'Broken';
+/** @param {Scenario} scenario */
+const brokenTitle = ({ title }) => `Broken: ${title}`;
+
+/** The rules that “Break it” turns off. @param {Scenario} scenario @param {Setup} setup */
+const breaksOf = ({ story }, { rules }) => rules.filter(({ id }) => story?.breaks.includes(id));
+
+/** @param {Setup['rules']} rules */
+const named = (rules) => `the ${rules.length === 1 ? 'rule' : 'rules'} ${list(rules.map(({ title }) => `“${title}”`))}`;
 
 /**
- * Adds the buttons to an element that has opened a story or a scene of a talk.
- * @param {ConsensusLab} element
- * @param {import('./catalog.js').Scenario[]} scenarios
- * @param {string} id - of the element's scenario
- * @param {{choose: (id: string) => void, warn: (words: string) => void}} page
+ * A story's script without its rules, with a title, a description and a verdict that say so.
+ * @param {Scenario} scenario
+ * @param {Setup} setup - of the story's protocol
  */
-export function showStory(element, scenarios, id, { choose, warn }) {
-  const { story, protocol, nextScene } = scenarios.find((one) => one.id === id) ?? {};
-  element.toggleAttribute('data-story', story !== undefined);
-  if (!(story || nextScene) || element.querySelector(':scope > .story-buttons')) return;
-  const row = h('p', { class: 'story-buttons', slot: 'story' });
-  if (story && story.breaks.length > 0) row.append(...breaker(element, story.breaks, warn));
-  const next = story ? storiesIn(scenarios, protocol)[story.place + 1]?.id : nextScene;
-  if (next) {
-    const button = h('button', { type: 'button', class: 'plain', text: story ? 'Next story' : 'Next scene' });
-    button.addEventListener('click', () => choose(next));
-    row.append(button);
-  }
-  element.append(row);
+export function brokenScript(scenario, setup) {
+  const rules = breaksOf(scenario, setup);
+  const ids = rules.map(({ id }) => id);
+  let script = scenario.text.replace(/^(#.*\n)*/, () => `# The same story without ${named(rules)}.\n`);
+  const kept = (argumentOf(script, 'rules') ?? 'default')
+    .split(' ')
+    .filter((word) => !ids.some((id) => word === `+${id}`));
+  script = withLine(script, 'title', brokenTitle(scenario));
+  script = withLine(script, 'rules', [...kept, ...ids.map((id) => `-${id}`)].join(' '));
+  return withLine(script, 'verdict', `broken, fixed by ${ids.join(', ')}`);
+}
+
+/** @param {string} text @param {string} look @param {() => void} onClick */
+function buttonOf(text, look, onClick) {
+  const button = h('button', { type: 'button', class: look, text });
+  button.addEventListener('click', onClick);
+  return button;
 }
 
 /**
- * The button that goes between the working and the broken branch, and the sentence beside it.
- * @param {ConsensusLab} element
- * @param {string[]} ids - the rules to turn off
- * @param {(words: string) => void} warn
+ * Adds the buttons to an element that has opened a story, working or broken, or a scene of a talk.
+ * @param {import('../element.js').ConsensusLab} element
+ * @param {Scenario[]} scenarios
+ * @param {string} id - of the element's scenario
+ * @param {{choose: (id: string) => void, runBroken: (script: string) => void}} page
  */
-function breaker(element, ids, warn) {
-  const rules = element.lab?.setup.rules.filter(({ id }) => ids.includes(id)) ?? [];
-  const titles = list(rules.map(({ title }) => `“${title}”`));
-  const button = h('button', { type: 'button', class: 'main-button' });
-  const words = h('span', { 'aria-live': 'polite' });
-  const brokenBranch = () => element.status?.branches.find(({ name }) => name === BROKEN)?.id;
-  let isBusy = false;
-
-  function draw() {
-    const isBroken = element.branch === brokenBranch();
-    setText(button, isBroken ? 'Repair it' : 'Break it');
-    setText(words, `${isBroken ? 'This is the story' : 'Replays the story'} without ${titles}.`);
-  }
-
-  async function toggle() {
-    const branch = brokenBranch();
-    if (element.branch === branch) {
-      await element.show(0);
-      return sendCommand(element, { do: 'finish' });
-    }
-    if (branch === undefined) {
-      // A run forks only where it has a future.
-      await sendCommand(element, { do: 'finish' });
-      await sendCommand(element, { do: 'replay-with', lines: ids.map((id) => `rule ${id} off`), name: BROKEN });
-      await sendCommand(element, { do: 'rename', branch: element.branch, name: BROKEN });
-    } else await element.show(branch);
-    await element.seek({ marker: 'failure' });
-  }
-
-  button.addEventListener('click', async () => {
-    if (isBusy) return;
-    isBusy = true;
-    await toggle().catch(({ message }) => warn(message));
-    isBusy = false;
-    draw();
-  });
-  element.addEventListener('lab-framechange', draw);
-  draw();
-  return [button, words];
+export function showStory(element, scenarios, id, { choose, runBroken }) {
+  const setup = element.lab?.setup;
+  if (!setup || element.querySelector(':scope > .story-buttons')) return;
+  const stories = storiesIn(scenarios, setup.protocol.key);
+  // A link and a saved run keep the title, but not the id.
+  const broken = stories.find((one) => brokenTitle(one) === setup.title);
+  const scenario = broken ?? scenarios.find((one) => one.id === id);
+  element.toggleAttribute('data-story', scenario?.story !== undefined);
+  if (!scenario || element.hasAttribute('data-guided')) return;
+  const row = h('p', { class: 'story-buttons', slot: 'story' });
+  const rules = breaksOf(scenario, setup);
+  if (broken) row.append(buttonOf('Repair it', 'main-button', () => choose(broken.id)));
+  else if (rules.length > 0)
+    row.append(
+      buttonOf('Break it', 'main-button', () => runBroken(brokenScript(scenario, setup))),
+      h('span', { text: `Turns off ${named(rules)}.` }),
+    );
+  const { story, nextScene } = scenario;
+  const next = story ? stories[story.place + 1]?.id : nextScene;
+  if (next) row.append(buttonOf(story ? 'Next story' : 'Next scene', 'plain', () => choose(next)));
+  if (row.firstChild) element.append(row);
 }
