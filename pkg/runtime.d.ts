@@ -75,10 +75,19 @@ export interface Problem {
   name: string;
   /**
    * `malformed` and `overflow` are dropped packets, and `refused` is a peer that does not belong to the cluster.
-   * `settings` is a peer with other rules or parameters, and `store` a store that was lost or does not answer.
-   * Later versions may add kinds.
+   * `settings` is a peer with other rules or parameters, and `store` a store that was lost or does not answer, or a
+   * node of VR that does not recover. `plugin` is a failed step of a plug-in. Later versions may add kinds.
    */
-  kind: 'malformed' | 'overflow' | 'refused' | 'settings' | 'store' | 'transport' | 'stopped' | 'recording-full';
+  kind:
+    | 'malformed'
+    | 'overflow'
+    | 'refused'
+    | 'settings'
+    | 'store'
+    | 'plugin'
+    | 'transport'
+    | 'stopped'
+    | 'recording-full';
   message: string;
 }
 
@@ -114,7 +123,10 @@ export function runNode(options: NodeOptions): Promise<RunningNode>;
 
 export interface RunningNode {
   readonly name: string;
-  /** Rejects only if the request is invalid. After a timeout or a stop, the answer is `failed` or `unknown`. */
+  /**
+   * Rejects, without any effect, if the request is invalid or a plug-in's handler of it fails. After a timeout or a
+   * stop, the answer is `failed` or `unknown`.
+   */
   request(request: string, options?: RequestOptions): Promise<Answer>;
   /** The cells after the latest step whose writes are durable. */
   cells(): Cells;

@@ -42,7 +42,7 @@ export interface StartOptions extends Settings {
 }
 
 export interface StepNode {
-  /** Handles an event. Throws if it is invalid, and the node is then unchanged. */
+  /** Handles an event. Throws a `StepError` if it is invalid or the step fails, and the node is then unchanged. */
   step(event: NodeEvent): Effect[];
   /** The node's row of the lab's table. */
   cells(): Cells;
@@ -52,6 +52,14 @@ export interface StepNode {
   copy(): StepNode;
   /** Releases the node's memory now, instead of when it is garbage-collected. */
   free(): void;
+}
+
+export interface StepError extends Error {
+  /**
+   * `plugin`: the plug-in has thrown, or exceeded a limit of one step. `limit`: its disk would exceed 1 MiB. `panic`: a
+   * bug in the lab. An invalid event has no kind. Later versions may add kinds.
+   */
+  kind?: 'plugin' | 'limit' | 'panic';
 }
 
 /** By the column's id. `text` is for people: it may have a symbol, or be shortened. Programs compare `values`. */

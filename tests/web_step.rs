@@ -24,14 +24,27 @@ fn start(name: &str, contact: Option<&str>, disk: &[String]) -> Step {
     let config = json!({
         "name": name, "members": ["a", "b"], "contact": contact,
         "rules": [], "params": [["step", "250ms"]], "disk": disk, "diskGeneration": 0, "nowMs": 0,
+        "added": [], "configured": ["a", "b"], "hasChecksums": true, "hasNotes": true, "isInPlace": true,
     });
     Step::new("watercraft", &config.to_string()).expect("the configuration is valid")
 }
 
 /// The latest step's effects of one type.
 fn effects(node: &Step, kind: &str) -> Vec<Value> {
-    let output: Value = serde_json::from_str(&node.output()).expect("it is JSON");
-    output["effects"].as_array().expect("a list").iter().filter(|effect| effect["type"] == kind).cloned().collect()
+    let output = node.output();
+    let mut lines = output.lines();
+    let head: Value = serde_json::from_str(lines.next().expect("a line")).expect("it is JSON");
+    let mut effects = head["effects"].as_array().expect("a list").clone();
+    for effect in &mut effects {
+        let field = match effect["type"].as_str() {
+            Some("send") => "message",
+            Some("save") => "record",
+            _ => continue,
+        };
+        effect[field] = json!(lines.next());
+    }
+    effects.retain(|effect| effect["type"] == kind);
+    effects
 }
 
 fn tick(node: &Step) {

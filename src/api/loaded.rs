@@ -112,6 +112,10 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
         false
     }
 
+    /// Says that its nodes serve a program from now on, which needs their answers and values whole.
+    #[doc(hidden)]
+    fn serve_program(&self) {}
+
     /// By how much a clock may be fast or slow, if its safety relies on timers that keep their order.
     #[doc(hidden)]
     fn drift_percent(&self) -> Option<u8> {

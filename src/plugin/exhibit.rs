@@ -3,19 +3,19 @@
 use std::sync::LazyLock;
 
 use consensus_lab_api::loaded::{Gap, Gaps};
-use consensus_lab_api::node::{NodeId, Roster, fingerprint_of};
+use consensus_lab_api::node::{Answer, AnswerKind, NodeId, Roster, fingerprint_of};
 use consensus_lab_api::view::{
     Column, Content, Drawing, Exhibit, MessageShape, MessageStyle, NodeView, Phrase, RoundTrips, Warning,
 };
 
 use crate::description::Shape;
 use crate::failure::Failure;
-use crate::limits::COLUMNS_MAX;
+use crate::limits::{COLUMNS_MAX, DISK_BYTES_MAX};
 use crate::phrase::phrase;
 use crate::plugin::Outcome;
 use crate::protocol::{PROPERTY_SLOTS, Plugged, context_field, members};
 use crate::text::plain;
-use crate::values::{Message, Note, Params, Rules, State, Timer};
+use crate::values::{Disk, Message, Note, Params, Rules, State, Timer};
 use crate::wire::{Shown, Warned, quoted};
 
 /// For a smaller state, one call for all cells is cheap enough.
@@ -48,9 +48,10 @@ fn show(node: &NodeView<'_, Plugged>, is_role_only: bool) -> Option<Outcome<Show
 }
 
 fn cell(node: &NodeView<'_, Plugged>, column: usize) -> Content {
-    let is_role = node.state.code.description().columns.get(column).is_some_and(|it| it.id == "role");
+    let Some(plugin) = &node.state.code.0 else { return Content::none() };
+    let is_role = plugin.description.columns.get(column).is_some_and(|it| it.id == "role");
     match show(node, is_role) {
-        Some(Ok(shown)) => shown.cells.get(column).map_or_else(Content::none, |cell| cell.content()),
+        Some(Ok(shown)) => shown.cells.get(column).map_or_else(Content::none, |cell| cell.content(plugin)),
         Some(Err(failure)) if column == 0 => Content::word(failure.to_string()).toned("bad"),
         _ => Content::none(),
     }
@@ -167,6 +168,20 @@ impl Exhibit for Plugged {
 
     fn timer_title(timer: &Timer, _: &Roster) -> String {
         timer.key.0.as_ref().map_or_else(|| timer.title.0.to_owned(), |key| format!("{} ({key})", timer.title.0))
+    }
+
+    fn shorten_reply(request: &mut String, answer: &mut Answer) {
+        *request = plain(request);
+        let text = plain(answer.text());
+        *answer = match answer.kind() {
+            AnswerKind::Done => Answer::Done(text),
+            AnswerKind::Failed => Answer::failed(&text),
+            AnswerKind::Unknown => Answer::unknown(&text),
+        };
+    }
+
+    fn disk_excess_bytes(disk: &Disk) -> usize {
+        disk.json_len().saturating_sub(DISK_BYTES_MAX)
     }
 
     /// The registration has checked the words against the plug-in's forms.

@@ -10,7 +10,7 @@ use std::any::Any;
 use std::collections::VecDeque;
 use std::fmt;
 use std::hash::BuildHasherDefault;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, Weak};
 
 use consensus_lab_api::node::{Fingerprint, fingerprint_of};
@@ -72,6 +72,7 @@ pub struct Plugin {
     calls: Vec<Mutex<Calls>>,
     first_failure: OnceLock<Failure>,
     failure_count: AtomicUsize,
+    serves_program: AtomicBool,
     warnings: Mutex<Vec<String>>,
     pub(crate) wasi: Option<Arc<dyn Host>>,
 }
@@ -161,6 +162,7 @@ impl Plugin {
             calls,
             first_failure: OnceLock::new(),
             failure_count: AtomicUsize::new(0),
+            serves_program: AtomicBool::new(false),
             warnings: Mutex::default(),
             wasi,
         });
@@ -227,6 +229,20 @@ impl Plugin {
             }
         }
         answer
+    }
+
+    pub(crate) fn serve_program(&self) {
+        self.serves_program.store(true, Ordering::Relaxed);
+    }
+
+    /// Whether a program takes its steps, and not the simulator.
+    pub(crate) fn serves_program(&self) -> bool {
+        self.serves_program.load(Ordering::Relaxed)
+    }
+
+    /// An answer or a cell's value. A program gets it whole, while the simulator has to show it.
+    pub(crate) fn data(&self, text: &str) -> String {
+        if self.serves_program() { text.to_owned() } else { plain(text) }
     }
 
     pub(crate) fn is_sampling(&self) -> bool {

@@ -27,6 +27,9 @@ pub const PROPERTY_SLOTS: usize = PROPERTIES_MAX + 1;
 /// Enough for most events, and for the names in a request.
 const SPARE_BYTES: usize = 256;
 
+/// Precedes the id that `www/runtime/tracer.js` appends to a request.
+const ID_MARK: char = '\u{fdd0}';
+
 fn names(roster: &Roster, nodes: impl Iterator<Item = NodeId>) -> String {
     joined(ARRAY, nodes.map(|node| quoted(roster.name(node))))
 }
@@ -159,12 +162,13 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
         wire::Effect::CancelTimer { id } => Effect::CancelTimer(timer(id)?),
         wire::Effect::Save(values) => Effect::Save(Arc::clone(values)),
         wire::Effect::Reply { request, status, text } => {
+            let text = plugin.data(text);
             let answer = match status {
-                Status::Done => Answer::Done(text.0.clone()),
-                Status::Failed => Answer::failed(&text.0),
-                Status::Unknown => Answer::unknown(&text.0),
+                Status::Done => Answer::Done(text),
+                Status::Failed => Answer::failed(&text),
+                Status::Unknown => Answer::unknown(&text),
             };
-            Effect::Reply { request: crate::text::plain(request), answer }
+            Effect::Reply { request: plugin.data(request), answer }
         }
         wire::Effect::Log(text) => Effect::Note(log_note(format!("logs “{}”", text.0))),
         wire::Effect::Warn(text) => Effect::Note(log_note(format!("gets a warning: {}", text.0))),
@@ -178,7 +182,12 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
 
 /// The event of a request; `None` if its words match no form.
 pub fn request_json(description: &Description, request: &str) -> Option<String> {
-    let (form, blanks) = description.form_of(&request.split(' ').collect::<Vec<_>>())?;
+    handled_request_json(description, request, request)
+}
+
+/// The event of a request with these words, which the plug-in answers by the name `request`.
+fn handled_request_json(description: &Description, words: &str, request: &str) -> Option<String> {
+    let (form, blanks) = description.form_of(&words.split(' ').collect::<Vec<_>>())?;
     let args = joined(OBJECT, blanks.iter().map(|(name, word)| format!("{}:{}", quoted(name), quoted(word))));
     Some(format!(r#"{{"type":"request","request":{},"form":{form},"args":{args}}}"#, quoted(request)))
 }
@@ -208,7 +217,11 @@ fn push_event(json: &mut String, plugin: &Plugin, roster: &Roster, event: &Event
         }
         Event::Timer(timer) => json.extend([r#"{"type":"timer","id":""#, &timer.word(), r#""}"#]),
         Event::Request(request) => {
-            let write = || request_json(plugin.description, request).unwrap_or_default();
+            let write = || {
+                let marked = request.split_once(ID_MARK).filter(|_| plugin.serves_program());
+                let words = marked.map_or(request.as_str(), |(words, _)| words.trim_end());
+                handled_request_json(plugin.description, words, request).unwrap_or_default()
+            };
             let event = plugin.shared_text(fingerprint_of(&("request", request)), write);
             if event.is_empty() {
                 return None;
@@ -383,7 +396,8 @@ impl Protocol for Plugged {
             return state;
         }
         let disk = disk.json();
-        let started = if disk.len() > DISK_BYTES_MAX {
+        // A program's node refuses the write instead, and has to open whatever it has confirmed.
+        let started = if disk.len() > DISK_BYTES_MAX && !plugin.serves_program() {
             Err(Failure::new(FailureKind::Oversized, format!("the disk holds more than {DISK_BYTES_MAX} bytes")))
         } else {
             step(plugin, ctx, &mut state, ("start", &format!(r#""disk":{disk}"#)), out)

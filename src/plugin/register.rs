@@ -253,6 +253,12 @@ impl Loaded for Registered {
         self.code.0.as_ref().is_some_and(|plugin| plugin.set_hypothetical(is_hypothetical))
     }
 
+    fn serve_program(&self) {
+        if let Some(plugin) = &self.code.0 {
+            plugin.serve_program();
+        }
+    }
+
     fn system_model(&self) -> &'static SystemModel {
         &self.code.description().model
     }

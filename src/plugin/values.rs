@@ -264,6 +264,11 @@ impl Timer {
 }
 
 impl Disk {
+    /// The length of [`json`](Self::json), unless the disk is empty.
+    pub fn json_len(&self) -> usize {
+        "{".len() + self.0.iter().map(|(key, value)| quoted(key).len() + value.len() + ":,".len()).sum::<usize>()
+    }
+
     pub fn json(&self) -> String {
         joined(OBJECT, self.0.iter().map(|(key, value)| format!("{}:{value}", quoted(key))))
     }

@@ -10,6 +10,7 @@ use serde_json::value::RawValue;
 
 use crate::description::Text;
 use crate::failure::{Failure, FailureKind};
+use crate::plugin::Plugin;
 
 /// Parses an answer, or the error that stands in its place.
 pub fn parse<T: DeserializeOwned>(answer: &str) -> Result<T, Failure> {
@@ -142,7 +143,7 @@ pub enum Effect {
     SetTimer { id: String, min_ms: u32, max_ms: u32 },
     CancelTimer { id: String },
     Save(#[serde(deserialize_with = "sorted_entries")] Write),
-    Reply { request: String, status: Status, text: Text },
+    Reply { request: String, status: Status, text: String },
     Note { text: Text, kind: Option<String>, importance: Option<Importance> },
     Log(Text),
     Warn(Text),
@@ -210,7 +211,7 @@ pub struct Shown {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Cell {
-    values: Vec<Text>,
+    values: Vec<String>,
     text: Option<Text>,
     tone: Option<Tone>,
     tally: Option<Tally>,
@@ -262,8 +263,8 @@ fn strings(texts: &[Text]) -> Vec<String> {
 }
 
 impl Cell {
-    pub fn content(&self) -> Content {
-        let values = strings(&self.values);
+    pub fn content(&self, plugin: &Plugin) -> Content {
+        let values: Vec<String> = self.values.iter().map(|value| plugin.data(value)).collect();
         let text = self.text.as_ref().map_or_else(|| crate::text::plain(&values.join(" ")), |text| text.0.clone());
         let tones = ["leader", "follower", "candidate", "joining", "good", "bad"];
         Content::text(text, values).toned(self.tone.map_or("", |tone| tones[tone as usize]))

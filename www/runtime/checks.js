@@ -59,11 +59,6 @@ export function checkMethods(what, value, methods) {
   if (missing) throw invalid(what, `an object with the method ${missing}`, value);
 }
 
-/** A request as the lab's scripts have it: composed, and with single spaces. @param {unknown} request */
-export function plainRequest(request) {
-  return checkText('request', request).normalize().trim().replace(/\s+/g, ' ');
-}
-
 /** Checks a request's options, and adds the defaults. @param {import('../../pkg/runtime.js').RequestOptions} options */
 export function requestOptionsOf(options) {
   checkObject('options', options, ['timeoutMs', 'waitForLeader']);

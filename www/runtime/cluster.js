@@ -3,16 +3,7 @@
  * results and the lines of the recording share one channel, so each arrives after all that caused it.
  */
 
-import {
-  checkMethods,
-  checkObject,
-  checkText,
-  checkTexts,
-  checkWhole,
-  invalid,
-  plainRequest,
-  requestOptionsOf,
-} from './checks.js';
+import { checkMethods, checkObject, checkText, checkTexts, checkWhole, invalid, requestOptionsOf } from './checks.js';
 import { Clock } from './clock.js';
 import { ClusterBus } from './cluster-bus.js';
 import { listenersOf } from './listeners.js';
@@ -224,7 +215,7 @@ export class WorkerCluster {
   /** @param {string} name @param {string} text @param {RequestOptions} [options] @returns {Promise<Answer>} */
   async request(name, text, options = {}) {
     this.#node(name);
-    const request = plainRequest(text);
+    const request = checkText('request', text);
     const checked = requestOptionsOf(options);
     if (this.#stopping) return refuse(`${name} is down`);
     const answer = await this.#hub.call('request', name, request, checked);

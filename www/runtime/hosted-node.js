@@ -48,6 +48,7 @@ function write(method, entry, isInstant) {
 /** @param {Start} start */
 async function start({ settings, seat, entries, isStoreInstant, clock, isRecorded, startsAtZero, reportsSteps }) {
   hosting.seat = seat;
+  hosting.isStoreInstant = isStoreInstant;
   hosting.clock = new Clock(clock);
   // As in the simulator, all nodes start at time 0, and a recording counts their dials from 0.
   if (startsAtZero) hosting.startMs = 0;

@@ -5,26 +5,29 @@
  */
 
 import { Admission } from './admission.js';
-import { DELAY_MS_MAX, checkMethods, checkNumber, messageOf, plainRequest, requestOptionsOf } from './checks.js';
+import { DELAY_MS_MAX, checkMethods, checkNumber, messageOf, requestOptionsOf } from './checks.js';
 import { Clock } from './clock.js';
 import { Connections } from './connections.js';
 import { openDisk } from './disk.js';
 import { Inbox } from './inbox.js';
 import { listenersOf } from './listeners.js';
 import { Outbox } from './outbox.js';
-import { PACKET_FORMAT, packetWriter, readPacket } from './packet.js';
+import { PACKET_FORMAT, hasMalformedBody, packetWriter, readPacket } from './packet.js';
 import { lostStoreMessage } from './peer-checks.js';
+import { plainRequest } from './request-text.js';
 import { Requests, refuse } from './requests.js';
 import { Retries } from './retries.js';
 import { Timers } from './timers.js';
+import { Tracer, markOf } from './tracer.js';
 import { traitsOf, valuesOf } from './traits.js';
 import { watchedStore } from './watched-store.js';
 
 /** @import { Endpoint, NodeOptions, Problem, RequestOptions, RunningNode } from '../../pkg/runtime.js' */
 /** @import { Answer, Effect, NodeEvent } from '../../pkg/step.js' */
 /** @import { Greeting, Header, Traffic } from './packet.js' */
-/** @import { LoadedProtocol, Output, WasmNode } from './protocol.js' */
+/** @import { LoadedProtocol, Output, StepError, WasmNode } from './protocol.js' */
 /** @import { Cause, Report } from './recorder.js' */
+/** @import { Call } from './requests.js' */
 /** @typedef {Omit<NodeOptions, 'protocol'>} Options */
 
 /**
@@ -33,6 +36,7 @@ import { watchedStore } from './watched-store.js';
  * @property {boolean} [isInCluster] - the cluster introduces its nodes to each other, and watches their stores
  * @property {import('./protocol.js').Seat} [seat]
  * @property {(controls: Controls) => void} [onControls]
+ * @property {boolean} [isStoreInstant] - a write ends within the turn of its steps
  * @property {Clock} [clock]
  * @property {number} [startMs] - the time of its start on that clock, in place of the measured one
  * @property {number} [firstAttempt] - the number of the first dial from an empty store
@@ -46,9 +50,14 @@ import { watchedStore } from './watched-store.js';
 
 /** A step's effect, with the number that the runtime chose for it: a timer's duration, a dial's attempt or a message's serial. @typedef {{effect: Effect, chosen: number}} Decided */
 
+/** Where an event comes from. @typedef {{call?: Call, packet?: Header & Traffic & {type: 'message'}, isForced?: boolean}} Source */
+/** @typedef {Pick<Report, 'event' | 'atMs' | 'messageId' | 'isForced'>} Input */
+
 const JOIN_MS = 500;
 /** As in the simulator. */
 const DIAL_TIMEOUT_MS = 1000;
+/** A node that has not recovered after this many timeouts is reported. */
+const RECOVERY_ATTEMPTS = 3;
 
 /** @param {number} min @param {number} max - inclusive */
 const between = (min, max) => min + Math.floor(Math.random() * (max - min + 1));
@@ -82,6 +91,7 @@ export async function openNode(protocol, options, hosting = {}) {
 
 class Runner {
   #name;
+  #program;
   #traits;
   #clock;
   #hosting;
@@ -97,7 +107,9 @@ class Runner {
   );
   #timers = new Timers((take) => this.#inbox.push(() => this.#fire(take())));
   #connections = new Connections((to, body) => this.#post(to, body), this.#timers);
-  #requests = new Requests();
+  #requests;
+  /** @type {Tracer | undefined} */
+  #tracer;
   #retries = new Retries(() => this.#obstacleOf(this.#outbox.latest));
   /** @type {Outbox} */
   #outbox;
@@ -110,8 +122,10 @@ class Runner {
   /** The peers to tell when it stops; null until it runs. @type {string[] | null} */
   #peers = null;
   #sentCount = 0;
+  #firedCount = 0;
   #isOverflowing = false;
   #isFrozen = false;
+  #hasFailed = false;
   /** @type {{error: Error | null} | null} */
   #end = null;
   /** @type {(error: Error | null) => void} */
@@ -128,11 +142,14 @@ class Runner {
     const { node } = protocol.start({ name, members, rules, params, contact }, hosting.seat);
     this.#outbox = new Outbox(node, {
       write: (records, snapshot) => this.#write(records, snapshot),
+      isInstant: hosting.isStoreInstant ?? false,
       onRoom: () => this.#inbox.resume(),
       onError: (error) => this.#fail(error),
     });
     this.#name = name;
     this.#traits = traitsOf(protocol.program);
+    this.#program = protocol.program;
+    this.#requests = new Requests(this.#traits.answersInOrder ?? false);
     this.#clock = hosting.clock ?? new Clock();
     this.#hosting = hosting;
     this.#listeners = listenersOf(options);
@@ -171,33 +188,26 @@ class Runner {
     const found = await this.#admission.join(joinMs);
     this.#throwIfEnded();
     const owner = { protocol: protocol.name, name, members, added: this.#hosting.seat?.added ?? [] };
+    // A loss may go unnoticed. Only a new cluster has had none, and a recording has no generations.
+    const isNew = this.#hosting.startMs !== undefined || this.#hosting.onReport !== undefined;
+    const mayBeLost = () => this.#admission.isStoreExpected || (!isNew && this.#traits.numbersRequests === true);
     // A node that has lost its store must not repeat the numbers of its last connections.
-    const opening = openDisk(store, owner, this.#hosting.firstAttempt ?? between(0, 0xffff));
+    const opening = openDisk(store, owner, this.#hosting.firstAttempt ?? between(0, 0xffff), mayBeLost);
     this.#closeStore = () => Promise.allSettled([opening]).then(() => store.close?.());
     const stored = await opening;
     this.#throwIfEnded();
     this.#disk = stored.disk;
     const beganEmpty = stored.records.length === 0;
     this.#announce(beganEmpty ? { beganEmpty } : { hasSaved: true });
-    const hasLostStore = beganEmpty && this.#admission.isStoreExpected;
-    if (hasLostStore) this.#report('store', lostStoreMessage(name));
-    // Without a store, only the time gives a number that is higher than after the last loss.
-    const diskGeneration = hasLostStore ? Math.floor(Date.now() / 1000) : 0;
+    if (beganEmpty && this.#admission.isStoreExpected) this.#report('store', lostStoreMessage(name));
     const nowMs = this.#hosting.startMs ?? this.#clock.nowMs();
     const contact = wanted === undefined ? found : wanted;
     const { node } = protocol.start(
-      {
-        name,
-        members,
-        rules,
-        params,
-        contact,
-        disk: stored.records,
-        diskGeneration,
-        nowMs,
-      },
+      { name, members, rules, params, contact, disk: stored.records, diskGeneration: stored.generation, nowMs },
       this.#hosting.seat,
+      { hasChecksums: Boolean(this.#hosting.onReport), hasNotes: Boolean(options.onStep), isInPlace: true },
     );
+    if (this.#program.plugin) this.#tracer = new Tracer(node);
     this.#commit(node, node.output(), { event: null, atMs: nowMs });
     await this.#outbox.flushed();
     if (this.#end) throw await this.stopped;
@@ -230,10 +240,11 @@ class Runner {
 
   /** @param {import('../../pkg/step.js').Settings} settings @param {readonly string[]} added */
   reconfigure(settings, added) {
-    const next = this.#outbox.latest.copy();
-    for (const effect of next.reconfigure({ ...settings, name: this.#name }, { added }))
-      this.#updateTimer({ effect, chosen: this.#choose(effect) });
-    this.#outbox.add(next, null, () => {});
+    const change = (/** @type {WasmNode} */ node) => node.reconfigure({ ...settings, name: this.#name }, { added });
+    const { node, output } = this.#outbox.take(change);
+    this.#tracer?.trace(output, change);
+    for (const effect of output.effects) this.#updateTimer({ effect, chosen: this.#choose(effect) });
+    this.#outbox.add(node, null, () => {});
     this.#admission.setAdded(added);
     this.#disk?.setAdded(added);
   }
@@ -241,17 +252,7 @@ class Runner {
   /** @param {'force' | 'hold' | 'release'} verb @param {string} timer */
   operateTimer(verb, timer) {
     if (verb !== 'force') return this.#timers[verb](timer);
-    const nowMs = this.#clock.nowMs();
-    const next = this.#outbox.latest.copy();
-    let output;
-    try {
-      output = next.force(timer, nowMs);
-    } catch (error) {
-      next.free();
-      throw error;
-    }
-    this.#timers.cancel(timer);
-    this.#commit(next, output, { event: { type: 'timer', timer, nowMs }, atMs: nowMs, isForced: true });
+    this.#step({ type: 'timer', timer }, { isForced: true });
   }
 
   /** @param {Decided} decided */
@@ -277,7 +278,7 @@ class Runner {
 
   /** @param {string} text @param {RequestOptions} [options] @returns {Promise<Answer>} */
   async request(text, options = {}) {
-    const request = plainRequest(text);
+    const request = plainRequest(text, this.#program);
     const checked = requestOptionsOf(options);
     const canonical = this.#outbox.latest.canonical(request);
     const isRead = this.#traits.reads?.includes(canonical.split(' ')[0] ?? '') ?? false;
@@ -293,8 +294,10 @@ class Runner {
   #submit(request, canonical, timeoutMs) {
     if (this.#end) return refuse(`${this.#name} has stopped`);
     if (this.#inbox.isFull()) return refuse(`${this.#name} is overloaded`);
-    return this.#requests.add(canonical, timeoutMs, (reject) =>
-      this.#inbox.pushRequest(() => this.#step({ type: 'request', request }, { onInvalid: reject })),
+    return this.#requests.add(canonical, timeoutMs, (call) =>
+      this.#inbox.pushRequest(() => {
+        if (this.#requests.admits(call)) this.#step({ type: 'request', request }, { call });
+      }),
     );
   }
 
@@ -308,6 +311,7 @@ class Runner {
     this.#outbox.close();
     this.#timers.cancelAll();
     this.#retries.close();
+    this.#tracer?.close();
     this.#requests.abandon(`${this.#name} has stopped`);
     if (error && this.#peers) this.#report('stopped', `${this.#name} has stopped. ${error.message}`);
     // The name stays taken until a write in progress has ended.
@@ -374,62 +378,95 @@ class Runner {
     }
     const [event] = this.#connections.receive(packet);
     if (!event) return this.#hosting.onLoss?.(packet.id, 'closed');
-    const onInvalid = (/** @type {unknown} */ error) => {
-      this.#hosting.onLoss?.(packet.id, 'dropped');
-      this.#report('malformed', `${this.#name} drops a message from ${packet.from}. ${messageOf(error)}`);
-    };
-    this.#step(event, { onInvalid, messageId: packet.id });
+    this.#step(event, { packet });
   }
 
   /** @param {NodeEvent | null} event */
   #fire(event) {
-    if (event) this.#step(event);
+    if (!event) return;
+    this.#step(event);
+    const { recovery } = this.#traits;
+    if (!recovery || event.type !== 'timer' || event.timer !== recovery.timer) return;
+    this.#firedCount += 1;
+    if (this.#firedCount === RECOVERY_ATTEMPTS && valuesOf(this.cells(), 'role').includes(recovery.role))
+      this.#report('store', `${this.#name} has not recovered yet. ${recovery.advice}`);
+  }
+
+  /** @param {NodeEvent} event @param {Source} [source] */
+  #step(event, source = {}) {
+    if (this.#end || this.#hasFailed) return;
+    const { call, packet, isForced } = source;
+    const atMs = this.#clock.nowMs();
+    event.nowMs = atMs;
+    const input = { event, atMs, messageId: packet?.id, isForced };
+    const forced = isForced && event.type === 'timer' ? event.timer : null;
+    const advance = (/** @type {WasmNode} */ node, given = event, mark = '') =>
+      forced === null ? node.advance(given, mark) : node.force(forced, atMs);
+    let taken;
+    try {
+      taken = this.#outbox.take(advance);
+    } catch (error) {
+      return this.#handleStepError(/** @type {StepError} */ (error), source, input);
+    }
+    if (this.#tracer) {
+      const mark = call && markOf(`${this.#boot}.${call.serial}`);
+      const traced = packet?.traced ? { ...event, message: packet.traced } : event;
+      this.#tracer.trace(taken.output, (twin) => advance(twin, traced, mark), mark);
+    }
+    if (forced !== null) this.#timers.cancel(forced);
+    this.#commit(taken.node, taken.output, input, call);
   }
 
   /**
-   * @param {NodeEvent} event
-   * @param {{onInvalid?: (error: unknown) => void, messageId?: string}} [more] - without `onInvalid`, an event that
-   *   the protocol rejects stops the node
+   * A request is refused, and an invalid message dropped. Any other failure stops the node, as in the simulator.
+   * @param {StepError} error
+   * @param {Source} source
+   * @param {Input} input
    */
-  #step(event, { onInvalid, messageId } = {}) {
-    if (this.#end) return;
-    event.nowMs = this.#clock.nowMs();
-    const next = this.#outbox.latest.copy();
-    let output;
-    try {
-      output = next.advance(event);
-    } catch (error) {
-      next.free();
-      if (!onInvalid) throw error;
-      return onInvalid(error);
+  #handleStepError(error, { call, packet }, input) {
+    const { kind, message, output } = error;
+    if (kind === 'panic') return this.#fail(error);
+    if (packet && (!kind || (!this.#program.sockets && hasMalformedBody(packet.message)))) {
+      this.#hosting.onLoss?.(packet.id, 'dropped');
+      return this.#report('malformed', `${this.#name} drops a message from ${packet.from}. ${message}`);
     }
-    this.#commit(next, output, { event, atMs: event.nowMs, messageId });
+    if (kind === 'plugin') this.#report(kind, message);
+    if (call) return this.#requests.settle(call, kind === 'limit' ? { status: 'failed', text: message } : error);
+    if (!output) throw error;
+    if (kind === 'plugin') this.#record(input, output, this.#decide(output), false);
+    this.#hasFailed = true;
+    // The earlier steps still count.
+    this.#outbox.add(this.#outbox.latest, null, () => this.#fail(error));
   }
 
   /**
    * Starts a step's timers, and passes the rest of it to the outbox.
    * @param {WasmNode} next
    * @param {Output} output
-   * @param {Pick<Report, 'event' | 'atMs' | 'messageId' | 'isForced'>} input
+   * @param {Input} input
+   * @param {Call} [call]
    */
-  #commit(next, { effects, checksum, timerIndex }, input) {
+  #commit(next, output, input, call) {
     const { event } = input;
-    const decided = effects.map((effect) => ({ effect, chosen: this.#choose(effect) }));
+    const { effects } = output;
+    const decided = this.#decide(output);
     const hasWrite = effects.some(({ type }) => type === 'save' || type === 'connect');
-    this.#hosting.onReport?.({ ...input, ...this.#choices(decided), checksum, timerIndex, hasWrite });
+    this.#record(input, output, decided, hasWrite);
     const records = [];
     for (const one of decided) {
       if (one.effect.type === 'save') records.push(one.effect.record);
       this.#updateTimer(one);
     }
-    const hasRefusal = effects.some((effect) => effect.type === 'reply' && effect.status === 'failed');
+    const answers = this.#requests.pair(output, call);
+    const hasRefusal = answers.some(([, { status }]) => status === 'failed');
     const obstacle = hasRefusal ? this.#obstacleOf(next) : null;
     const { onStep } = this.#listeners;
     const step = onStep && { name: this.#name, event, effects, cells: next.cells() };
     this.#outbox.add(next, hasWrite ? records : null, () => {
       if (event?.type === 'connected' && event.connection.dialler !== this.#name)
         this.#post(event.peer, { type: 'accept', connection: event.connection });
-      for (const one of decided) if (!this.#end) this.#output(one, obstacle);
+      for (const one of decided) if (!this.#end) this.#output(one, output.traced?.get(one.effect));
+      for (const [answered, { status, text }] of answers) this.#requests.settle(answered, { status, text, obstacle });
       if (step && !this.#end) onStep(step);
     });
   }
@@ -452,25 +489,31 @@ class Runner {
     return this.#sentCount;
   }
 
-  /** @param {Decided[]} decided */
-  #choices(decided) {
+  /** @param {Output} output @returns {Decided[]} */
+  #decide({ effects }) {
+    return effects.map((effect) => ({ effect, chosen: this.#choose(effect) }));
+  }
+
+  /** @param {Input} input @param {Output} output @param {Decided[]} decided @param {boolean} hasWrite */
+  #record(input, { checksum = 0, timerIndex = 0 }, decided, hasWrite) {
+    if (!this.#hosting.onReport) return;
     const sent = [];
     const drawnMs = [];
     for (const { effect, chosen } of decided) {
       if (effect.type === 'send') sent.push({ id: `${this.#boot}.${chosen}`, to: effect.to });
       if (effect.type === 'setTimer' && effect.minMs < effect.maxMs) drawnMs.push(chosen);
     }
-    return { sent, drawnMs };
+    this.#hosting.onReport({ ...input, sent, drawnMs, checksum, timerIndex, hasWrite });
   }
 
-  /** @param {Decided} decided @param {import('./traits.js').Obstacle | null} obstacle - at its step */
-  #output({ effect, chosen }, obstacle) {
+  /** @param {Decided} decided @param {string} [traced] - its message with the ids of requests */
+  #output({ effect, chosen }, traced) {
     switch (effect.type) {
       case 'send': {
         const { to, message, connection } = effect;
         const id = `${this.#boot}.${chosen}`;
         if (connection && !this.#connections.isOpen(to, connection)) return this.#hosting.onLoss?.(id, 'closed');
-        return this.#post(to, { type: 'message', id, message, connection });
+        return this.#post(to, { type: 'message', id, message, traced, connection });
       }
       case 'connect': {
         const timeoutMs = DIAL_TIMEOUT_MS + (this.#hosting.roundTripMs ?? 0);
@@ -478,8 +521,6 @@ class Runner {
       }
       case 'disconnect':
         return this.#connections.close(effect.peer, effect.connection);
-      case 'reply':
-        return this.#requests.answer(effect.request, { status: effect.status, text: effect.text, obstacle });
     }
   }
 }

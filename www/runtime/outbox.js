@@ -30,6 +30,7 @@ export class Outbox {
    * @param {WasmNode} node
    * @param {object} owner
    * @param {(records: string[], snapshot: () => string[]) => Promise<void>} owner.write
+   * @param {boolean} owner.isInstant - a write ends within the turn of its steps
    * @param {() => void} owner.onRoom - steps have left
    * @param {(error: unknown) => void} owner.onError - nothing leaves after it
    */
@@ -41,6 +42,21 @@ export class Outbox {
 
   isFull() {
     return (this.#writing?.releases.length ?? 0) + (this.#next?.releases.length ?? 0) >= STEPS_MAX;
+  }
+
+  /**
+   * Takes a step, on a copy if the latest node is or will be the durable one. The caller passes the node to `add`.
+   * @template T
+   * @param {(node: WasmNode) => T} step
+   */
+  take(step) {
+    const node = this.#next || this.#owner.isInstant ? this.latest : this.latest.copy();
+    try {
+      return { node, output: step(node) };
+    } catch (error) {
+      if (node !== this.latest) node.free();
+      throw error;
+    }
   }
 
   /**
@@ -90,7 +106,7 @@ export class Outbox {
 
   /** @param {WasmNode} node @param {Group['releases']} releases */
   #release(node, releases) {
-    this.durable.free();
+    if (node !== this.durable) this.durable.free();
     this.durable = node;
     for (const release of releases) release();
   }

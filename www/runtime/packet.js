@@ -11,11 +11,12 @@
 
 /**
  * `about` is the boot of the node that is answered. `gone` says that the sender has stopped.
- * `expectsStore` says that the receiver had saved state in an earlier start.
+ * `expectsStore` says that the receiver had saved state in an earlier start. `traced` is the message with the ids of
+ * its requests; see tracer.js.
  * @typedef {{type: 'hello', isRunning?: boolean, settings?: string}
  *   | {type: 'welcome', about: string, isRunning: boolean, settings?: string, expectsStore?: boolean}
  *   | {type: 'refuse', about: string, reason: string}} Greeting
- * @typedef {{type: 'message', id: string, message: string, connection?: Connection}
+ * @typedef {{type: 'message', id: string, message: string, traced?: string, connection?: Connection}
  *   | {type: 'dial' | 'accept' | 'close', connection: Connection} | {type: 'gone'}} Traffic
  * @typedef {Header & (Greeting | Traffic)} Packet
  */
@@ -71,4 +72,14 @@ export function readPacket(text, me) {
       throw new Error('It has no valid connection.');
   }
   return packet;
+}
+
+/** A plug-in's message has its body as JSON text, which is only read in the plug-in's step. @param {string} message */
+export function hasMalformedBody(message) {
+  try {
+    JSON.parse(JSON.parse(message).body);
+    return false;
+  } catch {
+    return true;
+  }
 }

@@ -4,16 +4,8 @@ import { createGlue } from '../../pkg/runtime/glue.js';
 import { createGlue as createPluginGlue } from '../../pkg/runtime/plugin/glue.js';
 import { crc32 } from '../engine/crc32.js';
 import { runtime } from '../engine/plugin-runtime.js';
-import {
-  checkNumber,
-  checkObject,
-  checkText,
-  checkTexts,
-  checkWhole,
-  invalid,
-  messageOf,
-  plainRequest,
-} from './checks.js';
+import { checkNumber, checkObject, checkText, checkTexts, checkWhole, invalid, messageOf } from './checks.js';
+import { plainRequest } from './request-text.js';
 
 /** @import { Cells, Effect, NodeEvent, StartOptions, StepNode } from '../../pkg/step.js' */
 /** @typedef {InstanceType<ReturnType<typeof createGlue>['Step']>} Binding */
@@ -23,7 +15,18 @@ import {
  * @typedef {{name: string, sockets: boolean, module: WebAssembly.Module,
  *   plugin?: {engine: WebAssembly.Module | null, code: Uint8Array}}} Program
  */
-/** A step's effects, and what a recording needs of it. @typedef {{effects: Effect[], checksum: number, timerIndex: number}} Output */
+/** Tells a node's equal requests apart; 0 for none. @typedef {number | string} RequestId */
+/**
+ * @typedef {object} Output
+ * @property {Effect[]} effects
+ * @property {number} [checksum]
+ * @property {number} [timerIndex]
+ * @property {RequestId} [requestId]
+ * @property {RequestId[]} [replyIds] - for each reply, the id of its request
+ * @property {Map<Effect, string>} [traced] - the messages of the tracer's twin, where they differ
+ */
+/** `output` is that of a plug-in's failed step. @typedef {import('../../pkg/step.js').StepError & {output?: Output}} StepError */
+/** `src/wasm/step/wire.rs` explains these. @typedef {{hasChecksums: boolean, hasNotes: boolean, isInPlace: boolean}} Mode */
 /** @typedef {Awaited<ReturnType<typeof instantiate>>} LoadedProtocol */
 /**
  * Where a node stands in a cluster that can grow.
@@ -32,6 +35,8 @@ import {
  * @property {readonly string[]} [configured] - the node's initial membership, unless that is the first members
  */
 
+/** @type {Mode} */
+const PUBLIC_MODE = { hasChecksums: false, hasNotes: true, isInPlace: false };
 const START_OPTIONS = ['name', 'members', 'contact', 'rules', 'params', 'disk', 'diskGeneration', 'nowMs'];
 
 /** @param {WebAssembly.Module} module */
@@ -60,9 +65,12 @@ export async function instantiate(program) {
     version: glue.stepVersion() + (plugin ? `+${crc32(plugin.code).toString(16)}` : ''),
     program: { ...program, name },
     /** @param {StartOptions} options @param {Seat} [seat] */
-    start(options, seat = {}) {
-      const config = configOf(options, seat);
-      const node = new WasmNode(inWasm(() => new glue.Step(key, config)));
+    start(options, seat = {}, mode = PUBLIC_MODE) {
+      const config = configOf(options, seat, mode);
+      const node = new WasmNode(
+        inWasm(() => new glue.Step(key, config)),
+        program,
+      );
       return { node, effects: node.output().effects };
     },
   };
@@ -74,13 +82,14 @@ function inWasm(call, lead = '') {
     return call();
   } catch (thrown) {
     // The bindings throw plain values, so an `Error` is a panic or a trap.
-    if (thrown instanceof Error) throw new Error(`The protocol cannot handle this input: ${thrown.message}`);
+    if (thrown instanceof Error)
+      throw Object.assign(new Error(`The protocol cannot handle this input: ${thrown.message}`), { kind: 'panic' });
     throw new Error(lead + messageOf(thrown));
   }
 }
 
 /** @param {StartOptions} options @param {Seat} seat @returns {string} JSON */
-function configOf(options, { added = [], configured }) {
+function configOf(options, { added = [], configured }, mode = PUBLIC_MODE) {
   checkObject('options', options, START_OPTIONS);
   const { name, members, contact = null, rules = {}, params = {}, disk = [], diskGeneration = 0, nowMs = 0 } = options;
   checkObject('rules', rules);
@@ -95,6 +104,7 @@ function configOf(options, { added = [], configured }) {
   const textOf = (/** @type {string} */ id, /** @type {unknown} */ value) =>
     typeof value === 'number' ? String(value) : checkText(`parameter ${id}`, value);
   return JSON.stringify({
+    ...mode,
     name: checkText('name', name),
     members,
     added,
@@ -110,7 +120,6 @@ function configOf(options, { added = [], configured }) {
 
 /** @param {NodeEvent} event @returns {{text?: string, peer?: string, dialler?: string, attempt?: number}} */
 function fieldsOf(event) {
-  checkObject('event', event);
   switch (event.type) {
     case 'message': {
       const connection = event.connection === undefined ? {} : connectionOf(event.connection);
@@ -119,7 +128,7 @@ function fieldsOf(event) {
     case 'timer':
       return { text: checkText('timer', event.timer) };
     case 'request':
-      return { text: plainRequest(event.request) };
+      return { text: event.request };
     case 'connected':
     case 'disconnected':
       return { peer: checkText('peer', event.peer), ...connectionOf(event.connection) };
@@ -144,9 +153,11 @@ function connectionOf(connection) {
 export class WasmNode {
   /** @type {Binding | null} */
   #binding;
+  #program;
 
-  /** @param {Binding} binding */
-  constructor(binding) {
+  /** @param {Binding} binding @param {Program} program */
+  constructor(binding, program) {
+    this.#program = program;
     this.#binding = binding;
   }
 
@@ -159,13 +170,15 @@ export class WasmNode {
 
   /** @param {NodeEvent} event */
   step(event) {
-    return this.advance(event).effects;
+    checkObject('event', event);
+    if (event.nowMs !== undefined) checkNumber('nowMs', event.nowMs, Number.MAX_SAFE_INTEGER);
+    if (event.type !== 'request') return this.advance(event).effects;
+    return this.advance({ ...event, request: plainRequest(event.request, this.#program) }).effects;
   }
 
-  /** As `step`, with the whole output. @param {NodeEvent} event */
-  advance(event) {
-    const { text = '', peer = '', dialler, attempt = 0 } = fieldsOf(event);
-    if (event.nowMs !== undefined) checkNumber('nowMs', event.nowMs, Number.MAX_SAFE_INTEGER);
+  /** As `step`, with the whole output. A request must be plain, and `mark` becomes its last word. @param {NodeEvent} event */
+  advance(event, mark = '') {
+    const { text = '', peer = mark, dialler, attempt = 0 } = fieldsOf(event);
     this.#call((binding) => binding.step(event.type, text, peer, dialler, attempt, event.nowMs));
     return this.output();
   }
@@ -184,12 +197,19 @@ export class WasmNode {
   reconfigure(options, seat) {
     const config = configOf(options, seat);
     this.#call((binding) => binding.step('configure', config, '', undefined, 0, undefined));
-    return this.output().effects;
+    return this.output();
   }
 
-  /** @returns {Output} of the latest step */
+  /** Throws if the step has failed. @returns {Output} of the latest step */
   output() {
-    return JSON.parse(this.#call((binding) => binding.output()));
+    const lines = this.#call((binding) => binding.output()).split('\n');
+    const output = JSON.parse(lines.shift() ?? '');
+    for (const effect of output.effects) {
+      if (effect.type === 'send') effect.message ??= lines.shift();
+      else if (effect.type === 'save') effect.record ??= lines.shift();
+    }
+    if (output.failure) throw Object.assign(new Error(output.failure), { kind: output.failureKind, output });
+    return output;
   }
 
   /** @returns {Cells} */
@@ -202,7 +222,10 @@ export class WasmNode {
   }
 
   copy() {
-    return new WasmNode(this.#call((binding) => binding.copy()));
+    return new WasmNode(
+      this.#call((binding) => binding.copy()),
+      this.#program,
+    );
   }
 
   /** All rules and parameters, as the lines of a script. */

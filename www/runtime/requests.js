@@ -1,9 +1,15 @@
 /**
  * Pairs a node's answers with its clients' promises, each of which settles by its timeout.
  *
- * An answer names its request only by its text. A client that got the answer to an earlier, equal request could see a
- * stale read. So equal requests take turns, and after a timeout, answers count only once all have come and agree.
+ * A client that got the answer to an earlier, equal request could see a stale read. So an answer goes to the request
+ * with its id, or to the oldest in a protocol that answers in order. Where neither holds, equal requests go in rounds:
+ * those that were all made before the first reached the node can take each other's answers. Any other answers count
+ * only once all have come and agree.
  */
+
+import { DELAY_MS_MAX } from './checks.js';
+
+/** @import { Output, RequestId } from './protocol.js' */
 
 /**
  * `obstacle` is the state in which the node has refused the request.
@@ -12,17 +18,22 @@
 
 /**
  * @typedef {object} Call
- * @property {() => void} submit
- * @property {(answer: Answer | Promise<never>) => void} settle
- * @property {ReturnType<typeof setTimeout>} timer
+ * @property {string} text
+ * @property {number} serial
+ * @property {RequestId} id
+ * @property {(call: Call) => void} submit
+ * @property {(answer: Answer | Promise<never>) => void} resolve
+ * @property {boolean} isOverdue - its client has timed out, but the node may still answer
+ * @property {number} dueMs - when it times out, or is forgotten after that
  */
 
 /**
  * The requests with one text.
  * @typedef {object} Line
- * @property {Call[]} calls - the first has been submitted
- * @property {ReturnType<typeof setTimeout>[]} overdue - one expiry for each answer that is owed to a client who has timed out
- * @property {Answer[]} answers - those since the first call was submitted
+ * @property {Call[]} open - those that the node has got and not answered, oldest first
+ * @property {number} roundEnd - the latest serial at the time when the node got the first
+ * @property {Call[]} held - those that wait for the next round
+ * @property {Answer[]} unpaired
  */
 
 /** The most requests that a node has without an answer. */
@@ -41,95 +52,170 @@ export function refuse(text) {
   return new Promise((resolve) => setTimeout(() => resolve({ status: 'failed', text })));
 }
 
+/** @type {Answer} */
+const AMBIGUOUS = { status: 'unknown', text: 'its answer cannot be told from that of an equal request' };
+
+/** @param {Call} call */
+const isAwaited = (call) => !call.isOverdue;
+/** @param {string} text */
+const verbOf = (text) => text.split(' ', 1)[0];
+
 export class Requests {
+  /** With their timeouts. @type {Map<Call, number>} */
+  #calls = new Map();
   /** @type {Map<string, Line>} */
   #lines = new Map();
-  #count = 0;
+  /** The verbs that have had a request or an answer without an id. @type {Set<string | undefined>} */
+  #verbsInRounds = new Set();
+  #serial = 0;
+  /** One timer serves all calls, because most end long before it. @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
+  #wakeMs = Infinity;
+  #isInOrder;
+
+  /** @param {boolean} isInOrder - whether the node answers equal requests at once or oldest first */
+  constructor(isInOrder) {
+    this.#isInOrder = isInOrder;
+  }
 
   /**
    * @param {string} text - as the answer will name it
    * @param {number} timeoutMs
-   * @param {(reject: (error: unknown) => void) => void} submit - passes it to the node, which may reject it
+   * @param {Call['submit']} submit - queues it at the node
    * @returns {Promise<Answer>}
    */
   add(text, timeoutMs, submit) {
-    if (this.#count >= REQUESTS_MAX) return refuse(TOO_MANY);
-    const line = this.#lines.get(text) ?? { calls: [], overdue: [], answers: [] };
-    this.#lines.set(text, line);
-    this.#count += 1;
-    return new Promise((settle) => {
-      const reject = (/** @type {unknown} */ error) => {
-        if (line.calls[0] === call) this.#finish(text, line, call, Promise.reject(error));
-      };
-      const timer = setTimeout(() => this.#timeOut(text, line, call, timeoutMs), timeoutMs);
-      /** @type {Call} */
-      const call = { submit: () => submit(reject), settle, timer };
-      line.calls.push(call);
-      if (line.calls.length === 1) call.submit();
+    if (this.#calls.size >= REQUESTS_MAX) return refuse(TOO_MANY);
+    this.#serial += 1;
+    return new Promise((resolve) => {
+      const dueMs = performance.now() + timeoutMs;
+      const call = { text, serial: this.#serial, id: 0, submit, resolve, isOverdue: false, dueMs };
+      this.#calls.set(call, timeoutMs);
+      this.#wakeBy(dueMs);
+      Object(this.#timer).ref?.();
+      submit(call);
     });
   }
 
-  /** @param {string} text @param {Answer} answer */
-  answer(text, answer) {
-    const line = this.#lines.get(text);
-    if (!line) return;
-    const [call] = line.calls;
-    if (!call) return this.#forget(text, line, -1);
-    line.answers.push(answer);
-    if (line.answers.length > line.overdue.length) {
-      const agree = line.answers.every((other) => other.status === answer.status && other.text === answer.text);
-      const unsure = 'its answer cannot be told from that of an equal request that timed out';
-      this.#finish(text, line, call, agree ? answer : { status: 'unknown', text: unsure });
+  /** Whether the node may take a request now. If it has to wait, it is submitted again. @param {Call} call */
+  admits(call) {
+    if (!this.#calls.has(call)) return false;
+    const line = this.#lines.get(call.text);
+    if (!line || call.serial <= line.roundEnd || !this.#verbsInRounds.has(verbOf(call.text))) return true;
+    if (!line.open.some(isAwaited)) return true;
+    line.held.push(call);
+    return false;
+  }
+
+  /**
+   * Pairs the replies of a step. The caller settles them once the step is durable.
+   * @param {Output} output
+   * @param {Call} [own] - the request that the step has handled
+   * @returns {[Call, Answer][]}
+   */
+  pair({ effects, requestId = 0, replyIds }, own) {
+    if (own) this.#open(own, requestId);
+    const replies = effects.filter((effect) => effect.type === 'reply');
+    const ownReply = own && replies.findLast(({ request }) => request === own.text);
+    /** @type {[Call, Answer][]} */
+    const pairs = [];
+    for (const [index, reply] of replies.entries()) {
+      const { request, status, text } = reply;
+      const line = this.#lines.get(request);
+      if (!line) continue;
+      const id = replyIds?.[index];
+      let call;
+      // Raft reuses the id of a request that it has dropped.
+      if (id) call = line.open.findLast((other) => other.id === id);
+      else if (this.#isInOrder) call = reply === ownReply ? own : line.open[0];
+      else {
+        this.#verbsInRounds.add(verbOf(request));
+        pairs.push(...pairInRound(line, { status, text }));
+      }
+      if (call && remove(line.open, call)) pairs.push([call, { status, text }]);
+      this.#review(request, line);
     }
+    return pairs;
+  }
+
+  /** @param {Call} call @param {Answer | Error} result */
+  settle(call, result) {
+    if (this.#calls.delete(call) && isAwaited(call))
+      call.resolve(result instanceof Error ? Promise.reject(result) : result);
+    // An idle timer must not keep a Node.js process alive.
+    if (this.#calls.size === 0) Object(this.#timer).unref?.();
   }
 
   /** Settles all promises. @param {string} text - the reason */
   abandon(text) {
-    for (const { calls, overdue } of this.#lines.values()) {
-      for (const timer of overdue) clearTimeout(timer);
-      for (const [index, { settle, timer }] of calls.entries()) {
-        clearTimeout(timer);
-        settle({ status: index === 0 ? 'unknown' : 'failed', text });
-      }
-    }
+    clearTimeout(this.#timer);
+    for (const { held } of this.#lines.values()) for (const call of held) this.settle(call, { status: 'failed', text });
+    for (const call of this.#calls.keys()) this.settle(call, { status: 'unknown', text });
     this.#lines.clear();
   }
 
-  /** @param {string} text @param {Line} line @param {Call} call @param {number} timeoutMs */
-  #timeOut(text, line, call, timeoutMs) {
-    if (line.calls[0] !== call) {
-      this.#finish(text, line, call, { status: 'failed', text: `it waited for an equal request for ${timeoutMs} ms` });
-      return;
+  /** @param {Call} call @param {RequestId} id */
+  #open(call, id) {
+    call.id = id;
+    if (!id && !this.#isInOrder) this.#verbsInRounds.add(verbOf(call.text));
+    const line = this.#lines.get(call.text) ?? { open: [], roundEnd: this.#serial, held: [], unpaired: [] };
+    this.#lines.set(call.text, line);
+    line.open.push(call);
+  }
+
+  /** Starts the next round if no client waits for this one. @param {string} text @param {Line} line */
+  #review(text, line) {
+    if (line.open.some(isAwaited)) return;
+    // The oldest stay, so that one request without an answer does not leave all later ones in doubt.
+    while (line.unpaired.pop()) for (const call of line.open.splice(-1)) this.#calls.delete(call);
+    if (line.open.length === 0) this.#lines.delete(text);
+    for (const call of line.held.splice(0)) call.submit(call);
+  }
+
+  /** @param {number} atMs */
+  #wakeBy(atMs) {
+    if (atMs >= this.#wakeMs) return;
+    clearTimeout(this.#timer);
+    this.#wakeMs = atMs;
+    const leftMs = Math.max(0, Math.ceil(atMs - performance.now()));
+    this.#timer = setTimeout(() => this.#expire(), Math.min(leftMs, DELAY_MS_MAX));
+  }
+
+  #expire() {
+    this.#wakeMs = Infinity;
+    const nowMs = performance.now();
+    for (const [call, timeoutMs] of this.#calls) {
+      if (call.dueMs > nowMs) continue;
+      const line = this.#lines.get(call.text);
+      if (line && remove(line.held, call)) {
+        this.settle(call, { status: 'failed', text: `it waited for an equal request for ${timeoutMs} ms` });
+      } else if (call.isOverdue) {
+        this.#calls.delete(call);
+        if (line) remove(line.open, call);
+      } else {
+        call.resolve({ status: 'unknown', text: `no answer within ${timeoutMs} ms` });
+        call.isOverdue = true;
+        call.dueMs = nowMs + FORGET_MS;
+      }
+      if (line) this.#review(call.text, line);
     }
-    line.overdue.push(setTimeout(() => this.#forget(text, line, 0), FORGET_MS));
-    this.#count += 1;
-    const doubt = line.answers.length > 0 ? ', except one that may belong to an earlier, equal request' : '';
-    this.#finish(text, line, call, { status: 'unknown', text: `no answer within ${timeoutMs} ms${doubt}` });
+    for (const { dueMs } of this.#calls.keys()) this.#wakeBy(dueMs);
   }
+}
 
-  /** @param {string} text @param {Line} line @param {Call} call @param {Answer | Promise<never>} answer */
-  #finish(text, line, call, answer) {
-    const index = line.calls.indexOf(call);
-    line.calls.splice(index, 1);
-    clearTimeout(call.timer);
-    call.settle(answer);
-    this.#release(text, line);
-    if (index > 0) return;
-    // The oldest expiries stay, so that one request without an answer does not leave all later ones in doubt.
-    while (line.answers.pop() && line.overdue.length > 0) this.#forget(text, line, -1);
-    line.answers = [];
-    line.calls[0]?.submit();
-  }
+/** @param {Call[]} calls @param {Call} call @returns {boolean} whether it was there */
+function remove(calls, call) {
+  const index = calls.indexOf(call);
+  if (index >= 0) calls.splice(index, 1);
+  return index >= 0;
+}
 
-  /** @param {string} text @param {Line} line @param {number} index - of an overdue answer; -1 for the newest */
-  #forget(text, line, index) {
-    clearTimeout(line.overdue.splice(index, 1)[0]);
-    this.#release(text, line);
-  }
-
-  /** @param {string} text @param {Line} line */
-  #release(text, line) {
-    this.#count -= 1;
-    if (line.calls.length + line.overdue.length === 0) this.#lines.delete(text);
-  }
+/** Takes the calls that an answer without an id settles. @param {Line} line @param {Answer} answer @returns {[Call, Answer][]} */
+function pairInRound({ open, roundEnd, unpaired }, answer) {
+  if (unpaired.length === 0 && open.every(({ serial }) => serial <= roundEnd))
+    return open.splice(open.findIndex(isAwaited), 1).map((call) => [call, answer]);
+  unpaired.push(answer);
+  if (unpaired.length < open.length) return [];
+  const agree = unpaired.splice(0).every(({ status, text }) => status === answer.status && text === answer.text);
+  return open.splice(0).map((call) => [call, agree ? answer : AMBIGUOUS]);
 }

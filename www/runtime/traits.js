@@ -14,6 +14,10 @@
  * @property {{column: string, verb: string}} [peers] - for a protocol that does not know its members from the start:
  *   the column of those that it knows, and the request that joins another
  * @property {boolean} [mayLoseStore]
+ * @property {boolean} [answersInOrder] - it answers a request at once, or after all earlier, equal ones
+ * @property {boolean} [numbersRequests] - the disk's generation affects only the numbers of its forwarded requests
+ * @property {{role: string, timer: string, advice: string}} [recovery] - the role in which a restarted node asks its peers for its
+ *   state, again whenever the timer fires
  */
 
 /** @param {Cells} cells @param {string} column */
@@ -24,6 +28,7 @@ const BUILT_IN = {
   raft: {
     obstacle: (cells) => (valuesOf(cells, 'leader').length === 0 ? 'leaderless' : null),
     reads: ['read'],
+    numbersRequests: true,
   },
   watercraft: {
     obstacle(cells) {
@@ -33,11 +38,24 @@ const BUILT_IN = {
     },
     peers: { column: 'knows', verb: 'dial' },
     mayLoseStore: true,
+    answersInOrder: true,
   },
-  itchain: { peers: { column: 'peers', verb: 'join' } },
+  itchain: { peers: { column: 'peers', verb: 'join' }, answersInOrder: true },
+  pocket: { answersInOrder: true },
+};
+
+/** @type {Traits} */
+const VR = {
+  recovery: {
+    role: 'recovering',
+    timer: 'timeout',
+    advice:
+      'VR keeps its log only in memory, and needs a majority that has stayed up. Without one, start all nodes with empty stores.',
+  },
 };
 
 /** @param {import('./protocol.js').Program} program @returns {Traits} */
 export function traitsOf({ name, plugin }) {
-  return plugin ? {} : (BUILT_IN[name] ?? {});
+  if (plugin) return name === 'vr' ? VR : {};
+  return BUILT_IN[name] ?? {};
 }

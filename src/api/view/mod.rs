@@ -514,6 +514,23 @@ pub trait Exhibit: Protocol {
         debug_text(request)
     }
 
+    /// The address of an allocation that a parsed request shares only with its own clones. It tells a real-time node
+    /// which of several equal requests a reply answers, without an id in the state.
+    #[doc(hidden)]
+    fn request_address(_request: &Self::Request) -> Option<usize> {
+        None
+    }
+
+    /// Shortens the reply of a real-time node to what the simulator keeps of it, so that their checksums agree.
+    #[doc(hidden)]
+    fn shorten_reply(_request: &mut Self::Request, _answer: &mut crate::node::Answer) {}
+
+    /// By how many bytes a disk exceeds the protocol's limit.
+    #[doc(hidden)]
+    fn disk_excess_bytes(_disk: &Self::Durable) -> usize {
+        0
+    }
+
     /// The unused columns and properties of a protocol that is [loaded at run time](crate::loaded).
     #[doc(hidden)]
     fn gaps(_params: &Self::Params) -> Option<crate::loaded::Gaps> {

@@ -278,6 +278,23 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
         }
     }
 
+    fn request_address(request: &Request<P>) -> Option<usize> {
+        match request {
+            Request::Net(_) => None,
+            Request::Inner(request) => P::request_address(request),
+        }
+    }
+
+    fn shorten_reply(request: &mut Request<P>, answer: &mut node::Answer) {
+        if let Request::Inner(request) = request {
+            P::shorten_reply(request, answer);
+        }
+    }
+
+    fn disk_excess_bytes(disk: &<Self as node::Protocol>::Durable) -> usize {
+        P::disk_excess_bytes(&disk.inner)
+    }
+
     fn is_read(request: &Request<P>) -> bool {
         matches!(request, Request::Inner(request) if P::is_read(request))
     }

@@ -443,6 +443,18 @@ impl Exhibit for Raft {
         }
     }
 
+    fn request_address(request: &Request) -> Option<usize> {
+        match request {
+            Request::Write {
+                command: Command::Write { value: text, .. } | Command::Increase { key: text, .. },
+                ..
+            }
+            | Request::Read { key: text, .. }
+            | Request::CompareAndSet { key: text, .. } => Some(text.as_ptr().addr()),
+            _ => None,
+        }
+    }
+
     fn is_read(request: &Request) -> bool {
         matches!(request, Request::Read { .. })
     }

@@ -71,7 +71,8 @@ fn compare_and_set([key, expected, value]: [&str; 3], session: Option<ClientSess
 }
 
 fn parse_command(word: &str) -> Result<Command, String> {
-    if let Some((key, by)) = word.split_once("+=") {
+    // The first “=” ends the key, so a value may contain “+=”.
+    if let Some((key, by)) = word.split_once('=').and_then(|(left, by)| Some((left.strip_suffix('+')?, by))) {
         let by = by.parse().map_err(|_| format!("“{by}” is not a valid increment: write a whole number."))?;
         return Ok(Command::Increase { key: Arc::from(key), by });
     }

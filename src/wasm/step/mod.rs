@@ -1,10 +1,11 @@
 //! Bindings for one node's step function, without the simulator. `www/runtime/protocol.js` is the other side, and
 //! `pkg/step.d.ts` describes what it makes of them.
 //!
-//! Values cross as JSON. Messages and disk records stay JSON text inside it, because their 64-bit digests do not fit a
+//! Values cross as JSON. Messages and disk records stay JSON text, because their 64-bit digests do not fit a
 //! JavaScript number.
 
 mod node;
+mod output;
 mod settings;
 mod wire;
 
@@ -16,7 +17,7 @@ pub use wire::Input;
 #[macro_export]
 macro_rules! export_step {
     ($start:expr) => {
-        /// A node. It is replaced only once a step has succeeded, so not even a panic changes it.
+        /// A node. A step that fails leaves it unchanged.
         #[wasm_bindgen(js_name = Step, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub struct Step(std::cell::RefCell<$crate::step::Stepped>);
 
@@ -47,11 +48,10 @@ macro_rules! export_step {
             ) -> Result<(), String> {
                 let connection = dialler.as_deref().map(|dialler| (dialler, attempt));
                 let input = $crate::step::Input { kind, text, peer, connection, now_ms: now_ms.map(whole) };
-                self.0.replace(self.node().step(&input)?);
-                Ok(())
+                $crate::step::Stepped::step(&self.0, &input)
             }
 
-            /// The effects of the latest step, with its checksum.
+            /// The output of the latest step.
             pub fn output(&self) -> String {
                 self.0.borrow().output.clone()
             }

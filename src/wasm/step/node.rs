@@ -1,31 +1,66 @@
-//! One node as an immutable value: a step returns the next node, and its effects in terms of names.
+//! One node and its steps, whose effects are described in terms of names.
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use consensus_lab_api::checksum::Checksum;
 use consensus_lab_api::info::ProtocolInfo;
 use consensus_lab_api::loaded::FAILURE_NOTE_KIND;
-use consensus_lab_api::node::{self, AnswerKind, Connection, Context, Disk, Effect, Effects, Event, NodeId, Roster};
+use consensus_lab_api::node::{
+    self, AnswerKind, Connection, Context, Delay, Disk, Effect, Effects, Event, NodeId, Roster,
+};
 use consensus_lab_api::view::{Content, Exhibit, NodeView};
 use consensus_lab_engine::scenario::LINE_BYTES_MAX;
 
+use super::output::Output;
 use super::settings::{self, PluginInfo, member, position};
-use super::wire::{self, Cell, Config, DiskRecord, Input, Output, from_json, to_json};
+use super::wire::{self, Cell, Config, DiskRecord, Input, from_json, to_json};
 
 /// A node of any protocol. `export_step!` documents the methods.
 pub trait Node {
-    fn step(&self, input: &Input<'_>) -> Result<Stepped, String>;
+    /// An invalid input changes nothing but a plug-in's clock.
+    fn step(&mut self, input: &Input<'_>) -> Result<Outcome, String>;
+    fn duplicate(&self) -> Box<dyn Node>;
     fn cells(&self) -> String;
     fn snapshot(&self) -> String;
     fn settings(&self) -> String;
     fn canonical(&self, request: &str) -> Result<String, String>;
 }
 
-/// A node, and the output of the step that led to it as JSON.
+/// The result of a valid input. After a failure, the node must be discarded.
+pub struct Outcome {
+    output: String,
+    failure: Option<String>,
+}
+
+/// A node, and the output of its latest step.
 #[derive(Clone)]
 pub struct Stepped {
     pub node: Rc<dyn Node>,
     pub output: String,
+    is_in_place: bool,
+}
+
+impl Stepped {
+    /// Unless the node steps in place, a duplicate takes the step and then replaces it, so not even a panic changes it.
+    pub fn step(cell: &RefCell<Self>, input: &Input<'_>) -> Result<(), String> {
+        let mut this = cell.borrow_mut();
+        if this.is_in_place
+            && let Some(node) = Rc::get_mut(&mut this.node)
+        {
+            this.output = node.step(input)?.output;
+            return Ok(());
+        }
+        let mut next = this.node.duplicate();
+        drop(this);
+        let Outcome { output, failure } = next.step(input)?;
+        let mut this = cell.borrow_mut();
+        this.output = output;
+        if failure.is_none() {
+            this.node = next.into();
+        }
+        Ok(())
+    }
 }
 
 #[derive(Clone)]
@@ -34,8 +69,10 @@ struct Typed<P: Exhibit> {
     plugin: Option<Rc<ProtocolInfo>>,
     state: P::State,
     disk: Rc<P::Durable>,
-    /// The timers that are set, in their own order, each with its name. Idle ones are among them, as in the simulator.
-    timers: Vec<(P::Timer, String)>,
+    /// The timers that are set, in their own order, each with its name and duration. Idle ones are among them, as in the simulator.
+    timers: Vec<(P::Timer, String, Delay)>,
+    has_checksums: bool,
+    has_notes: bool,
 }
 
 /// Starts a node from its configuration as JSON.
@@ -50,33 +87,70 @@ pub fn start<P: Exhibit>(config: &str, plugin: PluginInfo<'_>) -> Result<Stepped
         }
     }
     let (state, effects) = node::start(&ctx, &disk);
-    Typed { ctx, plugin: plugin.cloned().map(Rc::new), state, disk: Rc::new(disk), timers: Vec::new() }
-        .finish(effects, 0)
+    let mut node = Typed {
+        ctx,
+        plugin: plugin.cloned().map(Rc::new),
+        state,
+        disk: Rc::new(disk),
+        timers: Vec::new(),
+        has_checksums: config.has_checksums,
+        has_notes: config.has_notes,
+    };
+    // A node has to start even if its disk is full.
+    let Outcome { output, failure } = node.finish(effects, Cause { is_start: true, ..Cause::default() });
+    match failure {
+        Some(failure) => Err(failure),
+        // Only a plug-in's step can fail, and has to be undone then.
+        None => Ok(Stepped { node: Rc::new(node), output, is_in_place: config.is_in_place && plugin.is_none() }),
+    }
+}
+
+/// What a step's output depends on, besides its effects.
+#[derive(Clone, Copy, Default)]
+struct Cause {
+    is_start: bool,
+    /// The position of the fired timer among the node's timers, by which a recording names it.
+    timer_index: usize,
+    request_address: Option<usize>,
 }
 
 impl<P: Exhibit> Node for Typed<P> {
-    fn step(&self, input: &Input<'_>) -> Result<Stepped, String> {
-        let mut next = self.clone();
-        if let Some(now_ms) = input.now_ms {
-            next.ctx = next.ctx.at(now_ms);
+    fn step(&mut self, input: &Input<'_>) -> Result<Outcome, String> {
+        if let (Some(now_ms), Some((shown_ms, _))) = (input.now_ms, &mut self.ctx.clock) {
+            *shown_ms = now_ms;
         }
         let peer = || member(&self.ctx.roster, input.peer);
-        let mut timer_index = 0;
+        let mut cause = Cause::default();
         let event = match (input.kind, self.connection(input)?) {
             ("message", over) => Event::Message { from: peer()?, over, message: from_json("The message", input.text)? },
             ("connected", Some(over)) => Event::Connected { peer: peer()?, over },
             ("disconnected", Some(over)) => Event::Disconnected { peer: peer()?, over },
-            ("request", _) => Event::Request(self.request(input.text)?),
-            ("timer", _) => {
-                let names: Vec<&str> = self.timers.iter().map(|(_, name)| name.as_str()).collect();
-                timer_index = position("running timer", input.text, &names)?;
-                Event::Timer(next.timers.remove(timer_index).0)
+            ("request", _) => {
+                let request = self.request(input.text, input.peer)?;
+                cause.request_address = P::request_address(&request);
+                Event::Request(request)
+            }
+            ("configure", _) => return self.reconfigure(input.text),
+            ("timer" | "force", _) => {
+                let names: Vec<&str> = self.timers.iter().map(|(_, name, _)| name.as_str()).collect();
+                cause.timer_index = position("running timer", input.text, &names)?;
+                let (timer, name, _) = &self.timers[cause.timer_index];
+                if input.kind == "force" && P::is_measured(&self.ctx.rules, timer) {
+                    return Err(format!(
+                        "The timer “{name}” measures time that others rely on, so it cannot be forced."
+                    ));
+                }
+                Event::Timer(self.timers.remove(cause.timer_index).0)
             }
             (kind, _) => return Err(format!("There is no event “{kind}” with these fields.")),
         };
         let mut effects = Effects::new();
-        P::on_event(&next.ctx, &mut next.state, event, &mut effects);
-        next.finish(effects, timer_index)
+        P::on_event(&self.ctx, &mut self.state, event, &mut effects);
+        Ok(self.finish(effects, cause))
+    }
+
+    fn duplicate(&self) -> Box<dyn Node> {
+        Box::new(self.clone())
     }
 
     fn cells(&self) -> String {
@@ -101,11 +175,30 @@ impl<P: Exhibit> Node for Typed<P> {
     }
 
     fn canonical(&self, request: &str) -> Result<String, String> {
-        Ok(P::write_request(&self.request(request)?, &self.ctx.roster))
+        Ok(P::write_request(&self.request(request, "")?, &self.ctx.roster))
     }
 }
 
 impl<P: Exhibit> Typed<P> {
+    /// Takes over the names, rules and parameters of a configuration. A timer that is no longer idle starts again.
+    fn reconfigure(&mut self, config: &str) -> Result<Outcome, String> {
+        let config: Config = from_json("The configuration", config)?;
+        let Context { roster, rules, params, .. } = settings::context::<P>(&config, self.plugin.as_deref())?;
+        let mut output = Output::new();
+        for (timer, name, after) in &self.timers {
+            match (P::rests(&self.ctx.rules, timer), P::rests(&rules, timer)) {
+                (false, true) => describe_timer(&mut output, name, None),
+                (true, false) => describe_timer(&mut output, name, Some(*after)),
+                _ => {}
+            }
+        }
+        self.ctx.roster = roster;
+        self.ctx.rules = rules;
+        self.ctx.params = params;
+        output.end_effects();
+        Ok(Outcome { output: output.finish(), failure: None })
+    }
+
     fn connection(&self, input: &Input<'_>) -> Result<Option<Connection>, String> {
         let Some((dialler, attempt)) = input.connection else { return Ok(None) };
         let me = self.ctx.name(self.ctx.me);
@@ -116,93 +209,155 @@ impl<P: Exhibit> Typed<P> {
         Ok(Some(Connection { dialler: member(&self.ctx.roster, dialler)?, attempt }))
     }
 
-    fn request(&self, text: &str) -> Result<P::Request, String> {
+    fn request(&self, text: &str, mark: &str) -> Result<P::Request, String> {
         if text.len() > LINE_BYTES_MAX {
             return Err(format!("A request has at most {LINE_BYTES_MAX} bytes."));
         }
-        let words: Vec<&str> = text.split_whitespace().collect();
+        let mut words: Vec<&str> = text.split_whitespace().collect();
         let forms = self.plugin.as_ref().map_or(P::requests(), |info| info.requests);
         let mut verbs: Vec<&str> = forms.iter().map(|form| form.verb).collect();
         verbs.dedup();
         position("request", words.first().copied().unwrap_or_default(), &verbs)?;
         if let Some(info) = &self.plugin {
             info.check_request(&words, &self.ctx.roster)?;
+            if !mark.is_empty() {
+                words.push(mark);
+            }
         }
         P::read_request(&words, &self.ctx.roster)
     }
 
     /// Applies a step's effects to the disk and the timers, and describes them.
-    fn finish(mut self, effects: Effects<P>, timer_index: usize) -> Result<Stepped, String> {
-        let checksum = Checksum::new(&self.state, &effects).to_bits();
+    fn finish(&mut self, mut effects: Effects<P>, cause: Cause) -> Outcome {
         let roster = self.ctx.roster.clone();
-        let mut described = Vec::new();
-        for effect in effects {
-            match self.perform(effect, &roster) {
-                Some(wire::Effect::Note { kind: FAILURE_NOTE_KIND, text }) => return Err(text),
-                effect => described.extend(effect),
+        let mut output = Output::new();
+        let mut failure = None;
+        let mut reply_addresses = Vec::new();
+        for effect in effects.iter() {
+            match effect {
+                Effect::Note(note) if self.plugin.is_some() && P::note_kind(note) == FAILURE_NOTE_KIND => {
+                    failure = Some(("plugin", P::explain(note, self.ctx.me, &roster)));
+                }
+                Effect::Reply { request, .. } => reply_addresses.push(P::request_address(request).unwrap_or(0) as u64),
+                _ => {}
             }
+            self.describe(effect, &roster, &mut output);
         }
-        let output = to_json(&Output { effects: described, checksum, timer_index });
-        Ok(Stepped { node: Rc::new(self), output })
+        output.end_effects();
+        if let Some(address) = cause.request_address {
+            output.number("requestId", address as u64);
+        }
+        if !reply_addresses.is_empty() {
+            output.field("replyIds", &reply_addresses);
+        }
+        if self.has_checksums {
+            effects = as_simulated(effects);
+            output.number("checksum", Checksum::new(&self.state, &effects).to_bits());
+            output.number("timerIndex", cause.timer_index as u64);
+        }
+        let excess_bytes = self.save(effects);
+        if excess_bytes > 0 && !cause.is_start {
+            failure = Some(("limit", format!("The node's disk is full: it lacks {excess_bytes} bytes for this step.")));
+        }
+        if let Some((kind, message)) = &failure {
+            output.text("failureKind", kind).text("failure", message);
+        }
+        Outcome { output: output.finish(), failure: failure.map(|(_, message)| message) }
     }
 
-    /// `None` if there is nothing for the caller to do: the peer does not exist, or the timer is idle or not set.
-    fn perform<'r>(&mut self, effect: Effect<P>, roster: &'r Roster) -> Option<wire::Effect<'r>> {
-        let name = |node: NodeId| (node.index() < roster.len()).then(|| roster.name(node));
-        let named = |over: Connection| wire::Connection { dialler: roster.name(over.dialler), attempt: over.attempt };
-        Some(match effect {
-            Effect::Send { to, over, message } => wire::Effect::Send {
-                to: name(to)?,
-                kind: P::kind(&message),
-                message: to_json(&message),
-                connection: over.map(named),
-            },
-            Effect::Connect { to } => wire::Effect::Connect { peer: name(to)? },
-            Effect::Disconnect { peer, over } => {
-                wire::Effect::Disconnect { peer: name(peer)?, connection: named(over) }
+    /// Applies a step's writes. Returns by how many bytes they have grown the disk beyond its limit.
+    fn save(&mut self, effects: Effects<P>) -> usize {
+        let mut excess_before = None;
+        for effect in effects {
+            if let Effect::Save(write) = effect {
+                excess_before.get_or_insert_with(|| P::disk_excess_bytes(&self.disk));
+                Rc::make_mut(&mut self.disk).apply(write);
+            }
+        }
+        excess_before.map_or(0, |before| P::disk_excess_bytes(&self.disk).saturating_sub(before))
+    }
+
+    /// Leaves out an effect that asks nothing of the caller: the peer does not exist, or the timer is idle or not set.
+    fn describe(&mut self, effect: &Effect<P>, roster: &Roster, output: &mut Output) {
+        let exists = |node: &NodeId| node.index() < roster.len();
+        let named = |over: &Connection| wire::Connection { dialler: roster.name(over.dialler), attempt: over.attempt };
+        match effect {
+            Effect::Send { to, over, message } if exists(to) => {
+                output.effect("send").text("to", roster.name(*to)).text("kind", P::kind(message)).line(message);
+                if let Some(over) = over {
+                    output.field("connection", &named(over));
+                }
+            }
+            Effect::Connect { to } if exists(to) => {
+                output.effect("connect").text("peer", roster.name(*to));
+            }
+            Effect::Disconnect { peer, over } if exists(peer) => {
+                output.effect("disconnect").text("peer", roster.name(*peer)).field("connection", &named(over));
             }
             Effect::SetTimer { timer, after } => {
-                let name = self.set_timer(timer);
-                if P::rests(&self.ctx.rules, &timer) {
-                    return None;
+                let is_idle = P::rests(&self.ctx.rules, timer);
+                let name = self.set_timer(*timer, *after);
+                if !is_idle {
+                    describe_timer(output, name, Some(*after));
                 }
-                wire::Effect::SetTimer { timer: name, min_ms: after.min_ms, max_ms: after.max_ms }
             }
             Effect::CancelTimer(timer) => {
-                let index = self.timers.iter().position(|(other, _)| *other == timer)?;
-                wire::Effect::CancelTimer { timer: self.timers.remove(index).1 }
+                if let Some(index) = self.timers.iter().position(|(other, ..)| other == timer) {
+                    describe_timer(output, &self.timers.remove(index).1, None);
+                }
             }
-            Effect::Save(write) => {
-                let record = to_json(&DiskRecord::<(), _>::Write(&write));
-                Rc::make_mut(&mut self.disk).apply(write);
-                wire::Effect::Save { record }
-            }
-            Effect::Reply { request, answer } => wire::Effect::Reply {
-                request: P::write_request(&request, roster),
-                status: match answer.kind() {
+            Effect::Save(write) => output.effect("save").line(&DiskRecord::<(), _>::Write(write)),
+            Effect::Reply { request, answer } => {
+                let status = match answer.kind() {
                     AnswerKind::Done => "done",
                     AnswerKind::Failed => "failed",
                     AnswerKind::Unknown => "unknown",
-                },
-                text: answer.text().to_owned(),
-            },
-            Effect::Apply(value) => wire::Effect::Apply { value: to_json(&value) },
-            Effect::Note(note) => {
-                wire::Effect::Note { kind: P::note_kind(&note), text: P::explain(&note, self.ctx.me, roster) }
+                };
+                output.effect("reply").text("request", &P::write_request(request, roster));
+                output.text("status", status).text("text", answer.text());
             }
-        })
+            Effect::Apply(value) if self.has_notes => {
+                output.effect("apply").text("value", &to_json(value));
+            }
+            Effect::Note(note) if self.has_notes => {
+                let text = P::explain(note, self.ctx.me, roster);
+                output.effect("note").text("kind", P::note_kind(note)).text("text", &text);
+            }
+            _ => {}
+        }
     }
 
     /// Returns the timer's name: its word in scripts, with a mark if another timer has that word too.
-    fn set_timer(&mut self, timer: P::Timer) -> String {
-        let index = self.timers.partition_point(|(other, _)| *other < timer);
-        if self.timers.get(index).is_none_or(|(other, _)| *other != timer) {
+    fn set_timer(&mut self, timer: P::Timer, after: Delay) -> &str {
+        let index = self.timers.partition_point(|(other, ..)| *other < timer);
+        if self.timers.get(index).is_none_or(|(other, ..)| *other != timer) {
             let mut name = P::timer_word(&timer, &self.ctx.roster);
-            while self.timers.iter().any(|(_, other)| *other == name) {
+            while self.timers.iter().any(|(_, other, _)| *other == name) {
                 name.push('+');
             }
-            self.timers.insert(index, (timer, name));
+            self.timers.insert(index, (timer, name, after));
         }
-        self.timers[index].1.clone()
+        self.timers[index].2 = after;
+        &self.timers[index].1
     }
+}
+
+/// Without a duration, the timer is cancelled.
+fn describe_timer(output: &mut Output, name: &str, after: Option<Delay>) {
+    output.effect(if after.is_some() { "setTimer" } else { "cancelTimer" }).text("timer", name);
+    if let Some(after) = after {
+        output.number("minMs", after.min_ms.into()).number("maxMs", after.max_ms.into());
+    }
+}
+
+/// The effects that the same step has in the simulator.
+fn as_simulated<P: Exhibit>(effects: Effects<P>) -> Effects<P> {
+    let mut simulated = Effects::new();
+    for mut effect in effects {
+        if let Effect::Reply { request, answer } = &mut effect {
+            P::shorten_reply(request, answer);
+        }
+        simulated.push(effect);
+    }
+    simulated
 }

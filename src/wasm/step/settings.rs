@@ -13,16 +13,22 @@ pub type PluginInfo<'a> = Option<&'a ProtocolInfo>;
 
 pub fn context<P: Protocol>(config: &Config, plugin: PluginInfo<'_>) -> Result<Context<P>, String> {
     let mut roster = Roster::default();
-    for name in &config.members {
+    for name in config.members.iter().chain(&config.added) {
         roster.add(name).map_err(|error| error.to_string())?;
     }
     let mut ctx = Context::<P>::new(member(&roster, &config.name)?, Arc::new(roster));
+    let mut configured = Vec::new();
+    for name in &config.configured {
+        configured.push(member(&ctx.roster, name)?);
+    }
+    ctx.cluster = configured.into();
     ctx.disk_generation = config.disk_generation;
     ctx.contact = config.contact.as_ref().map(|name| member(&ctx.roster, name)).transpose()?;
     if ctx.contact == Some(ctx.me) {
         return Err(format!("{} cannot be its own contact.", config.name));
     }
     if let Some(loaded) = plugin.and_then(|info| info.loaded.as_ref()) {
+        loaded.serve_program();
         (ctx.rules, ctx.params) = *loaded.defaults().downcast().expect("the plug-in is registered with this type");
         ctx.params.set(FOUNDERS_PARAM, &config.members.join(" ")).map_err(|error| error.to_string())?;
         ctx.clock = loaded.system_model().has_local_clock.then_some((config.now_ms, 0));

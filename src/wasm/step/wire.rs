@@ -9,6 +9,10 @@ use serde::{Deserialize, Serialize};
 pub struct Config {
     pub name: String,
     pub members: Vec<String>,
+    /// The names that the cluster has gained since its start.
+    pub added: Vec<String>,
+    /// The node's initial membership.
+    pub configured: Vec<String>,
     pub contact: Option<String>,
     pub rules: Vec<(String, bool)>,
     pub params: Vec<(String, String)>,
@@ -16,6 +20,12 @@ pub struct Config {
     pub disk: Vec<String>,
     pub disk_generation: u32,
     pub now_ms: u64,
+    /// Whether a step computes its checksum, which only a recording needs.
+    pub has_checksums: bool,
+    /// Whether a step describes its notes and applied values.
+    pub has_notes: bool,
+    /// Whether a step may change a node that has no copy, which is faster. A panic then destroys the node.
+    pub is_in_place: bool,
 }
 
 /// Users store these, so the JSON of a protocol's disk and writes is a stored format.
@@ -30,6 +40,7 @@ pub enum DiskRecord<D, W> {
 pub struct Input<'a> {
     pub kind: &'a str,
     pub text: &'a str,
+    /// For a plug-in's request, the word that marks it with an id.
     pub peer: &'a str,
     /// The dialler's name and the attempt.
     pub connection: Option<(&'a str, u16)>,
@@ -37,60 +48,9 @@ pub struct Input<'a> {
 }
 
 #[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Output<'a> {
-    pub effects: Vec<Effect<'a>>,
-    pub checksum: u64,
-    /// The position of the fired timer among the node's timers, by which a recording names it.
-    pub timer_index: usize,
-}
-
-#[derive(Serialize)]
 pub struct Connection<'a> {
     pub dialler: &'a str,
     pub attempt: u16,
-}
-
-#[derive(Serialize)]
-#[serde(tag = "type", rename_all = "camelCase", rename_all_fields = "camelCase")]
-pub enum Effect<'a> {
-    Send {
-        to: &'a str,
-        kind: &'a str,
-        message: String,
-        #[serde(skip_serializing_if = "Option::is_none")]
-        connection: Option<Connection<'a>>,
-    },
-    Connect {
-        peer: &'a str,
-    },
-    Disconnect {
-        peer: &'a str,
-        connection: Connection<'a>,
-    },
-    SetTimer {
-        timer: String,
-        min_ms: u32,
-        max_ms: u32,
-    },
-    CancelTimer {
-        timer: String,
-    },
-    Save {
-        record: String,
-    },
-    Reply {
-        request: String,
-        status: &'a str,
-        text: String,
-    },
-    Apply {
-        value: String,
-    },
-    Note {
-        kind: &'a str,
-        text: String,
-    },
 }
 
 #[derive(Serialize)]
