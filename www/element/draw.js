@@ -2,6 +2,7 @@
  * Draws the visible parts of the layout from a scene. Nothing here changes the lab.
  */
 
+import { withoutFrameNumber } from '../engine/fallbacks.js';
 import { drawBar } from './bar.js';
 import { TABS, arrange } from './layout.js';
 import { loadedExplanation, loadedPanes, loadedWorkbench } from './load-parts.js';
@@ -126,7 +127,7 @@ function drawStory(scene, violation) {
   const hosts = renderStory(
     layout.story,
     {
-      narrated,
+      narrated: { ...narrated, reasons: narrated.reasons.map(withoutFrameNumber) },
       start: model.start,
       isSkimmed: shown.isSkimmed,
       suggestions: suggestionsOf(scene, violation),

@@ -3,6 +3,7 @@
  * available.
  */
 
+import { isUntitledTrace } from '../engine/fallbacks.js';
 import { loadDiagrams, loadPanes, loadWorkbench, needsPanes } from './load-parts.js';
 import { columnsAt } from './columns.js';
 import { showOutline, showPreview, wantsPreview } from './preview.js';
@@ -79,7 +80,7 @@ export async function openRun(host, given, show, signal) {
  * @param {string | undefined} file
  */
 function nameTrace(setup, file) {
-  if (file && setup.module === 'trace' && setup.title === 'A trace') setup.title = file;
+  if (file && isUntitledTrace(setup)) setup.title = file;
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
- * The only file of the page that takes scripts and our own sentences apart. Everything else asks the core (script.js).
- * It serves the three cases in which there is no core to ask: none is loaded yet, a link or a saved run has only text,
- * or a custom core was built before cores had a parser. Nothing is validated here.
+ * Takes scripts and our own sentences apart where there is no core to ask: none is loaded yet, a stored or released
+ * value is only text, or a custom core was built before cores had a parser. Nothing is validated here. The rest of the
+ * page uses the core's data (script.js).
  */
 
 /** @typedef {import('./shapes.js').ScriptLine} ScriptLine */
@@ -131,6 +131,17 @@ export const propertyOfGoal = (goal) => /^broken (\S+)$/.exec(goal)?.[1] ?? null
 
 /** Whether a link names every rule separately, as those of version 0.1.0 do. @param {string} script */
 export const lacksRuleSet = (script) => /^rules +(none|[+-])/m.test(script);
+
+// Values that every release gives or takes only as text.
+
+/** @param {import('./shapes.js').Reason} reason */
+export const withoutFrameNumber = ({ text, frame }) => ({ text: text.replace(` (frame ${frame})`, ''), frame });
+
+/** @param {{module: string, title: string}} setup */
+export const isUntitledTrace = ({ module, title }) => module === 'trace' && title === 'A trace';
+
+/** @param {string} condition */
+export const negated = (condition) => (condition.startsWith('not ') ? condition.slice(4) : `not ${condition}`);
 
 // Custom cores of earlier releases. Their language no longer changes, so new syntax is not added here.
 

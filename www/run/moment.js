@@ -3,6 +3,7 @@
  * The core parses the moment.
  */
 
+import { negated } from '../engine/fallbacks.js';
 import { runTo } from './journal.js';
 import { eachAction } from './marks.js';
 
@@ -93,10 +94,9 @@ export async function toLine(lab, line, signal) {
  */
 export async function holdsNow(lab, condition) {
   const { frame } = lab.status();
-  const opposite = condition.startsWith('not ') ? condition.slice(4) : `not ${condition}`;
   const last = async (/** @type {string} */ words) =>
     (await lab.search(words)).findLast((hit) => hit.frame <= frame)?.frame ?? -1;
-  return (await last(condition)) > (await last(opposite));
+  return (await last(condition)) > (await last(negated(condition)));
 }
 
 /**

@@ -88,6 +88,7 @@ export function toEmbed({ table, sentence, title, link, source, scenario, script
  * @param {string} script
  */
 function scriptElement(script, type = 'text/consensus-lab', className = 'lab-script') {
+  // biome-ignore lint/plugin: this looks for HTML, whatever the script says.
   if (!/<\/script|<!--/i.test(script)) return `<script type="${type}">\n${script}\n  </script>`;
   return `<pre class="${className}" hidden>${script.replace(/[&<\r\n]/g, (sign) => `&#${sign.charCodeAt(0)};`)}</pre>`;
 }

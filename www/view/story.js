@@ -98,7 +98,7 @@ function drawReasons(host, { narrated, start = 0 }, send) {
  * @param {Send} send
  */
 function withLink(text, frame, start, send) {
-  const words = text.replace(` (frame ${frame})`, '').replace(/\.$/, '');
+  const words = text.replace(/\.$/, '');
   return [
     `${words} `,
     h('span', { class: 'bracket' }, '(', linkTo(frame, `step ${Math.max(0, frame - start)}`, send), ')'),

@@ -105,7 +105,8 @@ export const EVENTS = [
   {
     name: 'lab-error',
     detail: '{ message: string; detail: Diagnostic | null }',
-    words: 'An input or an action was rejected.',
+    words:
+      'An input or an action was rejected. If the core rejected it, `detail.kind` is `script`, `unknown-protocol`, `action` or `input`.',
   },
 ];
 
