@@ -8,7 +8,7 @@ import { createNotes } from '../element/card-notes.js';
 import { createQuestion } from '../element/question.js';
 import { seekUntil, toMoment } from '../run/moment.js';
 import { changesOf } from '../run/tour-progress.js';
-import { changedCard, lessonHead } from '../text/lessons.js';
+import { CHANGED_CARD, lessonHead } from '../text/lessons.js';
 import { h, setText, show } from '../view/dom.js';
 import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, showColumns } from '../view/guide.js';
 
@@ -127,7 +127,7 @@ function draw(guide, isStep = false) {
   if (!guide.container.isConnected) return;
   const { element, tour, answer, steps, go, back, on, own, more } = guide;
   const { isOver, isChanged, at, step } = placeOf(guide);
-  const changed = isChanged ? changedCard(tour) : null;
+  const changed = isChanged ? CHANGED_CARD : null;
   const isPlaying = guide.goal !== null;
   // The text stays as it is until the run stops.
   if (!isPlaying) {

@@ -81,8 +81,8 @@ export function search(entries, wanted) {
     const rank = rankOf(entry, text, words);
     return rank < 0 ? [] : [{ entry, rank }];
   });
-  // Prefer a scenario that a tour explains.
-  const shows = (/** @type {E} */ entry) => Math.sign(entry.tours?.length ?? 0);
+  // Prefer a scenario that a tour explains. Stories keep their order.
+  const shows = (/** @type {E} */ entry) => (entry.topic ? 1 : Math.sign(entry.tours?.length ?? 0));
   const order = (/** @type {{entry: E, rank: number}} */ one, /** @type {{entry: E, rank: number}} */ other) =>
     one.rank - other.rank || shows(other.entry) - shows(one.entry);
   const found = ranked.sort(order).map(({ entry }) => entry);
