@@ -16,6 +16,6 @@ if (name) {
   form.onsubmit = (event) => {
     event.preventDefault();
     const fields = new FormData(form);
-    node.postMessage(`set ${fields.get('key')} ${fields.get('value')}`);
+    node.postMessage(`set ${fields.get('key')} ${fields.get('value')}`.trim());
   };
 }

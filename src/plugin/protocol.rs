@@ -14,7 +14,7 @@ use crate::failure::{Failure, FailureKind};
 use crate::limits::{DISK_BYTES_MAX, EFFECTS_MAX, PROPERTIES_MAX};
 use crate::plugin::{Plugin, Reader};
 use crate::timers;
-use crate::values::{Disk, Extra, Message, Name, Note, Observer, Params, Rules, State, Timer};
+use crate::values::{Disk, Extra, Message, Name, Note, NoteColumn, Observer, Params, Rules, State, Timer};
 use crate::wire::{self, ARRAY, Judged, OBJECT, Observed, Status, joined, push_joined, push_quoted, quoted};
 
 /// Any plug-in. Which one is in the values.
@@ -27,7 +27,7 @@ pub const PROPERTY_SLOTS: usize = PROPERTIES_MAX + 1;
 /// Enough for most events, and for the names in a request.
 const SPARE_BYTES: usize = 256;
 
-/// Precedes the id that `www/runtime/tracer.js` appends to a request.
+/// Encloses the id that `www/runtime/tracer.js` appends to a request.
 const ID_MARK: char = '\u{fdd0}';
 
 fn names(roster: &Roster, nodes: impl Iterator<Item = NodeId>) -> String {
@@ -74,7 +74,7 @@ pub fn node_context(plugin: &Plugin, ctx: &Context<Plugged>) -> Arc<str> {
 fn failure_note(failure: &str) -> Note {
     let text = format!("The plug-in failed: {failure}");
     let importance = Some(wire::Importance::Major);
-    Note { kind: Name(NOTE_KINDS[1]), text, has_subject: false, importance }
+    Note { kind: Name(NOTE_KINDS[1]), text, has_subject: false, importance, column: NoteColumn(None) }
 }
 
 /// Stops a node whose step has failed.
@@ -105,6 +105,10 @@ fn step(
             (plugin.step_memory(&inputs)?, inputs)
         }
     };
+    // Only the tracer's twin can fail here. Equal requests would share this key, so they have to take turns.
+    if plugin.serves_program() && stepped.state.0.split(ID_MARK).skip(1).any(|rest| rest.starts_with("\":")) {
+        return Err(Failure::malformed("a request with an id is the key of an object"));
+    }
     let effects = effects(plugin, ctx, &stepped.effects)?;
     state.keyed_timers = timers::keyed_after(&state.keyed_timers, &effects)?;
     for effect in effects {
@@ -142,7 +146,7 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
     let timer = |word: &str| timers::read(description, word);
     // A program's debug output is plentiful, and would crowd out its notes.
     let importance = description.wasi.then_some(wire::Importance::Trivial);
-    let log_note = |text| Note { kind: Name(LOG_KIND), text, has_subject: true, importance };
+    let log_note = |text| Note { kind: Name(LOG_KIND), text, has_subject: true, importance, column: NoteColumn(None) };
     Ok(match effect {
         wire::Effect::Send { to, kind, body, label, text, term } => {
             let known =
@@ -172,10 +176,19 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
         }
         wire::Effect::Log(text) => Effect::Note(log_note(format!("logs “{}”", text.0))),
         wire::Effect::Warn(text) => Effect::Note(log_note(format!("gets a warning: {}", text.0))),
-        wire::Effect::Note { text, kind, importance } => {
+        wire::Effect::Note { text, kind, importance, column } => {
+            let find =
+                |id: &str| description.columns.iter().find(|it| it.id == id).ok_or_else(|| unknown("column", id));
+            let column = NoteColumn(column.as_deref().map(find).transpose()?.map(|it| Name(&it.id)));
             let kind = kind.as_deref().unwrap_or(NOTE_KINDS[0]);
             let kind = description.notes.iter().find(|it| *it == kind).ok_or_else(|| unknown("note kind", kind))?;
-            Effect::Note(Note { kind: Name(kind), text: text.0.clone(), has_subject: true, importance: *importance })
+            Effect::Note(Note {
+                kind: Name(kind),
+                text: text.0.clone(),
+                has_subject: true,
+                importance: *importance,
+                column,
+            })
         }
     })
 }
@@ -281,7 +294,7 @@ fn judge_clients(cluster: &ClusterView<'_, Plugged>) -> Finding<Plugged> {
     let node = NodeId(misfit.node);
     let columns = &cluster.rules.code.description().columns;
     let text = format!("{} {}", cluster.roster.name(node), misfit.text);
-    let why = Note { kind: Name(NOTE_KINDS[0]), text, has_subject: false, importance: None };
+    let why = Note { kind: Name(NOTE_KINDS[0]), text, has_subject: false, importance: None, column: NoteColumn(None) };
     let shown = || columns.iter().filter(|it| !it.detail);
     let named = |ids: &[&str]| shown().find(|it| ids.contains(&&*it.id));
     let column = named(&["answer"]).or(named(&["value", "store"])).or(shown().next()).or(columns.first());
@@ -363,7 +376,13 @@ fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
         }
         let text = judged.why.or(&format!("{} does not hold", property.id)).to_owned();
         Ok(Finding::Broken {
-            why: Note { kind: Name(NOTE_KINDS[0]), text, has_subject: false, importance: None },
+            why: Note {
+                kind: Name(NOTE_KINDS[0]),
+                text,
+                has_subject: false,
+                importance: None,
+                column: NoteColumn(None),
+            },
             cells,
         })
     });
@@ -392,7 +411,7 @@ impl Protocol for Plugged {
         if ctx.params.is_outsider(&state.name) {
             let text = "takes no part: it is not a member".to_owned();
             let importance = Some(wire::Importance::Key);
-            out.note(Note { kind: Name(NOTE_KINDS[0]), text, has_subject: true, importance });
+            out.note(Note { kind: Name(NOTE_KINDS[0]), text, has_subject: true, importance, column: NoteColumn(None) });
             return state;
         }
         let disk = disk.json();

@@ -183,6 +183,22 @@ test('a crash undoes the steps that wait for a later write, in the recording too
   assertFollowed(await replayed(cluster.recording(), { js }));
 });
 
+test('a plug-in’s long answer replays, and its exception violates plugin_runs', async (t) => {
+  const js = `export default { name: 'buggy', init: () => ({ round: null }), on: { Vote(ctx, s) { s.round.votes++; } },
+    requests: { go(ctx, s, _, request) { ctx.broadcast('Vote', { request }); ctx.reply(request, 'x'.repeat(600)); } } };`;
+  const kinds = [];
+  const onProblem = ({ kind }) => kinds.push(kind);
+  const cluster = await startCluster({ protocol: { js }, members: ['a', 'b'], record: true, onProblem });
+  t.after(() => cluster.stop());
+  assert.equal((await cluster.request('a', 'go', PATIENT)).text.length, 600);
+  await eventually(() => !cluster.isUp('b'));
+  await cluster.stop();
+  assert.deepEqual(kinds, ['plugin', 'stopped']);
+  const lab = await replayed(cluster.recording(), { js });
+  assertFollowed(lab);
+  assert.match(JSON.stringify(lab.verdict()), /The plug-in failed: .*votes/);
+});
+
 const NEEDS_SIGNALS = { skip: process.platform === 'win32' && 'Windows cannot stop a process by a signal' };
 
 test('a stall of the machine gets a table, and violates no deadline', NEEDS_SIGNALS, async (t) => {

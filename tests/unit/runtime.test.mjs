@@ -178,6 +178,7 @@ test('a node drops and reports malformed packets, and bounds its queues', async 
     { type: 'message' },
     { type: 'dial' },
     { type: 'message', id: '1', message: '[' },
+    { type: 'message', id: '2', message: JSON.stringify({ kind: 'Saved', body: '[', shape: 'request' }) },
   ];
   const bad = [undefined, 7, '', 'null', '{', ...fields.map(transport.packet)];
   for (const packet of bad) transport.receive(packet);
@@ -205,15 +206,25 @@ test('a node opens the stores of format 1', async (t) => {
   }
 });
 
-test('a client never gets the answer to an equal request that has timed out', async (t) => {
-  t.mock.timers.enable({ apis: ['setTimeout'] });
-  const requests = new Requests();
+test('without ids, a client never gets the answer to an equal request that has timed out', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout', 'Date'] });
+  t.mock.method(performance, 'now', () => Date.now());
+  const requests = new Requests(false);
   let submitted = 0;
-  const read = (timeoutMs) => requests.add('read x', timeoutMs, () => (submitted += 1));
-  const answer = (text) => requests.answer('read x', { status: 'done', text });
+  const read = (timeoutMs) =>
+    requests.add('read x', timeoutMs, (call) => {
+      if (!requests.admits(call)) return;
+      submitted += 1;
+      requests.pair({ effects: [] }, call);
+    });
+  const answer = (text) => {
+    const effects = [{ type: 'reply', request: 'read x', status: 'done', text }];
+    for (const pair of requests.pair({ effects })) requests.settle(...pair);
+  };
   const calls = [read(100), read(50), read(1000)];
   assert.equal(submitted, 1);
-  t.mock.timers.tick(100);
+  t.mock.timers.tick(50);
+  t.mock.timers.tick(50);
   answer('old');
   answer('new');
   assert.deepEqual(

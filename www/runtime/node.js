@@ -404,7 +404,7 @@ class Runner {
       forced === null ? node.advance(given, mark) : node.force(forced, atMs);
     let taken;
     try {
-      taken = this.#outbox.take(advance);
+      taken = this.#outbox.take(advance, Boolean(call && this.#tracer));
     } catch (error) {
       return this.#handleStepError(/** @type {StepError} */ (error), source, input);
     }
@@ -412,6 +412,7 @@ class Runner {
       const mark = call && markOf(`${this.#boot}.${call.serial}`);
       const traced = packet?.traced ? { ...event, message: packet.traced } : event;
       this.#tracer.trace(taken.output, (twin) => advance(twin, traced, mark), mark);
+      if (call && !taken.output.requestId && !this.#requests.admits(call, true)) return taken.node.free();
     }
     if (forced !== null) this.#timers.cancel(forced);
     this.#commit(taken.node, taken.output, input, call);

@@ -48,9 +48,11 @@ export class Outbox {
    * Takes a step, on a copy if the latest node is or will be the durable one. The caller passes the node to `add`.
    * @template T
    * @param {(node: WasmNode) => T} step
+   * @param {boolean} [mayDiscard] - the caller may free the node instead
    */
-  take(step) {
-    const node = this.#next || this.#owner.isInstant ? this.latest : this.latest.copy();
+  take(step, mayDiscard = false) {
+    const isInPlace = !mayDiscard && (this.#next !== null || this.#owner.isInstant);
+    const node = isInPlace ? this.latest : this.latest.copy();
     try {
       return { node, output: step(node) };
     } catch (error) {

@@ -2,9 +2,9 @@
  * Pairs a node's answers with its clients' promises, each of which settles by its timeout.
  *
  * A client that got the answer to an earlier, equal request could see a stale read. So an answer goes to the request
- * with its id, or to the oldest in a protocol that answers in order. Where neither holds, equal requests go in rounds:
- * those that were all made before the first reached the node can take each other's answers. Any other answers count
- * only once all have come and agree.
+ * with its id, or to the oldest in a protocol that answers in order. Equal requests without ids take turns. If only the
+ * answers lack them, the requests go in rounds: those that were all made before the first reached the node can take
+ * each other's answers. Any other answers count only once all have come and agree.
  */
 
 import { DELAY_MS_MAX } from './checks.js';
@@ -32,7 +32,7 @@ import { DELAY_MS_MAX } from './checks.js';
  * @typedef {object} Line
  * @property {Call[]} open - those that the node has got and not answered, oldest first
  * @property {number} roundEnd - the latest serial at the time when the node got the first
- * @property {Call[]} held - those that wait for the next round
+ * @property {Call[]} held - those that wait for their turn or the next round
  * @property {Answer[]} unpaired
  */
 
@@ -65,7 +65,7 @@ export class Requests {
   #calls = new Map();
   /** @type {Map<string, Line>} */
   #lines = new Map();
-  /** The verbs that have had a request or an answer without an id. @type {Set<string | undefined>} */
+  /** The verbs that have had an answer without an id. @type {Set<string | undefined>} */
   #verbsInRounds = new Set();
   #serial = 0;
   /** One timer serves all calls, because most end long before it. @type {ReturnType<typeof setTimeout> | undefined} */
@@ -97,12 +97,18 @@ export class Requests {
     });
   }
 
-  /** Whether the node may take a request now. If it has to wait, it is submitted again. @param {Call} call */
-  admits(call) {
+  /**
+   * Whether the node may take a request now. If it has to wait, it is submitted again.
+   * @param {Call} call
+   * @param {boolean} [lacksId] - although the open ones may have one
+   */
+  admits(call, lacksId = false) {
     if (!this.#calls.has(call)) return false;
     const line = this.#lines.get(call.text);
-    if (!line || call.serial <= line.roundEnd || !this.#verbsInRounds.has(verbOf(call.text))) return true;
-    if (!line.open.some(isAwaited)) return true;
+    const awaited = line?.open.find(isAwaited);
+    if (!line || !awaited || this.#isInOrder) return true;
+    const missesRound = call.serial > line.roundEnd && this.#verbsInRounds.has(verbOf(call.text));
+    if (awaited.id && !lacksId && !missesRound) return true;
     line.held.push(call);
     return false;
   }
@@ -157,7 +163,6 @@ export class Requests {
   /** @param {Call} call @param {RequestId} id */
   #open(call, id) {
     call.id = id;
-    if (!id && !this.#isInOrder) this.#verbsInRounds.add(verbOf(call.text));
     const line = this.#lines.get(call.text) ?? { open: [], roundEnd: this.#serial, held: [], unpaired: [] };
     this.#lines.set(call.text, line);
     line.open.push(call);

@@ -1,0 +1,113 @@
+// Equal requests at real-time nodes.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createBus, memoryStore, runNode } from 'consensus-lab/runtime';
+import { PATIENT, eventually, insist, sleep } from '../fixture/real-time.mjs';
+
+/** The nodes a and b. While `isHolding`, the packets to b that match go into `held`, as functions that deliver them. */
+async function startPair(t, protocol, pattern, params = {}) {
+  const bus = createBus();
+  const pair = { held: [], isHolding: false };
+  const receivers = {};
+  const transport = {
+    open(name, receive) {
+      receivers[name] = receive;
+      return bus.open(name, (packet) => {
+        if (pair.isHolding && name === 'b' && pattern.test(packet)) pair.held.push(() => receivers.b(packet));
+        else receive(packet);
+      });
+    },
+  };
+  pair.start = async (name) => {
+    const settings = { name, members: ['a', 'b'], params: params[name], contact: name === 'b' ? 'a' : null };
+    // A busy machine must not make the leader step down.
+    if (protocol === 'raft') settings.rules = { check_quorum: false };
+    pair[name] = await runNode({ ...settings, protocol, transport, store: memoryStore(), joinMs: 0, onProblem() {} });
+    t.after(pair[name].stop);
+  };
+  await pair.start('a');
+  await pair.start('b');
+  return pair;
+}
+
+/** A counter at a, to which b forwards. `sent` and `answered` are the code that keeps the request and finds it again. */
+const counter = (sent, answered) => ({
+  js: `export default { name: 'counter', init: () => ({ count: 0, open: {}, last: 0 }),
+    requests: { 'write x+=1'(ctx, s, _, request) { ${sent}; ctx.send('a', 'Add', { key }); } },
+    on: { Add(ctx, s, { key }, from) { ctx.send(from, 'ClientResponse', { key, count: ++s.count }); },
+      ClientResponse(ctx, s, { key, count }) { ${answered}; ctx.reply(request, 'x=' + count); } } };`,
+});
+const ADD = 'write x+=1';
+/** Only a runs for election. */
+const RAFT = {
+  a: { heartbeat: '50ms', no_leader: '300ms', election: '300ms', spread: '10ms' },
+  b: { no_leader: '5min' },
+};
+const texts = async (answers) => (await Promise.all(answers)).map(({ text }) => text);
+
+for (const [what, protocol] of Object.entries({
+  Raft: 'raft',
+  'a plug-in that sends the request': counter('const key = request', 'const request = key'),
+  'a plug-in that keeps the request': counter(
+    'const key = ++s.last; s.open[key] = request',
+    'const request = s.open[key]',
+  ),
+})) {
+  test(`in ${what}, each of several equal requests gets its own answer`, async (t) => {
+    const pair = await startPair(t, protocol, /ClientResponse/, protocol === 'raft' ? RAFT : {});
+    await insist(() => pair.b.request(ADD, PATIENT));
+    pair.isHolding = true;
+    for (const _ of ['lost', 'late']) assert.equal((await pair.b.request(ADD, { timeoutMs: 1 })).status, 'unknown');
+    const answers = [4, 5, 6].map(() => pair.b.request(ADD, PATIENT));
+    await eventually(() => pair.held.length === 5);
+    for (const index of [1, 4, 3, 2]) pair.held[index]();
+    assert.deepEqual(await texts(answers), ['x=4', 'x=5', 'x=6']);
+  });
+}
+
+for (const protocol of ['raft', counter('const key = request', 'const request = key')]) {
+  test(`no answer from before a lost store reaches a request of ${protocol.js ? 'a plug-in' : 'Raft'}`, async (t) => {
+    const pair = await startPair(t, protocol, /ClientResponse/, protocol === 'raft' ? RAFT : {});
+    pair.isHolding = true;
+    const options = { ...PATIENT, waitForLeader: true };
+    void pair.b.request(ADD, options);
+    await eventually(() => pair.held.length === 1);
+    await pair.b.stop();
+    await pair.start('b');
+    const answer = pair.b.request(ADD, options);
+    await eventually(() => pair.held.length === 2);
+    for (const deliver of pair.held) deliver();
+    assert.equal((await answer).text, 'x=2');
+  });
+}
+
+for (const [what, protocol, together] of [
+  ['rebuilds', counter('const key = 0', `const request = '${ADD}'`), 3],
+  ['makes a key of', counter('const key = request; s.open[key] = 1', 'const request = key; delete s.open[key]'), 1],
+  [
+    'compares',
+    counter('if (s.last === request) return; const key = s.last = request', 'const request = key; s.last = 0'),
+    1,
+  ],
+]) {
+  test(`a plug-in that ${what} the request answers all equal ones`, async (t) => {
+    const pair = await startPair(t, protocol, /ClientResponse/);
+    pair.isHolding = true;
+    const answers = [1, 2, 3].map(() => pair.b.request(ADD, PATIENT));
+    await eventually(() => pair.held.length >= together);
+    await sleep(20);
+    assert.equal(pair.held.length, together);
+    pair.isHolding = false;
+    for (const deliver of pair.held) deliver();
+    assert.deepEqual(await texts(answers), ['x=1', 'x=2', 'x=3']);
+  });
+}
+
+test('WaterCraft answers each of several equal sets', async (t) => {
+  const params = { step: '200ms' };
+  const pair = await startPair(t, 'watercraft', /^$/, { a: params, b: params });
+  await insist(() => pair.b.request('set colour blue', PATIENT));
+  const answers = await Promise.all(Array.from({ length: 5 }, () => pair.b.request('set colour red', PATIENT)));
+  assert.deepEqual(new Set(answers.map(({ status }) => status)), new Set(['done']));
+});
