@@ -16,16 +16,19 @@ use super::table_layout::{Candidate, Layout, Screen, TextCell};
 pub const TABLES_MAX: usize = 2_000;
 /// The most notes and answers that are printed of one run.
 const NOTES_MAX: usize = 20_000;
+/// A column that a headline is about comes after the protocol's fourth; see [`rank`].
+const HEADLINE_RANK: u32 = 45;
 
 /// The state table of each key frame, followed by the changed rows of the protocol's sheets.
 pub fn key_frames(scenario: &Scenario, seed: u64, start_frame: usize, layout: &Layout) -> Result<String, Diagnostic> {
-    let (keys, differences) = transcript::key_frames_with_differences(scenario, seed, TABLES_MAX)?;
+    let (keys, emphasis) = transcript::key_frames_with_emphasis(scenario, seed, TABLES_MAX)?;
     let info = scenario.info()?;
     let rows: Vec<&Row> = keys.frames.iter().flat_map(|key| &key.rows).collect();
     let cells = |index: usize| rows.iter().filter_map(move |row| row.cells.get(index));
     let is_expected = |id: &str| scenario.expectations.iter().any(|line| line.text.split(' ').any(|word| word == id));
     let candidates = info.columns.iter().enumerate().map(|(index, column)| {
         let rank = rank(info, index, cells(index).any(|cell| cell.is_failed), is_expected(column.id));
+        let rank = if emphasis.columns.contains(&column.id) { rank.min(HEADLINE_RANK) } else { rank };
         Candidate { index, id: column.id, title: column.title, rank, width: text_width(&rows, index) }
     });
     let candidates: Vec<Candidate<'_>> = candidates.collect();
@@ -36,7 +39,7 @@ pub fn key_frames(scenario: &Scenario, seed: u64, start_frame: usize, layout: &L
     let mut text = String::new();
     for key in &keys.frames {
         let time = write_duration_ms(key.at_ms);
-        let differences: Vec<&Difference> = differences.iter().filter(|it| it.frame == key.frame).collect();
+        let differences: Vec<&Difference> = emphasis.differences.iter().filter(|it| it.frame == key.frame).collect();
         let table = table_with_excerpts(&key.rows, &columns, screen, &differences);
         let place = frame_label(key.frame, start_frame);
         let _ = writeln!(text, "{place}  {time}  {}\n{}{table}", key.mark, screen.paragraph(&key.sentence));

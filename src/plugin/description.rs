@@ -356,7 +356,8 @@ pub fn kept_name(name: &str) -> Option<&'static str> {
     let kept = KEPT.lock().unwrap_or_else(PoisonError::into_inner);
     let names = |it: &&'static Description| {
         let timers = it.timers.iter().flat_map(|timer| [&timer.id, &timer.title.0]);
-        it.messages.iter().map(|message| &message.id).chain(&it.notes).chain(timers)
+        let columns = it.columns.iter().map(|column| &column.id);
+        it.messages.iter().map(|message| &message.id).chain(&it.notes).chain(timers).chain(columns)
     };
     kept.0.values().flat_map(names).map(String::as_str).chain([LOG_KIND]).find(|kept| *kept == name)
 }

@@ -11,7 +11,7 @@ use consensus_lab_api::view::{
 use crate::description::Shape;
 use crate::failure::Failure;
 use crate::limits::{COLUMNS_MAX, DISK_BYTES_MAX};
-use crate::phrase::phrase;
+use crate::phrase::{phrase, quotation};
 use crate::plugin::Outcome;
 use crate::protocol::{PROPERTY_SLOTS, Plugged, context_field, members};
 use crate::text::plain;
@@ -123,7 +123,9 @@ impl Exhibit for Plugged {
     }
 
     fn narrate(note: &Note, _: Option<&State>, _: &Roster) -> Option<Phrase> {
-        let phrase = if note.has_subject { phrase(&note.text)? } else { return None };
+        let column = note.column.0.map(|name| name.0);
+        let phrase = if note.has_subject { phrase(&note.text) } else { return None };
+        let phrase = phrase.or_else(|| column.map(|_| quotation(&note.text)))?.about(column.as_slice());
         // With a label, a minor note stands for the request of its step.
         Some(if note.kind.0 == OWN_REQUEST_KIND { phrase.label("request of @") } else { phrase })
     }

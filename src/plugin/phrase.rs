@@ -52,6 +52,11 @@ fn keep(template: String) -> Option<&'static str> {
     kept.get(&*template).copied()
 }
 
+/// The words that follow a node's name, as they are.
+pub fn quotation(text: &str) -> Phrase {
+    say("@$0", &[&format!(" {}", text.trim_end_matches('.'))])
+}
+
 /// The phrase for the words that follow a node's name; `None` if they do not start with a verb.
 pub fn phrase(text: &str) -> Option<Phrase> {
     let text = text.trim_end_matches('.');
@@ -60,7 +65,7 @@ pub fn phrase(text: &str) -> Option<Phrase> {
     let is_joint = |word: &str| word.ends_with([',', ';']) || matches!(word, "and" | "but" | "or" | "then" | "so");
     let mut pairs = text.split(' ').zip(text.split(' ').skip(1));
     if pairs.any(|(word, next)| is_joint(word) && (next == "it" || base_form(next).is_some())) {
-        return Some(say("@$0", &[&format!(" {text}")]));
+        return Some(quotation(text));
     }
     let (cause, reason) = match cause.strip_prefix("it ").and_then(|rest| clause(rest, 1)) {
         Some((template, reason)) => (format!(": ~it {template}"), reason),

@@ -258,9 +258,10 @@
       this.#add(`{"reply":{${first}"status":${quoted(status)},"text":${quoted(String(text))}}}`);
     }
     note(text, options) {
-      const { kind, importance } = typeof options === 'string' ? { importance: options } : (options ?? {});
+      const { kind, importance, column } = typeof options === 'string' ? { importance: options } : (options ?? {});
       let json = `{"note":{"text":${stringify(String(text))}`;
       if (kind !== undefined) json += `,"kind":${stringify(kind)}`;
+      if (column !== undefined) json += `,"column":${stringify(column)}`;
       if (importance !== undefined) json += `,"importance":${stringify(importance)}`;
       this.#add(`${json}}}`);
     }

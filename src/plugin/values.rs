@@ -147,6 +147,14 @@ impl<'de> Deserialize<'de> for Inputs {
     }
 }
 
+/// The column that shows a note. It adds nothing to a fingerprint, so declaring it leaves recordings valid.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NoteColumn(pub Option<Name>);
+
+impl Hash for NoteColumn {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
 /// An optional part of a value, which adds nothing to its fingerprint while it is absent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Extra<T>(pub Option<T>);
@@ -222,6 +230,7 @@ data! {
         pub text: String,
         pub has_subject: bool,
         pub importance: Option<Importance>,
+        pub column: NoteColumn,
     }
 
     #[derive(Default)]

@@ -144,7 +144,7 @@ pub enum Effect {
     CancelTimer { id: String },
     Save(#[serde(deserialize_with = "sorted_entries")] Write),
     Reply { request: String, status: Status, text: String },
-    Note { text: Text, kind: Option<String>, importance: Option<Importance> },
+    Note { text: Text, kind: Option<String>, importance: Option<Importance>, column: Option<String> },
     Log(Text),
     Warn(Text),
 }

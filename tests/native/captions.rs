@@ -45,20 +45,20 @@ fn a_caption_leads_with_the_main_event_gives_its_cause_and_merges_the_rest() {
 }
 
 #[test]
-fn routine_traffic_is_one_clause_and_a_long_gap_keeps_its_key_events() {
+fn routine_traffic_is_told_only_without_news_and_a_long_gap_keeps_its_key_events() {
     let mut lab = played(&format!("{ELECTION}at 20s crash c\nrun 60min"));
     let crash = search(&mut *lab, "mark fault")[0];
     let since = lab.frame_at(10_000, Unit::All);
     let short = lab.caption(since, crash);
     assert_eq!(short.headline, "c crashes");
-    assert!(short.text.ends_with("Until then, a sent heartbeats 3 times."), "{}", short.text);
+    assert_eq!(short.text, "Whatever it has not written to disk is lost.");
+    let idle = lab.caption(since, crash - 1).paragraph();
+    assert!(idle.starts_with("a sends heartbeats. This happened 3 times."), "{idle}");
 
     let long = lab.caption(0, usize::MAX);
     assert!(long.steps > 3_000, "{}", long.steps);
     assert_eq!(long.headline, "c crashes");
-    for part in ["became leader of term 1", "sent heartbeats repeatedly", "lost because the receiver was down"] {
-        assert!(long.text.contains(part), "{part}: {}", long.text);
-    }
+    assert!(long.text.contains("became leader of term 1") && !long.text.contains("heartbeats"), "{}", long.text);
 }
 
 #[test]
@@ -164,14 +164,15 @@ fn an_assertion_is_not_a_key_frame_once_the_user_has_changed_the_run() {
 }
 
 #[test]
-fn a_long_caption_drops_its_remark_and_minor_causes_before_any_event() {
+fn the_caption_of_a_fault_begins_with_it_and_adds_only_key_events() {
     let mut lab =
         played(&format!("{}at 1s write x=1 to a\nat 2s crash d\nrun 3s", ELECTION.replace("a b c", "a b c d")));
     let [appended, committed, crashed] = [1_000, 1_020, 2_000].map(|time_ms| lab.frame_at(time_ms, Unit::Key));
     assert_eq!(lab.caption(committed, crashed).paragraph(), "d crashes. Whatever it has not written to disk is lost.");
     assert_eq!(
         lab.caption(appended, crashed).paragraph(),
-        "d crashes. At 1.01 s, b, c and d stored x=1 from a. a committed x=1 at index 2 and confirmed “write x=1”."
+        "d crashes. Whatever it has not written to disk is lost. \
+         At 1.02 s, a committed x=1 at index 2 because a majority had acknowledged it."
     );
     assert_eq!(lab.caption(0, 4).headline, "All nodes come online");
 

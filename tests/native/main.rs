@@ -25,6 +25,7 @@ mod registry;
 mod same_everywhere;
 mod scenarios;
 mod script;
+mod tables;
 
 /// The same allocator as in the program.
 #[cfg(feature = "program")]

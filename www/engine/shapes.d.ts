@@ -1126,7 +1126,7 @@ export type Caption = {
    */
   highlight: Highlight | null;
   /**
-   * The title of the property that the headline violates, or empty.
+   * The sentence of the text that names the property that the headline violates, or empty.
    */
   violates: string;
 };

@@ -90,6 +90,12 @@ pub struct Appearance {
     pub has_diagrams: bool,
     /// The number of past frames that are replayed to collect notes and delivered messages for the diagrams.
     pub history_frames: u16,
+    /// The ids of the columns that a table of Over time has besides those of its headline, the most important first.
+    #[doc(hidden)]
+    pub table_columns: Vec<&'static str>,
+    /// The id of the column that names the node through which a node's traffic goes.
+    #[doc(hidden)]
+    pub hub_column: Option<&'static str>,
 }
 
 impl Appearance {
@@ -105,6 +111,8 @@ impl Appearance {
             pending_label: "not known to be committed",
             has_diagrams: false,
             history_frames: 0,
+            table_columns: Vec::new(),
+            hub_column: None,
         }
     }
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::verbs::{self, Tense};
 use crate::collections::sort_by_key;
-use crate::node::{NodeId, Roster};
+use crate::node::{Importance, NodeId, Roster};
 
 /// A list with more items than this names the first few and counts the rest.
 const LISTED_MAX: usize = 5;
@@ -28,6 +28,15 @@ pub struct Phrase {
     pub is_cumulative: bool,
     /// Whether it happened before the other notes of its step, regardless of its position among them.
     pub is_trigger: bool,
+    /// The ids of the columns that show the event, the most important first.
+    #[doc(hidden)]
+    pub columns: Vec<&'static str>,
+    /// Limits the importance of its note in captions and tables. Key frames do not depend on it.
+    #[doc(hidden)]
+    pub importance_max: Importance,
+    /// Whether its table has to show its own step, because the next one may leave no sign of it.
+    #[doc(hidden)]
+    pub is_fleeting: bool,
 }
 
 /// An argument of a [`Phrase`]. Each is a list, so that events can be merged.
@@ -100,7 +109,17 @@ to_arg! {
 #[inline(never)]
 pub fn say(template: &'static str, args: &[&dyn ToArg]) -> Phrase {
     let args = args.iter().map(|arg| arg.to_arg()).collect();
-    Phrase { template, args, label: "", source: "", is_cumulative: false, is_trigger: false }
+    Phrase {
+        template,
+        args,
+        label: "",
+        source: "",
+        is_cumulative: false,
+        is_trigger: false,
+        columns: Vec::new(),
+        importance_max: Importance::Major,
+        is_fleeting: false,
+    }
 }
 
 /// A number with its noun: "1 entry", "2 entries".
@@ -157,6 +176,29 @@ impl Phrase {
     #[must_use]
     pub fn trigger(mut self) -> Self {
         self.is_trigger = true;
+        self
+    }
+
+    /// Declares the ids of the columns that show the event, the most important first. A table with this headline has
+    /// them. Without any, it has the columns that the event's step changed.
+    #[must_use]
+    #[inline(never)]
+    pub fn about(mut self, columns: &[&'static str]) -> Self {
+        self.columns = columns.to_vec();
+        self
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    pub fn at_most(mut self, importance: Importance) -> Self {
+        self.importance_max = importance;
+        self
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    pub fn fleeting(mut self) -> Self {
+        self.is_fleeting = true;
         self
     }
 

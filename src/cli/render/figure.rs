@@ -113,6 +113,7 @@ impl Capture {
             let mut capture = Self::at(lab, table.since, table.frame)?;
             if !table.headline.is_empty() {
                 capture.caption.headline.clone_from(&table.headline);
+                capture.caption.columns.clone_from(&table.columns);
                 capture.caption.text = format!("{} {}", table.text, table.instead).trim().to_owned();
             }
             capture.explanation = (table.frame == explanation.frame).then(|| explanation.clone());
@@ -187,12 +188,15 @@ impl Figure {
     }
 
     /// The indices of the columns to show at `frame`: those that have a value now or had one at an earlier moment.
-    /// Detail columns, and the all-zero columns of a wide table, are omitted unless an expectation names them or they
-    /// show a violation. `www/element/columns.js` makes the same choice for the element.
+    /// Detail columns, and the all-zero columns of a wide table, are omitted unless the headline or an expectation is
+    /// about them, or they show a violation. `www/element/columns.js` makes a similar choice for the element.
     pub fn columns(&self, frame: &Frame) -> Vec<usize> {
         let columns = &self.setup.columns;
+        let capture = self.moments.iter().find(|capture| capture.frame.frame == frame.frame);
+        let of_headline = capture.and_then(|capture| capture.caption.columns.first().copied());
         if let Some(explanation) = self.told().filter(|it| !it.columns.is_empty()) {
-            let is_told = |id| explanation.columns.iter().take(TOLD_COLUMNS).any(|told| *told == id);
+            let is_told =
+                |id| of_headline == Some(id) || explanation.columns.iter().take(TOLD_COLUMNS).any(|told| *told == id);
             return (0..columns.len()).filter(|place| is_told(columns[*place].id)).collect();
         }
         let cells = |place: usize| {
@@ -203,7 +207,7 @@ impl Figure {
         let expected: Vec<&str> = lines.flat_map(str::split_whitespace).collect();
         let is_needed = |place: usize| {
             let is_failed = frame.rows.iter().any(|row| row.cells.get(place).is_some_and(|cell| cell.is_failed));
-            is_failed || expected.contains(&columns[place].id)
+            is_failed || of_headline == Some(columns[place].id) || expected.contains(&columns[place].id)
         };
         let is_used = |place: usize| {
             cells(place).any(|(row, cell)| {

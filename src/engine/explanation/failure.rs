@@ -57,6 +57,8 @@ pub(super) struct Found {
 
     /// The cells that show it, as nodes and column indices.
     pub cells: Vec<(NodeId, usize)>,
+    /// The ids of the columns that the property's note declares.
+    pub columns: Vec<&'static str>,
     /// The nodes of those cells, or the node that the assertion names.
     pub nodes: Vec<NodeId>,
 }
@@ -68,7 +70,8 @@ impl Found {
         let subject = cells.first().map_or(NodeId(0), |(node, _)| *node);
         let words = Erased::explain(why, subject, here.world().roster()).trim_end_matches('.').to_owned();
         let cells = cells.iter().filter_map(|(node, id)| Some((*node, column(id)?))).collect();
-        Some(Self { property: Some(index), ..Self::new(words, cells) })
+        let columns = Erased::narrate(why, None, here.world().roster()).map(|it| it.columns).unwrap_or_default();
+        Some(Self { property: Some(index), columns, ..Self::new(words, cells) })
     }
 
     fn by_assertion(assertion: &FailedAssertion, world: &World<Erased>) -> Self {

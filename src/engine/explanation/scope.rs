@@ -10,6 +10,8 @@ use super::outline::{Outline, main_step};
 use super::record::{Change, Record, record_at};
 use super::statement::{Line, Remark};
 use crate::collections::sort_by_key;
+use crate::erased::Erased;
+use crate::model::Presentation;
 use crate::node::NodeId;
 use crate::view::CellKind;
 
@@ -40,9 +42,7 @@ pub(super) fn of(flow: &Dataflow<'_>, findings: &Findings, lines: &[Line], outli
     nodes.extend(all.iter().filter_map(|record| record.node()));
 
     // A narrow table has room for two columns: one that the property reads, and one that the mistake gets wrong.
-    let mut read = distinct(failure.found.cells.iter().map(|(_, column)| *column).collect());
-    // The picture shows the roles too.
-    sort_by_key(&mut read, |column| Some(*column) == failure.column_of(CellKind::Role));
+    let mut read = failure_columns(failure);
     read.extend(columns_read(flow, &findings.witnesses));
     let mut columns = Vec::from_iter(read.first().copied());
     let differs = |column: &usize| {
@@ -50,6 +50,7 @@ pub(super) fn of(flow: &Dataflow<'_>, findings: &Findings, lines: &[Line], outli
     };
     let mistaken = wrong.into_iter().chain(right).flat_map(|record| changed_columns(record, failure));
     columns.extend(mistaken.filter(differs).find(|column| !columns.contains(column)));
+    columns.extend(wrong.or(right).and_then(|it| declared_columns(it, it.step.main_note()?, failure).first().copied()));
     columns.extend(all.iter().find_map(|record| record.members_column));
     columns.extend(read);
     columns.extend(flow.replicated.filter(|column| all.iter().any(|record| record.change_of(*column).is_some())));
@@ -76,6 +77,24 @@ pub(super) fn of(flow: &Dataflow<'_>, findings: &Findings, lines: &[Line], outli
     }
 }
 
+/// The columns that the property's note declares, and those of the cells that it marks.
+pub(super) fn failure_columns(failure: &Failure) -> Vec<usize> {
+    let mut marked: Vec<usize> = failure.found.cells.iter().map(|(_, column)| *column).collect();
+    // The picture shows the roles too.
+    sort_by_key(&mut marked, |column| Some(*column) == failure.column_of(CellKind::Role));
+    distinct([indices(&failure.found.columns, failure), marked].concat())
+}
+
+/// The columns that the step's note with this index declares.
+pub(super) fn declared_columns(record: &Record, note: usize, failure: &Failure) -> Vec<usize> {
+    let phrase = Erased::narrate(&record.step.notes[note], record.state.as_ref(), &failure.names);
+    phrase.map(|phrase| indices(&phrase.columns, failure)).unwrap_or_default()
+}
+
+fn indices(ids: &[&str], failure: &Failure) -> Vec<usize> {
+    ids.iter().filter_map(|id| failure.info.columns.iter().position(|column| column.id == *id)).collect()
+}
+
 /// A plug-in's property need not name a column. It reads what its witnesses write: two columns of each, those that other
 /// steps seldom change. It cannot read one that changes while the watched state, and so the key fields, stay the same.
 fn columns_read(flow: &Dataflow<'_>, witnesses: &[usize]) -> Vec<usize> {
@@ -94,7 +113,7 @@ fn columns_read(flow: &Dataflow<'_>, witnesses: &[usize]) -> Vec<usize> {
 
 /// The columns that a step changes. Those that last come first, and one that it only clears comes last, unless that is
 /// a loss by a fault.
-fn changed_columns(record: &Record, failure: &Failure) -> Vec<usize> {
+pub(super) fn changed_columns(record: &Record, failure: &Failure) -> Vec<usize> {
     let mut changes: Vec<&Change> = record.changes().iter().collect();
     sort_by_key(&mut changes, |it| (!failure.is_lasting(it.column), it.now.values.is_empty() != record.is_outside()));
     changes.into_iter().map(|change| change.column).collect()

@@ -7,6 +7,7 @@ use serde::Serialize;
 
 use super::outline::{EARLIER_TABLES, Outline, frame_after, is_circumstance, main_act, main_step};
 use super::record::{Record, record_at};
+use super::scope::{changed_columns, declared_columns, failure_columns};
 use super::statement::{Act, Difference, Line, Remark, Subject};
 use super::wording::Writer;
 use crate::erased::Erased;
@@ -45,6 +46,8 @@ pub struct FailureTable {
     pub instead: String,
     /// The message or timer that the mistake's step handles, what it sends, and what it fails to send. Empty elsewhere.
     pub messages: Vec<String>,
+    /// The ids of the columns that the headline is about, the most important first.
+    pub columns: Vec<&'static str>,
 }
 
 pub(super) fn write(writer: Writer<'_>, lines: &[Line], outline: &Outline) -> Vec<FailureTable> {
@@ -96,7 +99,9 @@ fn table(writer: Writer<'_>, lines: &[Line], told: Range<usize>, outline: &Outli
         *last = last.replacen(&format!(" {repeat}"), &found.map(|found| format!(" {found}.")).unwrap_or_default(), 1);
     }
     let mistake = outline.mistake.filter(|index| told.contains(index)).map(|index| &lines[index]);
+    let columns = if told.end == lines.len() { failure_columns(writer.failure) } else { columns(writer, own) };
     FailureTable {
+        columns: columns.into_iter().map(|column| writer.failure.info.columns[column].id).collect(),
         frame: event.last_frame,
         since: 0,
         time_ms: event.last_time_ms,
@@ -105,6 +110,19 @@ fn table(writer: Writer<'_>, lines: &[Line], told: Range<usize>, outline: &Outli
         instead: mistake.map(|line| writer.event(line).instead).unwrap_or_default(),
         messages: mistake.map(|line| messages(writer, line)).unwrap_or_default(),
     }
+}
+
+/// The columns that a line's headline declares, or else those that its step changes.
+fn columns(writer: Writer<'_>, line: &Line) -> Vec<usize> {
+    let Some(step) = main_step(line).filter(|step| !step.acts.is_empty()) else { return Vec::new() };
+    let is_missing = matches!(line.subject, Subject::Missing { .. });
+    let record = record_at(if is_missing { writer.good } else { writer.records }, step.frame);
+    let declared = match main_act(line, step, record) {
+        Act::Note { index, .. } => declared_columns(record, index, writer.failure),
+        Act::Changes { column, .. } | Act::ChangesEntry { column, .. } | Act::Keeps { column, .. } => vec![column],
+        _ => Vec::new(),
+    };
+    if declared.is_empty() && !record.is_outside() { changed_columns(record, writer.failure) } else { declared }
 }
 
 /// A line in one clause.

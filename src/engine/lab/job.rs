@@ -144,6 +144,6 @@ impl<P: Presentation> Session<P> {
     /// has caught up. Evaluation lags whenever a new branch is created.
     pub fn catch_up(&mut self, frames_max: usize) -> bool {
         let Position { branch, .. } = self.timeline.position();
-        self.progress[branch].catch_up(&self.timeline, branch, frames_max)
+        self.progress[branch].catch_up(&self.scenario, &self.timeline, frames_max)
     }
 }

@@ -8,7 +8,6 @@ use serde::Serialize;
 
 use super::actions::describe_action;
 use super::caption::{self, label_of};
-use super::tables::{Candidate, Tier};
 use super::words::{describe_mark, mark_word};
 use crate::collections::{SortedMap, sort_by_key};
 use crate::erased::Erased;
@@ -289,23 +288,6 @@ impl<'a> KeyFrames<'a> {
         let (is_assertion, is_turning_point) =
             (self.assertion_at(key.frame).is_some(), self.is_turning_point(key.frame));
         MarkLabel { label, is_assertion, is_turning_point, earlier }
-    }
-
-    /// Ranks a key frame as a candidate for its own table.
-    pub(super) fn candidate(self, key: &Key) -> Candidate {
-        let note = self.timeline.branch().key_note(key.frame);
-        let is_ordered = self.timeline.entry(key.frame).is_some_and(|entry| entry.line.is_some());
-        let tier = match (key.kind, note.and_then(Erased::importance)) {
-            (KeyKind::Failure(_), _) => Tier::Failure,
-            _ if self.is_turning_point(key.frame) => Tier::Failure,
-            (KeyKind::Fault, _) => Tier::Fault,
-            (_, Some(Importance::Major)) | (KeyKind::Leader | KeyKind::Commit, None) => Tier::Major,
-            (KeyKind::Repair | KeyKind::Recovered(_), _) => Tier::Fault,
-            _ => Tier::Minor,
-        };
-        let kind = note.filter(|_| key.kind != KeyKind::Fault).map_or(mark_word(key.kind), Erased::note_kind);
-        let is_role_change = key.kind == KeyKind::Leader;
-        Candidate { frame: key.frame, at_ms: key.at_ms, tier, kind, node: key.node, is_ordered, is_role_change }
     }
 
     /// The properties at the timeline's frame. One that an assertion has found violated counts as broken from then on

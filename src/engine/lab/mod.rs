@@ -56,6 +56,8 @@ pub use crate::remote::{BATCH_BYTES_MAX, Host, RemoteError};
 pub use crate::scenario::{Completion, Diagnostic, complete_with};
 pub use caption::Caption;
 #[doc(hidden)]
+pub use caption::Highlight;
+#[doc(hidden)]
 pub use caption::statement as caption_statement;
 pub use job::{Difference, Found, Job};
 pub use key_frames::MarkLabel;
@@ -161,9 +163,10 @@ pub trait Lab {
         caption::of_recording(self, since, frame)
     }
 
-    /// The key frames of the current branch that get their own table, in order. Includes every failure.
+    /// The frames of the current branch that get a table, in order. Includes every failure. As the branch grows, tables
+    /// are only appended.
     fn tables(&self) -> Vec<usize> {
-        tables::choose(self.marks(0).iter().map(Into::into).collect())
+        tables::of_marks(&self.marks(0))
     }
 
     /// The frame of the failure that the current branch is about.

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use super::branch_progress::BranchProgress;
 use super::query::Query;
 use super::remote_calls::{DIVERGED, Expected, Remote, WorkerCommand, WriteCall};
+use super::tables::Tables;
 use super::task::Task;
 use crate::model::{Model, Presentation};
 use crate::node::NodeId;
@@ -88,7 +89,7 @@ pub struct Session<P: Presentation> {
 impl<P: Presentation> Session<P> {
     /// Creates a run at frame 0.
     pub fn new(scenario: Scenario, timeline: Timeline<P>, write_call: Option<WriteCall<P>>) -> Self {
-        let progress = BranchProgress::new(&scenario);
+        let progress = BranchProgress::new(&scenario, Tables::default());
         let remote_position = timeline.position();
         Self {
             scenario,
@@ -226,8 +227,8 @@ impl<P: Presentation> Session<P> {
                 if !self.is_confirmed() {
                     return Ok(Progress::Waiting);
                 }
-                if self.scenario.run_ms.is_some_and(|run_ms| limits.until_ms >= run_ms) {
-                    self.progress[end.branch].close(self.timeline.here());
+                if let Some(run_ms) = self.scenario.run_ms.filter(|run_ms| limits.until_ms >= *run_ms) {
+                    self.progress[end.branch].close(self.timeline.here(), self.timeline.world().now_ms() <= run_ms);
                 }
                 return Ok(progress);
             }
@@ -335,7 +336,8 @@ impl<P: Presentation> Session<P> {
     fn roll_back(&mut self, frame: usize) {
         self.timeline.truncate(frame);
         let end = self.timeline.position();
-        self.progress[end.branch] = BranchProgress::new(&self.scenario);
+        let tables = self.progress[end.branch].tables.up_to(end.frame);
+        self.progress[end.branch] = BranchProgress::new(&self.scenario, tables);
         (self.task, self.found) = (None, None);
         if let Some((.., seen)) = &mut self.watch {
             *seen = None;
@@ -397,7 +399,7 @@ impl<P: Presentation> Session<P> {
             return Ok(false);
         }
         self.follow_branches();
-        self.progress[self.timeline.position().branch].see(self.timeline.here());
+        self.progress[self.timeline.position().branch].see(&self.scenario, &self.timeline, self.timeline.here());
         Ok(true)
     }
 
@@ -498,8 +500,9 @@ impl<P: Presentation> Session<P> {
 
     /// Creates the progress state for new branches. Each continues the script from its fork.
     pub(super) fn follow_branches(&mut self) {
-        while self.progress.len() < self.timeline.branches().len() {
-            self.progress.push(BranchProgress::new(&self.scenario));
+        while let Some(branch) = self.timeline.branches().get(self.progress.len()) {
+            let shared = branch.parent.map(|fork| self.progress[fork.branch].tables.up_to(fork.frame));
+            self.progress.push(BranchProgress::new(&self.scenario, shared.unwrap_or_default()));
         }
     }
 }

@@ -84,6 +84,7 @@ fn written() -> String {
         Mark,
         MarkLabel,
         Caption,
+        super::Highlight,
         Explanation,
         ChainEvent,
         FailureTable,

@@ -12,7 +12,7 @@ use super::session::{Limits, Progress, Session};
 use super::stored::BareTable;
 use super::words::{explain, mark_word};
 use super::{Caption, Explainer, Found, Job, Lab, MarkLabel, Unit, VERSION, WorkerCommand};
-use super::{caption, frame, messages, node_id, tables};
+use super::{caption, frame, messages, node_id};
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::model::{Model, Presentation};
@@ -398,15 +398,35 @@ impl Lab for SimulatedLab {
 
     fn caption(&mut self, since: usize, frame: usize) -> Caption {
         let (shown, failed) = (self.session.timeline.position().frame, self.failed_assertions());
-        let caption = caption::of_run(&mut self.session.timeline, &failed, since, frame);
+        let mut caption = caption::of_run(&mut self.session.timeline, &failed, since, frame);
+        let Position { branch, frame } = self.session.timeline.position();
+        let since = frame - caption.steps;
+        let lead = caption.lead().and_then(|lead| lead.facts.last().copied());
+        if let Some(lead) = lead.filter(|_| caption.columns.is_empty() && caption.highlight.is_none()) {
+            caption.columns = self.changed_columns(lead.frame - 1, lead.frame);
+            if caption.columns.is_empty() {
+                caption.columns = self.changed_columns(since, frame);
+            }
+        }
+        // A caption that covers both a fault and the recovery from it is about the recovery.
+        let after = lead.filter(|_| caption.highlight.is_some()).map_or(since, |lead| lead.frame);
+        if let Some(took_ms) = self.session.progress[branch].tables.outages.recovery_ms(after, frame)
+            && caption.highlight.as_ref().is_none_or(|it| it.kind == "fault")
+        {
+            caption.highlight = Some(caption::Highlight::recovery(took_ms));
+        }
         self.session.timeline.seek(shown);
         caption
     }
 
     fn tables(&self) -> Vec<usize> {
-        let failed = self.failed_assertions();
-        let keys = self.key_frames(&failed);
-        tables::choose(keys.all().iter().map(|key| keys.candidate(key)).collect())
+        let mut frames = self.session.progress[self.session.timeline.position().branch].tables.frames.clone();
+        for FailedAssertion { frame, .. } in self.failed_assertions() {
+            if let Err(place) = frames.binary_search(&frame) {
+                frames.insert(place, frame);
+            }
+        }
+        frames
     }
 
     fn main_failure(&self) -> Option<usize> {
@@ -571,6 +591,20 @@ impl SimulatedLab {
         }
         self.contents_cache.push_back((position, Arc::clone(&contents)));
         contents
+    }
+
+    /// The ids of the main columns that differ between two frames at a node whose status is the same. May seek.
+    fn changed_columns(&mut self, since: usize, frame: usize) -> Vec<&'static str> {
+        let branch = self.session.timeline.position().branch;
+        let was = self.contents(Position { branch, frame: since });
+        let now = self.contents(Position { branch, frame });
+        let is_changed = |column: usize| {
+            now.iter().any(|(node, (status, cells))| {
+                was.get(node).is_some_and(|(before, old)| before == status && old.get(column) != cells.get(column))
+            })
+        };
+        let columns = self.info.columns.iter().enumerate();
+        columns.filter(|(index, column)| !column.is_detail && is_changed(*index)).map(|(_, column)| column.id).collect()
     }
 
     fn failed_assertions(&self) -> Vec<FailedAssertion> {

@@ -69,28 +69,38 @@ pub struct NoteLine {
 /// # Errors
 /// The scenario cannot be played.
 pub fn key_frames(scenario: &Scenario, seed: u64, limit: usize) -> Result<KeyFrames, Diagnostic> {
-    key_frames_with_differences(scenario, seed, limit).map(|(keys, _)| keys)
+    key_frames_with_emphasis(scenario, seed, limit).map(|(keys, _)| keys)
 }
 
-/// As [`key_frames`], with the differences between the nodes' sequences at each one that has a violation.
+/// What a terminal needs to lay out key frames.
+#[doc(hidden)]
+pub struct Emphasis {
+    /// The differences between the nodes' sequences at each key frame that has a violation.
+    pub differences: Vec<Difference>,
+    /// The id of the main column of each headline that declares one.
+    pub columns: Vec<&'static str>,
+}
+
+/// As [`key_frames`], with what to emphasise.
 ///
 /// # Errors
 /// The scenario cannot be played.
 #[doc(hidden)]
-pub fn key_frames_with_differences(
+pub fn key_frames_with_emphasis(
     scenario: &Scenario,
     seed: u64,
     limit: usize,
-) -> Result<(KeyFrames, Vec<Difference>), Diagnostic> {
+) -> Result<(KeyFrames, Emphasis), Diagnostic> {
     let Played { mut timeline, outcome, .. } = play::<Erased>(scenario, seed)?;
     let failed = failed_assertions("", scenario, &outcome, &timeline);
     let keys = key_frames::KeyFrames { timeline: &timeline, failed: &failed }.all().into_owned();
     let (mut was, mut since) = (Contents::default(), 0);
     let mut sheets_were: Vec<_> = scenario.info()?.sheets.iter().map(|sheet| (sheet, Filled::default())).collect();
     let mut frames = Vec::new();
-    let mut all_differences = Vec::new();
+    let mut emphasis = Emphasis { differences: Vec::new(), columns: Vec::new() };
     for key in keys.iter().take(limit) {
         let caption = caption::of_run(&mut timeline, &failed, since, key.frame);
+        emphasis.columns.extend(caption.columns.first());
         let world = timeline.world();
         let mut sheets = Vec::new();
         for (index, (sheet, was)) in sheets_were.iter_mut().enumerate() {
@@ -105,7 +115,7 @@ pub fn key_frames_with_differences(
         let now = contents(world);
         let rows = rows(world, &now, &was, timeline.standings(), key.node);
         if matches!(key.kind, KeyKind::Failure(_)) || timeline.standings().iter().any(|standing| standing.is_broken) {
-            all_differences.extend(differences(key.frame, world, scenario.info()?, &rows));
+            emphasis.differences.extend(differences(key.frame, world, scenario.info()?, &rows));
         }
         frames.push(KeyFrame {
             frame: key.frame,
@@ -118,7 +128,7 @@ pub fn key_frames_with_differences(
         (was, since) = (now, key.frame);
     }
     let columns = scenario.info()?.columns.iter().map(|column| column.title.to_owned()).collect();
-    Ok((KeyFrames { columns, omitted: keys.len() - frames.len(), frames }, all_differences))
+    Ok((KeyFrames { columns, omitted: keys.len() - frames.len(), frames }, emphasis))
 }
 
 /// The first `limit` notes and answers of a scenario.

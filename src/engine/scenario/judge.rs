@@ -99,6 +99,11 @@ impl Judge {
         self.cases.iter().map(|case| case.decision.as_ref().is_some_and(|decision| decision.is_met)).collect()
     }
 
+    /// Whether an expectation is known to fail at this frame.
+    pub(crate) fn fails_at(&self, frame: usize) -> bool {
+        self.cases.iter().filter_map(|case| case.decision.as_ref()).any(|it| !it.is_met && it.look.frame == frame)
+    }
+
     /// The outcome so far.
     pub fn outcome(&self) -> Outcome {
         let decided = self.cases.iter().filter(|case| case.decision.is_some()).count();

@@ -218,6 +218,22 @@ impl Scenario {
         planned.map(|planned| planned.line)
     }
 
+    /// Whether another action of the script follows `done`, which led to `frame`, before anything else can happen.
+    pub(crate) fn continues_at_once(&self, done: &timeline::Line, frame: usize, now_ms: u64) -> bool {
+        done.planned.and_then(|place| self.timed.get(place + 1)).is_some_and(|next| next.time_ms() <= now_ms)
+            || self.framed.binary_search_by_key(&(frame + 1), PlannedAction::frame).is_ok()
+    }
+
+    /// Whether the `nodes` line has this name.
+    pub(crate) fn starts_with(&self, name: &str) -> bool {
+        self.networks.iter().flatten().any(|first| first == name)
+    }
+
+    /// Whether some nodes of the `nodes` line have yet to start.
+    pub(crate) fn is_starting(&self, roster: &Roster) -> bool {
+        roster.len() < self.networks.iter().map(Vec::len).sum()
+    }
+
     /// The fix that the verdict names, if any.
     pub fn fix(&self) -> Option<&Fix> {
         self.verdict.as_ref().and_then(Verdict::fix)

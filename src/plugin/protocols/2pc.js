@@ -17,7 +17,10 @@ function decide(ctx, s, outcome, why) {
   if (isDecided(s)) return;
   s.status = outcome;
   if (ctx.rules.log_decision) ctx.save({ status: outcome });
-  ctx.note(`${outcome === 'committed' ? 'commits' : 'aborts'}${why ? `: ${why}` : ''}`, 'major');
+  ctx.note(`${outcome === 'committed' ? 'commits' : 'aborts'}${why ? `: ${why}` : ''}`, {
+    importance: 'major',
+    column: 'status',
+  });
   if (s.phase) ctx.broadcast('Decision', { outcome });
   if (s.request) ctx.reply(s.request, outcome, outcome === 'committed' ? 'done' : 'failed');
   Object.assign(s, { phase: null, votes: [], request: null });
@@ -62,7 +65,7 @@ function count(s, phase, from) {
 }
 
 function precommit(ctx, s, why) {
-  ctx.note(`announces that it will commit: ${why}`, 'key');
+  ctx.note(`announces that it will commit: ${why}`, { importance: 'key', column: 'status' });
   coordinate(ctx, s, 'acks', 'PreCommit');
 }
 
@@ -144,7 +147,7 @@ function timeout(ctx, s) {
   if (s.phase === 'statuses') return decide(ctx, s, 'aborted', 'it has found no precommitted node');
   if (!ctx.rules.never_alone) return decide(ctx, s, 'aborted', 'it has waited long enough');
   if (ctx.params.phases === 3 && !s.hasRestarted && ++s.timeouts >= s.stretch) {
-    ctx.note('takes over as the coordinator', 'key');
+    ctx.note('takes over as the coordinator', { importance: 'key', column: 'role' });
     return coordinate(ctx, s, 'statuses', 'Poll');
   }
   ctx.note(`asks ${ctx.rules.ask_peers ? 'everyone' : 'the coordinator'} for the decision`);
@@ -215,7 +218,7 @@ export default {
         if (ctx.me !== ctx.nodes[0]) return ctx.reply(request, `${REDIRECT} ${ctx.nodes[0]}`, 'failed');
         if (s.status !== 'working') return ctx.reply(request, `already ${s.status}`, COMMIT_OUTCOMES[s.status]);
         s.request = request;
-        ctx.note('asks for votes', 'key');
+        ctx.note('asks for votes', { importance: 'key', column: 'replies' });
         coordinate(ctx, s, 'votes', 'Prepare');
       },
     },

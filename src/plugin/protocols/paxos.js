@@ -12,7 +12,7 @@ function prepare(ctx, s, { value, request, toBeat = 0, doublings = 0 }) {
   while (ballot <= Math.max(s.promised, toBeat)) ballot += ctx.nodes.length;
   s.round = { ballot, phase: 'prepare', votes: [], value, highest: 0, request, doublings };
   wait(ctx, s.round);
-  ctx.note(`starts ballot ${ballot}`, 'key');
+  ctx.note(`starts ballot ${ballot}`, { importance: 'key', column: 'phase' });
   ctx.tellAll('Prepare', { ballot });
 }
 
@@ -64,7 +64,7 @@ const on = {
     }
     if (round.votes.length < ctx.majority) return;
     const why = round.highest ? `: ballot ${round.highest} may have chosen it` : '';
-    ctx.note(`proposes ${round.value} in ballot ${round.ballot}${why}`, 'key');
+    ctx.note(`proposes ${round.value} in ballot ${round.ballot}${why}`, { importance: 'key', column: 'phase' });
     Object.assign(round, { phase: 'accept', votes: [], highest: 0 });
     ctx.tellAll('Accept', { ballot: round.ballot, value: round.value });
   },
@@ -72,7 +72,10 @@ const on = {
   Accept(ctx, s, { ballot, value }, from) {
     if (ballot < s.promised && ctx.rules.reject_lower) {
       reject(ctx, s, ballot, from);
-      return ctx.note(`rejects ballot ${ballot}: it has promised ${s.promised}`, 'key');
+      return ctx.note(`rejects ballot ${ballot}: it has promised ${s.promised}`, {
+        importance: 'key',
+        column: 'promised',
+      });
     }
     if (ballot > s.promised && ctx.rules.raise_promise) promise(ctx, s, ballot);
     s.accepted = { ballot, value };
@@ -100,7 +103,10 @@ const on = {
     ctx.save({ chosen: value });
     ctx.cancelTimer('retry');
     // Replies to other ballots prove nothing about this one.
-    ctx.note(ctx.rules.own_ballot ? `learns that ${value} is chosen` : `takes ${value} to be chosen`, 'major');
+    ctx.note(ctx.rules.own_ballot ? `learns that ${value} is chosen` : `takes ${value} to be chosen`, {
+      importance: 'major',
+      column: 'chosen',
+    });
   },
 };
 

@@ -54,7 +54,7 @@ function learnCommit(ctx, s, commit) {
   if (ops.length === 0) return;
   // Only a commit shows that a view works. The others may have given it up before they heard of its start.
   s.doublings = 0;
-  ctx.note(`commits ${ops.join(', ')}`, s.role === 'primary' ? 'major' : 'detail');
+  ctx.note(`commits ${ops.join(', ')}`, { importance: s.role === 'primary' ? 'major' : 'detail', column: 'log' });
 }
 
 /** Becomes a backup with the primary's log. */
@@ -80,10 +80,13 @@ function follows(ctx, s, view, from) {
     return true;
   }
   if (view > s.view && opNumber(s) > s.commit && !ctx.rules.keep_log) {
-    ctx.note(`discards ${s.log.splice(s.commit - checkpointed(s)).join(', ')}: it has heard of view ${view}`, 'major');
+    ctx.note(`discards ${s.log.splice(s.commit - checkpointed(s)).join(', ')}: it has heard of view ${view}`, {
+      importance: 'major',
+      column: 'log',
+    });
   }
   enter(ctx, s, view, 'transfer');
-  ctx.note(`asks ${from} for the log of view ${view}`, 'key');
+  ctx.note(`asks ${from} for the log of view ${view}`, { importance: 'key', column: 'log' });
   ctx.send(from, 'GetState', { view, after: s.commit });
   return false;
 }
@@ -93,7 +96,8 @@ const normalOperation = {
   // The next operation, with its number and the commit number.
   Prepare(ctx, s, { view, op, value, commit }, from) {
     const isLeaving = s.role === 'view-change' && view === s.normalView;
-    if (isLeaving && ctx.rules.leave_old_view) return ctx.note(`ignores ${value}: it has left view ${view}`, 'key');
+    if (isLeaving && ctx.rules.leave_old_view)
+      return ctx.note(`ignores ${value}: it has left view ${view}`, { importance: 'key', column: 'view' });
     if (!isLeaving && !follows(ctx, s, view, from)) return;
     if (op > opNumber(s) + 1) return ctx.send(from, 'GetState', { view, after: opNumber(s) });
     if (op > opNumber(s)) {
@@ -124,7 +128,7 @@ function changeView(ctx, s, view) {
   // A view change that others took part in may have needed more time. An isolated replica gains nothing by waiting.
   if (s.hasHeard) s.doublings = Math.min(s.doublings + 1, DOUBLINGS_MAX);
   enter(ctx, s, view, 'view-change');
-  ctx.note(`proposes view ${view}`, 'key');
+  ctx.note(`proposes view ${view}`, { importance: 'key', column: 'view' });
   ctx.tellAll('StartViewChange', { view });
 }
 
@@ -156,7 +160,7 @@ const viewChange = {
     const commit = Math.max(...s.reports.map((other) => other.commit));
     enter(ctx, s, view, 'primary');
     replaceLog(s, best.log);
-    ctx.note(`starts view ${view} with the log of ${best.from}`, 'major');
+    ctx.note(`starts view ${view} with the log of ${best.from}`, { importance: 'major', column: 'view' });
     learnCommit(ctx, s, commit);
     ctx.broadcast('StartView', { view, log: opsAfter(s, 0), commit: s.commit });
     ctx.tell(ctx.me, 'PrepareOK', { view, op: opNumber(s) });
@@ -164,7 +168,7 @@ const viewChange = {
   // The log with which a view starts.
   StartView(ctx, s, message) {
     if (s.role === 'recovering' || message.view < s.view || (message.view === s.view && isNormal(s))) return;
-    ctx.note(`joins view ${message.view}`, 'key');
+    ctx.note(`joins view ${message.view}`, { importance: 'key', column: 'view' });
     adopt(ctx, s, message);
   },
 };
@@ -188,7 +192,7 @@ const recovery = {
     const view = Math.max(...s.reports.map((other) => other.view));
     const primary = s.reports.find((other) => other.view === view && other.log);
     if (!primary) return;
-    ctx.note(`recovers the log of view ${view} from ${primary.from}`, 'major');
+    ctx.note(`recovers the log of view ${view} from ${primary.from}`, { importance: 'major', column: 'log' });
     adopt(ctx, s, primary);
   },
 };
@@ -204,7 +208,7 @@ const stateTransfer = {
   NewState(ctx, s, { view, after, ops, commit }, from) {
     const log = [...opsAfter(s, 0).slice(0, after), ...ops];
     if (view !== s.view || !(s.role === 'transfer' || (s.role === 'backup' && log.length > opNumber(s)))) return;
-    ctx.note(`catches up with ${from}`, 'key');
+    ctx.note(`catches up with ${from}`, { importance: 'key', column: 'log' });
     adopt(ctx, s, { view, log, commit });
   },
 };
@@ -225,7 +229,7 @@ function init(ctx, disk) {
   if (starts === 1 && ctx.diskGeneration === 0) {
     enter(ctx, s, 0, primaryOf(ctx, 0) === ctx.me ? 'primary' : 'backup');
   } else {
-    ctx.note('starts to recover: the log is lost', 'key');
+    ctx.note('starts to recover: the log is lost', { importance: 'key', column: 'role' });
     recover(ctx, s);
   }
   return s;
@@ -404,7 +408,7 @@ export default {
       s.log.push(value);
       const op = opNumber(s);
       s.clients.push({ op, request });
-      ctx.note(`appends ${value}`, 'key');
+      ctx.note(`appends ${value}`, { importance: 'key', column: 'log' });
       ctx.broadcast('Prepare', { view: s.view, op, value, commit: s.commit });
       ctx.tell(ctx.me, 'PrepareOK', { view: s.view, op });
     },

@@ -77,7 +77,7 @@ impl Step {
                     step.claims.extend_from_slice(&exited.claims);
                     let text = Text("exits".to_owned());
                     let importance = Some(wire::Importance::Major);
-                    step.effects.push(Effect::Note { text, kind: None, importance });
+                    step.effects.push(Effect::Note { text, kind: None, importance, column: None });
                     step.has_exited = true;
                     output = exited.output.clone().unwrap_or(output);
                 }

@@ -10,7 +10,7 @@ use crate::description::{Description, NOTE_KINDS};
 use crate::failure::Failure;
 use crate::protocol::{Plugged, unknown};
 use crate::text::plain;
-use crate::values::{Name, Note};
+use crate::values::{Name, Note, NoteColumn};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -77,7 +77,13 @@ impl Ledger {
             let column = columns.iter().find(|it| claim.column.as_deref().is_none_or(|id| it.id == id))?;
             Some((NodeId(*node), column.id.as_str()))
         };
-        let why = Note { kind: Name(NOTE_KINDS[0]), text: plain(&text), has_subject: false, importance: None };
+        let why = Note {
+            kind: Name(NOTE_KINDS[0]),
+            text: plain(&text),
+            has_subject: false,
+            importance: None,
+            column: NoteColumn(None),
+        };
         Finding::Broken { why, cells: claims.iter().filter_map(cell).collect() }
     }
 }

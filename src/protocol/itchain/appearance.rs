@@ -13,7 +13,7 @@ const COLUMNS: &[ColumnStyle] = &[
     ColumnStyle::new("role", CellKind::Role).rank(1).chars(9),
     ColumnStyle::new("term", CellKind::Term),
     ColumnStyle::new("leader", CellKind::Node),
-    ColumnStyle::new("peers", CellKind::Nodes),
+    ColumnStyle::new("peers", CellKind::Nodes).rank(6),
     ColumnStyle::new("votes", CellKind::Nodes),
     ColumnStyle::new("connected", CellKind::Nodes),
     ColumnStyle::new("dials", CellKind::Nodes),
@@ -29,12 +29,13 @@ const COLUMNS: &[ColumnStyle] = &[
 pub fn appearance() -> Appearance {
     let mut appearance = Appearance::new(COLUMNS);
     appearance.timeout_title = "Leader timeout";
-    appearance.timeout_rank = 6;
+    appearance.timeout_rank = 7;
     appearance.link_relation = Some("connection");
     appearance.index_prefix = "Block ";
     appearance.committed_label = "stored";
     appearance.pending_label = "proposed";
     appearance.has_diagrams = true;
+    appearance.table_columns = vec!["role", "chain", "peers"];
     appearance
 }
 

@@ -27,6 +27,7 @@ mod ledger;
 mod message;
 mod narration;
 mod note;
+mod note_columns;
 mod params;
 mod peers;
 mod properties;
@@ -341,7 +342,7 @@ impl Exhibit for ItChain {
     }
 
     fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Option<Phrase> {
-        Some(narration::narrate(note, state, roster))
+        Some(narration::narrate(note, state, roster).about(note_columns::of(note)))
     }
 
     fn note_kind(note: &Note) -> &'static str {

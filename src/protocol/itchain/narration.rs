@@ -107,7 +107,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::ClosesSecond(peer) => say("@ ~close a second connection to $0", &[peer]).source("ErrPeerExists"),
         Note::LosesSpare(peer) => say("@ ~lose one of two connections to $0", &[peer]),
         Note::DialFails(peer) => say("@ ~fail to reach $0", &[peer]),
-        Note::DialsMoreSeldom(peer) => say("@ ~back off from dialling $0", &[peer]),
+        Note::DialsMoreSeldom(peer) => say("@ ~back off from dialling $0", &[peer]).at_most(Importance::Routine),
         Note::DialsAgainLater(peer) => say("@ ~schedule another dial to $0", &[peer]),
         Note::ChecksLeader(leader) => say("@ ~dial $0 to see whether its leader is still up", &[leader]),
         Note::IsDoneWith(peer) => say("@ ~have already given up this connection to $0", &[peer]),

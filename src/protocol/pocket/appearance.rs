@@ -37,6 +37,7 @@ pub fn appearance<P: Exhibit>() -> Appearance {
     appearance.link_relation = appearance.link_relation.or(Some("socket"));
     if is_alone::<P>() {
         appearance.columns = COLUMNS.to_vec();
+        appearance.table_columns = vec!["sockets", "broadcasts"];
         appearance.timeout_title = "Request timeout";
         appearance.timeout_rank = 9;
         appearance.has_diagrams = true;

@@ -26,6 +26,7 @@ mod limits;
 mod narration;
 #[doc(hidden)]
 pub mod net;
+mod note_columns;
 #[doc(hidden)]
 pub mod params;
 mod properties;
@@ -193,7 +194,7 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
 
     fn narrate(note: &Note<P>, state: Option<&State<P>>, roster: &Roster) -> Option<Phrase> {
         match note {
-            Note::Net(note) => Some(narration::narrate(note, roster)),
+            Note::Net(note) => Some(narration::narrate(note, roster).about(note_columns::of(note))),
             Note::Inner(note) => P::narrate(note, state.map(|state| &state.inner), roster),
             Note::NoMessage(from) => Some(narration::no_message(*from)),
         }
@@ -422,7 +423,7 @@ impl Exhibit for NullSink {
     }
 
     fn narrate(note: &null_sink::TextNote, _: Option<&null_sink::ReceivedText>, _: &Roster) -> Option<Phrase> {
-        Some(narration::text_note(note))
+        Some(narration::text_note(note).about(&["consensus"]))
     }
 
     fn note_kind(note: &null_sink::TextNote) -> &'static str {

@@ -220,7 +220,7 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
         }
         SocketNote::Fails(error) => say("@ ~lose the socket to $0: $1", &[peer, &clause(error)]).label("socket fails"),
         SocketNote::RejectsChunk(error) => {
-            say("@ ~reject a chunk from $0: $1", &[peer, &clause(error)]).label("chunk rejected")
+            say("@ ~reject a chunk from $0: $1", &[peer, &clause(error)]).label("chunk rejected").fleeting()
         }
         SocketNote::IgnoresEmptyChunk => say("@ ~ignore an empty chunk from $0", &[peer]),
         SocketNote::DropsPiece { bytes } => say("@ ~discard $1 from $0 as no longer needed", &[peer, &size(bytes)]),

@@ -24,6 +24,7 @@ const COLUMNS: &[ColumnStyle] = &[
 pub fn appearance() -> Appearance {
     let mut appearance = Appearance::new(COLUMNS);
     appearance.timeout_title = "Election timeout";
+    appearance.table_columns = vec!["role", "log", "term"];
     appearance
 }
 

@@ -57,6 +57,7 @@ mod members;
 mod message;
 mod narration;
 mod note;
+mod note_columns;
 mod numbers;
 mod params;
 mod properties;
@@ -344,7 +345,7 @@ impl Exhibit for Raft {
     }
 
     fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Option<Phrase> {
-        Some(narration::narrate(note, state, roster))
+        Some(narration::narrate(note, state, roster).about(note_columns::of(note)))
     }
 
     fn note_kind(note: &Note) -> &'static str {

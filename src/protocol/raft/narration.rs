@@ -241,8 +241,11 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::AnswerIsLate(from) => say("@ ~ignore a reply from $0 as late", &[from]),
         Note::BadAnswer(from) => say("@ ~ignore a reply from $0: it ^match no request", &[from]),
         Note::Commits(index) => {
+            // A new leader's no-op is a part of its election.
+            let is_noop = state.and_then(|state| state.log.get(*index)).is_some_and(|it| it.command == Command::Noop);
             say("@ ~commit $0 at index $1: a majority ^have acknowledged it", &[&entry(*index), index])
                 .label("index $1 committed")
+                .at_most(if is_noop { Importance::Detail } else { Importance::Major })
                 .cumulative()
         }
         Note::LearnsCommit(index) => say("@ ~learn that index $0 ^be committed", &[index]).cumulative(),

@@ -23,6 +23,8 @@ pub fn appearance() -> Appearance {
     appearance.timeout_title = "Ping timeout";
     appearance.timeout_rank = 4;
     appearance.link_relation = Some("connection");
+    appearance.table_columns = vec!["role", "host", "register"];
+    appearance.hub_column = Some("host");
     appearance
 }
 

@@ -30,6 +30,7 @@ mod hosts;
 mod message;
 mod narration;
 mod note;
+mod note_columns;
 mod params;
 mod peers;
 mod properties;
@@ -239,7 +240,7 @@ impl Exhibit for WaterCraft {
     }
 
     fn narrate(note: &Note, state: Option<&State>, _: &Roster) -> Option<Phrase> {
-        Some(narration::narrate(note, state))
+        Some(narration::narrate(note, state).about(note_columns::of(note)))
     }
 
     fn note_kind(note: &Note) -> &'static str {

@@ -58,19 +58,20 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::IsIntroduced { by } => say("@ ~be introduced by $0", &[by]),
         Note::WasIntroduced(by) => say("@ ~ignore a second introduction from $0", &[by]),
 
-        Note::Opens(peer) => say("@ ~connect to $0", &[peer]),
+        Note::Opens(peer) => say("@ ~connect to $0", &[peer]).at_most(Importance::Routine),
         Note::IsDeafToSecond(peer) => {
             say("@ ~ignore a new connection with $0: ~it ~have another, open or being dialled", &[peer])
                 .label("connection ignored")
         }
         Note::Settles { peer, dialler } => {
             say("@ ~resolve a crossed dial with $0. the connection that $1 dialled ^be kept", &[peer, dialler])
+                .at_most(Importance::Routine)
         }
         Note::Renews(peer) => say("@ ~switch to a newer connection to $0", &[peer]),
         Note::Follows(peer) => say("@ ~switch to the connection that $0 ^be using", &[peer]),
         Note::IsClosed(peer) => say("@ ~lose the connection to $0. that alone ^remove no peer", &[peer]),
         Note::NoticesClosed(peer) => say("@ ~mark $0 as silent: the connection ^be closed", &[peer]),
-        Note::DialFails(peer) => say("@ ~fail to reach $0", &[peer]),
+        Note::DialFails(peer) => say("@ ~fail to reach $0", &[peer]).at_most(Importance::Routine),
         Note::Unheard(peer) => say("@ ~miss a message from $0: ~it ~be not listening on that connection", &[peer]),
         Note::UnheardStranger(peer) => say("@ ~ignore a peer list from $0: the sender ^be unknown", &[peer]),
         Note::MakesNoSense(peer) => say("@ ~ignore invalid input from $0", &[peer]),
@@ -112,7 +113,9 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
 
         Note::SpreadsList(0) => say("@ ~have nobody to send ~its peer list to", &[]),
         Note::SpreadsList(count) => say("@ ~send ~its peer list to $0", &[&peers(count)]),
-        Note::Learns { from, unknown } => say("@ ~learn of $0 from $1", &[unknown, from]).label("@ ~discover $0"),
+        Note::Learns { from, unknown } => {
+            say("@ ~learn of $0 from $1", &[unknown, from]).at_most(Importance::Detail).label("@ ~discover $0")
+        }
         Note::LearnsAsHost { from, unknown } => say("@ ~dial $0, listed by $1", &[unknown, from]),
         Note::RepeatsList(to) => say("@ ~resend ~its peer list to $0: their lists *differ", &[to]),
         Note::AnswersList(from) => say("@ ~send ~its peer list back to $0: their lists *differ", &[from]),
@@ -126,7 +129,9 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         }
 
         Note::Redials(nodes) => say("@ ~redial $0", &[nodes]),
-        Note::DialsLessOften(node) => say("@ ~back off from dialling $0: there ^be no answer", &[node]),
+        Note::DialsLessOften(node) => {
+            say("@ ~back off from dialling $0: there ^be no answer", &[node]).at_most(Importance::Routine)
+        }
 
         Note::Dials(node) => say("@ ~dial $0", &[node]),
         Note::Says(count) => say("@ ~send a message to $0", &[&peers(count)]),

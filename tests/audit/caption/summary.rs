@@ -5,7 +5,7 @@ use consensus_lab::lab::caption_statement::{Change, Source, Statement, Time};
 use consensus_lab::lab::frame::contents;
 use consensus_lab::model::Model;
 use consensus_lab::network::Cause;
-use consensus_lab::node::Importance;
+use consensus_lab::node::{Importance, NodeId};
 
 use super::facts::is_external;
 use super::{Interval, last_frame};
@@ -22,6 +22,9 @@ pub fn check(interval: &Interval, report: &mut Report) {
             }
             Statement::Omitted { has_faults } => (Check::CaptionSummary, omitted(interval, has_faults)),
             Statement::OnlyRoutine => (Check::CaptionSummary, only_routine(interval)),
+            Statement::StillFollow { ref nodes, leader } => {
+                (Check::CaptionCells, still_follow(interval, nodes, leader))
+            }
             Statement::Changed(ref change) => (Check::CaptionCells, changed(interval, change)),
             Statement::MoreChanged(count) => (Check::CaptionCells, more_changed(interval, count)),
         };
@@ -78,6 +81,19 @@ fn omitted(interval: &Interval, has_faults: bool) -> Verdict {
             || (!has_faults && frames.iter().any(|it| hides_action(it) || hides_note(it) || hides_verdict(it))),
         "nothing like that is omitted"
     );
+    Ok(())
+}
+
+/// Reads the cells, whereas the caption is made from the key fields.
+fn still_follow(interval: &Interval, nodes: &[NodeId], leader: NodeId) -> Verdict {
+    let column = interval.run.info().columns.iter().position(|it| ["leader", "host"].contains(&it.id));
+    let column = column.ok_or("no column shows the leader")?;
+    for (node, (status, cells)) in &contents(interval.history.world(interval.until)) {
+        let is_up = ["running", "paused"].contains(status);
+        let follows = is_up && cells[column].values == [interval.history.name(leader)];
+        ensure!(*node != leader || !is_up, "the leader is up");
+        ensure!(follows == nodes.contains(node), "{node:?} follows {}", cells[column].text);
+    }
     Ok(())
 }
 

@@ -128,6 +128,9 @@ fn statement(interval: &Interval, statement: &Statement, text: &str) -> Verdict 
                 ensure!(text.contains(quoted), "the text does not quote “{quoted}”");
             }
         }
+        Statement::StillFollow { nodes, .. } => {
+            names_all(text, &nodes.iter().map(|node| interval.history.name(*node)).collect::<Vec<_>>())?;
+        }
         Statement::Omitted { .. } | Statement::OnlyRoutine => {}
     }
     Ok(())

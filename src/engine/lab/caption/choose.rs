@@ -19,6 +19,8 @@ const WITH_KEY_EVENTS_MAX: usize = CLAUSES_MAX + 1;
 const WITH_CAUSES_MAX: usize = CLAUSES_MAX - 1;
 /// The choice ends when this many candidates have not fitted, which bounds the work.
 const REJECTED_MAX: usize = 6;
+/// Details that come more than this long before the first key event are left over from an earlier story.
+const LEAD_UP_MS: u64 = 1_000;
 
 /// The items that a caption lists.
 #[derive(Default)]
@@ -127,10 +129,22 @@ fn fill(items: &[Item], steps: usize) -> Choice {
             let needs_input = steps == 1 && !explains_itself(items, item);
             let is_worth_telling =
                 |item: &Item| item.importance >= Importance::Detail || (needs_input && item.origin == Origin::Input);
-            candidates.retain(|index| is_worth_telling(&items[*index]));
+            let start = story_start(items, best);
+            let is_related = |index: usize| index >= start || items[index].importance >= Importance::Key;
+            candidates.retain(|index| is_worth_telling(&items[*index]) && is_related(*index));
         }
     }
     choice
+}
+
+/// The index of the first item whose details may have led to the headline. Nothing leads to an external action.
+fn story_start(items: &[Item], lead: usize) -> usize {
+    let first_key = items[..lead].iter().find(|item| item.importance >= Importance::Key).unwrap_or(&items[lead]);
+    match items[lead].origin {
+        Origin::Failure => 0,
+        Origin::Outside => items.partition_point(|item| item.fact.frame < items[lead].fact.frame),
+        _ => items.partition_point(|item| item.fact.at_ms + LEAD_UP_MS < first_key.fact.at_ms),
+    }
 }
 
 /// The order in which items are chosen: the fields decide from top to bottom.
@@ -138,6 +152,9 @@ fn fill(items: &[Item], steps: usize) -> Choice {
 struct Rank {
     /// A failure is what the reader came for.
     is_failure: bool,
+    /// A fault heads its table, and failing that a repair.
+    is_closing_fault: bool,
+    is_closing: bool,
     importance: Importance,
     /// The headline often makes no sense without the faults before it, whereas the table shows what the nodes did.
     is_background_fault: bool,
@@ -152,6 +169,8 @@ fn rank(items: &[Item], index: usize, has_headline: bool) -> Rank {
     let item = &items[index];
     Rank {
         is_failure: item.origin == Origin::Failure,
+        is_closing_fault: item.is_closing && item.highlight.is_some(),
+        is_closing: item.is_closing,
         importance: item.importance,
         is_background_fault: has_headline && item.is_fault_or_repair(),
         frame: item.fact.frame,

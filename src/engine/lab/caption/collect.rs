@@ -4,14 +4,15 @@ use super::super::actions::{CONTENT_CHARS_MAX, Description, describe_action, des
 use super::super::key_frames::FailedAssertion;
 use super::super::words::beginning;
 use super::statement::{Fact, Source};
-use super::{Item, Origin, QUOTED, QUOTED_OF_NODE, STEPS_MAX, Topic, phrase_of};
+use super::{Highlight, Item, Origin, QUOTED, QUOTED_OF_NODE, STEPS_MAX, Topic, phrase_of};
 use crate::erased::{Erased, Value};
 use crate::model::{Model, Presentation};
 use crate::network::{Cause, Payload};
 use crate::node::{Answer, AnswerKind, Finding, Importance, NodeId, Roster};
+use crate::scenario::offending_cells;
 use crate::timeline::{Key, KeyKind, Timeline};
 use crate::view::{MessageShape, Phrase, say};
-use crate::world::{Action, Intervention, Machine, Step};
+use crate::world::{Action, Intervention, Machine, Step, World};
 
 /// The maximum number of key frames to report from the range that is not replayed. The latest ones are used.
 const EARLY_KEYS_MAX: usize = 200;
@@ -77,6 +78,7 @@ pub(super) fn collect(
         }
     }
     found.trim();
+    found.mark_closing(frame);
     found
 }
 
@@ -146,6 +148,14 @@ pub(crate) fn reply_phrase(request: &Value, answer: &Answer, is_acknowledged: bo
     Some(say(template, &[&format!("“{asked}”"), &text]))
 }
 
+fn add_columns(phrase: &mut Phrase, columns: impl Iterator<Item = &'static str>) {
+    for column in columns {
+        if !phrase.columns.contains(&column) {
+            phrase.columns.push(column);
+        }
+    }
+}
+
 impl Found {
     pub fn add(&mut self, (node, phrase): Description, source: Source, importance: Importance) -> &mut Item {
         let origin = match source {
@@ -160,12 +170,19 @@ impl Found {
             Source::Violation(index) | Source::Recovery(index) => Some(Topic::Property(index)),
             _ => None,
         };
+        let highlight = match source {
+            Source::CutShort => Some(Highlight::fault("crash")),
+            Source::Violation(_) => Some(Highlight::violation("Invariant violated")),
+            _ => None,
+        };
         let index = self.items.len();
         self.items.push(Item {
             fact: Fact { frame: self.frame, at_ms: self.at_ms, node, source },
             can_list_texts: topic.is_none() && ![QUOTED, QUOTED_OF_NODE].contains(&phrase.template),
+            importance: importance.min(phrase.importance_max),
             phrase,
-            importance,
+            highlight,
+            is_closing: false,
             origin,
             note_kind: "",
             topic,
@@ -186,9 +203,27 @@ impl Found {
         });
     }
 
-    fn add_action(&mut self, action: &Action<Erased>, description: Description, importance: Importance) {
+    /// Marks the faults and repairs of the last steps, if these follow each other at one instant.
+    fn mark_closing(&mut self, mut frame: usize) {
+        for item in self.items.iter_mut().rev().filter(|item| item.is_fault_or_repair()) {
+            if item.fact.frame != frame || item.fact.at_ms != self.at_ms {
+                break;
+            }
+            item.is_closing = true;
+            frame -= 1;
+        }
+    }
+
+    fn add_action(
+        &mut self,
+        action: &Action<Erased>,
+        world: &World<Erased>,
+        description: Description,
+        importance: Importance,
+    ) {
         let item = self.add(description, Source::Action, importance);
         item.topic = topic_of(action);
+        item.highlight = Highlight::of_action(action, world.disk_ms());
         item.can_list_texts = matches!(action, Action::Request { .. });
     }
 
@@ -199,12 +234,12 @@ impl Found {
 
     /// Adds what the timeline remembers of a key frame.
     fn add_key(&mut self, timeline: &Timeline<Erased>, key: &Key) {
-        let (world, roster) = (timeline.world(), timeline.branch().roster());
+        let (world, roster) = (timeline.world(), &**timeline.world().roster());
         let Some(action) = timeline.entry(key.frame).map(|entry| &entry.action) else { return };
         self.frame = key.frame;
         self.at_ms = key.at_ms;
         if let Some(importance) = importance_of(action) {
-            self.add_action(action, describe_action(action, world, roster), importance);
+            self.add_action(action, world, describe_action(action, world, roster), importance);
         } else if *action == Action::Befall {
             let phrase = match key.kind {
                 KeyKind::Fault => say("a random fault ^happen", &[]).label("random fault"),
@@ -247,7 +282,7 @@ impl Found {
             item.note_kind = Erased::note_kind(&step.notes[index]);
             told = Some(index);
         } else if let Some(importance) = importance_of(&step.action) {
-            self.add_action(&step.action, describe_step(step, world), importance);
+            self.add_action(&step.action, world, describe_step(step, world), importance);
             // The cells that a fault changes need no description.
             self.has_phrases |= step.node.is_none();
         } else if let Some(arrival) = silent_payload(step) {
@@ -274,7 +309,7 @@ impl Found {
             && is_last
             && let Some(main) = self.items[before..].iter_mut().rev().max_by_key(|item| (item.importance, item.origin))
         {
-            main.importance = main.importance.max(Importance::Key);
+            main.importance = main.importance.max(Importance::Key.min(main.phrase.importance_max));
         }
     }
 
@@ -325,6 +360,7 @@ impl Found {
                 Finding::Broken { why, cells } if is_asserted || (standing.is_broken && !was_broken) => {
                     let node = cells.first().map_or(NodeId(0), |(node, _)| *node);
                     let mut phrase = phrase_of(why, node, None, roster);
+                    add_columns(&mut phrase, cells.iter().map(|(_, column)| *column));
                     if phrase.label.is_empty() {
                         phrase.label = "invariant violated";
                     }
@@ -345,8 +381,12 @@ impl Found {
         }
         if let Some(assertion) = omitted {
             let label = if assertion.is_turning_point { "turning point" } else { "assertion fails" };
-            let phrase = say(QUOTED, &[&assertion.headline(timeline.world()), &""]).label(label);
-            self.add((None, phrase), Source::Assertion, Importance::Major);
+            let mut phrase = say(QUOTED, &[&assertion.headline(timeline.world()), &""]).label(label);
+            let columns = &Erased::info(timeline.world().rules()).columns;
+            let cells = offending_cells(&assertion.expectation, timeline.world());
+            add_columns(&mut phrase, cells.iter().filter_map(|(_, column)| Some(columns.get(*column)?.id)));
+            self.add((None, phrase), Source::Assertion, Importance::Major).highlight =
+                (!assertion.is_turning_point).then(|| Highlight::violation("Assertion fails"));
         }
     }
 }

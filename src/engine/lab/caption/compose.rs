@@ -34,7 +34,8 @@ pub(super) fn compose(found: &mut Found, steps: usize, nodes: usize) -> Vec<Stat
     for (position, clause) in choice.clauses.iter_mut().enumerate() {
         // A remark would read as the start of the story, so only a headline that comes first has one.
         let has_room = position == 0 && length <= WITH_REMARK_MAX && clause.event.frequency == Frequency::Unstated;
-        let has_remark = position == headline && (has_room || found.items[lead].origin == Origin::Failure);
+        let needs_remark = found.items[lead].origin == Origin::Failure || found.items[lead].is_closing;
+        let has_remark = position == headline && (has_room || needs_remark);
         finish(clause, found, nodes, has_remark);
         clause.event.is_headline = position == headline;
         length += usize::from(!clause.event.phrase.parts()[2].is_empty());
@@ -44,8 +45,13 @@ pub(super) fn compose(found: &mut Found, steps: usize, nodes: usize) -> Vec<Stat
     let mut rest = Vec::new();
     rest.extend(omitted(&found.items, &choice));
     let room = CLAUSES_MAX.saturating_sub(length + rest.len());
-    sum_up(found, &choice, &choice.clauses[headline].event, room, nodes, &mut rest);
-    if rest.is_empty() && steps > 1 && found.is_complete && found.items[lead].importance <= Importance::Routine {
+    // Routine is told only where it may explain a failure, or where there is no key event.
+    if found.items[lead].origin == Origin::Failure || found.items[lead].importance < Importance::Key || steps == 1 {
+        sum_up(found, &choice, &choice.clauses[headline].event, room, nodes, &mut rest);
+    }
+    let is_routine =
+        |item: &Item| item.importance <= Importance::Routine && item.importance < item.phrase.importance_max;
+    if rest.is_empty() && steps > 1 && found.is_complete && found.items.iter().all(is_routine) {
         rest.push(Statement::OnlyRoutine);
     }
     let mut statements = Vec::new();

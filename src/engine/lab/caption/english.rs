@@ -8,7 +8,7 @@ use super::merge::is_same_set;
 use super::statement::{Change, Event, Frequency, Source, Statement, Time};
 use crate::network::Cause;
 use crate::node::{NodeId, Roster};
-use crate::view::{Arg, Phrase, Tense, Voice, count_of, list_of};
+use crate::view::{Arg, Phrase, Tense, Voice, count_of, list_of, say};
 
 /// How a clause begins.
 #[derive(Clone, Copy, PartialEq)]
@@ -35,6 +35,7 @@ impl Writer<'_> {
     pub fn caption(&mut self, statements: &[Statement], lead: &Event) -> String {
         let (mut events, mut tallies, mut is_until_then) = (Vec::new(), Vec::new(), false);
         let (mut opening, mut admission) = ("In all", "");
+        self.explain(lead);
         for statement in statements {
             match statement {
                 Statement::Event(event) => events.push(event),
@@ -51,10 +52,14 @@ impl Writer<'_> {
                 Statement::Omitted { has_faults: false } => admission = "Other events are left out.",
                 Statement::Omitted { has_faults: true } => admission = "Some faults or repairs are left out.",
                 Statement::OnlyRoutine => admission = "Only routine messages were exchanged.",
+                Statement::StillFollow { nodes, leader } => {
+                    let phrase = say("@ still ~follow $0.", &[leader]);
+                    let voice = Voice { subjects: nodes, tense: Tense::Present, roster: self.roster };
+                    self.sentences.push(phrase.fill(phrase.template, voice));
+                }
                 Statement::Changed(_) | Statement::MoreChanged(_) => {}
             }
         }
-        self.explain(lead);
         self.story(&events, lead);
         let opening = if is_until_then { "Until then" } else { opening };
         match &tallies[..] {
@@ -77,9 +82,7 @@ impl Writer<'_> {
                 self.sentences.push(phrase.start(part, voice) + ".");
             }
         }
-        if !lead.violates.is_empty() {
-            self.sentences.push(format!("This violates “{}”.", lead.violates));
-        }
+        self.sentences.extend(violation(lead.violates));
         if let Some(times) = frequency(lead) {
             self.sentences.push(format!("This happened {times}."));
         }
@@ -198,6 +201,11 @@ pub(super) fn phrase_of(event: &Event) -> Phrase {
         phrase.args[0] = Arg::Texts(vec!["each other".to_owned()]);
     }
     phrase
+}
+
+/// The sentence that names a violated property, unless its title is empty.
+pub(super) fn violation(title: &str) -> Option<String> {
+    (!title.is_empty()).then(|| format!("This violates “{title}”."))
 }
 
 fn frequency(event: &Event) -> Option<String> {

@@ -10,6 +10,7 @@ mod choose;
 mod collect;
 mod compose;
 mod english;
+mod highlight;
 mod merge;
 mod recorded;
 pub mod statement;
@@ -24,13 +25,14 @@ use super::actions::Description;
 use super::key_frames::FailedAssertion;
 use super::words::beginning;
 use crate::erased::{Erased, Memory, Value};
-use crate::model::Presentation;
+use crate::model::{Model, Presentation};
 use crate::node::{Importance, NodeId, Roster};
 use crate::timeline::Timeline;
 use crate::view::{Arg, Phrase, Tense, Voice, say};
 
 pub(crate) use collect::reply_phrase;
 pub(crate) use english::clock;
+pub use highlight::Highlight;
 pub(crate) use recorded::of_recording;
 
 /// The maximum number of steps to replay, counted from the end. Earlier steps contribute only their key frames.
@@ -61,6 +63,15 @@ pub struct Caption {
     pub since_ms: f64,
     /// The number of steps between the two frames.
     pub steps: usize,
+    /// The ids of the columns that the headline is about, the most important first.
+    #[doc(hidden)]
+    pub columns: Vec<&'static str>,
+    /// The label of its table, unless that is an ordinary one.
+    #[doc(hidden)]
+    pub highlight: Option<Highlight>,
+    /// The sentence of the text that names the property that the headline violates, or empty.
+    #[doc(hidden)]
+    pub violates: String,
     /// What the headline and the text claim. It is empty for a recording, whose sentences are quoted.
     #[doc(hidden)]
     #[serde(skip)]
@@ -74,6 +85,11 @@ impl Caption {
         format!("{}. {}", self.headline, self.text).trim_end().to_owned()
     }
 
+    /// The event of the headline.
+    pub(crate) fn lead(&self) -> Option<&Event> {
+        lead_of(&self.statements)
+    }
+
     fn new(headline: &str, sentences: &[String], label: String, since_ms: f64, steps: usize) -> Self {
         let headline = beginning(headline.trim_end_matches('.'), HEADLINE_CHARS_MAX);
         Self {
@@ -82,7 +98,7 @@ impl Caption {
             label,
             since_ms,
             steps,
-            statements: Vec::new(),
+            ..Self::default()
         }
     }
 }
@@ -100,6 +116,10 @@ struct Item {
     topic: Option<Topic>,
     /// The title of the property that it violates, or empty.
     violates: &'static str,
+    /// The label of a table that it heads.
+    highlight: Option<Highlight>,
+    /// Whether it is one of the faults or repairs with which the interval ends.
+    is_closing: bool,
     /// Whether a text in its first argument is a value that can be listed with others, and not a title or a sentence.
     can_list_texts: bool,
     /// The index of the first item that differs from this one at most in its node and its arguments.
@@ -159,11 +179,8 @@ pub(crate) fn of_run(
     if !found.has_phrases {
         statements.append(&mut changes::between(timeline, since, frame));
     }
-    let lead = statements.iter().find_map(|statement| match statement {
-        Statement::Event(event) if event.is_headline => Some(event),
-        _ => None,
-    });
-    let Some(lead) = lead else {
+    statements.extend(lead_of(&statements).and_then(|lead| left_behind(lead, timeline)));
+    let Some(lead) = lead_of(&statements) else {
         return Caption::new("Nothing has happened yet", &[], "Initial state".to_owned(), since_ms, frame - since);
     };
     // A plug-in's notes are free text, which keeps its tense.
@@ -171,7 +188,34 @@ pub(crate) fn of_run(
     let mut writer = Writer { roster: timeline.world().roster(), tense, sentences: Vec::new() };
     let headline = writer.caption(&statements, lead);
     let label = label_of(&english::phrase_of(lead), &lead.subjects, writer.roster);
-    Caption { statements, ..Caption::new(&headline, &writer.sentences, label, since_ms, frame - since) }
+    let item = found.items.iter().find(|item| item.fact == lead.facts[0]);
+    Caption {
+        columns: lead.phrase.columns.clone(),
+        highlight: item.and_then(|item| item.highlight.clone()),
+        violates: english::violation(lead.violates).unwrap_or_default(),
+        statements,
+        ..Caption::new(&headline, &writer.sentences, label, since_ms, frame - since)
+    }
+}
+
+fn lead_of(statements: &[Statement]) -> Option<&Event> {
+    statements.iter().find_map(|statement| match statement {
+        Statement::Event(event) if event.is_headline => Some(event),
+        _ => None,
+    })
+}
+
+/// The followers of a leader that the headline, which is the timeline's current step, takes down.
+fn left_behind(lead: &Event, timeline: &Timeline<Erased>) -> Option<Statement> {
+    let world = timeline.world();
+    let [Fact { frame, node: Some(leader), source: Source::Action, .. }] = lead.facts[..] else { return None };
+    if frame != timeline.position().frame || world.machine(leader)?.state().is_some() {
+        return None;
+    }
+    let follows = |state| Erased::key_fields(state).leader == Some(leader);
+    let nodes: Vec<NodeId> =
+        world.machines().filter(|(_, it)| it.state().is_some_and(follows)).map(|(node, _)| node).collect();
+    (!nodes.is_empty()).then_some(Statement::StillFollow { nodes, leader })
 }
 
 /// Phrases of one moment as sentences in the present tense, after `opening`. All are told, in their order, and

@@ -1,7 +1,7 @@
 //! The caption of a recording, which has a sentence per frame and cells, but no notes.
 
 use super::super::{Lab, Unit};
-use super::{Caption, STEPS_MAX, changes, english, shorten};
+use super::{Caption, Highlight, STEPS_MAX, changes, english, shorten};
 use crate::view::StoryLine;
 
 /// The maximum number of marked frames to describe besides the headline.
@@ -30,7 +30,7 @@ pub(crate) fn of_recording<L: Lab + ?Sized>(lab: &mut L, since: usize, frame: us
         standing.standing == "broken" && standing.frame.is_some_and(|at| at > since || frame == 0)
     });
     if let Some((standing, property)) = violated {
-        sentences.push(format!("This violates “{}”.", property.title));
+        sentences.extend(english::violation(property.title));
         if !standing.words.is_empty() {
             sentences.push(std::mem::replace(&mut headline, &standing.words).clone());
         }
@@ -51,5 +51,17 @@ pub(crate) fn of_recording<L: Lab + ?Sized>(lab: &mut L, since: usize, frame: us
     if frame - since > 1 || headline.split(' ').count() <= 2 {
         sentences.extend(english::changes(&changes::in_rows(&table.rows, &setup.columns), table.rows.len()));
     }
-    Caption::new(headline, &sentences, label, since_ms, frame - since)
+    let mut columns = Vec::new();
+    for (index, column) in setup.columns.iter().enumerate() {
+        let mut cells = table.rows.iter().filter_map(|row| row.cells.get(index));
+        if cells.any(|cell| if violated.is_some() { cell.is_failed } else { cell.is_changed && !column.is_detail }) {
+            columns.push(column.id);
+        }
+    }
+    Caption {
+        columns,
+        highlight: violated.map(|_| Highlight::violation("Invariant violated")),
+        violates: violated.and_then(|(_, property)| english::violation(property.title)).unwrap_or_default(),
+        ..Caption::new(headline, &sentences, label, since_ms, frame - since)
+    }
 }

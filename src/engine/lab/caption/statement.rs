@@ -41,6 +41,13 @@ pub enum Statement {
     },
     /// The interval has no external action, and no note that is more important than routine traffic.
     OnlyRoutine,
+    /// At the end of the interval, a node that is down is still the leader according to others.
+    StillFollow {
+        /// All of those others.
+        nodes: Vec<NodeId>,
+        /// The node that is down.
+        leader: NodeId,
+    },
     /// A cell differs between the tables at the two ends of the interval.
     Changed(Change),
     /// Exactly this many other cells differ, not counting detail columns and rows whose status changed.

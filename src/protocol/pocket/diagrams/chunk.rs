@@ -17,6 +17,15 @@ const HELLO: u64 = HELLO_WIRE_BYTES as u64;
 
 type Delivery<'a> = Transit<&'a Wire>;
 
+/// The place of a chunk that has just been rejected.
+#[derive(Clone, Copy)]
+pub struct Rejection<'a> {
+    /// The first piece that arrived at that instant.
+    pub piece: &'a Delivery<'a>,
+    /// How many chunks were read from there on before the rejected one.
+    pub chunks_before: usize,
+}
+
 struct Piece<'a> {
     at: u64,
     bytes: &'a [u8],
@@ -60,11 +69,12 @@ pub fn current_stream<'a>(messages: &'a [Delivery<'a>]) -> Option<&'a Delivery<'
     next.or_else(|| pieces().next_back())
 }
 
-/// The chunk that the receiver of `current` is reading, or the last one that it read. `None` if no known piece starts
-/// at a chunk boundary.
+/// The chunk that the receiver of `current` has just rejected, is reading, or has read last. `None` if no known piece
+/// starts at a chunk boundary.
 pub fn diagram(
     messages: &[Delivery<'_>],
     current: &Delivery<'_>,
+    rejection: Option<Rejection<'_>>,
     from: (String, String),
     to: (String, String),
 ) -> Option<Diagram> {
@@ -78,7 +88,15 @@ pub fn diagram(
         0 if has_hello => HELLO,
         _ => HEADER + stream.body_length(start).unwrap_or(0),
     };
-    while start + length_at(start) <= received && !stream.bytes(start + length_at(start), 1).is_empty() {
+    let (offset, mut skipped) = match (rejection, current.message) {
+        (Some(rejection), Wire::Bytes { at, .. }) => (*at, rejection.chunks_before),
+        _ => (received, 0),
+    };
+    while !stream.bytes(start + length_at(start), 1).is_empty() {
+        if start + length_at(start) > offset {
+            let Some(left) = skipped.checked_sub(1) else { break };
+            skipped = left;
+        }
         start += length_at(start);
     }
     let (length, is_hello) = (length_at(start), start == 0 && has_hello);
@@ -112,8 +130,12 @@ pub fn diagram(
         let offset = piece.at.saturating_sub(start);
         span(label, offset, (piece.end() - start).min(length) - offset)
     });
-    let (what, verb) =
-        (if is_hello { "hello" } else { "chunk" }, if received < length { "is reading" } else { "has read" });
+    let what = if is_hello { "hello" } else { "chunk" };
+    let verb = match rejection {
+        Some(_) => "rejects",
+        None if received < length => "is reading",
+        None => "has read",
+    };
     let is_length_known = is_hello || stream.body_length(start).is_some();
     Some(Diagram {
         title: format!("The {what} that {} {verb}", to.0),

@@ -1,0 +1,65 @@
+//! The label that heads a table with a fault, a recovery or a violation.
+
+use serde::Serialize;
+
+use super::clock;
+use crate::erased::Erased;
+use crate::world::{Action, Intervention};
+
+/// What sets a table apart from ordinary ones.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Highlight {
+    /// Its kind.
+    #[cfg_attr(feature = "typescript", ts(type = "'fault' | 'recovery' | 'violation'"))]
+    pub kind: &'static str,
+    /// The label, such as `Fault: crash`.
+    pub text: String,
+    /// How long a recovery took, in milliseconds.
+    pub took_ms: Option<f64>,
+}
+
+impl Highlight {
+    pub(super) fn fault(name: &str) -> Self {
+        Self { kind: "fault", text: format!("Fault: {name}"), took_ms: None }
+    }
+
+    pub(super) fn violation(text: &str) -> Self {
+        Self { kind: "violation", text: text.to_owned(), took_ms: None }
+    }
+
+    pub(crate) fn recovery(took_ms: u64) -> Self {
+        let time = match took_ms {
+            0..1_000 => format!("{took_ms} ms"),
+            1_000..60_000 => format!("{}.{} s", (took_ms + 50) / 1_000, (took_ms + 50) % 1_000 / 100),
+            _ => clock(took_ms),
+        };
+        Self { kind: "recovery", text: format!("Recovered in {time}"), took_ms: Some(took_ms as f64) }
+    }
+
+    /// `None` if the action is no fault. `disk_ms` is the latency of the disks that have none of their own.
+    pub(super) fn of_action(action: &Action<Erased>, disk_ms: u64) -> Option<Self> {
+        let name = match action {
+            Action::Crash { .. } => "crash",
+            Action::CrashAfter { .. } => "crash planned",
+            Action::Leave { .. } => "departure",
+            Action::Pause { .. } => "pause",
+            Action::Partition { .. } => "partition",
+            Action::Cut { .. } => "link cut",
+            Action::Wipe { .. } => "disk lost",
+            Action::Corrupt { .. } => "disk corrupted",
+            Action::Disk { .. } => "slow disk",
+            Action::Clock { .. } => "clock drift",
+            Action::Hold { .. } => "timer held",
+            Action::Drop { .. } => "message lost",
+            Action::Duplicate { .. } => "duplicate",
+            Action::Delay { .. } => "delay",
+            Action::Chaos { .. } => "random",
+            Action::Stall { .. } => "machine stalled",
+            _ => "network",
+        };
+        (action.intervention(disk_ms) == Some(Intervention::Fault)).then(|| Self::fault(name))
+    }
+}

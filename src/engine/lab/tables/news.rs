@@ -1,0 +1,120 @@
+//! What a step means for the choice of tables, and whether more is about to follow from it.
+
+use super::PAUSE_MS_MAX;
+use crate::model::Presentation;
+use crate::network::{Envelope, Payload};
+use crate::node::{Importance, NodeId};
+use crate::scenario::Scenario;
+use crate::timeline::{Cursor, KeyKind, Timeline};
+use crate::view::MessageShape;
+use crate::world::{Action, Machine, Status, World};
+
+/// Timeouts that expire within this time of each other belong to one burst.
+const TOGETHER_MS: u64 = 250;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Tier {
+    /// It only prolongs a burst.
+    Sequel,
+    /// It changes a node's key fields and has a note, but makes no key frame.
+    Detail,
+    Minor,
+    Major,
+    /// The next step may leave nothing of it to be seen.
+    Fleeting,
+    Repair,
+    Fault,
+    Failure,
+}
+
+/// A step that is more than routine.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct News {
+    pub tier: Tier,
+    /// Equal for events that differ only in their nodes and values.
+    pub kind: &'static str,
+    pub node: Option<NodeId>,
+    pub term: u64,
+    /// Whether the protocol has declared its importance.
+    pub is_declared: bool,
+    /// Whether it is an action of a script or the user, other than the start of one of the first nodes.
+    pub is_ordered: bool,
+    /// Whether it is such an action, and not the script's.
+    pub is_by_hand: bool,
+    pub is_recovery: bool,
+}
+
+impl News {
+    pub fn of<P: Presentation>(
+        scenario: &Scenario,
+        timeline: &Timeline<P>,
+        here: &Cursor<P>,
+        is_recovery: bool,
+    ) -> Option<Self> {
+        let (step, world, frame) = (here.step()?, here.world(), here.position().frame);
+        let keys = timeline.branch().keys();
+        let line = timeline.entry(frame)?.line.as_ref().filter(|_| !matches!(step.action, Action::Follow { .. }));
+        // The actions of one moment may share the key frame of the last one.
+        let key = keys.get(keys.partition_point(|key| key.frame < frame));
+        let key = key.filter(|key| key.frame == frame || line.is_some()).map(|key| key.kind);
+        let note = step.main_note().map(|index| &step.notes[index]);
+        let declared = note.and_then(P::importance);
+        let is_told = note.is_some() && declared.is_none_or(|it| it >= Importance::Detail);
+        let is_changed = step.key_fields.0 != step.key_fields.1;
+        if key.is_none() && !is_told && !is_changed && !is_recovery && step.replies.is_empty() {
+            return None;
+        }
+
+        let state = step.node.and_then(|node| world.machine(node)?.state());
+        let phrase = note.filter(|_| key.is_some()).and_then(|note| P::narrate(note, state, world.roster()));
+        let importance = declared.map(|it| phrase.as_ref().map_or(it, |phrase| it.min(phrase.importance_max)));
+        let is_first_start = matches!(&step.action, Action::Spawn { name, .. } if scenario.starts_with(name));
+        let is_ordered = line.is_some() && !is_first_start;
+        let tier = match (key, importance) {
+            (Some(KeyKind::Failure(_)), _) => Tier::Failure,
+            (Some(KeyKind::Fault), _) => Tier::Fault,
+            (Some(KeyKind::Repair | KeyKind::Recovered(_)), _) => Tier::Repair,
+            _ if phrase.as_ref().is_some_and(|it| it.is_fleeting) && importance >= Some(Importance::Key) => {
+                Tier::Fleeting
+            }
+            (_, Some(Importance::Major)) | (Some(KeyKind::Leader | KeyKind::Commit), None) => Tier::Major,
+            _ if key.is_some() || is_recovery => Tier::Minor,
+            _ if is_told && is_changed => Tier::Detail,
+            _ => Tier::Sequel,
+        };
+        // A plug-in's notes may all be of one kind, but each verb has its own template.
+        let kind = phrase.map_or_else(|| note.map_or("", P::note_kind), |phrase| phrase.parts()[0]);
+        Some(Self {
+            tier,
+            kind,
+            node: step.node,
+            term: step.key_fields.1.map_or(0, |fields| fields.term),
+            is_declared: declared.is_some(),
+            is_ordered,
+            is_by_hand: is_ordered && line.is_some_and(|line| scenario.line_of(line, frame).is_none()),
+            is_recovery,
+        })
+    }
+}
+
+/// Whether nothing but routine is about to happen, after news at `news_ms`. If not, another step is sure to come.
+pub(super) fn is_at_rest<P: Presentation>(world: &World<P>, news_ms: u64) -> bool {
+    let is_running = |machine: &Machine<P>| machine.status() == Status::Running;
+    let is_awaited = |envelope: &Envelope<P::Message>| {
+        envelope.due_ms <= news_ms + PAUSE_MS_MAX
+            && world.machine(envelope.to).is_some_and(is_running)
+            && world.network().is_up(envelope.from, envelope.to)
+            && match &envelope.content {
+                Payload::Message(message) => P::message_style(message).shape != MessageShape::Heartbeat,
+                Payload::Dial | Payload::Accept => true,
+                // A recording leaves out those that had no effect.
+                Payload::Close => !world.is_recorded(),
+                Payload::Refuse => false,
+            }
+    };
+    let is_busy = |machine: &Machine<P>| {
+        let mut due = machine.timers().filter(|(_, it)| it.runs() && it.due_ms <= news_ms + TOGETHER_MS);
+        machine.flushes().next().is_some() || due.any(|(timer, _)| P::is_timeout(&timer))
+    };
+    !world.network().envelopes().any(is_awaited) && !world.machines().any(|(_, it)| is_running(it) && is_busy(it))
+}
