@@ -53,9 +53,9 @@ export interface Context extends NodeView {
   reply(request: string, text?: string | number, status?: 'done' | 'failed' | 'unknown'): void;
   /**
    * Says what the node does, in words that follow its name: `refuses b: it has voted`. Captions inflect the first verb,
-   * and one after `: it`. `kind` is one of `notes`.
+   * and one after `: it`. `kind` is one of `notes`. A table with this headline has the `column`.
    */
-  note(text: string, options?: Importance | { kind?: string; importance?: Importance }): void;
+  note(text: string, options?: Importance | { kind?: string; importance?: Importance; column?: string }): void;
 }
 
 /** What a property may look at besides the states. */

@@ -37,6 +37,7 @@ import { failureRows } from './failures.mjs';
 import { mutantRows } from './mutants.mjs';
 import { historyRows, responseRows } from './responses.mjs';
 import { homeRows } from './home.mjs';
+import { tableRows } from './tables.mjs';
 import { goRows } from './go.mjs';
 import { runtimeRows, soakRows } from './runtime.mjs';
 import { searchRows } from './proof.mjs';
@@ -119,6 +120,7 @@ const GROUPS = {
   plugins: { about: 'a plug-in’s steps, search and edits in the page', rows: pluginRows },
   commit: { about: 'Raft’s commits, against the crate raft', rows: commitRows, isNative: true },
   embed: { about: 'an embed on a slow connection', rows: embedRows },
+  tables: { about: 'whether the stories’ tables show what their headlines name', rows: tableRows },
   home: { about: 'the home screen: first table, clicks, controls, longest task', rows: homeRows },
   sizes: { about: 'download sizes', rows: sizeRows },
   memory: { about: 'the memory of 1,000 nodes', rows: memoryRows },
