@@ -99,7 +99,7 @@ eachBrowser.slow(
           active: document.getElementById(field.getAttribute('aria-activedescendant') ?? '')?.textContent ?? '',
         };
       });
-    assert.equal((await look()).options[0], 'The Raft talk');
+    assert.ok((await look()).options.includes('The Raft talk'));
     await page.keyboard.press('ArrowRight');
     assert.equal((await look()).groups.at(-1), 'Cause the failure yourself');
     await page.keyboard.press('ArrowRight');

@@ -239,7 +239,8 @@ function draw(card, isStep = false) {
     text: hasSeen ? chapter.say : chapter.text + ruleSentence(card, chapter),
     ...changed,
     at,
-    parts: tour.chapters.map(({ part }) => part),
+    // A talk has too many scenes for a bar each.
+    parts: tour.level === 'talk' ? [] : tour.chapters.map(({ part }) => part),
   });
   const next = isLast ? nextLabel(tour, owner.tours) : (!hasSeen && chapter.button) || 'Next';
   setText(go, changed?.button ?? (isOver(card) ? next : buttonOf(chapter)));

@@ -21,6 +21,7 @@ import { CATALOGUE_SEED, messageOf, notFound } from '../run/open.js';
  * @property {(run: import('./runs.js').Run) => void} discard - closes a run that is not shown
  * @property {(words: string) => void} warn
  * @property {() => void} playFreely - continues the shown run without its script
+ * @property {() => Promise<void>} present - starts a presentation
  * @property {() => void} library - opens the library
  * @property {() => void} onDone - refreshes the library's progress indicators
  * @property {() => void} onMove - the shown run's `guide` has changed
@@ -68,6 +69,7 @@ export async function openAddress(page) {
   const tour = findTour(catalog.tours, id);
   const mission = catalog.missions.find((one) => one.id === id);
   try {
+    if (tour && chapter === '' && !page.shownRun().guide) return await chooseTour(page, tour.id, true);
     if (tour) return await takeTour(page, tour.id, { at: chapterIndex(tour, chapter), focus: null }, true);
     if (mission && chapter === '') return await startMission(page, mission, { isInPlace: true });
     if (mission) throw new Error(`The lesson “${mission.title}” has no chapters.`);
@@ -156,6 +158,17 @@ export async function takeTour(page, id, place = { at: 0, focus: null }, isInPla
   await run.element.ready.catch(() => {});
   // A chapter that is left has its address to return to.
   if (before.guide && 'tour' in before.guide && !hasWork(before)) page.discard(before);
+}
+
+/**
+ * Opens a tour at its start. A talk is presented at once, except on a touch screen, which has no key to turn a slide.
+ * @param {Page} page
+ * @param {string} id
+ */
+export async function chooseTour(page, id, isInPlace = false) {
+  await takeTour(page, id, undefined, isInPlace);
+  const canPresent = !page.shown().hasAttribute('data-present') && !matchMedia('(pointer: coarse)').matches;
+  if (canPresent && findTour(page.catalog.tours, id)?.level === 'talk') await page.present();
 }
 
 /** Calls `then` after one of a card's buttons has closed it. @param {Element} card @param {() => void} then */

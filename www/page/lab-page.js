@@ -20,6 +20,7 @@ import { isLink } from '../run/link.js';
 import { ownPlugin, restorePlugin } from '../run/plugin-code.js';
 import { isSavedRun, readRecord } from '../run/record.js';
 import {
+  chooseTour,
   dropAddressIfChanged,
   guideFirstSteps,
   openAddress,
@@ -129,6 +130,7 @@ const guided = {
   library: () => scenarioMenu.open('tours'),
   onDone: () => void listScenarios(),
   playFreely,
+  present: () => sharing.present(),
   discard: ({ id }) => runs.discard(id),
   warn,
   onMove: () => autosave.changed(),
@@ -653,7 +655,7 @@ async function choose(id) {
   if (id.startsWith(REAL_TIME)) return location.assign(`#home/${id.slice(REAL_TIME.length)}`);
   if (id === COURSES) return location.assign(CONTENTS);
   if (id === STORY) return startHere(guided);
-  if (id.startsWith('tour ')) return chooseTour(id.slice('tour '.length));
+  if (id.startsWith('tour ')) return chooseTour(guided, id.slice('tour '.length));
   if (id.startsWith('mission ')) return takeMission(guided, id.slice('mission '.length));
   const found = (await catalog.listing).find((one) => one.id === id);
   inSameView(() => run(found?.text ?? liveCluster(), { scenario: id, seed: found ? CATALOGUE_SEED : null }));
@@ -665,12 +667,6 @@ async function choose(id) {
 /** @param {string} script - a story without its rules */
 function runBroken(script) {
   inSameView(() => run(script, { scenario: OWN, seed: CATALOGUE_SEED, startAt: 'first-failure' }));
-}
-
-/** A talk is presented at once. @param {string} id */
-async function chooseTour(id) {
-  await takeTour(guided, id);
-  if (catalog.tours.find((tour) => tour.id === id)?.level === 'talk') await sharing.present();
 }
 
 /** The live-cluster script for the current protocol; empty for the default. */

@@ -5,6 +5,7 @@
  */
 
 import { controlOf } from '../element/keys.js';
+import { homeInAddress } from './home/address.js';
 import { openNotes } from './notes.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
@@ -90,6 +91,8 @@ export function present(shown, notify, restart) {
     else end?.();
   };
   document.addEventListener('fullscreenchange', onScreen, { signal: life.signal });
+  // The browser's Back button can lead to the home screen, which is no slide.
+  window.addEventListener('popstate', () => homeInAddress() !== null && end?.(), { signal: life.signal });
   return true;
 }
 

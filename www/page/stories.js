@@ -37,10 +37,16 @@ export function brokenScript(scenario, setup) {
   return withLine(script, 'verdict', `broken, fixed by ${ids.join(', ')}`);
 }
 
+/** The class of the button that a key has pressed. The next run's button takes over its focus. */
+let pressedByKey = '';
+
 /** @param {string} text @param {string} look @param {() => void} onClick */
 function buttonOf(text, look, onClick) {
   const button = h('button', { type: 'button', class: look, text });
-  button.addEventListener('click', onClick);
+  button.addEventListener('click', ({ detail }) => {
+    pressedByKey = detail === 0 ? look : '';
+    onClick();
+  });
   return button;
 }
 
@@ -72,4 +78,6 @@ export function showStory(element, scenarios, id, { choose, runBroken }) {
   const next = story ? stories[story.place + 1]?.id : nextScene;
   if (next) row.append(buttonOf(story ? 'Next story' : 'Next scene', 'plain', () => choose(next)));
   if (row.firstChild) element.append(row);
+  [...row.querySelectorAll('button')].find(({ className }) => className === pressedByKey)?.focus();
+  pressedByKey = '';
 }
