@@ -142,7 +142,7 @@ function drawStory(scene, violation) {
   );
   const names = frame.rows.map(({ name }) => name);
   // An embed keeps the whole caption, which is that of the static figure it replaces.
-  const brief = violation && shown.controls === 'full' ? withoutRepeats(caption, violation, false) : caption;
+  const brief = violation && shown.controls === 'full' ? withoutRepeats(caption, violation) : caption;
   renderCaption(hosts.caption, { caption: brief, names, since: captionLabel(scene) });
   // Where the explanation is beside the table, it says the same.
   const isRepeated = !layout.explanation.hidden && (shown.isWide || shown.controls !== 'full');

@@ -33,13 +33,10 @@ export function violatedAt({ properties: cards }, { properties }) {
  * A caption without what is said about its violation next to it.
  * @param {import('../engine/messages.js').Caption} caption
  * @param {Violation} violation
- * @param {boolean} isExplained - what went wrong is said there too, and not only which invariant is violated
  */
-export function withoutRepeats(caption, { title, words }, isExplained) {
-  const lead = `${caption.headline}. `;
-  const remark = isExplained && words.startsWith(lead) ? words.slice(lead.length) : '';
-  const text = [remark, `This violates “${title}”.`].reduce((rest, repeat) => rest.replace(repeat, ''), caption.text);
-  return { ...caption, text: text.replace('  ', ' ').trim() };
+export function withoutRepeats(caption, { title }) {
+  if (!caption.violates.includes(title)) return caption;
+  return { ...caption, text: caption.text.replace(caption.violates, '').replace('  ', ' ').trim() };
 }
 
 /** @param {Scene} scene @param {number} frame - that of a failure */
