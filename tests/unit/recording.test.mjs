@@ -115,7 +115,7 @@ test('a cluster grows, switches a rule and forces a timer, and refuses what cann
   await cluster.stop();
   const lab = await replayed(cluster.recording());
   assertFollowed(lab);
-  assert.deepEqual([cluster.members, lab.setup.cast], [[...'abcd'], [...'abcd']]);
+  assert.deepEqual([cluster.members, lab.frame().rows.map(({ name }) => name)], [[...'abcd'], [...'abcd']]);
   await lab.act('crash d');
   await assertReproducible(lab);
 });
@@ -183,7 +183,7 @@ test('a crash undoes the steps that wait for a later write, in the recording too
   assertFollowed(await replayed(cluster.recording(), { js }));
 });
 
-test('a plug-in’s long answer replays, and its exception violates plugin_runs', async (t) => {
+test('a plug-in’s long answer replays, and so does its exception', async (t) => {
   const js = `export default { name: 'buggy', init: () => ({ round: null }), on: { Vote(ctx, s) { s.round.votes++; } },
     requests: { go(ctx, s, _, request) { ctx.broadcast('Vote', { request }); ctx.reply(request, 'x'.repeat(600)); } } };`;
   const kinds = [];
@@ -196,7 +196,7 @@ test('a plug-in’s long answer replays, and its exception violates plugin_runs'
   assert.deepEqual(kinds, ['plugin', 'stopped']);
   const lab = await replayed(cluster.recording(), { js });
   assertFollowed(lab);
-  assert.match(JSON.stringify(lab.verdict()), /The plug-in failed: .*votes/);
+  assert.match(lab.pluginFailure().message, /votes/);
 });
 
 const NEEDS_SIGNALS = { skip: process.platform === 'win32' && 'Windows cannot stop a process by a signal' };

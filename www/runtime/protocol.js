@@ -205,8 +205,8 @@ export class WasmNode {
     const lines = this.#call((binding) => binding.output()).split('\n');
     const output = JSON.parse(lines.shift() ?? '');
     for (const effect of output.effects) {
-      if (effect.type === 'send') effect.message ??= lines.shift();
-      else if (effect.type === 'save') effect.record ??= lines.shift();
+      if (effect.type === 'send') effect.message = lines.shift();
+      else if (effect.type === 'save') effect.record = lines.shift();
     }
     if (output.failure) throw Object.assign(new Error(output.failure), { kind: output.failureKind, output });
     return output;
