@@ -37,9 +37,9 @@ export function createLooks({ theme, size }, shown) {
  *   head
  */
 export function createSheet({ opener, sheet, ends }) {
-  const head = /** @type {HTMLElement} */ (ends.parentElement);
+  const next = /** @type {HTMLElement} */ (ends.nextElementSibling);
   const narrow = matchMedia(NARROW);
-  const arrange = () => (narrow.matches ? sheet.prepend(ends) : head.prepend(ends));
+  const arrange = () => (narrow.matches ? sheet.prepend(ends) : next.before(ends));
   const place = () => placeSheet(sheet, opener);
   sheet.addEventListener('beforetoggle', place);
   // The sheet would cover the effect of the button.

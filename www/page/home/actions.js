@@ -3,7 +3,7 @@
  * action is offered only if each of its blanks has a value. The side is the largest group of nodes that reach each other.
  *
  *   {leader}          the only leading node of the side
- *   {node}, {other}   the first two of the side that do not lead
+ *   {node}, {other}   the first two of the side that do not lead; {third} is the next
  *   {down}            the first crashed node
  *   {new}             the first of `newcomers` that has not started
  *   {few}, {rest}     a partition that puts the leader among the few, and leaves the rest a quorum
@@ -52,15 +52,16 @@ export function offersOf(home, cluster, number) {
   const others = side.map(({ name }) => name).filter((name) => !leaders.includes(name));
   const names = rows.map(({ name }) => name);
   const spare = Math.max(0, side.length - Math.floor(home.quorum * rows.length) - 1);
-  const few = [...leaders, ...others].slice(0, Math.min(spare, Math.floor(side.length / 2)));
+  const few = [...leaders, ...others.toReversed()].slice(0, Math.min(spare, Math.floor(side.length / 2)));
   /** @type {Record<string, string | undefined>} */
   const values = {
     leader: leaders.length === 1 ? leaders[0] : undefined,
     node: others[0],
     other: others[1],
+    third: others[2],
     down: rows.find(({ status }) => status === 'crashed' || status === 'left')?.name,
     new: home.newcomers?.find((name) => !names.includes(name)),
-    few: few.join(' '),
+    few: names.filter((name) => few.includes(name)).join(' '),
     rest: names.filter((name) => !few.includes(name)).join(' '),
     n: String(number),
   };
