@@ -26,6 +26,16 @@ export function treeAt(lab, frame) {
 }
 
 /**
+ * The messages for a card's picture. Even a crowded one has the message that the card's own fault drops.
+ * @param {Lab} lab @param {Frame} frame
+ */
+export function cardMessages(lab, { frame, rows, inFlight, mark }) {
+  if (inFlight > 0 && rows.length <= MESSAGE_NODES_MAX) return lab.messages(MESSAGES, { frame });
+  if (mark !== 'fault') return [];
+  return lab.messages(MESSAGES, { frame }).filter(({ fate, fateFrame }) => fate === 'lost' && fateFrame === frame);
+}
+
+/**
  * @param {HTMLElement} host
  * @param {Lab} lab
  * @param {{setup: Lab['setup'], frame: Frame, caption: string, isInteractive: boolean, isCompact: boolean}} still
@@ -35,9 +45,9 @@ export function treeAt(lab, frame) {
  */
 export function drawCardPicture(host, lab, still, grown, send) {
   const { frame, setup } = still;
-  const { frame: at, rows, inFlight, timeMs } = frame;
+  const { frame: at, rows, timeMs } = frame;
   const names = rows.map(({ name }) => name);
-  const messages = inFlight > 0 && rows.length <= MESSAGE_NODES_MAX ? lab.messages(MESSAGES, { frame: at }) : [];
+  const messages = cardMessages(lab, frame);
   const links = setup.linkRelation ? lab.grid(setup.linkRelation, { frame: at }) : null;
   const tree = grown && treeAt(lab, at);
   const shape = tree && tree.title !== grown?.title ? tree : grown;

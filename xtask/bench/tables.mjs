@@ -3,10 +3,11 @@
 
 import { allScenarios } from '../build/scenarios.mjs';
 import { say } from '../shell.mjs';
+import { cardMessages } from '../../www/element/card-picture.js';
 import { cardColumns } from '../../www/view/parts/card-columns.js';
 import { createSurvey, observe, planColumns } from '../../www/view/parts/column-plan.js';
 
-/** @import { Frame, Setup } from '../../www/engine/messages.js' */
+/** @import { Frame, Lab, Setup } from '../../www/engine/messages.js' */
 
 const SHARE_MIN = 0.95;
 /** The width of a table when four share a laptop's window, in em. */
@@ -27,7 +28,11 @@ export async function tableRows() {
         const { headline, columns } = lab.caption({ since, frame: at });
         const frame = lab.frame({ since, frame: at });
         all += 1;
-        if (showsCell(lab.setup, frame, headline, columns) || showsFault(lab.frame({ frame: since }), frame, headline))
+        if (
+          showsCell(lab.setup, frame, headline, columns) ||
+          showsMessage(lab, frame, headline) ||
+          showsFault(lab.frame({ frame: since }), frame, headline)
+        )
           shown += 1;
         else say(`${id}, step ${at}, does not show: ${headline}`);
         since = at;
@@ -45,16 +50,18 @@ export async function tableRows() {
 
 /** The words of a text, without their endings. @param {string} text */
 function stems(text) {
-  const words = text.toLowerCase().match(/[\p{L}\d=#]+/gu) ?? [];
-  return words.filter((word) => !FILLERS.has(word)).map((word) => word.replace(/(?<=...)(ing|ed|es|s|e)$/, ''));
+  const words = text.toLowerCase().match(/[\p{L}\d#]+/gu) ?? [];
+  return words
+    .filter((word) => !FILLERS.has(word))
+    .map((word) => word.replace(/(?<=...)(ing|(?<=t)ted|ed|es|s|e)$/, ''));
 }
 
 /**
  * Whether the headline has the title of a visible column, or a value that a visible cell has gained or lost. A node's
- * name counts as a value only in the row of another node that the headline names.
+ * name counts as a value only in the row of another node that the headline names, or beside a cell that fails.
  * @param {Setup} setup @param {Frame} frame @param {string} headline @param {string[]} declared
  */
-function showsCell(setup, { rows }, headline, declared) {
+function showsCell(setup, { rows, mark }, headline, declared) {
   const survey = createSurvey(setup);
   observe(survey, setup, rows, [...setup.columns.keys()]);
   const wishes = { columns: [], isCompact: true, ranks: cardColumns(setup, rows, { declared }) };
@@ -67,6 +74,7 @@ function showsCell(setup, { rows }, headline, declared) {
       const cell = cells[index];
       if (!cell?.isChanged && !cell?.isFailed) return false;
       const [own = ''] = stems(name);
+      if (cell.isFailed && mark === 'failure' && said.has(own)) return true;
       const counts = (/** @type {string} */ word) => !names.includes(word) || (word !== own && said.has(own));
       return stems(`${cell.text} ${cell.was ?? ''}`).some((word) => said.has(word) && counts(word));
     });
@@ -80,4 +88,12 @@ function showsCell(setup, { rows }, headline, declared) {
 function showsFault(before, { rows, cuts }, headline) {
   if (/\b(crash|restart|leave|pause|resume|online)/.test(headline)) return rows.some((row) => row.statusWas !== '');
   return /\b(partition|cut|heal|reconnect)/.test(headline) && JSON.stringify(cuts) !== JSON.stringify(before.cuts);
+}
+
+/** Whether the picture has a message whose kind and ends are in the headline. @param {Lab} lab @param {Frame} frame @param {string} headline */
+function showsMessage(lab, frame, headline) {
+  const drawn = cardMessages(lab, frame).filter(
+    ({ fate, fateFrame }) => fate === 'in flight' || (fate === 'lost' && fateFrame === frame.frame),
+  );
+  return drawn.some(({ kind, from, to }) => headline.startsWith(`${kind} from ${from} to ${to} `));
 }
