@@ -178,7 +178,7 @@ webkitTest('a real-time cluster elects a leader and commits a write', async (pag
   await page.ask(embed, { script, realTime: true });
   await page.see('.state .tone-leader');
   await page.until(async ({ lab }) => (await lab.clients()).some(({ standing }) => standing === 'done'));
-  assert.equal(await page.see('.run-mode span'), 'Real time');
+  assert.equal(await page.see('.run-mode:not([data-offer=start]) span'), 'Real time');
   await page.screenshot('real-time');
 });
 
