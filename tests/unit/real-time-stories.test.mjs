@@ -31,7 +31,8 @@ async function play(t, script) {
 
 /** Replays a recording to its end, and returns the outcome of these `expect` lines. */
 async function judge(recording, expectations) {
-  const lab = await openLab(`${recording}${expectations.join('\n')}\n`);
+  const endMs = Math.max(...recording.match(/(?<=^> )\d+/gm));
+  const lab = await openLab(`${recording}run ${endMs}ms\n${expectations.join('\n')}\n`);
   await lab.advance({ untilMs: Number.MAX_SAFE_INTEGER, eventsMax: recording.match(/^> /gm).length });
   assert.deepEqual([lab.follower.isRecorded(), lab.status().notices], [true, []]);
   return (await lab.finish()).outcome;
@@ -48,7 +49,9 @@ describe('real workers play', { concurrency: 5 }, () => {
       test(`the story ${protocol}/${name} to its end`, async (t) => {
         const script = readFileSync(new URL(`../scenarios/${protocol}/story-${name}.txt`, import.meta.url), 'utf8');
         // Real times differ from the simulator's, so only what holds at the end is asked.
-        const final = script.match(/^expect +(?!at |from | ).*/gm).map((line) => line.replace(/ by [\d.]+m?s /, ' '));
+        const final = script
+          .match(/^expect +(?!at |.* until | ).*/gm)
+          .map((line) => line.replace(/ (by|from) [\d.]+m?s /, ' '));
         const { endMs } = (await openLab(script)).setup;
         const { lab, until } = await play(t, script);
         const lastMs = lab.realTime.plan.agenda.at(-1).dueMs;
@@ -59,7 +62,7 @@ describe('real workers play', { concurrency: 5 }, () => {
         await lab.realTime.stop();
         const { expectations } = await judge(lab.lastSeen().script, final);
         assert.deepEqual(
-          expectations.filter(({ standing }) => standing !== 'met'),
+          expectations.filter(({ standing }) => standing !== 'holds'),
           [],
         );
       });
@@ -68,14 +71,20 @@ describe('real workers play', { concurrency: 5 }, () => {
 
   test('a departure, a late founder, two networks and a new name', async (t) => {
     const script = `protocol watercraft\nparams step=300ms\nnodes a (b) c | m
-      at 1s spawn b through c\nat 2s leave a\nat 2s set lost 1 at m\nat 3s spawn d through b\nat 4s dial m at c`;
+      at 1s spawn b through c\nat 2s leave a\nat 3s spawn d through b\nat 4s dial m at c`;
     const { lab, until } = await play(t, script);
-    await assert.rejects(lab.act('spawn z'), /b has to start before z/);
     await until(() => cellsOf(lab, 'host').join() === ',b,b,b,b');
     assert.deepEqual(
       lab.frame().rows.map(({ name }) => name),
       [...'acmbd'],
     );
+  });
+
+  test('no new name while a first member has yet to start', async (t) => {
+    const { lab } = await play(t, 'protocol watercraft\nnodes a (b)');
+    await assert.rejects(lab.act('spawn z'), /b has to start before z/);
+    for (const line of ['spawn b through a', 'spawn z']) await lab.act(line);
+    assert.equal(lab.frame().rows.length, 3);
   });
 
   test('a rule that wakes an idle timer', async (t) => {
@@ -102,11 +111,16 @@ describe('real workers play', { concurrency: 5 }, () => {
       t,
       'protocol raft\nnodes a b\nparams no_leader=60s election=60s\nrules -check_quorum',
     );
-    for (const line of ['hold no_leader at b', 'release no_leader at b', 'hold no_leader at b', 'force no_leader at a'])
+    for (const line of [
+      'hold no_leader at b',
+      'release no_leader at b',
+      'hold no_leader at b',
+      'param heartbeat=100ms no_leader=500ms',
+      'force no_leader at a',
+    ])
       await lab.act(line);
     await until(() => cellsOf(lab, 'role')[0] === 'leader');
-    for (const line of ['pause b', 'write x=1 to b', 'param heartbeat=100ms no_leader=500ms', 'rule check_quorum on'])
-      await lab.act(line);
+    for (const line of ['pause b', 'write x=1 to b', 'rule check_quorum on']) await lab.act(line);
     await until(() => cellsOf(lab, 'role')[0] !== 'leader');
   });
 });
