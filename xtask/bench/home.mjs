@@ -85,10 +85,11 @@ async function tabRows(page, { key, tab, actions }) {
   await page.waitForSelector('#lab[ready]');
   await page.tracing.start({ categories: ['-*', 'disabled-by-default-devtools.timeline'] });
   await page.click(await offered(page, 0));
-  await untilTable(page, 'Fault:');
   await untilTable(page, 'Recovered in');
   const { count } = await clicks.jsonValue();
-  for (let index = 1; index < actions.length; index += 1) {
+  // A partition's second press heals it.
+  const presses = actions.flatMap(({ whileCut }, index) => (whileCut ? [index, index] : [index]));
+  for (const index of presses.slice(1)) {
     await page.click(await offered(page, index));
     await sleep(BETWEEN_ACTIONS_MS);
   }

@@ -5,7 +5,7 @@
  *   {leader}          the only leading node of the side
  *   {node}, {other}   the first two of the side that do not lead; {third} is the next
  *   {down}            the first crashed node
- *   {new}             the first of `newcomers` that has not started
+ *   {new}             the first of `newcomers` that has not started; none while a link is cut, since it would bridge that
  *   {few}, {rest}     a partition that puts the leader among the few, and leaves the rest a quorum
  *   {n}               a number that grows with each action that uses it
  */
@@ -60,7 +60,7 @@ export function offersOf(home, cluster, number) {
     other: others[1],
     third: others[2],
     down: rows.find(({ status }) => status === 'crashed' || status === 'left')?.name,
-    new: home.newcomers?.find((name) => !names.includes(name)),
+    new: cuts.length > 0 ? undefined : home.newcomers?.find((name) => !names.includes(name)),
     few: names.filter((name) => few.includes(name)).join(' '),
     rest: names.filter((name) => !few.includes(name)).join(' '),
     n: String(number),

@@ -9,7 +9,7 @@ import { sendCommand } from '../../view/guide.js';
 /** @typedef {'real' | 'no-workers' | 'compiling'} Mode */
 
 /** The cluster is stopped here, before its recording is full. That takes Raft about a quarter of an hour. */
-export const FRAMES_MAX = 18_000;
+const FRAMES_MAX = 18_000;
 
 export class HomeCluster {
   /** @type {Mode} */
@@ -55,7 +55,8 @@ export class HomeCluster {
   /** Whether a new cluster should take its place. One that the visitor has changed, or is looking back at, stays. */
   isToReplace() {
     const { hasActions, status } = this.element;
-    return (this.isOver() || this.#isStepBuilt) && !hasActions && status?.frame === status?.frames;
+    const hasActed = this.#lab?.realTime?.hasActed ?? hasActions;
+    return (this.isOver() || this.#isStepBuilt) && !hasActed && status?.frame === status?.frames;
   }
 
   async stop() {
