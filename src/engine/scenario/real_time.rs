@@ -238,7 +238,7 @@ impl Scenario {
 }
 
 fn order_of<P: Presentation>(world: &World<P>, action: &Action<P>) -> Order {
-    let roster = &**world.roster();
+    let roster = &**world.recorded_names();
     let name = |node: &NodeId| roster.name(*node).to_owned();
     let names = |nodes: &[NodeId]| nodes.iter().map(name).collect::<Vec<_>>();
     let pairs = |links: &[(NodeId, NodeId)]| links.iter().map(|(from, to)| names(&[*from, *to])).collect();
