@@ -213,6 +213,7 @@ eachBrowser('tables have captions and scoped headers', async ({ open }) => {
   await setStage(page);
   for (const tab of ['state', 'over-time', 'relations', 'messages', 'logs']) {
     await view(page, tab);
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.pane:not([hidden]) table'));
     const found = await ask(page, (element) => {
       const table = element.shadowRoot?.querySelector('.pane:not([hidden]) table');
       return {

@@ -151,20 +151,6 @@ eachBrowser('a long run builds only the tables in view, and fits a phone', async
   assert.equal(await pageOverflow(page), 0);
 });
 
-eachBrowser('all tables of a run have the same columns', async ({ open }) => {
-  const page = await open(`${PAGE}#raft/fig-8`, { width: 1440, height: 900 });
-  await showFailure(page);
-  const heads = () =>
-    ask(page, ({ shadowRoot }) =>
-      [...shadowRoot.querySelectorAll('.moment thead')].map((head) =>
-        [...head.querySelectorAll('th > span')].map(({ textContent }) => textContent).join(),
-      ),
-    );
-  const late = await heads();
-  await ask(page, (element) => element.seek(5));
-  assert.deepEqual([...new Set([...late, ...(await heads())])], [late[0]]);
-});
-
 eachBrowser('a step between key moments has a row in the history while it is shown', async ({ open }) => {
   const page = await open(`${PAGE}#raft/f-snapshot-stuck`, { width: 1440, height: 900 });
   await explore(page);

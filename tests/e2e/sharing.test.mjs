@@ -37,6 +37,7 @@ eachBrowser('a link restores the verdict, branch, view and recorded length', asy
     await element.seek('40%');
   });
   await view(page, 'over-time');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment[aria-current]'));
   const picture = (of) =>
     ask(of, (element) => ({
       outcome: element.shadowRoot?.querySelector('.outcome')?.className,

@@ -81,11 +81,15 @@ test('the table makes room for the columns that an explanation is about', async 
 
 test('the explanation chooses the tables, unless an author has named frames or the user wants all', async () => {
   const lab = await played(VOTE_ONCE);
-  const model = { status: lab.status(), marks: lab.marks(0) };
+  const model = { status: lab.status(), marks: lab.marks(0), frame: lab.frame() };
   await new Promise((redraw) => failureAt({ lab, model, shown: {}, redraw }, lab.mainFailure()));
   const frames = (shown) =>
-    chooseTables({ lab, model, shown: { stops: [], ...shown } }).tables.map(({ frame }) => frame);
+    chooseTables({ lab, model, shown: { stops: [], seenTables: new Map(), ...shown } }).tables.map(
+      ({ frame }) => frame,
+    );
   assert.deepEqual(frames({}).slice(0, 3), [7, 9, lab.mainFailure()]);
-  for (const shown of [{ stops: [{ frame: 5 }] }, { hasAllTables: true }, { isGuided: true }])
+  assert.deepEqual(frames({ stops: [{ frame: 5 }] }), [5]);
+  const seenTables = new Map([[0, { usual: [], added: [], isTold: false }]]);
+  for (const shown of [{ seenTables }, { isGuided: true }])
     assert.deepEqual(frames(shown).slice(0, lab.tables().length), lab.tables());
 });

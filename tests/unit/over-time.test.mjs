@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createMarks, eachAction } from '../../www/run/marks.js';
-import { nextTable, tablesOf } from '../../www/run/tables.js';
+import { appended, nextTable, tablesToEnd } from '../../www/run/tables.js';
 import { cardsInView } from '../../www/view/over-time.js';
 import { proseParts } from '../../www/view/parts/prose.js';
+import { throughHubs } from '../../www/view/picture/ground.js';
 import { openLab } from '../fixture/core.mjs';
 
 test('only the cards in view and their neighbours are built, however many tables there are', () => {
@@ -21,11 +22,28 @@ test('Back and Forward go from table to table, also from a frame between two', (
   assert.deepEqual(from(20), [3, 8, undefined, undefined]);
 });
 
-test('the last frame is a table while the run is paused', () => {
-  const lab = { tables: () => [3, 8] };
-  assert.deepEqual(tablesOf(lab, { frames: 12 }, [], true), [3, 8, 12]);
-  assert.deepEqual(tablesOf(lab, { frames: 12 }, [], false), [3, 8]);
-  assert.deepEqual(tablesOf(lab, { frames: 8 }, [], true), [3, 8]);
+test('the last frame is a table only if it shows a change', () => {
+  const frame = ({ since }) => ({ rows: [{ statusWas: '', cells: [{ isChanged: since < 10 }] }] });
+  const lab = { tables: () => [3, 8], frame, setup: { columns: [{}] } };
+  assert.deepEqual(tablesToEnd(lab, { frames: 12 }), [3, 8, 12]);
+  assert.deepEqual(tablesToEnd(lab, { frames: 12 }, 10), [3, 8]);
+  assert.deepEqual(tablesToEnd(lab, { frames: 8 }), [3, 8]);
+});
+
+test('tables are only appended, even if an older core changes its choice', () => {
+  const tables = appended(appended([], [3, 8]), [2, 5, 9]);
+  assert.equal(tables.map(({ since, frame }) => `${since}-${frame}`).join(), '0-3,3-8,8-9');
+});
+
+test('the picture shows that traffic goes through a hub, also one that has crashed', () => {
+  const mesh = ['01', '02', '12'].map(([a, b]) => ({ a: Number(a), b: Number(b), look: 'open' }));
+  const looks = (status, column) => {
+    const rows = [...'abc'].map((name, at) => ({ name, status: at ? 'running' : status, cells: [{ values: ['a'] }] }));
+    return throughHubs(mesh, rows, column).map(({ look }) => look);
+  };
+  assert.deepEqual(looks('running', 0), ['open', 'open', 'idle']);
+  assert.deepEqual(looks('crashed', 0), ['lost', 'lost', 'idle']);
+  assert.deepEqual(looks('running', -1), ['open', 'open', 'open']);
 });
 
 test('a short node name is set apart, but not the article or a quotation', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { chooseRows, failedIn, neededNodes, rankByStory, withNamed } from '../../www/view/parts/relevance.js';
+import { chooseRows, neededNodes } from '../../www/view/parts/relevance.js';
 
 const COLUMNS = ['role', 'term', 'log', 'commit', 'votes'].map((id) => ({ id, title: id, kind: 'text', rank: 1 }));
 const NAMES = Array.from({ length: 25 }, (_, node) => `n${node + 1}`);
@@ -17,7 +17,6 @@ function table(cells, { actor = '', down = '' } = {}) {
   }));
   return { rows };
 }
-const inOrder = (ranks) => [...ranks].sort((one, other) => one[1] - other[1]).map(([index]) => COLUMNS[index].id);
 const [FAILED, LEADER, CHANGED] = [{ isFailed: true }, { tone: 'leader' }, { isChanged: true }];
 
 test('twenty failing nodes hide neither the leader, nor the node that acts, nor a crashed node', () => {
@@ -41,14 +40,4 @@ test('the node that acts in each table needs a row, before the lesser nodes of a
 
 test('rows stay while nothing needs their place', () => {
   assert.deepEqual(chooseRows([table({ n7: { term: CHANGED } })], 3, { before: ['n11', 'n12'] }), ['n7', 'n11', 'n12']);
-});
-
-test('named columns rank before those that fail, and those before the ones that the table’s own step changes', () => {
-  const told = table({ n1: { log: CHANGED, commit: FAILED }, n2: { term: CHANGED } }, { actor: 'n1' });
-  const ranks = rankByStory(COLUMNS, [told]);
-  assert.deepEqual(inOrder(ranks), ['commit', 'log', 'term']);
-  assert.deepEqual(inOrder(withNamed(ranks, COLUMNS, ['unknown', 'votes'])), ['votes', 'commit', 'log', 'term']);
-  const required = [...withNamed(ranks, COLUMNS, ['votes', 'role', 'term', 'log'])].filter(([, rank]) => rank === 0);
-  assert.deepEqual(required.map(([index]) => COLUMNS[index].id).sort(), ['role', 'votes']);
-  assert.deepEqual(failedIn(told, COLUMNS), { nodes: ['n1'], columns: ['commit'] });
 });

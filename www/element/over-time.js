@@ -60,6 +60,7 @@ export function drawOverTime(scene) {
       current,
       isSelected: isAtTable || isPlaying,
       isWaiting: isPending || isPlaying || isRealTime,
+      isLive: isRealTime && isPlaying,
       edition: [status.branch, explanation?.frame, ...look, ...ownColumns].join(),
       canGoOn: isRealTime ? !isPlaying : isOpenEnded,
       hasPictures,
@@ -110,7 +111,7 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   // The tables of a failure share the columns of its explanation.
   const shared = (index < told && explanation?.columns) || [];
   const ranks = cardColumns(setup, frame.rows, {
-    declared: [...own.slice(0, 1), ...shared, ...own],
+    declared: [...own.slice(0, table.frame === explanation?.frame ? REQUIRED_COLUMNS : 1), ...shared, ...own],
     required: shared.length > 0 ? REQUIRED_COLUMNS : 1,
     named: shown.named,
     choice: shown.columnChoice,

@@ -179,7 +179,7 @@ function assemble(host, root, options, opened, signal) {
       drawing.request();
     },
     onError: showError,
-    ticker: browserTicker,
+    ticker: browserTicker(() => shown.tab === 'over-time' && Boolean(lab.realTime?.isRunning)),
     pace: createPace(lab),
   });
   const walk = createNavigation({

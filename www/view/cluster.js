@@ -52,6 +52,8 @@ const LEGEND_HEIGHT = 2;
 const pictures = new WeakMap();
 /** @type {ResizeObserver | undefined} */
 let sizes;
+/** The size of the latest small picture, which the next is likely to have too. @type {Picture['size'] | undefined} */
+let compactSize;
 
 /**
  * @param {HTMLElement} host
@@ -67,7 +69,7 @@ export function renderCluster(host, data, send) {
     drawEchoes(known, tooFast(data, before));
     return;
   }
-  const size = { width: 24, height: 22 };
+  const size = (data.isCompact && compactSize) || { width: 24, height: 22 };
   const picture = { ...build(host), data, send, size, layout: null, layoutKey: '', flights: [], chosen: null };
   pictures.set(host, picture);
   draw(picture);
@@ -90,14 +92,19 @@ export function moveMessages(host, atMs) {
 
 /** @param {ResizeObserverEntry[]} entries */
 function onResize(entries) {
-  for (const { target } of entries) {
+  // All are measured before any is drawn, so that the page is laid out once.
+  const measured = entries.flatMap(({ target }) => {
     const picture = pictures.get(target.closest('.cluster')?.parentElement ?? target);
-    if (!picture) continue;
+    if (!picture) return [];
     const { clientWidth, clientHeight } = picture.container;
     const em = Number.parseFloat(getComputedStyle(picture.container).fontSize);
     const size = { width: clientWidth / em, height: clientHeight / em };
-    const isSame = size.width === picture.size.width && size.height === picture.size.height;
-    if (size.width > 0 && size.height > 0 && !isSame) draw(Object.assign(picture, { size }));
+    return size.width > 0 && size.height > 0 ? [{ picture, size }] : [];
+  });
+  for (const { picture, size } of measured) {
+    if (picture.data.isCompact) compactSize = size;
+    if (size.width !== picture.size.width || size.height !== picture.size.height)
+      draw(Object.assign(picture, { size }));
   }
 }
 

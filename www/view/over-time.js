@@ -6,7 +6,7 @@
  * cut: `saveHeight` says what gives way where the strip is too short.
  */
 
-import { button, h, icon, keep, onPress, once, setAttribute, setText, show } from './dom.js';
+import { button, h, icon, keep, onPress, setAttribute, setText, show } from './dom.js';
 import { chooseRows, neededNodes } from './parts/relevance.js';
 import { cueScrolling, updateCue } from './parts/scroll-cue.js';
 
@@ -27,6 +27,7 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
  * @property {number} current - the index of the last table that is not after the shown frame; -1 before the first
  * @property {boolean} isSelected - false while the run is paused between two tables
  * @property {boolean} isWaiting - tables will come without the reader's help
+ * @property {boolean} isLive - a real-time cluster is being followed, so cards are built in several short tasks
  * @property {string} edition - changes whenever a table of the same frame would look different
  * @property {boolean} canGoOn - the run can continue beyond its last table
  * @property {boolean} hasPictures
@@ -43,7 +44,7 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
 /**
  * @typedef {ReturnType<typeof build> & {data: OverTimeData, send: Send, pitch: number, inset: number, width: number,
  *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean, drawn: string,
- *   redraws: number, labWidth: number, windowHeight: number}} Strip
+ *   redraws: number, labWidth: number, windowHeight: number, nextPart?: number}} Strip
  */
 
 /** How many rows a table has at most where there is room, and where there is none. */
@@ -74,6 +75,9 @@ const HEADINGS = /** @type {const} */ ({
 
 /** @type {WeakMap<Element, Card & {index: number}>} */
 const cards = new WeakMap();
+
+/** The heights that the rows of a card have by themselves. @type {WeakMap<Element, number[]>} */
+const rowHeights = new WeakMap();
 
 /** @type {WeakMap<HTMLElement, Strip>} */
 const strips = new WeakMap();
@@ -109,7 +113,7 @@ export function renderOverTime(host, data, send) {
     );
     for (const part of [host, made.scroller, made.ruler]) sizes.observe(part);
     // Tables also redraw by themselves, once they know their width.
-    new MutationObserver(() => fit(made)).observe(made.track, { childList: true, subtree: true });
+    new MutationObserver((changes) => onChange(made, changes)).observe(made.track, { childList: true, subtree: true });
     strips.set(host, made);
     strip = made;
   }
@@ -178,7 +182,8 @@ function draw(strip) {
   setText(strip.all, told > 0 ? 'All tables' : 'Main tables');
   strip.host.classList.toggle('is-told', told > 0);
   show(strip.columns, strip.data.hasColumnMenu);
-  strip.track.style.setProperty('--count', String(tables.length));
+  // Not a custom property, which every cell would inherit and be restyled for.
+  strip.track.style.width = `calc(${tables.length} * var(--pitch) + 2 * var(--inset) - var(--space))`;
   strip.track.classList.toggle('has-pictures', hasPictures);
   strip.empty.hidden = tables.length > 0;
   setText(strip.empty, strip.data.isWaiting ? 'Preparing the tables …' : 'Nothing has happened yet. Press Forward.');
@@ -193,7 +198,9 @@ function draw(strip) {
   const fitted = [edition, tables.length > 0, strip.labWidth, em].join();
   if (fitted !== strip.fitted || innerHeight !== strip.windowHeight) {
     Object.assign(strip, { rowsMax: ROWS_MAX, windowHeight: innerHeight });
+    for (const card of strip.track.children) rowHeights.delete(card);
     strip.track.classList.remove('is-short');
+    strip.track.style.removeProperty('--picture');
     strip.host.classList.remove('is-terse');
     setTall(strip, false);
   }
@@ -236,22 +243,36 @@ function reveal(strip) {
   scroller.scrollLeft = Math.max(0, Math.min(first, data.current - before)) * pitch;
 }
 
-/** @param {Strip} strip */
-function drawCards(strip) {
+/**
+ * @param {Strip} strip
+ * @param {number} [parts] - how many cards and tables may be built now; each further one gets a task of its own
+ */
+function drawCards(strip, parts = strip.data.isLive ? 0 : Infinity) {
+  let built = 0;
+  const mayBuild = () => {
+    built += 1;
+    if (built <= parts) return true;
+    strip.nextPart ??= window.setTimeout(() => {
+      strip.nextPart = undefined;
+      if (strip.scroller.clientWidth > 0) drawCards(strip, 1);
+      else strip.drawn = '';
+    });
+    return false;
+  };
   const { scroller, track, pitch, width, data } = strip;
   const { tables, current, isSelected } = data;
   if (width === 0) return;
   const left = scroller.scrollLeft;
   const indices = cardsInView({ left, width, pitch }, tables.length);
-  track.style.setProperty('--first', String(indices[0] ?? 0));
+  track.style.paddingLeft = `calc(${indices[0] ?? 0} * var(--pitch) + var(--inset))`;
   keep(
     track,
     indices,
     (index) => `${strip.fitted}.${index}.${tables[index]?.key}`,
-    () => h('li'),
+    () => h('li', { 'aria-busy': 'true' }),
     (card, index) => {
       // The table and the picture measure their hosts, so the card is filled once it is in the document.
-      if (!card.firstChild) fillCard(card, index, strip);
+      if (!card.firstChild && mayBuild()) fillCard(card, index, strip);
       setAttribute(card, 'aria-current', index === current && isSelected ? 'step' : null);
     },
   );
@@ -259,7 +280,7 @@ function drawCards(strip) {
   const start = Math.max(Math.round(left / pitch), capacityOf({ ...strip, width: left + width }) - capacityOf(strip));
   const first = Math.max(0, Math.min(tables.length - capacityOf(strip), start)) + 1;
   const last = Math.min(tables.length, first + capacityOf(strip) - 1);
-  drawTables(strip, first - 1, last - 1);
+  drawTables(strip, first - 1, last - 1, mayBuild);
   const range = first === last ? `Table ${first}` : `Tables ${first}–${last}`;
   setText(strip.range, tables.length === 0 ? '' : `${range} of ${tables.length.toLocaleString('en')}`);
 }
@@ -277,8 +298,9 @@ function cardsOf({ track }) {
  * @param {Strip} strip
  * @param {number} first - the index of the first card in view
  * @param {number} last
+ * @param {() => boolean} mayBuild
  */
-function drawTables(strip, first, last) {
+function drawTables(strip, first, last, mayBuild) {
   const { current, named } = strip.data;
   const all = cardsOf(strip);
   const inView = all.filter(({ index }) => index >= first && index <= last);
@@ -288,21 +310,55 @@ function drawTables(strip, first, last) {
   const needed = inView.some(({ hasTree }) => hasTree) ? 0 : neededNodes(frames, named).length;
   const room = Math.max(strip.rowsMax, Math.min(ROWS_MAX, needed));
   // The button would take the place of a single hidden row.
-  const isFoldable = total > room + 1;
+  const isFoldable = total > Math.max(room, ROWS_MIN) + 1;
   const most = isFoldable && !strip.hasAllRows ? room : Infinity;
   strip.rows = chooseRows(frames, most, { named, before: strip.rows });
   for (const { element, frame, drawTable } of all) {
     const more = /** @type {HTMLElement} */ (element.querySelector('.more-rows'));
-    once(more, `${isFoldable} ${strip.rows}`, () => {
-      drawTable(strip.rows);
-      const hidden = frame.rows.filter(({ name }) => !strip.rows.includes(name));
-      const failed = hidden.filter(({ cells }) => cells.some(({ isFailed }) => isFailed)).length;
-      const words = `${hidden.length} more ${hidden.length === 1 ? 'node' : 'nodes'}`;
-      show(more, isFoldable && (strip.hasAllRows || hidden.length > 0));
-      setText(more, strip.hasAllRows ? 'Fewer nodes' : failed > 0 ? `${words}, ${failed} failing` : words);
-      setAttribute(more, 'aria-expanded', String(strip.hasAllRows));
-    });
+    const rows = `${isFoldable} ${strip.rows}`;
+    if (more.dataset['rows'] === rows || !mayBuild()) continue;
+    more.dataset['rows'] = rows;
+    element.removeAttribute('aria-busy');
+    drawTable(strip.rows);
+    const hidden = frame.rows.filter(({ name }) => !strip.rows.includes(name));
+    const failed = hidden.filter(({ cells }) => cells.some(({ isFailed }) => isFailed)).length;
+    const words = `${hidden.length} more ${hidden.length === 1 ? 'node' : 'nodes'}`;
+    show(more, isFoldable && (strip.hasAllRows || hidden.length > 0));
+    setText(more, strip.hasAllRows ? 'Fewer nodes' : failed > 0 ? `${words}, ${failed} failing` : words);
+    setAttribute(more, 'aria-expanded', String(strip.hasAllRows));
   }
+}
+
+/** Fits the cards again, unless only pictures have changed. @param {Strip} strip @param {MutationRecord[]} changes */
+function onChange(strip, changes) {
+  const parts = new Set(changes.map(({ target }) => /** @type {Element} */ (target)));
+  const changed = [...parts].filter((part) => !part.closest('.moment-picture'));
+  for (const part of changed) rowHeights.delete(part.closest('.moment') ?? part);
+  if (changed.length === 0) return;
+  if (strip.data.isLive) setTimeout(() => fit(strip));
+  else fit(strip);
+}
+
+/** Gives the same row the same height in all cards, and returns those heights. @param {Element[]} all */
+function alignRows(all) {
+  // A card has a table for each part.
+  const rowsOf = (/** @type {Element} */ card) => [...card.querySelectorAll('tr')];
+  const fresh = all.filter((card) => !rowHeights.has(card));
+  for (const row of fresh.flatMap(rowsOf)) row.style.height = '';
+  for (const card of fresh)
+    rowHeights.set(
+      card,
+      rowsOf(card).map((row) => row.getBoundingClientRect().height),
+    );
+  /** @type {number[]} */
+  const heights = [];
+  for (const card of all)
+    for (const [place, own] of rowHeights.get(card)?.entries() ?? [])
+      heights[place] = Math.max(heights[place] ?? 0, own);
+  for (const card of all)
+    for (const [place, row] of rowsOf(card).entries())
+      row.style.height = rowHeights.get(card)?.[place] === heights[place] ? '' : `${heights[place]}px`;
+  return heights;
 }
 
 /**
@@ -313,21 +369,18 @@ function fit(strip) {
   const { host, track, scroller } = strip;
   const tables = [...track.querySelectorAll('table')];
   if (scroller.clientWidth === 0) return;
-  // A card has a table for each part.
-  const rowsOfCards = [...track.children].map((card) => [...card.querySelectorAll('tr')]);
-  for (const rows of rowsOfCards) for (const row of rows) row.style.height = '';
-  const heights = rowsOfCards.map((rows) => rows.map((row) => row.getBoundingClientRect().height));
   const excess = Math.max(0, ...tables.map((table) => table.offsetWidth - (table.parentElement?.clientWidth ?? 0)));
   const width = track.firstElementChild?.getBoundingClientRect().width ?? 0;
-  for (const rows of rowsOfCards)
-    for (const [place, row] of rows.entries())
-      row.style.height = `${Math.max(...heights.map((own) => own[place] ?? 0))}px`;
+  const heights = alignRows([...track.children]);
   if (excess > 1 && strip.data.hasOwnColumns) host.style.setProperty('--needed', `${width + excess + 6}px`);
   measure(strip);
   if (strip.revealed === '') redraw(strip);
 
   updateCue(scroller);
-  saveHeight(strip, heights[0]?.at(-1) || 1);
+  saveHeight(strip, heights.at(-1) || 1);
+  // Pictures that have made room for a long caption stay small, so that the tables do not go up and down.
+  const picture = strip.data.keepsPictures && track.querySelector('.moment-picture')?.getBoundingClientRect();
+  if (picture) track.style.setProperty('--picture', `${Math.round(picture.height)}px`);
 }
 
 /**

@@ -194,7 +194,7 @@ function draw(host, state) {
   }
   if (data.ranks) {
     const share = (hostWidth - 0.1) / slots.reduce((sum, { width }) => sum + width, nameWidth);
-    table.style.fontSize = share < 1 && share >= SHRUNK_MIN ? `calc(var(--cell) * ${share.toFixed(3)})` : '';
+    table.style.fontSize = share < 1 && share >= SHRUNK_MIN ? `calc(var(--cell) * ${Math.floor(share * 20) / 20})` : '';
   }
   setText(/** @type {Element} */ (table.caption?.firstChild), data.caption ?? '');
   drawWindows(state);

@@ -163,7 +163,9 @@ export function drawNodes(list, data, layout, send) {
       setAttribute(node, 'title', words.filter(Boolean).join(', '));
       const inDisc = fitName(row.name, labels.get(row.name) ?? row.name, layout.radius);
       setText(name, inDisc.text);
-      /** @type {HTMLElement} */ (name).style.fontSize = `${inDisc.size.toFixed(2)}em`;
+      // A browser prepares a font for each new size, which is slow.
+      const size = isCompact ? inDisc.size.toFixed(1) : inDisc.size.toFixed(2);
+      /** @type {HTMLElement} */ (name).style.fontSize = `${size}em`;
       const termSize = Math.min(TERM_SIZE.usual, (TERM_CHORD * layout.radius) / textWidth(termText));
       const isShort = termSize < TERM_SIZE.least;
       setText(sub, layout.radius < TWO_LINES_RADIUS ? '' : isShort ? String(number) : termText);

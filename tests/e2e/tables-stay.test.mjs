@@ -1,0 +1,108 @@
+// Over time: tables stay put, the clock is at the selected one, and the reader and the author have their way.
+
+import assert from 'node:assert/strict';
+import { PAGE, eachBrowser } from './harness.mjs';
+import { ask, drawn, explore, press, textOf, textsOf, until, view } from './lab.mjs';
+
+const untilSelected = (page) => until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment[aria-current]'));
+
+/** Opens an element in Over time. Its `versions` lists every number of tables and every card that it has shown. */
+async function embed(open, width, properties) {
+  const page = await open('/tests/fixture/blank.html', { width, height: 900 });
+  await page.evaluate(async (given) => {
+    await import('/pkg/element.js');
+    const versions = { totals: [], cards: {} };
+    const element = Object.assign(document.createElement('consensus-lab'), { view: 'over-time', versions }, given);
+    const root = element.shadowRoot;
+    new MutationObserver(() => {
+      const total = root.querySelector('.table-range')?.textContent.split(' ').at(-1);
+      if (total && versions.totals.at(-1) !== total) versions.totals.push(total);
+      for (const card of root.querySelectorAll('.moment')) {
+        const [number, ...texts] = [
+          ...card.querySelectorAll('.moment-number, .moment-head b, thead th > span, h3'),
+        ].map(({ textContent }) => textContent);
+        versions.cards[number] = [...new Set([...(versions.cards[number] ?? []), texts.join()])];
+      }
+    }).observe(root, { subtree: true, childList: true, characterData: true });
+    document.body.append(element);
+  }, properties);
+  await untilSelected(page);
+  return page;
+}
+
+async function assertNoneChanged(page) {
+  const cards = Object.values(await ask(page, ({ versions }) => versions.cards));
+  assert.ok(cards.length > 1);
+  for (const versions of cards) assert.deepEqual(versions, versions.slice(0, 1));
+}
+
+eachBrowser.short(
+  'an embed’s first tables are final, and the selected one is whole and has the clock',
+  async ({ open }) => {
+    const page = await embed(open, 656, { scenario: 'raft/fig-8' });
+    for (const number of ['1', '2', '3']) {
+      assert.equal(await textOf(page, '.moment[aria-current] .moment-number'), number);
+      assert.equal(await textOf(page, '.clock'), await textOf(page, '.moment[aria-current] .moment-head b'));
+      await until(page, ({ shadowRoot }) => {
+        const box = (part) => shadowRoot.querySelector(part).getBoundingClientRect();
+        const [caption, strip, bar] = ['.moment[aria-current] .caption', '.strip-view', '.bar'].map(box);
+        const bottom = Math.min(strip.bottom, bar.top) + 1;
+        return caption.left >= strip.left && caption.right <= strip.right && caption.bottom <= bottom;
+      });
+      await ask(page, (element) => element.step(1));
+    }
+    assert.equal((await ask(page, ({ versions }) => versions.totals)).length, 1);
+    await assertNoneChanged(page);
+  },
+);
+
+eachBrowser('the author’s frames are the tables, and a column that the reader ticks is in all', async ({ open }) => {
+  const page = await embed(open, 1200, { scenario: 'raft/r-vote-once', frames: '4,7,11' });
+  const frames = await ask(page, ({ shadowRoot }) =>
+    [...shadowRoot.querySelectorAll('.moment')].map(({ dataset }) => dataset.table),
+  );
+  assert.deepEqual(frames, ['4', '7', '11']);
+  await press(page, '.strip-columns');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.column-choices input'));
+  await ask(page, ({ shadowRoot, lab }) =>
+    shadowRoot
+      .querySelectorAll('.column-choices input')
+      [lab.setup.columns.findIndex(({ id }) => id === 'store')].click(),
+  );
+  await until(page, ({ shadowRoot }) => {
+    const heads = [...shadowRoot.querySelectorAll('.moment thead')];
+    return heads.length > 1 && heads.every(({ textContent }) => textContent.includes('Store'));
+  });
+});
+
+eachBrowser('a fault from a card, a violation and its explanation only append tables', async ({ open }) => {
+  const script = 'protocol raft\nnodes a b c\nspacing 0ms\nrules -vote_once\nparams no_leader=10min';
+  const page = await embed(open, 1366, { script, controls: 'full', engine: 'in-page', seed: '1', startAt: '1s' });
+  assert.deepEqual(await textsOf(page, '.moment-head .status'), []);
+  await press(page, '.moment[aria-current] .node-name');
+  await press(page, '.menu .offers button');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-fault[aria-current]'));
+  assert.equal(await textOf(page, '.is-fault .status'), 'Fault: crash');
+  await press(page, '.strip-actions button');
+  await ask(page, async (element) => {
+    for (const node of 'ab') await element.act(`force no_leader at ${node}`);
+    await element.lab.advance({ untilMs: 2000, eventsMax: 200 });
+    await element.seek({ marker: 'failure' });
+  });
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.causes') && shadowRoot.querySelector('.is-failing'));
+  await ask(page, (element) => element.seek(0));
+  await drawn(page);
+  await assertNoneChanged(page);
+  assert.equal(await textOf(page, '.all-tables'), 'Main tables');
+});
+
+eachBrowser('another scenario opens in the same view, also by its short id', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`);
+  await explore(page);
+  await view(page, 'over-time');
+  await untilSelected(page);
+  await page.evaluate(() => location.assign('#w-02'));
+  await until(page, ({ lab }) => lab?.setup.protocol.key === 'watercraft');
+  await untilSelected(page);
+  assert.equal(await textOf(page, '.moment[aria-current] .moment-number'), '1');
+});
