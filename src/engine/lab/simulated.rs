@@ -404,7 +404,7 @@ impl Lab for SimulatedLab {
         let lead = caption.lead().and_then(|lead| lead.facts.last().copied());
         if let Some(lead) = lead.filter(|_| caption.columns.is_empty() && caption.highlight.is_none()) {
             caption.columns = self.changed_columns(lead.frame - 1, lead.frame);
-            if caption.columns.is_empty() {
+            if caption.columns.is_empty() && lead.source != caption::statement::Source::Action {
                 caption.columns = self.changed_columns(since, frame);
             }
         }

@@ -35,7 +35,7 @@ pub fn appearance() -> Appearance {
     appearance.committed_label = "stored";
     appearance.pending_label = "proposed";
     appearance.has_diagrams = true;
-    appearance.table_columns = vec!["role", "chain", "peers"];
+    appearance.table_columns = vec!["role", "leader", "chain", "peers"];
     appearance
 }
 

@@ -102,7 +102,9 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::Disconnected(peer) => say("@ ~lose the connection to $0", &[peer]),
         Note::Closes(peer) => say("@ ~close the connection to $0", &[peer]),
         Note::EmptyConnection(peer) => say("@ ~ignore a connection to $0: its id ^be empty or wrong", &[peer]),
-        Note::PeerExists(peer) => say("@ already ~have $0 as a peer", &[peer]).source("ErrPeerExists"),
+        Note::PeerExists(peer) => {
+            say("@ already ~have $0 as a peer", &[peer]).at_most(Importance::Routine).source("ErrPeerExists")
+        }
         Note::KeepsSecond(peer) => say("@ ~keep a second connection to $0", &[peer]),
         Note::ClosesSecond(peer) => say("@ ~close a second connection to $0", &[peer]).source("ErrPeerExists"),
         Note::LosesSpare(peer) => say("@ ~lose one of two connections to $0", &[peer]),
@@ -111,7 +113,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::DialsAgainLater(peer) => say("@ ~schedule another dial to $0", &[peer]),
         Note::ChecksLeader(leader) => say("@ ~dial $0 to see whether its leader is still up", &[leader]),
         Note::IsDoneWith(peer) => say("@ ~have already given up this connection to $0", &[peer]),
-        Note::NotConnected(peer) => say("@ ~have no open connection to $0", &[peer]),
+        Note::NotConnected(peer) => say("@ ~have no open connection to $0", &[peer]).at_most(Importance::Routine),
 
         Note::SavesPeer(peer) => say("@ ~add $0 to ~its peer table~s", &[peer]),
         Note::DeletesPeer(peer) => {
@@ -219,7 +221,9 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::NobodyToFetchFrom => say("@ ~give up on fetching blocks", &[]),
         Note::HearsHeight { from, height } => say("@ ~learn that $0 ^be ahead, at height $1", &[from, height]),
-        Note::NotAsked(from) => say("@ ~ignore a height or block from $0: ~it ~be not waiting for it", &[from]),
+        Note::NotAsked(from) => {
+            say("@ ~ignore a height or block from $0: ~it ~be not waiting for it", &[from]).at_most(Importance::Routine)
+        }
         Note::Verifies { block_errors: 0 } => {
             say("@ ~verify ~its chain~s. all seals and links *be correct", &[]).label("chain verified")
         }

@@ -110,9 +110,9 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
             say("@ ~fail to open a socket to $0: $1", &[peer, &clause(error)]).label("open fails")
         }
         NetNote::Reuses { peer, .. } => say("@ ~reuse the socket to $0", &[peer]),
-        NetNote::Retires { peer, .. } => {
-            say("@ ~retire ~its own socket to $0: their dials *have crossed", &[peer]).label("dials cross")
-        }
+        NetNote::Retires { peer, .. } => say("@ ~retire ~its own socket to $0: their dials *have crossed", &[peer])
+            .at_most(Importance::Detail)
+            .label("dials cross"),
         NetNote::Evicts { peer, kind, .. } => {
             say("@ ~evict the $1 socket to $0 for a newer one", &[peer, &kind_word(*kind)]).label("socket evicted")
         }
@@ -156,7 +156,7 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
 pub fn text_note(note: &TextNote) -> Phrase {
     match note {
         TextNote::Heard(from) => {
-            say("@ ~pass the text up to the application. it ^be from $0", &[from]).label("text delivered")
+            say("@ ~pass the text up to the consensus layer. it ^be from $0", &[from]).label("text delivered")
         }
         TextNote::TooLong(peer) => say("@ ~drop a text to or from $0: it ^be too long", &[peer]).label("text too long"),
         TextNote::Sends(to) => say("@ ~send a text to $0", &[to]).label("text sent"),
@@ -183,6 +183,7 @@ fn broadcast_note(note: &BroadcastNote, roster: &Roster) -> Phrase {
         }
         BroadcastNote::Hears { id, from, level, is_new: false } => {
             say("@ ~receive a duplicate of $0. it ^come from $1, at level $2 of the tree", &[&name(id), from, level])
+                .at_most(Importance::Routine)
         }
         BroadcastNote::FailedToAck { id, to } => {
             say("@ ~get no valid ACK of $1 from $0", &[to, &name(id)]).label("ACK missing")
@@ -213,12 +214,19 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
         SocketNote::SaysHello => say("@ ~send a signed hello to $0", &[peer]),
         SocketNote::Knows(id) => say("@ ~authenticate $0 by its key $1", &[peer, &id.short()]),
         SocketNote::SkipsHello => say("@ ~trust $0 without a handshake", &[peer]),
+        SocketNote::Closes(cause @ CloseCause::Error) => {
+            say(close_template(*cause), &[peer]).label("socket closed").at_most(Importance::Detail)
+        }
         SocketNote::Closes(cause) => say(close_template(*cause), &[peer]).label("socket closed"),
         SocketNote::IsClosedAlready => say("@ ~find the socket to $0 already closed", &[peer]),
         SocketNote::Fails(SocketError::UnexpectedSocketError(broken)) => {
-            say("@ ~lose the socket to $0: $1", &[peer, &broken.to_string()]).label("socket fails")
+            say("@ ~lose the socket to $0: $1", &[peer, &broken.to_string()])
+                .at_most(Importance::Key)
+                .label("socket fails")
         }
-        SocketNote::Fails(error) => say("@ ~lose the socket to $0: $1", &[peer, &clause(error)]).label("socket fails"),
+        SocketNote::Fails(error) => {
+            say("@ ~lose the socket to $0: $1", &[peer, &clause(error)]).at_most(Importance::Key).label("socket fails")
+        }
         SocketNote::RejectsChunk(error) => {
             say("@ ~reject a chunk from $0: $1", &[peer, &clause(error)]).label("chunk rejected").fleeting()
         }
@@ -235,7 +243,7 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
             say("@ ~block while reading from $0: nobody ^be waiting for nonce $1", &[peer, nonce]).label("reader stuck")
         }
         SocketNote::Grants { upto } => say("@ ~allow $0 to send up to byte $1", &[peer, upto]),
-        SocketNote::HearsEnd => say("@ ~reach the end of the stream from $0", &[peer]),
+        SocketNote::HearsEnd => say("@ ~reach the end of the stream from $0", &[peer]).at_most(Importance::Routine),
         SocketNote::Writes { nonce: 0, bytes } => {
             say("@ ~write a payload of $1 to $0", &[peer, &size(bytes)]).label(WRITES)
         }
@@ -255,11 +263,13 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
         SocketNote::DropsQueued { bytes } => {
             say("@ ~discard $1 queued for $0", &[peer, &size(bytes)]).label("bytes discarded")
         }
-        SocketNote::Asks { nonce } => say("@ ~send $0 a request. its nonce ^be $1", &[peer, nonce]).label("@ ~ask $0"),
+        SocketNote::Asks { nonce } => say("@ ~send $0 a request. its nonce ^be $1", &[peer, nonce])
+            .at_most(Importance::Routine)
+            .label("@ ~ask $0"),
         SocketNote::HasAnswer { nonce } => say("@ ~match a packet from $0 to request $1", &[peer, nonce]),
-        SocketNote::TimesOut { nonce } => {
-            say("@ ~time out waiting for $0’s response to request $1", &[peer, nonce]).label("request times out")
-        }
+        SocketNote::TimesOut { nonce } => say("@ ~time out waiting for $0’s response to request $1", &[peer, nonce])
+            .at_most(Importance::Key)
+            .label("request times out"),
         SocketNote::DropsLateAnswer { nonce } => {
             say("@ ~drop $0’s response to request $1: nobody ^be waiting for it", &[peer, nonce]).label("late response")
         }

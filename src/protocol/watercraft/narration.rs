@@ -54,7 +54,7 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::StaysAlone => say("@ ~find no peer to join", &[]).label("@ alone"),
         Note::StillNew => say("@ ~wait to be introduced", &[]),
         Note::AsksForIntroduction(peer) => say("@ ~ask $0 for an introduction", &[peer]),
-        Note::Introduces(peer) => say("@ ~introduce $0 to the group", &[peer]),
+        Note::Introduces(peer) => say("@ ~introduce $0 to the group", &[peer]).at_most(Importance::Routine),
         Note::IsIntroduced { by } => say("@ ~be introduced by $0", &[by]),
         Note::WasIntroduced(by) => say("@ ~ignore a second introduction from $0", &[by]),
 
@@ -121,9 +121,9 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::AnswersList(from) => say("@ ~send ~its peer list back to $0: their lists *differ", &[from]),
         Note::IgnoresList(from) => say("@ ~ignore the peer list from $0", &[from]),
         Note::KnowsList(from) => say("@ already ~know every peer that $0 ^list", &[from]),
-        Note::Drops { host, unlisted } => {
-            say("@ ~drop $0: the list from host $1 ^omit $0", &[unlisted, host]).label("@ ~drop $0")
-        }
+        Note::Drops { host, unlisted } => say("@ ~drop $0: the list from host $1 ^omit $0", &[unlisted, host])
+            .at_most(Importance::Detail)
+            .label("@ ~drop $0"),
         Note::KeepsNetwork { host, dropped } => {
             say("@ ~drop $0, from another network, and ~keep host $1", &[dropped, host]).label("@ ~drop $0")
         }
@@ -139,12 +139,14 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::Relays { author, to } => say("@ ~relay the message from $0 to $1", &[author, &peers(to)]),
         Note::AsksToSet(host) => say("@ ~ask host $0 to set a key", &[host]),
         Note::GivesUpSet(key) => say("@ ~stop waiting for a host to set $0. the outcome ^be unknown", &[key]),
-        Note::SetsKey { key, by } => {
-            say("@ ~set $0 for $1. the change ^go to every connected peer", &[key, by]).label("$0 set")
+        Note::SetsKey { key, by } => match state.and_then(|state| state.register.get(key)) {
+            Some(value) => say("@ ~set $0 to $2. the change from $1 ^go to every connected peer", &[key, by, value]),
+            None => say("@ ~set $0. the change from $1 ^go to every connected peer", &[key, by]),
         }
+        .label("$0 set"),
         Note::RegisterIsFull(by) => say("@ ~refuse to set a key for $0: the register ^be full", &[by]),
         Note::IsNoHost(from) => say("@ ~ignore a request from $0: ~it ~be not the host", &[from]),
-        Note::TakesRegister(host) => say("@ ~copy the register of host $0", &[host]),
+        Note::TakesRegister(host) => say("@ ~copy the register of host $0", &[host]).cumulative(),
         Note::RepeatsRegister(to) => say("@ ~resend ~its register to $0: their registers *differ", &[to]),
         Note::IgnoresRegister(from) => say("@ ~ignore the register from $0: only the host’s ^count", &[from]),
         Note::ReturnsKeys(host) => say("@ ~send the missing keys to host $0", &[host]),

@@ -109,8 +109,9 @@ fn fill(items: &[Item], steps: usize) -> Choice {
         let is_key = item.importance >= Importance::Key;
         let length_max = if is_key { WITH_KEY_EVENTS_MAX } else { CLAUSES_MAX };
         let peers = peers_of(items, best, &candidates);
-        // An event between the headline's steps splits it. Only a key event that is told in full is worth that.
-        if !choice.try_add(items, &peers, length_max, is_key) {
+        // An event between the headline's steps splits it. Only one as important, told in full, is worth that.
+        let may_split = is_key && choice.lead.is_none_or(|lead| item.importance >= items[lead].importance);
+        if !choice.try_add(items, &peers, length_max, may_split) {
             choice.rejected += 1;
             // The peers that come after everything listed before them take only one clause.
             let start = choice.listed.iter().copied().rfind(|index| *index < best).unwrap_or(0);
@@ -129,7 +130,7 @@ fn fill(items: &[Item], steps: usize) -> Choice {
             let needs_input = steps == 1 && !explains_itself(items, item);
             let is_worth_telling =
                 |item: &Item| item.importance >= Importance::Detail || (needs_input && item.origin == Origin::Input);
-            let start = story_start(items, best);
+            let start = story_start(items, choice.listed[0]);
             let is_related = |index: usize| index >= start || items[index].importance >= Importance::Key;
             candidates.retain(|index| is_worth_telling(&items[*index]) && is_related(*index));
         }

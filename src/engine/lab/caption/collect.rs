@@ -92,6 +92,7 @@ fn importance_of(action: &Action<Erased>) -> Option<Importance> {
         | Action::Pause { .. }
         | Action::Partition { .. }
         | Action::Merge => Some(Importance::Major),
+        Action::Follow { .. } => Some(Importance::Trivial),
         _ => Some(Importance::Key),
     }
 }
@@ -278,6 +279,7 @@ impl Found {
         if let Some((index, phrase)) = in_place_of_request(step, roster) {
             let importance = if is_last { Importance::Key } else { Importance::Detail };
             let item = self.add((step.node, phrase), Source::Note(index), importance);
+            item.importance = importance;
             item.origin = Origin::Outside;
             item.note_kind = Erased::note_kind(&step.notes[index]);
             told = Some(index);

@@ -45,8 +45,8 @@ pub(super) fn compose(found: &mut Found, steps: usize, nodes: usize) -> Vec<Stat
     let mut rest = Vec::new();
     rest.extend(omitted(&found.items, &choice));
     let room = CLAUSES_MAX.saturating_sub(length + rest.len());
-    // Routine is told only where it may explain a failure, or where there is no key event.
-    if found.items[lead].origin == Origin::Failure || found.items[lead].importance < Importance::Key || steps == 1 {
+    // Routine is told only where it may explain a failure, or where there is nothing else.
+    if found.items[lead].origin == Origin::Failure || found.items[lead].importance < Importance::Detail || steps == 1 {
         sum_up(found, &choice, &choice.clauses[headline].event, room, nodes, &mut rest);
     }
     let is_routine =

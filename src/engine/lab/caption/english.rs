@@ -35,7 +35,6 @@ impl Writer<'_> {
     pub fn caption(&mut self, statements: &[Statement], lead: &Event) -> String {
         let (mut events, mut tallies, mut is_until_then) = (Vec::new(), Vec::new(), false);
         let (mut opening, mut admission) = ("In all", "");
-        self.explain(lead);
         for statement in statements {
             match statement {
                 Statement::Event(event) => events.push(event),
@@ -60,6 +59,7 @@ impl Writer<'_> {
                 Statement::Changed(_) | Statement::MoreChanged(_) => {}
             }
         }
+        self.explain(lead);
         self.story(&events, lead);
         let opening = if is_until_then { "Until then" } else { opening };
         match &tallies[..] {

@@ -12,7 +12,6 @@ mod traces;
 use self::news::{News, Tier, is_at_rest};
 use self::outages::Outages;
 use crate::model::Presentation;
-use crate::node::NodeId;
 use crate::scenario::Scenario;
 use crate::timeline::{Cursor, Timeline};
 
@@ -21,6 +20,8 @@ pub(super) use traces::of_marks;
 /// A cluster that never comes to rest ends its burst after this long without news, or else at this length.
 const PAUSE_MS_MAX: u64 = 1_500;
 const BURST_MS_MAX: u64 = 5_000;
+/// What leads up to a turning point gets its own table if it takes long enough to be watched.
+const LEAD_UP_MS_MIN: u64 = 300;
 /// This many equal bursts get a table each. After that, one does whenever their number has doubled.
 const REPEATS_MAX: u32 = 8;
 /// The number of kinds of bursts that are counted. The oldest is forgotten.
@@ -41,10 +42,10 @@ struct Burst {
     is_needed: bool,
 }
 
-/// How many bursts of one kind there were. Minor ones are counted for each node.
+/// How many bursts of one kind there were.
 struct Repeats {
     kind: &'static str,
-    node: Option<NodeId>,
+    is_attempt: bool,
     count: u32,
 }
 
@@ -89,7 +90,7 @@ impl Tables {
             Tier::Failure | Tier::Fleeting => true,
             _ if line.is_some_and(|line| scenario.continues_at_once(line, frame, now_ms)) => false,
             Tier::Fault | Tier::Repair => true,
-            _ => !scenario.is_starting(here.world().roster()) && is_at_rest(here.world(), burst.last_ms),
+            _ => !scenario.is_starting(here.world().roster()) && is_at_rest(here.world(), &burst),
         };
         if is_over {
             self.end_burst();
@@ -103,12 +104,14 @@ impl Tables {
     }
 
     fn add(&mut self, news: News, frame: usize, now_ms: u64) {
-        if self.burst.is_some_and(|burst| burst.ends_before(&news)) {
+        if self.burst.is_some_and(|burst| burst.ends_before(&news, now_ms)) {
             self.end_burst();
         }
         if news.tier >= Tier::Repair || news.is_by_hand {
             self.frames.extend(self.withheld.take());
             self.repeats.clear();
+        } else if news.is_ordered {
+            self.repeats.retain(|it| !it.is_attempt);
         }
         let is_catching_up = self.is_after_repair && news.tier == Tier::Detail;
         if self.burst.is_none() && news.tier < Tier::Minor && !is_catching_up {
@@ -129,7 +132,7 @@ impl Tables {
         let Some(Burst { lead, frame, is_ordered, is_needed, .. }) = self.burst.take() else { return };
         // A node that keeps trying in vain, such as a candidate without a majority, is news only once.
         let is_attempt = lead.tier <= Tier::Minor && lead.is_declared && !is_ordered;
-        let count = self.count(lead.kind, lead.node.filter(|_| is_attempt));
+        let count = self.count(lead.kind, is_attempt);
         let is_new = if is_attempt { count == 1 } else { count <= REPEATS_MAX || count.is_power_of_two() };
         if is_new || is_needed {
             self.frames.push(frame);
@@ -141,22 +144,22 @@ impl Tables {
     }
 
     /// Counts a burst, and returns how many of its kind there are now.
-    fn count(&mut self, kind: &'static str, node: Option<NodeId>) -> u32 {
-        if let Some(known) = self.repeats.iter_mut().find(|it| it.kind == kind && it.node == node) {
+    fn count(&mut self, kind: &'static str, is_attempt: bool) -> u32 {
+        if let Some(known) = self.repeats.iter_mut().find(|it| it.kind == kind && it.is_attempt == is_attempt) {
             known.count += 1;
             return known.count;
         }
         if self.repeats.len() == KINDS_MAX {
             self.repeats.remove(0);
         }
-        self.repeats.push(Repeats { kind, node, count: 1 });
+        self.repeats.push(Repeats { kind, is_attempt, count: 1 });
         1
     }
 }
 
 impl Burst {
     /// Whether `next` needs a headline of its own.
-    fn ends_before(&self, next: &News) -> bool {
+    fn ends_before(&self, next: &News, now_ms: u64) -> bool {
         let lead = &self.lead;
         match (lead.tier, next.tier) {
             _ if next.is_by_hand => true,
@@ -164,6 +167,7 @@ impl Burst {
             (Tier::Fault | Tier::Repair, _) | (_, Tier::Fault | Tier::Repair) => true,
             (Tier::Major, Tier::Major) => lead.kind != next.kind || lead.term != next.term,
             (Tier::Major, _) => next.tier > Tier::Major || next.is_ordered,
+            (Tier::Minor, Tier::Major) => now_ms - self.start_ms >= LEAD_UP_MS_MIN,
             _ => false,
         }
     }

@@ -1,16 +1,17 @@
 //! What a step means for the choice of tables, and whether more is about to follow from it.
 
-use super::PAUSE_MS_MAX;
+use super::{Burst, PAUSE_MS_MAX};
 use crate::model::Presentation;
 use crate::network::{Envelope, Payload};
-use crate::node::{Importance, NodeId};
+use crate::node::Importance;
 use crate::scenario::Scenario;
 use crate::timeline::{Cursor, KeyKind, Timeline};
 use crate::view::MessageShape;
 use crate::world::{Action, Machine, Status, World};
 
-/// Timeouts that expire within this time of each other belong to one burst.
-const TOGETHER_MS: u64 = 250;
+/// What one node finds out by a timer or a heartbeat, the others tend to find out within these times.
+const TIMER_SPREAD_MS: u64 = 250;
+const HEARTBEAT_SPREAD_MS: u64 = 20;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Tier {
@@ -33,7 +34,6 @@ pub(super) struct News {
     pub tier: Tier,
     /// Equal for events that differ only in their nodes and values.
     pub kind: &'static str,
-    pub node: Option<NodeId>,
     pub term: u64,
     /// Whether the protocol has declared its importance.
     pub is_declared: bool,
@@ -66,7 +66,7 @@ impl News {
         }
 
         let state = step.node.and_then(|node| world.machine(node)?.state());
-        let phrase = note.filter(|_| key.is_some()).and_then(|note| P::narrate(note, state, world.roster()));
+        let phrase = note.filter(|_| key.is_some() || is_told).and_then(|note| P::narrate(note, state, world.roster()));
         let importance = declared.map(|it| phrase.as_ref().map_or(it, |phrase| it.min(phrase.importance_max)));
         let is_first_start = matches!(&step.action, Action::Spawn { name, .. } if scenario.starts_with(name));
         let is_ordered = line.is_some() && !is_first_start;
@@ -79,6 +79,7 @@ impl News {
             }
             (_, Some(Importance::Major)) | (Some(KeyKind::Leader | KeyKind::Commit), None) => Tier::Major,
             _ if key.is_some() || is_recovery => Tier::Minor,
+            _ if importance < declared && !is_changed => return None,
             _ if is_told && is_changed => Tier::Detail,
             _ => Tier::Sequel,
         };
@@ -87,7 +88,6 @@ impl News {
         Some(Self {
             tier,
             kind,
-            node: step.node,
             term: step.key_fields.1.map_or(0, |fields| fields.term),
             is_declared: declared.is_some(),
             is_ordered,
@@ -97,15 +97,19 @@ impl News {
     }
 }
 
-/// Whether nothing but routine is about to happen, after news at `news_ms`. If not, another step is sure to come.
-pub(super) fn is_at_rest<P: Presentation>(world: &World<P>, news_ms: u64) -> bool {
+/// Whether nothing but routine is about to follow a burst. If not, another step is sure to come.
+pub(super) fn is_at_rest<P: Presentation>(world: &World<P>, burst: &Burst) -> bool {
+    let news_ms = burst.last_ms;
     let is_running = |machine: &Machine<P>| machine.status() == Status::Running;
     let is_awaited = |envelope: &Envelope<P::Message>| {
         envelope.due_ms <= news_ms + PAUSE_MS_MAX
             && world.machine(envelope.to).is_some_and(is_running)
             && world.network().is_up(envelope.from, envelope.to)
             && match &envelope.content {
-                Payload::Message(message) => P::message_style(message).shape != MessageShape::Heartbeat,
+                Payload::Message(message) => {
+                    P::message_style(message).shape != MessageShape::Heartbeat
+                        || (!burst.is_ordered && envelope.due_ms <= news_ms + HEARTBEAT_SPREAD_MS)
+                }
                 Payload::Dial | Payload::Accept => true,
                 // A recording leaves out those that had no effect.
                 Payload::Close => !world.is_recorded(),
@@ -113,8 +117,8 @@ pub(super) fn is_at_rest<P: Presentation>(world: &World<P>, news_ms: u64) -> boo
             }
     };
     let is_busy = |machine: &Machine<P>| {
-        let mut due = machine.timers().filter(|(_, it)| it.runs() && it.due_ms <= news_ms + TOGETHER_MS);
-        machine.flushes().next().is_some() || due.any(|(timer, _)| P::is_timeout(&timer))
+        let is_due = machine.timers().any(|(_, it)| it.runs() && it.due_ms <= news_ms + TIMER_SPREAD_MS);
+        machine.flushes().next().is_some() || (is_due && !burst.is_ordered)
     };
     !world.network().envelopes().any(is_awaited) && !world.machines().any(|(_, it)| is_running(it) && is_busy(it))
 }
