@@ -135,7 +135,8 @@ function takeFrames(
     const frame = lab.frame({ since: shown });
     // A caption would replay the run from a checkpoint once more.
     const headline = frame.sentence.replace(/\.$/, '');
-    return { frame, narrated: frame, caption: { headline, text: '', label: '', sinceMs: frame.timeMs, steps: 0 } };
+    const empty = { text: '', label: '', steps: 0, columns: [], highlight: null, violates: '' };
+    return { frame, narrated: frame, caption: { ...empty, headline, sinceMs: frame.timeMs } };
   }
   if (unit === 'all') return compared(Math.max(0, shown - 1));
   const key = keyBefore(shown + 1);
