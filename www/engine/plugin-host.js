@@ -6,7 +6,6 @@
  * is bundled by itself, and is told where the other files are.
  */
 
-import { parserOf } from './script.js';
 import { importAgain } from './import-again.js';
 import { runtime, withRuntime } from './plugin-runtime.js';
 
@@ -172,7 +171,8 @@ function liveOf(glue) {
     const core = new glue.Core('', '1', false);
     const { script, requests } = core.setup();
     core.free();
-    const { lines } = parserOf(glue).parseScript(script);
+    /** @type {import('./shapes.js').ParsedScript} */
+    const { lines } = glue.parseScript(script);
     const settings = lines
       .filter(({ keyword }) => keyword === 'network' || keyword === 'params')
       .map(({ keyword, args }) => `${keyword} ${args.join(' ')}\n`)
