@@ -3,7 +3,7 @@
 #![cfg(target_arch = "wasm32")]
 
 use consensus_lab::protocol::watercraft::WaterCraft;
-use serde_json::{Value, json};
+use serde_json::json;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 
 use bindings::Step;
@@ -29,22 +29,11 @@ fn start(name: &str, contact: Option<&str>, disk: &[String]) -> Step {
     Step::new("watercraft", &config.to_string()).expect("the configuration is valid")
 }
 
-/// The latest step's effects of one type.
-fn effects(node: &Step, kind: &str) -> Vec<Value> {
+/// One field of each of the latest step's effects of a type, counted from 1.
+fn fields(node: &Step, kind: &str, position: usize) -> Vec<String> {
     let output = node.output();
-    let mut lines = output.lines();
-    let head: Value = serde_json::from_str(lines.next().expect("a line")).expect("it is JSON");
-    let mut effects = head["effects"].as_array().expect("a list").clone();
-    for effect in &mut effects {
-        let field = match effect["type"].as_str() {
-            Some("send") => "message",
-            Some("save") => "record",
-            _ => continue,
-        };
-        effect[field] = json!(lines.next());
-    }
-    effects.retain(|effect| effect["type"] == kind);
-    effects
+    let lines: Vec<&str> = output.lines().collect();
+    lines.windows(position + 1).filter(|entry| entry[0] == kind).map(|entry| entry[position].to_owned()).collect()
 }
 
 fn tick(node: &Step) {
@@ -54,14 +43,14 @@ fn tick(node: &Step) {
 /// Gives a node an event on the connection that b has dialled, and returns the messages that it sends.
 fn hear(node: &Step, kind: &str, text: &str, peer: &str) -> Vec<String> {
     node.step(kind, text, peer, Some("b".into()), 0, None).expect("the event is valid");
-    effects(node, "send").iter().map(|send| send["message"].as_str().expect("text").to_owned()).collect()
+    fields(node, "sendOver", 3)
 }
 
 #[wasm_bindgen_test]
 fn two_nodes_meet_through_their_effects() {
     let (a, b) = (start("a", None, &[]), start("b", Some("a"), &[]));
-    assert_eq!(effects(&a, "setTimer"), [json!({"type": "setTimer", "timer": "tick", "minMs": 250, "maxMs": 250})]);
-    assert_eq!(effects(&b, "connect"), [json!({"type": "connect", "peer": "a"})]);
+    assert_eq!([1, 2, 3].map(|position| fields(&a, "setTimer", position).concat()), ["tick", "250", "250"]);
+    assert_eq!(fields(&b, "connect", 1), ["a"]);
     tick(&a);
     let mut for_b = hear(&a, "connected", "", "b");
     let mut for_a = hear(&b, "connected", "", "a");
@@ -71,7 +60,7 @@ fn two_nodes_meet_through_their_effects() {
     }
     assert!(b.cells().contains(r#"["host",{"text":"a""#), "{}", b.cells());
     // Its disk has the address that it dials after a restart.
-    assert_eq!(effects(&start("b", None, &[b.snapshot()]), "connect").len(), 1);
+    assert_eq!(fields(&start("b", None, &[b.snapshot()]), "connect", 1).len(), 1);
 }
 
 #[wasm_bindgen_test]

@@ -215,11 +215,11 @@ test('without ids, a client never gets the answer to an equal request that has t
     requests.add('read x', timeoutMs, (call) => {
       if (!requests.admits(call)) return;
       submitted += 1;
-      requests.pair({ effects: [] }, call);
+      requests.pair({ effects: [], requestId: 0 }, call);
     });
   const answer = (text) => {
     const effects = [{ type: 'reply', request: 'read x', status: 'done', text }];
-    for (const pair of requests.pair({ effects })) requests.settle(...pair);
+    for (const pair of requests.pair({ effects, replyIds: [0] })) requests.settle(...pair);
   };
   const calls = [read(100), read(50), read(1000)];
   assert.equal(submitted, 1);

@@ -4,7 +4,7 @@
 
 /** A worker that is this late is taken for dead. */
 export const SILENCE_MS_MAX = 30_000;
-const TICK_MS = 1000;
+export const TICK_MS = 1000;
 /** A shorter delay is usual on a busy machine. */
 const STALL_MS = 1000;
 const STALL_TICK_MS = 200;

@@ -46,21 +46,24 @@ export class Connections {
     return Boolean(this.#ends.get(keyOf(peer, connection))?.boot);
   }
 
+  /** @param {Header & Traffic & {type: 'message'}} packet @returns {NodeEvent | null} null if its connection is not open */
+  receiveMessage({ from, message, connection }) {
+    if (!connection) return { type: 'message', from, message };
+    if (this.isOpen(from, connection)) return { type: 'message', from, message, connection };
+    if (!this.#ends.has(keyOf(from, connection))) this.#post(from, { type: 'close', connection });
+    return null;
+  }
+
   /**
-   * The events that a packet causes. The node must handle each before it asks for the next.
-   * @param {Header & Traffic} packet
+   * The events that any other packet causes. The node must handle each before it asks for the next.
+   * @param {Header & Exclude<Traffic, {type: 'message'}>} packet
    * @returns {Generator<NodeEvent>}
    */
   *receive(packet) {
     const { from: peer, boot } = packet;
-    if (packet.type !== 'message') yield* this.#dropDead(packet);
+    yield* this.#dropDead(packet);
     if (packet.type === 'gone') return;
     const { connection } = packet;
-    if (packet.type === 'message' && (!connection || this.isOpen(peer, connection))) {
-      yield { type: 'message', from: peer, message: packet.message, ...(connection && { connection }) };
-      return;
-    }
-    if (!connection) return;
     const key = keyOf(peer, connection);
     const end = this.#ends.get(key);
     if (packet.type === 'close') {

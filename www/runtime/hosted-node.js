@@ -13,8 +13,10 @@ import { instantiate } from './protocol.js';
 
 /** @import { FromWorker, Start, ToWorker } from './worker-handle.js' */
 
-/** @type {(message: FromWorker) => void} */
-let post;
+/** @type {MessagePort} */
+let hub;
+/** An instant write, which shares its message with the packet that follows it. @type {FromWorker & {type: 'write'} | null} */
+let heldWrite = null;
 /** @type {import('./protocol.js').Program} */
 let program;
 /** @type {import('./protocol.js').LoadedProtocol} */
@@ -26,6 +28,7 @@ let controls;
 /** @type {import('./node.js').Hosting} */
 const hosting = {
   isInCluster: true,
+  onReleased: postHeldWrite,
   onControls: (given) => {
     controls = given;
   },
@@ -36,9 +39,27 @@ let receive = () => {};
 /** @type {(error: string | undefined) => void} */
 let onWritten = () => {};
 
+function postHeldWrite() {
+  if (heldWrite) hub.postMessage(heldWrite);
+  heldWrite = null;
+}
+
+/** @param {FromWorker} message */
+function post(message) {
+  if (heldWrite && typeof message === 'string') {
+    heldWrite.packet = message;
+    postHeldWrite();
+  } else {
+    postHeldWrite();
+    hub.postMessage(message);
+  }
+}
+
 /** @param {'append' | 'replace'} method @param {string} entry @param {boolean} isInstant @returns {Promise<void> | void} */
 function write(method, entry, isInstant) {
-  post({ type: 'write', method, entry });
+  heldWrite = { type: 'write', method, entry };
+  // The recorder must have a step before it sees the step's packets.
+  if (!isInstant || hosting.onReport) postHeldWrite();
   if (isInstant) return;
   return new Promise((resolve, reject) => {
     onWritten = (error) => (error === undefined ? resolve() : reject(new Error(error)));
@@ -105,9 +126,9 @@ function onMessage(data) {
   }
 }
 
-/** Makes this worker a node's. @param {typeof program} given @param {MessagePort} hub */
-export function hostNode(given, hub) {
+/** Makes this worker a node's. @param {typeof program} given @param {MessagePort} port */
+export function hostNode(given, port) {
   program = given;
-  post = (message) => hub.postMessage(message);
+  hub = port;
   hub.onmessage = ({ data }) => onMessage(data);
 }

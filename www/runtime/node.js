@@ -25,9 +25,10 @@ import { watchedStore } from './watched-store.js';
 /** @import { Endpoint, NodeOptions, Problem, RequestOptions, RunningNode } from '../../pkg/runtime.js' */
 /** @import { Answer, Effect, NodeEvent } from '../../pkg/step.js' */
 /** @import { Greeting, Header, Traffic } from './packet.js' */
-/** @import { LoadedProtocol, Output, StepError, WasmNode } from './protocol.js' */
+/** @import { LoadedProtocol, StepError, WasmNode } from './protocol.js' */
 /** @import { Cause, Report } from './recorder.js' */
 /** @import { Call } from './requests.js' */
+/** @import { Output } from './step-output.js' */
 /** @typedef {Omit<NodeOptions, 'protocol'>} Options */
 
 /**
@@ -37,6 +38,7 @@ import { watchedStore } from './watched-store.js';
  * @property {import('./protocol.js').Seat} [seat]
  * @property {(controls: Controls) => void} [onControls]
  * @property {boolean} [isStoreInstant] - a write ends within the turn of its steps
+ * @property {() => void} [onReleased] - the outputs that waited for a write have left
  * @property {Clock} [clock]
  * @property {number} [startMs] - the time of its start on that clock, in place of the measured one
  * @property {number} [firstAttempt] - the number of the first dial from an empty store
@@ -143,7 +145,10 @@ class Runner {
     this.#outbox = new Outbox(node, {
       write: (records, snapshot) => this.#write(records, snapshot),
       isInstant: hosting.isStoreInstant ?? false,
-      onRoom: () => this.#inbox.resume(),
+      onRoom: () => {
+        hosting.onReleased?.();
+        this.#inbox.resume();
+      },
       onError: (error) => this.#fail(error),
     });
     this.#name = name;
@@ -279,10 +284,14 @@ class Runner {
   /** @param {string} text @param {RequestOptions} [options] @returns {Promise<Answer>} */
   async request(text, options = {}) {
     const request = plainRequest(text, this.#program);
-    const checked = requestOptionsOf(options);
+    const { timeoutMs, waitForLeader } = requestOptionsOf(options);
     const canonical = this.#outbox.latest.canonical(request);
-    const isRead = this.#traits.reads?.includes(canonical.split(' ')[0] ?? '') ?? false;
-    return this.#retries.run((timeoutMs) => this.#submit(request, canonical, timeoutMs), { ...checked, isRead });
+    const isRead = this.#traits.reads?.some((verb) => canonical.startsWith(`${verb} `)) ?? false;
+    return this.#retries.run((leftMs) => this.#submit(request, canonical, leftMs), {
+      timeoutMs,
+      waitForLeader,
+      isRead,
+    });
   }
 
   /** @param {WasmNode} node */
@@ -376,7 +385,7 @@ class Runner {
       for (const event of this.#connections.receive(packet)) this.#step(event);
       return;
     }
-    const [event] = this.#connections.receive(packet);
+    const event = this.#connections.receiveMessage(packet);
     if (!event) return this.#hosting.onLoss?.(packet.id, 'closed');
     this.#step(event, { packet });
   }
@@ -496,7 +505,7 @@ class Runner {
   }
 
   /** @param {Input} input @param {Output} output @param {Decided[]} decided @param {boolean} hasWrite */
-  #record(input, { checksum = 0, timerIndex = 0 }, decided, hasWrite) {
+  #record(input, { checksum, timerIndex }, decided, hasWrite) {
     if (!this.#hosting.onReport) return;
     const sent = [];
     const drawnMs = [];

@@ -6,6 +6,7 @@ import { crc32 } from '../engine/crc32.js';
 import { runtime } from '../engine/plugin-runtime.js';
 import { checkNumber, checkObject, checkText, checkTexts, checkWhole, invalid, messageOf } from './checks.js';
 import { plainRequest } from './request-text.js';
+import { readOutput } from './step-output.js';
 
 /** @import { Cells, Effect, NodeEvent, StartOptions, StepNode } from '../../pkg/step.js' */
 /** @typedef {InstanceType<ReturnType<typeof createGlue>['Step']>} Binding */
@@ -15,16 +16,7 @@ import { plainRequest } from './request-text.js';
  * @typedef {{name: string, sockets: boolean, module: WebAssembly.Module,
  *   plugin?: {engine: WebAssembly.Module | null, code: Uint8Array}}} Program
  */
-/** Tells a node's equal requests apart; 0 for none. @typedef {number | string} RequestId */
-/**
- * @typedef {object} Output
- * @property {Effect[]} effects
- * @property {number} [checksum]
- * @property {number} [timerIndex]
- * @property {RequestId} [requestId]
- * @property {RequestId[]} [replyIds] - for each reply, the id of its request
- * @property {Map<Effect, string>} [traced] - the messages of the tracer's twin, where they differ
- */
+/** @import { Output } from './step-output.js' */
 /** `output` is that of a plug-in's failed step. @typedef {import('../../pkg/step.js').StepError & {output?: Output}} StepError */
 /** `src/wasm/step/wire.rs` explains these. @typedef {{hasChecksums: boolean, hasNotes: boolean, isInPlace: boolean}} Mode */
 /** @typedef {Awaited<ReturnType<typeof instantiate>>} LoadedProtocol */
@@ -202,14 +194,7 @@ export class WasmNode {
 
   /** Throws if the step has failed. @returns {Output} of the latest step */
   output() {
-    const lines = this.#call((binding) => binding.output()).split('\n');
-    const output = JSON.parse(lines.shift() ?? '');
-    for (const effect of output.effects) {
-      if (effect.type === 'send') effect.message = lines.shift();
-      else if (effect.type === 'save') effect.record = lines.shift();
-    }
-    if (output.failure) throw Object.assign(new Error(output.failure), { kind: output.failureKind, output });
-    return output;
+    return readOutput(this.#call((binding) => binding.output()));
   }
 
   /** @returns {Cells} */

@@ -2,6 +2,8 @@
 
 import { checkText, invalid } from './checks.js';
 
+/** Most requests are of this kind, and need no further check. */
+const ASCII_WORDS = /^[!-~]+( [!-~]+){0,8}$/;
 /** The verbs whose text may have several words, so that its spaces are data. */
 const WATERCRAFT_TEXTS = /^(send|set) /;
 const SOCKET_TEXTS = /^(send|transmit|ask|broadcast) /;
@@ -11,6 +13,7 @@ const ASKED_CHARS_MAX = 40;
 /** @param {unknown} given @param {import('./protocol.js').Program} program @returns {string} with single spaces */
 export function plainRequest(given, { name, plugin, sockets }) {
   const text = checkText('request', given);
+  if (ASCII_WORDS.test(text) && !text.startsWith('ask ')) return text;
   if (text !== text.normalize()) throw invalid('request', 'text in Unicode’s composed form (NFC)', text);
   if (/[^\S \t\r\n]|[\x85\ufdd0]/.test(text)) throw invalid('request', 'no special spaces, and no U+FDD0', text);
   const plain = text.trim().replace(/\s+/g, ' ');

@@ -9,7 +9,7 @@
 
 import { DELAY_MS_MAX } from './checks.js';
 
-/** @import { Output, RequestId } from './protocol.js' */
+/** @import { Output, RequestId } from './step-output.js' */
 
 /**
  * `obstacle` is the state in which the node has refused the request.
@@ -119,9 +119,10 @@ export class Requests {
    * @param {Call} [own] - the request that the step has handled
    * @returns {[Call, Answer][]}
    */
-  pair({ effects, requestId = 0, replyIds }, own) {
+  pair({ effects, requestId, replyIds }, own) {
     if (own) this.#open(own, requestId);
     const replies = effects.filter((effect) => effect.type === 'reply');
+    if (replies.length === 0) return [];
     const ownReply = own && replies.findLast(({ request }) => request === own.text);
     /** @type {[Call, Answer][]} */
     const pairs = [];
@@ -129,7 +130,7 @@ export class Requests {
       const { request, status, text } = reply;
       const line = this.#lines.get(request);
       if (!line) continue;
-      const id = replyIds?.[index];
+      const id = replyIds[index];
       let call;
       // Raft reuses the id of a request that it has dropped.
       if (id) call = line.open.findLast((other) => other.id === id);

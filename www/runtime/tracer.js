@@ -10,7 +10,8 @@
  */
 
 /** @import { Effect } from '../../pkg/step.js' */
-/** @import { Output, WasmNode } from './protocol.js' */
+/** @import { WasmNode } from './protocol.js' */
+/** @import { Output } from './step-output.js' */
 
 /** The last word of a twin's request. No program's request has this character. */
 const MARKED_ID = / \ufdd0[\w.]+\ufdd0/g;
@@ -45,7 +46,7 @@ export class Tracer {
       return this.close();
     }
     if (behaviourOf(effects).replace(MARKED_ID, '') !== behaviourOf(output.effects)) return this.close();
-    output.requestId = mark;
+    output.requestId = mark ?? 0;
     output.replyIds = [];
     output.traced = new Map();
     const sends = output.effects.filter((effect) => effect.type === 'send');

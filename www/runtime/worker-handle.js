@@ -7,7 +7,7 @@
  */
 
 import { checkTexts, messageOf } from './checks.js';
-import { SILENCE_MS_MAX, watchdog } from './clock.js';
+import { SILENCE_MS_MAX, TICK_MS } from './clock.js';
 import { REQUESTS_MAX, TOO_MANY, refuse } from './requests.js';
 
 /** @import { Answer, Cells, Endpoint, Problem, RequestOptions, Settings, Step, Store } from '../../pkg/runtime.js' */
@@ -23,7 +23,7 @@ import { REQUESTS_MAX, TOO_MANY, refuse } from './requests.js';
  * @typedef {string | Call & {id: number} | {type: 'written', error?: string} | {type: 'round-trip', ms: number}
  *   | {type: 'thaw'}} ToWorker
  * @typedef {string | {type: 'result', id: number, value?: unknown, error?: string}
- *   | {type: 'write', method: 'append' | 'replace', entry: string} | {type: 'farewell', packet: string}
+ *   | {type: 'write', method: 'append' | 'replace', entry: string, packet?: string} | {type: 'farewell', packet: string}
  *   | {type: 'report', report: Report} | {type: 'loss', id: string, cause: Cause}
  *   | {type: 'step', step: Step} | {type: 'problem', problem: Problem}} FromWorker
  */
@@ -65,9 +65,11 @@ export class WorkerHandle {
   #starting;
   #farewell = '';
   #failure = 'it was stopped';
-  /** @type {Map<number, (result: {value?: unknown, error?: string}) => void>} */
+  /** @type {Map<number, {leftMs: number, resolve: (value: unknown) => void, reject: (error: Error) => void}>} */
   #calls = new Map();
   #lastCall = 0;
+  /** One for all calls, because setting a timer takes as long as a step. @type {ReturnType<typeof setInterval> | undefined} */
+  #watchdog;
   /** Wakes each request that waits for the start. @type {Set<() => void>} */
   #early = new Set();
   /** The steps from the first whose write is not durable yet. A crash undoes them. @type {Report[]} */
@@ -200,7 +202,8 @@ export class WorkerHandle {
     this.status = 'down';
     for (const wake of this.#early) wake();
     this.#worker?.terminate();
-    for (const settle of this.#calls.values()) settle({ value: null });
+    clearInterval(this.#watchdog);
+    for (const id of this.#calls.keys()) this.#settle({ id, value: null });
     this.#pending = this.#pending.then(() => {
       this.#shared.recorder?.stop(this.#name, verb);
       // As an operating system closes the sockets of a process that has died.
@@ -235,18 +238,27 @@ export class WorkerHandle {
     this.#lastCall += 1;
     const id = this.#lastCall;
     this.#worker?.postMessage({ ...call, id });
-    return new Promise((resolve, reject) => {
-      const cancel = watchdog(takesMs + SILENCE_MS_MAX, () => this.fail('it does not answer'));
-      this.#calls.set(id, ({ value, error }) => {
-        cancel();
-        this.#calls.delete(id);
-        if (error === undefined) resolve(value);
-        else reject(new Error(error));
-      });
-    });
+    this.#watchdog ??= setInterval(() => this.#watchCalls(), TICK_MS);
+    return new Promise((resolve, reject) => this.#calls.set(id, { leftMs: takesMs + SILENCE_MS_MAX, resolve, reject }));
   }
 
-  /** @param {FromWorker} message */
+  /** A stall of any length counts as one tick, since nothing could answer in it. */
+  #watchCalls() {
+    for (const call of this.#calls.values()) {
+      call.leftMs -= TICK_MS;
+      if (call.leftMs < 0) return this.fail('it does not answer');
+    }
+  }
+
+  /** @param {{id: number, value?: unknown, error?: string}} result */
+  #settle({ id, value, error }) {
+    const call = this.#calls.get(id);
+    this.#calls.delete(id);
+    if (error === undefined) call?.resolve(value);
+    else call?.reject(new Error(error));
+  }
+
+  /** @param {FromWorker} message @returns {void} */
   #onMessage(message) {
     const { recorder, onStep, onProblem } = this.#shared;
     if (typeof message === 'string') {
@@ -256,11 +268,12 @@ export class WorkerHandle {
     }
     switch (message.type) {
       case 'result':
-        return this.#calls.get(message.id)?.(message);
+        return this.#settle(message);
       case 'write': {
         const steps = this.#unwritten.length;
         // The store is called in a later turn, so that `terminate` sees this write even from within it.
         this.#pending = this.#pending.then(() => this.#write(message.method, message.entry, steps));
+        if (message.packet) this.#onMessage(message.packet);
         return;
       }
       case 'report':

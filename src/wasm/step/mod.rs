@@ -1,7 +1,7 @@
 //! Bindings for one node's step function, without the simulator. `www/runtime/protocol.js` is the other side, and
 //! `pkg/step.d.ts` describes what it makes of them.
 //!
-//! Values cross as JSON. Messages and disk records stay JSON text, because their 64-bit digests do not fit a
+//! Values cross as text. Messages and disk records stay JSON text, because their 64-bit digests do not fit a
 //! JavaScript number.
 
 mod node;

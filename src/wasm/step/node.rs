@@ -14,7 +14,7 @@ use consensus_lab_engine::scenario::LINE_BYTES_MAX;
 
 use super::output::Output;
 use super::settings::{self, PluginInfo, member, position};
-use super::wire::{self, Cell, Config, DiskRecord, Input, from_json, to_json};
+use super::wire::{Cell, Config, DiskRecord, Input, from_json, to_json};
 
 /// A node of any protocol. `export_step!` documents the methods.
 pub trait Node {
@@ -195,7 +195,6 @@ impl<P: Exhibit> Typed<P> {
         self.ctx.roster = roster;
         self.ctx.rules = rules;
         self.ctx.params = params;
-        output.end_effects();
         Ok(Outcome { output: output.finish(), failure: None })
     }
 
@@ -232,35 +231,28 @@ impl<P: Exhibit> Typed<P> {
         let roster = self.ctx.roster.clone();
         let mut output = Output::new();
         let mut failure = None;
-        let mut reply_addresses = Vec::new();
         for effect in effects.iter() {
-            match effect {
-                Effect::Note(note) if self.plugin.is_some() && P::note_kind(note) == FAILURE_NOTE_KIND => {
-                    failure = Some(("plugin", P::explain(note, self.ctx.me, &roster)));
-                }
-                Effect::Reply { request, .. } => reply_addresses.push(P::request_address(request).unwrap_or(0) as u64),
-                _ => {}
+            if let (Effect::Note(note), Some(_)) = (effect, &self.plugin)
+                && P::note_kind(note) == FAILURE_NOTE_KIND
+            {
+                failure = Some(("plugin", P::explain(note, self.ctx.me, &roster)));
             }
             self.describe(effect, &roster, &mut output);
         }
-        output.end_effects();
         if let Some(address) = cause.request_address {
-            output.number("requestId", address as u64);
-        }
-        if !reply_addresses.is_empty() {
-            output.field("replyIds", &reply_addresses);
+            output.word("requestId").number(address as u64);
         }
         if self.has_checksums {
             effects = as_simulated(effects);
-            output.number("checksum", Checksum::new(&self.state, &effects).to_bits());
-            output.number("timerIndex", cause.timer_index as u64);
+            let checksum = Checksum::new(&self.state, &effects).to_bits();
+            output.word("recorded").number(checksum).number(cause.timer_index as u64);
         }
         let excess_bytes = self.save(effects);
         if excess_bytes > 0 && !cause.is_start {
             failure = Some(("limit", format!("The node's disk is full: it lacks {excess_bytes} bytes for this step.")));
         }
         if let Some((kind, message)) = &failure {
-            output.text("failureKind", kind).text("failure", message);
+            output.word("failure").text(message).word(kind);
         }
         Outcome { output: output.finish(), failure: failure.map(|(_, message)| message) }
     }
@@ -280,19 +272,20 @@ impl<P: Exhibit> Typed<P> {
     /// Leaves out an effect that asks nothing of the caller: the peer does not exist, or the timer is idle or not set.
     fn describe(&mut self, effect: &Effect<P>, roster: &Roster, output: &mut Output) {
         let exists = |node: &NodeId| node.index() < roster.len();
-        let named = |over: &Connection| wire::Connection { dialler: roster.name(over.dialler), attempt: over.attempt };
         match effect {
             Effect::Send { to, over, message } if exists(to) => {
-                output.effect("send").text("to", roster.name(*to)).text("kind", P::kind(message)).line(message);
+                output.word(if over.is_some() { "sendOver" } else { "send" });
+                output.word(roster.name(*to)).word(P::kind(message)).json(message);
                 if let Some(over) = over {
-                    output.field("connection", &named(over));
+                    output.word(roster.name(over.dialler)).number(over.attempt.into());
                 }
             }
             Effect::Connect { to } if exists(to) => {
-                output.effect("connect").text("peer", roster.name(*to));
+                output.word("connect").word(roster.name(*to));
             }
             Effect::Disconnect { peer, over } if exists(peer) => {
-                output.effect("disconnect").text("peer", roster.name(*peer)).field("connection", &named(over));
+                output.word("disconnect").word(roster.name(*peer));
+                output.word(roster.name(over.dialler)).number(over.attempt.into());
             }
             Effect::SetTimer { timer, after } => {
                 let is_idle = P::rests(&self.ctx.rules, timer);
@@ -306,22 +299,24 @@ impl<P: Exhibit> Typed<P> {
                     describe_timer(output, &self.timers.remove(index).1, None);
                 }
             }
-            Effect::Save(write) => output.effect("save").line(&DiskRecord::<(), _>::Write(write)),
+            Effect::Save(write) => {
+                output.word("save").json(&DiskRecord::<(), _>::Write(write));
+            }
             Effect::Reply { request, answer } => {
                 let status = match answer.kind() {
                     AnswerKind::Done => "done",
                     AnswerKind::Failed => "failed",
                     AnswerKind::Unknown => "unknown",
                 };
-                output.effect("reply").text("request", &P::write_request(request, roster));
-                output.text("status", status).text("text", answer.text());
+                output.word("reply").text(&P::write_request(request, roster));
+                output.word(status).text(answer.text()).number(P::request_address(request).unwrap_or(0) as u64);
             }
             Effect::Apply(value) if self.has_notes => {
-                output.effect("apply").text("value", &to_json(value));
+                output.word("apply").json(value);
             }
             Effect::Note(note) if self.has_notes => {
                 let text = P::explain(note, self.ctx.me, roster);
-                output.effect("note").text("kind", P::note_kind(note)).text("text", &text);
+                output.word("note").word(P::note_kind(note)).text(&text);
             }
             _ => {}
         }
@@ -344,9 +339,9 @@ impl<P: Exhibit> Typed<P> {
 
 /// Without a duration, the timer is cancelled.
 fn describe_timer(output: &mut Output, name: &str, after: Option<Delay>) {
-    output.effect(if after.is_some() { "setTimer" } else { "cancelTimer" }).text("timer", name);
+    output.word(if after.is_some() { "setTimer" } else { "cancelTimer" }).word(name);
     if let Some(after) = after {
-        output.number("minMs", after.min_ms.into()).number("maxMs", after.max_ms.into());
+        output.number(after.min_ms.into()).number(after.max_ms.into());
     }
 }
 

@@ -48,12 +48,6 @@ pub struct Input<'a> {
 }
 
 #[derive(Serialize)]
-pub struct Connection<'a> {
-    pub dialler: &'a str,
-    pub attempt: u16,
-}
-
-#[derive(Serialize)]
 pub struct Cell {
     pub text: String,
     pub values: Vec<String>,
