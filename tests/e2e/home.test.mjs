@@ -10,6 +10,13 @@ const LAPTOP = { width: 1366, height: 768 };
 
 const textOf = (page, selector) => page.$eval(selector, (part) => part.textContent);
 
+function setHidden(page, isHidden) {
+  return page.evaluate((value) => {
+    Object.defineProperty(document, 'hidden', { value, configurable: true });
+    document.dispatchEvent(new Event('visibilitychange'));
+  }, isHidden);
+}
+
 eachBrowser.main('the bare address runs Raft on workers, and one key crashes its leader', async ({ open, url }) => {
   const page = await open(PAGE, LAPTOP);
   await page.focus(await offered(page, 0));
@@ -71,15 +78,22 @@ eachBrowser('without workers the home screen is simulated, says so, and fits a p
   assert.equal(await pageOverflow(page), 0);
 });
 
-eachBrowser('a cluster that has stopped starts again, unless the visitor has changed it', async ({ open }) => {
-  const page = await open(`${PAGE}#home/watercraft`, LAPTOP);
-  const stop = () => ask(page, ({ lab }) => (window.stopped = lab).realTime.stop());
-  const untilReplaced = () => until(page, ({ lab }) => lab !== window.stopped && lab?.realTime.isRunning);
-  await stop();
-  await untilReplaced();
-  await page.click(await offered(page, 0));
-  await untilTable(page, 'Fault: crash');
-  await stop();
-  await page.locator('#home-again').click();
-  await untilReplaced();
-});
+eachBrowser(
+  'a cluster outlasts a hidden tab, and once stopped starts again unless it was changed',
+  async ({ open }) => {
+    const page = await open(`${PAGE}#home/watercraft`, LAPTOP);
+    const stop = () => ask(page, ({ lab }) => (window.stopped = lab).realTime.stop());
+    const untilReplaced = () => until(page, ({ lab }) => lab !== window.stopped && lab?.realTime.isRunning);
+    await stop();
+    await untilReplaced();
+    await page.click(await offered(page, 0));
+    await until(page, ({ lab }) => lab.realTime.hasActed && lab.frame().rows[1].cells[0].tone === 'leader');
+    await setHidden(page, true);
+    await until(page, ({ status }) => status.frame < status.frames);
+    await setHidden(page, false);
+    await until(page, ({ paused, status }) => !paused && status.frame === status.frames);
+    await stop();
+    await page.locator('#home-again').click();
+    await untilReplaced();
+  },
+);

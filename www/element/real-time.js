@@ -57,10 +57,13 @@ export function createRealTime({ host, signal, lab, exclusive, shown, playback, 
     schedule();
     // Playback pauses in a hidden tab, and the cluster does not.
     let wasPresent = false;
-    const onVisibility = () => {
-      if (document.hidden) wasPresent = playback.isPlaying() && Boolean(watch?.isAtPresent());
-      else if (wasPresent) present().catch(showError);
+    const onPause = (/** @type {Event} */ event) => {
+      wasPresent = /** @type {CustomEvent} */ (event).detail.cause === 'hidden' && Boolean(watch?.isAtPresent());
     };
+    const onVisibility = () => {
+      if (!document.hidden && wasPresent) present().catch(showError);
+    };
+    host.addEventListener('lab-pause', onPause, { signal });
     document.addEventListener('visibilitychange', onVisibility, { signal });
   }
 

@@ -17,6 +17,8 @@ export class HomeCluster {
   #number = 1;
   #isActing = false;
   #isStepBuilt = false;
+  /** Whether it last paused because its tab was hidden, and not because the visitor went back. */
+  #wasHidden = false;
 
   /** @param {import('../../element.js').ConsensusLab} element - has not opened yet @param {import('./actions.js').Home} home */
   constructor(element, home) {
@@ -29,6 +31,9 @@ export class HomeCluster {
     });
     element.realTime = !building;
     element.addEventListener('lab-ready', () => void element.play());
+    element.addEventListener('lab-pause', (event) => {
+      this.#wasHidden = /** @type {CustomEvent} */ (event).detail.cause === 'hidden';
+    });
     element.addEventListener('lab-error', () => element.ready.catch((error) => this.#simulateAfter(error)));
     // This opens the element without waiting for a layout. It reports its own errors.
     element.play().catch(() => {});
@@ -56,7 +61,7 @@ export class HomeCluster {
   isToReplace() {
     const { hasActions, status } = this.element;
     const hasActed = this.#lab?.realTime?.hasActed ?? hasActions;
-    return (this.isOver() || this.#isStepBuilt) && !hasActed && status?.frame === status?.frames;
+    return (this.isOver() || this.#isStepBuilt) && !hasActed && (this.#wasHidden || status?.frame === status?.frames);
   }
 
   async stop() {
