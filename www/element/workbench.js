@@ -125,7 +125,7 @@ function drawNodeMenu({ layout: { menu }, lab, shown, model, send }) {
       row,
       isCutOff,
       hasPeers: others.length > 0,
-      hasRequests: lab.setup.requests.some(({ verb }) => takes(lab.setup.parts, row.name, verb)),
+      hasRequests: !shown.isHome && lab.setup.requests.some(({ verb }) => takes(lab.setup.parts, row.name, verb)),
       aheadMs: model.nowMs - frame.timeMs,
     },
     send,

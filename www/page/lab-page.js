@@ -250,7 +250,7 @@ const home = createHome({
   async browse() {
     byId('scenario').removeAttribute('disabled');
     scenarioMenu.show(OWN, '');
-    scenarioMenu.open('protocols');
+    scenarioMenu.open('stories');
     await listScenarios();
   },
   autosave,
