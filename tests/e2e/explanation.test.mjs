@@ -146,7 +146,7 @@ eachBrowser('Why gives way to another tab until x is pressed, and has the only r
 
   await tool(page, 'faults');
   await ask(page, (element) => element.step(1));
-  assert.equal(await textOf(page, '.tool-tabs [aria-pressed="true"]'), 'Faults');
+  assert.equal(await textOf(page, '.tool-tabs [aria-pressed="true"]'), 'Cluster');
   await page.keyboard.press('x');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('[data-tool="why"][aria-pressed="true"]'));
 });

@@ -56,6 +56,14 @@ eachBrowser.short(
   },
 );
 
+eachBrowser('an embed that is too short for its caption grows', async ({ open }) => {
+  const page = await embed(open, 656, { scenario: 'raft/fig-8', controls: 'none', style: 'font-size: 12px' });
+  await until(page, (element) => {
+    const caption = element.shadowRoot.querySelector('.moment[aria-current] .caption');
+    return element.clientHeight > 28 * 12 && caption.getBoundingClientRect().bottom <= element.clientHeight;
+  });
+});
+
 eachBrowser('the author’s frames are the tables, and a column that the reader ticks is in all', async ({ open }) => {
   const page = await embed(open, 1200, { scenario: 'raft/r-vote-once', frames: '4,7,11' });
   const frames = await ask(page, ({ shadowRoot }) =>

@@ -82,8 +82,8 @@ function stepping({ lab, exclusive, shown, playback, walk, menus, send }) {
     const frame = loadedPanes()?.nextTable(tables(), selected(), by);
     if (by > 0 && isRealTime() && (frame === undefined || frame === tables().at(-1))) return toPresent();
     if (frame !== undefined) return walk.seek(frame);
-    if (by < 0 || shown.series?.isPending || shown.recorded.has(status.branch) || stopsOf(shown, status).length > 0)
-      return;
+    const isOver = shown.recorded.has(status.branch) && !shown.hasActions;
+    if (by < 0 || shown.series?.isPending || isOver || stopsOf(shown, status).length > 0) return;
     await walk.seek(status.frames);
     await walk.step(1, 'key');
   };

@@ -49,8 +49,12 @@ export function drawOverTime(scene) {
   // Below a guide's card, the pictures would push the captions out of sight.
   const hasPictures = shown.canPicture && !shown.isGuided && shown.rowsMax <= NODES_MAX;
   const ownColumns = [...shown.columnChoice, ...shown.computed, ...shown.named];
-  const look = [hasPictures, isCounted(scene), shown.controls, shown.isHome];
-  const isOpenEnded = !showsTrace(lab) && !status.isQuiet && !isAuthored && (lab.setup.endMs === null || model.isToRun);
+  const look = [hasPictures, showsSteps(scene), shown.controls, shown.isHome];
+  const isOpenEnded =
+    !showsTrace(lab) &&
+    !status.isQuiet &&
+    !isAuthored &&
+    (lab.setup.endMs === null || model.isToRun || shown.hasActions);
   renderOverTime(
     layout.panes['over-time'],
     {
@@ -71,10 +75,26 @@ export function drawOverTime(scene) {
       actions: series.actions ?? null,
       nodes: shown.rowsMax,
       named: explanation?.nodes,
-      fill: (index, hosts) => fillCard(scene, series, index, hosts),
+      fill: (index, hosts) => {
+        try {
+          return fillCard(scene, series, index, hosts);
+        } catch (error) {
+          // The strip can still scroll after its run has been closed.
+          if (error instanceof DOMException && error.name === 'AbortError') return null;
+          throw error;
+        }
+      },
     },
     send,
   );
+}
+
+/** Whether the tables are headed by their steps. Once they have had times, they keep them. @param {Scene} scene */
+function showsSteps(scene) {
+  const { series, seenTables } = scene.shown;
+  const seen = seenTables.get(scene.model.status.branch);
+  if (seen && series?.tables.length) seen.hasTimes ||= !isCounted(scene);
+  return !seen?.hasTimes;
 }
 
 /** A deadline may expire long after the last step. @param {Scene} scene @param {Table} table @param {Frame} frame */
@@ -99,7 +119,7 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   noteUsedColumns({ shown, model: { frame } });
   const step = stepOf(table.frame, model.start);
   const stepLabel = step > 0 ? `Step ${grouped(step)}` : 'Start';
-  const when = isCounted(scene) ? stepLabel : clockOf(lab)(timeOf(scene, table, frame));
+  const when = showsSteps(scene) ? stepLabel : clockOf(lab)(timeOf(scene, table, frame));
   const still = { setup, frame, caption: when, isInteractive: isInteractive(scene), isCompact: true };
   /** @type {Scene['send']} */
   const send = (command) => {

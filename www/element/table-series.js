@@ -36,7 +36,8 @@ import { lastFrameOf } from '../text/chain.js';
  * @property {string} extent - identifies how much of the run `usual` covers
  * @property {Table[]} added - those of steps that the reader or the author has asked for
  * @property {boolean} [isTold] - whether the tables tell the failure; undefined until the first are shown
- * @property {number} [failure] - the frame of that failure
+ * @property {boolean} [hasTimes] - the tables are headed by their times
+ * @property {number} [failure] - the frame of the failure to tell
  */
 
 /** A line of an explanation brings in its own column, unless that is among so many of the explanation's. */
@@ -56,7 +57,7 @@ export function chooseTables(scene) {
   const plain = { branch, tables: seen.usual, isPending: false, told: 0, canTell: false };
   if (isUnrecorded(scene)) return { ...plain, isPending: true };
   const stops = stopsOf(shown, model.status).map(({ frame }) => frame);
-  if (stops.length > 0) return { ...plain, tables: authored(stops, model.marks) };
+  if (stops.length > 0) return { ...plain, tables: appended([], stops) };
   extend(scene, seen);
   if (shown.isHome || (shown.isGuided && !shown.isExplained)) {
     if (shown.isHome) seen.isTold = false;
@@ -87,15 +88,6 @@ function inherited({ shown: { series }, model: { status } }) {
   if (!series || series.branch !== parent || fork === 0) return { usual: [], extent: '', added: [] };
   const before = series.tables.filter(({ frame }) => frame <= fork);
   return { usual: appended(before, [fork + 1]), extent: '', added: [], isTold: false };
-}
-
-/**
- * As in a static figure, the first of an author's frames is compared with the key frame before it.
- * @param {number[]} frames
- * @param {Scene['model']['marks']} marks
- */
-function authored([first = 0, ...others], marks) {
-  return appended([{ frame: first, since: marks.findLast(({ frame }) => frame < first)?.frame ?? 0 }], others);
 }
 
 /** Appends the tables of the frames that are new. @param {Scene} scene @param {Seen} seen */

@@ -38,7 +38,7 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
  * @property {import('./story.js').Suggestion[] | null} actions - null where the reader cannot act
  * @property {number} nodes - how many the run has
  * @property {readonly string[] | undefined} [named] - the nodes whose rows are shown in preference to others
- * @property {(index: number, hosts: CardHosts) => Card} fill
+ * @property {(index: number, hosts: CardHosts) => Card | null} fill - null once the run is closed
  */
 
 /**
@@ -462,6 +462,7 @@ function fillCard(card, index, strip) {
   const rows = h('div', {}, cueScrolling(hosts.table), more);
   card.append(head, hosts.picture ?? '', rows, hosts.caption);
   const filled = data.fill(index, hosts);
+  if (!filled) return;
   const { when, status, kind, hasTree } = filled;
   cards.set(card, { ...filled, index });
   card.classList.toggle('has-tree', hasTree);
