@@ -83,6 +83,15 @@ export function withTransport(script, word) {
   return word === '' ? withoutLines(script, ['transport']) : withLine(script, 'transport', word);
 }
 
+/** Replaces a script's leading comment. @param {string} script @param {string} text */
+export const withComment = (script, text) => script.replace(/^(#.*\n)*/, () => `# ${text}\n`);
+
+/** @param {string} script @param {string[]} ids */
+export function withRulesOff(script, ids) {
+  const kept = wordsOf(argumentOf(script, 'rules') ?? 'default').filter((word) => !ids.some((id) => word === `+${id}`));
+  return withLine(script, 'rules', [...kept, ...ids.map((id) => `-${id}`)].join(' '));
+}
+
 /** @param {string} script */
 export const isDeclaredBroken = (script) => argumentOf(script, 'verdict')?.startsWith('broken') ?? false;
 

@@ -4,7 +4,7 @@
  */
 
 import { storiesIn } from './catalog.js';
-import { argumentOf, withLine } from '../engine/fallbacks.js';
+import { withComment, withLine, withRulesOff } from '../engine/fallbacks.js';
 import { list } from '../text/format.js';
 import { h } from '../view/dom.js';
 
@@ -28,12 +28,9 @@ const named = (rules) => `the ${rules.length === 1 ? 'rule' : 'rules'} ${list(ru
 export function brokenScript(scenario, setup) {
   const rules = breaksOf(scenario, setup);
   const ids = rules.map(({ id }) => id);
-  let script = scenario.text.replace(/^(#.*\n)*/, () => `# The same story without ${named(rules)}.\n`);
-  const kept = (argumentOf(script, 'rules') ?? 'default')
-    .split(' ')
-    .filter((word) => !ids.some((id) => word === `+${id}`));
+  let script = withComment(scenario.text, `The same story without ${named(rules)}.`);
   script = withLine(script, 'title', brokenTitle(scenario));
-  script = withLine(script, 'rules', [...kept, ...ids.map((id) => `-${id}`)].join(' '));
+  script = withRulesOff(script, ids);
   return withLine(script, 'verdict', `broken, fixed by ${ids.join(', ')}`);
 }
 
