@@ -15,7 +15,7 @@ import { instantiate } from './protocol.js';
 
 /** @type {MessagePort} */
 let hub;
-/** An instant write, which shares its message with the packet that follows it. @type {FromWorker & {type: 'write'} | null} */
+/** An instant write, which shares its message with the packet that follows it. @type {Extract<FromWorker, {type: 'write'}> | null} */
 let heldWrite = null;
 /** @type {import('./protocol.js').Program} */
 let program;
