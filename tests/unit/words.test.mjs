@@ -57,7 +57,7 @@ test('the majority side of a partition counts only running nodes', async () => {
   assert.equal(suggest(lab.frame()).at(-1)?.title, 'Partition 1 | 4');
   await lab.act('crash a');
   assert.equal(partition(), 'partition b | a c d e');
-  assert.equal(suggest(lab.frame()).at(-1)?.title, 'Partition (no side will have a majority)');
+  assert.match(suggest(lab.frame()).at(-1)?.help, /Too few nodes are up for a majority/);
   for (const name of ['b', 'c']) await lab.act(`crash ${name}`);
   assert.equal(partition(), undefined, 'a single node has no peer to lose');
 });

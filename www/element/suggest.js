@@ -60,7 +60,7 @@ export function suggest(
     const where = `${one.join(', ')} on one side, ${other.join(', ')} on the other`;
     all.push({
       command: `partition ${one.join(' ')} | ${other.join(' ')}`,
-      title: hasMajority ? `Partition ${one.length} | ${other.length}` : 'Partition (no side will have a majority)',
+      title: `Partition ${one.length} | ${other.length}`,
       help: hasMajority ? `${where}, which has a running majority.` : `${where}. Too few nodes are up for a majority.`,
     });
   }
