@@ -67,8 +67,10 @@ fn equal_steps_are_not_merged_across_a_fault_and_a_merged_clause_gives_its_span(
         "protocol vr\nnodes a b c\nspacing 0ms\nnetwork latency=10ms\n\
          at 1s write x at a\nat 1.1s write y at a\nat 1.2s crash a\nat 5s write z at b\nrun 8s",
     );
-    let text = lab.caption(3, usize::MAX).text;
-    let parts = ["From 1.02 s to 1.12 s, a commits x and y.", "At 1.20 s, a crashes.", "view 1", "commits y"];
+    let caption = lab.caption(3, usize::MAX);
+    assert_eq!(caption.headline, "b commits y and z");
+    let text = caption.text;
+    let parts = ["From 1.02 s to 1.12 s, a commits x and y.", "At 1.20 s, a crashes.", "view 1"];
     let places = parts.map(|part| text.find(part));
     assert!(places[0].is_some() && places.is_sorted(), "{text}");
 }

@@ -133,7 +133,7 @@ fn each_request_of_the_user_gets_one_table_without_waiting_for_a_later_step() {
         let before = lab.tables().len();
         act(&mut *lab, &format!("set x {value} at c"));
         let now_ms = lab.status().time_ms as u64;
-        run_until(&mut *lab, now_ms + 40);
+        run_until(&mut *lab, now_ms + 100);
         assert_eq!(lab.tables().len(), before + 1);
     }
     assert_eq!(captions(&mut *lab).pop().expect("there are tables").columns, ["register"]);

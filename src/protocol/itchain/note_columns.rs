@@ -20,7 +20,6 @@ pub fn of(note: &Note) -> &'static [&'static str] {
         | Note::PicksSmallest(..)
         | Note::HasLeader { .. }
         | Note::ChecksLeader(..)
-        | Note::InvalidLeader { .. }
         | Note::IgnoresWinner { .. }
         | Note::GivesUpOn(..) => &["leader"],
         Note::Stands(..) => &["role", "votes"],
@@ -60,6 +59,7 @@ pub fn of(note: &Note) -> &'static [&'static str] {
         Note::IsPrepared { .. } => &["prevotes", "stage"],
         Note::Agrees { .. } => &["precommits", "stage"],
         Note::Votes { .. } => &["stage"],
+        Note::InvalidLeader { .. } => &["proposal", "leader"],
         _ => &[],
     }
 }

@@ -42,7 +42,7 @@ fn of_socket(note: &SocketNote) -> &'static [&'static str] {
         SocketNote::Writes { .. } => &["bytes_out", "reading"],
         SocketNote::WriterWaits { .. } | SocketNote::Flushes { .. } | SocketNote::DropsQueued { .. } => &["queued"],
         SocketNote::Asks { .. } => &["requests"],
-        SocketNote::TimesOut { .. } | SocketNote::DropsLateAnswer { .. } => &["answers"],
+        SocketNote::TimesOut { .. } | SocketNote::DropsLateAnswer { .. } => &["answers", "requests"],
         _ => &[],
     }
 }

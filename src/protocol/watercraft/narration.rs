@@ -80,7 +80,7 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::FallsBack(peer) => say("@ ~fall back on a second connection to $0", &[peer]),
         Note::IsDoneWith(peer) => say("@ ~have already given up this connection to $0", &[peer]),
 
-        Note::TakesForHost { host, .. } => say("@ ~accept $0 as host", &[host]).label("@ ~accept $0"),
+        Note::TakesForHost { host, .. } => say("@ ~accept $0 as host", &[host]).label("@ ~accept $0").cumulative(),
         Note::BecomesHost { .. } => match state {
             Some(state) if state.policy != HostPolicy::KeepFirst => {
                 say("@ ~become host: no known peer ^rank higher", &[])

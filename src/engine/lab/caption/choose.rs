@@ -83,6 +83,7 @@ impl Topic {
 /// Chooses among the items of `steps` steps. If they make a long caption, most of them lose their causes first.
 pub(super) fn choose(items: &mut [Item], steps: usize) -> Choice {
     classify(items);
+    demote_retries(items);
     let choice = fill(items, steps);
     let Some(lead) = choice.lead else { return choice };
     if choice.rejected == 0 && choice.length() <= WITH_CAUSES_MAX {
@@ -97,6 +98,18 @@ pub(super) fn choose(items: &mut [Item], steps: usize) -> Choice {
     }
     classify(items);
     fill(items, steps)
+}
+
+/// What nodes kept trying in vain is no part of the fault or the repair that comes next.
+fn demote_retries(items: &mut [Item]) {
+    let Some(closing) = items.iter().position(|item| item.is_closing) else { return };
+    for index in 0..closing {
+        let item = &items[index];
+        let repeats = items[..closing].iter().filter(|it| it.value == item.value && it.fact.node == item.fact.node);
+        if item.importance == Importance::Key && item.origin == Origin::Note && repeats.count() > 1 {
+            items[index].importance = Importance::Detail;
+        }
+    }
 }
 
 fn fill(items: &[Item], steps: usize) -> Choice {
@@ -138,12 +151,12 @@ fn fill(items: &[Item], steps: usize) -> Choice {
     choice
 }
 
-/// The index of the first item whose details may have led to the headline. Nothing leads to an external action.
+/// The index of the first item whose details may have led to the headline. Nothing leads to a fault or a repair.
 fn story_start(items: &[Item], lead: usize) -> usize {
     let first_key = items[..lead].iter().find(|item| item.importance >= Importance::Key).unwrap_or(&items[lead]);
     match items[lead].origin {
         Origin::Failure => 0,
-        Origin::Outside => items.partition_point(|item| item.fact.frame < items[lead].fact.frame),
+        _ if items[lead].is_fault_or_repair() => items.partition_point(|item| item.fact.frame < items[lead].fact.frame),
         _ => items.partition_point(|item| item.fact.at_ms + LEAD_UP_MS < first_key.fact.at_ms),
     }
 }

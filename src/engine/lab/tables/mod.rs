@@ -20,6 +20,8 @@ pub(super) use traces::of_marks;
 /// A cluster that never comes to rest ends its burst after this long without news, or else at this length.
 const PAUSE_MS_MAX: u64 = 1_500;
 const BURST_MS_MAX: u64 = 5_000;
+/// A reader is waiting for the recovery, so its table waits only this long for the rest.
+const AFTER_RECOVERY_MS_MAX: u64 = 1_000;
 /// What leads up to a turning point gets its own table if it takes long enough to be watched.
 const LEAD_UP_MS_MIN: u64 = 300;
 /// This many equal bursts get a table each. After that, one does whenever their number has doubled.
@@ -33,6 +35,8 @@ struct Burst {
     /// The first of its most important steps.
     lead: News,
     start_ms: u64,
+    /// When it ends at the latest.
+    deadline_ms: u64,
     /// The frame of its table: its last step with any news.
     frame: usize,
     last_ms: u64,
@@ -77,7 +81,7 @@ impl Tables {
     pub fn see<P: Presentation>(&mut self, scenario: &Scenario, timeline: &Timeline<P>, here: &Cursor<P>) {
         let (frame, now_ms) = (here.position().frame, here.world().now_ms());
         self.seen = frame;
-        if self.burst.is_some_and(|it| now_ms - it.last_ms > PAUSE_MS_MAX || now_ms - it.start_ms > BURST_MS_MAX) {
+        if self.burst.is_some_and(|it| now_ms - it.last_ms > PAUSE_MS_MAX || now_ms > it.deadline_ms) {
             self.end_burst();
         }
         let has_recovered = self.outages.see(here);
@@ -117,10 +121,21 @@ impl Tables {
         if self.burst.is_none() && news.tier < Tier::Minor && !is_catching_up {
             return;
         }
-        let new = Burst { lead: news, start_ms: now_ms, frame, last_ms: now_ms, is_ordered: false, is_needed: false };
+        let new = Burst {
+            lead: news,
+            start_ms: now_ms,
+            deadline_ms: now_ms + BURST_MS_MAX,
+            frame,
+            last_ms: now_ms,
+            is_ordered: false,
+            is_needed: false,
+        };
         let burst = self.burst.get_or_insert(new);
         if news.tier > burst.lead.tier {
             burst.lead = news;
+        }
+        if news.is_recovery {
+            burst.deadline_ms = now_ms + AFTER_RECOVERY_MS_MAX;
         }
         burst.frame = frame;
         burst.last_ms = now_ms;

@@ -23,6 +23,7 @@ pub(super) enum Tier {
     Major,
     /// The next step may leave nothing of it to be seen.
     Fleeting,
+    /// A repair, or a node that is added.
     Repair,
     Fault,
     Failure,
@@ -77,6 +78,7 @@ impl News {
             _ if phrase.as_ref().is_some_and(|it| it.is_fleeting) && importance >= Some(Importance::Key) => {
                 Tier::Fleeting
             }
+            _ if is_ordered && matches!(step.action, Action::Spawn { .. }) => Tier::Repair,
             (_, Some(Importance::Major)) | (Some(KeyKind::Leader | KeyKind::Commit), None) => Tier::Major,
             _ if key.is_some() || is_recovery => Tier::Minor,
             _ if importance < declared && !is_changed => return None,

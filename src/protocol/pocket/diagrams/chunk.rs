@@ -2,6 +2,7 @@
 //! here from the delivered and in-flight messages.
 
 use crate::collections::sort_by_key;
+use crate::error::SocketError;
 use crate::node::write_duration_ms;
 use crate::view::{ByteSpan, Diagram, DiagramBody, Transit};
 use crate::wire::decoded::{Decoded, decode};
@@ -16,15 +17,6 @@ const HEADER: u64 = HEADER_BYTES as u64;
 const HELLO: u64 = HELLO_WIRE_BYTES as u64;
 
 type Delivery<'a> = Transit<&'a Wire>;
-
-/// The place of a chunk that has just been rejected.
-#[derive(Clone, Copy)]
-pub struct Rejection<'a> {
-    /// The first piece that arrived at that instant.
-    pub piece: &'a Delivery<'a>,
-    /// How many chunks were read from there on before the rejected one.
-    pub chunks_before: usize,
-}
 
 struct Piece<'a> {
     at: u64,
@@ -74,7 +66,7 @@ pub fn current_stream<'a>(messages: &'a [Delivery<'a>]) -> Option<&'a Delivery<'
 pub fn diagram(
     messages: &[Delivery<'_>],
     current: &Delivery<'_>,
-    rejection: Option<Rejection<'_>>,
+    rejection: Option<SocketError>,
     from: (String, String),
     to: (String, String),
 ) -> Option<Diagram> {
@@ -88,17 +80,21 @@ pub fn diagram(
         0 if has_hello => HELLO,
         _ => HEADER + stream.body_length(start).unwrap_or(0),
     };
-    let (offset, mut skipped) = match (rejection, current.message) {
-        (Some(rejection), Wire::Bytes { at, .. }) => (*at, rejection.chunks_before),
-        _ => (received, 0),
+    let offset = match (rejection, current.message) {
+        (Some(_), Wire::Bytes { at, .. }) => *at,
+        _ => received,
     };
-    while !stream.bytes(start + length_at(start), 1).is_empty() {
-        if start + length_at(start) > offset {
-            let Some(left) = skipped.checked_sub(1) else { break };
-            skipped = left;
-        }
-        start += length_at(start);
+    let next = |start: &u64| Some(start + length_at(*start)).filter(|next| !stream.bytes(*next, 1).is_empty());
+    while let Some(later) = next(&start).filter(|later| *later <= offset) {
+        start = later;
     }
+    // The piece may hold several chunks.
+    let is_rejected = |start: &u64| match rejection {
+        Some(SocketError::InvalidFlags(flags)) => stream.bytes(*start, 1) == [flags],
+        Some(SocketError::PayloadTooBig { got, .. }) => stream.body_length(*start) == Some(got.into()),
+        _ => true,
+    };
+    start = std::iter::successors(Some(start), next).take_while(|it| *it < received).find(is_rejected).unwrap_or(start);
     let (length, is_hello) = (length_at(start), start == 0 && has_hello);
     let received = received.saturating_sub(start).min(length);
     let span = |label: String, offset: u64, length: u64| ByteSpan {

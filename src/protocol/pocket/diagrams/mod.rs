@@ -3,12 +3,13 @@
 mod chunk;
 
 use crate::adapter::socketed::{Note, Socketed};
+use crate::error::SocketError;
 use crate::explain::broadcast;
 use crate::net::note::{BroadcastNote, NetNote};
 use crate::node::NodeId;
 use crate::socket::SocketState;
 use crate::socket::note::SocketNote;
-use crate::view::{Diagram, DiagramBody, DiagramPhase, Exhibit, RunView, TreeNode};
+use crate::view::{Diagram, DiagramBody, DiagramPhase, Exhibit, RunView, Transit, TreeNode};
 use crate::wire::Wire;
 use crate::wire::decoded::{Decoded, decode};
 use crate::wire::domain_message::{DomainMessage, Payload};
@@ -36,43 +37,39 @@ const STATES: [SocketState; 9] = {
 
 pub fn diagrams<P: Exhibit>(run: &Run<'_, P>) -> Vec<Diagram> {
     let rejection = rejection(run);
-    let stream = rejection.map(|it| it.piece).or_else(|| chunk::current_stream(&run.messages));
+    let stream = rejection.map(|(piece, _)| piece).or_else(|| chunk::current_stream(&run.messages));
     let last_change = run.notes.iter().rev().find_map(|(_, node, note)| Some((*node, state_change(note)?.0)));
     let pair = stream.map(|transit| (transit.from, transit.to)).or(last_change);
     let wire = stream.and_then(|stream| {
         let end = |me, peer| (run.roster.name(me).to_owned(), state_word(run, me, peer).to_owned());
-        chunk::diagram(&run.messages, stream, rejection, end(stream.from, stream.to), end(stream.to, stream.from))
+        chunk::diagram(
+            &run.messages,
+            stream,
+            rejection.map(|(_, error)| error),
+            end(stream.from, stream.to),
+            end(stream.to, stream.from),
+        )
     });
     [tree(run), wire, pair.map(|(one, other)| life_cycle(run, one, other))].into_iter().flatten().collect()
 }
 
-/// The chunk that the latest delivery has made its receiver reject, if any.
-fn rejection<'a, P: Exhibit>(run: &'a Run<'_, P>) -> Option<chunk::Rejection<'a>> {
-    let last = run.messages.iter().rfind(|transit| transit.is_delivered)?;
-    let mut pieces = run.messages.iter().filter(|it| {
-        let is_piece = it.is_delivered && matches!(it.message, Wire::Bytes { .. });
-        is_piece && (it.from, it.to, it.over, it.arrival_ms) == (last.from, last.to, last.over, last.arrival_ms)
-    });
-    // Whether each of the chunks that were read at that instant was rejected.
-    let mut verdicts = Vec::new();
-    for (_, _, note) in run.notes.iter().filter(|(at_ms, node, _)| (*at_ms, *node) == (last.arrival_ms, last.to)) {
+/// The latest delivery and the error, if it has made its receiver reject a chunk.
+fn rejection<'a, P: Exhibit>(run: &'a Run<'_, P>) -> Option<(&'a Transit<&'a Wire>, SocketError)> {
+    let mut delivered = run.messages.iter().rev().filter(|transit| transit.is_delivered);
+    let last = delivered.next()?;
+    // Notes have a time but no step, so what follows a rejection may be about another delivery of that instant.
+    let is_alone = delivered.next().is_none_or(|it| (it.to, it.arrival_ms) != (last.to, last.arrival_ms));
+    for (_, _, note) in
+        run.notes.iter().rev().take_while(|(at_ms, node, _)| (*at_ms, *node) == (last.arrival_ms, last.to))
+    {
         let Note::Net(NetNote::Socket { peer, note, .. }) = note else { continue };
         match note {
-            _ if *peer != last.from => {}
-            SocketNote::RejectsChunk(_) => verdicts.push(true),
-            SocketNote::Knows(_)
-            | SocketNote::Delivers { .. }
-            | SocketNote::TakesPart { .. }
-            | SocketNote::HasAnswer { .. }
-            | SocketNote::DropsLateAnswer { .. }
-            | SocketNote::IgnoresEmptyChunk => verdicts.push(false),
+            SocketNote::RejectsChunk(error) if *peer == last.from => return Some((last, *error)),
+            SocketNote::Delivers { .. } | SocketNote::TakesPart { .. } if !is_alone => return None,
             _ => {}
         }
     }
-    let chunks_before = verdicts.iter().rposition(|is_rejected| *is_rejected)?;
-    let piece = pieces.next()?;
-    let is_superseded = chunks_before + 1 < verdicts.len() && pieces.next().is_some();
-    (!is_superseded && run.notes.last()?.0 == last.arrival_ms).then_some(chunk::Rejection { piece, chunks_before })
+    None
 }
 
 /// The peer and the new state, if the note says that a socket changed its state.
