@@ -51,3 +51,15 @@ for (const home of allHomes()) {
     assert.equal(used.size, home.actions.length);
   });
 }
+
+test('a leader cannot be crashed before the others have joined it', async () => {
+  const home = allHomes().find(({ key }) => key === 'itchain');
+  const lab = await openLab(home.script.join('\n'), { seed: '1' });
+  const crashAt = async (untilMs) => {
+    await lab.advance({ untilMs, eventsMax: 1000 });
+    return offersOf(home, lab.frame(), 1)[0].lines;
+  };
+  assert.deepEqual(await crashAt(0), []);
+  assert.deepEqual(await crashAt(1000), ['crash a']);
+  lab.dispose();
+});

@@ -51,7 +51,10 @@ export function offersOf(home, cluster, number) {
   const leaders = side.filter(leadingCell).map(({ name }) => name);
   const others = side.map(({ name }) => name).filter((name) => !leaders.includes(name));
   const names = rows.map(({ name }) => name);
-  const spare = Math.max(0, side.length - Math.floor(home.quorum * rows.length) - 1);
+  // A node that has not yet joined the leader could not replace it.
+  const followers = side.filter(({ cells }) => cells.some(({ tone }) => tone === 'follower'));
+  const joined = leaders.length > 0 ? new Set([...leaders, ...followers.map(({ name }) => name)]).size : side.length;
+  const spare = Math.max(0, joined - Math.floor(home.quorum * rows.length) - 1);
   const few = [...leaders, ...others.toReversed()].slice(0, Math.min(spare, Math.floor(side.length / 2)));
   /** @type {Record<string, string | undefined>} */
   const values = {
