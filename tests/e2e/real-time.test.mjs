@@ -83,7 +83,7 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   await untilMode(page, LIVE);
 
   await press(page, '.run-mode button');
-  await untilMode(page, 'Real time | Run in real time');
+  await untilMode(page, 'Real time | Run again');
   assert.equal(await workersOf(page), 0);
   const summary = async ({ lab, status, shadowRoot }) => ({
     chain: await lab.chain(),
@@ -94,7 +94,7 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   assert.deepEqual(before.notices, []);
   await untilStoredRun(page, (text) => text.includes(`"branches":[{"frames":${before.frames[0]},`));
   await reload(page);
-  await untilMode(page, 'Real time | Run in real time');
+  await untilMode(page, 'Real time | Run again');
   assert.deepEqual(await ask(page, summary), before);
 });
 
@@ -122,7 +122,7 @@ eachBrowser.slow('a full recording stops the cluster, and the page says so', asy
   const js = `export default { name: 'sink', init: () => ({}), requests: { 'say {text}'() {} } };`;
   const lines = [...'12345678'].map((digit) => `every 1ms say ${digit.repeat(3900)}{n} at a\n`).join('');
   const page = await embed(open, `protocol sink\nnodes a\n${lines}`, { pluginCode: { js } });
-  await untilMode(page, 'Real time | Run in real time');
+  await untilMode(page, 'Real time | Run again');
   assert.match(await textOf(page, '.notice'), /The recording is full.*The cluster has stopped/);
   assert.equal(await workersOf(page), 0);
 });
@@ -130,7 +130,7 @@ eachBrowser.slow('a full recording stops the cluster, and the page says so', asy
 eachBrowser('a failure in a recording is explained, with the rule that prevents it', async ({ open }) => {
   const page = await open();
   await drop(page, readFileSync(new URL('../fixture/real-time/lost-write.txt', import.meta.url), 'utf8'));
-  await untilMode(page, 'Real time | Run in real time');
+  await untilMode(page, 'Real time | Run again');
   const { rules, chain } = await ask(page, async (element) => {
     await element.seek(element.lab.follower.recording.split('\n').length - 1);
     return element.lab.explain(element.lab.mainFailure());

@@ -5,7 +5,7 @@ import { button, h, keep, setAttribute, show } from '../view/dom.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 
-const OFFERS = { start: 'Run in real time', present: 'Go to the present', stop: 'Stop' };
+const OFFERS = { start: 'Run in real time', again: 'Run again', present: 'Go to the present', stop: 'Stop' };
 
 /** @param {Scene} scene @returns {[words: string, offer?: keyof typeof OFFERS]} */
 function modeOf(scene) {
@@ -14,7 +14,8 @@ function modeOf(scene) {
   const words = isRecorded ? 'Real time' : 'Simulated';
   if (lab.realTime?.isRunning) return [words, isRecorded && model.isLive ? 'stop' : 'present'];
   const isOffered = isInteractive(scene) && !shown.isGuided;
-  const offer = (isOffered || lab.realTime) && lab.follower ? 'start' : undefined;
+  const start = isRecorded ? 'again' : 'start';
+  const offer = (isOffered || lab.realTime) && lab.follower ? start : undefined;
   return [isOffered || isRecorded || lab.follower?.recording ? words : '', offer];
 }
 
@@ -30,7 +31,11 @@ export function drawMode(scene) {
     (part) => part,
     (part) =>
       part === offer
-        ? button(send, { do: 'real-time', what: offer }, { class: 'link', text: OFFERS[offer] })
+        ? button(
+            send,
+            { do: 'real-time', what: offer === 'again' ? 'start' : offer },
+            { class: 'link', text: OFFERS[offer] },
+          )
         : h('span', { text: words }),
   );
 }
