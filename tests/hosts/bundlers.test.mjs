@@ -119,7 +119,7 @@ window.startCluster = startCluster;`,
     assert.deepEqual(await page.evaluate(askClusters), ['7', 'ho']);
     await page.$eval('consensus-lab', (element) => element.ready.then(() => {}));
     await untilLed(page);
-    assert.match(await textOf(page, '.run-mode:not([data-offer=start]) span'), /^Real time/);
+    assert.match(await textOf(page, '.run-mode:is([data-offer=stop], [data-offer=present]) span'), /^Real time/);
   });
 }
 

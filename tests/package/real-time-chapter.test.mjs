@@ -85,7 +85,7 @@ withVite('the figure shares its value in real time', async (page, url) => {
     const hasValue = ({ cells }) => cells.some(({ text }) => text === 'colour=red');
     return lab?.frame().rows.filter(hasValue).length === 3;
   });
-  assert.match(await textOf(page, '.run-mode:not([data-offer=start]) span'), /^Real time/);
+  assert.match(await textOf(page, '.run-mode:is([data-offer=stop], [data-offer=present]) span'), /^Real time/);
 });
 
 withVite('the program for tabs sets its value, in the first tab and in a later one', async (page, url) => {
