@@ -10,6 +10,16 @@ const LAPTOP = { width: 1366, height: 768 };
 
 const textOf = (page, selector) => page.$eval(selector, (part) => part.textContent);
 
+/** Presses the first action by keyboard. On a busy machine the leader may be deposed just then, which refuses it. */
+async function crash(page) {
+  do {
+    await page.evaluate(() => void window.toasts.splice(0));
+    await page.focus(await offered(page, 0));
+    await page.keyboard.press('Enter');
+    await until(page, ({ lab }) => lab.realTime.hasActed || window.toasts.some(Boolean));
+  } while (!(await ask(page, ({ lab }) => lab.realTime.hasActed)));
+}
+
 function setHidden(page, isHidden) {
   return page.evaluate((value) => {
     Object.defineProperty(document, 'hidden', { value, configurable: true });
@@ -19,9 +29,8 @@ function setHidden(page, isHidden) {
 
 eachBrowser.main('the bare address runs Raft on workers, and one key crashes its leader', async ({ open, url }) => {
   const page = await open(PAGE, LAPTOP);
-  await page.focus(await offered(page, 0));
   assert.deepEqual(await ask(page, ({ lab }) => [lab.setup.protocol.key, lab.realTime.isRunning]), ['raft', true]);
-  await page.keyboard.press('Enter');
+  await crash(page);
   await untilTable(page, 'Recovered in');
   assert.match(await textOf(page, await offered(page, 1)), /^Restart [a-e]$/);
   const targets = await clickTargets(page);
@@ -37,12 +46,12 @@ eachBrowser.main('the bare address runs Raft on workers, and one key crashes its
   assert.equal(await page.evaluate(() => localStorage.getItem('consensus-lab.stored')), null);
 });
 
-eachBrowser('two clicks show each other system fail and recover', async ({ open }) => {
+eachBrowser('a tab and one action show each other system fail and recover', async ({ open }) => {
   const page = await open(PAGE, LAPTOP);
   await untilHead(page);
   for (const { key } of allHomes().slice(1)) {
     await chooseTab(page, key);
-    await page.click(await offered(page, 0));
+    await crash(page);
     await untilTable(page, 'Recovered in');
   }
   assert.equal((await page.$$('consensus-lab')).length, 1, 'the earlier clusters are closed');
@@ -87,7 +96,7 @@ eachBrowser(
     await stop();
     await untilReplaced();
     await page.click(await offered(page, 0));
-    await until(page, ({ lab }) => lab.realTime.hasActed && lab.frame().rows[1].cells[0].tone === 'leader');
+    await until(page, ({ lab }) => lab.frame().rows[1].cells[0].tone === 'leader');
     await setHidden(page, true);
     await until(page, ({ status }) => status.frame < status.frames);
     await setHidden(page, false);

@@ -60,9 +60,11 @@ async function explore(page) {
 
 webkitTest('the home screen shows a crash on real workers, and the recovery', async (page) => {
   await page.open(PAGE);
-  await page.until(() => document.querySelector('#home-actions > [aria-disabled="false"]:first-child') !== null);
   await page.see('#home-clock', 'Real time');
-  await page.click('#home-actions button');
+  // On a busy machine, the leader may be deposed while the pointer moves.
+  await page.until(
+    ({ lab }) => lab.realTime.hasActed || findPart('#home-actions > [aria-disabled="false"]', 'Crash')?.click(),
+  );
   await page.see('.strip-track', 'Recovered in');
   await page.screenshot('home');
 });

@@ -24,7 +24,7 @@ import { sendCommand } from '../../view/guide.js';
 const DRAW_EVERY_MS = 200;
 /** What the element has only on the home screen. With an empty `data-address`, it leaves the address alone. */
 const MARKS = ['data-home', 'data-address', 'nohotkeys'];
-/** @type {Record<string, number>} */
+/** @type {Record<string, -1 | 1>} */
 const TABLE_KEYS = { ArrowLeft: -1, ArrowRight: 1 };
 
 /** @returns {Promise<import('./actions.js').Home[]>} */
