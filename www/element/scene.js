@@ -187,6 +187,7 @@ export function termColumn({ columns }) {
  */
 export function isTimeless({ lab, model: { status, nowMs, frame } }) {
   if (showsTrace(lab)) return status.endMs === status.frames * 1000;
+  if (lab.realTime) return false;
   const hasStarted = status.frames > frame.rows.length;
   return hasStarted && nowMs === 0 && (lab.setup.endMs ?? 0) <= 1 && status.branches.every(({ endMs }) => endMs === 0);
 }
