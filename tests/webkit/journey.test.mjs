@@ -61,7 +61,11 @@ async function explore(page) {
 webkitTest('the home screen shows a crash on real workers, and the recovery', async (page) => {
   await page.open(PAGE);
   await page.see('#home-clock', 'Real time');
-  // On a busy machine, the leader may be deposed while the pointer moves.
+  // On a busy machine, WebKit takes longer for a message than Raft's timeouts allow. This recovery needs no timeout.
+  await page.click('#home-tabs a', 'it-chain');
+  await page.until(
+    ({ lab }) => lab.setup.protocol.key === 'itchain' && lab.tables().length > 0 && lab.frame().inFlight === 0,
+  );
   await page.until(
     ({ lab }) => lab.realTime.hasActed || findPart('#home-actions > [aria-disabled="false"]', 'Crash')?.click(),
   );
