@@ -61,11 +61,6 @@ async function explore(page) {
 webkitTest('the home screen shows a crash on real workers, and the recovery', async (page) => {
   await page.open(PAGE);
   await page.see('#home-clock', 'Real time');
-  // On a busy machine, WebKit takes longer for a message than Raft's timeouts allow. This recovery needs no timeout.
-  await page.click('#home-tabs a', 'it-chain');
-  await page.until(
-    ({ lab }) => lab.setup.protocol.key === 'itchain' && lab.tables().length > 0 && lab.frame().inFlight === 0,
-  );
   await page.until(
     ({ lab }) => lab.realTime.hasActed || findPart('#home-actions > [aria-disabled="false"]', 'Crash')?.click(),
   );
@@ -184,8 +179,23 @@ webkitTest('a real-time cluster elects a leader and commits a write', async (pag
   await page.ask(embed, { script, realTime: true });
   await page.see('.state .tone-leader');
   await page.until(async ({ lab }) => (await lab.clients()).some(({ standing }) => standing === 'done'));
-  assert.equal(await page.see('.run-mode:not([data-offer=start]) span'), 'Real time');
+  assert.equal(await page.see('.run-mode:is([data-offer=stop], [data-offer=present]) span'), 'Real time');
   await page.screenshot('real-time');
+});
+
+webkitTest('real nodes exchange messages while the page is blocked', async (page) => {
+  await page.open('/tests/fixture/blank.html');
+  const recording = await page.ask(async () => {
+    const { startCluster } = await import('/pkg/runtime/index.js');
+    const options = { protocol: 'watercraft', members: ['a', 'b'], params: { step: '500ms' }, record: true };
+    const cluster = await startCluster(options);
+    await cluster.request('b', 'set x 1', { waitForLeader: true });
+    const fromMs = cluster.recorder.nowMs();
+    while (cluster.recorder.nowMs() < fromMs + 4000);
+    await cluster.stop();
+    return cluster.recorder.lines.filter((line) => Math.abs(line.split(' ')[1] - fromMs - 2300) < 1500).join();
+  });
+  assert.match(recording, / message /);
 });
 
 webkitTest('popovers are as tall as their content', async (page) => {

@@ -7,10 +7,12 @@ import { checkMethods, checkObject, checkText, checkTexts, checkWhole, invalid, 
 import { Clock } from './clock.js';
 import { ClusterBus } from './cluster-bus.js';
 import { listenersOf } from './listeners.js';
+import { isWebKit } from './platform.js';
 import { recordingHead } from './recorder.js';
 import { Remote } from './remote.js';
 import { refuse } from './requests.js';
 import { startWorker } from './start-worker.js';
+import { stepFile } from './step-files.js';
 import { lendStore } from './stores.js';
 
 /** @import { Answer, Cluster, ClusterOptions, RequestOptions, Store } from '../../pkg/runtime.js' */
@@ -40,7 +42,7 @@ const RECORDING_CHARS_MAX = 10_000_000;
 export async function openCluster(program, options, preamble) {
   const cluster = new WorkerCluster(program, options, preamble);
   try {
-    await cluster.startAll(options);
+    await cluster.startAll(program, options);
   } catch (error) {
     await cluster.stop();
     throw error;
@@ -150,11 +152,12 @@ export class WorkerCluster {
     };
   }
 
-  /** @param {Options} options */
-  async startAll({ members, added = [], rules, params, record, onStep }) {
+  /** @param {import('./protocol.js').Program} program @param {Options} options */
+  async startAll(program, { members, added = [], rules, params, record, onStep }) {
     const charsMax = recordedChars(record);
     if (charsMax !== null) this.recorder = { lines: [], isClosed: false, nowMs: () => this.#clock?.nowMs() ?? 0 };
     this.#worker = startWorker(
+      stepFile('worker'),
       'hub',
       (message) => this.#hub.receive(message),
       (reason) => this.#fail(reason),
@@ -166,6 +169,7 @@ export class WorkerCluster {
       conditions: this.bus.conditions,
       stores: [...this.#nodes].map(([name, { store }]) => [name, placementOf(store)]),
       charsMax,
+      program: isWebKit() ? program : null,
       reportsSteps: onStep !== undefined,
     });
     const reading = await starting.catch((error) => {
@@ -179,6 +183,7 @@ export class WorkerCluster {
   #runWorker(id, role) {
     return new Promise((resolve, reject) => {
       const worker = startWorker(
+        stepFile('worker'),
         role,
         () => {},
         (reason) => reject(new Error(reason)),

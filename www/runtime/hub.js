@@ -3,7 +3,8 @@
  * page, unless its store is the program's own. cluster.js is the page's side.
  *
  * All packets pass through here, which gives a recording its order. The page starts the nodes' workers, each with a
- * port to this one, because Firefox can hang when a worker starts workers of its own.
+ * port to this one, because Firefox can hang when a worker starts workers of its own. In WebKit such a port would
+ * wait for the page, so there the hub starts them.
  */
 
 import { LocalBus } from './bus.js';
@@ -11,6 +12,7 @@ import { Clock, watchStalls } from './clock.js';
 import { Members } from './members.js';
 import { Recorder } from './recorder.js';
 import { Remote } from './remote.js';
+import { startWorker } from './start-worker.js';
 import { indexedDbStore, memoryStore } from './stores.js';
 import { watchedStore } from './watched-store.js';
 
@@ -26,6 +28,7 @@ import { watchedStore } from './watched-store.js';
  * @property {BusConditions} conditions
  * @property {[name: string, placement: Placement][]} stores
  * @property {number | null} charsMax - of the recording; null for none
+ * @property {import('./protocol.js').Program | null} program - if the hub is to start the nodes' workers
  * @property {boolean} reportsSteps
  */
 
@@ -72,8 +75,10 @@ export class Hub {
   }
 
   /** @param {Plan} plan @returns the cluster's time */
-  async start({ settings, added, starts, conditions, stores, charsMax, reportsSteps }) {
+  async start({ settings, added, starts, conditions, stores, charsMax, program, reportsSteps }) {
     const shared = Object.assign(this.#shared, { settings, added });
+    if (program && 'Worker' in globalThis)
+      shared.spawn = (onMessage, onFailure) => startWorker(new URL(location.href), { program }, onMessage, onFailure);
     if (reportsSteps) shared.onStep = (step) => this.#page.notify('onStep', step);
     this.#bus.configure(conditions);
     this.#watchBus();

@@ -6,13 +6,13 @@ import { importBuiltIn } from './platform.js';
 
 async function listen() {
   /** @type {MessagePort} */
-  const page = 'postMessage' in globalThis ? globalThis : (await importBuiltIn('node:worker_threads')).parentPort;
-  page.onmessage = (/** @type {{data: import('./start-worker.js').Role}} */ { data: role }) => {
-    if (role === 'hub') new Hub(page);
-    else hostNode(role.program, role.port);
+  const parent = 'postMessage' in globalThis ? globalThis : (await importBuiltIn('node:worker_threads')).parentPort;
+  parent.onmessage = (/** @type {{data: import('./start-worker.js').Role}} */ { data: role }) => {
+    if (role === 'hub') new Hub(parent);
+    else hostNode(role.program, role.port ?? parent);
   };
   // A message that is posted before this line can be lost.
-  page.postMessage('listening');
+  parent.postMessage('listening');
 }
 
 void listen();

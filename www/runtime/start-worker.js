@@ -3,17 +3,17 @@
 import { messageOf } from './checks.js';
 import { SILENCE_MS_MAX, watchdog } from './clock.js';
 import { spawnWorker } from './platform.js';
-import { stepFile } from './step-files.js';
 
-/** A node gets its code and its port to the hub. @typedef {'hub' | {program: import('./protocol.js').Program, port: MessagePort}} Role */
+/** A node gets its code, and a port to the hub unless that is its parent. @typedef {'hub' | {program: import('./protocol.js').Program, port?: MessagePort}} Role */
 
 /**
  * The worker can be used at once: messages wait here until it listens. No callback is called after `terminate`.
+ * @param {URL} url
  * @param {Role} role
  * @param {(message: any) => void} onMessage
  * @param {(reason: string) => void} onFailure
  */
-export function startWorker(role, onMessage, onFailure) {
+export function startWorker(url, role, onMessage, onFailure) {
   /** @type {Awaited<ReturnType<typeof spawnWorker>> | undefined} */
   let worker;
   /** Null once the worker listens. @type {unknown[] | null} */
@@ -32,7 +32,7 @@ export function startWorker(role, onMessage, onFailure) {
     if (!waiting) return onMessage(message);
     cancelWatchdog();
     try {
-      worker?.postMessage(role, role === 'hub' ? [] : [role.port]);
+      worker?.postMessage(role, role !== 'hub' && role.port ? [role.port] : []);
       for (const early of waiting) worker?.postMessage(early);
     } catch (error) {
       fail(messageOf(error));
@@ -40,7 +40,7 @@ export function startWorker(role, onMessage, onFailure) {
     waiting = null;
   }
 
-  spawnWorker(stepFile('worker'), receive, fail).then(
+  spawnWorker(url, receive, fail).then(
     (spawned) => {
       worker = spawned;
       if (isTerminated) worker.terminate();
