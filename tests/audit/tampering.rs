@@ -467,10 +467,16 @@ fn a_caption_with_another_node_in_its_label() {
 
 #[test]
 fn a_caption_that_goes_back_in_time_and_on_with_then() {
-    let script = "protocol raft\nnodes a b c\nat 1s cut a - b\nat 1.2s crash c\nat 1.4s heal a - b\nrun 2s";
-    tamper_with_caption(script, is_repair, &[Check::CaptionTime], |_, caption| {
-        caption.text = caption.text.replace("At 1.40 s", "Then at 1.40 s");
-    });
+    let script = "protocol raft\nnodes a b c\nat 1s cut a - b\nat 1.2s crash c\nat 1.4s heal a - b\n\
+        at 1.6s write x=1 to a\nrun 2s";
+    tamper_with_caption(
+        script,
+        |frame| frame.step.at_ms == 1_600,
+        &[Check::CaptionTime],
+        |_, caption| {
+            caption.text = caption.text.replace("At 1.40 s", "Then at 1.40 s");
+        },
+    );
 }
 
 #[test]

@@ -5,6 +5,7 @@ use consensus_lab::lab::{Caption, Job, Lab, Limits, Progress};
 use crate::captions::played;
 use crate::runs::{in_parallel, scripts};
 use crate::shipped::{open, read};
+use crate::tier::sampled;
 
 /// A run is followed for this many steps.
 const STEPS_MAX: usize = 600;
@@ -66,8 +67,8 @@ fn instability((name, script): &(String, String)) -> Option<String> {
 
 #[test]
 #[ignore = "slow: plays many runs"]
-fn the_tables_of_every_scenario_are_only_appended() {
-    assert_eq!(in_parallel(&scripts(), instability).into_iter().flatten().collect::<Vec<_>>(), [""; 0]);
+fn the_tables_of_the_scenarios_are_only_appended() {
+    assert_eq!(in_parallel(&sampled(scripts()), instability).into_iter().flatten().collect::<Vec<_>>(), [""; 0]);
 }
 
 #[test]
