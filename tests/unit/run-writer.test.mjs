@@ -12,7 +12,7 @@ function saveFailing(error) {
   const fail = () => {
     throw error;
   };
-  const element = { lab: new Proxy({}, { get: fail }) };
+  const element = { hasAttribute: () => false, lab: new Proxy({}, { get: fail }) };
   createRunWriter({ write, isFirstScreen: () => false, warn: assert.fail }).save({ element, address: '' }, true);
   return written;
 }

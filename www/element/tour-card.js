@@ -65,6 +65,7 @@ const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
 
 function partsOf() {
   const card = guideCard('Lesson');
+  card.container.classList.add('has-slides');
   const go = h('button', { type: 'button', class: 'guide-go' });
   const more = h('button', { type: 'button', text: 'All lessons' });
   const own = h('button', { type: 'button', text: 'Play with this cluster' });
