@@ -26,7 +26,12 @@ function countWorkers() {
 const COUNTING = { before: (page) => page.evaluateOnNewDocument(countWorkers) };
 /** A cluster has one worker beside those of its nodes. */
 const HUB = 1;
-const workersOf = (page) => page.evaluate(() => window.nodeWorkers.size);
+/** In Chromium the hub starts the others, which only the browser can count. */
+async function untilWorkers(page, count) {
+  const isNested = await page.evaluate(() => navigator.vendor !== '');
+  const all = () => page.workers().filter((worker) => worker.url().includes('node-worker')).length;
+  await eventually(async () => (isNested ? all() : await page.evaluate(() => window.nodeWorkers.size)) === count);
+}
 
 async function embed(open, script, properties = {}) {
   const page = await open('/tests/fixture/blank.html', COUNTING);
@@ -49,13 +54,13 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   await press(page, '.run-mode button');
   await untilMode(page, LIVE);
   const names = await ask(page, ({ lab }) => lab.setup.cast);
-  assert.equal(await workersOf(page), HUB + names.length);
+  await untilWorkers(page, HUB + names.length);
   await assertAccessible(page, { include: { fromShadowDom: ['#lab', '.run-mode'] } });
   const act = (line) => ask(page, (element, one) => element.act(one).then(() => element.branch), line);
   assert.equal(await act(`crash ${names[0]}`), 0);
-  assert.equal(await workersOf(page), HUB + names.length - 1);
+  await untilWorkers(page, HUB + names.length - 1);
   assert.equal(await act(`restart ${names[0]}`), 0);
-  assert.equal(await workersOf(page), HUB + names.length);
+  await untilWorkers(page, HUB + names.length);
   assert.equal(await act(`isolate ${names[1]}`), 0);
   await until(page, ({ lab }) => lab.messages(50).some(({ cause }) => cause === 'the link is cut'));
   await assert.rejects(act(`wipe ${names[1]}`), /Only the simulator can/);
@@ -78,13 +83,13 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   await ask(page, (element) => element.step(1, { key: false }));
   assert.equal(await act(`crash ${names[2]}`), 1);
   await untilMode(page, 'Simulated | Go to the present');
-  assert.equal(await workersOf(page), HUB + names.length);
+  await untilWorkers(page, HUB + names.length);
   await press(page, '.run-mode button');
   await untilMode(page, LIVE);
 
   await press(page, '.run-mode button');
   await untilMode(page, 'Real time | Run again');
-  assert.equal(await workersOf(page), 0);
+  await untilWorkers(page, 0);
   const summary = async ({ lab, status, shadowRoot }) => ({
     chain: await lab.chain(),
     frames: status.branches.map((branch) => branch.frames),
@@ -112,9 +117,9 @@ for (const [protocol, lines, properties] of [
     await untilMode(page, LIVE);
     await until(page, async ({ lab }) => (await lab.clients()).some(({ standing }) => standing === 'done'));
     assert.deepEqual(await ask(page, ({ status }) => status.notices), []);
-    assert.equal(await workersOf(page), HUB + 3);
+    await untilWorkers(page, HUB + 3);
     await ask(page, (element) => element.remove());
-    await eventually(async () => (await workersOf(page)) === 0);
+    await untilWorkers(page, 0);
   });
 }
 
@@ -124,7 +129,7 @@ eachBrowser.slow('a full recording stops the cluster, and the page says so', asy
   const page = await embed(open, `protocol sink\nnodes a\n${lines}`, { pluginCode: { js } });
   await untilMode(page, 'Real time | Run again');
   assert.match(await textOf(page, '.notice'), /The recording is full.*The cluster has stopped/);
-  assert.equal(await workersOf(page), 0);
+  await untilWorkers(page, 0);
 });
 
 eachBrowser('a failure in a recording is explained, with the rule that prevents it', async ({ open }) => {

@@ -34,7 +34,8 @@ function mismatch(own, other) {
   if (other.format !== own.format)
     return `${from} has version ${other.version} with packet format ${other.format}, but ${own.from} has format ${own.format}.`;
   if (other.protocol !== own.protocol) return `${from} runs ${other.protocol}, but ${own.from} runs ${own.protocol}.`;
-  if (codeOf(other) !== codeOf(own)) return `${from} and ${own.from} have different code for ${own.protocol}.`;
+  if (other.version !== own.version && codeOf(other) !== codeOf(own))
+    return `${from} and ${own.from} have different code for ${own.protocol}.`;
   if (other.members !== own.members)
     return `${from} has the members “${other.members}”, but ${own.from} has “${own.members}”.`;
   return '';

@@ -7,7 +7,7 @@ import { checkMethods, checkObject, checkText, checkTexts, checkWhole, invalid, 
 import { Clock } from './clock.js';
 import { ClusterBus } from './cluster-bus.js';
 import { listenersOf } from './listeners.js';
-import { isWebKit } from './platform.js';
+import { nestsWorkers } from './platform.js';
 import { recordingHead } from './recorder.js';
 import { Remote } from './remote.js';
 import { refuse } from './requests.js';
@@ -169,7 +169,7 @@ export class WorkerCluster {
       conditions: this.bus.conditions,
       stores: [...this.#nodes].map(([name, { store }]) => [name, placementOf(store)]),
       charsMax,
-      program: isWebKit() ? program : null,
+      program: nestsWorkers() ? program : null,
       reportsSteps: onStep !== undefined,
     });
     const reading = await starting.catch((error) => {

@@ -2,9 +2,9 @@
  * The worker at the centre of a cluster. It has the bus, the built-in stores and the recorder, so no node waits for the
  * page, unless its store is the program's own. cluster.js is the page's side.
  *
- * All packets pass through here, which gives a recording its order. The page starts the nodes' workers, each with a
- * port to this one, because Firefox can hang when a worker starts workers of its own. In WebKit such a port would
- * wait for the page, so there the hub starts them.
+ * All packets pass through here, which gives a recording its order. Where it can, the hub starts the nodes' workers
+ * itself: a `MessageChannel` is slower in Chromium, and in WebKit it waits for the page. Elsewhere the page starts them,
+ * each with a port to the hub.
  */
 
 import { LocalBus } from './bus.js';

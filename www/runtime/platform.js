@@ -6,8 +6,8 @@ import { messageOf } from './checks.js';
 /** The name is a variable, so that a bundler for the browser leaves it alone. @param {string} name */
 export const importBuiltIn = (name) => import(name);
 
-/** In WebKit, the messages of a `MessageChannel` pass through the page's thread. */
-export const isWebKit = () => globalThis.navigator?.vendor === 'Apple Computer, Inc.';
+/** Firefox can hang when a worker starts workers of its own. It has no `vendor`, and nor has Node.js. */
+export const nestsWorkers = () => Boolean(globalThis.navigator?.vendor);
 
 /** Whether a file has to be reached through Node's own modules. @param {URL} url */
 const isNodeFile = (url) => url.protocol === 'file:' && 'process' in globalThis;
