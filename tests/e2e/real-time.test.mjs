@@ -28,9 +28,15 @@ const COUNTING = { before: (page) => page.evaluateOnNewDocument(countWorkers) };
 const HUB = 1;
 /** In Chromium the hub starts the others, which only the browser can count. */
 async function untilWorkers(page, count) {
-  const isNested = await page.evaluate(() => navigator.vendor !== '');
-  const all = () => page.workers().filter((worker) => worker.url().includes('node-worker')).length;
-  await eventually(async () => (isNested ? all() : await page.evaluate(() => window.nodeWorkers.size)) === count);
+  if (await page.evaluate(() => navigator.vendor === ''))
+    return eventually(async () => (await page.evaluate(() => window.nodeWorkers.size)) === count);
+  // Puppeteer's own list keeps a worker that has ended together with its parent.
+  const session = await page.browser().target().createCDPSession();
+  await eventually(async () => {
+    const { targetInfos } = await session.send('Target.getTargets');
+    return targetInfos.filter(({ url }) => url.includes('node-worker')).length === count;
+  });
+  await session.detach();
 }
 
 async function embed(open, script, properties = {}) {
