@@ -29,6 +29,8 @@ import { lendStore } from './stores.js';
 
 /** A browser takes many seconds to start more workers. */
 const MEMBERS_MAX = 100;
+/** Chromium leaks a worker that is terminated while its children are ending. It forces their end after two seconds. */
+const CHILDREN_END_MS = 3000;
 /** This fits a saved run and the browser's store. */
 const RECORDING_CHARS = 1_000_000;
 /** At three bytes a character, this fits the limit of a script with a recording. */
@@ -199,6 +201,7 @@ export class WorkerCluster {
   /** @param {string} reason - why the hub has failed */
   #fail(reason) {
     this.#failure = reason;
+    this.#worker?.terminate();
     this.#terminateAll();
     // An error from closing a store is for the program's own call of `stop`.
     this.stop().catch(() => {});
@@ -373,7 +376,8 @@ export class WorkerCluster {
 
   #terminateAll() {
     for (const terminate of this.#terminators.values()) terminate();
-    this.#worker?.terminate();
+    if (nestsWorkers()) setTimeout(() => this.#worker?.terminate(), CHILDREN_END_MS);
+    else this.#worker?.terminate();
     this.#hub.close();
     if (this.recorder) this.recorder.isClosed = true;
   }
