@@ -125,6 +125,16 @@ describe('real workers play', { concurrency: 5 }, () => {
   });
 });
 
+test('a recording starts a new cluster with its nodes', async (t) => {
+  const recording = readFileSync(new URL('../fixture/real-time/lost-write.txt', import.meta.url), 'utf8');
+  const { lab } = await openRealTime(await openLab(recording), openLab, new AbortController().signal);
+  t.after(() => lab.dispose());
+  assert.deepEqual(
+    lab.frame().rows.map(({ name }) => name),
+    [...'abc'],
+  );
+});
+
 test('the story for real time has the user’s changes, and the script’s own at their times', async () => {
   const lab = await openLab('protocol raft\nnodes a b\nat 1s rule pre_vote off\nrun 5s\nexpect term a > 0');
   await lab.advance({ untilMs: 2000, eventsMax: 1000 });

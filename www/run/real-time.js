@@ -35,6 +35,7 @@ export async function openRealTime(simulated, open, signal) {
   } finally {
     simulated.dispose();
   }
+  if (follower.recording) return openRealTime(await open(plan.story), open, signal);
   if (plan.starts.length === 0) throw new Error('A real-time cluster needs a script that starts its nodes.');
   const { plugin } = follower;
   const module = await stepModule(plugin ? 'plugin' : setup.module);
