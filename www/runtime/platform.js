@@ -7,7 +7,7 @@ import { messageOf } from './checks.js';
 export const importBuiltIn = (name) => import(name);
 
 /** Firefox can hang when a worker starts workers of its own. It has no `vendor`, and nor has Node.js. */
-export const nestsWorkers = () => Boolean(globalThis.navigator?.vendor);
+export const nestsWorkers = () => Boolean(Object(globalThis.navigator).vendor);
 
 /** Whether a file has to be reached through Node's own modules. @param {URL} url */
 const isNodeFile = (url) => url.protocol === 'file:' && 'process' in globalThis;
