@@ -23,7 +23,7 @@ assert.ok(readFileSync(failure.moduleFile).length > 8 << 20);
 async function shows(frame, tab, words) {
   const element = document.getElementById('lab');
   await element.seek(frame);
-  element.shadowRoot.querySelector(`[data-tab="${tab}"]`).click();
+  element.shadowRoot.querySelector(`.view-menu [data-view="${tab}"]`).click();
   return element.shadowRoot.textContent.includes(words);
 }
 
