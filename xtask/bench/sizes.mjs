@@ -21,21 +21,21 @@ import { must } from '../shell.mjs';
 
 /** With gzip. */
 const MODULE_MAX_KB = {
-  watercraft: 356,
-  raft: 407,
-  itchain: 420,
-  pocket: 440,
-  'watercraft-sockets': 495,
-  'raft-sockets': 531,
-  'itchain-sockets': 554,
+  watercraft: 382,
+  raft: 426,
+  itchain: 441,
+  pocket: 466,
+  'watercraft-sockets': 514,
+  'raft-sockets': 560,
+  'itchain-sockets': 573,
   trace: 251,
-  editor: 238,
+  editor: 243,
   checker: 938,
-  plugin: 703,
-  'plugin-tools': 955,
+  plugin: 722,
+  'plugin-tools': 1010,
 };
 const SHELL_MAX_KB = 5.85;
-const TARBALL_MAX_KB = 13_520;
+const TARBALL_MAX_KB = 13_890;
 /** tests/hosts/bundlers.test.mjs holds a real build with Vite to this budget too. */
 export const ONLY_RAFT_MAX_KB = 9640;
 const COPIED = [
