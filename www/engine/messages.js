@@ -156,8 +156,8 @@
  * @property {string} recording - the recording that the lab was opened with, which `setup.script` leaves out; or empty
  * @property {(line: string) => void} record - appends a line to it
  * @property {() => boolean} isRecorded - whether the current frame is one of the recording
- * @property {() => import('../run/real-time-orders.js').Plan} plan - how the script plays in real time
- * @property {(line: string, nth?: number) => import('../run/real-time-orders.js').Order} order - checks and reads an action
+ * @property {() => import('./orders.js').Plan} plan - how the script plays in real time
+ * @property {(line: string, nth?: number) => import('./orders.js').Order} order - checks and reads an action
  * @property {{engine: WebAssembly.Module | null, code: Uint8Array}} [plugin] - what a worker needs to run the plug-in
  */
 

@@ -1,33 +1,6 @@
-/** Carries out actions on a real-time cluster. `src/engine/scenario/real_time.rs` has read them, and defines these shapes. */
+/** Carries out actions on a real-time cluster. The core has read and checked them. */
 
-/** @import { BusConditions } from '../../pkg/runtime.js' */
-/** @import { TimerVerb } from '../runtime/worker-handle.js' */
-
-/**
- * @typedef {object} Plan
- * @property {string} story
- * @property {string} head
- * @property {string[]} members
- * @property {{name: string, contact: string | null, configured: string[] | null}[]} starts
- * @property {{dueMs: number, line: string, isStart: boolean}[]} agenda
- * @property {BusConditions} bus
- * @property {boolean} hasEnd
- */
-
-/**
- * @typedef {{kind: 'spawn', node: string, contact: string | null, configured: string[]}
- *   | {kind: 'restart', node: string, contact: string | null}
- *   | {kind: 'node', verb: 'crash' | 'leave' | 'pause' | 'resume', node: string}
- *   | {kind: 'timer', verb: TimerVerb, node: string, timer: string}
- *   | {kind: 'request', node: string, request: string} | {kind: 'unheard', line: string}
- *   | {kind: 'links', verb: 'cut' | 'heal', groups: [string, string][]}
- *   | {kind: 'links', verb: 'partition', groups: string[][]} | {kind: 'links', verb: 'merge'}
- *   | {kind: 'network', conditions: BusConditions}
- *   | {kind: 'settings', rules: [string, boolean][], params: [string, string][], line: string}
- *   | {kind: 'repeat', request: string, everyMs: number, count: number, line: string}
- *   | {kind: 'cancel', only: [everyMs: number, request: string] | null, line: string}
- *   | {kind: 'simulated', reason: string}} Order
- */
+/** @import { Order, Plan } from '../engine/orders.js' */
 
 /** The tables show a request's answer, so nothing waits for it. */
 const REQUEST_MS = 1;

@@ -12,7 +12,7 @@ import { stepModule } from '../runtime/step-module.js';
 /** @import { Lab, Status } from '../engine/messages.js' */
 /** @import { JournalledLab } from './journal.js' */
 /** @import { WorkerCluster } from '../runtime/cluster.js' */
-/** @import { Plan } from './real-time-orders.js' */
+/** @import { Plan } from '../engine/orders.js' */
 
 /** Nodes that start within this time of each other are all there when the run opens. It is the default `spacing`. */
 const AWAITED_SPACING_MS = 100;

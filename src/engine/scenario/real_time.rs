@@ -1,5 +1,5 @@
 //! What a real-time cluster needs of a script, as data, so that the page interprets no line itself.
-//! `www/run/real-time-orders.js` has the same shapes, and carries them out.
+//! `www/engine/orders.js` has the same shapes.
 
 use serde::Serialize;
 
