@@ -161,8 +161,7 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
         }
         Action::Follow { .. } => (None, say("a real-time cluster ^start", &[]).label("real time")),
         Action::Stall { length_ms } => {
-            let template =
-                "the machine ^stall. no node ^run for $0, so the timeouts after it *be no fault of the protocol";
+            let template = "the machine ^stall. no message ^be delivered for $0, which can make timeouts expire";
             (None, say(template, &[&write_duration_ms(length_ms - length_ms % 100)]).label("stall"))
         }
         Action::Calm => (None, say("random faults *be turned off", &[]).label("faults end")),
