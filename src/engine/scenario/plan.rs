@@ -224,9 +224,9 @@ impl Scenario {
             || self.framed.binary_search_by_key(&(frame + 1), PlannedAction::frame).is_ok()
     }
 
-    /// Whether the `nodes` line has this name.
-    pub(crate) fn starts_with(&self, name: &str) -> bool {
-        self.networks.iter().flatten().any(|first| first == name)
+    /// The network of the `nodes` line that has this name.
+    pub(crate) fn network_of(&self, name: &String) -> Option<&Vec<String>> {
+        self.networks.iter().find(|network| network.contains(name))
     }
 
     /// Whether some nodes of the `nodes` line have yet to start.

@@ -169,7 +169,9 @@ impl Scenario {
             Action::Network { id, value } => set(&mut self.network, id, value),
             Action::Settings { settings } => settings.iter().for_each(|setting| self.adopt(setting)),
             Action::Spawn { name, .. } if self.spawn_line(name).is_none() && self.network_of(name).is_none() => {
-                self.networks.last_mut().into_iter().for_each(|network| network.push(name.clone()));
+                if let Some(network) = self.networks.last_mut() {
+                    network.push(name.clone());
+                }
             }
             _ => {}
         }
@@ -195,10 +197,6 @@ impl Scenario {
         let mut words = line.strip_prefix("spawn ")?.split_whitespace();
         let name = words.next()?.to_owned();
         Some(Start { configured: self.network_of(&name).cloned(), contact: words.nth(1).map(str::to_owned), name })
-    }
-
-    fn network_of(&self, name: &String) -> Option<&Vec<String>> {
-        self.networks.iter().find(|network| network.contains(name))
     }
 
     /// The number of the line that starts a node.
