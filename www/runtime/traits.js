@@ -1,5 +1,5 @@
 /**
- * All that the runtime knows of particular protocols. It reads the `values` of their cells, which scripts rely on too,
+ * What the runtime knows of each protocol's behaviour. It reads the `values` of their cells, which scripts rely on too,
  * and never the text of an answer.
  */
 

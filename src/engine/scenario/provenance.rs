@@ -1,5 +1,5 @@
 //! Reads what the title and the comments of a script say about its origin: that a search found it, where its steps
-//! begin, and that somebody changed it.
+//! begin, and that it was edited.
 //!
 //! Links and files of every release carry these phrases, so they are a stored format. Only this module reads them.
 
