@@ -27,11 +27,13 @@ function whyNotReal(follower, line) {
 export function simulatorOnly(follower) {
   /** @type {Map<string, string>} */
   const reasons = new Map();
-  /** @type {WeakSet<Element>} */
-  const disabled = new WeakSet();
+  /** The controls that were disabled here, with the titles that they had. @type {WeakMap<Element, string | null>} */
+  const ownTitles = new WeakMap();
 
-  /** @param {unknown} line */
-  function reasonOf(line) {
+  /** @param {Element} control */
+  function reasonOf(control) {
+    if (control.closest('[data-simulated]')) return FORM_REASON;
+    const line = commandOf(control);
     if (typeof line !== 'string') return '';
     if (reasons.size >= LINES_MAX) reasons.clear();
     if (!reasons.has(line)) reasons.set(line, whyNotReal(follower, line));
@@ -39,12 +41,21 @@ export function simulatorOnly(follower) {
   }
 
   /** A control that its own view has disabled stays so. @param {Element} control @param {string} reason */
-  function restrict(control, reason) {
-    if (disabled.has(control) ? reason : !reason || control.hasAttribute('disabled')) return;
-    disabled[reason ? 'add' : 'delete'](control);
-    setAttribute(control, 'disabled', reason !== '');
-    setAttribute(control, 'title', reason || false);
-    setAttribute(control, 'data-unreal', reason || false);
+  function disable(control, reason) {
+    if (ownTitles.has(control) || control.hasAttribute('disabled')) return;
+    ownTitles.set(control, control.getAttribute('title'));
+    setAttribute(control, 'disabled', true);
+    setAttribute(control, 'title', reason);
+    setAttribute(control, 'data-unreal', reason);
+  }
+
+  /** @param {Element} control */
+  function restore(control) {
+    if (!ownTitles.has(control)) return;
+    setAttribute(control, 'disabled', false);
+    setAttribute(control, 'title', ownTitles.get(control) ?? false);
+    setAttribute(control, 'data-unreal', false);
+    ownTitles.delete(control);
   }
 
   return ({ lab, layout }) => {
@@ -54,8 +65,9 @@ export function simulatorOnly(follower) {
     for (const form of root.querySelectorAll('[data-simulated]'))
       setAttribute(form, 'data-unreal', isPresent && FORM_REASON);
     for (const control of root.querySelectorAll('button, [data-simulated] :is(input, select)')) {
-      if (!isPresent) restrict(control, '');
-      else restrict(control, control.closest('[data-simulated]') ? FORM_REASON : reasonOf(commandOf(control)));
+      const reason = isPresent ? reasonOf(control) : '';
+      if (reason) disable(control, reason);
+      else restore(control);
     }
   };
 }
