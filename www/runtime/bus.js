@@ -103,7 +103,10 @@ export class LocalBus {
   /** As in the simulator, a partition does not apply to a node that starts after it. @param {string} name @param {readonly string[]} peers */
   linkNewcomer(name, peers) {
     if (!this.#groups) return;
-    for (const peer of peers) this.#overrides.set(keyOf(name, peer), true).set(keyOf(peer, name), true);
+    for (const peer of peers) {
+      this.#overrides.set(keyOf(name, peer), true);
+      this.#overrides.set(keyOf(peer, name), true);
+    }
   }
 
   /** @param {'cut' | 'heal'} verb @param {Links} links */

@@ -248,7 +248,7 @@ class Runner {
     const change = (/** @type {WasmNode} */ node) => node.reconfigure({ ...settings, name: this.#name }, { added });
     const { node, output } = this.#outbox.take(change);
     this.#tracer?.trace(output, change);
-    for (const effect of output.effects) this.#updateTimer({ effect, chosen: this.#choose(effect) });
+    for (const decided of this.#decide(output)) this.#updateTimer(decided);
     this.#outbox.add(node, null, () => {});
     this.#admission.setAdded(added);
     this.#disk?.setAdded(added);

@@ -173,7 +173,9 @@ export class Requests {
   #review(text, line) {
     if (line.open.some(isAwaited)) return;
     // The oldest stay, so that one request without an answer does not leave all later ones in doubt.
-    while (line.unpaired.pop()) for (const call of line.open.splice(-1)) this.#calls.delete(call);
+    const unanswered = Math.max(0, line.open.length - line.unpaired.length);
+    for (const call of line.open.splice(unanswered)) this.#calls.delete(call);
+    line.unpaired = [];
     if (line.open.length === 0) this.#lines.delete(text);
     for (const call of line.held.splice(0)) call.submit(call);
   }
