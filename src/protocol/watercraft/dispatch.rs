@@ -14,6 +14,7 @@ use super::peers::pings::handle_ping;
 use super::state::State;
 use super::users::register;
 use super::users::user;
+use super::versions::replication;
 
 /// Validates a message received over a connection and dispatches it.
 pub fn handle_message(
@@ -37,6 +38,12 @@ pub fn handle_message(
         Message::Ping { listed, register } => handle_ping(ctx, state, (from, over), (listed, register), out),
         Message::Peers(list) => handle_peer_list(ctx, state, from, &list, out),
         Message::User(user) => user::handle_user_message(ctx, state, from, user, out),
+        Message::Set { key, value } if ctx.rules.has_versions() => {
+            replication::handle_set(ctx, state, from, (&key, &value), out)
+        }
+        Message::Register(texts) if ctx.rules.has_versions() => {
+            replication::handle_register(ctx, state, from, &texts, out)
+        }
         Message::Set { key, value } => register::handle_set(ctx, state, from, key, value, out),
         Message::Register(register) => register::handle_register(ctx, state, from, register, out),
         Message::Replaced(counts) => unreached_host::handle_replaced(ctx, state, from, &counts, out),

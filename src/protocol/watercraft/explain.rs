@@ -5,6 +5,7 @@ use crate::node::{NodeId, Roster};
 use super::message::{KEY_CHARS_MAX, KEYS_MAX, TEXT_CHARS_MAX, VALUE_CHARS_MAX};
 use super::narration::narrate;
 use super::note::Note;
+use super::users::limits::{GROUP_BYTES_MAX, GROUP_KEY_BYTES_MAX, GROUP_KEYS_MAX, GROUP_VALUE_BYTES_MAX};
 
 /// Why a request is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,6 +22,9 @@ pub enum RequestError {
     Dials(NodeId),
     RegisterIsFull,
     TooManySets,
+    NoVersions,
+    GroupEntry,
+    GroupIsFull,
 }
 
 /// The result of a successful request.
@@ -31,6 +35,7 @@ pub enum Success {
     Dials(NodeId),
     AskedHost(NodeId),
     Set,
+    Deleted,
 }
 
 /// Renders a note as a sentence with the node as its subject.
@@ -48,6 +53,13 @@ pub fn refusal(why: RequestError, me: NodeId, roster: &Roster) -> String {
         RequestError::NotIntroduced => format!("{me} is not introduced yet. Ask again a little later."),
         RequestError::NotConnected(peer) => {
             format!("{me} has no open connection with {}. Nothing is kept for later.", roster.name(peer))
+        }
+        RequestError::NoVersions => "Deleting a key needs the rules version_values and merge_registers.".to_owned(),
+        RequestError::GroupEntry => {
+            format!("A key has at most {GROUP_KEY_BYTES_MAX} bytes, and a value {GROUP_VALUE_BYTES_MAX}.")
+        }
+        RequestError::GroupIsFull => {
+            format!("The group is full: it holds at most {GROUP_KEYS_MAX} keys and {GROUP_BYTES_MAX} bytes.")
         }
         RequestError::Alone => format!("{me} has no peers to send to."),
         RequestError::Itself => format!("{me} cannot do this with itself. Name another node."),
@@ -67,6 +79,7 @@ pub fn success(done: Success, me: NodeId, roster: &Roster) -> String {
         Success::ToldHost(host) => format!("{me} told its host {}, which tells the others.", roster.name(host)),
         Success::Dials(peer) => format!("{me} dials {}.", roster.name(peer)),
         Success::AskedHost(host) => format!("{me} asked its host {}.", roster.name(host)),
+        Success::Deleted => format!("{me} is host: it has deleted the key and told everybody."),
         Success::Set => format!("{me} is host: it has set the key and told everybody."),
     }
 }

@@ -15,6 +15,7 @@
 //! This module dispatches events to `peers::connect`, `dispatch`, `tick` and `users`. All changes to the peer table and
 //! the host go through `peers::members`. `addresses` redials lost nodes, and `hosts` ranks and replaces hosts. Handlers
 //! consult `rules` and record their decisions as notes, which `narration` renders as text. `table` displays the state.
+//! `versions` replicates the register, and `group` adapts the protocol for `joinGroup`.
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
 #![deny(missing_docs)]
 
@@ -26,6 +27,7 @@ mod appearance;
 mod compat;
 mod dispatch;
 mod explain;
+mod group;
 mod hosts;
 mod message;
 mod narration;
@@ -40,6 +42,7 @@ mod state;
 mod table;
 mod tick;
 mod users;
+mod versions;
 mod warnings;
 mod workload;
 
@@ -67,6 +70,8 @@ pub use compat::*;
 use addresses::address::Address;
 use addresses::{address_book, redial};
 #[doc(hidden)]
+pub use group::Group;
+#[doc(hidden)]
 pub use message::{Addresses, User};
 #[doc(hidden)]
 pub use note::Note;
@@ -74,6 +79,8 @@ use peers::{connect, members};
 #[doc(hidden)]
 pub use properties::Met;
 use users::user;
+use versions::client::Boot;
+use versions::{replication, wire};
 
 /// The WaterCraft protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -96,6 +103,9 @@ impl Protocol for WaterCraft {
         let mut state = State::new(ctx, ctx.rules.begins(contact.is_some()));
         let remembered = disk.0.iter().filter(|node| **node != ctx.me && members::exists(ctx, **node));
         remembered.for_each(|node| state.addresses.insert(*node, Address::default()));
+        if ctx.rules.has_versions() && !disk.0.is_empty() {
+            state.client.boot = Boot::Restarted;
+        }
         out.set_timer(Timer::Tick, ctx.params.step());
         if let Some(contact) = contact {
             address_book::remember(&mut state, contact, out);
@@ -112,6 +122,10 @@ impl Protocol for WaterCraft {
 
     fn on_event(ctx: &Context<Self>, state: &mut State, event: Event<Self>, out: &mut Effects<Self>) {
         members::apply_policy(ctx, state, out);
+        replication::apply_rule(ctx, state, out);
+        if let Event::Connected { peer, over } | Event::Disconnected { peer, over } = event {
+            state.client.number_boot(peer, over);
+        }
         match event {
             Event::Message { from, over: Some(over), message } => {
                 dispatch::handle_message(ctx, state, (from, over), message, out)
@@ -143,7 +157,8 @@ impl Protocol for WaterCraft {
         match observation {
             Observation::State { node, state } => seen.look(node, state),
             Observation::Ended { node } => seen.forget_register(node),
-            Observation::Asked { .. } | Observation::Answered { .. } => {}
+            Observation::Asked { node, request } => seen.ask(node, request),
+            Observation::Answered { node, request, answer } => seen.changes.answer(node, request, answer),
         }
     }
 
@@ -290,11 +305,8 @@ impl Exhibit for WaterCraft {
             }
             Message::User(User::Said { author, text }) => format!("{}: {text}", roster.name(*author)),
             Message::User(User::Say(text) | User::Direct(text)) => text.clone(),
-            Message::Set { key, value } => format!("{key}={value}"),
-            Message::Register(register) => {
-                let entries: Vec<String> = register.iter().map(|(key, value)| format!("{key}={value}")).collect();
-                entries.join(" ")
-            }
+            Message::Set { key, value } => wire::describe_set(key, value),
+            Message::Register(register) => wire::describe(register),
             Message::Replaced(counts) => roster.sorted_names(counts.keys().copied()).join(" "),
         }
     }

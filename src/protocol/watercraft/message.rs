@@ -27,7 +27,7 @@ pub struct List {
     pub host: Option<NodeId>,
 }
 
-/// The shared key-value register. The host's values are authoritative.
+/// The shared key-value register.
 pub type Register = SortedMap<String, String>;
 
 /// A message between WaterCraft nodes.
@@ -39,15 +39,17 @@ pub enum Message {
     /// The reply to `WC_NEW`: the peer list, and the register in case the newcomer becomes host.
     Intro { list: List, register: Arc<Register> },
     /// A heartbeat from the host, or a member's reply to it. It carries the digests of the sender's peer list and
-    /// register.
+    /// register. With `version_values`, a reply has 0 for a register that equals the host's, and otherwise 1.
     Ping { listed: u64, register: u64 },
     /// The sender's peer list.
     Peers(List),
     /// A text message from a user.
     User(User),
-    /// A member asks its host to set a key of the register.
+    /// A member asks its host to set or delete a key of the register. With `version_values`, the value is encoded with
+    /// the id of the change.
     Set { key: String, value: String },
-    /// The sender's complete register: from the host, or from a member that has keys which the host lacks.
+    /// A change that the host has applied, or the sender's complete register. With `version_values`, the entries are
+    /// encoded with their versions.
     Register(Arc<Register>),
     /// How often each host was replaced. Sent with every peer list once any host has been replaced.
     Replaced(Arc<Counts>),
@@ -87,6 +89,24 @@ pub enum Request {
     Dial { to: NodeId },
     /// Set a key of the shared register.
     Set { key: String, value: String },
+    /// Delete a key of the shared register.
+    #[doc(hidden)]
+    Delete { key: String },
+    /// A set or a deletion by `joinGroup`, which has larger limits and waits for a host.
+    #[doc(hidden)]
+    Change { id: u64, key: String, value: Option<String> },
+}
+
+impl Request {
+    /// The key that it changes, and the value unless it deletes the key.
+    pub(crate) fn change(&self) -> Option<(&str, Option<&str>)> {
+        match self {
+            Self::Set { key, value } => Some((key, Some(value))),
+            Self::Delete { key } => Some((key, None)),
+            Self::Change { key, value, .. } => Some((key, value.as_deref())),
+            Self::Send { .. } | Self::SendTo { .. } | Self::Dial { .. } => None,
+        }
+    }
 }
 
 /// The persistent state: the ids in the node's address book.

@@ -22,6 +22,7 @@ pub fn importance(note: &Note) -> Importance {
         | Note::Drops { .. }
         | Note::Hears(_)
         | Note::RecoversKeys(_)
+        | Note::DeletesKey { .. }
         | Note::SetsKey { .. } => Importance::Key,
         Note::Pings(1..) | Note::Redials(_) | Note::StillNew | Note::RepeatsList(_) | Note::RepeatsRegister(_) => {
             Importance::Routine
@@ -144,13 +145,19 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
             None => say("@ ~set $0. the change from $1 ^go to every connected peer", &[key, by]),
         }
         .label("$0 set"),
+        Note::AsksToDelete(host) => say("@ ~ask host $0 to delete a key", &[host]),
+        Note::DeletesKey { key, by } => {
+            say("@ ~delete $0 for $1. the change ^go to every connected peer", &[key, by]).label("$0 deleted")
+        }
+        Note::SkipsChange(by) => say("@ ~ignore a repeated or early change from $0", &[by]),
+        Note::MissesChanges(host) => say("@ ~need the whole register of host $0: their registers *differ", &[host]),
         Note::RegisterIsFull(by) => say("@ ~refuse to set a key for $0: the register ^be full", &[by]),
         Note::IsNoHost(from) => say("@ ~ignore a request from $0: ~it ~be not the host", &[from]),
         Note::TakesRegister(host) => say("@ ~copy the register of host $0", &[host]).cumulative(),
         Note::RepeatsRegister(to) => say("@ ~resend ~its register to $0: their registers *differ", &[to]),
         Note::IgnoresRegister(from) => say("@ ~ignore the register from $0: only the host’s ^count", &[from]),
-        Note::ReturnsKeys(host) => say("@ ~send the missing keys to host $0", &[host]),
-        Note::RecoversKeys(from) => say("@ ~recover missing keys from $0", &[from]),
+        Note::ReturnsKeys(host) => say("@ ~send the missing changes to host $0", &[host]),
+        Note::RecoversKeys(from) => say("@ ~recover missing changes from $0", &[from]),
         Note::Refuses => say("@ ~refuse a request", &[]),
 
         Note::TwoHosts { one, one_host, other, other_host } => {
@@ -185,6 +192,9 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::UnknownHost { node, host } => say("$0 ^accept $1 as host without knowing it", &[node, host]),
         Note::OtherRegister { node, host } => {
             say("$0’s register ^differ from that of its host $1", &[node, host]).label("registers differ")
+        }
+        Note::UndoneChange { node, key } => {
+            say("$0 lost a confirmed change of $1 to an older value", &[node, key]).label("change undone")
         }
         Note::LostKey { node, key } => say("$0 lost the key $1 from its register", &[node, key]).label("key lost"),
     }

@@ -195,4 +195,18 @@ pub enum Note {
         node: NodeId,
         key: String,
     },
+    UndoneChange {
+        node: NodeId,
+        key: String,
+    },
+    // ---- versions; a recording's checksums depend on the positions of the notes above ----
+    AsksToDelete(NodeId),
+    DeletesKey {
+        key: String,
+        by: NodeId,
+    },
+    /// As host, does not apply a change that it has already, or whose predecessors it lacks.
+    SkipsChange(NodeId),
+    /// Cannot apply its host's change, because their registers differed before it.
+    MissesChanges(NodeId),
 }

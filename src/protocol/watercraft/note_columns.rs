@@ -36,6 +36,10 @@ pub fn of(note: &Note) -> &'static [&'static str] {
         | Note::DialsUnknownPinger(..) => &["dials"],
         Note::Says(..) | Note::Hears(..) | Note::Relays { .. } => &["received"],
         Note::AsksToSet(..)
+        | Note::AsksToDelete(..)
+        | Note::DeletesKey { .. }
+        | Note::SkipsChange(..)
+        | Note::MissesChanges(..)
         | Note::GivesUpSet(..)
         | Note::SetsKey { .. }
         | Note::RegisterIsFull(..)

@@ -8,11 +8,12 @@ use crate::node::{ClusterView, Connection, Finding, NodeId, Property, Requiremen
 use super::WaterCraft;
 use super::addresses::address::WAIT_ROUNDS_MAX;
 use super::addresses::redial::REDIAL_TICKS;
-use super::message::KEYS_MAX;
+use super::message::{KEYS_MAX, Request};
 use super::note::Note;
 use super::params::Params;
 use super::state::{Role, State};
 use super::users::held::Held;
+use super::versions::undone::Changes;
 
 /// The number of STEPs to converge after one fault. Measured: losing the host takes up to 5, and healing a partition up
 /// to 7, because redialling runs every 5. For several hosts in a row, see [`size_allowance_ms`].
@@ -63,9 +64,17 @@ pub static PROPERTIES: &[Property<WaterCraft>] = &[
         id: "no_lost_key",
         title: "No key is lost",
         help: "A running node never loses a key of its register, whichever node becomes host, unless the register \
-               is full.",
+               is full or a client has deleted that key.",
         demand: Requirement::Always,
         check: &no_lost_key,
+    },
+    Property {
+        id: "no_undone_change",
+        title: "No change is undone",
+        help: "A running node that has a confirmed set or deletion never goes back to the value that it replaced. \
+               Watches the latest 64 changes, and those of a run’s first 1,024 values that are set only once.",
+        demand: Requirement::Always,
+        check: &no_undone_change,
     },
 ];
 
@@ -81,6 +90,7 @@ pub struct Met {
     registers: Vec<Held>,
     /// The first key that a running node lost.
     lost_key: Option<(NodeId, String)>,
+    pub(crate) changes: Changes,
 }
 
 impl Met {
@@ -97,8 +107,13 @@ impl Met {
         }
     }
 
+    pub(crate) fn ask(&mut self, node: NodeId, request: &Request) {
+        self.changes.ask(node, request, self.registers.get(node.index()));
+    }
+
     /// Forgets the register of a node that has stopped. It is not on disk, so the node restarts without it.
     pub(crate) fn forget_register(&mut self, node: NodeId) {
+        self.changes.end(node);
         if let Some(register) = self.registers.get_mut(node.index()) {
             *register = Held::default();
         }
@@ -112,10 +127,11 @@ impl Met {
         if before.digest() == register.digest() {
             return;
         }
-        if self.lost_key.is_none() && register.len() < KEYS_MAX {
-            let lost = before.iter().find(|(key, _)| register.get(key).is_none());
+        if self.lost_key.is_none() && (register.has_versions() || register.len() < KEYS_MAX) {
+            let lost = before.iter().find(|(key, _)| register.get(key).is_none() && !self.changes.may_be_deleted(key));
             self.lost_key = lost.map(|(key, _)| (node, key.clone()));
         }
+        self.changes.compare(node, before, register);
         *before = register.clone();
     }
 
@@ -340,6 +356,13 @@ fn same_register(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
             let why = Note::OtherRegister { node, host };
             Finding::Broken { why, cells: vec![(node, "register"), (host, "register")] }
         }
+    }
+}
+
+fn no_undone_change(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
+    match cluster.seen.changes.undone.clone() {
+        None => Finding::Holds,
+        Some((node, key)) => Finding::Broken { why: Note::UndoneChange { node, key }, cells: vec![(node, "register")] },
     }
 }
 

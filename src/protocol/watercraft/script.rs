@@ -6,7 +6,8 @@ use super::explain::refusal;
 use super::message::Request;
 use super::users::limits;
 
-const EXPECTED: &str = "Write “send <text>”, “send <text> to <node>”, “dial <node>” or “set <key> <value>”.";
+const EXPECTED: &str =
+    "Write “send <text>”, “send <text> to <node>”, “dial <node>”, “set <key> <value>” or “delete <key>”.";
 
 /// Parses a request from the tokens of a line, without the trailing `at <node>`.
 ///
@@ -25,6 +26,7 @@ pub fn read(words: &[&str], roster: &Roster) -> Result<Request, String> {
         ["set", key, value @ ..] if !value.is_empty() => {
             Request::Set { key: (*key).to_owned(), value: value.join(" ") }
         }
+        ["delete", key] => Request::Delete { key: (*key).to_owned() },
         _ => return Err(EXPECTED.to_owned()),
     };
     limits::check(&request).map_err(|why| refusal(why, NodeId(0), roster))?;
@@ -38,6 +40,8 @@ pub fn write(request: &Request, roster: &Roster) -> String {
         Request::SendTo { to, text } => format!("send {} to {}", quoted_if_needed(text), roster.name(*to)),
         Request::Dial { to } => format!("dial {}", roster.name(*to)),
         Request::Set { key, value } => format!("set {key} {value}"),
+        Request::Delete { key } => format!("delete {key}"),
+        Request::Change { id, .. } => format!("change {id}"),
     }
 }
 

@@ -16,6 +16,7 @@ use super::params::HostPolicy;
 use super::peers::digest::Digested;
 use super::users::held::Held;
 use super::users::pending::Pending;
+use super::versions::client::Client;
 
 /// Maximum number of peers.
 pub const PEERS_MAX: usize = NODES_MAX;
@@ -130,6 +131,8 @@ pub struct State {
     pub replaced: Replaced,
     /// Sets that the host has not acknowledged, oldest first.
     pub(crate) pending: Vec<Pending>,
+    /// Takes the place of `pending` if values have versions.
+    pub(crate) client: Client,
 }
 
 impl State {
@@ -154,6 +157,7 @@ impl State {
             register: Held::default(),
             replaced: Replaced::default(),
             pending: Vec::new(),
+            client: Client::default(),
         }
     }
 

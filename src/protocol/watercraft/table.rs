@@ -209,6 +209,13 @@ pub static REQUESTS: &[RequestForm] = &[
         help: "The node asks its host to set a key of the shared register.",
         example: "",
     },
+    RequestForm {
+        verb: "delete",
+        line: "delete {key}",
+        title: "Delete a key",
+        help: "The node asks its host to delete a key of the shared register.",
+        example: "",
+    },
 ];
 
 fn connection(node: &Node<'_>, other: NodeId) -> Pair {

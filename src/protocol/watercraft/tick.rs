@@ -11,12 +11,14 @@ use super::peers::members::{
     Acquaintance, broadcast, disconnect_and_remove, ping, remove, reset_ping_timeout, send_over, settle,
 };
 use super::state::{Previously, Role, State};
-use super::users::pending;
+use super::users::{pending, register};
+use super::versions::client;
 
 /// Handles the tick timer, which fires once per STEP.
 pub fn tick(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
     out.set_timer(Timer::Tick, ctx.params.step());
     pending::tick(ctx, state, out);
+    client::tick(ctx, state, out);
     if state.role(ctx.me) == Role::Joining {
         tick_as_newcomer(ctx, state, out);
     }
@@ -148,7 +150,7 @@ fn remove_silent(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects
 fn announce(state: &State, out: &mut Effects<WaterCraft>) {
     let sent = broadcast(state, &Message::Peers(state.list()), None, out);
     out.note(Note::SpreadsList(sent));
-    if !state.register.is_empty() {
-        broadcast(state, &Message::Register(state.register.entries()), None, out);
+    if let Some(message) = register::offer(state) {
+        broadcast(state, &message, None, out);
     }
 }

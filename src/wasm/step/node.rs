@@ -73,6 +73,7 @@ struct Typed<P: Exhibit> {
     timers: Vec<(P::Timer, String, Delay)>,
     has_checksums: bool,
     has_notes: bool,
+    has_long_requests: bool,
 }
 
 /// Starts a node from its configuration as JSON.
@@ -95,6 +96,7 @@ pub fn start<P: Exhibit>(config: &str, plugin: PluginInfo<'_>) -> Result<Stepped
         timers: Vec::new(),
         has_checksums: config.has_checksums,
         has_notes: config.has_notes,
+        has_long_requests: config.has_long_requests,
     };
     // A node has to start even if its disk is full.
     let Outcome { output, failure } = node.finish(effects, Cause { is_start: true, ..Cause::default() });
@@ -209,7 +211,7 @@ impl<P: Exhibit> Typed<P> {
     }
 
     fn request(&self, text: &str, mark: &str) -> Result<P::Request, String> {
-        if text.len() > LINE_BYTES_MAX {
+        if text.len() > LINE_BYTES_MAX && !self.has_long_requests {
             return Err(format!("A request has at most {LINE_BYTES_MAX} bytes."));
         }
         let mut words: Vec<&str> = text.split_whitespace().collect();

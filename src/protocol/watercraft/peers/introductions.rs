@@ -13,11 +13,12 @@ use crate::note::Note;
 use crate::params::HostPolicy;
 use crate::state::{Meeting, Phase, State};
 use crate::users::register;
+use crate::versions::{replication, wire};
 
 /// Answers a newcomer's request for an introduction.
 pub fn handle_new(state: &mut State, from: NodeId, over: Connection, out: &mut Effects<WaterCraft>) {
     state.change_peer(from, |peer| peer.is_stranger = false);
-    let message = Message::Intro { list: state.list(), register: state.register.entries() };
+    let message = Message::Intro { list: state.list(), register: wire::write_whole(&state.register) };
     send_over(state, (from, over), message, out);
     out.note(Note::Introduces(from));
 }
@@ -38,7 +39,11 @@ pub fn handle_intro(
     if was_new == Phase::Settled {
         out.note(if unknown.is_empty() { Note::WasIntroduced(from) } else { Note::Learns { from, unknown } });
         // The first introduction may have come from a node that had no register yet.
-        register::merge_as_host(ctx, state, from, &register, out);
+        if !ctx.rules.has_versions() {
+            register::merge_as_host(ctx, state, from, &register, out);
+        } else if state.knows(from) {
+            replication::handle_intro(ctx, state, from, &register, out);
+        }
         return;
     }
     out.note(Note::IsIntroduced { by: from });

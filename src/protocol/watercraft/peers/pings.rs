@@ -9,6 +9,7 @@ use crate::note::Note;
 use crate::rules::{HostAnswer, MemberAnswer};
 use crate::state::{Role, State};
 use crate::users::{pending, register};
+use crate::versions::client;
 
 /// Handles a ping.
 pub fn handle_ping(
@@ -47,9 +48,17 @@ pub fn handle_ping(
         Role::Member => match ctx.rules.member_answers(state.host == from) {
             MemberAnswer::Ping => {
                 reset_ping_timeout(ctx, state, from, out);
-                out.send_over(from, over, ping(state));
+                // Only the member can compare the copies exactly: the host may apply further changes before the reply.
+                let is_in_sync = register == state.register.digest();
+                let reply = if ctx.rules.has_versions() {
+                    Message::Ping { listed: state.listed_digest(), register: u64::from(!is_in_sync) }
+                } else {
+                    ping(state)
+                };
+                out.send_over(from, over, reply);
                 out.note(Note::AnswersHost(from));
                 pending::resend(ctx, state, out);
+                client::resend(ctx, state, is_in_sync, out);
             }
             MemberAnswer::List => {
                 send_over(state, (from, over), Message::Peers(state.list()), out);

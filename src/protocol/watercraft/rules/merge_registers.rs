@@ -1,7 +1,7 @@
 //! Registers are merged, so that a host cannot erase keys that it has never seen.
 //!
 //! The host is chosen by rank, whatever its register holds, and a node that starts empty cannot tell a new network from
-//! one that it has yet to meet. But no request deletes a key, so a copy that lacks one is always incomplete.
+//! one that it has yet to meet. Without versions no key can be deleted, so a copy that lacks one is incomplete.
 
 use std::sync::Arc;
 

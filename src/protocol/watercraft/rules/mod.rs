@@ -30,6 +30,7 @@ mod replace_unreached_host;
 mod settle_crossed_dials;
 mod spread_contacts;
 mod take_over;
+mod version_values;
 mod yield_to_newcomer;
 mod yield_to_ping;
 
@@ -70,5 +71,5 @@ rule_set! {
     use compare_lists;
     use repair_register;
     use notice_closed;
-    use replace_unreached_host + leave_silent_contact + await_first_ping + merge_registers;
+    use replace_unreached_host + leave_silent_contact + await_first_ping + merge_registers + version_values;
 }

@@ -8,13 +8,16 @@ use serde::{Deserialize, Serialize};
 use crate::node::fingerprint_of;
 
 use crate::message::Register;
+use crate::versions::history::History;
 
 /// A copy of the register with a cached digest.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Held {
-    entries: Arc<Register>,
-    /// 0 if the register is empty.
-    digest: u64,
+    pub(crate) entries: Arc<Register>,
+    /// 0 if the register is empty and has no history.
+    pub(crate) digest: u64,
+    /// Empty without the rule `version_values`.
+    pub(crate) history: Arc<History>,
 }
 
 // Equal registers have equal digests.
@@ -30,7 +33,7 @@ impl Held {
         Arc::clone(&self.entries)
     }
 
-    /// A fingerprint of all entries; 0 if there is none.
+    /// A fingerprint of all entries and their history; 0 if there is none.
     pub fn digest(&self) -> u64 {
         self.digest
     }
@@ -55,16 +58,19 @@ impl Held {
         self.entries.iter()
     }
 
-    /// Sets a key.
+    /// Sets a key, and drops all versions.
     pub fn set(&mut self, key: String, value: String) {
         Arc::make_mut(&mut self.entries).insert(key, value);
-        self.digest = digest(&self.entries);
+        self.replace(self.entries());
     }
 
-    /// Replaces all entries.
+    /// Replaces all entries, and drops their versions.
     pub fn replace(&mut self, entries: Arc<Register>) {
         self.digest = digest(&entries);
         self.entries = entries;
+        if self.has_versions() {
+            self.history = Arc::default();
+        }
     }
 }
 

@@ -1,4 +1,4 @@
-//! Sets that a member has forwarded to its host and has not answered yet.
+//! Sets that a member has forwarded to its host and has not answered yet, without the rule `version_values`.
 //!
 //! The host's register serves as the acknowledgement: the client is answered when it arrives with the new value. Until
 //! then, the member resends the set to its current host, and eventually answers that the outcome is unknown. Sets have
@@ -19,7 +19,9 @@ use crate::state::State;
 /// Maximum number of pending sets at one node.
 pub const PENDING_MAX: usize = 64;
 /// The timeout of a set, as a multiple of the ping timeout. A host change takes one or two ping timeouts.
-const PING_TIMEOUTS_MAX: u32 = 8;
+pub const PING_TIMEOUTS_MAX: u32 = 8;
+/// The answer after that timeout.
+pub const UNCONFIRMED: &str = "no host has confirmed the value";
 
 /// A set that has not been acknowledged yet.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -41,7 +43,7 @@ impl Pending {
 
     fn give_up(self, out: &mut Effects<WaterCraft>) {
         out.note(Note::GivesUpSet(self.key.clone()));
-        self.answer(Answer::unknown("no host has confirmed the value"), out);
+        self.answer(Answer::unknown(UNCONFIRMED), out);
     }
 }
 
@@ -112,6 +114,11 @@ pub fn supersede(state: &mut State, key: &str, out: &mut Effects<WaterCraft>) {
     state.pending.extract_if(.., |pending| pending.key == key).for_each(|pending| pending.give_up(out));
 }
 
+/// Gives up on all pending sets.
+pub fn give_up_all(state: &mut State, out: &mut Effects<WaterCraft>) {
+    state.pending.drain(..).for_each(|pending| pending.give_up(out));
+}
+
 fn transmit(state: &State, Pending { key, value, .. }: &Pending, out: &mut Effects<WaterCraft>) -> bool {
     let is_sent = send(state, state.host, Message::Set { key: key.clone(), value: value.clone() }, out);
     if is_sent {
@@ -120,6 +127,6 @@ fn transmit(state: &State, Pending { key, value, .. }: &Pending, out: &mut Effec
     is_sent
 }
 
-fn ping_timeout_ticks(ctx: &Context<WaterCraft>) -> u32 {
+pub fn ping_timeout_ticks(ctx: &Context<WaterCraft>) -> u32 {
     ctx.params.patience_tenths.div_ceil(10)
 }

@@ -1,5 +1,7 @@
 //! The shared register. The host broadcasts its copy, and its values are authoritative. A member keeps the keys that
 //! the host lacks, and sends them back. Pings carry a digest, so a message that is lost either way is sent again.
+//!
+//! With the rule `version_values`, `versions` handles sets and registers instead.
 
 use std::sync::Arc;
 
@@ -13,6 +15,10 @@ use crate::message::{KEY_CHARS_MAX, KEYS_MAX, Message, Register, Request, VALUE_
 use crate::note::Note;
 use crate::peers::members::{broadcast, send};
 use crate::state::{Role, State};
+use crate::versions::{replication, wire};
+
+/// A larger register is sent only if a ping shows that the copies differ. A script's register is smaller.
+const UNASKED_BYTES_MAX: usize = 16_000;
 
 /// Handles a member's request to set a key.
 pub fn handle_set(
@@ -23,7 +29,9 @@ pub fn handle_set(
     value: String,
     out: &mut Effects<WaterCraft>,
 ) {
-    if check(&Request::Set { key: key.clone(), value: value.clone() }).is_err() {
+    if check(&Request::Set { key: key.clone(), value: value.clone() }).is_err()
+        || wire::read_change(&key, &value).is_some()
+    {
         out.note(Note::MakesNoSense(from));
     } else if state.role(ctx.me) == Role::Host {
         set(state, from, key, value, out);
@@ -61,7 +69,9 @@ pub fn adopt_from_intro(
     register: Arc<Register>,
     out: &mut Effects<WaterCraft>,
 ) {
-    if !is_valid(&register) {
+    if ctx.rules.has_versions() {
+        replication::handle_intro(ctx, state, from, &register, out);
+    } else if !is_valid(&register) {
         out.note(Note::MakesNoSense(from));
     } else if !register.is_empty() {
         adopt(ctx, state, register);
@@ -97,17 +107,25 @@ pub fn merge_as_host(
     true
 }
 
-/// Sends a member the whole register, unless it is empty.
+/// The whole register for a member that may lack it, unless it is unused or large.
+pub fn offer(state: &State) -> Option<Message> {
+    let is_offered = state.register.digest() != 0 && state.register.history.bytes <= UNASKED_BYTES_MAX;
+    is_offered.then(|| replication::whole(state))
+}
+
+/// Sends a member the [`offer`].
 pub fn send_register(state: &State, to: NodeId, out: &mut Effects<WaterCraft>) {
-    if !state.register.is_empty() {
-        send(state, to, Message::Register(state.register.entries()), out);
+    if let Some(message) = offer(state) {
+        send(state, to, message, out);
     }
 }
 
 /// Resends the register if `heard`, the digest in a member's ping, differs from the host's.
 pub fn compare(ctx: &Context<WaterCraft>, state: &State, from: NodeId, heard: u64, out: &mut Effects<WaterCraft>) {
-    if ctx.rules.repeats_register(state.register.digest(), heard)
-        && send(state, from, Message::Register(state.register.entries()), out)
+    let is_in_sync = ctx.rules.has_versions() && heard == 0;
+    if !is_in_sync
+        && ctx.rules.repeats_register(state.register.digest(), heard)
+        && send(state, from, replication::whole(state), out)
     {
         out.note(Note::RepeatsRegister(from));
     }
@@ -156,7 +174,7 @@ fn is_full(state: &State, key: &str) -> bool {
 }
 
 /// Whether a received register is within the size limits.
-fn is_valid(register: &Register) -> bool {
+pub fn is_valid(register: &Register) -> bool {
     register.len() <= KEYS_MAX
         && register.iter().all(|(key, value)| fits(key, KEY_CHARS_MAX) && fits(value, VALUE_CHARS_MAX))
 }

@@ -1,0 +1,10 @@
+//! The register under the rule `version_values`: changes have ids, and copies merge without undoing any.
+
+pub mod client;
+pub mod history;
+pub mod replication;
+pub mod undone;
+pub mod wire;
+
+#[cfg(test)]
+mod tests;
