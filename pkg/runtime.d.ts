@@ -184,3 +184,51 @@ export interface Cluster {
   /** Terminates all workers for good. */
   stop(): Promise<void>;
 }
+
+export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json | undefined };
+
+export interface GroupOptions {
+  /** The default connects the tabs of this origin, with a worker in each. With another, the peer runs in this thread. */
+  transport?: Transport;
+  /** Only with a transport, which needs it: this peer's name, one of `members`. */
+  name?: string;
+  /** Only with a transport: the names that peers may have, the same list at each. The default is `a` to `p`. */
+  members?: readonly string[];
+  /** Keeps the values while no peer runs. It must return a separate store for each name, and a tab calls it for several. */
+  store?: (name: string) => Store;
+  /** The default writes a warning to the console. After the kind `stopped`, the peer has left. */
+  onProblem?: (problem: Problem) => void;
+}
+
+/** Joins or founds the WaterCraft group with this id. Resolves once the peer has a host. `Value` is not checked. */
+export function joinGroup<Value = Json>(id: string, options?: GroupOptions): Promise<Group<Value>>;
+
+/** Its arrays and values are frozen, and stay the same objects until they change. Its methods need no `this`. */
+export interface Group<Value = Json> {
+  /** A tab that returns from the back/forward cache gets another if its own has been taken. */
+  readonly name: string;
+  /** Null while such a tab joins again, and after the peer has left. */
+  readonly host: string | null;
+  readonly isHost: boolean;
+  /** Sorted, and with this peer. */
+  readonly peers: readonly string[];
+  get(key: string): Value | undefined;
+  /** Sorted by key. */
+  entries(): readonly (readonly [key: string, value: Value])[];
+  /**
+   * Resolves when a host has applied the change and sent it to its peers, and this peer has it. Rejects with a
+   * `TypeError` if the value is not JSON, and otherwise with a `GroupError`.
+   */
+  set(key: string, value: Value): Promise<void>;
+  /** As `set`. The key need not exist. */
+  delete(key: string): Promise<void>;
+  /** Calls the listener after each change of the values, the peers, the host or the name. The result unsubscribes. */
+  subscribe(listener: () => void): () => void;
+  /** Rejects the unconfirmed changes. The values stay readable. */
+  leave(): Promise<void>;
+}
+
+export interface GroupError extends Error {
+  /** `failed`: the change has no effect, as beyond a limit. `unknown`: it was not confirmed, but may take effect. */
+  status: 'failed' | 'unknown';
+}

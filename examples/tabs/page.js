@@ -1,21 +1,47 @@
-// Shows this tab's node. The node runs in a worker, because a browser slows down the timers of a hidden tab.
+// A shopping list that all tabs of this page share. Each item is a key.
 
-const name = new URLSearchParams(location.search).get('name');
+// With a bundler, import this from 'consensus-lab/runtime'.
+import { joinGroup } from '../../runtime/index.js';
+
+/** @typedef {import('consensus-lab/runtime').Group<{count: number}>} List */
+
 const form = /** @type {HTMLFormElement} */ (document.querySelector('form'));
 
-if (name) {
-  document.title = `${name} – ${document.title}`;
-  const node = new Worker('node.js', { type: 'module', name });
-  node.onmessage = ({ data }) => {
-    for (const [id, text] of Object.entries(data)) document.getElementById(id)?.replaceChildren(text);
-    if (data.name) document.querySelector('section')?.removeAttribute('hidden');
-  };
-  node.onerror = ({ message }) => {
-    document.getElementById('status')?.replaceChildren(`The node has failed: ${message || 'its code did not load'}`);
-  };
+/** @param {string} id @param {(string | Node)[]} content */
+const show = (id, ...content) => document.getElementById(id)?.replaceChildren(...content);
+/** @param {{message: string}} error */
+const showError = ({ message }) => show('status', message);
+
+/** @param {List} group */
+function draw(group) {
+  const rows = group.entries().map(([item, { count }]) => {
+    const remove = document.createElement('button');
+    remove.textContent = 'Remove';
+    remove.ariaLabel = `Remove ${item}`;
+    remove.onclick = () => group.delete(item).catch(showError);
+    const row = document.createElement('li');
+    row.append(`${count} × ${item} `, remove);
+    return row;
+  });
+  show('list', ...rows);
+  show('name', group.name);
+  show('host', group.host ?? '–');
+  show('peers', group.peers.join(', '));
+}
+
+try {
+  /** @type {List} */
+  const group = await joinGroup('shopping', { onProblem: showError });
+  group.subscribe(() => draw(group));
+  draw(group);
   form.onsubmit = (event) => {
     event.preventDefault();
-    const fields = new FormData(form);
-    node.postMessage(`set ${fields.get('key')} ${fields.get('value')}`.trim());
+    const item = String(new FormData(form).get('item'));
+    group.set(item, { count: (group.get(item)?.count ?? 0) + 1 }).then(() => show('status'), showError);
+    form.reset();
   };
+  form.hidden = false;
+  show('status');
+} catch (error) {
+  showError(/** @type {Error} */ (error));
 }

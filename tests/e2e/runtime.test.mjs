@@ -139,10 +139,10 @@ eachBrowser(
         }
       };
     };
-    const page = await open('/pkg/examples/tabs/index.html?name=a', {
+    const page = await open('/pkg/examples/tabs/index.html', {
       before: (one) => one.evaluateOnNewDocument(misdirect),
     });
-    assert.match(await eventually(() => page.$eval('#status', (line) => line.textContent)), /The node has failed/);
+    await eventually(() => page.$eval('#status', (line) => line.textContent.includes('worker has failed')));
   },
   { allowed: [/MIME/] },
 );

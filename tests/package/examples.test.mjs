@@ -57,25 +57,25 @@ eachBrowser('WaterCraft’s values outlive the host’s tab, and its empty retur
     const url = await chapter.$eval('main a[href*="examples/tabs"]', (link) => link.href);
     const shows = (tab, id, pattern) =>
       eventually(async () => pattern.test(await tab.$eval(`#${id}`, (cell) => cell.textContent)));
-    const openTab = async (name) => {
+    const openTab = async () => {
       const tab = await chapter.browserContext().newPage();
-      await tab.goto(`${url}?name=${name}`);
+      await tab.goto(url);
       return tab;
     };
     const tabs = [];
     for (const name of MEMBERS) {
-      tabs.push(await openTab(name));
+      tabs.push(await openTab());
+      await shows(tabs.at(-1), 'name', new RegExp(`^${name}$`));
       await shows(tabs.at(-1), 'host', /^a$/);
     }
     const [a, b, c] = tabs;
-    await c.$eval('form', (form) => form.requestSubmit());
-    for (const tab of tabs) await shows(tab, 'register', /^colour=red$/);
-    await shows(await openTab('b'), 'status', /The name b is in use/);
+    await c.$eval('form', (form) => { form.querySelector('input').value = 'oat milk'; form.requestSubmit(); });
+    for (const tab of tabs) await shows(tab, 'list', /^1 × oat milk/);
     await a.close();
     for (const tab of [b, c]) await shows(tab, 'host', /^b$/);
-    for (const tab of [await openTab('a'), b, c]) {
+    for (const tab of [await openTab(), b, c]) {
       await shows(tab, 'host', /^a$/);
-      await shows(tab, 'register', /^colour=red$/);
+      await shows(tab, 'list', /^1 × oat milk/);
     }
   } finally {
     await site.close();

@@ -7,6 +7,7 @@ import { loadProtocol } from './step.js';
 
 export { broadcastTransport } from './broadcast.js';
 export { createBus } from './bus.js';
+export { joinGroup } from './group/join.js';
 export { indexedDbStore, memoryStore } from './stores.js';
 export { loadProtocol };
 

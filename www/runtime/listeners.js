@@ -15,7 +15,7 @@ function warn({ message }) {
 }
 
 /** @template T @param {string} what @param {(value: T) => void} listener @returns {(value: T) => void} */
-function shielded(what, listener) {
+export function shielded(what, listener) {
   if (typeof listener !== 'function') throw invalid(what, 'a function', listener);
   return (value) => {
     try {

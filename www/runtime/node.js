@@ -160,7 +160,7 @@ class Runner {
     this.#listeners = listenersOf(options);
     const { version } = protocol;
     this.#header = {
-      format: PACKET_FORMAT,
+      format: this.#traits.packetFormat ?? PACKET_FORMAT,
       protocol: protocol.name,
       version,
       members: members.join(' '),

@@ -18,7 +18,7 @@ import { readOutput } from './step-output.js';
  */
 /** @import { Output } from './step-output.js' */
 /** `output` is that of a plug-in's failed step. @typedef {import('../../pkg/step.js').StepError & {output?: Output}} StepError */
-/** `src/wasm/step/wire.rs` explains these. @typedef {{hasChecksums: boolean, hasNotes: boolean, isInPlace: boolean}} Mode */
+/** `src/wasm/step/wire.rs` explains these. @typedef {{hasChecksums: boolean, hasNotes: boolean, isInPlace: boolean, hasLongRequests?: boolean}} Mode */
 /** @typedef {Awaited<ReturnType<typeof instantiate>>} LoadedProtocol */
 /**
  * Where a node stands in a cluster that can grow.

@@ -13,6 +13,7 @@
  * @property {string[]} [reads] - the verbs of the requests that go to the leader and change nothing
  * @property {{column: string, verb: string}} [peers] - for a protocol that does not know its members from the start:
  *   the column of those that it knows, and the request that joins another
+ * @property {number} [packetFormat] - in place of `PACKET_FORMAT`, because its messages have changed
  * @property {boolean} [mayLoseStore]
  * @property {boolean} [answersInOrder] - it answers a request at once, or after all earlier, equal ones
  * @property {boolean} [numbersRequests] - the disk's generation affects only the numbers of its forwarded requests
@@ -38,7 +39,16 @@ const BUILT_IN = {
     },
     peers: { column: 'knows', verb: 'dial' },
     mayLoseStore: true,
+    numbersRequests: true,
+    packetFormat: 2,
     answersInOrder: true,
+  },
+  'watercraft-group': {
+    obstacle: (cells) => (valuesOf(cells, 'host').length === 0 ? 'joining' : null),
+    peers: { column: 'knows', verb: 'dial' },
+    mayLoseStore: true,
+    answersInOrder: true,
+    packetFormat: 2,
   },
   itchain: { peers: { column: 'peers', verb: 'join' }, answersInOrder: true },
   pocket: { answersInOrder: true },

@@ -1,0 +1,24 @@
+/** Writes a group's value. What JSON would change, such as NaN, a Date or a Map, is an error. */
+
+import { invalid } from '../checks.js';
+
+/** Every peer has to parse the value, whatever the size of its stack. A cycle ends here too. */
+const DEPTH_MAX = 100;
+
+/** @param {unknown} value @param {number} depth */
+function check(value, depth) {
+  if (value === null || ['string', 'boolean'].includes(typeof value) || Number.isFinite(value)) return;
+  if (depth === DEPTH_MAX) throw invalid('value', `JSON of at most ${DEPTH_MAX} levels`, value);
+  if (Array.isArray(value)) {
+    for (const item of value) check(item, depth + 1);
+    return;
+  }
+  if (Object.prototype.toString.call(value) !== '[object Object]') throw invalid('value', 'JSON', value);
+  for (const field of Object.values(Object(value))) if (field !== undefined) check(field, depth + 1);
+}
+
+/** @param {unknown} value */
+export function jsonOf(value) {
+  check(value, 0);
+  return JSON.stringify(value);
+}
