@@ -39,6 +39,7 @@ import { historyRows, responseRows } from './responses.mjs';
 import { homeRows } from './home.mjs';
 import { tableRows } from './tables.mjs';
 import { goRows } from './go.mjs';
+import { groupRows } from './group.mjs';
 import { runtimeRows, soakRows } from './runtime.mjs';
 import { searchRows } from './proof.mjs';
 import { sizeRows } from './sizes.mjs';
@@ -115,6 +116,7 @@ const GROUPS = {
   'in-page': { about: 'the element without workers, against the native command line', rows: inPageRows },
   workers: { about: 'the element with workers, against bare echo messages', rows: workerRows },
   runtime: { about: 'a real-time cluster, against a bare relay', rows: runtimeRows },
+  group: { about: 'peers that share values with joinGroup', rows: groupRows },
   search: { about: 'the checker natively', rows: searchRows, isNative: true },
   'search-page': { about: 'the checker in the page', rows: checkerInPage },
   plugins: { about: 'a plug-in’s steps, search and edits in the page', rows: pluginRows },

@@ -26,7 +26,7 @@ const GROWTH_MAX = 1.1;
 const SETTINGS = { entry: '/pkg/runtime/index.js', params: { heartbeat: '500ms', no_leader: '3s', spread: '1s' } };
 
 /** @template T @param {(page: Page) => Promise<T>} work */
-async function inBlankPage(work) {
+export async function inBlankPage(work) {
   const server = await serve();
   const browser = await launch('chromium');
   try {

@@ -1,0 +1,123 @@
+// `joinGroup` between real tabs. For the long form of the test under faults:
+//
+//   CONSENSUS_LAB_SECONDS=600 node --test tests/e2e/group.test.mjs
+
+import assert from 'node:assert/strict';
+import { eventually } from '../fixture/real-time.mjs';
+import { eachBrowser } from './harness.mjs';
+
+const EMPTY = '/tests/fixture/blank.html';
+const SECONDS = Number(process.env['CONSENSUS_LAB_SECONDS'] ?? 0);
+const KEYS = ['eggs', 'oat milk', 'rice', 'tea'];
+
+const pick = (list) => list[Math.floor(Math.random() * list.length)];
+const listOf = (tab) => tab.evaluate(() => JSON.stringify(window.group.entries()));
+
+/** Runs in a page. Resolves with whether that has kept its group. */
+async function join(hasStore) {
+  if (window.group) return true;
+  const { indexedDbStore, joinGroup } = await import('/pkg/runtime/index.js');
+  window.group = await joinGroup('list', hasStore ? { store: (name) => indexedDbStore(`list-${name}`) } : {});
+  return false;
+}
+
+async function openTab(first, hasStore = false) {
+  const tab = await first.browserContext().newPage();
+  await tab.goto(first.url());
+  await tab.evaluate(join, hasStore);
+  return tab;
+}
+
+eachBrowser('stored values outlive all tabs, whichever closes last', async ({ open }) => {
+  const first = await open(EMPTY);
+  const a = await openTab(first, true);
+  const b = await openTab(first, true);
+  await b.evaluate(() => Promise.all([window.group.set('x', 1), window.group.set('y', 1)]));
+  await a.close();
+  await b.evaluate(() => Promise.all([window.group.set('x', 2), window.group.delete('y')]));
+  await b.close();
+  for (let visit = 0; visit < 2; visit += 1) {
+    await eventually(() => first.evaluate(async () => (await navigator.locks.query()).held.length === 0));
+    const tab = await openTab(first, true);
+    assert.equal(await listOf(tab), '[["x",2]]');
+    await tab.close();
+  }
+});
+
+eachBrowser(
+  'five tabs keep every confirmed change while they are closed, reloaded, frozen and sent back',
+  async ({ open }) => {
+    const first = await open(EMPTY);
+    const awake = new Set(await Promise.all(Array.from({ length: 5 }, () => openTab(first))));
+    const expected = new Map();
+    const counts = { faults: 0, changes: 0, fromCache: 0 };
+
+    /** Each takes a tab away, and returns the function that brings it back. */
+    const faults = [
+      async (tab) => {
+        await tab.goto(`${first.url()}?away`);
+        return async () => {
+          await tab.goBack();
+          if (await tab.evaluate(join)) counts.fromCache += 1;
+          return tab;
+        };
+      },
+      async (tab) => {
+        const session = await tab.createCDPSession();
+        await session.send('Page.setWebLifecycleState', { state: 'frozen' });
+        return () => session.send('Page.setWebLifecycleState', { state: 'active' }).then(() => tab);
+      },
+      async (tab) => {
+        await tab.close();
+        return () => openTab(first);
+      },
+      async (tab) => {
+        await tab.reload();
+        return () => tab.evaluate(join).then(() => tab);
+      },
+    ];
+
+    const expectedList = () => JSON.stringify(KEYS.filter((key) => expected.get(key)).map((key) => [key, expected.get(key)]));
+    const untilCurrent = (tab) => eventually(async () => (await listOf(tab)) === expectedList());
+
+    /** A tab changes only what it has seen, so there is no conflict, and the guarantee covers every change. */
+    async function change() {
+      const tab = pick([...awake]);
+      await untilCurrent(tab);
+      counts.changes += 1;
+      const key = pick(KEYS);
+      const count = expected.get(key) && Math.random() < 0.5 ? 0 : counts.changes;
+      await tab.evaluate((item, value) => (value ? window.group.set(item, value) : window.group.delete(item)), key, count);
+      expected.set(key, count);
+    }
+
+    async function findHost() {
+      for (const tab of awake) if (await tab.evaluate(() => window.group.isHost)) return tab;
+      return null;
+    }
+
+    const away = [];
+    for (const endMs = Date.now() + SECONDS * 1000; counts.faults < faults.length || Date.now() < endMs; ) {
+      for (let made = 0; made < 3; made += 1) await change();
+      // Each kind of fault hits the host first.
+      const planned = faults[counts.faults];
+      const victim = planned || Math.random() < 0.5 ? await eventually(findHost) : pick([...awake]);
+      awake.delete(victim);
+      // A peer that has all changes lives on.
+      await untilCurrent(pick([...awake]));
+      away.push(await (planned ?? pick(faults))(victim));
+      counts.faults += 1;
+      for (let made = 0; made < 3; made += 1) await change();
+      while (away.length > pick([0, 1, 2])) awake.add(await away.shift()());
+    }
+    for (const bringBack of away) awake.add(await bringBack());
+    for (const tab of awake) await eventually(() => tab.evaluate(() => window.group.peers.length === 5));
+    for (const tab of awake) await untilCurrent(tab);
+    if (SECONDS > 0) {
+      console.log(counts);
+      assert.ok(counts.fromCache > 0, 'no page came from the back/forward cache');
+    }
+  },
+  // Only Chromium can be told to freeze a page, and its headless shell has no back/forward cache.
+  { browsers: ['chromium'], needsFullBrowser: true, takesMs: SECONDS * 1000 },
+);
