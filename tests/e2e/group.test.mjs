@@ -77,7 +77,8 @@ eachBrowser(
       },
     ];
 
-    const expectedList = () => JSON.stringify(KEYS.filter((key) => expected.get(key)).map((key) => [key, expected.get(key)]));
+    const expectedList = () =>
+      JSON.stringify(KEYS.filter((key) => expected.get(key)).map((key) => [key, expected.get(key)]));
     const untilCurrent = (tab) => eventually(async () => (await listOf(tab)) === expectedList());
 
     /** A tab changes only what it has seen, so there is no conflict, and the guarantee covers every change. */
@@ -87,7 +88,11 @@ eachBrowser(
       counts.changes += 1;
       const key = pick(KEYS);
       const count = expected.get(key) && Math.random() < 0.5 ? 0 : counts.changes;
-      await tab.evaluate((item, value) => (value ? window.group.set(item, value) : window.group.delete(item)), key, count);
+      await tab.evaluate(
+        (item, value) => (value ? window.group.set(item, value) : window.group.delete(item)),
+        key,
+        count,
+      );
       expected.set(key, count);
     }
 

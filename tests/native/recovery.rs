@@ -134,7 +134,8 @@ fn no_set_or_deletion_is_undone_under_random_pauses_partitions_and_crashes() {
         script + "expect from 0s property no_undone_change\nexpect property same_register"
     };
     (0..30).for_each(|seed| assert_holds(&script(seed, "+version_values")));
-    let holds_without = |seed| measure(&read(&script(seed, "-version_values")).expect("it reads"), 1).expect("it runs").is_as_declared;
+    let holds_without =
+        |seed| measure(&read(&script(seed, "-version_values")).expect("it reads"), 1).expect("it runs").is_as_declared;
     assert!(!(0..30).all(holds_without));
 }
 

@@ -69,7 +69,10 @@ eachBrowser('WaterCraft’s values outlive the host’s tab, and its empty retur
       await shows(tabs.at(-1), 'host', /^a$/);
     }
     const [a, b, c] = tabs;
-    await c.$eval('form', (form) => { form.querySelector('input').value = 'oat milk'; form.requestSubmit(); });
+    await c.$eval('form', (form) => {
+      form.querySelector('input').value = 'oat milk';
+      form.requestSubmit();
+    });
     for (const tab of tabs) await shows(tab, 'list', /^1 × oat milk/);
     await a.close();
     for (const tab of [b, c]) await shows(tab, 'host', /^b$/);

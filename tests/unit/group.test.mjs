@@ -23,7 +23,11 @@ describe('a group', { concurrency: true }, () => {
     const keys = ['', ' a  b\n', '__proto__', '=%20', 'e\u0301\u00a0😀'];
     const valueFor = (key) => ({ key, list: [null, 1.5, false, '\ud800'] });
     await Promise.all(keys.map((key) => bob.set(key, valueFor(key))));
-    assert.deepEqual(ann.entries(), keys.toSorted().map((key) => [key, valueFor(key)]));
+    await untilEqual([ann, bob]);
+    assert.deepEqual(
+      ann.entries(),
+      keys.toSorted().map((key) => [key, valueFor(key)]),
+    );
 
     const [alone] = await joinAll(context, 'a');
     const { subscribe, entries, set, get } = alone;
@@ -48,7 +52,7 @@ describe('a group', { concurrency: true }, () => {
     const [a, , c] = groups;
     await Promise.all([c.set('score', 9), c.set('eggs', 1)]);
     transport.partition([['a'], ['b', 'c']]);
-    await Promise.all([c.set('score', 10), c.delete('eggs'), c.set('both', 'c'), a.set('both', 'a')]);
+    await Promise.all([c.set('score', 10), c.set('both', 'c'), c.delete('eggs'), a.set('both', 'a')]);
     transport.heal();
     await untilEqual(groups);
     assert.equal(textOf(a), '{"both":"a","score":10}');

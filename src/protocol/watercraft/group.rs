@@ -112,7 +112,7 @@ impl Protocol for Group {
 }
 
 fn inner(ctx: &Context<Group>) -> Context<WaterCraft> {
-    ctx.for_protocol(ctx.rules, ctx.params.clone())
+    ctx.for_protocol(ctx.rules.clone(), ctx.params.clone())
 }
 
 fn finish(state: &mut State, effects: Effects<WaterCraft>, out: &mut Effects<Group>) {

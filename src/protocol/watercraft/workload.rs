@@ -7,7 +7,12 @@ pub const TOLERANCE: Tolerance = Tolerance::of(Down::AllButOne);
 pub const WORKLOAD: Workload = Workload {
     nodes: Some((1, 7)),
     params: "{|step={200ms|500ms|1s}} {|host={smallest|oldest|largest}}",
-    actions: &[(1, "send hello at {node}"), (1, "set {key} {n} at {node}"), (1, "dial {other} at {node}")],
+    actions: &[
+        (1, "send hello at {node}"),
+        (3, "set {key} {n} at {node}"),
+        (1, "delete {key} at {node}"),
+        (1, "dial {other} at {node}"),
+    ],
     robust_properties: &["known_host", "same_register", "no_lost_key", "no_undone_change"],
     settle_ms: Some(120_000),
     ..Workload::DEFAULT

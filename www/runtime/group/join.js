@@ -24,7 +24,11 @@ async function start(id, { name, transport, members, store: storeOf }, listeners
   const names = checkTexts('members', members ?? PLACES);
   if (name === undefined || !names.includes(name))
     throw invalid('name', members ? 'one of the members' : 'a letter from a to p, or the option “members” too', name);
-  return startPeer({ module, id, name }, { members: names, transport, store: (storeOf ?? memoryStore)(name) }, listeners);
+  return startPeer(
+    { module, id, name },
+    { members: names, transport, store: (storeOf ?? memoryStore)(name) },
+    listeners,
+  );
 }
 
 /** @type {typeof import('../../../pkg/runtime.js').joinGroup} */

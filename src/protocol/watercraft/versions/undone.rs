@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::collections::{SortedMap, SortedSet};
+use crate::collections::SortedMap;
 use crate::message::Request;
 use crate::node::{Answer, AnswerKind, NodeId, fingerprint_of};
 use crate::users::held::Held;
@@ -29,7 +29,8 @@ struct Replacement {
 pub struct Changes {
     /// By the fingerprint of a key and a value, whether it was requested only once. Otherwise it may rightly return.
     is_unique: SortedMap<u64, bool>,
-    deleted: SortedSet<u64>,
+    /// By the fingerprint of a key, the number of its deletions that were not refused.
+    deleted: SortedMap<u64, u32>,
     /// The requests without an answer, by node and fingerprint.
     open: Vec<(NodeId, u64)>,
     watched: Vec<Replacement>,
@@ -47,7 +48,7 @@ impl Changes {
             self.is_unique.insert(id, true);
         }
         if new.is_none() && self.deleted.len() < REQUESTS_MAX {
-            self.deleted.insert(fingerprint_of(key));
+            *self.deleted.get_or_insert_with(fingerprint_of(key), || 0) += 1;
         }
         // The answers to equal requests cannot be told apart, so only the first is watched.
         let is_first = !self.open.contains(&(node, id));
@@ -72,6 +73,12 @@ impl Changes {
         let id = fingerprint_of(&(key, new));
         if let Some(index) = self.open.iter().position(|open| *open == (node, id)) {
             self.open.remove(index);
+        }
+        if new.is_none()
+            && answer.kind() == AnswerKind::Failed
+            && let Some(count) = self.deleted.get_mut(&fingerprint_of(key))
+        {
+            *count = count.saturating_sub(1);
         }
         self.watched.retain_mut(|one| {
             if one.is_confirmed || one.node != Some(node) || one.key != key || one.new.as_deref() != new {
@@ -104,6 +111,6 @@ impl Changes {
     }
 
     pub fn may_be_deleted(&self, key: &str) -> bool {
-        self.deleted.len() == REQUESTS_MAX || self.deleted.contains(&fingerprint_of(key))
+        self.deleted.len() == REQUESTS_MAX || self.deleted.get(&fingerprint_of(key)).is_some_and(|count| *count > 0)
     }
 }
