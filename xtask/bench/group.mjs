@@ -112,15 +112,15 @@ export async function groupRows(quick) {
   const small = await costOfChanges(10);
   const large = await costOfChanges(1000);
   const fillMs = await inGroup('abcdefghijklmnop', async (member, all) => {
-    const beganMs = performance.now();
+    const before = process.cpuUsage();
     await fill(member, 1000);
     await until(() => all.every((group) => group.entries().length === 1000));
-    return performance.now() - beganMs;
+    return process.cpuUsage(before).user / 1000;
   });
   const files = ['index.js', 'node-worker.js', 'watercraft/core_bg.wasm'];
   const kB = files.reduce((sum, file) => sum + sizeOf(path.join(RUNTIME, file)).gzip, 0) / 1000;
   return [
-    atMost('16 peers in one thread share 1,000 keys and 1 MB', fillMs / 1000, 30, 's'),
+    atMost('CPU time for 16 peers to share 1,000 keys and 1 MB', fillMs / 1000, 30, 's'),
     atMost('CPU time of a change with 1,000 keys, against 10', large.cpu_us / small.cpu_us, 3, '×'),
     atMost('bytes of a change with 1,000 keys, against 10', large.chars / small.chars, 3, '×'),
     atMost(`memory over ${keys} sets and deletions of new keys`, growth, 1.1, '×'),

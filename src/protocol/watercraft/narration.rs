@@ -149,6 +149,7 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::DeletesKey { key, by } => {
             say("@ ~delete $0 for $1. the change ^go to every connected peer", &[key, by]).label("$0 deleted")
         }
+        Note::KeepsValues(from) => say("@ ~find no newer value in the register from $0", &[from]),
         Note::SkipsChange(by) => say("@ ~ignore a repeated or early change from $0", &[by]),
         Note::MissesChanges(host) => say("@ ~need the whole register of host $0: their registers *differ", &[host]),
         Note::RegisterIsFull(by) => say("@ ~refuse to set a key for $0: the register ^be full", &[by]),

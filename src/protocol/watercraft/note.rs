@@ -209,4 +209,6 @@ pub enum Note {
     SkipsChange(NodeId),
     /// Cannot apply its host's change, because their registers differed before it.
     MissesChanges(NodeId),
+    /// As host, merges a register that changes no value.
+    KeepsValues(NodeId),
 }

@@ -57,6 +57,9 @@ struct Waiting {
 pub struct Client {
     pub boot: Boot,
     latest: ChangeId,
+    /// The host that it has asked last, and how often that has changed.
+    asked: Option<NodeId>,
+    round: u64,
     /// Oldest first.
     waiting: Vec<Waiting>,
     /// Whether the node has asked its host for the whole register since its last tick.
@@ -69,7 +72,7 @@ pub struct Client {
 impl Hash for Client {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         if self.boot != Boot::First || self.latest.serial > 0 || self.awaits_copy {
-            (self.boot, &self.latest, &self.waiting, self.awaits_copy).hash(hasher);
+            (self.boot, &self.latest, self.asked, self.round, &self.waiting, self.awaits_copy).hash(hasher);
         }
     }
 }
@@ -79,6 +82,11 @@ impl Client {
         if let Some(journal) = &mut self.journal {
             journal.push(Arc::clone(update));
         }
+    }
+
+    fn round_for(&mut self, host: NodeId) -> u64 {
+        self.round += u64::from(self.asked.replace(host) != Some(host));
+        self.round
     }
 
     pub fn number_boot(&mut self, peer: NodeId, over: Connection) {
@@ -102,7 +110,8 @@ pub fn submit(
     let growth = growth_of(state, key, value);
     admit(ctx, state, request, growth)?;
     let replaces = state.register.history.versions.get(key).map(|version| version.id.clone()).unwrap_or_default();
-    let change = Change { id: next_id(ctx, state), replaces, key: key.to_owned(), value: value.map(str::to_owned) };
+    let change =
+        Change { id: next_id(ctx, state), replaces, round: 0, key: key.to_owned(), value: value.map(str::to_owned) };
     let mut waiting = Waiting { request: request.clone(), change, growth, sent_to: None, age: 0, sent_at: 0 };
     if state.role(ctx.me) == Role::Member {
         transmit(state, &mut waiting, out);
@@ -204,13 +213,17 @@ fn commit_as_host(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effect
     if state.role(ctx.me) != Role::Host {
         return;
     }
-    let all = std::mem::take(&mut state.client.waiting);
-    all.iter().for_each(|waiting| replication::commit(state, ctx.me, &waiting.change, out));
+    let mut all = std::mem::take(&mut state.client.waiting);
+    for Waiting { change, .. } in &mut all {
+        change.round = state.client.round_for(ctx.me);
+        replication::commit(state, ctx.me, change, out);
+    }
     state.client.waiting = all;
     confirm(ctx, state, out);
 }
 
-fn transmit(state: &State, waiting: &mut Waiting, out: &mut Effects<WaterCraft>) {
+fn transmit(state: &mut State, waiting: &mut Waiting, out: &mut Effects<WaterCraft>) {
+    waiting.change.round = state.client.round_for(state.host);
     let message = Message::Set { key: waiting.change.key.clone(), value: wire::write_change(&waiting.change) };
     if send(state, state.host, message, out) {
         waiting.sent_to = Some(state.host);

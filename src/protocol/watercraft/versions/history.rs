@@ -34,6 +34,8 @@ pub struct Change {
     pub id: ChangeId,
     /// The id of the value that the writer had for the key; the default if it had none.
     pub replaces: ChangeId,
+    /// How often the writer has turned to another host.
+    pub round: u64,
     pub key: String,
     pub value: Option<String>,
 }
@@ -44,6 +46,8 @@ pub struct Version {
     pub id: ChangeId,
     /// Higher than that of the values that it has replaced. It decides conflicts.
     pub number: u64,
+    /// The round in which the change was applied.
+    pub round: u64,
 }
 
 /// A writer's latest change.
@@ -52,6 +56,7 @@ pub struct Latest {
     pub serial: u64,
     /// Its Lamport time, by which the oldest writers are forgotten.
     pub time: u64,
+    pub round: u64,
 }
 
 /// The versions of a copy's values, and the changes that it includes.
@@ -93,8 +98,8 @@ impl Held {
         let mut history = History::default();
         for (key, value) in entries {
             let writer = format!(".{:x}", fingerprint_of(&(key, value)));
-            history.writers.insert(writer.clone(), Latest { serial: 1, time: 0 });
-            history.versions.insert(key.clone(), Version { id: ChangeId { writer, serial: 1 }, number: 1 });
+            history.writers.insert(writer.clone(), Latest { serial: 1, time: 0, round: 0 });
+            history.versions.insert(key.clone(), Version { id: ChangeId { writer, serial: 1 }, number: 1, round: 0 });
         }
         Self::from_parts(entries.clone(), history)
     }
@@ -118,7 +123,7 @@ impl Held {
     }
 
     /// Applies a change for which this copy is ready, without visiting the other keys.
-    pub(crate) fn apply(&mut self, Change { id, key, value, .. }: &Change) {
+    pub(crate) fn apply(&mut self, Change { id, key, value, round, .. }: &Change) {
         let entries = Arc::make_mut(&mut self.entries);
         let history = Arc::make_mut(&mut self.history);
         let mut number = history.deleted_number;
@@ -128,7 +133,7 @@ impl Held {
             number = number.max(version.number);
         }
         if let Some(value) = value {
-            let version = Version { id: id.clone(), number: number + 1 };
+            let version = Version { id: id.clone(), number: number + 1, round: *round };
             self.digest ^= fingerprint_of(&(key, value, &version));
             history.bytes += key.len() + value.len();
             entries.insert(key.clone(), value.clone());
@@ -138,7 +143,7 @@ impl Held {
             history.deleted_number = number;
         }
         history.time += 1;
-        let latest = Latest { serial: id.serial, time: history.time };
+        let latest = Latest { serial: id.serial, time: history.time, round: *round };
         self.digest ^= fingerprint_of(&(&id.writer, latest));
         if let Some(before) = history.writers.insert(id.writer.clone(), latest) {
             self.digest ^= fingerprint_of(&(&id.writer, before));
@@ -160,7 +165,7 @@ impl Held {
         };
         for (writer, theirs) in &other.history.writers {
             let latest = history.writers.get_or_insert_with(writer.clone(), Latest::default);
-            *latest = (*latest).max(*theirs);
+            *latest = Latest { round: latest.round.max(theirs.round), ..(*latest).max(*theirs) };
         }
         for key in self.keys_with(other) {
             let kept = match (self.entry(key), other.entry(key)) {
@@ -171,7 +176,7 @@ impl Held {
             if let Some(((value, version), number_min)) = kept {
                 let number = version.number.max(number_min);
                 entries.insert(key.clone(), value.clone());
-                history.versions.insert(key.clone(), Version { id: version.id.clone(), number });
+                history.versions.insert(key.clone(), Version { number, ..version.clone() });
             }
         }
         Self::from_parts(entries, history)
@@ -191,9 +196,18 @@ impl Held {
         (!self.includes(&version.id)).then_some((entry, self.history.deleted_number + 1))
     }
 
+    fn knows_round(&self, version: &Version) -> bool {
+        self.history.writers.get(&version.id.writer).is_some_and(|latest| latest.round >= version.round)
+    }
+
     /// The entry that stays, with the version number that it needs to outrank the other.
     fn choose<'a>(&self, mine: Entry<'a>, other: &Self, theirs: Entry<'a>) -> (Entry<'a>, u64) {
-        match (self.includes(&theirs.1.id), other.includes(&mine.1.id)) {
+        let mut has_replaced = (self.includes(&theirs.1.id), other.includes(&mine.1.id));
+        if has_replaced == (true, true) && mine.1.id != theirs.1.id {
+            // Two hosts may have applied both changes, in different orders. The one that the writers asked last counts.
+            has_replaced = (self.knows_round(theirs.1), other.knows_round(mine.1));
+        }
+        match has_replaced {
             (true, false) if precedence(mine) < precedence(theirs) => (mine, theirs.1.number + 1),
             (false, true) if precedence(theirs) < precedence(mine) => (theirs, mine.1.number + 1),
             _ if precedence(mine) < precedence(theirs) => (theirs, 0),
@@ -203,8 +217,8 @@ impl Held {
 }
 
 /// In a conflict, the higher version number wins, then the writer with the smaller name, then the greater value.
-fn precedence((value, version): Entry<'_>) -> (u64, Reverse<Option<&str>>, &String, &ChangeId) {
-    (version.number, Reverse(version.id.writer.split('.').next()), value, &version.id)
+fn precedence((value, version): Entry<'_>) -> (u64, Reverse<Option<&str>>, &String, &ChangeId, u64) {
+    (version.number, Reverse(version.id.writer.split('.').next()), value, &version.id, version.round)
 }
 
 fn forget_old_writers(history: &mut History) {

@@ -106,7 +106,7 @@ pub fn handle_register(
             } else if state.register.digest() != theirs.digest() && send(state, from, whole(state), out) {
                 out.note(Note::RepeatsRegister(from));
             } else {
-                out.note(Note::IgnoresRegister(from));
+                out.note(Note::KeepsValues(from));
             }
         }
         _ => out.note(Note::IgnoresRegister(from)),
@@ -134,14 +134,14 @@ pub fn whole(state: &State) -> Message {
     Message::Register(wire::write_whole(&state.register))
 }
 
-/// Returns whether this node's copy has changed.
+/// Returns whether a value has changed. News of the history alone can wait for the next ping.
 fn merge(state: &mut State, theirs: &Held, texts: &Arc<Register>) -> bool {
     if !theirs.has_versions() {
         return false;
     }
     let merged = state.register.merged(theirs);
-    let is_news = merged.digest() != state.register.digest();
-    if is_news {
+    let is_news = merged.entries != state.register.entries;
+    if merged.digest() != state.register.digest() {
         state.register = merged;
         state.client.record(texts);
     }

@@ -7,7 +7,8 @@ use crate::users::held::Held;
 
 fn change(held: &mut Held, writer: &str, key: &str, value: Option<&str>) -> Change {
     let id = ChangeId { writer: writer.into(), serial: held.serial_of(writer) + 1 };
-    let change = Change { id, replaces: ChangeId::default(), key: key.into(), value: value.map(str::to_owned) };
+    let change =
+        Change { id, replaces: ChangeId::default(), round: 1, key: key.into(), value: value.map(str::to_owned) };
     held.apply(&change);
     change
 }
@@ -41,6 +42,17 @@ fn a_change_that_an_old_host_applies_late_stays_deleted() {
     assert!(old.is_ready_for(&set) && !new.is_ready_for(&set));
     old.apply(&set);
     assert_eq!(merged(&old, &new), "");
+}
+
+#[test]
+fn of_two_hosts_that_apply_the_same_changes_the_later_one_decides_their_order() {
+    let (mut old, mut new) = (Held::default(), Held::default());
+    let kept = change(&mut old, "e.1", "x", Some("kept"));
+    let deleted = change(&mut old, "c.1", "x", Some("deleted"));
+    new.apply(&Change { round: 2, ..deleted });
+    change(&mut new, "b.1", "x", None);
+    new.apply(&Change { round: 2, ..kept });
+    assert_eq!(merged(&old, &new), "x=kept");
 }
 
 #[test]
@@ -84,8 +96,8 @@ fn any_text_survives_the_wire_and_malformed_texts_are_rejected() {
             assert!(matches!(wire::read(&wire::write_whole(&held)), Some(Update::Whole(read)) if read == held));
         }
     }
-    for head in ["", "copy", "copy 0", "copy 0 a.1 1", "copy 18446744073709551615 a.1 1 1", "change 1"] {
-        let texts = Register::from([(String::new(), head.to_owned()), ("=x".to_owned(), "a.1 1 1 v".to_owned())]);
+    for head in ["", "copy", "copy 0", "copy 0 a.1 1", "copy 18446744073709551615 a.1 1 1 1", "change 1"] {
+        let texts = Register::from([(String::new(), head.to_owned()), ("=x".to_owned(), "a.1 1 1 1 v".to_owned())]);
         assert!(wire::read(&texts).is_none(), "{head}");
     }
 }

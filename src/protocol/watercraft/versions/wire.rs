@@ -3,11 +3,11 @@
 //!
 //! | what | key | text |
 //! |---|---|---|
-//! | a change in `WC_SET` | its key | `WRITER SERIAL WRITER SERIAL =VALUE`: its id, what it replaces, and `-` to delete |
+//! | a change in `WC_SET` | its key | `WRITER SERIAL WRITER SERIAL ROUND =VALUE`: its id, what it replaces, and `-` to delete |
 //! | an applied change | empty | `change DIGEST`, of the copy before it |
 //! | | `=KEY` | as in `WC_SET` |
-//! | a whole copy | empty | `copy DELETED_NUMBER`, then `WRITER SERIAL TIME` for each writer |
-//! | | `=KEY` | `WRITER SERIAL NUMBER VALUE` |
+//! | a whole copy | empty | `copy DELETED_NUMBER`, then `WRITER SERIAL TIME ROUND` for each writer |
+//! | | `=KEY` | `WRITER SERIAL NUMBER ROUND VALUE` |
 //!
 //! A register without versions never has the empty key.
 
@@ -31,20 +31,21 @@ pub enum Update {
     Whole(Held),
 }
 
-pub fn write_change(Change { id, replaces, value, .. }: &Change) -> String {
+pub fn write_change(Change { id, replaces, round, value, .. }: &Change) -> String {
     let (sign, value) = value.as_deref().map_or(('-', ""), |value| ('=', value));
-    format!("{} {} {} {} {sign}{value}", id.writer, id.serial, replaces.writer, replaces.serial)
+    format!("{} {} {} {} {round} {sign}{value}", id.writer, id.serial, replaces.writer, replaces.serial)
 }
 
 pub fn read_change(key: &str, text: &str) -> Option<Change> {
-    let mut words = text.splitn(5, ' ');
+    let mut words = text.splitn(6, ' ');
     let id = read_id(&mut words).filter(|id| id.writer.contains('.'))?;
     let replaces = read_id(&mut words)?;
+    let round = read_count(&mut words)?;
     let value = match words.next()? {
         "-" => None,
         rest => Some(rest.strip_prefix('=')?.to_owned()),
     };
-    Some(Change { id, replaces, key: key.to_owned(), value })
+    Some(Change { id, replaces, round, key: key.to_owned(), value })
 }
 
 pub fn write_applied(base: u64, change: &Change) -> Arc<Register> {
@@ -58,13 +59,13 @@ pub fn write_whole(held: &Held) -> Arc<Register> {
         return held.entries();
     }
     let mut head = format!("copy {}", held.history.deleted_number);
-    for (writer, Latest { serial, time }) in &held.history.writers {
-        head += &format!(" {writer} {serial} {time}");
+    for (writer, Latest { serial, time, round }) in &held.history.writers {
+        head += &format!(" {writer} {serial} {time} {round}");
     }
     let mut texts = Register::new();
     texts.insert(String::new(), head);
-    for ((key, value), Version { id, number }) in held.iter().zip(held.history.versions.values()) {
-        texts.insert(format!("={key}"), format!("{} {} {number} {value}", id.writer, id.serial));
+    for ((key, value), Version { id, number, round }) in held.iter().zip(held.history.versions.values()) {
+        texts.insert(format!("={key}"), format!("{} {} {number} {round} {value}", id.writer, id.serial));
     }
     Arc::new(texts)
 }
@@ -82,17 +83,21 @@ pub fn read(texts: &Register) -> Option<Update> {
     let mut history = History { deleted_number: read_count(&mut words)?, ..History::default() };
     while words.peek().is_some() {
         let ChangeId { writer, serial } = read_id(&mut words)?;
-        history.writers.insert(writer, Latest { serial, time: read_count(&mut words)? });
+        history
+            .writers
+            .insert(writer, Latest { serial, time: read_count(&mut words)?, round: read_count(&mut words)? });
     }
     let mut entries = Register::new();
     for (key, text) in texts.iter().skip(1) {
         let key = key.strip_prefix('=')?;
-        let mut words = text.splitn(4, ' ');
+        let mut words = text.splitn(5, ' ');
         let id = read_id(&mut words)?;
         if history.writers.get(&id.writer)?.serial < id.serial {
             return None;
         }
-        history.versions.insert(key.to_owned(), Version { id, number: read_count(&mut words)? });
+        history
+            .versions
+            .insert(key.to_owned(), Version { id, number: read_count(&mut words)?, round: read_count(&mut words)? });
         entries.insert(key.to_owned(), words.next()?.to_owned());
     }
     Some(Update::Whole(Held::from_parts(entries, history)))
