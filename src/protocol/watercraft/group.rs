@@ -142,7 +142,7 @@ static COLUMNS: &[Column<Group>] = &[
         title: "Host",
         help: "Empty while the peer is joining.",
         is_durable: false,
-        cell: &|node| node.listed(node.state.settled_host().into_iter()),
+        cell: &|node| node.listed(node.state.settled_host()),
     },
     Column {
         id: "knows",

@@ -147,7 +147,7 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         .label("$0 set"),
         Note::AsksToDelete(host) => say("@ ~ask host $0 to delete a key", &[host]),
         Note::DeletesKey { key, by } => {
-            say("@ ~delete $0 for $1. the change ^go to every connected peer", &[key, by]).label("$0 deleted")
+            say("@ ~delete $0. the change from $1 ^go to every connected peer", &[key, by]).label("$0 deleted")
         }
         Note::KeepsValues(from) => say("@ ~find no newer value in the register from $0", &[from]),
         Note::SkipsChange(by) => say("@ ~ignore a repeated or early change from $0", &[by]),

@@ -458,7 +458,10 @@ fn assert_invariants(ctx: &Context<WaterCraft>, state: &State) {
     let is_host = state.role(ctx.me) == Role::Host;
     assert!(is_host || state.peers().all(|(_, peer)| !peer.is_passed_over), "only a host passes over");
     assert!(peers.iter().chain(&state.dialling).all(|node| node.index() < ctx.roster.len()), "all ids exist");
-    assert!(state.peers_len() <= PEERS_MAX && state.received.len() <= INBOX_MAX && state.register.len() <= KEYS_MAX);
+    assert!(state.peers_len() <= PEERS_MAX && state.received.len() <= INBOX_MAX);
+    // With versions, a merge keeps every key.
+    let history = &state.register.history;
+    assert!(state.register.len() <= if ctx.rules.has_versions() { history.versions.len() } else { KEYS_MAX });
     assert!(state.received.iter().all(|received| received.text.chars().count() <= TEXT_CHARS_MAX));
     for (_, peer) in state.peers() {
         assert!(peer.second.is_none() || peer.second != peer.connection, "the two connections are distinct");
