@@ -7,6 +7,7 @@
 //! - `document`, `itf`, `tlc`: the outer structure of JSON traces
 //! - `tlc_text`, `toolbox`, `tla`: what TLC prints and the Toolbox exports, and their values
 //! - `embedded`: a trace inside other text
+//! - `other_outputs`: what Quint and Apalache write besides ITF
 //! - `states`, `expression`, `layout`: their states and values, and which of these are rows and columns
 //! - `etcd`, `log_lines`, `event`, `invariants`: logs of etcd's raft, and Raft's invariants on them
 //! - `history`: Jepsen's client histories
@@ -28,6 +29,7 @@ mod itf;
 mod json;
 mod layout;
 mod log_lines;
+mod other_outputs;
 mod states;
 mod table;
 mod tla;
@@ -85,7 +87,7 @@ impl TraceError {
 }
 
 /// Whether a text is meant as a trace rather than as a script: it starts like JSON or a TLA+ sequence, also after
-/// comments or in a Markdown fence, has a state of TLC or an event of etcd's raft, or is a client history.
+/// comments or in a Markdown fence, has a state of a model checker or an event of etcd's raft, or is a client history.
 pub fn is_trace(text: &str) -> bool {
     let is_log = || log_lines::has_event(text) || tlc_text::has_states(text);
     starts_like_json(text)
@@ -93,6 +95,7 @@ pub fn is_trace(text: &str) -> bool {
         || is_log()
         || is_history(text)
         || embedded::extract(text).is_some()
+        || other_outputs::recognise(text).is_some()
 }
 
 /// The history in a document's first fenced block of JSON or after its comments, with the document's line numbers.
@@ -142,6 +145,10 @@ pub fn read(text: &str) -> Result<Trace, TraceError> {
     if text.len() > BYTES_MAX {
         return Err(TraceError::at(text, 0, format!("The trace has more than {} MB.", BYTES_MAX >> 20)));
     }
+    read_supported(text).map_err(|error| other_outputs::recognise(text).unwrap_or(error))
+}
+
+fn read_supported(text: &str) -> Result<Trace, TraceError> {
     if is_history(text) {
         return history::read(text);
     }

@@ -106,6 +106,8 @@ test('a log with text before its events opens as a trace, and a comment in a scr
   const log = sample('cases/etcd-prefixed.log');
   assert.equal((await openLab(log)).status().frames, 2);
   assert.equal(isTrace(`protocol raft\n# ${log.split('\n')[0]}\n`), false);
+  assert.equal(isTrace('An example execution:\n\n[State 0] { n: 0 }\n'), true);
+  assert.equal(isTrace('---- MODULE counterexample ----\nState0 == n = 0\n'), true);
   assert.equal(isTrace('TLC2\nState 1: <Initial predicate>\n/\\ n = 0\n'), true);
   assert.equal(isTrace('State 1: <Initial\npredicate>\n/\\ n = 0\n'), true);
   for (const start of ['', '// a\r\n# b\n', '/* a\nb */ (* c *)', 'See:\n```\n\\* a\n']) {

@@ -109,11 +109,12 @@ const COMMENTS = /(?:\s|(?:\/\/|#|\\\*)[^\n]*\n|\/\*(?:(?!\*\/).)*\*\/|\(\*(?:(?
 /** A line of TLC behind a logger's prefix. */
 const LOGGED_TLC = /^[^"\r\n]*(@!@!@|State \d+: +<| is violated by the initial state:)/m;
 
-/** JSON or a TLA+ sequence, also in a Markdown fence; an event of etcd's raft; a state of TLC. */
+/** JSON or a TLA+ sequence, also in a Markdown fence; an event of etcd's raft; a state of TLC; Quint's or Apalache's text. */
 const TRACE_SIGNS = [
   new RegExp(`(^|(^|[\\r\\n])[ \\t\\ufeff]*(\`\`\`|~~~)[^\\r\\n]*[\\r\\n])${COMMENTS}([{[]|<<)`, 's'),
   /^[^#{\r\n]*\{(?=.*"event":).*"nid":/m,
   /^[ \t\ufeff]*((State )?\d+: +<|(Error: )?(Invariant|Property) .* is violated by the initial state:[ \t]*$)/m,
+  /^[ \t\ufeff]*(\[State \d+\]|State\d+ ==|Check the trace in:)/m,
 ];
 
 /**

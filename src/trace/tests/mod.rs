@@ -184,6 +184,21 @@ fn raft_invariants_are_checked_on_an_imported_log() {
 }
 
 #[test]
+fn other_outputs_of_quint_and_apalache_name_the_itf_file() {
+    for (text, line, file) in [
+        ("An example execution:\n\n[State 0] { n: 0 }\n\n[violation] Found an issue.\n", 3, "--out-itf"),
+        ("[State 12]\r\n{\r\n  n: 0\r\n}\r\n", 1, "--out-itf"),
+        ("---- MODULE counterexample ----\nEXTENDS Door\nState0 ==\n  n = 0\n====\n", 3, "violation1.itf.json"),
+        ("State 1: state invariant 0 violated.\nCheck the trace in: out/violation1.tla\n", 2, "violation1.itf.json"),
+    ] {
+        assert!(crate::is_trace(text), "{text}");
+        let error = read(text).expect_err("it is not ITF");
+        assert!(error.line == line && error.message.contains(file), "{error}");
+    }
+    assert!(!crate::is_trace("protocol raft\n# [State 0]\ntitle State0 == 1\n"));
+}
+
+#[test]
 fn log_errors_have_positions() {
     let first = ETCD.lines().next().expect("there is a line");
     let error = |line: &str| read(&format!("{first}\n{line}")).expect_err("it is wrong").to_string();

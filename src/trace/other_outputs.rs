@@ -1,0 +1,37 @@
+//! Recognises what Quint and Apalache write besides ITF, so that the error can name the file to open instead.
+//! `isTrace` in the page has the same rules.
+
+use super::TraceError;
+
+const QUINT: &str = "This is Quint's console output. Run the same command with “--out-itf trace.itf.json”, and open \
+                     that file.";
+const APALACHE: &str = "This is Apalache's counterexample as a TLA+ module. Open the ITF file that Apalache has \
+                        written beside it: it has the same name, such as violation1.itf.json.";
+const APALACHE_LOG: &str = "This is Apalache's console output. Open the ITF file in its output folder, such as \
+                            violation1.itf.json.";
+
+/// The error for such a text, at the line that shows what it is.
+pub fn recognise(text: &str) -> Option<TraceError> {
+    let mut at = 0;
+    for line in text.split_inclusive('\n') {
+        if let Some(advice) = advice(line.trim_start_matches([' ', '\t', '\u{feff}'])) {
+            return Some(TraceError::at(text, at, advice));
+        }
+        at += line.len();
+    }
+    None
+}
+
+fn advice(line: &str) -> Option<&'static str> {
+    let after_number = |prefix: &str| {
+        let number = line.strip_prefix(prefix)?;
+        Some(number.trim_start_matches(|it: char| it.is_ascii_digit())).filter(|rest| rest.len() < number.len())
+    };
+    if after_number("[State ").is_some_and(|rest| rest.starts_with(']')) {
+        Some(QUINT)
+    } else if after_number("State").is_some_and(|rest| rest.starts_with(" ==")) {
+        Some(APALACHE)
+    } else {
+        line.starts_with("Check the trace in:").then_some(APALACHE_LOG)
+    }
+}
