@@ -8,7 +8,7 @@ use std::time::Instant;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use consensus_lab_api::loaded::Loaded;
-use consensus_lab_api::module::Transport;
+use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::lab::swarm::{self, Judged, Profile, Tally};
 use consensus_lab_engine::scenario::Diagnostic;
@@ -126,6 +126,18 @@ struct Source {
     plugin: Option<Arc<dyn Loaded>>,
 }
 
+/// Names the lines of these modules' workloads that no run can play.
+pub fn warn_about_workloads(cx: &Context, modules: &[&Module]) {
+    let mut protocols = Vec::from_iter(modules.iter().map(|module| module.protocol));
+    protocols.sort_unstable();
+    protocols.dedup();
+    for info in protocols.into_iter().filter_map(|protocol| cx.registry.info(protocol)) {
+        for warning in swarm::workload_warnings(info) {
+            crate::output::print_error(&format!("{}: warning: {warning}", info.key));
+        }
+    }
+}
+
 fn invalid(diagnostic: Diagnostic) -> CallError {
     CallError::Usage(diagnostic.message)
 }
@@ -142,7 +154,9 @@ impl Swarm {
             Faults::Recovery => (Profile::MIXED, RECOVERY),
         };
         let mut sources = Vec::new();
-        for module in cx.select(self.protocol.as_deref(), self.transport)? {
+        let modules = cx.select(self.protocol.as_deref(), self.transport)?;
+        warn_about_workloads(cx, &modules);
+        for module in modules {
             let mut swarm = swarm::Swarm::new(&cx.registry, module, profile).map_err(invalid)?;
             swarm.rules.clone_from(&self.rules);
             let plugin = cx.registry.info(module.key).and_then(|info| info.loaded.clone());

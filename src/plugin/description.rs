@@ -323,7 +323,7 @@ impl Description {
             (!self.wasi && self.properties.iter().any(|it| it.claimed), "only a WASI program can make claims"),
             (self.requests.len() > LIST_LEN_MAX, "too many requests"),
             (self.workload.variants.len() > LIST_LEN_MAX, "too many variants of the workload"),
-            (!(1 <= min && min <= max && max <= NODES_MAX), "workload.nodes must be a range within 1 to 7"),
+            (!(1 <= min && min <= max && max <= NODES_MAX), "workload.nodes must be a range within 1 to 16"),
             (self.proof.nodes_min.is_some_and(|min| !(1..=5).contains(&min)), "proof.nodesMin must be 1 to 5"),
             (self.workload.actions.iter().any(|(weight, _)| *weight == 0), "an action's weight must be at least 1"),
         ];

@@ -7,7 +7,9 @@ use crate::failure::Failure;
 use crate::wire::{ARRAY, joined, quoted};
 
 /// The largest cluster that searches generate.
-pub const NODES_MAX: u8 = 7;
+pub const NODES_MAX: u8 = 16;
+/// Parts without declared sizes get a larger cluster only if they need it.
+const DEFAULT_NODES_MAX: u8 = 7;
 /// The size of a cluster, or of the part without a count, unless `workload.nodes` says otherwise.
 const USUAL_NODES: u8 = 3;
 /// The faults that happen to one node, which a part can exclude.
@@ -128,7 +130,7 @@ pub fn cluster_sizes(description: &Description) -> Result<Option<(u8, u8)>, Fail
         }
         Some(sizes) => Ok(Some(sizes)),
         None => {
-            let size = if has_rest { NODES_MAX.min(counted + USUAL_NODES) } else { counted };
+            let size = if has_rest { DEFAULT_NODES_MAX.min(counted + USUAL_NODES).max(needed) } else { counted };
             Ok(Some((size, size)))
         }
     }

@@ -23,6 +23,7 @@ mod tlc;
 mod traces;
 mod verdicts;
 mod wildcards;
+mod workloads;
 
 use std::fs;
 use std::io::Write;

@@ -33,7 +33,7 @@ const UNDER_LOAD = 'swarm --faults busy --seeds 2 --threads 1 --no-shrink';
 const NO_HANDLERS = new Set(
   `name title summary source members welcome rules params shapes termOf help routine why watch history observe
    observesDurable invariants liveness warnings roles columns starts workload proof remember chosenValues violation
-   PROPOSED UNPREPARED BEHIND DUEL FRESH REDIRECT WITHOUT_C late start script
+   PROPOSED UNPREPARED BEHIND DUEL FRESH WITHOUT_C late start script
    agreed committedAfter compact observeCommits observeClients`.split(/\s+/),
 );
 

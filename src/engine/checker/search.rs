@@ -27,6 +27,7 @@ use crate::info::{PropertyKind, ProtocolInfo};
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultSet;
+use crate::timed::workload_warnings::workload_warnings;
 
 /// The events that the explorer plays in a slice: few while the systematic strategies are likely to succeed, and many
 /// after `SYSTEMATIC_SLICES`. They find nearly all of their counterexamples for the built-in protocols by then.
@@ -449,6 +450,9 @@ impl Search {
         };
         let mut report = report.describe(&known, &search.point.fix, &caveats);
         report.details.extend(self.sizes_left_out().filter(|_| !is_found));
+        if !is_found && self.explorer.is_some() {
+            report.details.extend(workload_warnings(self.info()));
+        }
         report.details.extend(match &known.found {
             Some(found) => found.property.and_then(|_| {
                 timing_note::of_steps(self.info(), &found.lines.iter().map(|line| &*line.words).collect::<Vec<_>>())

@@ -7,6 +7,7 @@ use super::parsed_action::{COUNTER, EnvelopeVerb, Known, MachineVerb, ParsedActi
 use super::roles::{Choice, bind};
 use super::vocabulary::{NETWORK_KINDS, Vocabulary};
 use crate::collections::sort_by_key;
+use crate::info::ProtocolInfo;
 use crate::model::Presentation;
 use crate::network::{Envelope, EnvelopeId, MessageKind, NodeFilter, Payload, Trap, Treatment, write_percent};
 use crate::node::{NodeId, Roster, write_duration_ms};
@@ -20,6 +21,22 @@ use crate::world::{Action, CrashCause, Repeat, Status, World};
 /// The line is not an action, refers to something that does not exist, or has a role that does not identify a node.
 pub fn read_line<P: Presentation>(world: &World<P>, line: &str) -> Result<Action<P>, Diagnostic> {
     read_choosing(world, line, Choice::First, &|_| false)
+}
+
+/// Checks that a line is an action which some moment of a run with these nodes could allow.
+pub(crate) fn check_line(info: &ProtocolInfo, roster: &Roster, line: &str) -> Result<(), Diagnostic> {
+    let Some(line) = Line::cut(None, line) else { return Ok(()) };
+    let vocabulary = Vocabulary::of(info);
+    let known = Known { vocabulary: &vocabulary, roster };
+    known.parse_action(&mut line.reader())?;
+    // Where no role is declared, any word may show in the column of roles.
+    let roles = line.roles.take();
+    for word in line.words.iter().filter(|word| roles.contains(&word.column)) {
+        if !vocabulary.roles.is_empty() && vocabulary.role(word.text).is_none() {
+            known.node_called(&line, *word)?;
+        }
+    }
+    Ok(())
 }
 
 /// The n-th request of a workload.

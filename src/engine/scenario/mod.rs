@@ -90,6 +90,7 @@ mod watch;
 mod write_script;
 
 pub use crate::timed::generators::sweep::{NetworkFault, Trial};
+pub(crate) use act::check_line;
 pub use act::{envelope_kind, read_line, trap_words, write_action, write_envelope};
 pub use check_lines::{CheckLines, Shortest, read_asked_with};
 pub use completion::Completion;

@@ -20,6 +20,7 @@ use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultKind;
 use crate::timed::schedule::{head, line};
+use crate::timed::sizes::draw_size;
 use crate::timed::workload::{actions_of, draw_nodes, node_names, receivers, redirected, size_values, victims};
 use crate::timed::{FaultPolicy, Line, Schedule, settle::READY_MS};
 use crate::view::Workload;
@@ -28,6 +29,8 @@ use crate::view::Workload;
 pub use crate::checker::timing_note::timing_note;
 pub use crate::timed::script::Violation;
 use crate::timed::template::{chance, expand, pick};
+#[doc(hidden)]
+pub use crate::timed::workload_warnings::workload_warnings;
 #[doc(hidden)]
 pub use crate::timed::{Outcome, Reason, Tally, coverage::Evidence, script::Judged};
 #[doc(hidden)]
@@ -92,7 +95,7 @@ impl Swarm {
         let (profile, variant) = (&profile, self.variant_of(seed));
         let rng = &mut SimRng::new(seed);
         let (min, max) = workload.nodes.unwrap_or((info.proof.nodes_min, info.proof.nodes_min.max(5)));
-        let size = rng.between(min.max(1).into(), max.into()) as usize;
+        let size = draw_size(rng, min.max(1), max);
         let names = node_names(size + usize::from(workload.spares));
         let sizes = size_values(size);
         let end_ms = profile.start_ms + rng.between(profile.duration_ms.0, profile.duration_ms.1);

@@ -11,8 +11,10 @@ pub mod schedule;
 pub mod script;
 pub mod settle;
 pub mod shrink;
+pub mod sizes;
 pub mod template;
 pub mod workload;
+pub mod workload_warnings;
 
 pub use coverage::Coverage;
 pub use outcome::{Outcome, Reason, Tally};

@@ -6,7 +6,6 @@
 // factor by which its timeout has grown.
 
 const STRETCH_MAX = 8;
-const REDIRECT = 'the coordinator is';
 /** What a client that asks again to commit is told, by the coordinator's status. */
 const COMMIT_OUTCOMES = { prepared: 'unknown', precommitted: 'unknown', committed: 'done', aborted: 'failed' };
 
@@ -215,7 +214,7 @@ export default {
     commit: {
       help: 'Asks the coordinator to commit the transaction.',
       run(ctx, s, _blanks, request) {
-        if (ctx.me !== ctx.nodes[0]) return ctx.reply(request, `${REDIRECT} ${ctx.nodes[0]}`, 'failed');
+        if (ctx.me !== ctx.nodes[0]) return ctx.reply(request, `the coordinator is ${ctx.nodes[0]}`, 'failed');
         if (s.status !== 'working') return ctx.reply(request, `already ${s.status}`, COMMIT_OUTCOMES[s.status]);
         s.request = request;
         ctx.note('asks for votes', { importance: 'key', column: 'replies' });
@@ -233,18 +232,21 @@ export default {
     },
   },
   watch: ({ status }) => ({ status }),
-  // Whether any node has ever decided so, or told a client so; who has voted yes; a node for each answer that it owes.
-  history: { committed: false, aborted: false, voters: [], owing: [] },
+  // Whether any node has ever decided so, or told a client so; who has voted yes; a node for each answer that it owes;
+  // who has refused to commit.
+  history: { committed: false, aborted: false, voters: [], owing: [], refusers: [] },
   observe(history, { type, node, state, request, status, text }) {
     if (type === 'request') history.owing = [...history.owing, node].sort();
     if (type === 'reply') history.owing = history.owing.filter((_, index) => index !== history.owing.indexOf(node));
     if (type === 'stop') history.owing = history.owing.filter((other) => other !== node);
     if (status === 'done') history[request === 'commit' ? 'committed' : 'aborted'] = true;
-    for (const outcome of ['committed', 'aborted']) if (text?.endsWith(outcome)) history[outcome] = true;
+    // An answer is judged by its status. If its value is an outcome, that has to be true as well.
+    for (const outcome of ['committed', 'aborted'])
+      if (text === outcome || text === `already ${outcome}`) history[outcome] = true;
     // A node that has not voted cannot refuse a veto.
     if (request === 'veto' && status && !history.committed && !history.voters.includes(node)) history.aborted = true;
-    // Only the coordinator speaks for the transaction.
-    if (request === 'commit' && status === 'failed' && !text.startsWith(REDIRECT)) history.aborted = true;
+    if (request === 'commit' && status === 'failed')
+      history.refusers = [...new Set([...history.refusers, node])].sort();
     if (state && isDecided(state)) history[state.status] = true;
     if (state && isUncertain(state)) history.voters = [...new Set([...history.voters, node])].sort();
   },
@@ -252,8 +254,10 @@ export default {
   invariants: {
     atomicity: {
       help: 'If any node ever commits, none ever aborts, and clients are told the same outcome.',
-      check(states, { history, running }) {
-        if (!(history.committed && history.aborted)) return true;
+      check(states, { history, running, nodes: [coordinator] }) {
+        // Only the coordinator speaks for the transaction.
+        const isAborted = history.aborted || history.refusers.includes(coordinator);
+        if (!(history.committed && isAborted)) return true;
         const nodes = running.filter((_, index) => isDecided(states[index]));
         return { why: 'The transaction is both committed and aborted', nodes, column: 'status' };
       },
@@ -335,6 +339,7 @@ export default {
     },
   },
   workload: {
+    nodes: [2, 16],
     oneShot: true,
     actions: [
       [4, 'commit at coordinator'],

@@ -280,6 +280,7 @@ export default {
     duel: start('two proposers that need each other, and wait for only one round trip', DUEL, { timers: 1 }),
   },
   workload: {
+    nodes: [2, 16],
     oneShot: true,
     params: '{|retry=20ms|retry=100ms}',
     actions: [

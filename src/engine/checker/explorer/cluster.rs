@@ -13,11 +13,12 @@ use crate::node::{read_duration_ms, write_duration_ms};
 use crate::scenario::Fix;
 use crate::timed::FaultPolicy;
 use crate::timed::schedule::{head, line};
+use crate::timed::sizes::{USUAL_NODES_MAX, large_size};
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::{node_names, size_values};
 
-/// The largest generated cluster.
-const NODES_MAX: u8 = 7;
+/// One cluster in this many is large, if such sizes are declared. Each takes the events of about ten others.
+const LARGE_PERIOD: u64 = 64;
 /// The share of the clusters that are smaller than usual, if such sizes are declared.
 const SMALL_PERCENT: u32 = 15;
 
@@ -38,7 +39,7 @@ pub struct Cluster {
 impl Cluster {
     /// The smallest cluster in which the protocol works.
     pub fn plain(info: &ProtocolInfo) -> Self {
-        let declared_max = info.workload.nodes.map_or(NODES_MAX, |(_, most)| most.clamp(1, NODES_MAX));
+        let declared_max = info.workload.nodes.map_or(USUAL_NODES_MAX, |(_, most)| most.max(1));
         Self::of_size(info.proof.nodes_min.max(2).min(declared_max).into())
     }
 
@@ -46,11 +47,11 @@ impl Cluster {
         Self { nodes, seed: 1, ..Self::default() }
     }
 
-    /// The declared sizes, from the smallest that tolerates a fault.
+    /// The declared sizes, from the smallest that tolerates a fault, without the large ones.
     pub fn sizes(info: &ProtocolInfo) -> RangeInclusive<usize> {
         let (least, most) = info.workload.nodes.unwrap_or((0, 5));
-        let least = least.max(info.proof.nodes_min).clamp(1, NODES_MAX);
-        least.into()..=most.clamp(least, NODES_MAX).into()
+        let least = least.max(info.proof.nodes_min).max(1);
+        least.into()..=most.min(USUAL_NODES_MAX).max(least).into()
     }
 
     /// The declared sizes below those. Few faults can be tolerated there, so they get fewer runs.
@@ -65,7 +66,8 @@ impl Cluster {
         let most = *Self::sizes(info).end() as u64;
         let usual = rng.between(least, most).min(rng.between(least, most)) as usize;
         let small = pick(rng, &Vec::from_iter(Self::small_sizes(info))).copied();
-        let nodes = small.filter(|_| chance(rng, SMALL_PERCENT)).unwrap_or(usual);
+        let large = info.workload.nodes.and_then(|(min, max)| large_size(rng, min, max, LARGE_PERIOD));
+        let nodes = small.filter(|_| chance(rng, SMALL_PERCENT)).or(large).unwrap_or(usual);
         let sizes = size_values(nodes);
         Self {
             nodes,

@@ -3,12 +3,12 @@
 use crate::network::SimRng;
 use crate::swarm::Swarm;
 use crate::system_model::{FaultKind, Part};
+use crate::timed::sizes::{USUAL_NODES_MAX, draw_size};
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::{node_names, playing, size_values};
 use crate::timed::{FaultPolicy, schedule::head, schedule::line};
 
 const NODES_MIN: u8 = 3;
-const NODES_MAX: u8 = 7;
 /// The largest cluster of a protocol that declares neither its sizes nor a tolerance, as in other random runs.
 const UNDECLARED_NODES_MAX: u8 = 5;
 /// A run draws its latency from 1 ms up to one of these.
@@ -70,11 +70,11 @@ impl Plan {
         let rng = &mut SimRng::new(seed);
         let mut policy = FaultPolicy::of_variant(info, variant.faults.as_deref());
         policy.unpromised.retain(|word| !tolerance.further_faults.contains(word));
-        let largest = if info.tolerance.is_some() { NODES_MAX } else { UNDECLARED_NODES_MAX };
+        let largest = if info.tolerance.is_some() { USUAL_NODES_MAX } else { UNDECLARED_NODES_MAX };
         let (min, max) = workload.nodes.unwrap_or((NODES_MIN, largest));
         let min =
             min.max(policy.live_sizes.map_or(NODES_MIN.max(info.proof.nodes_min), |(min, _)| min.max(2))).min(max);
-        let size = rng.between(min.into(), max.into()) as usize;
+        let size = draw_size(rng, min, max);
         let names = node_names(size);
 
         let latency_ms_max = *pick(rng, &LATENCIES_MS_MAX).expect("the list is not empty");

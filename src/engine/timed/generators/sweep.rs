@@ -12,6 +12,7 @@ use crate::scenario::{Diagnostic, Measured, measure, play, read_with};
 use crate::timed::fault_kinds::{BLACKOUT, CUT};
 use crate::timed::schedule::{head, line};
 use crate::timed::script::{Judged, Violation, coverage, judge};
+use crate::timed::sizes::draw_size;
 use crate::timed::workload::{draw_request, node_names, receivers};
 use crate::timed::{FaultPolicy, Line, Outcome, Reason, Runner, runner::Deadlines, template::expand};
 
@@ -153,7 +154,7 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
     let policy = FaultPolicy::new(info);
     let (min, max) = policy.live_sizes.unwrap_or((proof.nodes_min, NODES_MAX));
     // A single node has no link to degrade.
-    let names = &node_names(rng.between(min.max(2).into(), max.into()).min(max.into()) as usize);
+    let names = &node_names(draw_size(rng, min.max(2), max).min(max.into()));
     let network = policy.network(&expand(network, &[], rng));
     let start = [("nodes", &*names.join(" ")), ("network", &network), ("seed", &seed.to_string())];
     let header = head(&format!("{} agrees {title}", module.words()), module, &start);
