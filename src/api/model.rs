@@ -47,6 +47,10 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     fn on_event(ctx: &Context<Self>, state: &mut Self::State, event: Event<Self>, out: &mut Effects<Self>);
     fn key_fields(state: &Self::State) -> KeyFields;
     fn importance(note: &Self::Note) -> Option<Importance>;
+    #[doc(hidden)]
+    fn awaited(_why: &Self::Note) -> Option<u64> {
+        None
+    }
     fn rests(rules: &Self::Rules, timer: &Self::Timer) -> bool;
     fn is_measured(rules: &Self::Rules, timer: &Self::Timer) -> bool;
     fn waits_for_disk(timer: &Self::Timer) -> bool;
@@ -149,6 +153,9 @@ impl<P: Protocol> Model for P {
     }
     fn importance(note: &P::Note) -> Option<Importance> {
         P::importance(note)
+    }
+    fn awaited(why: &P::Note) -> Option<u64> {
+        P::awaited(why)
     }
     fn rests(rules: &P::Rules, timer: &P::Timer) -> bool {
         P::rests(rules, timer)

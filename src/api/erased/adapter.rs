@@ -51,6 +51,9 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     fn importance(&self, note: &Value) -> Option<Importance> {
         P::importance(note.get::<P, _>())
     }
+    fn awaited(&self, why: &Value) -> Option<u64> {
+        P::awaited(why.get::<P, _>())
+    }
     fn compare_timers(&self, one: &Timer, other: &Timer) -> Ordering {
         one.get::<P, P::Timer>().cmp(other.get::<P, _>())
     }

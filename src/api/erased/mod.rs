@@ -45,6 +45,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn on_event(&self, ctx: &Context<Erased>, state: &mut Memory, event: Event<Erased>, out: &mut Effects<Erased>);
     fn key_fields(&self, state: &Memory) -> KeyFields;
     fn importance(&self, note: &Value) -> Option<Importance>;
+    fn awaited(&self, why: &Value) -> Option<u64>;
     fn compare_timers(&self, one: &Timer, other: &Timer) -> Ordering;
     fn rests(&self, rules: &Rules, timer: &Timer) -> bool;
     fn is_measured(&self, rules: &Rules, timer: &Timer) -> bool;
@@ -119,6 +120,9 @@ impl Model for Erased {
     }
     fn importance(note: &Value) -> Option<Importance> {
         note.protocol().importance(note)
+    }
+    fn awaited(why: &Value) -> Option<u64> {
+        why.protocol().awaited(why)
     }
     fn rests(rules: &Rules, timer: &Timer) -> bool {
         timer.protocol().rests(rules, timer)

@@ -159,6 +159,14 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
         None
     }
 
+    /// If a liveness property waits for many items, such as broadcasts: an id of the oldest, given why it does not hold.
+    /// The deadline restarts with each item, since under load one is always on its way. Its
+    /// [allowance](Self::size_allowance_ms) is for retries, and lapses once the cluster is idle.
+    #[doc(hidden)]
+    fn awaited(_why: &Self::Note) -> Option<u64> {
+        None
+    }
+
     /// Whether this timer represents real elapsed time that other nodes rely on, as for a lease. Such a timer cannot
     /// be fired early or held manually.
     fn is_measured(_rules: &Self::Rules, _timer: &Self::Timer) -> bool {

@@ -42,11 +42,21 @@ pub struct Tolerance {
     pub proof: Option<Proof>,
     /// Whether the protocol does the retrying, so that a client's retry would only hide a lost request.
     pub is_reliable: bool,
+    /// Whether even the properties that its workload excludes hold in a random run on this many nodes. `verbs` has the
+    /// first word of each line, and each kind of fault of its `chaos` line.
+    pub promises_all: fn(nodes: usize, verbs: &[&str]) -> bool,
 }
 
 impl Tolerance {
     /// The promise of a protocol that survives any number of restarts.
     pub const fn of(down: Down) -> Self {
-        Self { down, counts_restarted: false, further_faults: &[], proof: None, is_reliable: false }
+        Self {
+            down,
+            counts_restarted: false,
+            further_faults: &[],
+            proof: None,
+            is_reliable: false,
+            promises_all: |_, _| false,
+        }
     }
 }

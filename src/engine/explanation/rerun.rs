@@ -292,7 +292,7 @@ impl<'a> Reruns<'a> {
         let world = here.world();
         let is_harmless =
             |line: &Scripted| line.kind == Kind::Request || player.variation.omitted.contains(&line.frame);
-        let timeout_ms = || world.deadline_ms(index).saturating_sub(world.slowness_ms());
+        let timeout_ms = || world.shortest_timeout_ms(index);
         self.is_live(here)
             && world.now_ms().saturating_add(timeout_ms() - timeout_ms() / PROBATION_SHARE) >= self.required_ms
             && player.script.iter().all(is_harmless)

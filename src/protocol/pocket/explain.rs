@@ -28,7 +28,7 @@ pub fn answer(reply: &Reply, roster: &Roster) -> Answer {
         Reply::Stopped => done("stopped".to_owned()),
         Reply::Wrote(bytes) => done(format!("wrote {bytes}")),
         Reply::EndsStream => done("ends the stream".to_owned()),
-        Reply::Answered(text) => done(format!("answer {text}")),
+        Reply::Answered(text) => response(text),
         Reply::Alive => done("alive".to_owned()),
         Reply::NotAlive => done("not alive".to_owned()),
         Reply::Told(id) => done(format!("broadcast {}", broadcast(*id, roster))),
@@ -46,6 +46,11 @@ pub fn answer(reply: &Reply, roster: &Roster) -> Answer {
         Reply::NotTaken => refused("The socket closed before the data was sent."),
         Reply::TooLarge => refused("The request exceeds the size limit."),
     }
+}
+
+/// The answer to an `ask` that has received this text.
+pub fn response(text: &str) -> Answer {
+    Answer::Done(format!("answer {text}"))
 }
 
 fn missing(field: ConfigField) -> String {

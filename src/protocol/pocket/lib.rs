@@ -27,6 +27,7 @@ mod narration;
 #[doc(hidden)]
 pub mod net;
 mod note_columns;
+mod observer;
 #[doc(hidden)]
 pub mod params;
 mod properties;

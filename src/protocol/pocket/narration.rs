@@ -174,6 +174,9 @@ fn broadcast_note(note: &BroadcastNote, roster: &Roster) -> Phrase {
         BroadcastNote::Misses { id, nodes } => {
             say("broadcast $0 ^have not reached $1", &[&name(id), nodes]).label("broadcast incomplete")
         }
+        BroadcastNote::Untracked { limit } => {
+            say("more than $0 broadcasts were incomplete at once, which is too many to check", &[limit])
+        }
         BroadcastNote::Broadcasts { id, nodes } => {
             say("@ ~start broadcast $0 to a ring of $1 nodes", &[&name(id), nodes]).label("broadcast starts")
         }

@@ -1,128 +1,18 @@
-//! The sockets' properties, which are checked in addition to the consensus layer's, and their observer.
+//! The sockets' properties, which are checked in addition to the consensus layer's.
 
 use std::cell::OnceCell;
-use std::collections::VecDeque;
 
-use serde::{Deserialize, Serialize};
-
-use super::adapter::socketed::{Note, Observer, ParamsOf, Request, RulesOf, Socketed};
+use super::adapter::socketed::{Note, ParamsOf, RulesOf, Socketed};
 use super::adapter::static_cache::cached;
-use super::bounded::push_bounded;
-use super::broadcast::BROADCASTS_MAX;
 use super::net::note::{BroadcastNote, NetNote};
-use super::net::{Net, SHOWN_CHARS_MAX, answer_to};
-use super::request::Order;
-use super::wire::domain_message::BroadcastId;
-use crate::collections::{SortedMap, SortedSet};
-use crate::node::{Answer, ClusterView, Finding, NodeId, Observation, Property, Protocol, Requirement};
+use super::observer::{AUDIENCES_MAX, Audience};
+use super::params::Params;
+use super::rules::{OFFER_DOUBLINGS_MAX, OPENING_DOUBLINGS_MAX, Rules};
+use crate::node::{ClusterView, Finding, NodeId, Property, Protocol, Requirement};
 
 /// The deadline for a broadcast to reach all nodes, in timeouts. It allows for the tree, a missed acknowledgement and
 /// the clean-up, several times each.
 const COVERAGE_ROUNDS: u64 = 8;
-
-/// A broadcast, and who has yet to deliver it. That a node knows the id proves nothing, because a source that has lost
-/// its disk assigns ids again.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-struct Audience {
-    id: BroadcastId,
-    text: String,
-    /// Only nodes that were known to the source, and have been running since the broadcast began.
-    waiting: SortedSet<NodeId>,
-}
-
-/// A running node's broadcasts when it was last observed.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-struct Counts {
-    begun: u32,
-    /// How often it has delivered each one that it retains.
-    deliveries: Vec<(BroadcastId, u32)>,
-}
-
-/// The history that the sockets' properties need.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Observed {
-    /// The running nodes.
-    running: SortedMap<NodeId, Counts>,
-    /// The nodes in the configured cluster.
-    configured: SortedSet<NodeId>,
-    /// The recent broadcasts.
-    audiences: VecDeque<Audience>,
-    /// The requester and the responder of a request that received another request's response.
-    mixed_up: Option<(NodeId, NodeId)>,
-}
-
-impl Observed {
-    fn look(&mut self, node: NodeId, net: &Net) {
-        if net.is_configured() {
-            self.configured.insert(node);
-        }
-        let deliveries = || net.broadcasts().iter().map(|record| (record.id, record.handed));
-        let begun = net.broadcasts_begun();
-        let counts = self.running.get_or_insert_with(node, Counts::default);
-        if counts.begun == begun && deliveries().eq(counts.deliveries.iter().copied()) {
-            return;
-        }
-        let before = std::mem::replace(counts, Counts { begun, deliveries: deliveries().collect() });
-        for audience in self.audiences.iter_mut().filter(|audience| audience.waiting.contains(&node)) {
-            let Some(record) = net.broadcasts().iter().rfind(|record| record.id == audience.id) else { continue };
-            // A record keeps the text of its first copy.
-            let is_delivered = match before.deliveries.iter().rfind(|(id, _)| *id == record.id) {
-                Some((_, count)) => record.handed > *count,
-                None => record.handed > 0 && record.text == audience.text,
-            };
-            if is_delivered {
-                audience.waiting.remove(&node);
-            }
-        }
-        if begun != before.begun
-            && let Some(record) = net.broadcasts().iter().rfind(|record| record.id.source == node)
-        {
-            self.audiences.retain(|audience| audience.id != record.id);
-            let peers: SortedSet<NodeId> = net.open_peers().collect();
-            let is_known =
-                |other: &NodeId| *other != node && (self.configured.contains(other) || peers.contains(other));
-            let waiting = self.running.keys().copied().filter(is_known).collect();
-            let audience = Audience { id: record.id, text: record.text.clone(), waiting };
-            push_bounded(&mut self.audiences, audience, BROADCASTS_MAX);
-        }
-    }
-
-    fn ended(&mut self, node: NodeId) {
-        self.running.remove(&node);
-        self.audiences.iter_mut().for_each(|audience| _ = audience.waiting.remove(&node));
-    }
-
-    /// Checks that the response to a raw request is its echo, or `PONG` for a ping.
-    fn answered(&mut self, node: NodeId, order: &Order, answer: &Answer) {
-        if let (Order::Ask { to, text }, Answer::Done(said)) = (order, answer)
-            && said.strip_prefix("answer ") != Some(&answer_to(text).chars().take(SHOWN_CHARS_MAX).collect::<String>())
-        {
-            self.mixed_up = Some((node, *to));
-        }
-    }
-}
-
-/// Passes an observation to the observers of both layers.
-pub fn observe<P: Protocol>(seen: &mut Observer<P>, observation: Observation<'_, Socketed<P>>) {
-    match observation {
-        Observation::Asked { node, request: Request::Inner(request) } => {
-            P::observe(&mut seen.inner, Observation::Asked { node, request });
-        }
-        Observation::Asked { request: Request::Net(_), .. } => {}
-        Observation::State { node, state } => {
-            seen.net.look(node, &state.net);
-            P::observe(&mut seen.inner, Observation::State { node, state: &state.inner });
-        }
-        Observation::Answered { node, request: Request::Inner(request), answer } => {
-            P::observe(&mut seen.inner, Observation::Answered { node, request, answer });
-        }
-        Observation::Answered { node, request: Request::Net(order), answer } => seen.net.answered(node, order, answer),
-        Observation::Ended { node } => {
-            seen.net.ended(node);
-            P::observe(&mut seen.inner, Observation::Ended { node });
-        }
-    }
-}
 
 /// The consensus layer's properties, followed by the sockets' properties.
 pub fn properties<P: Protocol>() -> &'static [Property<Socketed<P>>] {
@@ -176,7 +66,21 @@ pub fn size_allowance_ms<P: Protocol>(rules: &RulesOf<P>, params: &ParamsOf<P>, 
         return 0;
     }
     let per_node_ms = u64::from(params.net.request_ms.max(params.net.handshake_ms) + params.net.limits.clean_up_ms);
-    (nodes as u64).saturating_sub(COVERAGE_ROUNDS) * per_node_ms
+    (nodes as u64).saturating_sub(COVERAGE_ROUNDS) * per_node_ms + retries_ms(&rules.net, &params.net, nodes)
+}
+
+/// The time that repeated offers may take after the last fault.
+fn retries_ms(rules: &Rules, params: &Params, nodes: usize) -> u64 {
+    let clean_up_ms = params.limits.clean_up_ms;
+    let Some(backoff_ms) = rules.offers_again_after_ms(clean_up_ms, OFFER_DOUBLINGS_MAX) else { return 0 };
+    let request_ms = u64::from(params.request_ms);
+    // A socket may wait for a lost hello until it times out, or for a lost credit until it is probed.
+    let stuck_ms = rules.opening_ms(params.handshake_ms, OPENING_DOUBLINGS_MAX).max(2 * params.limits.silence_ms);
+    // The next round may only find that a socket is broken, so it takes another.
+    let rounds_ms = 2 * (u64::from(backoff_ms) + request_ms);
+    // Each node that passes the broadcast on may need its first rounds as well.
+    let relays = nodes.saturating_sub(2) as u64;
+    u64::from(stuck_ms) + rounds_ms + relays * rules.time_until_unasked_ms(clean_up_ms, params.request_ms)
 }
 
 /// Lifts a property of the consensus layer to the combined protocol.
@@ -264,25 +168,20 @@ fn own_answers<P: Protocol>(cluster: &ClusterView<'_, Socketed<P>>) -> Finding<S
     }
 }
 
+/// Names the oldest broadcast that is missing, so that later ones cannot put off its deadline.
 fn all_hear<P: Protocol>(cluster: &ClusterView<'_, Socketed<P>>) -> Finding<Socketed<P>> {
-    let knows = |node: NodeId, id: BroadcastId| {
-        cluster.state(node).is_some_and(|state| state.net.broadcasts().iter().any(|record| record.id == id))
-    };
-    let mut missed: Option<(BroadcastId, Vec<NodeId>)> = None;
-    for Audience { id, waiting, .. } in &cluster.seen.net.audiences {
+    let seen = &cluster.seen.net;
+    for Audience { id, waiting, .. } in seen.audiences.iter().filter(|audience| !audience.is_orphaned) {
         let reached = cluster.groups().iter().find(|group| group.contains(&id.source));
-        let unreached: Vec<NodeId> =
-            reached.into_iter().flatten().copied().filter(|node| waiting.contains(node)).collect();
-        // Ignore broadcasts that the source has already evicted.
-        if !unreached.is_empty() && knows(id.source, *id) {
-            missed = Some((*id, unreached));
+        let nodes: Vec<NodeId> = reached.into_iter().flatten().copied().filter(|node| waiting.contains(node)).collect();
+        if !nodes.is_empty() {
+            let cells = nodes.iter().map(|node| (*node, "broadcasts")).collect();
+            return broken(NetNote::Broadcast(BroadcastNote::Misses { id: *id, nodes }), cells);
         }
     }
-    match missed {
-        Some((id, unreached)) => {
-            let cells = unreached.iter().map(|node| (*node, "broadcasts")).collect();
-            broken(NetNote::Broadcast(BroadcastNote::Misses { id, nodes: unreached }), cells)
-        }
-        None => Finding::Holds,
+    if seen.has_untracked {
+        let why = NetNote::Broadcast(BroadcastNote::Untracked { limit: AUDIENCES_MAX });
+        return Finding::Unchecked { why: Note::Net(why) };
     }
+    Finding::Holds
 }

@@ -1,30 +1,49 @@
-//! The workload of random runs.
+//! The workload of random runs. The handbook's chapter has a scenario for each limit that is named here.
 
+use crate::broadcast::BROADCASTS_MAX;
 use crate::view::{Down, Proof, Tolerance, Workload};
 
 pub const TOLERANCE: Tolerance = Tolerance {
     proof: Some(Proof { ask: "broadcast k{n} at {node}", shows: "consensus {others} has {node}:k{n}", nodes_min: 3 }),
     is_reliable: true,
+    promises_all: must_deliver_all,
     ..Tolerance::of(Down::Minority)
 };
 
 pub const WORKLOAD: Workload = Workload {
-    nodes: Some((2, 7)),
-    params: "{|request_timeout=300ms} {|receive_window=512} {|max_inbound={2|6}}",
+    nodes: Some((2, 16)),
+    params: "{|request_timeout=300ms} {|receive_window=512} {|||max_inbound={2|6} {|when_full=evict}}",
     optional_rules: &["reuse_inbound"],
     actions: &[
         (2, "open {other} at {node}"),
-        (1, "ask time {n} of {other} at {node}"),
+        (2, "ask time {n} of {other} at {node}"),
         (1, "send hello to {other} at {node}"),
-        (1, "broadcast news at {node}"),
+        (2, "broadcast news at {node}"),
         (1, "ping {other} at {node}"),
-        (1, "hangup {other} at {node}"),
+        (1, "{hangup|hangup|cancel|eof} {other} at {node}"),
+        (
+            1,
+            "fail {write|flush|callback|read-start|write-start|read|decode|signature|key-length} with {other} at {node}",
+        ),
+        (1, "{fill {0..9000} to {other}|stall at {node}; flood {1..120} to {node} at {other}; drain} at {node}"),
     ],
-    // A broadcast is offered to each neighbour once, so one that began while links were cut may never cross.
+    // A stalled sink, a full pool and reordering each keep a node from receiving for as long as they last.
+    recovery: &["drain at {node}", "param max_inbound=125", "network reordering=0%"],
+    // It is checked in the runs that `must_deliver_all` accepts.
     excluded_properties: &["all_hear"],
     robust_properties: &["called_once", "bounded_buffers"],
-    settle_ms: Some(30_000),
-    // The proof looks for a node's first broadcast.
-    ends_with_proof: false,
+    // The deadline of `all_hear` on sixteen nodes, rounded up.
+    settle_ms: Some(120_000),
     ..Workload::DEFAULT
 };
+
+/// Up to this size, the source's two neighbours are all the other nodes.
+const NODES_WITHOUT_RELAY_MAX: usize = 3;
+
+/// Whether a run is within the limits of the clean-up: no broadcast is evicted, no node crashes that has to pass one
+/// on, and no forced timer uses up the rounds of offers.
+fn must_deliver_all(nodes: usize, verbs: &[&str]) -> bool {
+    let broadcasts = verbs.iter().filter(|verb| **verb == "broadcast").count();
+    let may_lose_relay = nodes > NODES_WITHOUT_RELAY_MAX && (verbs.contains(&"crash") || verbs.contains(&"halfway"));
+    broadcasts <= BROADCASTS_MAX && !may_lose_relay && !verbs.contains(&"force")
+}

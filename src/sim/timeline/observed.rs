@@ -50,6 +50,11 @@ fn why<P: Model>(finding: &Finding<P>) -> Option<&P::Note> {
     }
 }
 
+/// The oldest item for which a liveness property waits, if it names one.
+fn awaited<P: Model>(finding: &Finding<P>) -> Option<u64> {
+    why(finding).and_then(P::awaited)
+}
+
 /// Reports one step of a node to the observer: the request that it received, its new state (`None` if it stopped), and
 /// its answers.
 pub fn observe<P: Model>(
@@ -138,7 +143,12 @@ impl<P: Model> ObservedWorld<P> {
                 (Some(_), PropertyKind::Safety) => (true, false),
                 (Some(since_ms), PropertyKind::Availability) => (false, step.at_ms < ends_ms(since_ms)),
                 (Some(since_ms), PropertyKind::Liveness) => {
-                    (step.at_ms > ends_ms(since_ms.max(disturbed_ms) + standing.slowness_ms), false)
+                    let begins_ms = since_ms.max(disturbed_ms) + standing.slowness_ms;
+                    // An idle cluster retries nothing, and has no later step at which the deadline could expire.
+                    let is_given_up = awaited(&standing.finding).is_some()
+                        && (was_broken || self.world.is_idle())
+                        && step.at_ms > begins_ms.saturating_add(self.world.shortest_timeout_ms(index));
+                    (is_given_up || step.at_ms > ends_ms(begins_ms), false)
                 }
             };
             if standing.is_broken != was_broken {
@@ -219,8 +229,9 @@ impl<P: Model> ObservedWorld<P> {
                 standing.failing_since_ms = None;
             } else if standing.failing_since_ms.is_none()
                 || (property.kind == PropertyKind::Availability && why(before) != why(&standing.finding))
+                || awaited(before) != awaited(&standing.finding)
             {
-                // A different reason indicates progress, so the availability timeout restarts.
+                // A different reason indicates progress, so the timeout restarts.
                 standing.failing_since_ms = Some(world.now_ms());
             }
             if discriminant(before) != discriminant(&standing.finding) {

@@ -34,6 +34,18 @@ impl<P: Model> World<P> {
         self.all_params().map(timeout_ms).max().unwrap_or(0)
     }
 
+    /// The same without the protocol's allowance. No property is violated sooner.
+    #[doc(hidden)]
+    pub fn shortest_timeout_ms(&self, property: usize) -> u64 {
+        self.all_params().map(|params| P::timeout_ms(&params, property)).max().unwrap_or(0)
+    }
+
+    /// Whether no message, timer or write is pending, not even a held one.
+    pub(crate) fn is_idle(&self) -> bool {
+        self.network().envelopes_len() == 0
+            && self.machines().all(|(_, it)| it.timers().next().is_none() && it.flushes().next().is_none())
+    }
+
     /// The time that the slowest link and the slowest disk add to the deadline of a liveness property.
     #[doc(hidden)]
     pub fn slowness_ms(&self) -> u64 {

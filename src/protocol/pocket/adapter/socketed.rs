@@ -20,8 +20,8 @@ use crate::node::{
     Connection, Context, Disk, Effect, Effects, Event, Importance, KeyFields, NodeId, Observation, ParamError,
     ParamInfo, ParamSet, Property, Protocol, RuleGroup, RuleInfo, RulePreset, RuleSet, fingerprint_of,
 };
+use crate::observer::Observed;
 use crate::params::Params;
-use crate::properties::Observed;
 use crate::request::Order;
 use crate::rules::Rules;
 use crate::socket::Env;
@@ -393,6 +393,14 @@ impl<P: Protocol> Protocol for Socketed<P> {
         }
     }
 
+    fn awaited(why: &Note<P>) -> Option<u64> {
+        match why {
+            Note::Inner(why) => P::awaited(why),
+            Note::Net(NetNote::Broadcast(BroadcastNote::Misses { id, .. })) => Some(fingerprint_of(id)),
+            Note::Net(_) | Note::NoMessage(_) => None,
+        }
+    }
+
     fn key_fields(state: &State<P>) -> KeyFields {
         let inner = P::key_fields(&state.inner);
         let watched = fingerprint_of(&(inner.watched, state.net.digest()));
@@ -404,7 +412,7 @@ impl<P: Protocol> Protocol for Socketed<P> {
     }
 
     fn observe(seen: &mut Observer<P>, observation: Observation<'_, Self>) {
-        crate::properties::observe(seen, observation);
+        crate::observer::observe(seen, observation);
     }
 
     fn forget(seen: &mut Observer<P>, is_asked: &dyn Fn(&str) -> bool) {

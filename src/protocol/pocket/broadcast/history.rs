@@ -80,15 +80,14 @@ impl Broadcasts {
         self.known.contains(&id)
     }
 
-    /// Stores a broadcast and marks its id as seen.
-    pub(super) fn keep(&mut self, record: Broadcast) {
+    /// Stores a broadcast and marks its id as seen. Returns the one that it evicts.
+    pub(super) fn keep(&mut self, record: Broadcast) -> Option<Broadcast> {
         if !self.knows(record.id) {
             push_bounded(&mut self.known, record.id, KNOWN_MAX);
         }
-        if self.kept.len() >= BROADCASTS_MAX {
-            self.kept.remove(0);
-        }
+        let evicted = (self.kept.len() >= BROADCASTS_MAX).then(|| self.kept.remove(0));
         self.kept.push(record);
+        evicted
     }
 
     /// The broadcasts whose text is retained, oldest first.

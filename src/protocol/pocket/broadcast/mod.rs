@@ -35,7 +35,7 @@ impl Net {
         let id = self.broadcasts.next(env.me);
         let ring = self.ring(env);
         let top = levels(ring.len());
-        self.broadcasts.keep(Broadcast::new(id, text, top.saturating_add(1)));
+        self.keep(Broadcast::new(id, text, top.saturating_add(1)));
         acts.push(Act::from(BroadcastNote::Broadcasts { id, nodes: ring.len() }));
         self.forward(env, id, top.saturating_add(1), acts);
         for to in env.rules.told_directly(&ring) {
@@ -67,7 +67,7 @@ impl Net {
         );
         let is_new = !self.broadcasts.knows(id);
         if self.broadcasts.find(id).is_none() {
-            self.broadcasts.keep(Broadcast::new(id, text.clone(), level));
+            self.keep(Broadcast::new(id, text.clone(), level));
         }
         let Some(record) = self.broadcasts.find(id) else { return };
         record.received = record.received.saturating_add(1);
@@ -180,6 +180,11 @@ impl Net {
     }
 
     // ---- helpers ----
+
+    fn keep(&mut self, record: Broadcast) {
+        let evicted = self.broadcasts.keep(record);
+        self.discarded.broadcasts.extend(evicted);
+    }
 
     /// Forwards a broadcast to this node's targets at every level below `reached`.
     fn forward(&mut self, env: &Env<'_>, id: BroadcastId, reached: u8, acts: &mut Acts) {

@@ -162,6 +162,10 @@ impl Net {
                 let text: String = String::from_utf8_lossy(&packet.body).chars().take(SHOWN_CHARS_MAX).collect();
                 let note = |from| Act::Note(NetNote::HearsAnswer { from, nonce: request.1, text: text.clone() });
                 acts.extend(order.peer().map(note));
+                let is_long = matches!(&order, Order::Ask { text, .. } if text.chars().count() > SHOWN_CHARS_MAX);
+                if is_long || text.len() < packet.body.len() {
+                    self.discarded.responses.push((order.clone(), packet.body.clone()));
+                }
                 self.reply(order, Reply::Answered(text), acts);
             }
             // A plain write has no response.

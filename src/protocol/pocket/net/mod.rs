@@ -9,6 +9,7 @@
 mod accessors;
 mod consume;
 mod dial;
+mod discarded;
 pub mod note;
 mod orders;
 mod probe;
@@ -28,6 +29,7 @@ use super::socket::{Env, Fault, Output, Socket, SocketId, SocketTimer};
 use super::wire::Wire;
 use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Delay, NodeId};
+use discarded::Discarded;
 use note::NetNote;
 use types::Arrived;
 
@@ -88,6 +90,7 @@ pub struct Net {
     /// How many times the opened and the closed callbacks have run.
     opened_count: u32,
     closed_count: u32,
+    pub(super) discarded: Discarded,
 }
 
 impl Net {
@@ -116,6 +119,7 @@ impl Net {
             lost: 0,
             opened_count: 0,
             closed_count: 0,
+            discarded: Discarded::default(),
         };
         match missing {
             Some(field) => acts.push(Act::Note(NetNote::NotConfigured(field))),
@@ -126,6 +130,7 @@ impl Net {
 
     /// Handles an event.
     pub fn on_event(&mut self, env: &Env<'_>, event: NetEvent, acts: &mut Acts) {
+        self.discarded = Discarded::default();
         match event {
             NetEvent::Connected { peer, over } => self.connected(env, peer, over, acts),
             NetEvent::Disconnected { peer, over } => self.disconnected(env, peer, over, acts),

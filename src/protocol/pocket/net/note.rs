@@ -166,4 +166,8 @@ pub enum BroadcastNote {
         id: BroadcastId,
         nodes: Vec<NodeId>,
     },
+    /// The property cannot be checked, because more than `limit` broadcasts were incomplete at once.
+    Untracked {
+        limit: usize,
+    },
 }

@@ -27,6 +27,12 @@ impl Rules {
         is_due.then(|| clean_up_ms.saturating_mul(1 << rounds.min(OFFER_DOUBLINGS_MAX)))
     }
 
+    /// How long a node's offers go unanswered before it sends the broadcast anyway.
+    pub(crate) fn time_until_unasked_ms(&self, clean_up_ms: u32, request_ms: u32) -> u64 {
+        let waits_ms = (0..=ASKED_ROUNDS).filter_map(|rounds| self.offers_again_after_ms(clean_up_ms, rounds));
+        waits_ms.map(|wait_ms| u64::from(wait_ms) + u64::from(request_ms)).sum()
+    }
+
     /// Whether a node that ignores offers is sent the broadcast anyway.
     pub fn tells_unasked(&self, rounds: u8) -> bool {
         self.offer_again && rounds > ASKED_ROUNDS
