@@ -87,6 +87,10 @@ export interface Described {
 /** A function alone, or under the key `Key` with options beside it. */
 type With<Key extends string, F, Options> = F | (Record<Key, F> & Options);
 type Check<Watched, History> = (states: Watched[], cluster: Cluster<History>) => Finding;
+type PropertyOptions<Watched, History> = Described & {
+  /** The states that a search has to reach, with each size of cluster, before the property counts as tested. */
+  sometimes?: Record<string, (states: Watched[], cluster: Cluster<History>) => boolean>;
+};
 type Value<State> = (state: State, node: NodeView, disk: Record<string, any>) => unknown;
 
 export interface Column<State> extends Described {
@@ -208,7 +212,7 @@ export interface Protocol<State = any, Watched = any, History = any> {
   observe?(history: History, event: Observation<Watched>): void;
   /** `observe` sees a state only once the node's writes up to it are on its disk, and never if a crash comes first. */
   observesDurable?: boolean;
-  invariants?: Record<string, With<'check', Check<Watched, History>, Described>>;
+  invariants?: Record<string, With<'check', Check<Watched, History>, PropertyOptions<Watched, History>>>;
   /** Adds the invariant that the requests and their answers are linearizable. */
   linearizable?: 'register' | 'kv' | Model;
   /**
@@ -222,7 +226,9 @@ export interface Protocol<State = any, Watched = any, History = any> {
     With<
       'check',
       Check<Watched, History>,
-      Described & { withinMs?: number | ((settings: { nodes: string[] } & Pick<Settings, 'params'>) => number) }
+      PropertyOptions<Watched, History> & {
+        withinMs?: number | ((settings: { nodes: string[] } & Pick<Settings, 'params'>) => number);
+      }
     >
   >;
   /** By default, one for each field of the state. */

@@ -48,6 +48,16 @@ impl<P: Protocol> From<&Property<P>> for PropertyInfo {
     }
 }
 
+/// A [`Sometimes`](crate::node::Sometimes) without its check.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+pub struct SometimesInfo {
+    pub property: &'static str,
+    pub title: String,
+    /// Otherwise the lab has inferred it from a plug-in's source.
+    pub is_declared: bool,
+}
+
 /// Everything that a protocol declares about itself. Each field is the [`Exhibit`] or [`RuleSet`] item of that name
 /// unless its comment says otherwise.
 #[derive(Clone, Debug)]
@@ -69,6 +79,8 @@ pub struct ProtocolInfo {
     pub relations: Vec<ItemInfo>,
     pub sheets: Vec<SheetInfo>,
     pub properties: Vec<PropertyInfo>,
+    /// The property and the title of each.
+    sometimes: Vec<(&'static str, &'static str)>,
     /// See [`Protocol::IS_SYMMETRIC`].
     pub is_symmetric: bool,
     pub requests: &'static [RequestForm],
@@ -125,6 +137,7 @@ impl ProtocolInfo {
             relations: Vec::new(),
             sheets: Vec::new(),
             properties: P::properties().iter().map(PropertyInfo::from).collect(),
+            sometimes: P::sometimes().iter().map(|it| (it.property, it.title)).collect(),
             is_symmetric: P::IS_SYMMETRIC,
             requests: P::requests(),
             roles: P::roles(),
@@ -167,6 +180,13 @@ impl ProtocolInfo {
     #[doc(hidden)]
     pub fn system_model(&self) -> &'static SystemModel {
         self.loaded.as_ref().map_or(SystemModel::DEFAULT, |loaded| loaded.system_model())
+    }
+
+    /// What a search has to reach, in the order of the conditions' indices.
+    #[doc(hidden)]
+    pub fn sometimes(&self) -> Vec<SometimesInfo> {
+        let declared = |&(property, title)| SometimesInfo { property, title: String::from(title), is_declared: true };
+        self.loaded.as_ref().map_or_else(|| self.sometimes.iter().map(declared).collect(), |loaded| loaded.sometimes())
     }
 
     /// The index of the rule with this id.

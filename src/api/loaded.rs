@@ -9,6 +9,7 @@ use std::fmt::Debug;
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
+use crate::info::SometimesInfo;
 use crate::node::{ParamError, Roster};
 use crate::registry::Registration;
 use crate::system_model::SystemModel;
@@ -144,6 +145,12 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
     #[doc(hidden)]
     fn judges_answer(&self, _request: &str) -> bool {
         false
+    }
+
+    /// What a search has to reach.
+    #[doc(hidden)]
+    fn sometimes(&self) -> Vec<SometimesInfo> {
+        Vec::new()
     }
 
     /// The smallest cluster in which it promises progress, if it declares one.

@@ -118,6 +118,9 @@ pub trait Model: sealed::Sealed + Copy + Debug + Ord + Hash + 'static {
     fn size_allowance_ms(_rules: &Self::Rules, _params: &Self::Params, _property: usize, _nodes: usize) -> u64 {
         0
     }
+    /// Whether the condition with this index in [`Protocol::sometimes`] holds.
+    #[doc(hidden)]
+    fn is_reached(cluster: ClusterView<'_, Self>, condition: usize) -> bool;
     /// Checks the properties whose indices `is_asked` accepts. Returns a finding for every property, `Holds` for those
     /// that were not asked, and the cluster's groups if they were computed. `cluster.since` is ignored.
     fn check<'a>(
@@ -231,6 +234,9 @@ impl<P: Protocol> Model for P {
             Requirement::Always => 0,
             Requirement::Settles(within) | Requirement::Serves(within) => within(params),
         }
+    }
+    fn is_reached(cluster: ClusterView<'_, P>, condition: usize) -> bool {
+        P::sometimes().get(condition).is_some_and(|it| (it.check)(&cluster))
     }
     fn check<'a>(
         mut cluster: ClusterView<'a, P>,

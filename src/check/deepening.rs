@@ -6,7 +6,7 @@
 //! the scope that the counterexample uses is searched first.
 
 use super::event_search::EventSearch;
-use super::intern::Requests;
+use super::intern::{Answers, Requests};
 use super::question::Question;
 use super::replay::Witness;
 use super::requests::RequestRows;
@@ -163,6 +163,18 @@ impl<P: Model> DeepeningSearch<P> {
         self.search.space.interner.has_news
     }
 
+    /// Looks for the protocol's `sometimes` conditions with these indices too. Call it before the first `advance`.
+    #[doc(hidden)]
+    pub fn look_for(&mut self, conditions: Vec<usize>) {
+        self.search.space.unreached = conditions;
+    }
+
+    /// Those of them that no state has met.
+    #[doc(hidden)]
+    pub fn unreached(&self) -> &[usize] {
+        &self.search.space.unreached
+    }
+
     /// Whether an invariant could not be checked in some state.
     #[doc(hidden)]
     pub fn has_given_up(&self) -> bool {
@@ -171,7 +183,7 @@ impl<P: Model> DeepeningSearch<P> {
 
     /// The distinct requests that nodes have got so far, and those that they have answered as done.
     #[doc(hidden)]
-    pub fn client_traffic(&self) -> (&Requests<P>, &Requests<P>) {
+    pub fn client_traffic(&self) -> (&Requests<P>, &Answers<P>) {
         (&self.search.space.interner.asked, &self.search.space.interner.done)
     }
 

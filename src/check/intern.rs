@@ -57,6 +57,8 @@ struct Observation<P: Model> {
 
 /// Requests, each with its node.
 pub type Requests<P> = Vec<(NodeId, <P as Model>::Request)>;
+/// The same, each with the text of an answer.
+pub type Answers<P> = Vec<(NodeId, <P as Model>::Request, String)>;
 
 pub(super) struct Interner<P: Model> {
     pub tables: Tables,
@@ -73,7 +75,7 @@ pub(super) struct Interner<P: Model> {
     pub has_news: bool,
     /// The distinct requests that nodes have got, and those that they have answered as done.
     pub asked: Requests<P>,
-    pub done: Requests<P>,
+    pub done: Answers<P>,
     /// Whether any machine has had a running timer that may be fired, and one that only time fires.
     pub has_free_timers: bool,
     pub has_timed_timers: bool,
@@ -370,16 +372,19 @@ impl<P: Model> Interner<P> {
             Some(Event::Request(request)) => Some(request),
             _ => None,
         };
-        let remember = |all: &mut Requests<P>, request: &P::Request| {
-            if !all.iter().any(|known| known.0 == node && known.1 == *request) {
-                all.push((node, request.clone()));
-            }
-        };
-        if let Some(request) = &request {
-            remember(&mut self.asked, request);
+        if let Some(request) = &request
+            && !self.asked.iter().any(|known| known.0 == node && known.1 == *request)
+        {
+            self.asked.push((node, request.clone()));
         }
-        for (request, _) in step.replies.iter().filter(|(_, answer)| matches!(answer, Answer::Done(_))) {
-            remember(&mut self.done, request);
+        for (request, answer) in &step.replies {
+            // Two different answers show that one of them is not that of the initial state.
+            let mut known = self.done.iter().filter(|known| known.0 == node && known.1 == *request);
+            if let Answer::Done(text) = answer
+                && known.next().is_none_or(|first| first.2 != *text && known.next().is_none())
+            {
+                self.done.push((node, request.clone(), text.clone()));
+            }
         }
         let [before, after] = [cause.machine, machine].map(|id| self.tables.machines[id as usize]);
         // The two fingerprints of a machine differ only if the protocol declares what its observer sees.

@@ -43,6 +43,8 @@ pub(super) struct Space<P: Model> {
     invariants: Vec<Option<&'static str>>,
     /// Whether an invariant could not be checked in some state.
     pub has_given_up: Cell<bool>,
+    /// The indices of the protocol's `sometimes` conditions that are looked for, and that no state has met yet.
+    pub unreached: Vec<usize>,
 }
 
 impl<P: Model> Space<P> {
@@ -60,7 +62,16 @@ impl<P: Model> Space<P> {
             lost_disks_max: start.world().system_model().lost_disks_max,
             are_requests_ordered: true,
         };
-        Ok(Self { start: start.clone(), question, interner, nodes, bounds, invariants, has_given_up: Cell::new(false) })
+        Ok(Self {
+            start: start.clone(),
+            question,
+            interner,
+            nodes,
+            bounds,
+            invariants,
+            has_given_up: Cell::new(false),
+            unreached: Vec::new(),
+        })
     }
 
     /// Drops all interned values, which invalidates all rows.
@@ -150,6 +161,9 @@ impl<P: Model> Space<P> {
         let key = if self.question.goal.is_some() { cluster.whole } else { cluster.observed };
         let is_target = !checked.contains(key) && {
             let state = self.state(rows);
+            let mut unreached = std::mem::take(&mut self.unreached);
+            unreached.retain(|condition| !self.view(state, |cluster| P::is_reached(cluster, *condition)));
+            self.unreached = unreached;
             match &self.question.goal {
                 Some(goal) => {
                     let is_violated = |id: &str| self.violates(state, &|invariant| invariant == id);
@@ -166,14 +180,14 @@ impl<P: Model> Space<P> {
         is_target
     }
 
-    /// Whether a state violates one of the question's invariants that `is_selected` accepts.
-    fn violates(&self, state: State<'_>, is_selected: &dyn Fn(&str) -> bool) -> bool {
+    /// Shows a state to `look` as the properties see it.
+    fn view<T>(&self, state: State<'_>, look: impl FnOnce(ClusterView<'_, P>) -> T) -> T {
         let world = &self.interner.worlds[state.links() as usize];
         let interned = |id: Id| &self.interner.machines[id as usize];
         let is_running = |node: NodeId| interned(state.machines()[node.index()]).machine.status() == Status::Running;
         let reaches = |from: NodeId, to: NodeId| is_running(from) && is_running(to) && world.network().is_up(from, to);
         let machines = state.machines().iter().map(|id| interned(*id));
-        let cluster = ClusterView::<P> {
+        look(ClusterView {
             running: machines.filter_map(|it| Some((it.node, it.machine.state()?))).collect(),
             reaches: &reaches,
             seen: &self.interner.observers[state.observer() as usize].observer,
@@ -182,8 +196,13 @@ impl<P: Model> Space<P> {
             params: world.params(),
             since: None,
             groups: OnceCell::new(),
-        };
-        let (findings, _) = P::check(cluster, None, &|index| self.invariants[index].is_some_and(is_selected));
+        })
+    }
+
+    /// Whether a state violates one of the question's invariants that `is_selected` accepts.
+    fn violates(&self, state: State<'_>, is_selected: &dyn Fn(&str) -> bool) -> bool {
+        let is_asked = |index: usize| self.invariants[index].is_some_and(is_selected);
+        let (findings, _) = self.view(state, |cluster| P::check(cluster, None, &is_asked));
         if findings.iter().any(|finding| matches!(finding, Finding::Unchecked { .. })) {
             self.has_given_up.set(true);
         }

@@ -91,7 +91,10 @@ parts! {
     Message { id: String, shape: Shape }
     Timer { id: String, title: Text, routine: bool }
     Request { line: Text, title: Text, help: Text, example: Text, sent: bool }
-    Property { id: String, title: Text, help: Text, within_ms: Option<u32>, computes_deadline: bool, claimed: bool }
+    Property {
+        id: String, title: Text, help: Text, within_ms: Option<u32>, computes_deadline: bool, claimed: bool,
+        sometimes: Vec<String>,
+    }
     Start {
         id: String, title: Text, script: String, requests: Vec<Text>, steps: BTreeMap<String, u8>,
         window_ms: Option<u16>,
@@ -321,6 +324,10 @@ impl Description {
                 "timing.driftPercent must be 0 to 50",
             ),
             (!self.wasi && self.properties.iter().any(|it| it.claimed), "only a WASI program can make claims"),
+            (
+                self.properties.iter().flat_map(|it| &it.sometimes).count() > LIST_LEN_MAX,
+                "too many sometimes conditions",
+            ),
             (self.requests.len() > LIST_LEN_MAX, "too many requests"),
             (self.workload.variants.len() > LIST_LEN_MAX, "too many variants of the workload"),
             (!(1 <= min && min <= max && max <= NODES_MAX), "workload.nodes must be a range within 1 to 16"),

@@ -35,6 +35,8 @@ mod plugin;
 mod protocol;
 mod register;
 mod runtime;
+mod sometimes;
+mod source_scan;
 mod system_model;
 mod text;
 mod timers;

@@ -36,6 +36,7 @@ impl Linearizable {
             ),
             within_ms: None,
             computes_deadline: false,
+            sometimes: Vec::new(),
         }
     }
 

@@ -20,6 +20,7 @@ use crate::description::{self, Description, StateKind};
 use crate::failure::{Failure, FailureKind};
 use crate::guest::{Guest, Program};
 use crate::limits::EXHAUSTIONS_MAX;
+use crate::sometimes::{self, Condition};
 use crate::text::plain;
 use crate::values::Inputs;
 use crate::wasi::Host;
@@ -70,6 +71,7 @@ pub struct Plugin {
     pub(crate) is_script: bool,
     /// For each thread.
     calls: Vec<Mutex<Calls>>,
+    conditions: OnceLock<Vec<Condition>>,
     first_failure: OnceLock<Failure>,
     failure_count: AtomicUsize,
     serves_program: AtomicBool,
@@ -90,6 +92,7 @@ type Cache<T> = std::collections::HashMap<u64, T, BuildHasherDefault<Fingerprint
 pub(crate) enum Reader {
     Observer,
     Property(usize),
+    Sometimes(usize),
 }
 
 struct Calls {
@@ -160,6 +163,7 @@ impl Plugin {
             description,
             is_script,
             calls,
+            conditions: OnceLock::new(),
             first_failure: OnceLock::new(),
             failure_count: AtomicUsize::new(0),
             serves_program: AtomicBool::new(false),
@@ -210,6 +214,14 @@ impl Plugin {
     #[doc(hidden)]
     pub fn members_json(&self, nodes: &[String]) -> String {
         crate::system_model::members_json(self.description, nodes)
+    }
+
+    /// What a search has to reach. Only a search asks, so loading does not pay for reading the source.
+    pub(crate) fn conditions(&self) -> &[Condition] {
+        self.conditions.get_or_init(|| {
+            let program = Arc::clone(&self.calls().program);
+            sometimes::conditions(self, program.source.as_deref())
+        })
     }
 
     pub(crate) fn warn(&self, warning: String) {

@@ -391,10 +391,18 @@
     return { state, answer: answer === undefined ? undefined : String(answer) };
   }
 
+  function titlesOf(id, { sometimes }) {
+    if (sometimes === undefined) return undefined;
+    if (sometimes?.constructor !== Object || Object.values(sometimes).some((it) => typeof it !== 'function')) {
+      throw new TypeError(`${id}.sometimes must be like { 'some node leads': (states) => … }`);
+    }
+    return keys(sometimes);
+  }
+
   function describe() {
     const { name, title, summary, welcome, state, convergenceMs, workload, proof, notes, members } = plugin;
     const list = (table, main, make) => entries(table ?? {}).map(([id, entry]) => make(id, full(entry, main)));
-    const property = (id, { check, ...rest }) => ({ id, title: titled(id), ...rest });
+    const property = (id, { check, ...rest }) => ({ id, title: titled(id), ...rest, sometimes: titlesOf(id, rest) });
     return {
       ...{ interface: 1, name, title, summary, welcome, state, convergenceMs, workload, proof, notes, members },
       rules: list(plugin.rules, 'title', (id, rule) => ({ id, source: plugin.source, ...rule })),
@@ -510,8 +518,17 @@
     return `{"history":${stringify(history)}}`;
   }
 
-  function judge({ property, ctx, running, states = OMITTED_STATES, groups, reaches, history }) {
-    const { check } = full(plugin.invariants?.[property] ?? plugin.liveness[property], 'check');
+  const propertyOf = (id) => full(plugin.invariants?.[id] ?? plugin.liveness?.[id], 'check');
+
+  /** The source of a property's check, and of the functions that choose what it sees if that is not the whole state. */
+  function sources({ property }) {
+    const filters = plugin.watch ? `${plugin.watch}\n${plugin.observe}\n${stringify(plugin.history)}` : undefined;
+    return { check: String(propertyOf(property).check), filters };
+  }
+
+  function judge({ property, condition, ctx, running, states = OMITTED_STATES, groups, reaches, history }) {
+    const entry = propertyOf(property);
+    const check = condition === undefined ? entry.check : entry.sometimes[condition];
     const majority = (ctx.nodes.length >> 1) + 1;
     const found = check(states, {
       ...ctx,
@@ -521,6 +538,9 @@
       reaches,
       history: history ?? plugin.history ?? {},
     });
+    if (condition !== undefined && typeof found !== 'boolean') {
+      throw new TypeError(`“${condition}” must return true or false`);
+    }
     return found === true ? '{"holds":true}' : stringify(violation(property, found));
   }
 
@@ -542,7 +562,10 @@
         return stepped(init(ctx, request.disk), effects, request, replacer);
       }
       case 'judge':
+      case 'sometimes':
         return judge(request);
+      case 'sources':
+        return stringify(sources(request));
       case 'observe':
         return observe(request);
       case 'apply':

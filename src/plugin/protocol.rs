@@ -4,7 +4,7 @@ use std::sync::{Arc, LazyLock};
 
 use consensus_lab_api::node::{
     Answer, AnswerKind, ClusterView, Context, Delay, Effect, Effects, Event, Finding, Importance, KeyFields, NodeId,
-    Observation, Property, Protocol, Requirement, Roster, fingerprint_of,
+    Observation, Property, Protocol, Requirement, Roster, Sometimes, fingerprint_of,
 };
 
 use consensus_lab_api::system_model::Part;
@@ -12,7 +12,7 @@ use consensus_lab_api::system_model::Part;
 use crate::description::{Description, LOG_KIND, NOTE_KINDS, StateKind, WAKE_TIMER};
 use crate::failure::{Failure, FailureKind};
 use crate::limits::{DISK_BYTES_MAX, EFFECTS_MAX, PROPERTIES_MAX};
-use crate::plugin::{Plugin, Reader};
+use crate::plugin::{Outcome, Plugin, Reader};
 use crate::timers;
 use crate::values::{Disk, Extra, Message, Name, Note, NoteColumn, Observer, Params, Rules, State, Timer};
 use crate::wire::{self, ARRAY, Judged, OBJECT, Observed, Status, joined, push_joined, push_quoted, quoted};
@@ -284,7 +284,7 @@ impl Observer {
 }
 
 /// The first failure of a running node or of the observer.
-fn failure_in(cluster: &ClusterView<'_, Plugged>) -> Option<Note> {
+pub fn failure_in(cluster: &ClusterView<'_, Plugged>) -> Option<Note> {
     let nodes = cluster.running.iter().map(|(_, state)| &state.failure);
     nodes.chain([&cluster.seen.failure]).flatten().next().map(|failure| failure_note(failure))
 }
@@ -300,6 +300,60 @@ fn judge_clients(cluster: &ClusterView<'_, Plugged>) -> Finding<Plugged> {
     let column = named(&["answer"]).or(named(&["value", "store"])).or(shown().next()).or(columns.first());
     let cells = column.map(|column| (node, column.id.as_str())).into_iter().collect();
     if misfit.is_proved { Finding::Broken { why, cells } } else { Finding::Unchecked { why } }
+}
+
+/// Asks the plug-in whether the property with this index holds, or else its `sometimes` condition with this title.
+pub fn ask_check(
+    plugin: &Plugin,
+    cluster: &ClusterView<'_, Plugged>,
+    index: usize,
+    condition: Option<&str>,
+) -> Outcome<Judged> {
+    let property = &plugin.description.properties[index];
+    let roster = &*cluster.params.complete(cluster.roster);
+    // An invariant is not told about the links, so that its answers can be reused more often.
+    let groups = if property.within_ms.is_some() { cluster.groups() } else { &[] };
+    let is_linked = |one, other| (cluster.reaches)(one, other) && (cluster.reaches)(other, one);
+    let is_member = |node: &NodeId| !cluster.params.is_outsider(roster.name(*node));
+    let states = || cluster.running.iter().filter(|(node, _)| is_member(node));
+    let running = || states().map(|(node, _)| *node);
+    let linked_to = |node| (node, running().filter(|other| is_linked(node, *other)).collect());
+    let links: Vec<(NodeId, Vec<NodeId>)> =
+        if property.within_ms.is_some() { running().map(linked_to).collect() } else { Vec::new() };
+    let watched: Vec<_> = states().map(|(node, state)| (*node, &state.watched)).collect();
+    let history = cluster.seen.history.as_deref().unwrap_or("null");
+    let head_key = fingerprint_of(&("judge", index, condition, roster, cluster.rules, cluster.params));
+    let head = plugin.shared_text(head_key, || {
+        let ctx = context_field("", &members(cluster.params, roster, roster.ids()), cluster.rules, cluster.params);
+        let id = &property.id;
+        match condition {
+            Some(title) => format!(r#"{{"op":"sometimes","property":"{id}",{ctx},"condition":{}"#, quoted(title)),
+            None => format!(r#"{{"op":"judge","property":"{id}",{ctx}"#),
+        }
+    });
+    let request = |has_states| {
+        let states_len: usize = watched.iter().map(|(_, state)| state.len()).sum();
+        let mut json = String::with_capacity(head.len() + states_len + history.len() + SPARE_BYTES);
+        json.extend([&head, r#","running":"#]);
+        push_joined(&mut json, ARRAY, &watched, |json, (node, _)| push_quoted(json, roster.name(*node)));
+        if has_states {
+            json.push_str(r#","states":"#);
+            push_joined(&mut json, ARRAY, &watched, |json, (_, state)| json.push_str(state));
+        }
+        let groups = groups.iter().filter(|group| group.iter().any(is_member));
+        let groups = joined(ARRAY, groups.map(|group| names(roster, group.iter().copied().filter(is_member))));
+        let entry = |(node, linked): &(NodeId, Vec<NodeId>)| {
+            format!("{}:{}", quoted(roster.name(*node)), names(roster, linked.iter().copied()))
+        };
+        let reaches = joined(OBJECT, links.iter().map(entry));
+        json.extend([r#","groups":"#, &groups, r#","reaches":"#, &reaches, r#","history":"#, history, "}"]);
+        json
+    };
+    let reader = if condition.is_some() { Reader::Sometimes(index) } else { Reader::Property(index) };
+    plugin.ask_reader(reader, |has_states| {
+        let sent = Vec::from_iter(watched.iter().map(|(node, state)| (node, has_states.then_some(state))));
+        plugin.ask::<Judged>(fingerprint_of(&(head_key, has_states, sent, history, &links)), || request(has_states))
+    })
 }
 
 fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
@@ -322,46 +376,7 @@ fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
     if cluster.seen.is_outgrown {
         return Finding::Unchecked { why: failure_note("its history has outgrown the limits") };
     }
-    let roster = &*cluster.params.complete(cluster.roster);
-    // An invariant is not told about the links, so that its answers can be reused more often.
-    let groups = if property.within_ms.is_some() { cluster.groups() } else { &[] };
-    let is_linked = |one, other| (cluster.reaches)(one, other) && (cluster.reaches)(other, one);
-    let is_member = |node: &NodeId| !cluster.params.is_outsider(roster.name(*node));
-    let states = || cluster.running.iter().filter(|(node, _)| is_member(node));
-    let running = || states().map(|(node, _)| *node);
-    let linked_to = |node| (node, running().filter(|other| is_linked(node, *other)).collect());
-    let links: Vec<(NodeId, Vec<NodeId>)> =
-        if property.within_ms.is_some() { running().map(linked_to).collect() } else { Vec::new() };
-    let watched: Vec<_> = states().map(|(node, state)| (*node, &state.watched)).collect();
-    let history = cluster.seen.history.as_deref().unwrap_or("null");
-    let head_key = fingerprint_of(&("judge", index, roster, cluster.rules, cluster.params));
-    let head = plugin.shared_text(head_key, || {
-        let ctx = context_field("", &members(cluster.params, roster, roster.ids()), cluster.rules, cluster.params);
-        format!(r#"{{"op":"judge","property":"{}",{ctx}"#, property.id)
-    });
-    let request = |has_states| {
-        let states_len: usize = watched.iter().map(|(_, state)| state.len()).sum();
-        let mut json = String::with_capacity(head.len() + states_len + history.len() + SPARE_BYTES);
-        json.extend([&head, r#","running":"#]);
-        push_joined(&mut json, ARRAY, &watched, |json, (node, _)| push_quoted(json, roster.name(*node)));
-        if has_states {
-            json.push_str(r#","states":"#);
-            push_joined(&mut json, ARRAY, &watched, |json, (_, state)| json.push_str(state));
-        }
-        let groups = groups.iter().filter(|group| group.iter().any(is_member));
-        let groups = joined(ARRAY, groups.map(|group| names(roster, group.iter().copied().filter(is_member))));
-        let entry = |(node, linked): &(NodeId, Vec<NodeId>)| {
-            format!("{}:{}", quoted(roster.name(*node)), names(roster, linked.iter().copied()))
-        };
-        let reaches = joined(OBJECT, links.iter().map(entry));
-        json.extend([r#","groups":"#, &groups, r#","reaches":"#, &reaches, r#","history":"#, history, "}"]);
-        json
-    };
-    let judged = plugin.ask_reader(Reader::Property(index), |has_states| {
-        let sent = Vec::from_iter(watched.iter().map(|(node, state)| (node, has_states.then_some(state))));
-        plugin.ask::<Judged>(fingerprint_of(&(head_key, has_states, sent, history, &links)), || request(has_states))
-    });
-    let finding = judged.and_then(|judged| {
+    let finding = ask_check(plugin, cluster, index, None).and_then(|judged| {
         if judged.holds {
             return Ok(Finding::Holds);
         }
@@ -369,6 +384,7 @@ fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
             Some(id) => Some(description.columns.iter().find(|it| it.id == *id).ok_or_else(|| unknown("column", id))?),
             None => description.columns.first(),
         };
+        let roster = cluster.params.complete(cluster.roster);
         let mut cells = Vec::new();
         for name in &judged.nodes {
             let node = roster.find(name).ok_or_else(|| unknown("node", name))?;
@@ -550,6 +566,10 @@ impl Protocol for Plugged {
                 seen.record("stop", node, &[]);
             }
         }
+    }
+
+    fn sometimes() -> &'static [Sometimes<Self>] {
+        &crate::sometimes::SLOTS
     }
 
     fn properties() -> &'static [Property<Self>] {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 
-use consensus_lab_api::info::{PropertyKind, ProtocolInfo};
+use consensus_lab_api::info::{PropertyKind, ProtocolInfo, SometimesInfo};
 use consensus_lab_api::loaded::{ClientOperation, Deferred, Loaded, WorkloadVariant};
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::{ParamError, ParamSet, Roster, RuleInfo};
@@ -280,6 +280,10 @@ impl Loaded for Registered {
         let declared = self.code.description().linearizable.as_ref();
         let has_only_updates = declared.is_some_and(|it| it.model == description::Model::Custom && it.read.is_none());
         self.operation(request).is_some_and(|operation| has_only_updates || operation.is_read())
+    }
+
+    fn sometimes(&self) -> Vec<SometimesInfo> {
+        self.code.0.iter().flat_map(|plugin| plugin.conditions()).map(|it| it.info.clone()).collect()
     }
 
     fn progress_nodes_min(&self) -> Option<u8> {

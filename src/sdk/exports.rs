@@ -138,6 +138,7 @@ struct Request<'a> {
     state: Json<'a>,
     disk: Json<'a>,
     property: &'a str,
+    condition: String,
     running: Vec<String>,
     states: Vec<Json<'a>>,
     groups: Vec<Vec<String>>,
@@ -220,10 +221,13 @@ fn answer<P: Protocol, S: Store<Node = P>>(store: &mut S, request: Request, out:
             write_json(out, &history);
             out.push(b'}');
         }
-        "judge" => {
+        "judge" | "sometimes" => {
             let running = request.running.into_iter().zip(request.states.into_iter().map(Json::parse)).collect();
-            match P::judge(request.property, &Cluster { running, groups: request.groups, history: history(), settings })
-            {
+            let cluster = Cluster { running, groups: request.groups, history: history(), settings };
+            if op == "sometimes" {
+                return write_json(out, &json!({"holds": P::sometimes(&request.condition, &cluster)}));
+            }
+            match P::judge(request.property, &cluster) {
                 Ok(()) => out.extend(br#"{"holds":true}"#),
                 Err(it) => {
                     write_json(out, &json!({"holds": false, "why": it.why, "nodes": it.nodes, "column": it.column}))

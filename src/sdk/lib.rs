@@ -48,6 +48,12 @@ pub trait Protocol: Sized + 'static {
     /// # Errors
     /// It is violated.
     fn judge(property: &str, cluster: &Cluster<Self>) -> Result<(), Violation>;
+
+    /// Whether the cluster is in a state that a property lists under `sometimes`, such as `"some node leads"`. A search
+    /// that never gets there is undecided.
+    fn sometimes(_condition: &str, _cluster: &Cluster<Self>) -> bool {
+        false
+    }
 }
 
 /// A node that the lab keeps as JSON. Nodes with equal JSON are equal to the checker, so no field may be skipped.

@@ -63,7 +63,7 @@ impl Protocol for Node {
                 { "id": "vote", "title": "Vote", "kind": "node", "durable": true },
                 { "id": "voters", "title": "Voters", "kind": "tally" },
             ],
-            "properties": [{ "id": "one_leader", "title": "At most one leader" }],
+            "properties": [{ "id": "one_leader", "title": "At most one leader", "sometimes": ["some node leads"] }],
         })
     }
 
@@ -107,6 +107,11 @@ impl Protocol for Node {
             Some([(a, _), (b, _)]) => Err(Violation::new(format!("{a} and {b} both lead")).at("role", [a, b])),
             None => Ok(()),
         }
+    }
+
+    // That also holds if nobody ever wins. So a search is undecided unless it gets here, with each size of cluster.
+    fn sometimes(_condition: &str, cluster: &Cluster<Self>) -> bool {
+        cluster.running.iter().any(|(_, leads)| *leads)
     }
 }
 

@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 use std::marker::PhantomData;
 use std::sync::Arc;
 
-use super::convert::{context, erase_effects, erase_finding, event, finding, node_view, rules, run_view};
+use super::convert::{cluster_view, context, erase_effects, erase_finding, event, finding, node_view, rules, run_view};
 use super::{DynProtocol, Erased, Memory, Rules, Timer, Value};
 use crate::info::ProtocolInfo;
 use crate::loaded::Gaps;
@@ -136,6 +136,9 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
         let params = params.get::<P, _>();
         <P as Model>::timeout_ms(params, P::gaps(params).map_or(property, |gaps| gaps.properties.slot(property)))
     }
+    fn is_reached(&self, cluster: ClusterView<'_, Erased>, condition: usize) -> bool {
+        <P as Model>::is_reached(cluster_view(cluster), condition)
+    }
     fn check(
         &self,
         cluster: ClusterView<'_, Erased>,
@@ -143,16 +146,7 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
         is_asked: &dyn Fn(usize) -> bool,
     ) -> (Vec<Finding<Erased>>, Option<Groups>) {
         let before: Vec<Finding<P>> = since.map_or_else(Vec::new, |(_, before)| before.iter().map(finding).collect());
-        let cluster = ClusterView::<P> {
-            running: cluster.running.into_iter().map(|(node, state)| (node, state.get::<P, _>())).collect(),
-            reaches: cluster.reaches,
-            seen: cluster.seen.get::<P, _>(),
-            roster: cluster.roster,
-            rules: rules::<P>(cluster.rules),
-            params: cluster.params.get::<P, _>(),
-            since: None,
-            groups: cluster.groups,
-        };
+        let cluster = cluster_view::<P>(cluster);
         if let Some(Gaps { properties: gap, .. }) = P::gaps(cluster.params) {
             let (mut findings, groups) =
                 <P as Model>::check(cluster, None, &|slot| gap.index(slot).is_some_and(is_asked));

@@ -1,7 +1,7 @@
 //! Converts contexts, events, effects and findings between their typed and erased forms.
 
 use super::{Erased, Rules, Timer, Value};
-use crate::node::{Context, Effect, Effects, Event, Finding};
+use crate::node::{ClusterView, Context, Effect, Effects, Event, Finding};
 use crate::remote::{self, RemoteCall};
 use crate::view::{Exhibit, NodeView, RunView};
 
@@ -20,6 +20,19 @@ pub(super) fn event<P: Exhibit>(event: Event<Erased>) -> Event<P> {
         Event::Disconnected { peer, over } => Event::Disconnected { peer, over },
         Event::Timer(timer) => Event::Timer(*timer.get::<P, _>()),
         Event::Request(request) => Event::Request(request.take::<P, _>()),
+    }
+}
+
+pub(super) fn cluster_view<P: Exhibit>(cluster: ClusterView<'_, Erased>) -> ClusterView<'_, P> {
+    ClusterView {
+        running: cluster.running.into_iter().map(|(node, state)| (node, state.get::<P, _>())).collect(),
+        reaches: cluster.reaches,
+        seen: cluster.seen.get::<P, _>(),
+        roster: cluster.roster,
+        rules: rules::<P>(cluster.rules),
+        params: cluster.params.get::<P, _>(),
+        since: None,
+        groups: cluster.groups,
     }
 }
 

@@ -69,6 +69,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn observed_fingerprint(&self, state: &Memory) -> Option<u64>;
     fn size_allowance_ms(&self, rules: &Rules, params: &Value, property: usize, nodes: usize) -> u64;
     fn timeout_ms(&self, params: &Value, property: usize) -> u64;
+    fn is_reached(&self, cluster: ClusterView<'_, Erased>, condition: usize) -> bool;
     fn check(
         &self,
         cluster: ClusterView<'_, Erased>,
@@ -204,6 +205,9 @@ impl Model for Erased {
     }
     fn timeout_ms(params: &Value, property: usize) -> u64 {
         params.protocol().timeout_ms(params, property)
+    }
+    fn is_reached(cluster: ClusterView<'_, Self>, condition: usize) -> bool {
+        cluster.seen.protocol().is_reached(cluster, condition)
     }
     fn check<'a>(
         cluster: ClusterView<'a, Self>,

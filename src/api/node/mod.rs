@@ -38,7 +38,9 @@ pub use id::{Connection, NodeId};
 pub use params::{
     ParamError, ParamInfo, ParamSet, read_choice, read_duration_ms, read_number, read_time_ms, write_duration_ms,
 };
-pub use property::{ClusterView, Finding, Groups, Importance, KeyFields, Observation, Property, Requirement};
+pub use property::{
+    ClusterView, Finding, Groups, Importance, KeyFields, Observation, Property, Requirement, Sometimes,
+};
 pub use rules::{
     RULES_MAX, RuleGroup, RuleInfo, RulePreset, RuleSet, groups_are_known, presets_are_known, rule_bits, rules_of_bits,
 };
@@ -234,6 +236,12 @@ pub trait Protocol: Copy + Debug + Eq + Ord + Hash + 'static {
 
     /// The protocol's safety and liveness properties.
     fn properties() -> &'static [Property<Self>] {
+        &[]
+    }
+
+    /// What a search has to reach before the properties count as tested. Without any, it is enough that some step
+    /// changes the [`key_fields`](Self::key_fields) or carries out a request.
+    fn sometimes() -> &'static [Sometimes<Self>] {
         &[]
     }
 }

@@ -185,3 +185,26 @@ pub struct Property<P: Protocol> {
     /// Checks the property at one frame.
     pub check: &'static (dyn Fn(&ClusterView<'_, P>) -> Finding<P> + Sync),
 }
+
+/// A state that a search has to reach before a property counts as tested. “At most one leader” holds in a cluster that
+/// never elects one, so it needs “some node leads”. One run for each cluster size is enough.
+#[non_exhaustive]
+pub struct Sometimes<P: Protocol> {
+    /// The id of the property. A search that does not check it need not reach the state.
+    pub property: &'static str,
+    /// The state as a clause, such as `"some node leads"`.
+    pub title: &'static str,
+    /// Whether the cluster is in that state. It may read only what the property's own check may read.
+    pub check: &'static (dyn Fn(&ClusterView<'_, P>) -> bool + Sync),
+}
+
+impl<P: Protocol> Sometimes<P> {
+    /// A condition for the property with this id.
+    pub const fn new(
+        property: &'static str,
+        title: &'static str,
+        check: &'static (dyn Fn(&ClusterView<'_, P>) -> bool + Sync),
+    ) -> Self {
+        Self { property, title, check }
+    }
+}

@@ -289,7 +289,7 @@ impl Untimed {
         if !needs_progress || info.proof.ask.is_empty() || info.loaded.is_none() {
             coverage.clear(&[Reason::NoProgress]);
         }
-        for (node, request) in answers {
+        for (node, request, _) in answers {
             let mut all = sent_in(&self.point.timeline).chain(asked.iter().map(|it| (it.0, &it.1)));
             coverage.see_success(request, all.any(|it| it == (*node, request)), roster);
         }
