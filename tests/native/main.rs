@@ -21,6 +21,7 @@ mod itchain_timers;
 mod notes;
 mod properties;
 mod recovery;
+mod register;
 mod registry;
 mod same_everywhere;
 mod scenarios;

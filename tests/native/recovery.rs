@@ -90,56 +90,6 @@ fn registers_with_too_many_keys_to_merge_still_converge() {
 }
 
 #[test]
-fn a_host_that_restarts_alone_does_not_reuse_the_ids_of_its_changes() {
-    for fault in ["crash", "wipe"] {
-        assert_holds(&format!(
-            "protocol watercraft\nnodes a\nat 2s set x 1 at a\nat 3s spawn b through a\nat 4s cut a\nat 4s {fault} a\n\
-             at 5s restart a\nat 9s set y 1 at a\nat 10s heal a\nrun 30s\nexpect register everyone is x=1 y=1"
-        ));
-    }
-}
-
-#[test]
-fn versions_can_be_switched_while_the_register_is_in_use() {
-    assert_holds(
-        "protocol watercraft\nnodes a b c\nat 3s set x 1 at b\nat 4s rule version_values off\nat 5s set y 1 at c\n\
-         at 6s rule version_values on\nat 7s delete x at b\nrun 10s\nexpect register everyone is y=1\n\
-         expect property same_register",
-    );
-}
-
-#[test]
-fn no_set_or_deletion_is_undone_under_random_pauses_partitions_and_crashes() {
-    const NODES: [&str; 4] = ["a", "b", "c", "d"];
-    let script = |seed: u64, rules: &str| {
-        let mut random = seed;
-        let mut below = |limit: usize| {
-            random = consensus_lab::node::fingerprint_of(&random);
-            (random % limit as u64) as usize
-        };
-        let mut script = format!("protocol watercraft\nnodes a b c d\nrules {rules}\nrun 90s\n");
-        for start_ms in (3_000..40_000).step_by(8_000) {
-            let victim = below(2);
-            let (fault, repair) = [("pause", "resume"), ("cut", "heal"), ("crash", "restart")][below(3)];
-            let end_ms = start_ms + 1 + below(7_000);
-            script += &format!("at {start_ms}ms {fault} {0}\nat {end_ms}ms {repair} {0}\n", NODES[victim]);
-            for at_ms in (start_ms + 1..start_ms + 8_000).step_by(400) {
-                let (node, key) = (below(4), below(3));
-                let request = if below(3) == 0 { format!("delete k{key}") } else { format!("set k{key} {at_ms}") };
-                if node != victim || fault == "cut" || at_ms > end_ms {
-                    script += &format!("at {at_ms}ms {request} at {}\n", NODES[node]);
-                }
-            }
-        }
-        script + "expect from 0s property no_undone_change\nexpect property same_register"
-    };
-    (0..30).for_each(|seed| assert_holds(&script(seed, "+version_values")));
-    let holds_without =
-        |seed| measure(&read(&script(seed, "-version_values")).expect("it reads"), 1).expect("it runs").is_as_declared;
-    assert!(!(0..30).all(holds_without));
-}
-
-#[test]
 fn a_healed_partition_keeps_the_keys_of_both_sides_and_the_values_of_the_host() {
     assert_holds(
         "protocol watercraft\nnodes b c d e\nat 3s partition b c | d e\nat 12s set k 1 at c\nat 12s set x 1 at c\n\

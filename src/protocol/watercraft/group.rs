@@ -58,7 +58,7 @@ impl Disk for Saved {
 
     fn apply(&mut self, write: SavedUpdate) {
         match wire::read(&write.0) {
-            Some(Update::Change { change, .. }) => self.0.apply(&change),
+            Some(Update::Change { change, .. }) => _ = self.0.apply(&change),
             Some(Update::Whole(held)) => self.0 = self.0.merged(&held),
             None => {}
         }
@@ -118,7 +118,10 @@ fn inner(ctx: &Context<Group>) -> Context<WaterCraft> {
 fn finish(state: &mut State, effects: Effects<WaterCraft>, out: &mut Effects<Group>) {
     for update in state.client.journal.replace(Vec::new()).unwrap_or_default() {
         out.apply(match wire::read(&update) {
-            Some(Update::Change { change, .. }) => News::One(change.key, change.value),
+            Some(Update::Change { change, .. }) => {
+                let value = state.register.get(&change.key).cloned();
+                News::One(change.key, value)
+            }
             _ => News::All(state.register.entries()),
         });
         out.save(SavedUpdate(update));

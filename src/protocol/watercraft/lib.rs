@@ -51,7 +51,9 @@ mod tests;
 
 use strum::VariantNames;
 
-use crate::node::{Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster};
+use crate::node::{
+    Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, Sometimes,
+};
 use crate::view::{
     Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Pace, Phrase, Proof, Relation, RequestForm, RoleInfo,
     RoundTrips, SearchStart, Warning, Workload,
@@ -168,6 +170,10 @@ impl Protocol for WaterCraft {
 
     fn properties() -> &'static [Property<Self>] {
         properties::PROPERTIES
+    }
+
+    fn sometimes() -> &'static [Sometimes<Self>] {
+        properties::SOMETIMES
     }
 }
 

@@ -4,6 +4,7 @@ use crate::node::Importance;
 use crate::note::Note;
 use crate::params::HostPolicy;
 use crate::state::State;
+use crate::versions::undone::RECORDS_MAX;
 use crate::view::{Phrase, count_of, say};
 
 /// How much a note matters to a reader.
@@ -148,6 +149,10 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::AsksToDelete(host) => say("@ ~ask host $0 to delete a key", &[host]),
         Note::DeletesKey { key, by } => {
             say("@ ~delete $0. the change from $1 ^go to every connected peer", &[key, by]).label("$0 deleted")
+        }
+        Note::KeepsKey { key, by } => say("@ ~keep $0: the deletion from $1 covers only other values", &[key, by]),
+        Note::TooManyChanges => {
+            say("the run has more than $0 different changes. shorten it", &[&RECORDS_MAX.to_string()])
         }
         Note::KeepsValues(from) => say("@ ~find no newer value in the register from $0", &[from]),
         Note::SkipsChange(by) => say("@ ~ignore a repeated or early change from $0", &[by]),

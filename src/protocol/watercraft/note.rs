@@ -211,4 +211,11 @@ pub enum Note {
     MissesChanges(NodeId),
     /// As host, merges a register that changes no value.
     KeepsValues(NodeId),
+    /// As host, applies a deletion that does not cover the key's current value.
+    KeepsKey {
+        key: String,
+        by: NodeId,
+    },
+    /// The properties have no room to record another change.
+    TooManyChanges,
 }

@@ -38,6 +38,7 @@ pub fn of(note: &Note) -> &'static [&'static str] {
         Note::AsksToSet(..)
         | Note::AsksToDelete(..)
         | Note::DeletesKey { .. }
+        | Note::KeepsKey { .. }
         | Note::KeepsValues(..)
         | Note::SkipsChange(..)
         | Note::MissesChanges(..)

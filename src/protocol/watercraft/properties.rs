@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::collections::{SortedMap, SortedSet};
-use crate::node::{ClusterView, Connection, Finding, NodeId, Property, Requirement};
+use crate::node::{ClusterView, Connection, Finding, NodeId, Property, Requirement, Sometimes};
 
 use super::WaterCraft;
 use super::addresses::address::WAIT_ROUNDS_MAX;
@@ -64,19 +64,38 @@ pub static PROPERTIES: &[Property<WaterCraft>] = &[
         id: "no_lost_key",
         title: "No key is lost",
         help: "A running node never loses a key of its register, whichever node becomes host, unless the register \
-               is full or a client has deleted that key.",
+               is full or a client has deleted that key since.",
         demand: Requirement::Always,
         check: &no_lost_key,
     },
     Property {
         id: "no_undone_change",
         title: "No change is undone",
-        help: "A running node that has a confirmed set or deletion never goes back to the value that it replaced. \
-               Watches the latest 64 changes, and those of a run’s first 1,024 values that are set only once.",
+        help: "A running node that has a confirmed set or deletion never goes back to an older value, unless clients have \
+               set that value more than once.",
         demand: Requirement::Always,
         check: &no_undone_change,
     },
 ];
+
+/// What a search must reach to have tested these properties.
+pub const SOMETIMES: &[Sometimes<WaterCraft>] = &[
+    Sometimes::new("known_host", "some node is host", &has_host),
+    Sometimes::new("no_lost_key", "some node has a key", &has_key),
+    Sometimes::new("no_undone_change", "a confirmed change replaces a value", &has_replaced_value),
+];
+
+fn has_host(cluster: &ClusterView<'_, WaterCraft>) -> bool {
+    cluster.running.iter().any(|(node, state)| state.role(*node) == Role::Host)
+}
+
+fn has_key(cluster: &ClusterView<'_, WaterCraft>) -> bool {
+    cluster.seen.registers.iter().any(|register| !register.is_empty())
+}
+
+fn has_replaced_value(cluster: &ClusterView<'_, WaterCraft>) -> bool {
+    cluster.seen.changes.has_replaced
+}
 
 /// Tracks which nodes have ever met, directly or transitively. The properties apply only within these groups, because
 /// networks that were never joined are not a split brain. Also watches each register for lost keys.
@@ -127,11 +146,10 @@ impl Met {
         if before.digest() == register.digest() {
             return;
         }
+        let lost = self.changes.compare(node, before, register);
         if self.lost_key.is_none() && (register.has_versions() || register.len() < KEYS_MAX) {
-            let lost = before.iter().find(|(key, _)| register.get(key).is_none() && !self.changes.may_be_deleted(key));
-            self.lost_key = lost.map(|(key, _)| (node, key.clone()));
+            self.lost_key = lost.map(|key| (node, key.clone()));
         }
-        self.changes.compare(node, before, register);
         *before = register.clone();
     }
 
@@ -361,6 +379,7 @@ fn same_register(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
 
 fn no_undone_change(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
     match cluster.seen.changes.undone.clone() {
+        None if cluster.seen.changes.is_incomplete => Finding::Unchecked { why: Note::TooManyChanges },
         None => Finding::Holds,
         Some((node, key)) => Finding::Broken { why: Note::UndoneChange { node, key }, cells: vec![(node, "register")] },
     }
@@ -368,6 +387,7 @@ fn no_undone_change(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft
 
 fn no_lost_key(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
     match cluster.seen.lost_key.clone() {
+        None if cluster.seen.changes.is_incomplete => Finding::Unchecked { why: Note::TooManyChanges },
         None => Finding::Holds,
         Some((node, key)) => Finding::Broken { why: Note::LostKey { node, key }, cells: vec![(node, "register")] },
     }

@@ -148,7 +148,7 @@ pub static RELATIONS: &[Relation<WaterCraft>] = &[
     },
 ];
 
-/// The checker's start states: a network that has converged, and one whose nodes have just started.
+/// The checker's start states: a network that has converged, one whose nodes have just started, and two that are merging.
 pub static OPENINGS: &[SearchStart] = &[
     SearchStart {
         id: "settled",
@@ -165,6 +165,14 @@ pub static OPENINGS: &[SearchStart] = &[
         asks: &["set a 1"],
         steps: &[],
         window_ms: 1_000,
+    },
+    SearchStart {
+        id: "split",
+        title: "two hosts that meet after a partition",
+        script: "nodes b c d\nat 2s set a 0 at b\nat 3s cut b\nat 8s heal b\nat 8s dial b at c\nrun 8s",
+        asks: &["set a 1", "delete a"],
+        steps: &[],
+        window_ms: 0,
     },
 ];
 

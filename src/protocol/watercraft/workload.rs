@@ -5,12 +5,14 @@ use crate::view::{Down, Tolerance, Workload};
 pub const TOLERANCE: Tolerance = Tolerance::of(Down::AllButOne);
 
 pub const WORKLOAD: Workload = Workload {
-    nodes: Some((1, 7)),
+    nodes: Some((1, 16)),
     params: "{|step={200ms|500ms|1s}} {|host={smallest|oldest|largest}}",
+    optional_rules: &["notice_closed"],
     actions: &[
         (1, "send hello at {node}"),
         (3, "set {key} {n} at {node}"),
-        (1, "delete {key} at {node}"),
+        (1, "set {key} {n} at {node}; delete {key} at {node}"),
+        (1, "set {key} {n} at {node}; {set {key} {n}b|delete {key}} at {other}"),
         (1, "dial {other} at {node}"),
     ],
     robust_properties: &["known_host", "same_register", "no_lost_key", "no_undone_change"],

@@ -2,13 +2,16 @@
 //!
 //! The node that is asked gives a change its id, so the change counts once, however many hosts it is sent to. It is
 //! confirmed when this node's copy includes it, which is after a host has applied and broadcast it.
+//!
+//! The host reports the values that came before a change, but which its writer did not know yet. The writer then removes
+//! them with a further deletion. A set hides them meanwhile, and a deletion is answered only when they are gone.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::history::{Change, ChangeId};
+use super::history::{Change, ChangeId, Value, ids_of};
 use super::{replication, wire};
 use crate::WaterCraft;
 use crate::explain::{RequestError, Success, success};
@@ -33,7 +36,7 @@ pub enum Boot {
 }
 
 /// What a change adds to the register.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct Growth {
     keys: i64,
     bytes: i64,
@@ -41,8 +44,13 @@ struct Growth {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct Waiting {
-    request: Request,
+    /// `None` if the change only removes hidden values.
+    request: Option<Request>,
     change: Change,
+    /// The serial of the request's first change.
+    first_serial: u64,
+    /// The values that the host had before that change, and has kept.
+    missed: Vec<ChangeId>,
     growth: Growth,
     /// The host that is expected to apply it.
     sent_to: Option<NodeId>,
@@ -57,9 +65,6 @@ struct Waiting {
 pub struct Client {
     pub boot: Boot,
     latest: ChangeId,
-    /// The host that it has asked last, and how often that has changed.
-    asked: Option<NodeId>,
-    round: u64,
     /// Oldest first.
     waiting: Vec<Waiting>,
     /// Whether the node has asked its host for the whole register since its last tick.
@@ -72,7 +77,7 @@ pub struct Client {
 impl Hash for Client {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         if self.boot != Boot::First || self.latest.serial > 0 || self.awaits_copy {
-            (self.boot, &self.latest, self.asked, self.round, &self.waiting, self.awaits_copy).hash(hasher);
+            (self.boot, &self.latest, &self.waiting, self.awaits_copy).hash(hasher);
         }
     }
 }
@@ -84,14 +89,20 @@ impl Client {
         }
     }
 
-    fn round_for(&mut self, host: NodeId) -> u64 {
-        self.round += u64::from(self.asked.replace(host) != Some(host));
-        self.round
+    /// Notes which values a host has kept when it applied a change, if that is one of this node's.
+    pub fn learn_missed(&mut self, id: &ChangeId, missed: &[ChangeId]) {
+        let is_first = |waiting: &&mut Waiting| waiting.first_serial == id.serial && waiting.change.id == *id;
+        if !missed.is_empty()
+            && let Some(waiting) = self.waiting.iter_mut().find(is_first)
+        {
+            waiting.missed = missed.to_vec();
+        }
     }
 
     pub fn number_boot(&mut self, peer: NodeId, over: Connection) {
         if self.boot == Boot::Restarted {
             self.boot = Boot::Numbered(peer, over);
+            self.latest = ChangeId::default();
         }
     }
 }
@@ -109,23 +120,39 @@ pub fn submit(
 ) -> Result<(), RequestError> {
     let growth = growth_of(state, key, value);
     admit(ctx, state, request, growth)?;
-    let replaces = state.register.history.versions.get(key).map(|version| version.id.clone()).unwrap_or_default();
-    let change =
-        Change { id: next_id(ctx, state), replaces, round: 0, key: key.to_owned(), value: value.map(str::to_owned) };
-    let mut waiting = Waiting { request: request.clone(), change, growth, sent_to: None, age: 0, sent_at: 0 };
-    if state.role(ctx.me) == Role::Member {
-        transmit(state, &mut waiting, out);
-    }
-    state.client.waiting.push(waiting);
+    let mut replaces = ids_of(state.register.values_of(key));
+    let mut earlier = state.client.waiting.iter().map(|waiting| &waiting.change);
+    replaces.extend(earlier.rfind(|change| change.key == key && change.value.is_some()).map(|set| set.id.clone()));
+    choose_writer(ctx, state, request);
+    let change = Change { id: next_id(state), replaces, attempt: 0, key: key.to_owned(), value: value.map(Arc::from) };
+    let waiting = Waiting {
+        request: Some(request.clone()),
+        first_serial: change.id.serial,
+        change,
+        missed: Vec::new(),
+        growth,
+        sent_to: None,
+        age: 0,
+        sent_at: 0,
+    };
+    enqueue(ctx, state, waiting, out);
     commit_as_host(ctx, state, out);
     Ok(())
 }
 
+fn enqueue(ctx: &Context<WaterCraft>, state: &mut State, mut waiting: Waiting, out: &mut Effects<WaterCraft>) {
+    if state.role(ctx.me) == Role::Member {
+        transmit(state, &mut waiting, out);
+    }
+    state.client.waiting.push(waiting);
+}
+
 fn growth_of(state: &State, key: &str, value: Option<&str>) -> Growth {
-    let before = match state.client.waiting.iter().rfind(|waiting| waiting.change.key == key) {
-        Some(waiting) => waiting.change.value.as_deref(),
-        None => state.register.get(key).map(String::as_str),
-    };
+    let before =
+        match state.client.waiting.iter().rfind(|waiting| waiting.request.is_some() && waiting.change.key == key) {
+            Some(waiting) => waiting.change.value.as_deref(),
+            None => state.register.get(key).map(String::as_str),
+        };
     let bytes = |value: Option<&str>| value.map_or(0, |value| (key.len() + value.len()) as i64);
     Growth { keys: i64::from(value.is_some()) - i64::from(before.is_some()), bytes: bytes(value) - bytes(before) }
 }
@@ -154,27 +181,61 @@ fn admit(ctx: &Context<WaterCraft>, state: &State, request: &Request, growth: Gr
 }
 
 /// A change that was given up would block all later ones of its writer, so the node then continues as a new writer.
-fn next_id(ctx: &Context<WaterCraft>, state: &mut State) -> ChangeId {
+/// Until a restart has a number, each change has a new writer, so that only equal histories can have equal ids.
+fn choose_writer(ctx: &Context<WaterCraft>, state: &mut State, request: &Request) {
     let Client { boot, latest, waiting, .. } = &state.client;
-    if latest.serial == 0 || (waiting.is_empty() && state.register.serial_of(&latest.writer) != latest.serial) {
-        let number = fingerprint_of(&(ctx.disk_generation, boot, latest, state.members(), state.register.digest()));
-        state.client.latest = ChangeId { writer: format!("{}.{number:x}", ctx.name(ctx.me)), serial: 0 };
+    let has_given_up = state.register.serial_of(&latest.writer) != latest.serial;
+    if latest.serial == 0 || (waiting.is_empty() && (has_given_up || *boot == Boot::Restarted)) {
+        let origin = (ctx.disk_generation, boot, latest, request, state.members(), state.register.digest());
+        let writer = format!("{}.{:x}", ctx.name(ctx.me), fingerprint_of(&origin));
+        state.client.latest = ChangeId { writer: writer.into(), serial: 0 };
     }
+}
+
+fn next_id(state: &mut State) -> ChangeId {
     state.client.latest.serial += 1;
     state.client.latest.clone()
 }
 
-/// Answers the changes that this node's copy includes.
+/// Answers the changes that this node's copy includes, and removes the values that they have missed.
 pub fn confirm(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
     let count = state.client.waiting.partition_point(|waiting| state.register.includes(&waiting.change.id));
-    for Waiting { request, change, .. } in state.client.waiting.drain(..count) {
-        let done = match change.value {
-            _ if state.host != ctx.me => Success::AskedHost(state.host),
-            Some(_) => Success::Set,
-            None => Success::Deleted,
-        };
-        out.done(request, success(done, ctx.me, &ctx.roster));
+    let included: Vec<Waiting> = state.client.waiting.drain(..count).collect();
+    for mut waiting in included {
+        let replaces = leftovers(&waiting, state.register.values_of(&waiting.change.key));
+        let is_set = waiting.change.value.is_some();
+        if let Some(request) = waiting.request.take_if(|_| is_set || replaces.is_empty()) {
+            let done = match is_set {
+                _ if state.host != ctx.me => Success::AskedHost(state.host),
+                true => Success::Set,
+                false => Success::Deleted,
+            };
+            out.done(request, success(done, ctx.me, &ctx.roster));
+        }
+        if !replaces.is_empty() {
+            waiting.change = Change { id: next_id(state), replaces, attempt: 0, value: None, ..waiting.change };
+            enqueue(ctx, state, Waiting { growth: Growth::default(), sent_to: None, ..waiting }, out);
+        }
     }
+}
+
+/// Which of its key's values a change that has been applied still has to remove.
+fn leftovers(Waiting { request, change, first_serial, missed, .. }: &Waiting, values: &[Value]) -> Vec<ChangeId> {
+    let mut ids = ids_of(values);
+    // Two hosts may have applied repeated sets in opposite orders, and their writers would remove each other's values.
+    if request.is_none() || (change.value.is_some() && change.attempt > 1) {
+        return Vec::new();
+    }
+    if change.value.is_some() {
+        ids.retain(|id| missed.contains(id));
+        return ids;
+    }
+    // A deletion also takes whatever its values hide, except for this node's later sets.
+    let is_later = |id: &ChangeId| id.writer == change.id.writer && id.serial > *first_serial;
+    ids.truncate(ids.iter().position(is_later).unwrap_or(ids.len()));
+    let highest = ids.iter().rposition(|id| change.replaces.contains(id) || missed.contains(id));
+    ids.truncate(highest.map_or(0, |index| index + 1));
+    ids
 }
 
 /// At the host's ping, resends all changes in order if one is overdue or went to another host. A host whose copy
@@ -204,34 +265,34 @@ pub fn tick(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<Wate
 /// Answers that the outcome of each waiting change is unknown.
 pub fn give_up_all(state: &mut State, out: &mut Effects<WaterCraft>) {
     for Waiting { request, change, .. } in state.client.waiting.drain(..) {
+        let Some(request) = request else { continue };
         out.note(Note::GivesUpSet(change.key));
         out.reply(request, Answer::unknown(UNCONFIRMED));
     }
 }
 
 fn commit_as_host(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
-    if state.role(ctx.me) != Role::Host {
+    if state.client.waiting.is_empty() || state.role(ctx.me) != Role::Host {
         return;
     }
-    let mut all = std::mem::take(&mut state.client.waiting);
-    for Waiting { change, .. } in &mut all {
-        change.round = state.client.round_for(ctx.me);
-        replication::commit(state, ctx.me, change, out);
+    for index in 0..state.client.waiting.len() {
+        state.client.waiting[index].change.attempt += 1;
+        let change = state.client.waiting[index].change.clone();
+        replication::commit(state, ctx.me, &change, out);
     }
-    state.client.waiting = all;
     confirm(ctx, state, out);
 }
 
-fn transmit(state: &mut State, waiting: &mut Waiting, out: &mut Effects<WaterCraft>) {
-    waiting.change.round = state.client.round_for(state.host);
+fn transmit(state: &State, waiting: &mut Waiting, out: &mut Effects<WaterCraft>) {
+    waiting.change.attempt += 1;
     let message = Message::Set { key: waiting.change.key.clone(), value: wire::write_change(&waiting.change) };
     if send(state, state.host, message, out) {
         waiting.sent_to = Some(state.host);
         waiting.sent_at = waiting.age;
-        out.note(if waiting.change.value.is_some() {
-            Note::AsksToSet(state.host)
-        } else {
-            Note::AsksToDelete(state.host)
-        });
+        if waiting.change.value.is_some() {
+            out.note(Note::AsksToSet(state.host));
+        } else if waiting.request.is_some() {
+            out.note(Note::AsksToDelete(state.host));
+        }
     }
 }

@@ -59,12 +59,18 @@ pub fn commit(state: &mut State, by: NodeId, change: &Change, out: &mut Effects<
     if !state.register.is_ready_for(change) {
         return out.note(Note::SkipsChange(by));
     }
-    let texts = wire::write_applied(state.register.digest(), change);
-    state.register.apply(change);
+    let base = state.register.digest();
+    let missed = state.register.apply(change);
+    let texts = wire::write_applied(base, change, &missed);
     state.client.record(&texts);
+    state.client.learn_missed(&change.id, &missed);
     broadcast(state, &Message::Register(texts), None, out);
     let key = change.key.clone();
-    out.note(if change.value.is_some() { Note::SetsKey { key, by } } else { Note::DeletesKey { key, by } });
+    out.note(match change.value {
+        Some(_) => Note::SetsKey { key, by },
+        None if missed.is_empty() => Note::DeletesKey { key, by },
+        None => Note::KeepsKey { key, by },
+    });
 }
 
 /// Handles a change that a host has applied, or a peer's whole copy.
@@ -80,8 +86,11 @@ pub fn handle_register(
     let is_from_host = state.host == from;
     // A former host's last changes count too, but not those of a network that this one keeps apart from.
     let is_of_network = is_from_host || state.peer(from).is_some_and(|peer| !peer.is_stranger);
+    if let Update::Change { change, missed, .. } = &update {
+        state.client.learn_missed(&change.id, missed);
+    }
     match update {
-        Update::Change { base, change } if is_of_network && base == state.register.digest() => {
+        Update::Change { base, change, .. } if is_of_network && base == state.register.digest() => {
             state.register.apply(&change);
             state.client.record(texts);
             out.note(Note::TakesRegister(from));
@@ -136,9 +145,6 @@ pub fn whole(state: &State) -> Message {
 
 /// Returns whether a value has changed. News of the history alone can wait for the next ping.
 fn merge(state: &mut State, theirs: &Held, texts: &Arc<Register>) -> bool {
-    if !theirs.has_versions() {
-        return false;
-    }
     let merged = state.register.merged(theirs);
     let is_news = merged.entries != state.register.entries;
     if merged.digest() != state.register.digest() {

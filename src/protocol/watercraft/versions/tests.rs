@@ -1,14 +1,20 @@
-//! Tests of copies without a network. `tests/native/recovery.rs` has whole runs.
+//! Tests of copies and of the observer, without a network. `tests/native/register.rs` has whole runs.
 
-use super::history::{Change, ChangeId, WRITERS_MAX};
+use super::history::{Change, ChangeId, WRITERS_MAX, ids_of};
+use super::undone::{Changes, RECORDS_MAX};
 use super::wire::{self, Update};
-use crate::message::Register;
+use crate::message::{Register, Request};
+use crate::node::{Answer, NodeId, fingerprint_of};
 use crate::users::held::Held;
 
+/// The change that a writer with this copy would send.
+fn prepare(held: &Held, writer: &str, key: &str, value: Option<&str>) -> Change {
+    let id = ChangeId { writer: writer.into(), serial: held.serial_of(&writer.into()) + 1 };
+    Change { id, replaces: ids_of(held.values_of(key)), attempt: 1, key: key.into(), value: value.map(Into::into) }
+}
+
 fn change(held: &mut Held, writer: &str, key: &str, value: Option<&str>) -> Change {
-    let id = ChangeId { writer: writer.into(), serial: held.serial_of(writer) + 1 };
-    let change =
-        Change { id, replaces: ChangeId::default(), round: 1, key: key.into(), value: value.map(str::to_owned) };
+    let change = prepare(held, writer, key, value);
     held.apply(&change);
     change
 }
@@ -35,69 +41,136 @@ fn a_conflict_goes_to_the_higher_version_then_to_the_smaller_name_and_a_set_beat
 }
 
 #[test]
-fn a_change_that_an_old_host_applies_late_stays_deleted() {
-    let (mut old, mut new) = (Held::default(), Held::default());
-    let set = change(&mut new, "c.1", "x", Some("1"));
-    change(&mut new, "b.1", "x", None);
-    assert!(old.is_ready_for(&set) && !new.is_ready_for(&set));
-    old.apply(&set);
-    assert_eq!(merged(&old, &new), "");
-}
-
-#[test]
 fn of_two_hosts_that_apply_the_same_changes_the_later_one_decides_their_order() {
-    let (mut old, mut new) = (Held::default(), Held::default());
-    let kept = change(&mut old, "e.1", "x", Some("kept"));
-    let deleted = change(&mut old, "c.1", "x", Some("deleted"));
-    new.apply(&Change { round: 2, ..deleted });
-    change(&mut new, "b.1", "x", None);
-    new.apply(&Change { round: 2, ..kept });
-    assert_eq!(merged(&old, &new), "x=kept");
+    for value in [Some("earlier"), None] {
+        let (mut old, mut new) = (Held::default(), Held::default());
+        let earlier = prepare(&old, "c.1", "x", value);
+        let later = change(&mut old, "e.1", "x", Some("later"));
+        old.apply(&earlier);
+        new.apply(&Change { attempt: 2, ..earlier });
+        new.apply(&Change { attempt: 2, ..later });
+        assert_eq!(merged(&old, &new), "x=later");
+    }
 }
 
+/// Three hosts apply any change at any time at which they are ready for it, and merge at random.
 #[test]
-fn a_deleted_value_does_not_return_by_winning_a_conflict_elsewhere() {
-    let (mut winner, mut loser) = (Held::default(), Held::default());
-    change(&mut winner, "a.1", "x", Some("deleted"));
-    change(&mut loser, "b.1", "x", Some("kept"));
-    let elsewhere = winner.merged(&loser);
-    change(&mut winner, "a.1", "x", None);
-    assert_eq!(merged(&elsewhere, &winner.merged(&loser)), "x=kept");
+fn merges_in_any_order_agree_and_keep_exactly_the_values_that_no_set_has_replaced() {
+    let mut random = 1_u64;
+    let mut below = |limit: usize| {
+        random = fingerprint_of(&random);
+        (random % limit as u64) as usize
+    };
+    for _ in 0..300 {
+        let mut copies: [Held; 3] = Default::default();
+        let mut changes: Vec<Change> = Vec::new();
+        for step in 0..30 {
+            let (one, other) = (below(3), below(3));
+            if changes.is_empty() || below(3) == 0 {
+                changes.push(prepare(&copies[other], &format!("w.{step}"), "x", Some("v")));
+            }
+            let change = Change { attempt: step, ..changes[below(changes.len())].clone() };
+            if copies[one].is_ready_for(&change) {
+                copies[one].apply(&change);
+            } else if below(3) == 0 {
+                copies[one] = copies[one].merged(&copies[other]);
+            }
+        }
+        let [a, b, c] = &copies;
+        let all = a.merged(b).merged(c);
+        assert_eq!(all, c.merged(b).merged(a));
+        changes.retain(|change| all.includes(&change.id));
+        for Change { id, .. } in &changes {
+            let is_replaced = changes.iter().any(|later| later.replaces.contains(id));
+            assert_eq!(ids_of(all.values_of("x")).contains(id), !is_replaced);
+        }
+    }
 }
 
 #[test]
 fn deletions_leave_nothing_behind_and_old_writers_are_forgotten() {
     let mut held = Held::default();
-    change(&mut held, "a.1", "kept", Some("1"));
-    change(&mut held, "a.1", "gone", Some("1"));
+    change(&mut held, "a.1", "old", Some("1"));
     let away = held.clone();
-    change(&mut held, "b.1", "gone", None);
     for number in 0..10_000 {
         change(&mut held, "b.1", &number.to_string(), Some("1"));
         change(&mut held, "b.1", &number.to_string(), None);
     }
-    assert_eq!((held.history.versions.len(), held.history.writers.len()), (1, 2));
+    assert_eq!((held.history.values.len(), held.history.writers.len()), (1, 2));
     for number in 0..WRITERS_MAX + 10 {
         change(&mut held, &format!("c.{number}"), "x", None);
     }
     assert_eq!(held.history.writers.len(), WRITERS_MAX + 1);
-    assert_eq!(merged(&held, &away), "kept=1");
+    // The deletion is recent, however old the value's writer is.
+    change(&mut held, "d.1", "old", None);
+    change(&mut held, "d.2", "new", Some("1"));
+    assert_eq!(merged(&held, &away), "new=1");
 }
 
 #[test]
 fn any_text_survives_the_wire_and_malformed_texts_are_rejected() {
     let mut held = Held::default();
-    for text in ["", " ", "-", "= a  b\n", "copy 1"] {
-        for value in [None, Some(text)] {
+    for text in ["", " ", "-", "= é  b\n", "copy 1"] {
+        let unaware = prepare(&held, "b.1", text, Some(text));
+        for value in [Some(text), None, Some(text)] {
             let made = change(&mut held, "a.1", text, value);
-            assert!(
-                matches!(wire::read(&wire::write_applied(7, &made)), Some(Update::Change { base: 7, change }) if change == made)
-            );
-            assert!(matches!(wire::read(&wire::write_whole(&held)), Some(Update::Whole(read)) if read == held));
+            let read = wire::read(&wire::write_applied(7, &made, &made.replaces));
+            assert_eq!(read, Some(Update::Change { base: 7, missed: made.replaces.clone(), change: made }));
+        }
+        held.apply(&unaware);
+        assert_eq!(wire::read(&wire::write_whole(&held)), Some(Update::Whole(held.clone())));
+    }
+    let read =
+        |head: &str, text: &str| wire::read(&Register::from([("".into(), head.into()), ("=x".into(), text.into())]));
+    assert!(read("copy a.1 1 1", "a.1 1 1 1 2 é").is_some());
+    for head in ["", "copy", "copy a.1 1", "copy a.1 0 1", "copy a.1 1 18446744073709551615", "change 1"] {
+        assert_eq!(read(head, "a.1 1 1 1 2 é"), None, "{head}");
+    }
+    for text in ["a.1 1 1 1 1 é", "a.1 1 1 1 3 é", "b.1 1 1 1 2 é"] {
+        assert_eq!(read("copy a.1 1 1", text), None, "{text}");
+    }
+}
+
+/// One node has these values of a key confirmed, and another shows those. `-` is a deletion.
+fn judge(confirmed: &str, shown: &str) -> &'static str {
+    let copy = |value: char| {
+        let mut held = Held::default();
+        if value != '-' {
+            held.set("x".into(), value.into());
+        }
+        held
+    };
+    let mut changes = Changes::default();
+    let mut before = '-';
+    for value in confirmed.chars() {
+        let request = Request::Change { id: 0, key: "x".into(), value: copy(value).get("x").cloned() };
+        changes.ask(NodeId(0), &request, Some(&copy(before)));
+        changes.answer(NodeId(0), &request, &Answer::Done(String::new()));
+        before = value;
+    }
+    for (before, after) in shown.chars().zip(shown.chars().skip(1)) {
+        if changes.compare(NodeId(1), &copy(before), &copy(after)).is_some() {
+            return "lost";
         }
     }
-    for head in ["", "copy", "copy 0", "copy 0 a.1 1", "copy 18446744073709551615 a.1 1 1 1", "change 1"] {
-        let texts = Register::from([(String::new(), head.to_owned()), ("=x".to_owned(), "a.1 1 1 1 v".to_owned())]);
-        assert!(wire::read(&texts).is_none(), "{head}");
+    if changes.undone.is_some() { "undone" } else { "holds" }
+}
+
+#[test]
+fn the_observer_sees_an_older_set_or_deletion_win_at_any_node() {
+    assert_eq!(judge("12-3", "-12-3"), "holds");
+    assert_eq!(judge("121", "121"), "holds");
+    assert_eq!(judge("123", "31"), "undone");
+    assert_eq!(judge("1-", "1-1"), "undone");
+    assert_eq!(judge("1-2", "2-"), "lost");
+}
+
+#[test]
+fn the_observer_knows_when_its_records_are_incomplete() {
+    let mut changes = Changes::default();
+    for number in 0..=RECORDS_MAX {
+        assert!(!changes.is_incomplete);
+        changes.ask(NodeId(0), &Request::Delete { key: number.to_string() }, None);
     }
+    assert!(changes.is_incomplete);
 }

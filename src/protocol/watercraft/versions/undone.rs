@@ -1,5 +1,5 @@
-//! The observer of `no_undone_change`. It reads requests, answers and values but no versions, so it judges a run
-//! without them in the same way.
+//! The records of `no_undone_change` and `no_lost_key`. They come from requests, answers and values but not from
+//! versions, so a run without versions is judged in the same way.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,109 +8,130 @@ use crate::message::Request;
 use crate::node::{Answer, AnswerKind, NodeId, fingerprint_of};
 use crate::users::held::Held;
 
-/// The number of different values, and of deleted keys, that are remembered.
-const REQUESTS_MAX: usize = 1_024;
-/// The number of latest changes that are watched.
-const WATCHED_MAX: usize = 64;
+/// The number of different changes that are recorded.
+pub const RECORDS_MAX: usize = 10_000;
 
-/// A request to replace a value that its node had.
+/// The fingerprint of a key with a value, or with none for its deletion.
+type Fingerprint = u64;
+
+fn fingerprint(key: &str, value: Option<&str>) -> Fingerprint {
+    fingerprint_of(&(key, value))
+}
+
+/// All requests for one change.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+struct Record {
+    /// Its position among the records, oldest first.
+    index: u32,
+    /// How many were not refused. A value that is set twice may rightly return.
+    asked: u32,
+    confirmed: u32,
+    /// How many deletions of the key had been confirmed before the first request.
+    deletions_before: u32,
+    /// Once it is confirmed, the value that its node had at the request.
+    replaced: Option<Fingerprint>,
+    /// The running nodes that have had this value, and have replaced it themselves or seen it deleted.
+    gone_at: Vec<NodeId>,
+}
+
+/// A request without an answer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-struct Replacement {
-    /// `None` once that node has stopped.
-    node: Option<NodeId>,
-    key: String,
-    old: String,
-    new: Option<String>,
-    is_confirmed: bool,
+struct Open {
+    node: NodeId,
+    change: Fingerprint,
+    replaces: Option<Fingerprint>,
 }
 
 /// The changes that clients have requested.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Changes {
-    /// By the fingerprint of a key and a value, whether it was requested only once. Otherwise it may rightly return.
-    is_unique: SortedMap<u64, bool>,
-    /// By the fingerprint of a key, the number of its deletions that were not refused.
-    deleted: SortedMap<u64, u32>,
-    /// The requests without an answer, by node and fingerprint.
-    open: Vec<(NodeId, u64)>,
-    watched: Vec<Replacement>,
+    records: SortedMap<Fingerprint, Record>,
+    open: Vec<Open>,
+    /// Whether a confirmed change has replaced a value.
+    pub has_replaced: bool,
+    /// Whether a change could not be recorded.
+    pub is_incomplete: bool,
     /// The first node and key that went back to a replaced value.
     pub undone: Option<(NodeId, String)>,
 }
 
 impl Changes {
     pub fn ask(&mut self, node: NodeId, request: &Request, register: Option<&Held>) {
-        let Some((key, new)) = request.change() else { return };
-        let id = fingerprint_of(&(key, new));
-        if let Some(is_unique) = self.is_unique.get_mut(&id) {
-            *is_unique = false;
-        } else if self.is_unique.len() < REQUESTS_MAX {
-            self.is_unique.insert(id, true);
+        let Some((key, value)) = request.change() else { return };
+        let change = fingerprint(key, value);
+        if self.records.len() == RECORDS_MAX && !self.records.contains_key(&change) {
+            self.is_incomplete = true;
+            return;
         }
-        if new.is_none() && self.deleted.len() < REQUESTS_MAX {
-            *self.deleted.get_or_insert_with(fingerprint_of(key), || 0) += 1;
-        }
-        // The answers to equal requests cannot be told apart, so only the first is watched.
-        let is_first = !self.open.contains(&(node, id));
-        self.open.push((node, id));
-        if let Some(old) = register.and_then(|register| register.get(key)).filter(|_| is_first) {
-            if self.watched.len() == WATCHED_MAX {
-                self.watched.remove(0);
-            }
-            let new = new.map(str::to_owned);
-            self.watched.push(Replacement {
-                node: Some(node),
-                key: key.into(),
-                old: old.clone(),
-                new,
-                is_confirmed: false,
-            });
-        }
+        let deletions_before = self.records.get(&fingerprint(key, None)).map_or(0, |deletions| deletions.confirmed);
+        let first = Record { index: self.records.len() as u32, deletions_before, ..Record::default() };
+        self.records.get_or_insert_with(change, || first).asked += 1;
+        let replaces = register.and_then(|register| register.get(key)).map(|old| fingerprint(key, Some(old)));
+        self.open.push(Open { node, change, replaces });
     }
 
     pub fn answer(&mut self, node: NodeId, request: &Request, answer: &Answer) {
-        let Some((key, new)) = request.change() else { return };
-        let id = fingerprint_of(&(key, new));
-        if let Some(index) = self.open.iter().position(|open| *open == (node, id)) {
-            self.open.remove(index);
-        }
-        if new.is_none()
-            && answer.kind() == AnswerKind::Failed
-            && let Some(count) = self.deleted.get_mut(&fingerprint_of(key))
-        {
-            *count = count.saturating_sub(1);
-        }
-        self.watched.retain_mut(|one| {
-            if one.is_confirmed || one.node != Some(node) || one.key != key || one.new.as_deref() != new {
-                return true;
+        let Some((key, value)) = request.change() else { return };
+        let change = fingerprint(key, value);
+        let is_same = |open: &Open| open.node == node && open.change == change;
+        // A refusal comes at once, and other answers in order.
+        let is_refused = answer.kind() == AnswerKind::Failed;
+        let index = if is_refused { self.open.iter().rposition(is_same) } else { self.open.iter().position(is_same) };
+        let Some((index, record)) = index.zip(self.records.get_mut(&change)) else { return };
+        let Open { replaces, .. } = self.open.remove(index);
+        if is_refused {
+            record.asked -= 1;
+        } else if answer.kind() == AnswerKind::Done {
+            record.confirmed += 1;
+            record.replaced = replaces;
+            if let Some(old) = replaces {
+                self.has_replaced = true;
+                self.mark_gone(node, old);
             }
-            one.is_confirmed = answer.kind() == AnswerKind::Done;
-            one.is_confirmed
-        });
+        }
     }
 
     pub fn end(&mut self, node: NodeId) {
-        self.open.retain(|(asked, _)| *asked != node);
-        self.watched.iter_mut().filter(|one| one.node == Some(node)).for_each(|one| one.node = None);
+        self.open.retain(|open| open.node != node);
+        self.records.values_mut().for_each(|record| record.gone_at.retain(|other| *other != node));
     }
 
-    /// Checks a change of a running node's register.
-    pub fn compare(&mut self, node: NodeId, before: &Held, after: &Held) {
-        let is_unique =
-            |key: &str, value: &str| self.is_unique.get(&fingerprint_of(&(key, Some(value)))) == Some(&true);
-        let is_undone = |one: &&Replacement| {
-            let had = |new: &String| before.get(&one.key) == Some(new) && is_unique(&one.key, new);
-            one.is_confirmed
-                && after.get(&one.key) == Some(&one.old)
-                && is_unique(&one.key, &one.old)
-                && (one.node == Some(node) || one.new.as_ref().is_some_and(had))
-        };
-        if self.undone.is_none() {
-            self.undone = self.watched.iter().find(is_undone).map(|one| (node, one.key.clone()));
+    /// Checks a change of a running node's register. Returns a key that it has lost although no deletion explains that.
+    pub fn compare<'a>(&mut self, node: NodeId, before: &'a Held, after: &Held) -> Option<&'a String> {
+        for (key, value) in after.iter().filter(|(key, value)| before.get(key) != Some(value)) {
+            let previous = before.get(key).map(|previous| fingerprint(key, Some(previous)));
+            if self.undone.is_none() && self.is_step_back(node, previous, fingerprint(key, Some(value))) {
+                self.undone = Some((node, key.clone()));
+            }
         }
+        let mut lost = None;
+        for (key, value) in before.iter().filter(|(key, _)| after.get(key).is_none()) {
+            let value = fingerprint(key, Some(value));
+            let deletions = self.records.get(&fingerprint(key, None)).map_or(0, |deletions| deletions.asked);
+            if deletions > self.records.get(&value).map_or(0, |record| record.deletions_before) {
+                self.mark_gone(node, value);
+            } else if !self.is_incomplete {
+                lost = lost.or(Some(key));
+            }
+        }
+        lost
     }
 
-    pub fn may_be_deleted(&self, key: &str) -> bool {
-        self.deleted.len() == REQUESTS_MAX || self.deleted.get(&fingerprint_of(key)).is_some_and(|count| *count > 0)
+    /// Whether the node has left `to` behind, or a chain of confirmed sets leads from `to` to `from`.
+    fn is_step_back(&self, node: NodeId, mut from: Option<Fingerprint>, to: Fingerprint) -> bool {
+        let set_once = |value: Fingerprint| self.records.get(&value).filter(|record| record.asked == 1);
+        let Some(target) = set_once(to) else { return false };
+        let mut between = target.index + 1..u32::MAX;
+        while let Some(later) = from.and_then(set_once).filter(|record| between.contains(&record.index)) {
+            between.end = later.index;
+            from = later.replaced;
+        }
+        from == Some(to) || target.gone_at.contains(&node)
+    }
+
+    fn mark_gone(&mut self, node: NodeId, value: Fingerprint) {
+        if let Some(record) = self.records.get_mut(&value).filter(|record| !record.gone_at.contains(&node)) {
+            record.gone_at.push(node);
+        }
     }
 }

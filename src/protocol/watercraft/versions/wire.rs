@@ -3,17 +3,19 @@
 //!
 //! | what | key | text |
 //! |---|---|---|
-//! | a change in `WC_SET` | its key | `WRITER SERIAL WRITER SERIAL ROUND =VALUE`: its id, what it replaces, and `-` to delete |
-//! | an applied change | empty | `change DIGEST`, of the copy before it |
+//! | a change in `WC_SET` | its key | `ID ATTEMPT IDS =VALUE`, with the values that it replaces, and `-` to delete |
+//! | an applied change | empty | `change DIGEST IDS`: the copy before it, and the values that it has missed |
 //! | | `=KEY` | as in `WC_SET` |
-//! | a whole copy | empty | `copy DELETED_NUMBER`, then `WRITER SERIAL TIME ROUND` for each writer |
-//! | | `=KEY` | `WRITER SERIAL NUMBER ROUND VALUE` |
+//! | a whole copy | empty | `copy`, then `ID TIME` for each writer |
+//! | | `=KEY` | `ID VERSION ATTEMPT BYTES VALUE` for each value, with nothing in between |
 //!
-//! A register without versions never has the empty key.
+//! `ID` is `WRITER SERIAL`, and `IDS` is a count followed by that many. A register without versions never has the empty
+//! key.
 
+use std::fmt;
 use std::sync::Arc;
 
-use super::history::{Change, ChangeId, History, Latest, Version};
+use super::history::{Change, ChangeId, Latest, Value};
 use crate::message::Register;
 use crate::users::held::Held;
 use crate::users::register::is_valid;
@@ -22,35 +24,54 @@ use crate::users::register::is_valid;
 const COUNT_MAX: u64 = 1 << 53;
 
 /// The content of a `WC_REGISTER`.
+#[derive(Debug, PartialEq, Eq)]
 pub enum Update {
-    /// A change to the copy with the digest `base`.
+    /// A change to the copy with the digest `base`, in which it has left the values `missed`.
     Change {
         base: u64,
         change: Change,
+        missed: Vec<ChangeId>,
     },
     Whole(Held),
 }
 
-pub fn write_change(Change { id, replaces, round, value, .. }: &Change) -> String {
+impl fmt::Display for ChangeId {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "{} {}", self.writer, self.serial)
+    }
+}
+
+struct Ids<'a>(&'a [ChangeId]);
+
+impl fmt::Display for Ids<'_> {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "{}", self.0.len())?;
+        self.0.iter().try_for_each(|id| write!(out, " {id}"))
+    }
+}
+
+pub fn write_change(Change { id, replaces, attempt, value, .. }: &Change) -> String {
     let (sign, value) = value.as_deref().map_or(('-', ""), |value| ('=', value));
-    format!("{} {} {} {} {round} {sign}{value}", id.writer, id.serial, replaces.writer, replaces.serial)
+    format!("{id} {attempt} {} {sign}{value}", Ids(replaces))
 }
 
 pub fn read_change(key: &str, text: &str) -> Option<Change> {
-    let mut words = text.splitn(6, ' ');
-    let id = read_id(&mut words).filter(|id| id.writer.contains('.'))?;
-    let replaces = read_id(&mut words)?;
-    let round = read_count(&mut words)?;
-    let value = match words.next()? {
+    let mut reader = Reader { rest: text };
+    let id = reader.id()?;
+    let attempt = reader.count()?;
+    let replaces = reader.ids()?;
+    let value = match reader.rest {
         "-" => None,
-        rest => Some(rest.strip_prefix('=')?.to_owned()),
+        rest => Some(rest.strip_prefix('=')?.into()),
     };
-    Some(Change { id, replaces, round, key: key.to_owned(), value })
+    Some(Change { id, replaces, attempt, key: key.to_owned(), value })
 }
 
-pub fn write_applied(base: u64, change: &Change) -> Arc<Register> {
-    let head = (String::new(), format!("change {base}"));
-    Arc::new(Register::from([head, (format!("={}", change.key), write_change(change))]))
+pub fn write_applied(base: u64, change: &Change, missed: &[ChangeId]) -> Arc<Register> {
+    let mut texts = Register::new();
+    texts.insert(String::new(), format!("change {base} {}", Ids(missed)));
+    texts.insert(format!("={}", change.key), write_change(change));
+    Arc::new(texts)
 }
 
 /// A whole copy, with its versions if it has any.
@@ -58,14 +79,16 @@ pub fn write_whole(held: &Held) -> Arc<Register> {
     if !held.has_versions() {
         return held.entries();
     }
-    let mut head = format!("copy {}", held.history.deleted_number);
-    for (writer, Latest { serial, time, round }) in &held.history.writers {
-        head += &format!(" {writer} {serial} {time} {round}");
+    let mut head = "copy".to_owned();
+    for (writer, Latest { serial, time }) in &held.history.writers {
+        head += &format!(" {writer} {serial} {time}");
     }
     let mut texts = Register::new();
     texts.insert(String::new(), head);
-    for ((key, value), Version { id, number, round }) in held.iter().zip(held.history.versions.values()) {
-        texts.insert(format!("={key}"), format!("{} {} {number} {round} {value}", id.writer, id.serial));
+    let write =
+        |Value { id, version, attempt, text }: &Value| format!("{id} {version} {attempt} {} {text}", text.len());
+    for (key, values) in &held.history.values {
+        texts.insert(format!("={key}"), values.iter().map(write).collect());
     }
     Arc::new(texts)
 }
@@ -75,32 +98,34 @@ pub fn read(texts: &Register) -> Option<Update> {
     let Some(head) = texts.get("") else {
         return is_valid(texts).then(|| Update::Whole(Held::from_unversioned(texts)));
     };
-    if let Some(base) = head.strip_prefix("change ") {
-        let (key, text) = texts.iter().nth(1)?;
-        return Some(Update::Change { base: base.parse().ok()?, change: read_change(key.strip_prefix('=')?, text)? });
-    }
-    let mut words = head.strip_prefix("copy ")?.split(' ').peekable();
-    let mut history = History { deleted_number: read_count(&mut words)?, ..History::default() };
-    while words.peek().is_some() {
-        let ChangeId { writer, serial } = read_id(&mut words)?;
-        history
-            .writers
-            .insert(writer, Latest { serial, time: read_count(&mut words)?, round: read_count(&mut words)? });
-    }
-    let mut entries = Register::new();
-    for (key, text) in texts.iter().skip(1) {
-        let key = key.strip_prefix('=')?;
-        let mut words = text.splitn(5, ' ');
-        let id = read_id(&mut words)?;
-        if history.writers.get(&id.writer)?.serial < id.serial {
-            return None;
+    let mut head = Reader { rest: head };
+    match head.word() {
+        "change" => {
+            let (key, text) = texts.iter().nth(1)?;
+            let change = read_change(key.strip_prefix('=')?, text)?;
+            Some(Update::Change { base: head.word().parse().ok()?, change, missed: head.ids()? })
         }
-        history
-            .versions
-            .insert(key.to_owned(), Version { id, number: read_count(&mut words)?, round: read_count(&mut words)? });
-        entries.insert(key.to_owned(), words.next()?.to_owned());
+        "copy" => read_whole(head, texts).map(Update::Whole),
+        _ => None,
     }
-    Some(Update::Whole(Held::from_parts(entries, history)))
+}
+
+fn read_whole(mut head: Reader<'_>, texts: &Register) -> Option<Held> {
+    let mut held = Held::default();
+    while !head.rest.is_empty() {
+        let ChangeId { writer, serial } = head.id()?;
+        held.include(&writer, Latest { serial, time: head.count()? });
+    }
+    for (key, text) in texts.iter().skip(1) {
+        let mut reader = Reader { rest: text };
+        let mut values = Vec::new();
+        while !reader.rest.is_empty() {
+            let id = reader.id().filter(|id| held.includes(id))?;
+            values.push(Value { id, version: reader.count()?, attempt: reader.count()?, text: reader.text()?.into() });
+        }
+        held.put(key.strip_prefix('=')?, values);
+    }
+    Some(held)
 }
 
 /// A `WC_SET` for readers.
@@ -122,10 +147,39 @@ fn describe_change(Change { key, value, .. }: Change) -> String {
     value.map_or_else(|| format!("delete {key}"), |value| format!("{key}={value}"))
 }
 
-fn read_id(words: &mut dyn Iterator<Item = &str>) -> Option<ChangeId> {
-    Some(ChangeId { writer: words.next()?.to_owned(), serial: read_count(words)? })
+struct Reader<'a> {
+    rest: &'a str,
 }
 
-fn read_count(words: &mut dyn Iterator<Item = &str>) -> Option<u64> {
-    words.next()?.parse().ok().filter(|count| *count <= COUNT_MAX)
+impl<'a> Reader<'a> {
+    fn word(&mut self) -> &'a str {
+        let (word, rest) = self.rest.split_once(' ').unwrap_or((self.rest, ""));
+        self.rest = rest;
+        word
+    }
+
+    fn count(&mut self) -> Option<u64> {
+        self.word().parse().ok().filter(|count| *count <= COUNT_MAX)
+    }
+
+    fn id(&mut self) -> Option<ChangeId> {
+        let writer = self.word();
+        let serial = self.count()?;
+        (writer.contains('.') && serial > 0).then(|| ChangeId { writer: writer.into(), serial })
+    }
+
+    fn ids(&mut self) -> Option<Vec<ChangeId>> {
+        let mut ids = Vec::new();
+        for _ in 0..self.count()? {
+            ids.push(self.id()?);
+        }
+        Some(ids)
+    }
+
+    fn text(&mut self) -> Option<&'a str> {
+        let bytes = usize::try_from(self.count()?).ok()?;
+        let (text, rest) = self.rest.split_at_checked(bytes)?;
+        self.rest = rest;
+        Some(text)
+    }
 }

@@ -1,0 +1,103 @@
+//! WaterCraft's register when changes cross each other, or reach more than one host.
+
+use consensus_lab::node::fingerprint_of;
+use consensus_lab::scenario::{measure, read};
+
+const PROMISES: &str =
+    "expect from 0s property no_undone_change\nexpect from 0s property no_lost_key\nexpect property same_register";
+
+fn check(lines: &str) -> Result<(), String> {
+    let script = format!("protocol watercraft\n{}\n{PROMISES}", lines.replace("; ", "\n"));
+    let measured = measure(&read(&script).expect("it reads"), 1).expect("it runs");
+    if measured.is_as_declared { Ok(()) } else { Err(format!("{}\n{script}", measured.words)) }
+}
+
+#[track_caller]
+fn assert_holds(lines: &str) {
+    if let Err(report) = check(lines) {
+        panic!("{report}");
+    }
+}
+
+#[test]
+fn a_change_replaces_a_confirmed_value_that_has_not_reached_its_node() {
+    for (lines, register) in [
+        ("at 3001ms set x 2 at c", "k=1 x=2"),
+        ("at 3001ms delete x at c", "k=1"),
+        ("at 3001ms set x 2 at c; at 3002ms delete x at c", "k=1"),
+        ("at 3001ms delete x at c; at 3002ms set x 2 at c", "k=1 x=2"),
+    ] {
+        assert_holds(&format!(
+            "nodes a b c; at 2s set k 1 at a; at 3s set x 1 at a; {lines}; run 5s; expect register everyone is {register}"
+        ));
+    }
+}
+
+#[test]
+fn a_change_that_is_repeated_to_a_second_host_does_not_undo_its_successor_at_the_first() {
+    for (first, second) in [("set x old", "set x new"), ("delete x", "set x new")] {
+        assert_holds(&format!(
+            "nodes a b c d; at 2s set x 0 at a; at 3s drop every WC_REGISTER a -> c; at 3.1s {first} at c; \
+             at 3.2s drop every WC_REGISTER a -> b; at 3.2s drop every WC_REGISTER a -> d; at 3.3s partition a | b c d; \
+             at 9s {second} at d; at 10s crash a; run 20s; expect register b c d is x=new"
+        ));
+    }
+}
+
+#[test]
+fn a_host_that_restarts_alone_does_not_reuse_the_ids_of_its_changes() {
+    for (fault, rule) in [("crash", "+redial"), ("wipe", "+redial"), ("crash", "-redial")] {
+        let restart = |at: u32, key: &str| {
+            format!(
+                "at {at}0s cut a; at {at}0s {fault} a; at {at}1s restart a; at {at}4s delete k at a; \
+                 at {at}5s set {key} 1 at a; at {at}6s heal a; at {at}6s dial b at a"
+            )
+        };
+        assert_holds(&format!(
+            "nodes a; rules {rule}; at 2s set x 1 at a; at 3s spawn b through a; {}; {}; run 40s; \
+             expect register everyone is x=1 y=1 z=1",
+            restart(1, "y"),
+            restart(2, "z")
+        ));
+    }
+}
+
+#[test]
+fn versions_can_be_switched_while_the_register_is_in_use() {
+    assert_holds(
+        "nodes a b c; at 3s set x 1 at b; at 4s rule version_values off; at 5s set y 1 at c; \
+         at 6s rule version_values on; at 7s delete x at b; run 10s; expect register everyone is y=1",
+    );
+}
+
+/// Far more changes of each key than the workload makes, and also under the policy that it leaves out.
+fn busy_run(seed: u64) -> String {
+    const NODES: [&str; 4] = ["a", "b", "c", "d"];
+    let mut random = seed + 1;
+    let mut below = |limit: usize| {
+        random = fingerprint_of(&random);
+        (random % limit as u64) as usize
+    };
+    let policy = ["smallest", "keep-first"][below(2)];
+    let mut script = format!("nodes a b c d; params host={policy}; network loss=5%; at 45s network loss=0%; run 90s");
+    for start_ms in (3_000..40_000).step_by(8_000) {
+        let victim = below(2);
+        let (fault, repair) = [("pause", "resume"), ("cut", "heal"), ("crash", "restart")][below(3)];
+        let end_ms = start_ms + 1 + below(7_000);
+        script += &format!("; at {start_ms}ms {fault} {0}; at {end_ms}ms {repair} {0}", NODES[victim]);
+        for at_ms in (start_ms + 1..start_ms + 8_000).step_by(400) {
+            let (node, key) = (below(4), below(3));
+            let request = if below(3) == 0 { format!("delete k{key}") } else { format!("set k{key} {at_ms}") };
+            if node != victim || fault == "cut" || at_ms > end_ms {
+                script += &format!("; at {at_ms}ms {request} at {}", NODES[node]);
+            }
+        }
+    }
+    script
+}
+
+#[test]
+fn no_set_or_deletion_is_undone_under_random_pauses_partitions_and_crashes() {
+    (0..30).for_each(|seed| assert_holds(&busy_run(seed)));
+    assert!((0..30).any(|seed| check(&format!("{}; rules -version_values", busy_run(seed))).is_err()));
+}
