@@ -55,7 +55,7 @@ impl ShardOutput {
         let runs: Vec<Line> = lines.iter().filter_map(|line| serde_json::from_str(line).ok()).collect();
         let passed = runs.iter().filter(|run| run.passed).count() as u64;
         let tally = &total.totals.tally;
-        if runs.len() != lines.len() || passed != tally.passed() || runs.len() as u64 != tally.runs() {
+        if runs.len() != lines.len() || passed != tally.held() || runs.len() as u64 != tally.runs() {
             return Err(CallError::Usage(format!("{name} is corrupt: its runs do not match its total line.")));
         }
         Ok(Self { path: path.to_owned(), runs, total })

@@ -10,7 +10,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use consensus_lab_api::loaded::Loaded;
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_engine::lab::Explanation;
-use consensus_lab_engine::lab::swarm::{self, Judged, Profile, Tally};
+use consensus_lab_engine::lab::swarm::{self, Judged, Profile};
 use consensus_lab_engine::scenario::Diagnostic;
 use serde::Serialize;
 
@@ -19,7 +19,7 @@ use super::output_file::OutputOption;
 use super::report::{JSON_VERSION, to_json, total_json};
 use super::shard::Shard;
 use super::system::{Interrupt, cannot_write, portable, write_with_folders};
-use super::tally::{Totals, Variants};
+use super::tally::{Runs, Totals, Variants};
 use super::{CallError, Context, Status, args, explanation, lanes};
 
 const SEEDS: u64 = 50;
@@ -218,7 +218,7 @@ impl Swarm {
                 }
             }
         };
-        let mut rows = vec![(Tally::default(), 0); sources.len()];
+        let mut rows = vec![(Runs::default(), 0); sources.len()];
         let mut variants = Variants::default();
         lanes::run(threads, &help, |receive| {
             for (nth, seed) in wanted {
@@ -228,9 +228,9 @@ impl Swarm {
                     let text = if lane > 0 { receive(lane, true) } else { None };
                     let sent = text.and_then(|text| serde_json::from_str(&text).ok());
                     let judged: Judged = sent.map_or_else(|| self.play(cx, source, seed), Ok).map_err(invalid)?;
-                    let (tally, events) = &mut rows[index];
+                    let (runs, events) = &mut rows[index];
                     *events += judged.events;
-                    tally.count(&judged.outcome);
+                    runs.count(&judged.outcome, &judged.sample);
                     if let Generator::Protocol(swarm) | Generator::Recovery(swarm) = &source.generator {
                         variants.count(&source.name, swarm.variant_number(seed), &judged.outcome);
                     }
@@ -242,11 +242,11 @@ impl Swarm {
             Ok::<_, CallError>(())
         })?;
         let mut totals = Totals::default();
-        for (Source { name, .. }, (tally, events)) in sources.iter().zip(rows) {
+        for (Source { name, .. }, (runs, events)) in sources.iter().zip(rows) {
             // There may be more shards than seeds.
-            totals.add(name, &tally, shard.is_whole() || tally.runs() > 0);
+            let gaps = totals.add(name, &runs, shard.is_whole() || runs.tally.runs() > 0);
             if !self.is_json {
-                writeln!(out, "# {name:<32} {}, {events} events", tally.describe())?;
+                writeln!(out, "# {name:<32} {}, {events} events", runs.judge(&gaps).describe())?;
             }
         }
         totals.add_variants(&variants);

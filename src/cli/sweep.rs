@@ -11,12 +11,12 @@ use super::output_file::OutputOption;
 use super::report::{JSON_VERSION, to_json};
 use super::shard::Shard;
 use super::swarm::{RECOVERY, RECOVERY_HELP};
-use super::tally::{Totals, Variants};
+use super::tally::{Runs, Totals, Variants};
 use super::{CallError, Context, Status, args};
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::fingerprint_of;
 use consensus_lab_engine::lab::VERSION;
-use consensus_lab_engine::lab::swarm::{Evidence, Judged, Outcome, Profile, Reason, Swarm, Tally};
+use consensus_lab_engine::lab::swarm::{Evidence, Judged, Outcome, Profile, Reason, Sample, Swarm};
 use consensus_lab_engine::scenario::{Diagnostic, NetworkFault, Trial};
 
 /// Run each protocol over each transport with many seeds, under message loss, partitions, latency and crashes
@@ -169,6 +169,10 @@ pub struct Line {
     evidence: Option<Evidence>,
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<Reason>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    remedy: Option<String>,
+    #[serde(default)]
+    goals: Sample,
     /// The variant of the workload, counted from 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     variant: Option<usize>,
@@ -193,7 +197,12 @@ fn released_flags() -> [(Reason, &'static str, Value); 6] {
 }
 
 impl Line {
-    fn new(module: &Module, profile: Faults, seed: u64, Judged { script, outcome, events }: Judged) -> Self {
+    fn new(
+        module: &Module,
+        profile: Faults,
+        seed: u64,
+        Judged { script, outcome, events, sample, .. }: Judged,
+    ) -> Self {
         let (words, evidence) = match &outcome {
             Outcome::Held(evidence) => ("✅ holds".to_owned(), Some(*evidence)),
             Outcome::Violated(violation) => (violation.to_string(), None),
@@ -213,6 +222,8 @@ impl Line {
             outcome: outcome.word().to_owned(),
             evidence,
             reason: outcome.reason(),
+            remedy: outcome.reason().map(|reason| reason.remedy().to_owned()),
+            goals: sample,
             variant: None,
             flags: flags.map(|(_, key, value)| (key.to_owned(), value)).collect(),
             script: evidence.is_none().then_some(script),
@@ -257,7 +268,7 @@ struct Row {
     /// The protocol, and its transport unless that is the direct one.
     module: String,
     profile: String,
-    tally: Tally,
+    runs: Runs,
 }
 
 impl Counts {
@@ -270,9 +281,9 @@ impl Counts {
         let known = self.rows.iter().position(|row| row.module == module && row.profile == line.weather);
         let index = known.unwrap_or(self.rows.len());
         if known.is_none() {
-            self.rows.push(Row { module, profile: line.weather.clone(), tally: Tally::default() });
+            self.rows.push(Row { module, profile: line.weather.clone(), runs: Runs::default() });
         }
-        self.rows[index].tally.count(&line.outcome());
+        self.rows[index].runs.count(&line.outcome(), &line.goals);
         self.vacuous += u64::from(line.flags.contains_key("vacuous"));
     }
 
@@ -286,14 +297,12 @@ impl Counts {
     ) -> Result<Status, CallError> {
         let mut totals = Totals::default();
         for rows in self.rows.chunk_by(|one, other| one.module == other.module) {
-            let mut sum = Tally::default();
-            for Row { module, profile, tally } in rows {
-                sum.add(tally);
-                if !is_json {
-                    writeln!(out, "{module:<24} {profile:<9} {}", tally.describe())?;
-                }
+            let mut sum = Runs::default();
+            rows.iter().for_each(|row| sum.add(&row.runs));
+            let gaps = totals.add(&rows[0].module, &sum, is_whole);
+            for Row { module, profile, runs } in rows.iter().filter(|_| !is_json) {
+                writeln!(out, "{module:<24} {profile:<9} {}", runs.judge(&gaps).describe())?;
             }
-            totals.add(&rows[0].module, &sum, is_whole);
         }
         if is_whole {
             totals.add_variants(&self.variants);
@@ -316,7 +325,7 @@ pub struct Total {
     pub shard: String,
     #[serde(flatten)]
     pub totals: Totals,
-    /// How many runs had no answered request, or no fault during a request.
+    /// How many runs had no answered request.
     #[serde(default)]
     vacuous: u64,
 }

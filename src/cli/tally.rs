@@ -1,8 +1,9 @@
-//! The totals of `swarm`, `sweep` and `merge`. A protocol or a variant of which nothing is decided does not pass.
+//! The totals of `swarm`, `sweep` and `merge`. A protocol or a variant of which nothing is decided does not pass,
+//! and neither does a search with a gap.
 
 use std::collections::BTreeMap;
 
-use consensus_lab_engine::lab::swarm::{Outcome, Tally};
+use consensus_lab_engine::lab::swarm::{Gap, Outcome, Reach, Sample, Tally};
 use serde::{Deserialize, Serialize};
 
 use super::Status;
@@ -20,20 +21,52 @@ impl Variants {
     }
 }
 
+/// The outcomes of some runs, each taken by itself, and what they have reached.
+#[derive(Clone, Default)]
+pub struct Runs {
+    pub tally: Tally,
+    reach: Reach,
+}
+
+impl Runs {
+    pub fn count<V>(&mut self, outcome: &Outcome<V>, sample: &Sample) {
+        self.tally.count(outcome);
+        self.reach.count(sample, outcome);
+    }
+
+    pub fn add(&mut self, other: &Self) {
+        self.tally.add(&other.tally);
+        self.reach.add(&other.reach);
+    }
+
+    /// Their tally in a search with these gaps.
+    pub fn judge(&self, gaps: &[Gap]) -> Tally {
+        self.reach.judge(&self.tally, gaps)
+    }
+}
+
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Totals {
     #[serde(flatten)]
     pub tally: Tally,
-    /// A sentence for each protocol of which no run is decided.
+    /// A sentence for each protocol of which no run is decided, and for each gap.
     #[serde(default)]
     untested: Vec<String>,
+    #[serde(default)]
+    remedies: Vec<String>,
 }
 
 impl Totals {
-    /// Adds the runs of one protocol. `is_whole` says that no others could still test it.
-    pub fn add(&mut self, name: &str, tally: &Tally, is_whole: bool) {
-        self.tally.add(tally);
-        self.untested.extend(tally.untested(name).filter(|_| is_whole));
+    /// Adds the runs of one protocol, and returns their gaps. `is_whole` says that no others could still test it.
+    pub fn add(&mut self, name: &str, runs: &Runs, is_whole: bool) -> Vec<Gap> {
+        let gaps = if is_whole { runs.reach.gaps() } else { Vec::new() };
+        self.tally.add(&runs.judge(&gaps));
+        self.remedies = self.tally.remedies();
+        match runs.tally.untested(name).filter(|_| is_whole) {
+            Some(sentence) => self.untested.push(sentence),
+            None => self.untested.extend(gaps.iter().map(|gap| format!("{name} was not tested: {}.", gap.clause()))),
+        }
+        gaps
     }
 
     /// Names each untested variant of a protocol that is otherwise tested.
@@ -57,7 +90,8 @@ impl Totals {
     /// The last lines of a report, each with a prefix.
     pub fn text(&self, prefix: &str) -> String {
         let caveat = if self.untested.is_empty() { "" } else { "; not everything was tested" };
-        let sentences: String = self.untested.iter().flat_map(|sentence| [prefix, sentence, "\n"]).collect();
+        let sentences: String =
+            self.untested.iter().chain(&self.remedies).flat_map(|sentence| [prefix, sentence, "\n"]).collect();
         format!("{sentences}{prefix}{}{caveat}", self.tally)
     }
 }

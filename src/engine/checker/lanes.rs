@@ -7,7 +7,7 @@ use super::explorer::Found;
 use super::report::StartState;
 use super::start_point::StartPoint;
 use crate::system_model::FaultSet;
-use crate::timed::{Schedule, Tally, runner::Violation};
+use crate::timed::{Schedule, Tally, reach::Reach, runner::Violation};
 
 /// What a lane has done so far.
 #[doc(hidden)]
@@ -15,6 +15,7 @@ use crate::timed::{Schedule, Tally, runner::Violation};
 pub struct LaneReport {
     pub(super) moves: u64,
     pub(super) runs: Tally,
+    pub(super) reach: Reach,
     pub(super) tried: FaultSet,
     pub(super) found: Option<Claim>,
 }

@@ -8,6 +8,7 @@ mod alternatives;
 #[cfg(any(test, not(clippy)))]
 mod compat;
 mod config;
+mod controls;
 mod effect;
 mod explorer;
 mod goal;

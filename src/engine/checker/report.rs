@@ -145,7 +145,9 @@ pub(super) struct Caveats<'a> {
     /// Why there was no exhaustive search.
     pub skipped: Option<&'a str>,
     /// Why a complete one proves nothing.
-    pub vacuity: Option<&'a str>,
+    pub vacuity: Option<String>,
+    /// The goals that it has missed.
+    pub missed: Vec<String>,
     pub tried: FaultSet,
     pub excluded: FaultSet,
 }
@@ -175,6 +177,7 @@ impl Report {
         let caveats = Caveats {
             skipped: None,
             vacuity: searcher.vacuity(),
+            missed: searcher.sample().missed,
             tried: searcher.tried(),
             excluded: searcher.excluded(),
         };
@@ -198,6 +201,9 @@ impl Report {
             details.extend(bounds.describe());
             details.push(coverage(known, known.moves - self.wide_walks.map_or(0, |wide| wide.moves)));
         }
+        if known.ending == Ending::None && caveats.vacuity.is_none() && !is_reach && !caveats.missed.is_empty() {
+            details.push(format!("Not reached within the bounds: {}.", caveats.missed.join("; ")));
+        }
         details.extend(caveats.skipped.map(|reason| format!("Exhaustive search: not run. {reason}")));
         details.extend(self.wide_walks.map(|WideWalks { moves, nodes_max }| {
             let moves = count(moves, "move", "moves");
@@ -212,6 +218,7 @@ impl Report {
             details.push(format!("Also tried: {states} of the protocol. Nothing is proved about those."));
         }
         if known.found.is_none() {
+            details.extend(self.sampling.iter().flat_map(|sampling| sampling.outcomes.remedies()));
             let untried = FaultSet::ALL.without(caveats.tried.without(caveats.excluded));
             self.untried = untried.iter().map(FaultKind::word).collect();
             details.extend(describe_untried(untried, caveats.excluded));
@@ -233,7 +240,7 @@ impl Report {
             details
                 .push(format!("Unrelated violation: {property} fails after {length} even with {restored} ({runs})."));
         }
-        self.summary = match caveats.vacuity {
+        self.summary = match &caveats.vacuity {
             Some(why) if matches!(known.ending, Ending::None | Ending::NothingToSee) => {
                 format!("No counterexample found, but nothing is proved: {why}.")
             }
@@ -244,6 +251,15 @@ impl Report {
             Ending::None if caveats.vacuity.is_none() => "held",
             _ => "undecided",
         };
+        match known.ending {
+            Ending::NoneUpTo if self.bounds.is_some() => {
+                details.push("For a complete search: lower the bounds, or allow more time and memory.".to_owned());
+            }
+            Ending::NothingToSee if caveats.vacuity.is_none() => {
+                details.push("For a proof: raise the bounds on timeouts or requests.".to_owned());
+            }
+            _ => {}
+        }
         self.details = details;
         self
     }

@@ -11,6 +11,7 @@
 
 use std::rc::Rc;
 
+use super::controls::Controls;
 use super::explorer::{Explorer, Found};
 use super::lanes::{Claim, LaneReport};
 use super::query::{Query, Relevance, Start};
@@ -27,7 +28,9 @@ use crate::info::{PropertyKind, ProtocolInfo};
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultSet;
+use crate::timed::reach::{Gap, Reach};
 use crate::timed::workload_warnings::workload_warnings;
+use crate::timed::{Reason, coverage::goal_of};
 
 /// The events that the explorer plays in a slice: few while the systematic strategies are likely to succeed, and many
 /// after `SYSTEMATIC_SLICES`. They find nearly all of their counterexamples for the built-in protocols by then.
@@ -68,6 +71,10 @@ const EVENT_US: u64 = 5;
 const MOVE_US: u64 = 2;
 /// Lanes count after this much work, so that a short search has the same result with any number of them.
 const LANES_DELAY_US: u64 = 1_500_000;
+/// The control runs wait for this many random runs, because a violated property says more than a failed request. They
+/// are left out where steps cost more than this, as those of a WASI program do.
+const CONTROLS_DELAY_RUNS: u64 = 100;
+const CONTROLS_STEP_COST_MAX: u64 = 100;
 
 /// All searches for one question.
 pub struct Search {
@@ -75,6 +82,7 @@ pub struct Search {
     /// One for each start state, in the protocol's order. Once one of them finds something, only that one is left.
     searches: Vec<StartSearch>,
     explorer: Option<Explorer>,
+    controls: Option<Controls>,
     /// The index of the search whose turn it is, and the slices left in that turn.
     turn: (usize, u32),
     effort: Effort,
@@ -82,7 +90,7 @@ pub struct Search {
     /// For a plug-in, whose slices differ too much in length to take fixed turns.
     shares: Option<Shares>,
     lanes: SortedMap<usize, LaneReport>,
-    /// A counterexample of one of the lanes.
+    /// A counterexample of a lane or of a control run.
     adopted: Option<Found>,
     /// All work so far, and that since the first counterexample.
     spent_us: u64,
@@ -169,6 +177,9 @@ impl Search {
                 WEIGHTS
             })
         });
+        let has_controls = query.is_start_free() && searches[0].point.fix.is_empty() && cost <= CONTROLS_STEP_COST_MAX;
+        let controls = (explorer.as_ref().filter(|_| has_controls))
+            .and_then(|explorer| Controls::new(&searches[0].point, &explorer.properties, query.properties.is_empty()));
         let protocol = first.scenario.module.protocol;
         let turn = (0, FIRST_TURN);
         let query = query.clone();
@@ -176,6 +187,7 @@ impl Search {
             protocol,
             searches,
             explorer,
+            controls,
             turn,
             effort,
             wide,
@@ -226,6 +238,7 @@ impl Search {
     /// Leaves out the systematic strategies.
     #[doc(hidden)]
     pub fn sample_only(&mut self) {
+        self.controls.take_if(|controls| controls.summary.is_none());
         for search in &mut self.searches {
             search.is_over = true;
         }
@@ -250,6 +263,7 @@ impl Search {
         LaneReport {
             moves: self.wide.as_ref().map_or(0, Wide::moves),
             runs: self.explorer.as_ref().map(|explorer| explorer.tally.clone()).unwrap_or_default(),
+            reach: self.explorer.as_ref().map(|explorer| explorer.reach.clone()).unwrap_or_default(),
             tried: self.tried(),
             found: self.sampled().filter(|found| found.altered.is_none()).map(Claim::of),
         }
@@ -263,7 +277,11 @@ impl Search {
 
     /// Works for a fraction of a second. Returns `true` once there is nothing more to find or to prove.
     pub fn advance(&mut self) -> bool {
-        if let Some(shares) = &self.shares {
+        let has_waited =
+            self.explorer.as_ref().is_some_and(|it| it.tally.runs() >= CONTROLS_DELAY_RUNS || it.is_over());
+        if has_waited && self.needs_controls() {
+            self.advance_controls();
+        } else if let Some(shares) = &self.shares {
             if let Some(strategy) = shares.next(|strategy| self.has_work(strategy)) {
                 self.advance_by_share(strategy);
             }
@@ -276,6 +294,44 @@ impl Search {
             }
         }
         self.is_over()
+    }
+
+    fn needs_controls(&self) -> bool {
+        self.sampled().is_none() && self.controls.as_ref().is_some_and(|controls| !controls.is_over())
+    }
+
+    fn advance_controls(&mut self) {
+        let plugin = self.info().loaded.clone();
+        let was_sampling = plugin.as_ref().is_some_and(|plugin| plugin.set_sampling(true));
+        self.adopted = self.controls.as_mut().and_then(|controls| controls.advance(&self.searches[0].point));
+        if let Some(plugin) = plugin {
+            plugin.set_sampling(was_sampling);
+        }
+    }
+
+    /// What all strategies have reached together, and what they have not.
+    fn reach(&self) -> (Reach, Vec<Gap>) {
+        let mut all = self.explorer.as_ref().map(|explorer| explorer.reach.clone()).unwrap_or_default();
+        self.lanes().for_each(|lane| all.add(&lane.reach));
+        self.controls.iter().for_each(|controls| all.add(&controls.reach));
+        for searcher in self.searches.iter().filter_map(|search| search.searcher.as_ref()) {
+            all.add_goals(&searcher.sample(), 1, 0);
+        }
+        let mut gaps = self.controls.as_ref().map(|controls| controls.gaps(&all)).unwrap_or_default();
+        for gap in all.gaps() {
+            if gaps.iter().all(|known| known.goal != gap.goal) {
+                gaps.push(gap);
+            }
+        }
+        (all, gaps)
+    }
+
+    /// Why a proof within the bounds does not count: the protocol does not work with some size, or never meets a condition.
+    fn gap_in_proof(&self) -> Option<String> {
+        self.controls.as_ref().filter(|controls| controls.is_over())?;
+        let conditions = Vec::from_iter(self.info().sometimes().iter().map(goal_of));
+        let gap = self.reach().1.into_iter().find(|gap| !gap.sizes.is_empty() || conditions.contains(&gap.goal))?;
+        Some(format!("{}. {}", gap.clause(), Reason::Unreached.remedy().trim_end_matches('.')))
     }
 
     fn advance_in_turn(&mut self) {
@@ -357,6 +413,7 @@ impl Search {
             self.searches = vec![self.searches.swap_remove(index)];
             self.turn = (0, TURN);
             self.explorer = None;
+            self.controls = None;
             self.wide = None;
             self.adopted = None;
         } else if left > 1 && !search.is_over {
@@ -410,6 +467,9 @@ impl Search {
             known.opening = found.start.title;
             known.found = Some(found.counterexample.clone());
         }
+        if known.ending == Ending::None && self.gap_in_proof().is_some() {
+            known.ending = Ending::NothingToSee;
+        }
         let later_openings = later.iter().filter(|search| search.slices > 0).count();
         SearchStatus { protocol: self.protocol, is_over: self.is_over(), later_openings, ..known }
     }
@@ -430,9 +490,14 @@ impl Search {
         }
         let is_walk = self.sampled().map(|it| it.violation.end_ms.is_none());
         report.sampling = if is_walk == Some(true) { None } else { self.explorer.as_ref().map(Explorer::sampling) };
+        let (reach, gaps) = if is_found { Default::default() } else { self.reach() };
         if let Some(sampling) = &mut report.sampling {
             self.lanes().for_each(|lane| sampling.outcomes.add(&lane.runs));
             sampling.runs = sampling.outcomes.runs();
+            sampling.outcomes = reach.judge(&sampling.outcomes, &gaps);
+            if !is_found && sampling.outcomes.passed() == 0 {
+                sampling.properties.clear();
+            }
         }
         report.wide_walks = if is_walk == Some(false) { None } else { self.wide.as_ref().map(Wide::report) };
         if let Some(walks) = &mut report.wide_walks {
@@ -444,11 +509,16 @@ impl Search {
         }
         let caveats = Caveats {
             skipped: if is_found { None } else { search.skipped.as_deref() },
-            vacuity: search.vacuity(),
+            vacuity: search.vacuity().or_else(|| self.gap_in_proof()),
+            missed: search.searcher.as_ref().map(|searcher| searcher.sample().missed).unwrap_or_default(),
             tried: self.tried(),
             excluded: self.info().system_model().excluded,
         };
         let mut report = report.describe(&known, &search.point.fix, &caveats);
+        if let Some(summary) = self.controls.as_ref().and_then(|controls| controls.summary.clone()) {
+            report.summary = summary;
+        }
+        report.details.extend(gaps.iter().map(|gap| format!("Not tested: {}.", gap.clause())));
         report.details.extend(self.sizes_left_out().filter(|_| !is_found));
         if !is_found && self.explorer.is_some() {
             report.details.extend(workload_warnings(self.info()));
@@ -499,6 +569,9 @@ impl Search {
     }
 
     fn is_over(&self) -> bool {
-        ![Strategy::Systematic, Strategy::Wide, Strategy::Timed].into_iter().any(|strategy| self.has_work(strategy))
+        !self.needs_controls()
+            && ![Strategy::Systematic, Strategy::Wide, Strategy::Timed]
+                .into_iter()
+                .any(|strategy| self.has_work(strategy))
     }
 }

@@ -5,6 +5,7 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 
 use super::config::{Findings, SearchConfig};
+use super::explorer::Cluster;
 use super::report::Bounds;
 use super::requests::sent_in;
 use super::start_point::{StartPoint, plain};
@@ -14,6 +15,8 @@ use crate::info::PropertyKind;
 use crate::model::Presentation;
 use crate::scenario::{Diagnostic, Scenario, Shortest};
 use crate::system_model::{FaultKind, FaultSet};
+use crate::timed::control::Control;
+use crate::timed::reach::Sample;
 use crate::timed::runner::Violation;
 use crate::timed::{Coverage, Line, Outcome, Reason};
 
@@ -53,8 +56,14 @@ pub trait Searcher {
 
     /// Why a complete search within the bounds proves nothing, if that is so.
     #[doc(hidden)]
-    fn vacuity(&self) -> Option<&'static str> {
+    fn vacuity(&self) -> Option<String> {
         None
+    }
+
+    /// The goals that its states have reached, and those that they have missed.
+    #[doc(hidden)]
+    fn sample(&self) -> Sample {
+        Sample::default()
     }
 
     /// The faults that its steps so far stand for.
@@ -99,7 +108,15 @@ pub(super) fn search_from(
         exhaustive.set_request_rows(list.rows);
         walks.set_request_rows(list.rows);
     }
+    let mut coverage = Coverage::new(&point.scenario, &properties, point.scenario.info()?.proof.ask, true);
+    if !config.reach.is_empty() {
+        coverage.clear_conditions();
+    }
+    coverage.see_conditions(point.timeline.here());
+    exhaustive.look_for(coverage.unreached());
     let mut searcher = Box::new(Untimed {
+        coverage,
+        unreachable: OnceCell::new(),
         point,
         config,
         requests,
@@ -151,6 +168,9 @@ struct Untimed {
     /// Whether the simulator disagreed with a random walk.
     differs: bool,
     has_leaders: OnceCell<bool>,
+    /// That of the start state.
+    coverage: Coverage,
+    unreachable: OnceCell<Option<String>>,
 }
 
 impl Searcher for Untimed {
@@ -200,7 +220,7 @@ impl Searcher for Untimed {
         &self.finds
     }
 
-    fn vacuity(&self) -> Option<&'static str> {
+    fn vacuity(&self) -> Option<String> {
         let info = self.point.scenario.info().ok().filter(|_| self.config.reach.is_empty())?;
         let model = info.system_model();
         let is_own = |id| !info.workload.robust_properties.contains(id);
@@ -208,8 +228,8 @@ impl Searcher for Untimed {
         let takes_values = info.requests.iter().any(|form| form.line.replace("{node}", "").contains('{'));
         let requests = self.requests.len().min(self.config.scope.of(Budget::Requests).into());
         let is_plugin = info.loaded.is_some();
-        if is_plugin && !has_invariant {
-            Some("the protocol has no invariant, so the search could only have found a step that fails")
+        let why = if is_plugin && !has_invariant {
+            Some("the protocol has no invariant, so the search could only have found a step that fails. Declare one")
         } else if is_plugin && !self.exhaustive.has_news() && !self.exhaustive.has_timed_timers() {
             Some("within the bounds no step changes what the invariants see. Raise --timers or --requests")
         } else if is_plugin && takes_values && requests < 2 && sent_in(&self.point.timeline).next().is_none() {
@@ -218,12 +238,20 @@ impl Searcher for Untimed {
                  a --request",
             )
         } else if self.exhaustive.has_timed_timers() || model.has_timing {
-            Some("the protocol depends on time, which stands still in the exhaustive search")
+            Some(
+                "the protocol depends on time, which stands still in the exhaustive search. Rely on timed runs, \
+                 with “find --time-limit” or “swarm”",
+            )
         } else if is_plugin && self.exhaustive.has_free_timers() && self.config.scope.of(Budget::Timers) == 0 {
             Some("within the bounds none of the protocol's timers can fire. Raise --timers")
         } else {
-            self.unjudged().map(Reason::clause)
-        }
+            None
+        };
+        why.map(str::to_owned).or_else(|| self.unjudged(is_plugin))
+    }
+
+    fn sample(&self) -> Sample {
+        Sample { nodes: Some(self.point.timeline.world().roster().len()), ..self.explored().sample() }
     }
 
     fn tried(&self) -> FaultSet {
@@ -275,25 +303,61 @@ impl Searcher for Untimed {
 }
 
 impl Untimed {
-    /// What the explored states leave without evidence.
-    fn unjudged(&self) -> Option<Reason> {
-        let info = self.point.scenario.info().ok()?;
+    /// What the explored states have put to the test.
+    fn explored(&self) -> Coverage {
+        let info = self.point.scenario.info().expect("the scenario was played");
         let roster = self.point.timeline.world().roster();
-        let mut coverage = Coverage::new(&self.point.scenario, &self.properties, info.proof.ask, true);
+        let mut coverage = self.coverage.clone();
         let (asked, answers) = self.exhaustive.client_traffic();
-        let needs_progress = asked.iter().any(|it| coverage.shows_progress(&Erased::write_request(&it.1, roster)));
-        coverage.clear(&[Reason::Unanswered, Reason::Undisturbed]);
+        let words = || asked.iter().map(|it| Erased::write_request(&it.1, roster));
+        if !words().any(|it| coverage.shows_progress(&it)) || info.proof.ask.is_empty() || info.loaded.is_none() {
+            coverage.clear(&[Reason::NoProgress]);
+        }
+        // The start state may have all the writes.
+        if words().filter_map(|it| info.loaded.as_ref()?.operation(&it)).all(|it| it.is_read()) {
+            coverage.clear(&[Reason::NoWrite]);
+        }
+        coverage.clear(&[Reason::Unanswered]);
         if self.exhaustive.has_given_up() {
             coverage.add(Reason::GaveUp);
         }
-        if !needs_progress || info.proof.ask.is_empty() || info.loaded.is_none() {
-            coverage.clear(&[Reason::NoProgress]);
-        }
-        for (node, request, _) in answers {
+        for (node, request, answer) in answers {
             let mut all = sent_in(&self.point.timeline).chain(asked.iter().map(|it| (it.0, &it.1)));
-            coverage.see_success(request, all.any(|it| it == (*node, request)), roster);
+            coverage.see_success(request, answer, all.any(|it| it == (*node, request)), roster);
         }
-        coverage.conclude::<()>(0).reason()
+        coverage.reach(&|index| index.is_none_or(|index| !self.exhaustive.unreached().contains(&index)));
+        coverage
+    }
+
+    /// What a complete search leaves without evidence, and the remedy.
+    fn unjudged(&self, is_plugin: bool) -> Option<String> {
+        let mut coverage =
+            matches!(self.judge(), Conclusion::None | Conclusion::NothingToSee).then(|| self.explored())?;
+        match coverage.conclude::<()>(0).reason() {
+            Some(reason) if reason.goal().is_some() => {
+                return Some(format!(
+                    "{}. Raise the bounds, or check that the protocol can answer it as done",
+                    reason.clause()
+                ));
+            }
+            Some(reason) => return Some(format!("{}. {}", reason.clause(), reason.remedy().trim_end_matches('.'))),
+            None => {}
+        }
+        let mut goal = coverage.sample().missed.into_iter().next()?;
+        // No bounds are wide enough for all invariants of a large compiled protocol, so there a control run may stand in.
+        // The report names what the bounds leave out.
+        if !is_plugin {
+            let unreachable = self.unreachable.get_or_init(|| {
+                let nodes = Cluster::plain(self.point.scenario.info().ok()?).nodes;
+                Control::of_size(&self.point.scenario, nodes).play(&mut coverage).ok()?;
+                coverage.sample().missed.into_iter().next()
+            });
+            goal = unreachable.clone()?;
+        }
+        Some(format!(
+            "within the bounds there is no state in which {goal}. Check that the protocol can get there, and how the \
+             property spells its fields, or raise the bounds"
+        ))
     }
 
     fn best_lines(&self) -> usize {

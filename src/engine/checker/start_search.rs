@@ -178,7 +178,7 @@ impl StartSearch {
         u64::from(known.proved_lines) + known.interventions as u64
     }
 
-    pub fn vacuity(&self) -> Option<&'static str> {
+    pub fn vacuity(&self) -> Option<String> {
         self.searcher.as_ref()?.vacuity()
     }
 

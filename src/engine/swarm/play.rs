@@ -39,22 +39,26 @@ pub fn run(registry: &Registry, script: &str) -> Result<Report, Diagnostic> {
 #[doc(hidden)]
 pub fn judge_script(registry: &Registry, script: &str) -> Result<Judged, Diagnostic> {
     let scenario = read(registry, script)?;
-    let mut waived = vec![Reason::Unanswered, Reason::NoProgress, Reason::Undisturbed];
+    let mut coverage = coverage(&scenario, "")?;
+    coverage.clear(&[Reason::Unanswered, Reason::NoProgress, Reason::NoWrite, Reason::NoWrittenValue]);
+    coverage.clear_conditions();
     // Whatever its author expects is a check, even a property of the sockets.
     if !scenario.expectations.is_empty() {
-        waived.push(Reason::NothingChecked);
+        coverage.clear(&[Reason::NothingChecked]);
     }
-    play(script, &scenario, "", &waived)
+    catching_panics(script, &scenario, || judge(script, &scenario, &mut coverage, true))
 }
 
-fn play(script: &str, scenario: &Scenario, progress: &'static str, waived: &[Reason]) -> Result<Judged, Diagnostic> {
-    let mut coverage = coverage(scenario, progress)?;
-    coverage.clear(waived);
-    catch_unwind(AssertUnwindSafe(|| judge(script, scenario, coverage, true))).unwrap_or_else(|panic| {
+fn catching_panics(
+    script: &str,
+    scenario: &Scenario,
+    play: impl FnOnce() -> Result<Judged, Diagnostic>,
+) -> Result<Judged, Diagnostic> {
+    catch_unwind(AssertUnwindSafe(play)).unwrap_or_else(|panic| {
         let message = panic.downcast_ref::<String>().map(String::as_str).or(panic.downcast_ref::<&str>().copied());
         let message = message.unwrap_or_default().to_owned();
         let violation = Violation { expected: "no panic".to_owned(), message, time_ms: scenario.end_ms() };
-        Ok(Judged { script: script.to_owned(), outcome: Outcome::Violated(violation), events: 0 })
+        Ok(Judged::new(script.to_owned(), Outcome::Violated(violation), 0))
     })
 }
 
@@ -76,7 +80,11 @@ impl Swarm {
         // Beyond the fault model, the check is above all that no step panics or throws.
         let waived = self.profile.is_beyond_fault_model.then_some(Reason::NothingChecked);
         let script = self.script(seed);
-        let mut judged = play(&script, &read(registry, &script)?, progress, waived.as_slice())?;
+        let scenario = read(registry, &script)?;
+        let mut coverage = coverage(&scenario, progress)?;
+        coverage.clear(waived.as_slice());
+        let play = || judge(&script, &scenario, &mut coverage, true)?.controlled(&scenario, coverage);
+        let mut judged = catching_panics(&script, &scenario, play)?;
         if judged.outcome.violation().is_none()
             && let Some(searched) = self.searched_script(registry, seed)
         {

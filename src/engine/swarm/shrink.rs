@@ -35,6 +35,9 @@ impl Judged {
     /// Shrinks its script, if that fails.
     #[must_use]
     pub fn shrunk(self, registry: &Registry) -> Self {
+        if self.is_minimal {
+            return self;
+        }
         let Outcome::Violated(violation) = self.outcome else { return self };
         let check = &|script: &str| run(registry, script).ok()?.violation;
         let best =

@@ -1,11 +1,13 @@
 //! What the searches over timed runs share: one [`FaultPolicy`] says which faults may happen, one [`Runner`] plays what
 //! the generators draw, and every run ends in an [`Outcome`]. The checker and `swarm` import this, and it imports neither.
 
+pub mod control;
 pub mod coverage;
 pub mod fault_kinds;
 pub mod generators;
 pub mod outcome;
 mod policy;
+pub mod reach;
 pub mod runner;
 pub mod schedule;
 pub mod script;

@@ -48,6 +48,11 @@ pub enum Reason {
     Unanswered,
     NoProgress,
     NoRead,
+    NoWrite,
+    NoWrittenValue,
+    /// Only a whole search gives this one.
+    Unreached,
+    /// Only the shards of earlier releases have this one.
     Undisturbed,
 }
 
@@ -63,7 +68,52 @@ impl Reason {
             Self::Unanswered => "no request was answered",
             Self::NoProgress => "no request that shows progress succeeded",
             Self::NoRead => "no read succeeded, so linearizability had nothing to judge",
+            Self::NoWrite => "no write succeeded",
+            Self::NoWrittenValue => "no read returned a written value",
+            Self::Unreached => "the search never reached a state that the properties need",
             Self::Undisturbed => "no fault happened during a request",
+        }
+    }
+
+    /// What to do about it, as a sentence.
+    pub fn remedy(self) -> &'static str {
+        match self {
+            Self::Incomplete => {
+                "Use “swarm”, which plays long runs to their end, or let the nodes send fewer messages."
+            }
+            Self::Excused => "Change the parameters that the warning names; “run” prints it for the run's script.",
+            Self::Unconfirmed => "Search for that property alone, with “find --property”, and with the default rules.",
+            Self::NothingChecked => "Declare a property or a proof, and do not exclude it in the workload.",
+            Self::GaveUp => {
+                "Let the model cover every request, and keep fewer requests open; “run” says why it gave up."
+            }
+            Self::StrayAnswer => "Send the result back to the node that was asked, and reply there.",
+            Self::Unanswered => "Reply to each request, and let the workload send one that a node accepts.",
+            Self::NoProgress => "Send that request in a script with the same network, and see why it is not done.",
+            Self::NoRead => "Let the workload send reads, and answer them as done.",
+            Self::NoWrite => "Let the workload send writes, and answer them as done.",
+            Self::NoWrittenValue => "Let the workload read a key that it writes, and answer reads after a write too.",
+            Self::Unreached => {
+                "Check that the protocol can get there, and how the property spells its fields. If it takes rare faults, \
+                 search longer."
+            }
+            Self::Undisturbed => "Run the sweep again with this release.",
+        }
+    }
+
+    /// Whether the success of some request would remove it.
+    pub(crate) fn is_about_requests(self) -> bool {
+        matches!(self, Self::StrayAnswer | Self::Unanswered) || self.goal().is_some()
+    }
+
+    /// The goal that a run with this reason has missed.
+    pub(crate) fn goal(self) -> Option<&'static str> {
+        match self {
+            Self::NoProgress => Some("a request succeeds"),
+            Self::NoRead => Some("a read succeeds"),
+            Self::NoWrite => Some("a write succeeds"),
+            Self::NoWrittenValue => Some("a read returns a written value"),
+            _ => None,
         }
     }
 }
@@ -107,6 +157,26 @@ impl Tally {
         for (reason, runs) in &other.reasons {
             self.count_undecided(*reason, *runs);
         }
+    }
+
+    /// The same with this many of the passed runs undecided, because of a gap in their search.
+    pub(super) fn with_unreached(&self, runs: u64) -> Self {
+        let mut tally = Self { passed: self.passed - runs, ..self.clone() };
+        if runs > 0 {
+            tally.count_undecided(Reason::Unreached, runs);
+        }
+        tally
+    }
+
+    /// The runs that have held, each taken by itself.
+    pub fn held(&self) -> u64 {
+        let unreached = self.reasons.iter().find(|it| it.0 == Reason::Unreached);
+        self.passed.saturating_add(unreached.map_or(0, |it| it.1))
+    }
+
+    /// Each reason of an undecided run, with what to do about it.
+    pub fn remedies(&self) -> Vec<String> {
+        self.reasons.iter().map(|(it, _)| format!("Undecided: {}. {}", it.clause(), it.remedy())).collect()
     }
 
     pub fn passed(&self) -> u64 {

@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Coverage, Outcome, Reason};
+use super::{Coverage, Outcome, Reason, reach::Sample};
 use crate::scenario::{Claim, Diagnostic, Measured, Run, Scenario};
 
 /// The number of events between checks of the expectations.
@@ -36,6 +36,15 @@ pub struct Judged {
     pub script: String,
     pub outcome: Outcome<Violation>,
     pub events: u64,
+    pub sample: Sample,
+    /// Whether its script must not be shrunk: it expects an answer, and would fail without the request too.
+    pub(crate) is_minimal: bool,
+}
+
+impl Judged {
+    pub(crate) fn new(script: String, outcome: Outcome<Violation>, events: u64) -> Self {
+        Self { script, outcome, events, sample: Sample::default(), is_minimal: false }
+    }
 }
 
 /// The evidence that a pass of a script needs. `progress` is as for [`Coverage::new`].
@@ -49,7 +58,7 @@ pub fn coverage(scenario: &Scenario, progress: &'static str) -> Result<Coverage,
 
 /// Plays a script until it violates an expectation. If `may_skip`, a line that has become impossible is left out, which
 /// lets generators and shrinkers write lines without knowing the state of the cluster.
-pub fn judge(script: &str, scenario: &Scenario, mut coverage: Coverage, may_skip: bool) -> Result<Judged, Diagnostic> {
+pub fn judge(script: &str, scenario: &Scenario, coverage: &mut Coverage, may_skip: bool) -> Result<Judged, Diagnostic> {
     let mut run = Run::new(scenario, scenario.seed.unwrap_or(1))?;
     let outcome = loop {
         let advanced = if may_skip { run.advance_skipping() } else { run.advance() };
@@ -73,14 +82,11 @@ pub fn judge(script: &str, scenario: &Scenario, mut coverage: Coverage, may_skip
                 let time_ms = run.here().world().now_ms();
                 break Outcome::Violated(Violation { expected: ENDS.to_owned(), message, time_ms });
             }
-            _ if failures.is_empty() => {
-                coverage.try_without_faults(scenario)?;
-                break coverage.conclude(frames);
-            }
+            _ if failures.is_empty() => break coverage.conclude(frames),
             _ => break Outcome::Undecided(Reason::GaveUp),
         }
     };
-    Ok(Judged { script: script.to_owned(), outcome, events: run.here().world().frame() })
+    Ok(Judged::new(script.to_owned(), outcome, run.here().world().frame()))
 }
 
 impl Measured {

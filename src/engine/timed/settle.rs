@@ -1,10 +1,9 @@
 //! The two endings that judge liveness: waiting out the deadline, and retrying a request until it succeeds.
 
-use super::runner::{Deadlines, Violation, Watched};
-use super::{Coverage, FaultPolicy, Line, Reason, Runner, template::expand, workload::draw_request};
-use crate::network::SimRng;
+use super::runner::{Violation, Watched};
+use super::{Line, Reason, Runner};
 use crate::node::Finding;
-use crate::scenario::{Condition, Diagnostic, Scenario, play_up_to};
+use crate::scenario::{Condition, Diagnostic};
 
 /// All nodes of a generated cluster have started by then.
 pub const READY_MS: u64 = 1_000;
@@ -68,41 +67,5 @@ impl Runner<'_> {
     /// The first of these expectations that is not met now.
     pub fn unmet<'w>(&self, watched: &'w [Watched]) -> Option<&'w Watched> {
         watched.iter().find(|it| !it.condition.holds(self.world(), it.counter, &|id| self.fails(id)))
-    }
-}
-
-impl Coverage {
-    /// Where the first request decides everything, faults may rightly have made it fail. It then counts if it succeeds
-    /// at some node of the same cluster without them.
-    pub fn try_without_faults(&mut self, scenario: &Scenario) -> Result<(), Diagnostic> {
-        let info = scenario.info()?;
-        if !self.lacks(Reason::NoProgress) || !info.loaded.as_ref().is_some_and(|plugin| plugin.is_one_shot()) {
-            return Ok(());
-        }
-        let mut calm = scenario.clone();
-        calm.run_ms = Some(READY_MS - 1);
-        let (start, _) = play_up_to(&calm, calm.seed.unwrap_or(1), usize::MAX)?;
-        let policy = FaultPolicy::new(info);
-        let events = 0.into();
-        let rng = &mut SimRng::new(1);
-        let mut runner = Runner::new((&calm, &policy, start.here().clone()), Vec::new(), Deadlines::Never, &events);
-        runner.coverage = Some(self.clone());
-        runner.take(runner.next_line_ms(), "network loss=0%");
-        let roster = start.world().roster();
-        let names = Vec::from_iter(roster.ids().map(|node| roster.name(node).to_owned()));
-        for node in &names {
-            let request = match info.proof.ask {
-                "" => draw_request(info, &names, 1, rng).unwrap_or_default(),
-                ask => expand(ask, &[("node", node.clone()), ("n", "1".to_owned())], rng),
-            };
-            runner.take(runner.next_line_ms(), request);
-            runner.run_until(runner.next_line_ms() + info.patience_ms + runner.world().slowness_ms());
-            self.successes = runner.coverage.as_ref().map_or(0, |control| control.successes);
-            if self.successes > 0 {
-                self.clear(&[Reason::Unanswered, Reason::NoProgress]);
-                break;
-            }
-        }
-        Ok(())
     }
 }

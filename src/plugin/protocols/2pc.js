@@ -254,6 +254,7 @@ export default {
   invariants: {
     atomicity: {
       help: 'If any node ever commits, none ever aborts, and clients are told the same outcome.',
+      sometimes: { 'some node decides': (_states, { history }) => history.committed || history.aborted },
       check(states, { history, running, nodes: [coordinator] }) {
         // Only the coordinator speaks for the transaction.
         const isAborted = history.aborted || history.refusers.includes(coordinator);
@@ -264,6 +265,7 @@ export default {
     },
     validity: {
       help: 'A node commits only if all have voted yes.',
+      sometimes: { 'some node commits': (_states, { history }) => history.committed },
       check(_states, { history, nodes: all }) {
         // A single node votes and commits in one step.
         const nodes = all.filter((node) => history.committed && all.length > 1 && !history.voters.includes(node));
@@ -275,6 +277,10 @@ export default {
   liveness: {
     informed: {
       help: 'A node that has voted yes learns the outcome if it is linked to a node that knows it, and so does a client.',
+      sometimes: {
+        'all nodes commit': (states, { nodes }) =>
+          states.filter((s) => s.status === 'committed').length === nodes.length,
+      },
       withinMs: ({ nodes, params }) => Math.max(6000, 2 * (nodes.length + 3) * params.timeout),
       check(states, { running, reaches, history }) {
         const stateOf = (node) => states[running.indexOf(node)];

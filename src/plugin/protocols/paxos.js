@@ -153,6 +153,7 @@ function violation(why, column, states, { running }) {
 const invariants = {
   agreement: {
     help: 'At most one value is ever chosen, that is, accepted by a majority in one ballot, or learned.',
+    sometimes: { 'a value is chosen': (_states, cluster) => chosenValues(cluster).length > 0 },
     check(states, cluster) {
       const { learned } = cluster.history;
       const values = [...new Set([...chosenValues(cluster), ...learned])];
@@ -173,6 +174,7 @@ const invariants = {
   },
   learning: {
     help: 'A node or a client learns only a value that has been chosen.',
+    sometimes: { 'a value is learned': (_states, { history }) => history.learned.length > 0 },
     check(states, cluster) {
       const value = cluster.history.learned.find((one) => !chosenValues(cluster).includes(one));
       const why = `${value} is learned, but no majority has accepted it in one ballot`;
@@ -241,6 +243,10 @@ export default {
   liveness: {
     termination: {
       help: 'A proposer learns a value if it is linked to a majority, which no proposer without one disturbs.',
+      sometimes: {
+        'all nodes learn a value': (states, { nodes }) =>
+          states.filter((s) => s.chosen !== null).length === nodes.length,
+      },
       // Time to wait out a ballot, to have the next one rejected, and to succeed with a third.
       withinMs: ({ params }) => Math.max(3000, 6 * params.retry),
       check(states, { running, reaches, majority }) {

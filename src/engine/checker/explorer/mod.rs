@@ -34,6 +34,7 @@ use crate::network::SimRng;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultSet;
 use crate::timed::generators::{faults::Faults, scheduler::Scheduler, walk::TimedWalk};
+use crate::timed::reach::Reach;
 use crate::timed::template::{chance, pick};
 use crate::timed::{Coverage, Outcome, Reason, Runner, Tally, fault_kinds::HEAL, workload::progress_verb};
 use crate::timed::{Line, runner::Violation};
@@ -98,7 +99,7 @@ pub(super) struct Explorer {
     starts: Vec<(StartState, Rc<StartPoint>)>,
     info: ProtocolInfo,
     scheduler: Scheduler,
-    properties: Vec<&'static str>,
+    pub properties: Vec<&'static str>,
     has_fix: bool,
     may_generate: bool,
     /// The indices of the start states that the protocol declares for a rule under test.
@@ -113,6 +114,7 @@ pub(super) struct Explorer {
     pub tried: FaultSet,
     pub sizes: SortedSet<usize>,
     pub tally: Tally,
+    pub reach: Reach,
     pub found: Option<Found>,
     /// Has the runs that fail with the fix too.
     pub finds: Findings,
@@ -139,9 +141,7 @@ impl Explorer {
             properties.retain(|id| is_availability(*id) || !info.workload.excluded_properties.contains(id));
         }
         let events_min = if info.loaded.is_some() { PLUGIN_EVENTS_PER_RUN_MIN } else { EVENTS_PER_RUN_MIN };
-        let mut coverage = Coverage::new(&starts[0].1.scenario, &properties, progress_verb(&info), false);
-        // A run without faults can violate a property too.
-        coverage.clear(&[Reason::Undisturbed]);
+        let coverage = Coverage::new(&starts[0].1.scenario, &properties, progress_verb(&info), false);
         Ok(Self {
             scheduler: Scheduler::new(Faults::new(&info, &query.requests, has_fix), 1),
             properties,
@@ -158,6 +158,7 @@ impl Explorer {
             finds: Findings::default(),
             sizes: SortedSet::default(),
             tally: Tally::default(),
+            reach: Reach::default(),
             coverage,
             has_settled: false,
             starts,
@@ -264,6 +265,9 @@ impl Explorer {
         }
         // Replays use up the same count of events, so this comes first.
         let outcome = runner.conclude();
+        if let Some(coverage) = &runner.coverage {
+            self.reach.count(&coverage.sample(), &outcome);
+        }
         self.has_settled |= is_quiet && outcome.reason().is_none();
         let has_room = self.may_switch(generator) && !run.is_continued && self.corpus.len() < CORPUS_MAX;
         if has_room && !runner.is_stopped() && differs(&runner, point.runner(true, Vec::new(), &events)) {
@@ -275,7 +279,7 @@ impl Explorer {
     /// Plays the lines that a run has so far, and then draws its faults and requests.
     fn generate(&mut self, generator: Generator, run: &Run, point: &StartPoint, runner: &mut Runner<'_>) {
         let scheduler = &mut self.scheduler;
-        runner.coverage = Some(self.coverage.clone());
+        runner.coverage = Some(self.coverage.for_run(runner.world().roster().len(), &self.reach));
         scheduler.faults.keep_to(&point.policy);
         scheduler.faults.is_unpromised = !run.is_supported;
         let names = point.names();

@@ -7,13 +7,14 @@ use crate::model::Presentation;
 use crate::network::SimRng;
 use crate::node::write_duration_ms;
 use crate::registry::Registry;
-use crate::scenario::{Diagnostic, excuses_stall, play_up_to, read_line, read_with, stepper::why_fails};
+use crate::scenario::{Diagnostic, Scenario, excuses_stall, play_up_to, read_line, read_with, stepper::why_fails};
 use crate::swarm::{READY_MS, Swarm};
+use crate::timed::coverage::UNJUDGED_HISTORY;
 use crate::timed::script::{ENDS, Judged, Violation};
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::{draw_nodes, draw_request, receivers};
 use crate::timed::{Coverage, Outcome, Reason, Runner, Schedule, fault_kinds::CUT, runner::Deadlines};
-use crate::timeline::FRAMES_MAX;
+use crate::timeline::{FRAMES_MAX, Timeline};
 use crate::view::Proof;
 use crate::world::{Action, World};
 
@@ -30,16 +31,45 @@ const LOOKS_PER_TRY: u64 = 4;
 /// A run whose stall is excused gives up after this many events.
 const WARNED_EVENTS_MAX: u64 = 10_000;
 
-/// Plays a plan with these moves in place of its own.
+/// Plays a plan with these moves in place of its own. A stall that a warning excuses has only tested the invariants, so
+/// the plan is then played on a network that is fast enough to have no warning.
 pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> Result<Judged, Diagnostic> {
-    let scenario = read_with(registry, &format!("{}run 0ms", plan.head), None)?;
-    let (start, _) = play_up_to(&scenario, plan.seed, usize::MAX)?;
+    let judged = play_after(&plan.head, swarm, registry, plan, moves)?;
+    if judged.outcome.reason() != Some(Reason::Excused) {
+        return Ok(judged);
+    }
+    let slow_ms = start(&plan.head, registry, plan)?.1.world().network().options.latency_ms;
+    let mut latency_ms = slow_ms / 2;
+    while latency_ms > 0 {
+        let head = plan.head.replace(&format!(" latency={slow_ms}ms"), &format!(" latency={latency_ms}ms"));
+        if !excuses_stall(start(&head, registry, plan)?.1.world()) {
+            return play_after(&head, swarm, registry, plan, moves);
+        }
+        latency_ms /= 2;
+    }
+    Ok(judged)
+}
+
+fn start(head: &str, registry: &Registry, plan: &Plan) -> Result<(Scenario, Timeline<Erased>), Diagnostic> {
+    let scenario = read_with(registry, &format!("{head}run 0ms"), None)?;
+    let (timeline, _) = play_up_to(&scenario, plan.seed, usize::MAX)?;
+    Ok((scenario, timeline))
+}
+
+fn play_after(
+    head: &str,
+    swarm: &Swarm,
+    registry: &Registry,
+    plan: &Plan,
+    moves: &[Move],
+) -> Result<Judged, Diagnostic> {
+    let (scenario, start) = start(head, registry, plan)?;
     let proof = swarm.tolerance().proof.unwrap_or(swarm.info.proof);
     let mut properties = Vec::from_iter(swarm.info.properties.iter().map(|it| it.id));
     properties.retain(|id| !swarm.workload.excluded_properties.contains(id));
     let mut coverage = Coverage::new(&scenario, &properties, proof.ask, !proof.shows.is_empty());
     if !proof.shows.is_empty() {
-        coverage.clear(&[Reason::NoRead]);
+        coverage.clear(&UNJUDGED_HISTORY);
     }
     let events = 0.into();
     let mut runner =
@@ -50,10 +80,7 @@ pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> 
     let mut run =
         Recovery { swarm, plan, runner, proof, is_warned, history: History { now_ms: 1, ..History::default() } };
     run.play(moves)?;
-    if let Some(coverage) = &mut run.runner.coverage {
-        coverage.try_without_faults(&scenario)?;
-    }
-    Ok(run.judge())
+    run.judge(head).controlled(&scenario, run.runner.coverage.unwrap_or_default())
 }
 
 #[derive(Default)]
@@ -107,8 +134,8 @@ impl Recovery<'_> {
             self.take(*one);
         }
         self.leave_down(rng);
-        let is_undisturbed = self.runner.coverage.as_ref().is_some_and(|it| it.lacks(Reason::Undisturbed));
-        if self.plan.down == 0 && is_undisturbed && !self.swarm.is_one_shot() {
+        // With no node down, no request might meet a fault otherwise.
+        if self.plan.down == 0 && !self.swarm.is_one_shot() {
             self.take(Move { act: Act::Links(CUT), seed: self.plan.seed });
             self.take(Move { act: Act::Request, seed: self.plan.seed });
         }
@@ -125,7 +152,7 @@ impl Recovery<'_> {
         self.serve(rng)
     }
 
-    fn judge(&mut self) -> Judged {
+    fn judge(&mut self, head: &str) -> Judged {
         let time_ms = self.world().now_ms();
         let violation = |expected, message| Outcome::Violated(Violation { expected, message, time_ms });
         let violated = self.runner.violation.map(|it| it.property);
@@ -144,8 +171,8 @@ impl Recovery<'_> {
         expectations.retain(|expected| expected != ENDS);
         let end_ms = Some(if self.runner.is_stopped() { time_ms } else { self.history.now_ms - 1 });
         let lines = self.runner.lines.clone();
-        let schedule = Schedule { header: self.plan.head.clone(), lines, end_ms, expectations, verdict: String::new() };
-        Judged { script: schedule.to_string(), outcome, events: self.world().frame() }
+        let schedule = Schedule { header: head.to_owned(), lines, end_ms, expectations, verdict: String::new() };
+        Judged::new(schedule.to_string(), outcome, self.world().frame())
     }
 
     fn world(&self) -> &World<Erased> {

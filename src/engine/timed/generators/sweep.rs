@@ -14,7 +14,9 @@ use crate::timed::schedule::{head, line};
 use crate::timed::script::{Judged, Violation, coverage, judge};
 use crate::timed::sizes::draw_size;
 use crate::timed::workload::{draw_request, node_names, receivers};
-use crate::timed::{FaultPolicy, Line, Outcome, Reason, Runner, runner::Deadlines, template::expand};
+use crate::timed::{
+    FaultPolicy, Line, Outcome, Runner, coverage::UNJUDGED_HISTORY, runner::Deadlines, template::expand,
+};
 
 const NODES_MAX: u8 = 5;
 /// The earliest time at which links are cut. The cluster has formed by then.
@@ -129,18 +131,15 @@ impl Trial {
         let judged = read_with(registry, &script, None).and_then(|scenario| {
             let proof = scenario.info()?.proof;
             let mut coverage = coverage(&scenario, proof.ask)?;
-            // With a proof, it sends no other request. A slow network is a fault throughout.
+            // With a proof, it sends no other request.
             if !proof.shows.is_empty() {
-                coverage.clear(&[Reason::NoRead]);
+                coverage.clear(&UNJUDGED_HISTORY);
             }
-            if self.weather == NetworkFault::Latency {
-                coverage.clear(&[Reason::Undisturbed]);
-            }
-            judge(&script, &scenario, coverage, false)
+            judge(&script, &scenario, &mut coverage, false)?.controlled(&scenario, coverage)
         });
         judged.unwrap_or_else(|error| {
             let violation = Violation { expected: "a valid script".to_owned(), message: error.to_string(), time_ms: 0 };
-            Judged { script, outcome: Outcome::Violated(violation), events: 0 }
+            Judged::new(script, Outcome::Violated(violation), 0)
         })
     }
 }

@@ -1,0 +1,73 @@
+//! A [control run](crate::timed::control) for each size of cluster. Random runs are short and seldom large, so they
+//! cannot tell whether a protocol works with every size that it declares.
+
+use std::ops::RangeInclusive;
+
+use super::explorer::Found;
+use super::start_point::StartPoint;
+use crate::timed::control::{Control, Failure, PROOF};
+use crate::timed::reach::{Gap, Reach, SIZE_RUNS_MIN};
+use crate::timed::{Coverage, Schedule, runner::Violation, shrink::remove_lines};
+
+/// The largest cluster of a protocol that declares no sizes.
+const UNDECLARED_NODES_MAX: u8 = 5;
+const SHRINK_TRIES_MAX: usize = 200;
+
+pub(super) struct Controls {
+    /// Those that are left.
+    sizes: RangeInclusive<u8>,
+    coverage: Coverage,
+    /// Whether a failure of the proof's request answers the query.
+    is_proof_asked: bool,
+    pub reach: Reach,
+    /// That failure in a sentence.
+    pub summary: Option<String>,
+}
+
+impl Controls {
+    pub fn new(first: &StartPoint, properties: &[&'static str], is_proof_asked: bool) -> Option<Self> {
+        let info = first.scenario.info().ok()?;
+        let (min, max) = info.workload.nodes.unwrap_or((1, UNDECLARED_NODES_MAX));
+        let (min, max) = first.policy.live_sizes.unwrap_or((min.max(info.proof.nodes_min), max));
+        let coverage = Coverage::new(&first.scenario, properties, info.proof.ask, false);
+        Some(Self { sizes: min..=max, coverage, is_proof_asked, reach: Reach::default(), summary: None })
+    }
+
+    pub fn is_over(&self) -> bool {
+        self.sizes.is_empty()
+    }
+
+    /// Plays the next size.
+    pub fn advance(&mut self, first: &StartPoint) -> Option<Found> {
+        let nodes = self.sizes.next()?.into();
+        let mut coverage = self.coverage.clone();
+        coverage.set_size(nodes);
+        let failure = Control::of_size(&first.scenario, nodes).play(&mut coverage).ok()?;
+        // It has tried several seeds, and no fault explains a miss.
+        self.reach.add_goals(&coverage.sample(), SIZE_RUNS_MIN, SIZE_RUNS_MIN);
+
+        let Failure { property, violation: why, schedule } =
+            failure.filter(|it| it.property != PROOF || self.is_proof_asked)?;
+        let point = first.at_end_of(&format!("{}run 0ms", schedule.header), None)?;
+        let violation = Violation { property, end_ms: schedule.end_ms };
+        if property != PROOF {
+            let lines = remove_lines(&schedule.lines, SHRINK_TRIES_MAX, &mut |lines| point.violates(lines, violation));
+            return Some(Found::new(&point, point.generated(), lines, violation));
+        }
+        self.summary = Some(why.message);
+        let mut found = Found::new(&point, point.generated(), schedule.lines.clone(), violation);
+        found.counterexample.script = Schedule { verdict: "broken".to_owned(), ..schedule }.to_string();
+        found.counterexample.lines.iter_mut().for_each(|line| line.without.clear());
+        Some(found)
+    }
+
+    /// The sizes with which neither a control run nor any of `all` runs reaches what control runs reach with others.
+    pub fn gaps(&self, all: &Reach) -> Vec<Gap> {
+        let mut gaps = self.reach.gaps();
+        gaps.retain_mut(|Gap { goal, sizes }| {
+            sizes.retain(|nodes| all.hits(goal, Some(*nodes)) == 0);
+            !sizes.is_empty()
+        });
+        gaps
+    }
+}

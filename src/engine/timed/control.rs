@@ -1,0 +1,263 @@
+//! The control run: the cluster of a run that has missed a goal, with no fault at all. If it gets there, the faults were
+//! the cause. If even the request of the protocol's proof fails, that is a violation.
+//!
+//! A client sends that request to each node in turn until it succeeds, and then each of the workload's requests to each
+//! node. The run ends as soon as it has all of its goals.
+
+use super::runner::Deadlines;
+use super::schedule::{first_word, head, line};
+use super::script::{Judged, Violation};
+use super::template::expand;
+use super::workload::{actions_of, node_names, redirected, request_values};
+use super::{Coverage, FaultPolicy, Outcome, Reason, Runner, Schedule, settle::READY_MS};
+use crate::erased::Erased;
+use crate::info::ProtocolInfo;
+use crate::model::Presentation;
+use crate::network::{Options, SimRng};
+use crate::scenario::{Diagnostic, Scenario, excuses_stall, play_up_to, read_line, read_with, stepper::why_fails};
+use crate::world::Action;
+
+/// What a search reports as the violated property if the request fails.
+pub const PROOF: &str = "proof";
+/// Even without faults a vote may split, so the run is played with up to this many seeds.
+const SEEDS: u64 = 3;
+/// A small cluster is asked more than once at each node.
+const TRIES_MIN: usize = 4;
+const EVENTS_PER_NODE_MAX: u64 = 2_000;
+/// The client waits this long for the answer to a request of the workload, and then for a few messages more.
+const ANSWER_MS_MAX: u64 = 1_000;
+const PAUSE_MS: u64 = 100;
+
+/// A control run that has failed.
+pub struct Failure {
+    /// An invariant, or [`PROOF`].
+    pub property: &'static str,
+    pub violation: Violation,
+    pub schedule: Schedule,
+}
+
+pub struct Control<'a> {
+    /// Any scenario of the protocol.
+    like: &'a Scenario,
+    /// The lines of a script that set up the cluster.
+    cluster: String,
+    latency_ms: u64,
+}
+
+impl Judged {
+    /// Completes a generated run, whose `coverage` this is, with a control run if it needs one.
+    pub(crate) fn controlled(self, scenario: &Scenario, mut coverage: Coverage) -> Result<Self, Diagnostic> {
+        let lines =
+            |keywords: &'static [&str]| self.script.lines().filter(move |it| keywords.contains(&first_word(it).0));
+        coverage.set_size(lines(&["nodes"]).flat_map(|it| it.split_whitespace().skip(1)).count());
+        let is_open = self.outcome.violation().is_none() && self.outcome.reason().is_none_or(Reason::is_about_requests);
+        if !is_open || coverage.has_all_goals() {
+            return Ok(Self { sample: coverage.sample(), ..self });
+        }
+        let cluster = lines(&["nodes", "params", "rules"]).flat_map(|it| [it, "\n"]).collect();
+        let latency_ms = scenario.beginning::<Erased>(0)?.network.latency_ms;
+        let mut control = Control { like: scenario, cluster, latency_ms };
+        let usual_ms = Options::default().latency_ms;
+        let mut is_too_slow = false;
+        if !is_one_shot(scenario.info()?) {
+            coverage.sample.is_unserved = coverage.lacks(Reason::NoProgress);
+        } else if coverage.lacks(Reason::NoProgress) && latency_ms > usual_ms {
+            // Nothing else tests the request on this network. But a slow network is a fault, so it may fail there.
+            let mut slow = coverage.clone();
+            slow.clear_conditions();
+            control.play(&mut slow)?;
+            is_too_slow = slow.lacks(Reason::NoProgress);
+        }
+        control.latency_ms = latency_ms.min(usual_ms);
+        let failure = control.play(&mut coverage)?;
+        let is_minimal = failure.as_ref().is_some_and(|failure| failure.property == PROOF);
+        let (script, outcome) = match failure {
+            Some(failure) => (failure.schedule.to_string(), Outcome::Violated(failure.violation)),
+            None if is_too_slow => (self.script, Outcome::Undecided(Reason::NoProgress)),
+            None => (self.script, coverage.conclude(self.events)),
+        };
+        Ok(Self { script, outcome, events: self.events, sample: coverage.sample(), is_minimal })
+    }
+}
+
+fn is_one_shot(info: &ProtocolInfo) -> bool {
+    info.loaded.as_ref().is_some_and(|plugin| plugin.is_one_shot())
+}
+
+impl<'a> Control<'a> {
+    /// With the protocol's default rules and parameters.
+    pub fn of_size(like: &'a Scenario, nodes: usize) -> Self {
+        Self { like, cluster: line("nodes", &node_names(nodes).join(" ")), latency_ms: Options::default().latency_ms }
+    }
+
+    /// Adds what it reaches to `coverage`.
+    pub fn play(&self, coverage: &mut Coverage) -> Result<Option<Failure>, Diagnostic> {
+        let mut stalls = Vec::new();
+        for seed in 1..=SEEDS {
+            match self.play_seed(seed, coverage)? {
+                Some(failure) if failure.property != PROOF => return Ok(Some(failure)),
+                _ if coverage.has_all_goals() => break,
+                stall => stalls.extend(stall),
+            }
+        }
+        let is_promised = coverage.sample.nodes.is_some();
+        let is_certain = stalls.len() as u64 == SEEDS && coverage.lacks(Reason::NoProgress);
+        Ok(stalls.into_iter().next().filter(|_| is_promised && is_certain))
+    }
+
+    fn play_seed(&self, seed: u64, coverage: &mut Coverage) -> Result<Option<Failure>, Diagnostic> {
+        let header = head(&format!("{} without faults", self.like.module.words()), self.like.module, &[])
+            + &self.cluster
+            + &line("spacing", "0ms")
+            + &line("network", &format!("latency={}ms", self.latency_ms))
+            + &line("seed", &seed.to_string());
+        let scenario = read_with(self.like.registry(), &format!("{header}run 0ms"), None)?;
+        let info = scenario.info()?;
+        let (start, _) = play_up_to(&scenario, seed, usize::MAX)?;
+        let policy = FaultPolicy::new(info);
+        let events = 0.into();
+        let properties = coverage.properties.clone();
+        let mut runner = Runner::new((&scenario, &policy, start.here().clone()), properties, Deadlines::Never, &events);
+        let roster = start.world().roster();
+        runner.limit_events(EVENTS_PER_NODE_MAX * roster.len() as u64);
+        // Where the first request decides everything, the others get their turn once the proof has succeeded.
+        let needs_proof = seed == 1 || !is_one_shot(info) || coverage.lacks(Reason::NoProgress);
+        let has_given_up = coverage.lacks(Reason::GaveUp);
+        coverage.open.clear();
+        coverage.see_conditions(start.here());
+        runner.coverage = Some(std::mem::take(coverage));
+        let mut client = Client {
+            names: roster.ids().map(|node| roster.name(node).to_owned()).collect(),
+            timeout_ms: info.patience_ms.max(READY_MS) + start.world().slowness_ms(),
+            rng: SimRng::new(seed),
+            now_ms: 0,
+            runner,
+            info,
+            header,
+        };
+        // The last seed is for a cluster that is slow to form.
+        client.wait(if seed == SEEDS { client.timeout_ms } else { READY_MS }, &|_| false);
+        let stall = if needs_proof { client.prove() } else { None };
+        client.send_workload(seed as usize - 1);
+        client.wait(client.timeout_ms, &|_| false);
+        *coverage = client.runner.coverage.take().unwrap_or_default();
+        if !has_given_up {
+            coverage.clear(&[Reason::GaveUp]);
+        }
+        let Some(id) = client.runner.violation.map(|it| it.property) else { return Ok(stall) };
+        let why = why_fails(&client.runner.run, id).unwrap_or_default();
+        Ok(Some(client.failure(id, format!("from 0s property {id}"), why)))
+    }
+}
+
+struct Client<'a> {
+    runner: Runner<'a>,
+    info: &'a ProtocolInfo,
+    header: String,
+    names: Vec<String>,
+    timeout_ms: u64,
+    rng: SimRng,
+    /// The time of the next line.
+    now_ms: u64,
+}
+
+impl Client<'_> {
+    fn coverage(&self) -> &Coverage {
+        self.runner.coverage.as_ref().expect("a control run has a coverage")
+    }
+
+    fn is_over(&self) -> bool {
+        self.runner.is_stopped() || self.coverage().has_all_goals()
+    }
+
+    /// Waits this long, unless `is_enough` says so earlier.
+    fn wait(&mut self, ms: u64, is_enough: &dyn Fn(&Coverage) -> bool) {
+        while !self.is_over() && !is_enough(self.coverage()) {
+            if !self.runner.step(self.now_ms + ms - 1) {
+                self.now_ms += ms;
+                return;
+            }
+        }
+        self.now_ms = self.now_ms.max(self.runner.next_line_ms());
+    }
+
+    /// The values for a template in which `{node}` is the node with this turn.
+    fn values(&self, turn: usize) -> Vec<(&'static str, String)> {
+        let name = |turn: usize| self.names[turn % self.names.len()].clone();
+        let mut values = request_values(self.runner.fresh_value);
+        values.extend([("node", name(turn)), ("other", name(turn + 1)), ("nodes", self.names.join(" "))]);
+        values
+    }
+
+    /// If a line is a request that is possible now: that line, and how an expectation names its answer.
+    fn read_request(&mut self, words: &str) -> Option<(String, String)> {
+        let words = redirected(self.info, &self.names, words, &mut self.rng);
+        let roster = self.runner.world().roster();
+        let Action::Request { node, request } = read_line(self.runner.world(), &words).ok()? else { return None };
+        Some((words, format!("answer {} at {}", Erased::write_request(&request, roster), roster.name(node))))
+    }
+
+    /// Tries the proof's request. It has failed if no try is done, and either all are refused or none shows.
+    fn prove(&mut self) -> Option<Failure> {
+        let proof = Some(self.info.proof).filter(|proof| !proof.ask.is_empty())?;
+        let successes = self.coverage().successes;
+        let is_served = |coverage: &Coverage| coverage.successes > successes;
+        let tries = self.names.len().max(TRIES_MIN);
+        let mut answers = Vec::new();
+        for turn in 0..tries {
+            let values = self.values(turn);
+            let [words, shows] = [proof.ask, proof.shows].map(|template| expand(template, &values, &mut self.rng));
+            if let Some((words, answer)) = self.read_request(&words)
+                && !(is_one_shot(self.info) && answers.contains(&answer))
+            {
+                let texts = [format!("{answer} is failed"), shows].into_iter().filter(|text| !text.is_empty());
+                self.runner.watch_try(texts.collect()).ok()?;
+                self.runner.take(self.now_ms, words);
+                answers.push(answer);
+            }
+            self.wait(if turn + 1 < tries { self.timeout_ms / tries as u64 } else { self.timeout_ms }, &is_served);
+            if self.is_over() || is_served(self.coverage()) {
+                return None;
+            }
+        }
+        let runner = &self.runner;
+        let is_refused = runner.tries.iter().all(|it| runner.unmet(&it[..1]).is_none());
+        let is_shown = runner.tries.iter().any(|it| runner.unmet(&it[1..]).is_none());
+        let answer = answers.first().filter(|_| (is_refused || !is_shown) && !excuses_stall(runner.world()))?;
+        let why = format!("The proof request fails with no fault at all, in a cluster of {}.", self.names.len());
+        Some(self.failure(PROOF, format!("{answer} is done"), why))
+    }
+
+    /// Sends the requests of each action, beginning with the one with this index. The second round is for a workload that
+    /// lists its reads first.
+    fn send_workload(&mut self, first: usize) {
+        let mut actions = actions_of(&self.info.workload, self.info);
+        actions.dedup();
+        for action in actions.iter().cycle().skip(first).take(2 * actions.len()) {
+            for turn in 0..self.names.len().max(TRIES_MIN) {
+                for step in expand(action, &self.values(turn), &mut self.rng).split("; ") {
+                    if self.is_over() {
+                        return;
+                    }
+                    let Some((words, _)) = self.read_request(step) else { continue };
+                    let open = self.coverage().open.len();
+                    self.runner.take(self.now_ms, words);
+                    self.wait(ANSWER_MS_MAX, &|coverage| coverage.open.len() <= open);
+                    self.wait(PAUSE_MS, &|_| false);
+                }
+            }
+        }
+    }
+
+    fn failure(&self, property: &'static str, expected: String, message: String) -> Failure {
+        let time_ms = if property == PROOF { self.now_ms - 1 } else { self.runner.world().now_ms() };
+        let schedule = Schedule {
+            header: self.header.clone(),
+            lines: self.runner.lines.clone(),
+            end_ms: Some(time_ms),
+            expectations: vec![expected.clone()],
+            verdict: String::new(),
+        };
+        Failure { property, violation: Violation { expected, message, time_ms }, schedule }
+    }
+}
