@@ -4,11 +4,12 @@
 //! it took effect, such that all responses are those of a sequential run (Herlihy and Wing, 1990). An operation without
 //! a response takes effect at any time after its invocation, or never.
 //!
-//! There is one search, [`Checker`]. A protocol's observer feeds it while a run goes on; [`linearize`] feeds it a
-//! recorded history and returns the order it finds.
+//! [`Checker`] keeps every order that is still possible. [`linearize`] feeds it a recorded history, whose responses
+//! are known in advance, and returns the order it finds.
 //!
 //! - `checker`: the incremental search and its limits
 //! - `recorded`: checking a whole history
+//! - `monitor`: checking a run while it goes on, for Raft and the plug-ins
 //! - `model`: sequential specifications of a register and a key-value store
 //! - `edn`, `jepsen`, `json`, `calls`, `verdict`: a history file, from its syntax to its verdict
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
@@ -23,6 +24,8 @@ mod error;
 mod jepsen;
 mod json;
 mod model;
+#[doc(hidden)]
+pub mod monitor;
 mod recorded;
 mod verdict;
 

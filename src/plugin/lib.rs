@@ -18,7 +18,6 @@ mod defaults;
 mod description;
 mod exhibit;
 mod failure;
-mod freshness;
 mod guest;
 #[cfg(not(target_arch = "wasm32"))]
 mod interpreter;

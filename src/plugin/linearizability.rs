@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use consensus_lab_api::loaded::ClientOperation;
 use consensus_lab_api::node::fingerprint_of;
-use consensus_lab_history::Transition;
+use consensus_lab_history::monitor::{Effect, Need, Sequential};
 use serde::{Deserialize, Serialize};
 
 use crate::description::{Description, Linearizable, Model, Property, Text};
@@ -100,7 +100,6 @@ pub struct Operation {
 }
 
 /// The answer that an operation must get.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Expected {
     Any,
     Unwritten,
@@ -151,15 +150,8 @@ impl Operation {
         let expected = applied.answer.as_ref().map_or(Expected::Any, |text| Expected::Text(text.0.as_str().into()));
         Some((Some(Arc::clone(&applied.state.0)), expected))
     }
-}
 
-impl Transition for Operation {
-    /// A register's value or a custom model's JSON; `None` at first.
-    type State = Option<Arc<str>>;
-    type Output = Expected;
-    type Trail = ();
-
-    fn apply(&self, state: &Self::State) -> Option<(Self::State, Expected)> {
+    fn apply(&self, state: &Option<Arc<str>>) -> Option<(Option<Arc<str>>, Expected)> {
         let declared = self.code.description().linearizable.as_ref()?;
         let initial = || Some(declared.initial.as_ref()?.0.as_str().into());
         let held = || state.clone().or_else(initial).map_or(Expected::Unwritten, Expected::Text);
@@ -170,10 +162,37 @@ impl Transition for Operation {
             _ => Some((self.written(), Expected::Any)),
         }
     }
+}
 
-    fn is_read(&self) -> bool {
-        self.verb == Verb::Read
+impl Sequential for Operation {
+    /// A register's value or a custom model's JSON; `None` at first.
+    type State = Option<Arc<str>>;
+    type Response = Arc<str>;
+
+    fn step(&self, state: &Self::State, response: Option<&Arc<str>>) -> Option<Self::State> {
+        let (after, expected) = self.apply(state)?;
+        response.is_none_or(|text| expected.accepts(text)).then(|| if self.is_read() { state.clone() } else { after })
     }
+
+    fn summary(&self, response: Option<&Arc<str>>) -> (Need, Effect) {
+        let is_register = self.code.description().linearizable.as_ref().is_some_and(|it| it.model != Model::Custom);
+        match (self.verb, &*self.values, response) {
+            (Verb::Read, _, Some(value)) if is_register => (Need::Label(label_of(value)), Effect::Nothing),
+            (Verb::Read, ..) => (Need::Unknown, Effect::Nothing),
+            (Verb::Write, [value], _) => (Need::Nothing, Effect::Sets(label_of(value))),
+            (Verb::Cas, [old, new], _) => (Need::Label(label_of(old)), Effect::Sets(label_of(new))),
+            _ => (Need::Unknown, Effect::Unknown),
+        }
+    }
+
+    fn label(&self, state: &Self::State) -> u64 {
+        let initial = || Some(self.code.description().linearizable.as_ref()?.initial.as_ref()?.0.as_str());
+        label_of(state.as_deref().or_else(initial).unwrap_or_default())
+    }
+}
+
+fn label_of(value: &str) -> u64 {
+    if UNWRITTEN.contains(&value) { 0 } else { fingerprint_of(&value) }
 }
 
 impl ClientOperation for Operation {

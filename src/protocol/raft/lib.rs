@@ -78,7 +78,8 @@ use std::sync::Arc;
 use strum::VariantNames;
 
 use crate::node::{
-    Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, fingerprint_of,
+    Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, Sometimes,
+    fingerprint_of,
 };
 use crate::view::{
     Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, NodeView, Pace, Phrase, Proof, Relation,
@@ -87,7 +88,7 @@ use crate::view::{
 use consensus_lab_api::registry::Registration;
 
 use clients::answers::AnswerTimer;
-use clients::{answers, client, reads};
+use clients::{answers, client, reads, response};
 use elections::{election, roles, transfer, votes};
 use replication::{commit, entries, followers, install, send};
 
@@ -196,6 +197,10 @@ impl Protocol for Raft {
 
     fn properties() -> &'static [Property<Self>] {
         properties::PROPERTIES
+    }
+
+    fn sometimes() -> &'static [Sometimes<Self>] {
+        properties::SOMETIMES
     }
 }
 
@@ -461,7 +466,7 @@ impl Exhibit for Raft {
     }
 
     fn is_failed_comparison(request: &Request, why: &str) -> bool {
-        properties::is_failed_comparison(request, why)
+        response::is_mismatch(request, why)
     }
 
     fn takes_effect_once(request: &Request) -> bool {

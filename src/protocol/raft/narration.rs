@@ -357,11 +357,9 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("$0 refused “$1”, but an earlier answer shows that it took effect", &[node, &write(request, roster)])
                 .label("false refusal")
         }
-        Note::TooManyKeys { key, limit } => say(
-            "requests for $0 are not checked: the check is limited to $1 keys and $1 clients",
-            &[key, &(*limit as u64)],
-        ),
-        Note::TooManyOrders { key } => say("too many requests for $0 were open at once to check every order", &[key]),
+        Note::TooManyOrders { key } | Note::TooManyKeys { key, .. } => {
+            say("too many requests for $0 were open at once to check every order", &[key])
+        }
     }
 }
 

@@ -274,6 +274,7 @@ pub enum Note {
         node: NodeId,
         request: Request,
     },
+    /// Never emitted. Released scripts may name it.
     TooManyKeys {
         key: Arc<str>,
         limit: usize,

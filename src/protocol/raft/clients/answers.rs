@@ -12,6 +12,8 @@ use crate::state::{Origin, Pending, Role, State};
 use crate::storage::entry::{Command, Entry};
 use crate::storage::store::{CLIENTS_MAX, Outcome};
 
+use super::response;
+
 type Out = Effects<Raft>;
 
 /// The timers for answers. The released [`Timer`] cannot get another variant, so both are stored in [`Timer::Answer`].
@@ -58,9 +60,9 @@ pub fn applied(Pending { term, origin }: Pending, entry: &Entry, outcome: Outcom
     }
     // A refusal that the store repeats for every copy of the request is definite even if the request was forwarded.
     let answer = match outcome {
-        Outcome::Holds { key, value } => Answer::Done([&*key, "=", &*value].concat()),
+        Outcome::Holds { key, value } => response::holds(&key, &value),
         Outcome::Nothing => match (&entry.command, entry.expected()) {
-            (Command::Write { key: Some(key), .. }, Some(expected)) => Answer::failed(&mismatch(key, expected)),
+            (Command::Write { key: Some(key), .. }, Some(expected)) => response::mismatch(key, expected),
             _ => Answer::Done("done".to_owned()),
         },
         Outcome::Full => Answer::failed("the store is full"),
@@ -78,11 +80,6 @@ pub fn applied(Pending { term, origin }: Pending, entry: &Entry, outcome: Outcom
         )),
     };
     reply(origin, answer, out);
-}
-
-/// The reason for a failed compare-and-set.
-pub fn mismatch(key: &str, expected: &str) -> String {
-    [key, " is not ", expected].concat()
 }
 
 /// A leader has stepped down. Its entries may still be committed, so it waits an election timeout for their outcome.

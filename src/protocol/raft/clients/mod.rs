@@ -3,3 +3,4 @@
 pub mod answers;
 pub mod client;
 pub mod reads;
+pub mod response;

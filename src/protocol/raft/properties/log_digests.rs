@@ -21,6 +21,9 @@ pub struct EntrySummary {
     pub digest: u64,
 }
 
+/// Stands for an entry that was compacted before the observer saw it.
+const UNSEEN: EntrySummary = EntrySummary { term: Term::MAX, digest: 0 };
+
 /// The summaries of a contiguous range of log entries.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct LogDigests {
@@ -49,7 +52,7 @@ impl LogDigests {
             return None;
         }
         let chunk = usize::try_from(index / CHUNK - self.first_chunk).ok()?;
-        self.chunks.get(chunk)?.get(usize::try_from(index % CHUNK).ok()?).copied()
+        self.chunks.get(chunk)?.get(usize::try_from(index % CHUNK).ok()?).copied().filter(|it| *it != UNSEEN)
     }
 
     /// Appends a summary. If `index` leaves a gap, all earlier summaries are discarded.
@@ -70,6 +73,16 @@ impl LogDigests {
             self.first_chunk += 1;
             self.first = self.first_chunk * CHUNK;
         }
+    }
+
+    /// Appends a summary, and keeps the earlier ones even if `index` leaves a gap.
+    pub fn push_after_gap(&mut self, index: Index, summary: EntrySummary) {
+        if self.last > 0 && index - self.last < SUMMARIES_MAX {
+            for unseen in self.last + 1..index {
+                self.push(unseen, UNSEEN);
+            }
+        }
+        self.push(index, summary);
     }
 
     /// Discards all summaries after `last`.

@@ -3,16 +3,19 @@
 //! The invariants range over the whole history, so a violation is permanent and is described in the past tense. The
 //! cells that show it stay highlighted only while their node's state is unchanged.
 
+mod by_term;
 mod history;
 mod log_digests;
+mod operation;
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::clients::response::Response;
 use crate::collections::SortedMap;
-use crate::node::{ClusterView, Finding, NodeId, Observation, Property, Requirement, fingerprint_of};
+use crate::node::{ClusterView, Finding, NodeId, Observation, Property, Requirement, Sometimes, fingerprint_of};
 
 use super::Raft;
 use super::message::Request;
@@ -20,13 +23,11 @@ use super::note::Note;
 use super::numbers::{Index, Term};
 use super::params::Params;
 use super::state::{Role, State};
+use by_term::ByTerm;
 use history::{History, Linearizability};
 use log_digests::{EntrySummary, LogDigests};
 
-pub use history::{held_after, is_failed_comparison, key_of};
-
-/// Maximum number of terms whose leader and commit index are retained; the oldest are evicted first.
-const TERMS_MAX: usize = 256;
+pub use operation::{held_after, key_of};
 
 pub static PROPERTIES: &[Property<Raft>] = &[
     Property {
@@ -92,6 +93,31 @@ pub static PROPERTIES: &[Property<Raft>] = &[
         check: &progress,
     },
 ];
+
+/// What a search has to reach. A state that a switched-off rule makes impossible is not asked for.
+pub static SOMETIMES: &[Sometimes<Raft>] = &[
+    Sometimes::new("election_safety", "some node leads", &|cluster| count(cluster, |it| it.role == Role::Leader) > 0),
+    Sometimes::new("leader_append_only", "a leader has an entry", &|cluster| {
+        !cluster.rules.stores_writes() || count(cluster, |it| it.role == Role::Leader && it.log.last_index() > 0) > 0
+    }),
+    Sometimes::new("log_matching", "an entry is replicated", &|cluster| {
+        !cluster.rules.stores_writes() || count(cluster, |it| it.log.last_index() > 0) >= cluster.roster.len().min(2)
+    }),
+    Sometimes::new("leader_completeness", "an entry is committed", &|cluster| {
+        !cluster.rules.commits() || count(cluster, |it| it.store.applied_index() > 0) > 0
+    }),
+    Sometimes::new("state_machine_safety", "a replicated entry is applied", &|cluster| {
+        !cluster.rules.commits() || count(cluster, |it| it.store.applied_index() > 0) >= cluster.roster.len().min(2)
+    }),
+    Sometimes::new("linearizability", "a read returns a written value", &|cluster| {
+        !cluster.rules.commits() || cluster.seen.history.has_read_value()
+    }),
+];
+
+/// The number of running nodes in such a state.
+fn count(cluster: &ClusterView<'_, Raft>, is_meant: fn(&State) -> bool) -> usize {
+    cluster.running.iter().filter(|(_, state)| is_meant(state)).count()
+}
 
 /// The safety invariants of Figure 3.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -159,11 +185,11 @@ impl Hash for ObservedNode {
 pub struct Observer {
     nodes: SortedMap<NodeId, Arc<ObservedNode>>,
     /// The leader of each term.
-    leaders: Arc<SortedMap<Term, NodeId>>,
+    leaders: ByTerm<NodeId>,
     /// The entries that any node has applied, each with the term in which it was first applied.
     committed: Arc<LogDigests>,
     /// The last index that was committed in each term.
-    committed_in: Arc<SortedMap<Term, Index>>,
+    committed_in: ByTerm<Index>,
     violations: SortedMap<Invariant, Violation>,
     history: Arc<History>,
 }
@@ -192,10 +218,10 @@ impl Observer {
         }
         let is_asked = |invariant: Invariant| is_asked(invariant.id());
         if !is_asked(Invariant::ElectionSafety) {
-            self.leaders = Arc::default();
+            self.leaders = ByTerm::default();
         }
         if !is_asked(Invariant::LeaderCompleteness) {
-            self.committed_in = Arc::default();
+            self.committed_in = ByTerm::default();
             if !is_asked(Invariant::StateMachineSafety) {
                 self.committed = Arc::default();
             }
@@ -237,8 +263,8 @@ impl Observer {
         if term == 0 {
             return;
         }
-        match self.leaders.get(&term) {
-            Some(&other) if other != node => {
+        match self.leaders.get(term) {
+            Some(other) if other != node => {
                 self.record_violation(
                     Invariant::ElectionSafety,
                     Note::BothLed { one: other, other: node, term },
@@ -246,7 +272,7 @@ impl Observer {
                 );
             }
             Some(_) => {}
-            None => remember(&mut self.leaders, term, node),
+            None => self.leaders.insert(term, node),
         }
     }
 
@@ -280,7 +306,7 @@ impl Observer {
                     break;
                 }
                 None if index > self.committed.last() => {
-                    Arc::make_mut(&mut self.committed).push(index, EntrySummary { term, digest });
+                    Arc::make_mut(&mut self.committed).push_after_gap(index, EntrySummary { term, digest });
                     is_first = true;
                 }
                 _ => {}
@@ -295,7 +321,7 @@ impl Observer {
             self.record_violation(Invariant::StateMachineSafety, Note::AppliedOther { node, index }, &witnesses);
         }
         if is_first {
-            remember(&mut self.committed_in, term, applied);
+            self.committed_in.insert(term, applied);
         }
         is_first
     }
@@ -311,8 +337,7 @@ impl Observer {
             };
             (!has_it).then_some((index, summary.term))
         };
-        let earlier = term.checked_sub(1).and_then(|earlier| self.committed_in.at_or_before(&earlier));
-        let Some(mut lacking) = earlier.and_then(|(_, index)| lacks(*index)) else { return };
+        let Some(mut lacking) = self.committed_in.before(*term).and_then(lacks) else { return };
         while let Some(before) = lacks(lacking.0 - 1) {
             lacking = before;
         }
@@ -325,15 +350,6 @@ impl Observer {
             let witnesses = nodes.iter().filter_map(|node| Some((*node, self.nodes.get(node)?.fingerprint))).collect();
             self.violations.insert(invariant, Violation { why, witnesses });
         }
-    }
-}
-
-fn remember<T: Clone>(terms: &mut Arc<SortedMap<Term, T>>, term: Term, what: T) {
-    let terms = Arc::make_mut(terms);
-    terms.insert(term, what);
-    if terms.len() > TERMS_MAX {
-        let oldest = terms.first().map(|(term, _)| *term);
-        oldest.and_then(|oldest| terms.remove(&oldest));
     }
 }
 
@@ -395,9 +411,6 @@ fn linearizability(cluster: &ClusterView<'_, Raft>) -> Finding<Raft> {
     match cluster.seen.history.verdict() {
         Linearizability::Holds => Finding::Holds,
         Linearizability::Unchecked(key) => Finding::Unchecked { why: Note::TooManyOrders { key: key.clone() } },
-        Linearizability::Untracked(key) => {
-            Finding::Unchecked { why: Note::TooManyKeys { key: key.clone(), limit: history::KEYS_MAX } }
-        }
         Linearizability::Broken { node, request, result } => Finding::Broken {
             why: match result {
                 Some(result) => Note::Unexplained { node: *node, request: request.clone(), result: result.clone() },
@@ -419,8 +432,8 @@ fn linearizability(cluster: &ClusterView<'_, Raft>) -> Finding<Raft> {
 fn shows_outcome(state: &State, request: &Request, result: Option<&str>) -> bool {
     let Some(key) = key_of(request) else { return false };
     let held = state.store.value(&key).map(|value| &**value);
-    let reported = result.and_then(|result| result.strip_prefix(&*key)?.strip_prefix('='));
-    (reported.is_some() && reported == held)
+    let response = result.map(|text| Response::decode(request, &key, text));
+    matches!(response, Some(Response::Value(value)) if Some(&*value) == held)
         || held_after(request, held, result).is_some_and(|after| after.as_deref() == held)
 }
 
@@ -632,13 +645,22 @@ mod tests {
     }
 
     #[test]
-    fn the_history_of_leaders_is_bounded() {
+    fn no_term_is_forgotten() {
         let leader = |term| node(Role::Leader, term, &[], 0);
-        for (terms, is_remembered) in [(TERMS_MAX, true), (TERMS_MAX + 1, false)] {
-            let mut run: Vec<(NodeId, State)> = (1..=terms as Term).map(|term| (A, leader(term))).collect();
-            run.push((B, leader(1)));
-            assert_eq!(!broken(&run).is_empty(), is_remembered, "{terms} terms");
-        }
+        let mut run: Vec<(NodeId, State)> = (1..1_000).map(|term| (A, leader(term))).collect();
+        run.push((B, leader(1)));
+        assert_eq!(reasons(&run), [Note::BothLed { one: A, other: B, term: 1 }]);
+        let commits = |term, applied| (A, node(Role::Leader, term, &[(1, 1), (1, 2)], applied));
+        assert_eq!(broken(&[commits(1, 1), commits(999, 2), (B, leader(998))]), [("leader_completeness", vec![B])]);
+    }
+
+    #[test]
+    fn entries_that_are_compacted_unseen_do_not_erase_the_commit_history() {
+        let first = (A, node(Role::Follower, 1, &[(1, 1)], 1));
+        let later = (A, compacted(node(Role::Follower, 1, &[(1, 1), (1, 2), (1, 3)], 3), 3));
+        let other = |log: &[(Term, u32)]| [first.clone(), later.clone(), (B, node(Role::Follower, 2, log, 2))];
+        assert_eq!(reasons(&other(&[(1, 1), (1, 2)])), []);
+        assert_eq!(reasons(&other(&[(2, 9), (2, 2)])), [Note::AppliedOther { node: B, index: 1 }]);
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::Raft;
 use crate::clients::answers::{applied, reply, stop_waiting};
-use crate::clients::reads;
+use crate::clients::{reads, response};
 use crate::members::changes;
 use crate::message::Timer;
 use crate::node::{Answer, Context, Delay, Effects};
@@ -33,7 +33,7 @@ pub fn propose(ctx: &Ctx, state: &mut State, origin: Option<Origin>, entry: Entr
                 reply(lost.origin, Answer::unknown(why), out);
             }
         }
-        Some(origin) => reply(origin, Answer::Done("stored".to_owned()), out),
+        Some(origin) => reply(origin, response::stored(), out),
         None => {}
     }
     push(ctx, state, out);

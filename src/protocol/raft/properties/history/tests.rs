@@ -1,6 +1,8 @@
 //! Tests of the linearizability property on small histories.
 
 use super::*;
+use crate::properties::held_after;
+use crate::storage::entry::Command;
 
 const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);
@@ -53,7 +55,7 @@ fn is_linearizable(lines: &[&str]) -> bool {
     match history_of(lines).verdict {
         Linearizability::Holds => true,
         Linearizability::Broken { .. } => false,
-        Linearizability::Unchecked(key) | Linearizability::Untracked(key) => panic!("{key} was not checked"),
+        Linearizability::Unchecked(key) => panic!("{key} was not checked"),
     }
 }
 
@@ -100,17 +102,11 @@ fn an_unanswered_write_takes_effect_at_most_once_at_any_time() {
 }
 
 #[test]
-fn the_response_to_a_dropped_read_is_not_checked_against_a_later_read() {
-    let asked = ["a: write x=1", "a: write x=1 -> x=1", "b: read x"];
-    let others = vec!["a: read x"; READS_MAX];
-    let later = ["a: write x=2", "a: write x=2 -> x=2", "b: read x"];
-    let before = [&asked[..], &others, &later].concat();
-    assert_eq!(verdict_after(&before, "b: read x -> 1"), "unchecked", "the first read of b may have seen it");
-    let both = [&before[..], &["b: read x -> 1", "b: read x -> 2", "b: read x"]].concat();
-    assert_eq!(verdict_after(&both, "b: read x -> 2"), "unchecked");
-    assert!(!is_linearizable(&[&both[..], &["b: read x -> 1"]].concat()), "both are answered: this one is stale");
-    let ended = [&before[..], &["b ends", "b: read x", "b: read x -> 1"]].concat();
-    assert!(!is_linearizable(&ended), "a stopped node does not answer earlier requests");
+fn the_oldest_of_many_pending_reads_is_checked() {
+    let asked = ["a: write x=1 => x=1", "b: read x"];
+    let before = [&asked[..], &["a: read x"; 100], &["a: write x=2 => x=2", "b: read x"]].concat();
+    assert_holds_until(&[&before[..], &["b: read x -> 1"]].concat(), "b: read x -> 1");
+    assert_holds_until(&[&before[..], &["b ends"]].concat(), "b: read x => 1");
 }
 
 #[test]
@@ -118,8 +114,8 @@ fn a_stale_read_in_a_burst_of_reads_is_found() {
     let burst = [&["a: write x=1 => x=1", "a: write x=2 => x=2"][..], &["b: read x"; 16]].concat();
     assert_eq!(verdict_after(&burst, "b: read x -> 2"), "holds");
     assert_eq!(verdict_after(&burst, "b: read x -> 1"), "broken");
-    let contended = [&burst[..], &["a: write x=3"; FEW_UPDATES + 1]].concat();
-    assert_eq!(verdict_after(&contended, "b: read x -> 1"), "unchecked");
+    let contended = [&burst[..], &["a: write x=3"; 50]].concat();
+    assert_eq!(verdict_after(&contended, "b: read x -> 1"), "broken");
 }
 
 #[test]
@@ -207,22 +203,22 @@ fn increments_add_up_and_a_retry_with_a_session_counts_once() {
 }
 
 #[test]
-fn a_history_beyond_the_limits_holds_or_is_reported_unchecked() {
+fn any_of_many_concurrent_writes_may_be_the_last() {
     let writes: Vec<String> = (0..60).map(|value| format!("a: write x={value}")).collect();
     let mut lines: Vec<&str> = writes.iter().map(|line| &**line).collect();
     let answers: Vec<String> = (0..60).map(|value| format!("a: write x={value} -> x={value}")).collect();
     lines.extend(answers.iter().map(|line| &**line));
-    lines.extend(["b: read x", "b: read x -> 59"]);
-    assert_eq!(history_of(&lines).verdict, Linearizability::Holds, "the order of the answers explains them");
-    lines.extend(["b: read x", "b: read x -> nothing"]);
-    assert_eq!(history_of(&lines).verdict, Linearizability::Unchecked("x".into()));
+    for read in ["b: read x => 0", "b: read x => 37", "b: read x => 59"] {
+        assert_holds_until(&[&lines[..], &[read]].concat(), "b: read x => 20");
+    }
+    assert_holds_until(&lines, "b: read x => nothing");
 }
 
 /// The verdict on a history extended by one answer.
 fn verdict_after(lines: &[&str], answer: &str) -> &'static str {
     match history_of(&[lines, &[answer]].concat()).verdict {
         Linearizability::Holds => "holds",
-        Linearizability::Unchecked(_) | Linearizability::Untracked(_) => "unchecked",
+        Linearizability::Unchecked(_) => "unchecked",
         Linearizability::Broken { .. } => "broken",
     }
 }
@@ -244,7 +240,7 @@ fn an_observed_write_does_not_take_effect_again() {
 }
 
 #[test]
-fn the_read_limit_does_not_drop_pending_writes() {
+fn a_read_may_see_any_pending_write() {
     let writes = ["a: write x=1", "a: write x=2", "a: write x=3", "a: write x=4", "a: write x=5"];
     for answer in ["b: read x -> 1", "b: read x -> 5"] {
         assert!(is_linearizable(&[&writes[..], &["b: read x", answer]].concat()), "{answer}");
@@ -274,46 +270,35 @@ fn abandoned_commands_are_counted_per_operation() {
 }
 
 #[test]
-fn identical_abandoned_commands_do_not_exhaust_the_limits() {
-    let mut lines = ["a: write x=1", "a: write x=2", "a ends"].repeat(OPEN_MAX);
+fn many_identical_abandoned_commands_are_decided() {
+    let mut lines = ["a: write x=1", "a: write x=2", "a ends"].repeat(256);
     lines.push("b: read x");
     assert!(is_linearizable(&[&lines[..], &["b: read x -> 2"]].concat()));
     assert_eq!(verdict_after(&lines, "b: read x -> 3"), "broken", "the search was exhaustive");
 }
 
 #[test]
-fn kinds_of_abandoned_commands_are_bounded() {
-    for (count, expected) in [(LIMITS.kinds_max, "broken"), (LIMITS.kinds_max + 1, "unchecked")] {
-        let writes: Vec<String> = (0..count).map(|value| format!("a: write x={value}")).collect();
-        let lines: Vec<&str> = writes.iter().flat_map(|line| [&**line, "a ends"]).chain(["b: write x=right"]).collect();
-        assert_eq!(verdict_after(&lines, "b: write x=right -> x=wrong"), expected, "{count} kinds");
+fn the_numbers_of_requests_values_keys_and_clients_have_no_limit() {
+    for template in [
+        "a: write x=N",
+        "a: write x=N => ?",
+        "a: write x=N => x=N",
+        "a: write kN=1 => kN=1",
+        "a: write x=N as cN#1 => x=N",
+        "a: write x+=1 as cN#1 => ?",
+    ] {
+        let many: Vec<String> = (0..300).map(|number| template.replace('N', &number.to_string())).collect();
+        let mut lines = vec!["b: read x", "a: write x=7"];
+        lines.extend(many.iter().map(|line| &**line));
+        assert_eq!(verdict_after(&lines, "b: read x -> 7"), "holds", "{template}");
+        assert_eq!(verdict_after(&lines, "b: read x -> never"), "broken", "{template}");
+        assert_eq!(verdict_after(&lines, "b: write x=right => x=wrong"), "broken", "{template}");
     }
 }
 
 #[test]
-fn candidate_orders_are_bounded() {
-    // Each of the open writes may have come before the answered one or not.
-    let open = LIMITS.candidates_max.ilog2();
-    for (count, expected) in [(open, "broken"), (open + 1, "unchecked")] {
-        let writes: Vec<String> = (0..count).map(|value| format!("a: write x={value}")).collect();
-        let mut lines: Vec<&str> = writes.iter().map(|line| &**line).collect();
-        lines.extend(["b: write x=last => x=last", "b: write x=right"]);
-        assert_eq!(verdict_after(&lines, "b: write x=right -> x=wrong"), expected, "{count} open writes");
-    }
-}
-
-#[test]
-fn a_read_is_checked_until_its_possible_results_exceed_the_limit() {
-    // The initial empty value and the value of the pending write also count toward the limit.
-    for (count, expected) in [(LIMITS.outputs_max - 2, "broken"), (LIMITS.outputs_max - 1, "unchecked")] {
-        let writes: Vec<String> = (0..count).map(|value| format!("a: write x={value} => x={value}")).collect();
-        let mut lines = vec!["a: write x=open", "b: read x"];
-        lines.extend(writes.iter().map(|line| &**line));
-        assert_eq!(verdict_after(&lines, "b: read x -> never"), expected, "{count} writes");
-        lines.push("a: read x");
-        assert_eq!(verdict_after(&lines, "a: read x -> open"), "holds", "the pending write may still take effect");
-        assert_eq!(verdict_after(&lines, "a: read x -> never"), "broken");
-    }
+fn a_comparison_that_is_done_has_succeeded_whatever_the_answer_says() {
+    assert_holds_until(&["a: cas x nothing 1 => fine"], "a: cas x 2 3 => fine");
 }
 
 #[test]
@@ -372,24 +357,6 @@ fn a_refused_command_does_not_reset_deduplication() {
     assert_holds_until(&before, "b: read x -> 1");
     let accepted = ["a: write x=2 as alice#2 => x=2", "b: read x", "b: read x -> 2"];
     assert!(is_linearizable(&[&refused[..], &accepted].concat()), "the refused command can be retried");
-}
-
-#[test]
-fn a_repeated_write_response_is_not_matched_to_a_dropped_read() {
-    let written = ["b: write x=1 as alice#1 => x=1", "b: read x"];
-    let others = vec!["a: read x"; READS_MAX];
-    let later = ["b: write x=1 as alice#1 => x=1", "a: write x=2 => x=2", "b: read x"];
-    let before = [&written[..], &others, &later].concat();
-    assert_eq!(verdict_after(&before, "b: read x -> 1"), "unchecked", "the first read of b may have seen it");
-}
-
-#[test]
-fn known_clients_are_still_checked_at_the_client_limit() {
-    let firsts: Vec<String> = (0..KEYS_MAX).map(|client| format!("a: write x=1 as c{client}#1 => x=1")).collect();
-    let mut lines: Vec<&str> = firsts.iter().map(|line| &**line).collect();
-    lines.extend(["a: write x=2 as c0#2 => x=2", "b: read x"]);
-    assert_eq!((verdict_after(&lines, "b: read x -> 2"), verdict_after(&lines, "b: read x -> 1")), ("holds", "broken"));
-    assert_eq!(verdict_after(&lines, "a: write x=1 as late#1 => x=1"), "unchecked");
 }
 
 #[test]
