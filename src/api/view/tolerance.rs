@@ -45,6 +45,17 @@ pub struct Tolerance {
     /// Whether even the properties that its workload excludes hold in a random run on this many nodes. `verbs` has the
     /// first word of each line, and each kind of fault of its `chaos` line.
     pub promises_all: fn(nodes: usize, verbs: &[&str]) -> bool,
+    /// How its members change, if they can.
+    pub reconfiguration: Option<Reconfiguration>,
+}
+
+/// The membership changes that some random runs add to their faults, as templates of a workload.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct Reconfiguration {
+    pub changes: &'static [&'static str],
+    /// The lines that make all `{nodes}` members after the last fault.
+    pub recovery: &'static [&'static str],
 }
 
 impl Tolerance {
@@ -56,6 +67,7 @@ impl Tolerance {
             further_faults: &[],
             proof: None,
             is_reliable: false,
+            reconfiguration: None,
             promises_all: |_, _| false,
         }
     }

@@ -6,6 +6,7 @@
 mod crashes;
 mod play;
 mod profile;
+mod reconfiguration;
 mod recovery;
 mod searched;
 mod shrink;
@@ -32,7 +33,12 @@ use crate::timed::template::{chance, expand, pick};
 #[doc(hidden)]
 pub use crate::timed::workload_warnings::workload_warnings;
 #[doc(hidden)]
-pub use crate::timed::{Outcome, Reason, Tally, coverage::Evidence, script::Judged};
+pub use crate::timed::{
+    Outcome, Reason, Tally,
+    coverage::Evidence,
+    reach::{Gap, Reach, Sample},
+    script::Judged,
+};
 #[doc(hidden)]
 pub use play::judge_script;
 pub use play::{Report, run};
@@ -115,6 +121,7 @@ impl Swarm {
             plan.push(Line::new(chaos_ms, chaos));
         }
         plan.extend(self.lost_disks(rng, policy, &names, profile.start_ms, end_ms));
+        plan.extend(self.membership_changes(seed, names.len(), end_ms));
         let mut rules = Vec::new();
         for rule in workload.optional_rules {
             let (is_off, is_switched, at_ms) = (chance(rng, 25), chance(rng, 20), rng.between(READY_MS, end_ms));

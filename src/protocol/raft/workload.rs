@@ -1,15 +1,36 @@
 //! The workload of random runs.
 
-use crate::view::{Down, Tolerance, Workload};
+use crate::view::{Down, Reconfiguration, Tolerance, Workload};
 
-pub const TOLERANCE: Tolerance = Tolerance::of(Down::Minority);
+pub const TOLERANCE: Tolerance = Tolerance { reconfiguration: Some(RECONFIGURATION), ..Tolerance::of(Down::Minority) };
+
+const RECONFIGURATION: Reconfiguration = Reconfiguration {
+    changes: &[
+        "add {other} at {node}",
+        "{remove|learn} {{node}|{other}} at {node}",
+        "members {nodes} at {node}",
+        "members {nodes} | {other} at {node}",
+        "{param settles={hand|leader}|settle at {node}}",
+    ],
+    recovery: &["param settles=leader", "every 2s members {nodes} at leader for 50s"],
+};
 
 pub const WORKLOAD: Workload = Workload {
-    nodes: Some((2, 7)),
+    nodes: Some((2, 16)),
     params: "{|heartbeat=200ms no_leader=800ms spread=800ms election=400ms stagger=400ms\
              |heartbeat=100ms no_leader=1s spread=2s election=500ms stagger=1s} \
              {|compact={5|20|100}} {|chunk={1|2|8}} {|batch={1|4|64}} {|window={1|3|16}}",
-    optional_rules: &["batching", "pipelining", "fast_backup", "chunked_snapshots", "pre_vote", "leadership_transfer"],
+    optional_rules: &[
+        "batching",
+        "pipelining",
+        "fast_backup",
+        "chunked_snapshots",
+        "pre_vote",
+        "leadership_transfer",
+        "check_quorum",
+        "compaction",
+        "learners",
+    ],
     actions: &[
         (3, "write {key}={n}000 as {client}#{serial} to {node}"),
         // A retry at another node must not take effect twice.
