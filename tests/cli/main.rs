@@ -16,6 +16,7 @@ mod output_file;
 mod planted;
 mod plugins;
 mod random_histories;
+mod reach;
 mod recovery;
 mod saved_runs;
 mod system_model;

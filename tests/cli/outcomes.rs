@@ -12,20 +12,20 @@ fn code(name: &str) -> String {
     fs::read_to_string(format!("tests/planted/outcomes/{name}.js")).expect("the plug-in exists")
 }
 
-fn json_lines(text: &str) -> Vec<Value> {
+pub fn json_lines(text: &str) -> Vec<Value> {
     text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect()
 }
 
 /// The last JSON line of a command.
 #[track_caller]
-fn result(name: &str, code: &str, command: &str, status: i32) -> Value {
+pub fn result(name: &str, code: &str, command: &str, status: i32) -> Value {
     let args = format!("{command} --protocol {name} --transport direct --json");
     let test = std::thread::current().name().unwrap_or(name).replace(':', "");
     json_lines(&assert_status(&with_plugin(&test, code, &words(&args), ""), status)).pop().expect("it prints JSON")
 }
 
 #[track_caller]
-fn assert_says(result: &Value, text: &str) {
+pub fn assert_says(result: &Value, text: &str) {
     assert!(result.to_string().contains(text), "{result}");
 }
 
@@ -35,8 +35,7 @@ fn a_protocol_whose_proof_never_succeeds_does_not_pass() {
     for (name, code) in [("sour", &code("sour")), ("copy", &aborting)] {
         for command in ["sweep --seeds 2", "swarm --seeds 3"] {
             let total = result(name, code, command, 1);
-            assert_eq!((&total["passed"], &total["failed"]), (&json!(0), &json!(0)));
-            assert_says(&total, "noProgress");
+            assert_eq!((&total["passed"], &total["undecided"]), (&json!(0), &json!(0)), "{total}");
         }
     }
     let find = "find --requests 2 --timers 1 --events 0";
@@ -125,9 +124,11 @@ fn a_variant_may_allow_what_the_workload_excludes() {
 
 #[test]
 fn merge_counts_undecided_runs_apart_in_the_shards_of_any_release() {
-    let sweep = "sweep --protocol 2pc --transport direct --faults link-cut --seeds 6 --json";
-    let printed = assert_status(&call(&words(sweep)), 0);
-    assert!(printed.contains(r#""outcome":"undecided""#), "{printed}");
+    // On a slow network this one always aborts.
+    let hasty = copy_of("2pc", &[("STRETCH_MAX = 8", "STRETCH_MAX = 1")]);
+    let sweep = "sweep --protocol copy --transport direct --faults latency --seeds 12 --json";
+    let printed = assert_status(&with_plugin("hasty", hasty, &words(sweep), ""), 0);
+    assert!(printed.contains(r#""outcome":"undecided","reason":"noProgress","remedy":"#), "{printed}");
     let file = folder("undecided-shard", &[("1.json", &printed)]).join("1.json");
     assert_eq!(assert_status(&call(&["merge", "--json", &file.to_string_lossy()]), 0), printed);
 
@@ -206,8 +207,10 @@ fn a_request_that_is_left_waiting_or_wrongly_refused_is_a_violation() {
 #[test]
 fn a_variant_that_never_succeeds_does_not_hide_behind_the_others() {
     let aborting = copy_of("2pc", &[("  coordinate(ctx, s, 'acks', 'PreCommit');", "")]);
+    let warned = aborting.replace("waitMs <= allMs", "params.phases === 3");
     for command in ["sweep --faults recovery --seeds 30", "swarm --faults recovery --seeds 30"] {
-        assert_says(&result("copy", &aborting, command, 1)["untested"], "Variant 1 of copy");
+        assert_ne!(result("copy", &aborting, command, 1)["failed"], 0);
+        assert_says(&result("copy", &warned, command, 1)["untested"], "Variant 1 of copy");
         result("copy", &copy_of("2pc", &[]), command, 0);
     }
 }

@@ -51,7 +51,7 @@ fn every_protocol_recovers() {
         let args = format!("sweep --faults recovery --transport {transport} --seeds {seeds}");
         let text = assert_status(&call(&words(&args)), 0);
         let passed = |line: &str| line.split_once("recovery  ")?.1.split(' ').next()?.parse::<u32>().ok();
-        assert_eq!(text.lines().filter_map(passed).filter(|passed| 2 * passed >= seeds).count(), rows, "{text}");
+        assert_eq!(text.lines().filter_map(passed).filter(|passed| *passed == seeds).count(), rows, "{text}");
     }
 }
 

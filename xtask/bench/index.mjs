@@ -38,6 +38,7 @@ import { mutantRows } from './mutants.mjs';
 import { historyRows, responseRows } from './responses.mjs';
 import { homeRows } from './home.mjs';
 import { tableRows } from './tables.mjs';
+import { undecidedRows } from './undecided.mjs';
 import { goRows } from './go.mjs';
 import { groupRows } from './group.mjs';
 import { runtimeRows, soakRows } from './runtime.mjs';
@@ -141,6 +142,7 @@ const GROUPS = {
     isNative: true,
     isExtra: true,
   },
+  undecided: { about: 'the undecided runs of correct code', rows: undecidedRows, isNative: true, isExtra: true },
   bugs: { about: 'how soon planted bugs are found', rows: bugRows, isNative: true, isExtra: true },
   go: { about: 'the command go, natively and under npx', rows: goRows, isNative: true, isExtra: true },
   failures: { about: 'what the page shows of each failure without scrolling', rows: failureRows, isExtra: true },
