@@ -120,6 +120,30 @@ test('a cluster grows, switches a rule and forces a timer, and refuses what cann
   await assertReproducible(lab);
 });
 
+test('a recording continues without a new node whose first write fails', async (t) => {
+  const failing = Object.assign(memoryStore(), { append: fail, replace: fail });
+  async function fail() {
+    throw new Error('the disk is full');
+  }
+  const cluster = await startCluster({
+    protocol: 'itchain',
+    members: ['a'],
+    record: true,
+    store: (name) => (name === 'b' ? failing : memoryStore()),
+    onProblem() {},
+  });
+  t.after(() => cluster.stop());
+  await assert.rejects(cluster.add('b'), /the disk is full/);
+  await cluster.add('c');
+  await cluster.stop();
+  const lab = await replayed(cluster.recording());
+  assertFollowed(lab);
+  assert.deepEqual(
+    lab.frame().rows.map(({ name }) => name),
+    ['a', 'c'],
+  );
+});
+
 test('a cluster that has grown continues from its stores only with the added names', async (t) => {
   const stores = { a: memoryStore(), b: memoryStore(), c: memoryStore() };
   const options = { protocol: 'raft', members: ['a'], params: QUICK_RAFT, store: (name) => stores[name] };

@@ -72,7 +72,11 @@ export class Members {
       await this.handle(name).terminate();
       this.#all.delete(name);
       // The recording would number the next new node differently.
-      if (shared.recorder?.hasSpawned(name)) shared.recorder.isClosed = true;
+      if (shared.recorder?.hasSpawned(name)) {
+        shared.recorder.isClosed = true;
+        const message = `The recording ends here, because ${name} failed to start.`;
+        shared.onProblem({ name: '', kind: 'recording-full', message });
+      }
       await store.close?.();
       throw error;
     }
