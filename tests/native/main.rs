@@ -26,6 +26,7 @@ mod registry;
 mod same_everywhere;
 mod scenarios;
 mod script;
+mod sockets;
 mod tables;
 
 /// The same allocator as in the program.

@@ -127,7 +127,7 @@ fn violated_with(registry: &Registry, lines: &str) -> BTreeSet<&'static str> {
 }
 
 #[track_caller]
-fn assert_violates(lines: &str, ids: &[&str]) {
+pub fn assert_violates(lines: &str, ids: &[&str]) {
     assert_eq!(Vec::from_iter(violated_with(registry(), lines)), ids, "{lines}");
 }
 

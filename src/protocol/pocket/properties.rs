@@ -4,11 +4,12 @@ use std::cell::OnceCell;
 
 use super::adapter::socketed::{Note, ParamsOf, RulesOf, Socketed};
 use super::adapter::static_cache::cached;
+use super::net::Reply;
 use super::net::note::{BroadcastNote, NetNote};
 use super::observer::{AUDIENCES_MAX, Audience};
 use super::params::Params;
 use super::rules::{OFFER_DOUBLINGS_MAX, OPENING_DOUBLINGS_MAX, Rules};
-use crate::node::{ClusterView, Finding, NodeId, Property, Protocol, Requirement};
+use crate::node::{ClusterView, Finding, NodeId, Property, Protocol, Requirement, Sometimes};
 
 /// The deadline for a broadcast to reach all nodes, in timeouts. It allows for the tree, a missed acknowledgement and
 /// the clean-up, several times each.
@@ -50,6 +51,35 @@ fn own<P: Protocol>() -> [Property<Socketed<P>>; 4] {
             check: &all_hear,
         },
     ]
+}
+
+/// What a search must reach for the consensus layer's properties, followed by the same for those of the sockets.
+pub fn sometimes<P: Protocol>() -> &'static [Sometimes<Socketed<P>>] {
+    cached::<Socketed<P>, _>("sometimes", || {
+        let inner = P::sometimes().iter().map(|it| {
+            let check = move |cluster: &ClusterView<'_, Socketed<P>>| (it.check)(&inner_view(cluster));
+            Sometimes::new(it.property, it.title, Box::leak(Box::new(check)))
+        });
+        let own = [
+            Sometimes::new("called_once", "a socket opens and closes", &has_closed::<P>),
+            Sometimes::new("own_answers", "a request gets a response", &has_response::<P>),
+            Sometimes::new("all_hear", "a broadcast reaches another node", &has_delivered::<P>),
+        ];
+        inner.chain(own).collect()
+    })
+}
+
+fn has_closed<P: Protocol>(cluster: &ClusterView<'_, Socketed<P>>) -> bool {
+    cluster.running.iter().map(|(_, state)| state.net.callbacks()).any(|(_, closed)| closed > 0)
+}
+
+fn has_response<P: Protocol>(cluster: &ClusterView<'_, Socketed<P>>) -> bool {
+    let mut outcomes = cluster.running.iter().flat_map(|(_, state)| state.net.recent().outcomes());
+    outcomes.any(|outcome| matches!(outcome.reply, Reply::Answered(_)))
+}
+
+fn has_delivered<P: Protocol>(cluster: &ClusterView<'_, Socketed<P>>) -> bool {
+    cluster.running.iter().flat_map(|(_, state)| state.net.broadcasts()).any(|record| record.handed > 0)
 }
 
 fn coverage_ms<P: Protocol>(params: &ParamsOf<P>) -> u64 {
@@ -112,16 +142,7 @@ fn after_reconnecting<P: Protocol>(within: Within<P::Params>) -> Within<ParamsOf
 
 fn look<P: Protocol>(property: &Property<P>, cluster: &ClusterView<'_, Socketed<P>>) -> Finding<Socketed<P>> {
     let before = cluster.since.and_then(|(node, finding)| Some((node, inner_finding(finding)?)));
-    let inner = ClusterView {
-        running: cluster.running.iter().map(|(node, state)| (*node, &state.inner)).collect(),
-        reaches: cluster.reaches,
-        seen: &cluster.seen.inner,
-        roster: cluster.roster,
-        rules: &cluster.rules.inner,
-        params: &cluster.params.inner,
-        since: before.as_ref().map(|(node, finding)| (*node, finding)),
-        groups: cluster.groups.get().cloned().map_or_else(OnceCell::new, OnceCell::from),
-    };
+    let inner = ClusterView { since: before.as_ref().map(|(node, finding)| (*node, finding)), ..inner_view(cluster) };
     let finding = match (property.check)(&inner) {
         Finding::Holds => Finding::Holds,
         Finding::Unchecked { why } => Finding::Unchecked { why: Note::Inner(why) },
@@ -131,6 +152,19 @@ fn look<P: Protocol>(property: &Property<P>, cluster: &ClusterView<'_, Socketed<
         _ = cluster.groups.set(groups);
     }
     finding
+}
+
+fn inner_view<'a, P: Protocol>(cluster: &ClusterView<'a, Socketed<P>>) -> ClusterView<'a, P> {
+    ClusterView {
+        running: cluster.running.iter().map(|(node, state)| (*node, &state.inner)).collect(),
+        reaches: cluster.reaches,
+        seen: &cluster.seen.inner,
+        roster: cluster.roster,
+        rules: &cluster.rules.inner,
+        params: &cluster.params.inner,
+        since: None,
+        groups: cluster.groups.get().cloned().map_or_else(OnceCell::new, OnceCell::from),
+    }
 }
 
 fn inner_finding<P: Protocol>(finding: &Finding<Socketed<P>>) -> Option<Finding<P>> {

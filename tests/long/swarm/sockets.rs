@@ -91,6 +91,16 @@ fn sockets_hold_and_answer_every_request_once() {
     assert!(asked.iter().sum::<usize>() > 100, "{asked:?}");
 }
 
+#[test]
+#[ignore = "slow: plays many runs"]
+fn broadcasts_reach_sixteen_nodes_across_cuts_and_pauses() {
+    let faults = "pause=2 resume=3 cut=4 heal=2 partition=3 merge=4 drop=2 duplicate=2 delay=2";
+    let mut swarm = swarm("pocket", Profile { faults, actions: (30, 30), ..PROFILE });
+    swarm.workload.nodes = Some((16, 16));
+    swarm.workload.excluded_properties = &[];
+    inspect(&swarm, EVENTS / 2, &|_: &World<Pocket>| None, |_| ());
+}
+
 /// Raw bytes that bypass the codec may forge responses and corrupt the rest of the stream, but nothing else.
 #[test]
 #[ignore = "slow: plays many runs"]

@@ -18,7 +18,7 @@ use crate::net::note::{BroadcastNote, NetNote};
 use crate::net::{Act, Acts, Net, NetEvent, NetTimer};
 use crate::node::{
     Connection, Context, Disk, Effect, Effects, Event, Importance, KeyFields, NodeId, Observation, ParamError,
-    ParamInfo, ParamSet, Property, Protocol, RuleGroup, RuleInfo, RulePreset, RuleSet, fingerprint_of,
+    ParamInfo, ParamSet, Property, Protocol, RuleGroup, RuleInfo, RulePreset, RuleSet, Sometimes, fingerprint_of,
 };
 use crate::observer::Observed;
 use crate::params::Params;
@@ -425,6 +425,10 @@ impl<P: Protocol> Protocol for Socketed<P> {
 
     fn properties() -> &'static [Property<Self>] {
         crate::properties::properties::<P>()
+    }
+
+    fn sometimes() -> &'static [Sometimes<Self>] {
+        crate::properties::sometimes::<P>()
     }
 }
 
