@@ -87,6 +87,14 @@ describe('real workers play', { concurrency: 5 }, () => {
     assert.equal(lab.frame().rows.length, 3);
   });
 
+  test('a request gets its table while a first member has yet to start', async (t) => {
+    const { lab, until } = await play(t, 'protocol paxos\nnodes a b (c)');
+    await until(() => lab.frame().rows.length === 2);
+    await lab.act('propose 5 at a');
+    await until(async () => (await lab.clients())[0]?.standing === 'done');
+    await until(() => lab.tables().some((frame) => /\b5\b/.test(lab.caption({ since: 0, frame }).headline)));
+  });
+
   test('a rule that wakes an idle timer', async (t) => {
     const { lab, until } = await play(t, 'protocol itchain\nnodes a b\nparams rotation=1s');
     await until(() => cellsOf(lab, 'leader').join() === 'a,a');

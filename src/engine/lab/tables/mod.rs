@@ -94,7 +94,8 @@ impl Tables {
             Tier::Failure | Tier::Fleeting => true,
             _ if line.is_some_and(|line| scenario.continues_at_once(line, frame, now_ms)) => false,
             Tier::Fault | Tier::Repair => true,
-            _ => !scenario.is_starting(here.world().roster()) && is_at_rest(here.world(), &burst),
+            _ if !burst.is_ordered && scenario.is_starting(here.world().roster()) => false,
+            _ => is_at_rest(here.world(), &burst),
         };
         if is_over {
             self.end_burst();
