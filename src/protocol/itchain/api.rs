@@ -5,11 +5,14 @@ use std::sync::Arc;
 use crate::node::{Context, NodeId};
 
 use super::ItChain;
+use super::agreement::consensus::REPRESENTATIVES_MIN;
+use super::agreement::membership;
 use super::bus::Bus;
 use super::bus::topic::Topic;
 use super::byzantine;
 use super::explain::{self, RequestError};
 use super::ledger::block::{Block, Height, merkle_tree, proof, root_from_proof, seal_of};
+use super::ledger::members::removal_of;
 use super::ledger::seal::Seal;
 use super::ledger::transaction::{Call, Transaction, TransactionId};
 use super::message::{Request, Tampering};
@@ -45,6 +48,10 @@ pub fn ask(ctx: &Context<ItChain>, state: &State, request: Request, bus: &mut Bu
             let why = RequestError::NotConnected(*peer);
             refuse(ctx, request, why, bus);
         }
+        Request::Remove(node) => match removal_refusal(ctx, state, *node) {
+            Some(why) => refuse(ctx, request, why, bus),
+            None => bus.publish(Topic::TransactionCreate { call: removal_of(*node), request }),
+        },
         Request::Verify => {
             let block_errors = state.blockchain.chain.verify();
             bus.note(Note::Verifies { block_errors: u32::try_from(block_errors.len()).unwrap_or(u32::MAX) });
@@ -92,6 +99,20 @@ fn dial_refusal(ctx: &Context<ItChain>, state: &State, to: NodeId) -> Option<Req
         Some(RequestError::NoSuchNode)
     } else if state.gateway.links.contains_key(&to) {
         Some(RequestError::PeerExists(to))
+    } else {
+        None
+    }
+}
+
+fn removal_refusal(ctx: &Context<ItChain>, state: &State, node: NodeId) -> Option<RequestError> {
+    if !membership::applies(ctx) {
+        Some(RequestError::NoMembers)
+    } else if let Some(outsider) = [ctx.me, node].into_iter().find(|node| !state.members().contains(node)) {
+        Some(RequestError::NotMember(outsider))
+    } else if state.peers.table().contains(&node) {
+        Some(RequestError::StillPeer(node))
+    } else if membership::with_newcomers(state).len() <= REPRESENTATIVES_MIN {
+        Some(RequestError::TooFewMembers)
     } else {
         None
     }

@@ -1,9 +1,11 @@
 //! it-chain's diagrams: the tip of the chain, and each peer's consensus phase for the newest block.
 
+use crate::node::Roster;
 use crate::view::{Diagram, DiagramBlock, DiagramBody, DiagramPhase, NodeView, RunView};
 
 use super::ItChain;
-use super::explain::{describe_block_error, format_call};
+use super::agreement::membership::with_newcomers;
+use super::explain::{describe_block_error, describe_transaction};
 use super::ledger::block::{Block, Height};
 use super::ledger::chain::Chain;
 use super::ledger::contracts::WorldState;
@@ -59,7 +61,7 @@ fn chain(node: &Node<'_>, focus: Option<Height>, note: String) -> Diagram {
             blocks.push(DiagramBlock {
                 index: height,
                 label: block.seal.short(),
-                fields: fields(block, world.as_ref()),
+                fields: fields(block, world.as_ref(), node.roster),
                 error: error
                     .map_or_else(String::new, |(_, error)| format!("Invalid: {}.", describe_block_error(*error))),
             });
@@ -68,8 +70,8 @@ fn chain(node: &Node<'_>, focus: Option<Height>, note: String) -> Diagram {
     Diagram { title: format!("{}’s chain", node.name(node.me)), note, body: DiagramBody::Blocks { blocks } }
 }
 
-fn fields(block: &Block, world: Option<&WorldState>) -> Vec<(&'static str, String)> {
-    let calls = block.transactions.iter().map(|transaction| format_call(&transaction.call));
+fn fields(block: &Block, world: Option<&WorldState>, roster: &Roster) -> Vec<(&'static str, String)> {
+    let calls = block.transactions.iter().map(|transaction| describe_transaction(transaction, roster));
     let mut fields = vec![
         ("Previous", block.prev_seal.map_or_else(|| "none: genesis".to_owned(), |seal| seal.short())),
         (if block.transactions.len() > 1 { "Transactions" } else { "Transaction" }, listed(calls.collect())),
@@ -95,7 +97,9 @@ fn phases(run: &RunView<'_, ItChain>, longest: &Node<'_>) -> Diagram {
     let rounds = run.nodes.iter().filter_map(|node| node.state.consensus.round.as_ref());
     let newest = rounds.max_by_key(|round| round.id.height);
     let height = newest.map_or(0, |round| round.id.height).max(chain_of(longest).height()).max(1);
-    let voters = newest.map_or(longest.state.peers.table().len(), |round| round.representatives.len());
+    let has_members = longest.rules.agrees_on_members(longest.params);
+    let next_voters = if has_members { with_newcomers(longest.state).len() } else { longest.state.peers.table().len() };
+    let voters = newest.map_or(next_voters, |round| round.representatives.len());
     let quorum = longest.rules.quorum(voters);
     let phase_of = |node: &Node<'_>| match &node.state.consensus.round {
         _ if chain_of(node).height() >= height => Some(3),

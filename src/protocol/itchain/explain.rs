@@ -7,7 +7,8 @@ use crate::node::{NodeId, Roster};
 
 use super::ledger::block::BlockError;
 use super::ledger::contracts::ContractError;
-use super::ledger::transaction::{Call, TransactionId};
+use super::ledger::members::{Change, NETWORK, removed_by};
+use super::ledger::transaction::{Call, Transaction, TransactionId};
 use super::message::{Stage, Timer};
 use super::narration::narrate;
 use super::note::Note;
@@ -28,12 +29,26 @@ pub fn failure(why: ContractError) -> &'static str {
         ContractError::NotStarted => "the counter was not started: initA",
         ContractError::TooMuch => "the sum would be too large",
         ContractError::BankIsFull => "the bank takes no more accounts",
+        ContractError::StaysMember => "the member is a peer of the leader, or too few would be left",
     }
 }
 
 /// Formats a transaction id, such as `b#1`.
 pub fn format_transaction_id(id: TransactionId, roster: &Roster) -> String {
-    format!("{}#{}", roster.name(id.publisher), id.serial)
+    let publisher = if id.publisher == NETWORK { "epoch" } else { roster.name(id.publisher) };
+    format!("{publisher}#{}", id.serial)
+}
+
+/// What a transaction does, with the names of the members that it is about.
+pub fn describe_transaction(transaction: &Transaction, roster: &Roster) -> String {
+    if let Some(change) = Change::read(transaction) {
+        let names: Vec<&str> = change.new.iter().map(|node| roster.name(*node)).collect();
+        return format!("members {}", names.join(" "));
+    }
+    match removed_by(&transaction.call) {
+        Some(node) => format!("remove {}", roster.name(node)),
+        None => format_call(&transaction.call),
+    }
 }
 
 /// Formats a call in script syntax.

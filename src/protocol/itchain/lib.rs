@@ -46,14 +46,14 @@ use std::sync::Arc;
 use strum::VariantNames;
 
 use crate::collections::{SortedMap, SortedSet};
-use crate::node::{Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster};
+use crate::node::{Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, Sometimes};
 use crate::view::{
     Appearance, Column, Diagram, Domain, Drawing, Exhibit, FactForm, MessageStyle, NodeView, Pace, Phrase, Proof,
     Relation, RequestForm, RoleInfo, RoundTrips, RunView, SearchStart, Sheet, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
-use agreement::{consensus, status_poll};
+use agreement::{consensus, membership, status_poll};
 use bus::Bus;
 use bus::topic::Topic;
 use ledger::{blockchain, txpool};
@@ -112,6 +112,10 @@ impl Protocol for ItChain {
         let known = |node: &NodeId| *node != ctx.me && gateway::exists(ctx, *node);
         let remembered: SortedSet<NodeId> =
             disk.peers.iter().chain(state.gateway.wanted.iter()).copied().filter(|node| known(node)).collect();
+        if membership::applies(ctx) && ctx.contact.is_none() && disk.chain.is_empty() && state.members().is_empty() {
+            bus.out().save(Write::Wanted(ctx.me));
+            state.ivm.members.nodes = Arc::new([ctx.me].into_iter().collect());
+        }
         match ctx.contact.filter(known) {
             Some(contact) => {
                 bus.note(Note::JoinsThrough(contact));
@@ -195,6 +199,10 @@ impl Protocol for ItChain {
     fn properties() -> &'static [Property<Self>] {
         properties::PROPERTIES
     }
+
+    fn sometimes() -> &'static [Sometimes<Self>] {
+        properties::SOMETIMES
+    }
 }
 
 /// The component that handles an event first.
@@ -225,6 +233,7 @@ fn from_disk(ctx: &Context<ItChain>, disk: &Durable) -> State {
         state.peers.insert(*peer);
     }
     state.gateway.wanted = ctx.rules.wanted_at_start(disk);
+    state.ivm.members.nodes = Arc::new(founders(ctx, disk));
     disk.chain.iter().for_each(|block| _ = state.ivm.execute(block));
     for transaction in ctx.rules.pool_at_start(disk) {
         let pooled = Pooled { transaction: transaction.clone(), sent_to: None, waits: 0 };
@@ -235,6 +244,15 @@ fn from_disk(ctx: &Context<ItChain>, disk: &Durable) -> State {
         state.consensus.promise = promise;
     }
     state
+}
+
+/// The first members of a node's network; none if it has joined later. A later node that first started without a
+/// contact is the only founder of another network, and has recorded that by wanting itself.
+fn founders(ctx: &Context<ItChain>, disk: &Durable) -> SortedSet<NodeId> {
+    if ctx.cluster.contains(&ctx.me) {
+        return ctx.cluster.iter().copied().collect();
+    }
+    disk.wanted.iter().copied().filter(|node| *node == ctx.me).collect()
 }
 
 /// [`ItChain`] for a registry. The type-erased adapter is compiled here, once, and not in each crate that uses it.
@@ -307,7 +325,7 @@ impl Exhibit for ItChain {
             "role" => Domain::Words(&["leader", "candidate", "ticking", "peer", "leaderless"]),
             "stage" => Domain::Words(&["Idle", "Listens", "Propose", "Prevote", "PreCommit"]),
             "term" | "height" => Domain::Number,
-            "leader" | "peers" | "votes" | "connected" | "dials" | "prevotes" | "precommits" => Domain::Nodes,
+            "leader" | "peers" | "members" | "votes" | "connected" | "dials" | "prevotes" | "precommits" => Domain::Nodes,
             "world" => Domain::Pairs,
             _ => Domain::Any,
         }

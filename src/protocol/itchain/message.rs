@@ -267,4 +267,6 @@ pub enum Request {
     Equivocate,
     /// Fault injection: sends a forged message.
     Forge { what: Forgery, to: NodeId },
+    /// A transaction that removes a disconnected member, so that it no longer counts towards quorums.
+    Remove(NodeId),
 }

@@ -21,6 +21,7 @@ pub fn importance(note: &Note) -> Importance {
         | Note::ElectionFails => Importance::Major,
         Note::Follows(_)
         | Note::DeletesPeer(_)
+        | Note::ChangesMembers(_)
         | Note::StaysWithoutLeader
         | Note::BeginsElection
         | Note::Stands(_)
@@ -233,6 +234,12 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::IsTamperedWith { height } => say("block $0 ^be tampered with at @", &[height]).label("block $0 altered"),
         Note::Executes { count, failed: 0 } => say("@ ~execute $0", &[&transactions(count)]),
         Note::Executes { count, failed } => say("@ ~execute $0 ($1 failed)", &[&transactions(count), failed]),
+
+        Note::ChangesMembers(count) => {
+            say("@ now ~count $0 towards quorums", &[&count_of((*count).into(), "member")]).label("members change")
+        }
+        Note::CannotStand => say("@ ~ask for the leader: only an up-to-date member ^can be a candidate", &[]),
+        Note::LacksMembers(from) => say("@ ~do not vote with $0 yet: ~it ~have missed a change of members", &[from]),
 
         Note::TooFew(size) => say("@ ~fail to start consensus with only $0", &[&count_of((*size).into(), "node")]),
         Note::OneAtATime => say("@ ~hold back a block: another one ^be still being agreed on", &[]),

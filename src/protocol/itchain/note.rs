@@ -312,4 +312,9 @@ pub enum Note {
         node: NodeId,
         height: Height,
     },
+    // ---- members; a recording's checksums depend on the order of the variants ----
+    /// A stored block has changed the members, and this is their number now.
+    ChangesMembers(u32),
+    CannotStand,
+    LacksMembers(NodeId),
 }

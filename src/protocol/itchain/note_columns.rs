@@ -49,6 +49,7 @@ pub fn of(note: &Note) -> &'static [&'static str] {
         | Note::LosesConfirmed { .. } => &["chain", "height"],
         Note::NothingStored { .. } => &["height", "pool"],
         Note::Verifies { .. } | Note::IsTamperedWith { .. } => &["errors", "chain"],
+        Note::ChangesMembers(..) => &["members"],
         Note::Stages(..) => &["staged"],
         Note::Executes { .. } => &["world"],
         Note::Proposes { .. }

@@ -3,14 +3,16 @@
 use serde::{Deserialize, Serialize};
 
 use crate::collections::{SortedMap, SortedSet};
-use crate::node::{Answer, ClusterView, Finding, NodeId, Observation, Property, Requirement};
+use crate::node::{Answer, ClusterView, Finding, NodeId, Observation, Property, Requirement, Sometimes};
 
 use super::ItChain;
-use super::agreement::consensus::{REPRESENTATIVES_MIN, representatives};
+use super::agreement::consensus::are_enough;
+use super::agreement::membership::is_majority;
 use super::ledger::block::Block;
 use super::ledger::chain::Chain;
-use super::ledger::transaction::{Transaction, TransactionId};
-use super::message::Request;
+use super::ledger::members::removal_of;
+use super::ledger::transaction::{Call, Transaction, TransactionId};
+use super::message::{Request, Term};
 use super::note::Note;
 use super::params::{Engine, Params};
 use super::peers::gateway::longest_redial_ms;
@@ -23,7 +25,7 @@ pub static PROPERTIES: &[Property<ItChain>] = &[
     Property {
         id: "one_leader",
         title: "One leader per term",
-        help: "No two connected nodes are leaders in the same term.",
+        help: "No two connected nodes are leaders in the same term. With agreed members, no two are ever elected in one term, connected or not.",
         demand: Requirement::Settles(&leader_timeout_ms),
         check: &one_leader,
     },
@@ -71,6 +73,22 @@ pub static PROPERTIES: &[Property<ItChain>] = &[
     },
 ];
 
+pub const SOMETIMES: &[Sometimes<ItChain>] = &[
+    Sometimes::new("one_leader", "some node leads", &|cluster| {
+        cluster.running.iter().any(|(node, state)| state.leader() == Some(*node))
+    }),
+    Sometimes::new("same_leader", "some node follows another", &|cluster| {
+        cluster.running.iter().any(|(node, state)| state.leader().is_some_and(|leader| leader != *node))
+    }),
+    Sometimes::new("same_blocks", "two nodes store a block", &|cluster| nodes_with_blocks(cluster) > 1),
+    Sometimes::new("sound_chains", "some node stores a block", &|cluster| nodes_with_blocks(cluster) > 0),
+    Sometimes::new("nothing_lost", "a transaction is accepted", &|cluster| !cluster.seen.serials.is_empty()),
+];
+
+fn nodes_with_blocks(cluster: &ClusterView<'_, ItChain>) -> usize {
+    cluster.running.iter().filter(|(_, state)| state.blockchain.chain.height() > 0).count()
+}
+
 /// A transaction whose id was returned to a client. The id alone does not identify it, because a node that has lost its
 /// disk assigns ids again.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -110,6 +128,16 @@ pub struct Observer {
     /// The peers that each node has ever had or wanted. One that has crashed or been dropped leaves the peer table, but
     /// its blocks still count.
     met: SortedSet<(NodeId, NodeId)>,
+    /// The last chain of each node, which counts while the node is down too.
+    chains: SortedMap<NodeId, Chain>,
+    /// The call of the step that is being observed.
+    asked: Option<Call>,
+    /// The transactions whose answers wait for a disk, oldest first.
+    unanswered: Vec<Transaction>,
+    /// The nodes that have led in each term. Networks that have never met may each have one.
+    leaders: SortedMap<Term, Vec<NodeId>>,
+    /// The first term that had two leaders in one network, with those.
+    rivals: Option<(Term, NodeId, NodeId)>,
 }
 
 impl Observer {
@@ -118,17 +146,23 @@ impl Observer {
         match observation {
             Observation::State { node, state } => self.observe_state(node, state),
             Observation::Ended { node } => {
+                self.asked = None;
+                self.unanswered.retain(|transaction| transaction.id.publisher != node);
                 if let Some(pool) = self.pools.remove(&node) {
                     self.resting.insert(node, pool);
                 }
             }
             // The reply waits for the disk, so a transaction lost in an earlier crash was never acknowledged.
-            Observation::Answered { node, request: Request::Invoke(call), answer: Answer::Done(id) } => {
-                if let Some(serial) = id.rsplit('#').next().and_then(|serial| serial.parse().ok()) {
-                    self.acknowledge(Transaction { id: TransactionId { publisher: node, serial }, call: call.clone() });
+            Observation::Answered { node, request, answer } => {
+                let Some(call) = call_of(request) else { return };
+                let is_answered = |it: &Transaction| it.id.publisher == node && it.call == call;
+                let Some(place) = self.unanswered.iter().position(is_answered) else { return };
+                let transaction = self.unanswered.remove(place);
+                if matches!(answer, Answer::Done(_)) {
+                    self.acknowledge(transaction);
                 }
             }
-            Observation::Asked { .. } | Observation::Answered { .. } => {}
+            Observation::Asked { request, .. } => self.asked = call_of(request),
         }
     }
 
@@ -149,12 +183,34 @@ impl Observer {
         one == other || self.met.contains(&(one.min(other), one.max(other)))
     }
 
+    fn observe_leader(&mut self, node: NodeId, state: &State) {
+        let term = state.term();
+        let earlier = self.leaders.get(&term).map_or(&[][..], Vec::as_slice);
+        // Every node that starts a network leads in term 1, without an election.
+        if term <= 1 || earlier.contains(&node) {
+            return;
+        }
+        let rival = earlier.iter().find(|other| state.members().contains(*other) || self.have_met(node, **other));
+        self.rivals = self.rivals.or(rival.map(|other| (term, *other, node)));
+        self.leaders.get_or_insert_with(term, Vec::new).push(node);
+    }
+
     fn observe_state(&mut self, node: NodeId, state: &State) {
+        if let Some(call) = self.asked.take() {
+            let id = TransactionId { publisher: node, serial: state.txpool.serial };
+            self.unanswered.push(Transaction { id, call });
+        }
+        if state.leader() == Some(node) {
+            self.observe_leader(node, state);
+        }
         self.resting.remove(&node);
         for peer in state.peers.table().iter().chain(state.gateway.wanted.iter()) {
             self.met.insert((node.min(*peer), node.max(*peer)));
         }
         let own = &state.blockchain.chain;
+        if self.chains.get(&node) != Some(own) {
+            self.chains.insert(node, own.clone());
+        }
         let follows = self.longest.is_empty() || agree(&self.longest, own) == Some(true);
         if follows && own.len() > self.longest.len() {
             for block in (self.longest.len()..own.len()).filter_map(|height| own.get(height)) {
@@ -163,13 +219,26 @@ impl Observer {
             self.longest = own.clone();
             self.holder = Some(node);
         }
-        let pool: Vec<Transaction> = state.txpool.pool.values().map(|pooled| pooled.transaction.clone()).collect();
-        if pool.is_empty() {
+        let pool = || state.txpool.pool.values().map(|pooled| &pooled.transaction);
+        if state.txpool.pool.is_empty() {
             self.pools.remove(&node);
-        } else {
-            self.pools.insert(node, pool);
+        } else if !self.pools.get(&node).is_some_and(|known| known.iter().eq(pool())) {
+            self.pools.insert(node, pool().cloned().collect());
         }
     }
+}
+
+/// The call of the transaction that a request submits.
+fn call_of(request: &Request) -> Option<Call> {
+    match request {
+        Request::Invoke(call) => Some(call.clone()),
+        Request::Remove(node) => Some(removal_of(*node)),
+        _ => None,
+    }
+}
+
+fn has_members(cluster: &ClusterView<'_, ItChain>) -> bool {
+    cluster.rules.agrees_on_members(cluster.params)
 }
 
 /// Whether two chains have the same block at their highest common height; `None` if their genesis blocks differ.
@@ -202,7 +271,8 @@ fn one_leader(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
             return Finding::Broken { why, cells: vec![(*one, "role"), (*other, "role")] };
         }
     }
-    Finding::Holds
+    let Some((term, one, other)) = cluster.seen.rivals.filter(|_| has_members(cluster)) else { return Finding::Holds };
+    Finding::Broken { why: Note::TwoLeaders { one, other, term }, cells: vec![(one, "role"), (other, "role")] }
 }
 
 fn same_leader(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
@@ -217,7 +287,7 @@ fn same_leader(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
             for &(other, theirs) in states[place + 1..].iter().filter(differs) {
                 let cut_off = out_of_reach(cluster, (one, state), theirs);
                 let cut_off = cut_off.or_else(|| out_of_reach(cluster, (other, theirs), state));
-                let unaware = |node| follows_lost_leader(cluster, node, group.len());
+                let unaware = |node| follows_lost_leader(cluster, node, group);
                 let Some(why) = cut_off.or_else(|| unaware((one, state))).or_else(|| unaware((other, theirs))) else {
                     let why =
                         Note::LeadersDiffer { one, one_leader: state.leader(), other, other_leader: theirs.leader() };
@@ -243,22 +313,20 @@ fn out_of_reach(cluster: &ClusterView<'_, ItChain>, (node, state): (NodeId, &Sta
 fn follows_lost_leader(
     cluster: &ClusterView<'_, ItChain>,
     (node, state): (NodeId, &State),
-    group_size: usize,
+    group: &[NodeId],
 ) -> Option<Note> {
     let leader = state.leader().filter(|leader| cluster.state(*leader).is_none())?;
-    let has_quorum = group_size >= cluster.rules.quorum(state.peers.table().len()) as usize;
+    let has_quorum = group.len() >= cluster.rules.quorum(state.peers.table().len()) as usize
+        && (!has_members(cluster) || is_majority(state, &|node| group.contains(&node)));
     (!has_quorum).then_some(Note::LeaderOutOfReach { leader, node })
 }
 
 fn available(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
     let leads = |(node, state): &&(NodeId, &State)| state.leader() == Some(*node);
     let decides = |(leader, state): &(NodeId, &State)| {
-        let table = state.peers.table();
         let reaches = |peer: NodeId| (cluster.reaches)(*leader, peer) && (cluster.reaches)(peer, *leader);
-        let reached = table.iter().filter(|peer| **peer == *leader || reaches(**peer)).count();
         let is_alone_enough = cluster.params.engine == Engine::Solo;
-        let count = representatives(cluster.rules, state).len();
-        is_alone_enough || (count >= REPRESENTATIVES_MIN && reached >= cluster.rules.quorum(count) as usize)
+        is_alone_enough || are_enough(cluster.rules, cluster.params, state, &|peer| peer == *leader || reaches(peer))
     };
     let leaders: Vec<(NodeId, &State)> = cluster.running.iter().filter(leads).copied().collect();
     match leaders.last() {
@@ -284,16 +352,19 @@ fn same_blocks(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
     let seen = cluster.seen;
     for (node, state) in cluster.running.iter().filter(|(node, _)| needs_check(cluster, *node)) {
         let chain = &state.blockchain.chain;
-        let differs = |(other, theirs): &&(NodeId, &State)| {
-            // Networks that have never met need not agree.
-            seen.have_met(*node, *other) && agree(chain, &theirs.blockchain.chain) == Some(false)
+        // Networks that have never met need not agree.
+        let conflicts = |other: &NodeId, theirs: &Chain| {
+            agree(chain, theirs) == Some(false)
+                && (seen.have_met(*node, *other) || (has_members(cluster) && state.members().contains(other)))
         };
-        let before = |holder: &NodeId| seen.have_met(*node, *holder);
+        let differs = |(other, theirs): &&(NodeId, &State)| conflicts(other, &theirs.blockchain.chain);
+        let down = seen.chains.iter().filter(|(other, _)| cluster.state(**other).is_none());
+        let mut recorded = seen.holder.iter().map(|holder| (holder, &seen.longest)).chain(down);
         let why = if let Some((other, theirs)) = cluster.running.iter().find(differs) {
             let height = chain.height().min(theirs.blockchain.chain.height());
             Note::BlocksDiffer { one: *node, other: *other, height }
-        } else if seen.holder.as_ref().is_some_and(before) && agree(&seen.longest, chain) == Some(false) {
-            Note::LosesConfirmed { node: *node, height: seen.longest.height().min(chain.height()) }
+        } else if let Some((_, theirs)) = recorded.find(|(other, theirs)| conflicts(other, theirs)) {
+            Note::LosesConfirmed { node: *node, height: theirs.height().min(chain.height()) }
         } else {
             continue;
         };
@@ -331,7 +402,10 @@ fn nothing_lost(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
         };
         let is_kept =
             || cluster.rules.keeps_pool() && seen.resting.values().any(|pool| pool.contains(&open.transaction));
-        if !cluster.running.iter().any(|(_, state)| has(state)) && !is_kept() {
+        let is_stored = || seen.chains.values().any(|chain| open.is_in_chain(chain));
+        // Its publisher usually has it.
+        let mut states = cluster.state(open.transaction.id.publisher).into_iter().chain(cluster.running.iter().map(|it| it.1));
+        if !states.any(has) && !is_kept() && !is_stored() {
             let id = open.transaction.id;
             return Finding::Broken { why: Note::TransactionIsLost(id), cells: vec![(id.publisher, "pool")] };
         }
@@ -342,7 +416,6 @@ fn nothing_lost(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ledger::transaction::Call;
 
     #[test]
     fn a_backlog_in_the_pools_is_tracked_whole() {

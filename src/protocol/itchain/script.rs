@@ -6,8 +6,8 @@ use super::explain::{self, format_call, format_transaction_id};
 use super::ledger::transaction::{Call, TransactionId};
 use super::message::{Forgery, Request, Tampering};
 
-const EXPECTED: &str = "Write “tx mint alice 100”, “query get alice”, “dial b”, “join b”, “close b”, “verify”, “prove b#1”, \
-     “tamper 2 transaction”, “equivocate” or “forge proposal to b”.";
+const EXPECTED: &str = "Write “tx mint alice 100”, “query get alice”, “dial b”, “join b”, “close b”, “remove b”, “verify”, \
+     “prove b#1”, “tamper 2 transaction”, “equivocate” or “forge proposal to b”.";
 
 const FORGERIES: [(&str, Forgery); 10] = [
     ("empty-table", Forgery::EmptyTable),
@@ -43,6 +43,7 @@ pub fn read(words: &[&str], roster: &Roster) -> Result<Request, String> {
         ["dial", name] => Request::Dial(node(name)?),
         ["join", name] => Request::Join(node(name)?),
         ["close", name] => Request::Close(node(name)?),
+        ["remove", name] => Request::Remove(node(name)?),
         ["verify"] => Request::Verify,
         ["prove", word] => Request::Prove(transaction(word, roster)?),
         ["tamper", height, what] => {
@@ -64,6 +65,7 @@ pub fn write(request: &Request, roster: &Roster) -> String {
         Request::Dial(node) => format!("dial {}", name(node)),
         Request::Join(node) => format!("join {}", name(node)),
         Request::Close(node) => format!("close {}", name(node)),
+        Request::Remove(node) => format!("remove {}", name(node)),
         Request::Verify => "verify".to_owned(),
         Request::Prove(id) => format!("prove {}", format_transaction_id(*id, roster)),
         Request::Tamper { height, what } => format!("tamper {height} {}", word_of(what, &TAMPERINGS)),
@@ -108,7 +110,7 @@ mod tests {
         let mut lines: Vec<String> =
             ["tx mint alice 100", "tx initA", "query get alice", "dial a", "join b", "close a"]
                 .into_iter()
-                .chain(["verify", "prove b#12", "equivocate"])
+                .chain(["remove b", "verify", "prove b#12", "equivocate"])
                 .map(str::to_owned)
                 .collect();
         lines.extend(FORGERIES.iter().map(|(word, _)| format!("forge {word} to b")));

@@ -280,6 +280,11 @@ impl State {
         self.peers.leader.map(|leader| leader.node)
     }
 
+    /// The members, as of this node's last block.
+    pub(crate) fn members(&self) -> &SortedSet<NodeId> {
+        &self.ivm.members.nodes
+    }
+
     /// The term of the leader; 0 without one.
     pub fn term(&self) -> Term {
         self.peers.leader.map_or(0, |leader| leader.term)

@@ -245,6 +245,19 @@ pub static COLUMNS: &[Column<ItChain>] = &[
             Content::text(text, values)
         },
     },
+    Column {
+        id: "members",
+        title: "Members",
+        help: "Ivm: the nodes that count towards quorums, connected or not. A newcomer learns them from a block.",
+        is_durable: false,
+        cell: &|node| {
+            if !node.rules.agrees_on_members(node.params) {
+                return Content::none();
+            }
+            // A founder has no name until it starts.
+            node.listed(node.state.members().iter().copied().filter(|member| member.index() < node.roster.len()))
+        },
+    },
 ];
 
 /// Detail columns, which most readers do not need.
@@ -261,6 +274,7 @@ pub const DETAILS: &[&str] = &[
     "merkle",
     "staged",
     "stored",
+    "members",
 ];
 
 /// The node × node grids.
@@ -417,6 +431,13 @@ pub static REQUESTS: &[RequestForm] = &[
         line: "close {node}",
         title: "Close a connection",
         help: "The node closes its connection to another node.",
+        example: "",
+    },
+    RequestForm {
+        verb: "remove",
+        line: "remove {node}",
+        title: "Remove a member",
+        help: "Submits a transaction after which a disconnected member no longer counts towards quorums.",
         example: "",
     },
     RequestForm {

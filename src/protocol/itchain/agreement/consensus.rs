@@ -12,33 +12,45 @@ use crate::ledger::seal::Seal;
 use crate::message::{Message, Propose, Stage, StateId, TERM_MAX, Timer};
 use crate::node::{Context, Delay, NodeId};
 use crate::note::Note;
+use crate::params::Params;
 use crate::peers::gateway::exists;
 use crate::peers::known::others;
 use crate::rules::Rules;
 use crate::state::{EARLY_MAX, Early, Round, State};
 use crate::{ItChain, byzantine};
 
-use super::status_poll;
-use super::view_change;
+use super::{membership, status_poll, view_change};
 
 /// The smallest group that tolerates one faulty node.
 pub const REPRESENTATIVES_MIN: usize = 4;
 
-/// The nodes that take part in the next round, as this node sees them, in ascending order.
+/// The nodes that take part in the next round, in ascending order, if members are not agreed.
 pub fn representatives(rules: &Rules, state: &State) -> Vec<NodeId> {
     rules.representatives(state.peers.table(), &state.gateway.wanted, REPRESENTATIVES_MIN)
 }
 
 /// Whether the nodes in the peer table are enough to agree on a block.
-pub fn has_enough_peers(rules: &Rules, state: &State) -> bool {
-    let count = representatives(rules, state).len();
-    count >= REPRESENTATIVES_MIN && state.peers.size() >= rules.quorum(count)
+pub fn has_enough_peers(ctx: &Context<ItChain>, state: &State) -> bool {
+    are_enough(&ctx.rules, &ctx.params, state, &|_| true)
+}
+
+/// Whether those in the peer table that can vote are enough to agree on a block.
+pub fn are_enough(rules: &Rules, params: &Params, state: &State, can_vote: &dyn Fn(NodeId) -> bool) -> bool {
+    let table = state.peers.table();
+    let voters = table.iter().filter(|node| can_vote(**node)).count();
+    let is_quorum_of = |count: usize| count >= REPRESENTATIVES_MIN && voters >= rules.quorum(count) as usize;
+    if !rules.agrees_on_members(params) || state.members().is_empty() {
+        return is_quorum_of(representatives(rules, state).len());
+    }
+    (rules.counts_absent() || table.len() >= REPRESENTATIVES_MIN)
+        && is_quorum_of(membership::with_newcomers(state).len())
+        && membership::is_quorum(rules, state, &|node| table.contains(&node) && can_vote(node))
 }
 
 /// Proposes a block created by this node, unless a lock or an earlier vote requires a different one.
 pub fn propose(ctx: &Context<ItChain>, state: &mut State, block: &Arc<Block>, bus: &mut Bus<'_>) {
-    let representatives: Arc<[NodeId]> = representatives(&ctx.rules, state).into();
-    if !has_enough_peers(&ctx.rules, state) {
+    let lacks_members = membership::applies(ctx) && state.members().is_empty();
+    if lacks_members || !has_enough_peers(ctx, state) {
         bus.note(Note::TooFew(state.peers.size()));
         return;
     }
@@ -60,6 +72,11 @@ pub fn propose(ctx: &Context<ItChain>, state: &mut State, block: &Arc<Block>, bu
         bus.note(Note::VotedOtherwise(id));
         return;
     }
+    let representatives = if membership::applies(ctx) {
+        membership::representatives(state, &block)
+    } else {
+        representatives(&ctx.rules, state).into()
+    };
     bus.note(Note::Proposes { id, seal: block.seal });
     if state.consensus.equivocates {
         byzantine::equivocate(ctx, state, id, &representatives, &block, bus);
@@ -73,7 +90,7 @@ pub fn propose(ctx: &Context<ItChain>, state: &mut State, block: &Arc<Block>, bu
 /// Validates a proposal and, if it is acceptable, starts a round for it.
 pub fn receive_propose(ctx: &Context<ItChain>, state: &mut State, from: NodeId, proposal: &Propose, bus: &mut Bus<'_>) {
     let Propose { id, representatives, block, voted_in } = proposal;
-    if !is_well_formed(ctx, from, proposal) {
+    if !is_well_formed(ctx, state, from, proposal) {
         bus.note(Note::BadProposal(from));
         return;
     }
@@ -142,7 +159,7 @@ pub fn receive_vote(
     status_poll::handle_vote(ctx, state, from, id, bus);
     let mut heard = Vec::new();
     if state.consensus.round.as_ref().is_some_and(|round| round.id == id) {
-        heard.extend(add(state, from, stage, seal));
+        heard.extend(add(ctx, state, from, stage, seal));
     } else if ctx.rules.is_stale(id, state.blockchain.chain.height()) {
         bus.note(Note::OldVote { from, stage, id });
         return;
@@ -150,7 +167,7 @@ pub fn receive_vote(
         buffer_early_vote(ctx, state, (from, stage), Early { id, seal }, bus);
     }
     // As in the first implementation, buffered votes are processed when another vote of the same stage arrives.
-    heard.extend(take_early(state, stage));
+    heard.extend(take_early(ctx, state, stage));
     // Notes about a vote's consequences come before the note about the vote itself.
     advance_round(ctx, state, bus);
     heard.into_iter().for_each(|note| bus.note(note));
@@ -190,13 +207,21 @@ pub fn count(rules: &Rules, votes: &SortedMap<NodeId, Seal>, block: Seal) -> u32
     u32::try_from(votes.count()).unwrap_or(u32::MAX)
 }
 
-fn is_well_formed(ctx: &Context<ItChain>, from: NodeId, proposal: &Propose) -> bool {
+fn is_well_formed(ctx: &Context<ItChain>, state: &State, from: NodeId, proposal: &Propose) -> bool {
     let Propose { id, representatives, block, .. } = proposal;
     let is_ascending = representatives.windows(2).all(|pair| pair[0] < pair[1]);
-    let exist = representatives.iter().all(|node| exists(ctx, *node));
-    let take_part = representatives.contains(&from) && representatives.contains(&ctx.me);
+    // A founder is a member even before it starts.
+    let is_member = |node| membership::applies(ctx) && state.members().contains(node);
+    let exist = representatives.iter().all(|node| exists(ctx, *node) || is_member(node));
+    let take_part = [from, ctx.me].into_iter().all(|node| takes_part(ctx, state, representatives, node));
     let is_about_block = id.proposer == from && id.height == block.height && id.term <= TERM_MAX;
     is_ascending && exist && take_part && is_about_block && representatives.len() >= REPRESENTATIVES_MIN
+}
+
+/// Whether a node votes in a round. One that has joined since the block was made does too, because the founders may
+/// need its vote: see [`membership::is_quorum`].
+fn takes_part(ctx: &Context<ItChain>, state: &State, representatives: &[NodeId], node: NodeId) -> bool {
+    representatives.contains(&node) || (state.ivm.members.epoch == 0 && membership::is_outsider(ctx, state, node))
 }
 
 /// Whether the node has voted for another block at this height, in this term or a later one.
@@ -258,7 +283,9 @@ fn listen(ctx: &Context<ItChain>, state: &mut State, proposal: &Propose, bus: &m
 fn vote(ctx: &Context<ItChain>, state: &mut State, stage: Stage, bus: &mut Bus<'_>) {
     let Some(round) = &mut state.consensus.round else { return };
     let (id, seal) = (round.id, round.block.seal);
-    let receivers: Vec<NodeId> = round.representatives.iter().copied().filter(|node| *node != ctx.me).collect();
+    let mut receivers: Vec<NodeId> =
+        if membership::applies(ctx) { state.peers.table().iter().copied().collect() } else { round.representatives.to_vec() };
+    receivers.retain(|node| *node != ctx.me);
     if ctx.rules.counts_own_vote() {
         if ctx.is_disk_slow {
             // Count the vote only once it is durable. Otherwise a crash could lose a vote that decided the round.
@@ -292,10 +319,11 @@ fn resend_votes(state: &State, to: NodeId, bus: &mut Bus<'_>) {
 }
 
 /// Records a vote in the current round and returns a note about the result.
-fn add(state: &mut State, from: NodeId, stage: Stage, seal: Seal) -> Option<Note> {
+fn add(ctx: &Context<ItChain>, state: &mut State, from: NodeId, stage: Stage, seal: Seal) -> Option<Note> {
+    let is_voter = takes_part(ctx, state, &state.consensus.round.as_ref()?.representatives, from);
     let round = state.consensus.round.as_mut()?;
     let id = round.id;
-    if !round.representatives.contains(&from) {
+    if !is_voter {
         Some(Note::Stranger(from))
     } else if round.votes(stage).contains_key(&from) {
         Some(Note::VotedAlready { from, stage })
@@ -323,14 +351,14 @@ fn buffer_early_vote(ctx: &Context<ItChain>, state: &mut State, key: (NodeId, St
 /// Processes the buffered votes of both stages for the current round, if `look_again` is on.
 fn take_all_early(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     if ctx.rules.looks_again() {
-        let prevotes = take_early(state, Stage::Prevote);
-        let precommits = take_early(state, Stage::PreCommit);
+        let prevotes = take_early(ctx, state, Stage::Prevote);
+        let precommits = take_early(ctx, state, Stage::PreCommit);
         prevotes.into_iter().chain(precommits).for_each(|note| bus.note(note));
     }
 }
 
 /// Records the buffered votes of `stage` for the current round and returns their notes.
-fn take_early(state: &mut State, stage: Stage) -> Vec<Note> {
+fn take_early(ctx: &Context<ItChain>, state: &mut State, stage: Stage) -> Vec<Note> {
     let Some(id) = state.consensus.round.as_ref().map(|round| round.id) else { return Vec::new() };
     let mut due = Vec::new();
     state.consensus.early.retain(|(from, kind), early| {
@@ -340,16 +368,28 @@ fn take_early(state: &mut State, stage: Stage) -> Vec<Note> {
         }
         !is_due
     });
-    due.into_iter().filter_map(|(from, seal)| add(state, from, stage, seal)).collect()
+    due.into_iter().filter_map(|(from, seal)| add(ctx, state, from, stage, seal)).collect()
+}
+
+fn has_quorum(ctx: &Context<ItChain>, state: &State, stage: Stage) -> bool {
+    let Some(round) = &state.consensus.round else { return false };
+    if membership::applies(ctx) {
+        return membership::decides(&ctx.rules, state, round, stage);
+    }
+    // Use the larger membership, so that a leader with a small peer table cannot shrink the quorum.
+    let quorum = ctx.rules.quorum(round.representatives.len().max(state.peers.table().len()));
+    count(&ctx.rules, round.votes(stage), round.block.seal) >= quorum
 }
 
 /// Advances the round: a quorum of Prevotes triggers a PreCommit, and a quorum of PreCommits confirms the block.
 fn advance_round(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
-    let Some(round) = &mut state.consensus.round else { return };
-    // Use the larger membership, so that a leader with a small peer table cannot shrink the quorum.
-    let quorum = ctx.rules.quorum(round.representatives.len().max(state.peers.table().len()));
+    let Some(round) = &state.consensus.round else { return };
     let seal = round.block.seal;
-    if !round.is_prepared && !round.is_listening && count(&ctx.rules, &round.prevotes, seal) >= quorum {
+    if !round.is_prepared
+        && !round.is_listening
+        && has_quorum(ctx, state, Stage::Prevote)
+        && let Some(round) = &mut state.consensus.round
+    {
         round.is_prepared = true;
         bus.note(Note::IsPrepared { seal, votes: count(&ctx.rules, &round.prevotes, seal) });
         if let Some(lock) = ctx.rules.lock_on(round) {
@@ -360,7 +400,7 @@ fn advance_round(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     }
     let Some(round) = &state.consensus.round else { return };
     let votes = count(&ctx.rules, &round.precommits, seal);
-    if votes >= quorum && (round.is_prepared || round.is_listening) {
+    if (round.is_prepared || round.is_listening) && has_quorum(ctx, state, Stage::PreCommit) {
         let voters: Vec<NodeId> = round.precommits.keys().copied().collect();
         let height = round.id.height;
         bus.note(Note::Agrees { seal, votes });

@@ -17,7 +17,7 @@ use crate::peers::gateway::exists;
 use crate::peers::known::others;
 use crate::state::State;
 
-use super::consensus;
+use super::{consensus, membership};
 
 /// Restarts the leader timeout at the start of a round.
 pub fn wait_for_block(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
@@ -50,7 +50,7 @@ pub fn handle_leader_timeout(ctx: &Context<ItChain>, state: &mut State, bus: &mu
     if !is_waiting_for || !ctx.rules.changes_views() {
         return;
     }
-    if !consensus::has_enough_peers(&ctx.rules, state) {
+    if !consensus::has_enough_peers(ctx, state) {
         bus.note(Note::TooFew(state.peers.size()));
         wait(ctx, state, true, bus);
         return;
@@ -58,11 +58,15 @@ pub fn handle_leader_timeout(ctx: &Context<ItChain>, state: &mut State, bus: &mu
     bus.note(Note::GivesUpOn(state.leader()));
     share_transactions(ctx, state, bus);
     ask_for_missed_leader(state, bus);
+    if membership::is_outsider(ctx, state, ctx.me) {
+        // It may not know who is next in line, so it only seconds the votes of others.
+        return wait(ctx, state, true, bus);
+    }
     // Failed elections leave nodes in terms that are far apart, and votes count only together with those of one term.
     let latest = state.consensus.given_up.values().map(|vote| (vote.term, vote.next)).max();
     let is_ahead = |own: Term, term: Term| {
         term > state.peers.ballot.term
-            && (term > election::next_term(state) || !has_view_change_quorum(ctx, state, own))
+            && (term > election::next_term(ctx, state) || !has_view_change_quorum(ctx, state, own))
     };
     if let Some((term, next)) = latest.filter(|(term, _)| vote.is_some_and(|own| is_ahead(own, *term))) {
         return vote_for_next(ctx, state, (term, next), bus);
@@ -76,8 +80,8 @@ pub fn handle_leader_timeout(ctx: &Context<ItChain>, state: &mut State, bus: &mu
         // Peer tables may differ or list dead nodes, so after a quorum has voted, rotate among those voters only.
         Some(term) if has_view_change_quorum(ctx, state, term) => {
             let voters = state.consensus.given_up.iter().filter(|(_, vote)| vote.term >= term).map(|(node, _)| *node);
-            let term = election::next_term(state);
-            let next = round_robin_leader(ctx, voters, term);
+            let term = election::next_term(ctx, state);
+            let next = round_robin_leader(ctx, state, voters, term);
             vote_for_next(ctx, state, (term, next), bus);
         }
         _ => vote_in_new_term(ctx, state, bus),
@@ -105,12 +109,22 @@ pub fn receive(ctx: &Context<ItChain>, state: &mut State, from: NodeId, vote: &G
         }
         return;
     }
+    if membership::is_of_later_epoch(ctx, state, term) {
+        bus.note(Note::LacksMembers(from));
+        return;
+    }
     if let Some(before) = state.consensus.given_up.get(&from).filter(|before| before.term > term) {
         bus.note(Note::TermIsOver { from, term, own: before.term });
         return;
     }
     state.consensus.given_up.insert(from, vote.clone());
     bus.note(Note::HearsGiveUp { from, term });
+    if membership::is_outsider(ctx, state, ctx.me) {
+        if state.peers.ballot.term < term {
+            vote_for_next(ctx, state, (term, vote.next), bus);
+        }
+        return;
+    }
     let gave_up = state.consensus.given_up.values().filter(|vote| vote.term >= term).count();
     let must_join = gave_up > state.peers.table().len() / 3;
     if must_join && state.peers.ballot.term < term {
@@ -144,9 +158,9 @@ pub fn peer_deleted(state: &mut State, peer: NodeId) {
     state.consensus.early_proposals.remove(&peer);
 }
 
-/// The leader for `term` without an election: round-robin over `among`, in name order.
-fn round_robin_leader(ctx: &Context<ItChain>, among: impl Iterator<Item = NodeId>, term: Term) -> NodeId {
-    let order = ctx.roster.in_order(among.collect());
+/// The leader for `term` without an election: round-robin over the members in `among`, in name order.
+fn round_robin_leader(ctx: &Context<ItChain>, state: &State, among: impl Iterator<Item = NodeId>, term: Term) -> NodeId {
+    let order = ctx.roster.in_order(among.filter(|node| !membership::is_outsider(ctx, state, *node)).collect());
     let place = usize::try_from(term % order.len().max(1) as u64).unwrap_or(0);
     order.get(place).copied().unwrap_or(ctx.me)
 }
@@ -186,8 +200,22 @@ fn wait(ctx: &Context<ItChain>, state: &mut State, should_restart: bool, bus: &m
 
 /// Whether a quorum has voted for a view change to this term or a later one.
 fn has_view_change_quorum(ctx: &Context<ItChain>, state: &State, term: Term) -> bool {
-    let vote = state.consensus.given_up.values().filter(|vote| vote.term >= term).count();
-    u32::try_from(vote).unwrap_or(u32::MAX) >= ctx.rules.quorum(consensus::representatives(&ctx.rules, state).len())
+    if membership::applies(ctx) {
+        // Only members repeat their votes, so a vote of another node is not worth waiting for.
+        let has_voted = |node| state.consensus.given_up.get(&node).is_some_and(|vote| vote.term >= term);
+        return membership::is_quorum(&ctx.rules, state, &|node| has_voted(node) || !state.members().contains(&node));
+    }
+    is_quorum(ctx, state, &|vote| vote.term >= term)
+}
+
+/// Whether the ViewChange votes that count are a quorum.
+fn is_quorum(ctx: &Context<ItChain>, state: &State, counts: &dyn Fn(&GivenUp) -> bool) -> bool {
+    let votes = &state.consensus.given_up;
+    if membership::applies(ctx) {
+        return membership::is_quorum(&ctx.rules, state, &|node| votes.get(&node).is_some_and(counts));
+    }
+    let quorum = ctx.rules.quorum(consensus::representatives(&ctx.rules, state).len());
+    votes.values().filter(|vote| counts(vote)).count() >= quorum as usize
 }
 
 /// Asks the senders of later-term votes for their leader, whose announcement this node must have missed.
@@ -211,8 +239,8 @@ fn share_transactions(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) 
 }
 
 fn vote_in_new_term(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
-    let term = election::next_term(state);
-    let next = round_robin_leader(ctx, state.peers.table().iter().copied(), term);
+    let term = election::next_term(ctx, state);
+    let next = round_robin_leader(ctx, state, state.peers.table().iter().copied(), term);
     vote_for_next(ctx, state, (term, next), bus);
 }
 
@@ -241,7 +269,7 @@ fn lead_if_chosen(ctx: &Context<ItChain>, state: &mut State, term: Term, bus: &m
     let has_just_voted =
         state.consensus.given_up.get(&ctx.me).is_some_and(|vote| is_for_me(&vote)) && state.peers.ballot.term < term;
     let has_voted_so = has_just_voted || state.peers.ballot == Ballot { term, voted_for: Some(ctx.me) };
-    if !has_voted_so || votes < ctx.rules.quorum(consensus::representatives(&ctx.rules, state).len()) {
+    if !has_voted_so || !membership::may_lead(ctx, state, term) || !is_quorum(ctx, state, &|vote| is_for_me(&vote)) {
         return;
     }
     let own = state.blockchain.chain.height();

@@ -21,6 +21,10 @@ pub enum RequestError {
     NotStored,
     NoSuchBlock,
     NothingToForge,
+    NoMembers,
+    NotMember(NodeId),
+    StillPeer(NodeId),
+    TooFewMembers,
 }
 
 /// The reason given for a refused request.
@@ -33,6 +37,10 @@ pub fn refusal(why: RequestError, roster: &Roster) -> String {
         RequestError::NotStored => "No stored block has this transaction.".to_owned(),
         RequestError::NoSuchBlock => "There is no such block, or it is genesis, which stays as it is.".to_owned(),
         RequestError::NothingToForge => "The node has nothing of this kind to send yet.".to_owned(),
+        RequestError::NoMembers => "This needs the rule agreed_members and the engine pbft.".to_owned(),
+        RequestError::NotMember(node) => format!("{} is not a member.", roster.name(node)),
+        RequestError::StillPeer(node) => format!("{} is still in the peer table: stop it first.", roster.name(node)),
+        RequestError::TooFewMembers => "PBFT needs four members: add a node first.".to_owned(),
     }
 }
 

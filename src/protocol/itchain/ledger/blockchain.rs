@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use crate::ItChain;
-use crate::agreement::status_poll;
+use crate::agreement::{membership, status_poll};
 use crate::bus::Bus;
 use crate::bus::topic::Topic;
 use crate::collections::SortedMap;
@@ -26,7 +26,8 @@ const DOUBLINGS_MAX: u8 = 4;
 pub fn create_block(ctx: &Context<ItChain>, state: &State, transactions: &Arc<[Transaction]>, bus: &mut Bus<'_>) {
     let Some(last) = state.blockchain.chain.last() else { return };
     let cover = ctx.rules.covers();
-    let block = Arc::new(Block::behind(last, transactions.clone(), ctx.me, cover));
+    let all = transactions.iter().cloned().chain(membership::change(ctx, state, transactions)).collect();
+    let block = Arc::new(Block::behind(last, all, ctx.me, cover));
     bus.note(Note::CreatesBlock { height: block.height, seal: block.seal });
     bus.publish(match ctx.params.engine {
         Engine::Solo => Topic::BlockConfirm(block),

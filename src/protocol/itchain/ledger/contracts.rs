@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::collections::SortedMap;
 
 use super::block::Block;
+use super::members::{Change, Members, NETWORK, removed_by};
 use super::transaction::{Call, TransactionId};
 
 /// Maximum number of bank accounts.
@@ -28,6 +29,7 @@ pub enum ContractError {
     NotStarted,
     TooMuch,
     BankIsFull,
+    StaysMember,
 }
 
 /// The result of executing all stored transactions. Execution is deterministic: equal chains give equal states.
@@ -37,13 +39,17 @@ pub struct WorldState {
     counter: Option<u64>,
     /// The last transactions that failed, oldest first.
     failures: Vec<(TransactionId, ContractError)>,
+    pub(crate) members: Members,
 }
 
 impl WorldState {
     /// Executes a block's transactions in order and returns how many failed. A failure does not affect the others.
     pub fn execute(&mut self, block: &Block) -> usize {
         let mut failed = 0;
-        for transaction in block.transactions.iter() {
+        if let Some(change) = Change::in_block(block) {
+            self.members = Members { epoch: self.members.epoch + 1, nodes: Arc::new(change.new) };
+        }
+        for transaction in block.transactions.iter().filter(|transaction| transaction.id.publisher != NETWORK) {
             if let Err(failure) = self.invoke(&transaction.call) {
                 self.failures.push((transaction.id, failure));
                 failed += 1;
@@ -83,6 +89,10 @@ impl WorldState {
     }
 
     fn invoke(&mut self, call: &Call) -> Result<(), ContractError> {
+        if let Some(node) = removed_by(call) {
+            let is_removed = self.members.epoch > 0 && !self.members.nodes.contains(&node);
+            return if is_removed { Ok(()) } else { Err(ContractError::StaysMember) };
+        }
         match (&*call.function, &*call.arguments) {
             ("initA", []) => self.counter = Some(0),
             ("incA", []) => {

@@ -6,6 +6,7 @@ pub mod chain;
 pub mod contracts;
 pub mod disk;
 pub mod ivm;
+pub mod members;
 pub mod seal;
 pub mod transaction;
 pub mod txpool;

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use crate::agreement::membership;
 use crate::bus::Bus;
 use crate::bus::topic::Topic;
 use crate::message::{LIST_MAX, Message, Request, Timer};
@@ -14,6 +15,7 @@ use crate::{ItChain, explain};
 
 use super::block::{BLOCK_TRANSACTIONS_MAX, Block};
 use super::disk::Write;
+use super::members::NETWORK;
 use super::transaction::{Call, Transaction, TransactionId};
 
 /// Number of batch intervals after which a transaction is resent to the same leader.
@@ -72,6 +74,7 @@ pub fn receive(
 ) {
     for transaction in transactions.iter().take(LIST_MAX) {
         match transaction.check() {
+            Ok(()) if transaction.id.publisher == NETWORK => bus.note(Note::Stranger(from)),
             Ok(()) => store(ctx, state, transaction, bus),
             Err(why) => bus.note(Note::TransactionError { from, why }),
         }
@@ -81,7 +84,7 @@ pub fn receive(
 /// Handles the batch timer: proposes the pending transactions or forwards them to the leader.
 pub fn batch(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     state.txpool.is_batching = false;
-    if state.txpool.pool.is_empty() {
+    if !has_work(ctx, state) {
         return;
     }
     let leader = state.peers.leader;
@@ -127,7 +130,11 @@ fn propose(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     }
     let is_alone = ctx.buggify.takes("a block has one transaction", state.txpool.pool.keys().next());
     let pool = state.txpool.pool.values().take(if is_alone { 1 } else { BLOCK_TRANSACTIONS_MAX });
-    let transactions: Arc<[Transaction]> = pool.map(|pooled| pooled.transaction.clone()).collect();
+    let mut transactions: Arc<[Transaction]> = pool.map(|pooled| pooled.transaction.clone()).collect();
+    if transactions.len() == BLOCK_TRANSACTIONS_MAX && membership::change(ctx, state, &transactions).is_some() {
+        // The change of members needs the last place.
+        transactions = transactions[..BLOCK_TRANSACTIONS_MAX - 1].into();
+    }
     bus.note(Note::ProposesBlock(u32::try_from(transactions.len()).unwrap_or(u32::MAX)));
     if let Some(gone) = ctx.rules.given_away(&transactions) {
         remove_from_pool(ctx, state, gone, bus);
@@ -169,8 +176,12 @@ fn forget(ctx: &Context<ItChain>, id: TransactionId, bus: &mut Bus<'_>) {
     bus.save(&ctx.rules, Write::NoPool(id));
 }
 
+fn has_work(ctx: &Context<ItChain>, state: &State) -> bool {
+    !state.txpool.pool.is_empty() || membership::must_admit(ctx, state)
+}
+
 fn batch_later(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
-    if !state.txpool.pool.is_empty() && !state.txpool.is_batching {
+    if has_work(ctx, state) && !state.txpool.is_batching {
         state.txpool.is_batching = true;
         bus.out().set_timer(Timer::Batch, Delay::exactly(ctx.params.batch_ms));
     }

@@ -1,6 +1,7 @@
 //! Leader election with RequestVote, VoteLeader and UpdateLeader, and leader rotation.
 
 use crate::ItChain;
+use crate::agreement::membership;
 use crate::bus::Bus;
 use crate::bus::topic::Topic;
 use crate::ledger::disk::{Ballot, Write};
@@ -27,8 +28,16 @@ pub fn leader_deleted(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'
     } else if ctx.rules.picks_smallest(state.peers.size()) {
         let smallest = state.peers.table().iter().copied().min_by_key(|node| ctx.roster.rank(*node));
         let node = smallest.unwrap_or(ctx.me);
+        if membership::applies(ctx) {
+            // The members that it cannot see may choose another leader, so the smallest only skips its timeout.
+            begin(ctx, state, bus);
+            if node == ctx.me {
+                become_candidate(ctx, state, bus);
+            }
+            return;
+        }
         bus.note(Note::PicksSmallest(node));
-        let term = ctx.rules.stamp(next_term(state));
+        let term = ctx.rules.stamp(next_term(ctx, state));
         follow_and_announce(ctx, state, Leader { term, node }, ctx.me, bus);
     } else {
         begin(ctx, state, bus);
@@ -78,7 +87,7 @@ pub fn handle_deadline(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<
 
 /// Handles a candidate's RequestVote.
 pub fn request_vote(ctx: &Context<ItChain>, state: &mut State, from: NodeId, term: Term, bus: &mut Bus<'_>) {
-    let peers = &mut state.peers;
+    let peers = &state.peers;
     if !peers.table().contains(&from) || term > TERM_MAX {
         bus.note(Note::Stranger(from));
         return;
@@ -95,6 +104,16 @@ pub fn request_vote(ctx: &Context<ItChain>, state: &mut State, from: NodeId, ter
         }
         return;
     }
+    if membership::is_of_later_epoch(ctx, state, term) {
+        bus.note(Note::LacksMembers(from));
+        bus.publish(Topic::PeerAhead(from));
+        return;
+    }
+    if membership::applies(ctx) && ctx.rules.is_over(term, ctx.rules.first_term()) {
+        bus.note(Note::KnowsNoLeader(from));
+        return;
+    }
+    let peers = &mut state.peers;
     if ctx.rules.is_over(term, peers.ballot.term) {
         bus.note(Note::TermIsOver { from, term, own: peers.ballot.term });
         return;
@@ -170,12 +189,14 @@ pub fn rotate(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     if state.leader() != Some(ctx.me) {
         return;
     }
-    let Some(next) = ctx.rules.successor(&ctx.roster, state.peers.table(), ctx.me) else {
+    let is_eligible = |node: &NodeId| *node == ctx.me || !membership::is_outsider(ctx, state, *node);
+    let eligible = state.peers.table().iter().copied().filter(is_eligible).collect();
+    let Some(next) = ctx.rules.successor(&ctx.roster, &eligible, ctx.me) else {
         bus.note(Note::StaysInOffice);
         rotate_later(ctx, bus);
         return;
     };
-    let leader = Leader { term: ctx.rules.stamp(next_term(state)), node: next };
+    let leader = Leader { term: ctx.rules.stamp(next_term(ctx, state)), node: next };
     bus.note(Note::HandsOn(next));
     install(ctx, state, leader, bus);
 }
@@ -225,9 +246,9 @@ fn save_ballot(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) {
     bus.save(&ctx.rules, Write::Ballot(state.peers.ballot));
 }
 
-/// One more than the highest term that the node has seen.
-pub fn next_term(state: &State) -> Term {
-    state.peers.ballot.term.max(state.term()).saturating_add(1).min(TERM_MAX)
+/// One more than the highest term that the node has seen, or the first term of its epoch.
+pub fn next_term(ctx: &Context<ItChain>, state: &State) -> Term {
+    state.peers.ballot.term.max(state.term()).max(membership::term_floor(ctx, state)).saturating_add(1).min(TERM_MAX)
 }
 
 /// Restarts the election timeout.
@@ -236,7 +257,10 @@ fn wait(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) {
 }
 
 fn become_candidate(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
-    let term = ctx.rules.stamp(next_term(state));
+    let term = ctx.rules.stamp(next_term(ctx, state));
+    if !membership::may_lead(ctx, state, term) {
+        return ask_for_leader(ctx, state, bus);
+    }
     let peers = &mut state.peers;
     peers.phase = Phase::Candidate;
     peers.ballot = Ballot { term, voted_for: ctx.rules.own_vote(ctx.me) };
@@ -251,7 +275,20 @@ fn become_candidate(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>
     win_if_enough(ctx, state, bus);
 }
 
+/// Takes the place of a candidacy. No node votes in term 0, but one that has a leader reports it and checks on it.
+fn ask_for_leader(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
+    bus.note(Note::CannotStand);
+    bus.deliver_all(&others(ctx, state, ctx.me), &Message::RequestVote { term: 0 });
+    state.peers.rounds_in_vain = state.peers.rounds_in_vain.saturating_add(1);
+    wait(ctx, state, bus);
+}
+
 fn win_if_enough(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
+    let has_voted = |node| node == ctx.me || state.peers.votes.contains(&node);
+    let is_elected = || membership::may_lead(ctx, state, state.peers.ballot.term) && membership::is_majority(state, &has_voted);
+    if membership::applies(ctx) && !is_elected() {
+        return;
+    }
     if state.peers.votes_counted < ctx.rules.votes_needed(state.peers.size()) {
         return;
     }
@@ -374,7 +411,7 @@ mod tests {
 
     #[test]
     fn first_implementation_elects_a_leader_on_duplicate_votes() {
-        let built = ["majority", "terms", "count_anew"];
+        let built = ["majority", "terms", "count_anew", "agreed_members"];
         let mut bench = candidate(5, &built);
         for _ in 0..2 {
             bench.receive(1, Message::VoteLeader { term: 0 });
@@ -420,7 +457,7 @@ mod tests {
 
     #[test]
     fn a_vote_that_comes_after_the_round_was_given_up_counts() {
-        let mut bench = candidate(6, &[]);
+        let mut bench = candidate(5, &[]);
         bench.receive(1, Message::VoteLeader { term: 3 });
         bench.event(Event::Timer(Timer::Election));
         assert_eq!(bench.state.peers.phase, Phase::Ticking);
@@ -483,7 +520,8 @@ mod tests {
 
     #[test]
     fn below_four_the_smallest_leads_and_says_so() {
-        let bench = leaderless(4, &[]);
+        assert_eq!(leaderless(4, &[]).state.peers.phase, Phase::Candidate, "among members it needs votes");
+        let bench = leaderless(4, &["agreed_members"]);
         let leader = Some(Leader { term: 3, node: NodeId(0) });
         assert_eq!((bench.state.peers.size(), bench.state.peers.leader), (3, leader));
         assert_eq!(leaderless(5, &[]).state.peers.phase, Phase::Ticking);

@@ -4,6 +4,7 @@
 mod presets;
 
 mod accept_winner;
+mod agreed_members;
 mod announce_newcomers;
 mod ask_leader;
 mod ask_standing;
@@ -100,7 +101,7 @@ rule_set! {
     use check_at_storing;
     use leader_only;
     use quorum_two_thirds;
-    use count_own_vote + count_absent;
+    use count_own_vote + count_absent + agreed_members;
     use votes_name_block;
     use look_again;
     use drop_stale_votes;

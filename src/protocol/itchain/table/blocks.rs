@@ -7,7 +7,7 @@ use crate::ledger::transaction::Transaction;
 use crate::view::{Content, NodeView, Sheet, SheetColumn, SheetRow, SheetRows};
 
 use super::ItChain;
-use crate::explain::{block_error_name, format_call, format_transaction_id};
+use crate::explain::{block_error_name, describe_transaction, format_transaction_id};
 
 /// Maximum number of transactions listed in a cell.
 const LISTED_MAX: usize = 6;
@@ -71,7 +71,7 @@ fn check(chain: &Chain, height: Height) -> Content {
 
 fn transactions(node: &NodeView<'_, ItChain>, transactions: &[Transaction]) -> Content {
     let words = |transaction: &Transaction| {
-        format!("{} {}", format_transaction_id(transaction.id, node.roster), format_call(&transaction.call))
+        format!("{} {}", format_transaction_id(transaction.id, node.roster), describe_transaction(transaction, node.roster))
     };
     let mut values: Vec<String> = transactions.iter().take(LISTED_MAX).map(words).collect();
     if transactions.len() > LISTED_MAX {

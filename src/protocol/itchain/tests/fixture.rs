@@ -20,7 +20,7 @@ impl Bench {
     pub fn new(nodes: u16, off: &[&str]) -> Self {
         let ctx = Context::from_settings(
             NodeId(0),
-            Arc::from([]),
+            (0..nodes).map(NodeId).collect(),
             Arc::new(roster(nodes)),
             rules_without(off),
             Params::default(),
