@@ -77,6 +77,18 @@ fn a_broadcast_may_wait_for_the_longest_handshake() {
 }
 
 #[test]
+fn a_protocol_over_sockets_may_wait_for_the_longest_handshake_too() {
+    // Each `merge` restarts the deadlines while the fault lasts.
+    let merges: String = (1..9).map(|turn| format!("at {}s merge; ", 20 * turn)).collect();
+    let lines = format!(
+        "protocol 2pc; transport sockets; nodes a b; spacing 0s; params handshake_timeout=10s; at 1s open b at a; \
+         at 2s drop every HELLO any -> any; at 3s commit at a; at 3025ms hangup b at a; {merges}\
+         at 170s pass every HELLO any -> any; run 400s; expect property termination"
+    );
+    assert_violates(&lines, &[]);
+}
+
+#[test]
 fn offering_again_violates_nothing_in_its_scenario() {
     let script = include_str!("../scenarios/pocket/r-offer-again.txt").replace("-offer_again", "+offer_again");
     assert_arrives(script.split_once("expect").expect("it has an assertion").0);

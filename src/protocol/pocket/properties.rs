@@ -90,7 +90,13 @@ fn coverage_ms<P: Protocol>(params: &ParamsOf<P>) -> u64 {
 /// The deadline itself allows for as many nodes as it has rounds.
 pub fn size_allowance_ms<P: Protocol>(rules: &RulesOf<P>, params: &ParamsOf<P>, property: usize, nodes: usize) -> u64 {
     let Some(index) = property.checked_sub(P::properties().len()) else {
-        return P::size_allowance_ms(&rules.inner, &params.inner, property, nodes);
+        let mut allowance_ms = P::size_allowance_ms(&rules.inner, &params.inner, property, nodes);
+        if matches!(P::properties()[property].demand, Requirement::Settles(_)) {
+            // A handshake that has backed off may take longer than `after_reconnecting` allows.
+            let opening_ms = u64::from(rules.net.opening_ms(params.net.handshake_ms, OPENING_DOUBLINGS_MAX));
+            allowance_ms += opening_ms.saturating_sub(params.net.patience_ms());
+        }
+        return allowance_ms;
     };
     if !rules.net.cleans_up() || !matches!(own::<P>()[index].demand, Requirement::Settles(_)) {
         return 0;
