@@ -33,6 +33,14 @@ fn each_shipped_workload_reaches_sixteen_nodes_and_has_no_warning() {
 }
 
 #[test]
+fn a_sweep_decides_every_trial_of_the_largest_cluster() {
+    let code = copy_of("paxos", &[("nodes: [2, 16]", "nodes: [16, 16]")]);
+    let sweep = words("sweep --protocol copy --transport direct --seeds 1");
+    let text = assert_status(&with_plugin("sixteen-nodes", &code, &sweep, ""), 0);
+    assert!(text.ends_with("5 passed, 0 failed\n"), "{text}");
+}
+
+#[test]
 fn atomicity_does_not_depend_on_the_wording_of_a_refusal() {
     let code = copy_of("2pc", &[("`the coordinator is ${ctx.nodes[0]}`", "'ask elsewhere: nothing is aborted'")]);
     let script = "protocol copy\nnodes a b c\nat 1s commit at b\nat 2s commit at a\nrun 3s\n\

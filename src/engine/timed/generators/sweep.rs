@@ -12,7 +12,7 @@ use crate::scenario::{Diagnostic, Measured, measure, play, read_with};
 use crate::timed::fault_kinds::{BLACKOUT, CUT};
 use crate::timed::schedule::{head, line};
 use crate::timed::script::{Judged, Violation, coverage, judge};
-use crate::timed::sizes::draw_size;
+use crate::timed::sizes::{USUAL_NODES_MAX, draw_size};
 use crate::timed::workload::{draw_request, node_names, receivers};
 use crate::timed::{
     FaultPolicy, Line, Outcome, Runner, coverage::UNJUDGED_HISTORY, runner::Deadlines, template::expand,
@@ -155,7 +155,10 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
     // A single node has no link to degrade.
     let names = &node_names(draw_size(rng, min.max(2), max).min(max.into()));
     let network = policy.network(&expand(network, &[], rng));
-    let start = [("nodes", &*names.join(" ")), ("network", &network), ("seed", &seed.to_string())];
+    // All nodes have to start within the first second.
+    let spacing = if names.len() > USUAL_NODES_MAX.into() { "50ms" } else { "" };
+    let start =
+        [("nodes", &*names.join(" ")), ("spacing", spacing), ("network", &network), ("seed", &seed.to_string())];
     let header = head(&format!("{} agrees {title}", module.words()), module, &start);
     let begins_ms = rng.between(BEGINS_MS_MIN, BEGINS_MS_MAX);
     let first = rng.between(1, names.len() as u64) as usize;
