@@ -4,6 +4,9 @@
 use std::fs;
 use std::process::Output;
 
+use consensus_lab::protocol::MODULES;
+use consensus_lab::scenario::{NetworkFault, Trial};
+
 use super::plugins::assert_passes;
 use super::{call, call_with, errors, folder, out};
 
@@ -170,9 +173,16 @@ fn a_sweep_reports_a_request_that_it_cannot_read_with_its_script() {
 
 #[test]
 fn a_sweep_cuts_links_during_a_request() {
-    for faults in ["link-cut", "all-cut"] {
-        let text = out(&call(&["sweep", "--protocol=raft", "--transport=direct", "--seeds=5", "--faults", faults]));
-        assert!(text.contains("5 passed, 0 failed") && !text.contains("undecided"), "{text}");
+    let module = MODULES.iter().find(|module| module.key == "raft").unwrap();
+    for weather in [NetworkFault::LinkCut, NetworkFault::AllCut] {
+        for seed in 0..5 {
+            let script = Trial { module, weather, seed }.script().unwrap();
+            let mut lines = script.lines().skip_while(|line| !line.contains("write k1=1"));
+            let node = lines.next().unwrap().rsplit(' ').next().unwrap();
+            let cut_at = lines.next().unwrap().split(' ').nth(1).unwrap();
+            let open = format!("expect at {cut_at} not answer write k1=1 at {node} is done\n");
+            assert_passes(&call_with(&["run", "-"], &(script + &open)));
+        }
     }
 }
 

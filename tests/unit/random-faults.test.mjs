@@ -112,8 +112,11 @@ test('a cluster that survives random faults is reported as passing', async () =>
   assert.deepEqual([faulted.failure, faulted.open, faulted.passedMs, faulted.isStopped], [null, [], 60_000, false]);
   assert.match(describeResult(faulted, String), /^No violation for 1 min: \d+ faults, \d+ changes of leader\.$/);
   const unsettled = describeResult({ ...faulted, open: ['one_host'] }, () => 'One host');
-  assert.match(unsettled, /^Undecided; .*\. Not converged yet: One host\.$/);
-  assert.match(describeResult({ ...faulted, unchecked: ['it'] }, String), /^Undecided; .* Not checked: it\.$/);
+  assert.match(unsettled, /^Undecided; .*\. Not converged yet: One host\. Play on to decide it\.$/);
+  assert.match(
+    describeResult({ ...faulted, unchecked: ['it'] }, String),
+    /^Undecided; .* Not checked: it\. Try milder faults\.$/,
+  );
   lab.dispose();
 });
 

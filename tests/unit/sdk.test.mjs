@@ -41,3 +41,18 @@ test('a rule that is off violates the invariant', () => {
   ]);
   assert.match(output, /a and c both lead/);
 });
+
+test('a search asks for the condition of a property', () => {
+  const args = [
+    'sweep',
+    '--plugin',
+    plugin,
+    '--protocol=mine',
+    '--transport=direct',
+    '--faults=loss',
+    '--seeds=1',
+    '--json',
+  ];
+  const [trial] = spawnSync(program, args, { encoding: 'utf8' }).stdout.split('\n');
+  assert.ok(JSON.parse(trial).goals.reached.includes('some node leads (one_leader)'), trial);
+});

@@ -225,7 +225,7 @@ async function seek(needs, panel, signal) {
     signal,
     showProgress,
   );
-  const rest = undecided ? `, but ${undecided} undecided` : '';
+  const rest = undecided ? `, but ${undecided} undecided. Try them one by one to see why` : '';
   if (seed !== null) {
     panel.seed.value = String(seed);
     await injectAt(needs, panel, start, signal);
@@ -280,8 +280,9 @@ async function opener({ core }) {
 export function describeResult({ failure, open, unchecked, faults, elections, passedMs, isStopped }, title) {
   const counts = `${count(faults, 'fault')}, ${count(elections, 'change of leader', 'changes of leader')}`;
   if (failure) return `Violated after ${clock(passedMs)}: ${title(failure.property)} (${counts}).`;
-  const rest = open.length > 0 ? ` Not converged yet: ${list(open.map(title))}.` : '';
-  const gaps = unchecked.length > 0 ? ` Not checked: ${list(unchecked.map(title))}.` : '';
-  const ended = rest || gaps || faults === 0 ? 'Undecided; no violation' : 'No violation';
-  return `${isStopped ? 'Stopped; no violation' : ended} for ${left(passedMs)}: ${counts}.${gaps}${rest}`;
+  const rest = open.length > 0 ? ` Not converged yet: ${list(open.map(title))}. Play on to decide it.` : '';
+  const gaps = unchecked.length > 0 ? ` Not checked: ${list(unchecked.map(title))}. Try milder faults.` : '';
+  const calm = faults === 0 ? ' Choose more faults or a longer time.' : '';
+  const ended = rest || gaps || calm ? 'Undecided; no violation' : 'No violation';
+  return `${isStopped ? 'Stopped; no violation' : ended} for ${left(passedMs)}: ${counts}.${gaps}${rest}${isStopped ? '' : calm}`;
 }

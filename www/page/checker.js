@@ -130,7 +130,7 @@ export function createChecker(options) {
 function createResult(host, search) {
   const [head, proof, schedule, othersText] = [h('h2', {}), h('p', {}), h('div', {}), h('span', {})];
   const titleOf = (/** @type {string | null} */ id) =>
-    search.setup.properties.find((one) => one.id === id)?.title ?? '';
+    search.setup.properties.find((one) => one.id === id)?.title ?? id ?? '';
   const cards = search.setup.rules.filter((rule) => search.rules.includes(rule.id));
   const purpose = h('p', { text: cards.map((rule) => `Without “${rule.title}”: ${rule.breaksWithout}`).join(' ') });
   let [drawn, other] = ['', ''];
@@ -190,7 +190,7 @@ function renderSchedule(found, search, latest) {
       property !== null && rules.length > 0 && press(withRules, () => compare(script, rules, searchFacts(latest()))),
       press('Save as a scenario', () => save(script)),
       press('Copy its link', () => share(script)),
-      property !== null &&
+      setup.properties.some(({ id }) => id === property) &&
         lines.length > 0 &&
         press('Find it yourself', () => challenge({ found, ending: latest().ending, setup, parser, rules })),
     ),

@@ -75,6 +75,14 @@ impl Protocol for Election {
             check: &one_leader,
         }]
     }
+
+    fn sometimes() -> &'static [Sometimes<Self>] {
+        const { &[Sometimes::new("one_leader", "some node leads", &has_leader)] }
+    }
+}
+
+fn has_leader(cluster: &ClusterView<'_, Election>) -> bool {
+    cluster.running.iter().any(|(_, state)| state.is_leader)
 }
 
 fn one_leader(cluster: &ClusterView<'_, Election>) -> Finding<Election> {
