@@ -68,10 +68,11 @@ fn a_broadcast_may_wait_for_the_backoff_whenever_the_network_heals() {
 
 #[test]
 fn a_broadcast_may_wait_for_the_longest_handshake() {
-    for healed_s in (60..100).step_by(4) {
+    // The `merge` restarts the deadline while the fault lasts.
+    for healed_s in (32..64).step_by(4) {
         assert_arrives(&format!(
             "{POCKET}; nodes a b; at 0s drop every HELLO any -> any; at 1s broadcast news at a; \
-             at {healed_s}s pass every HELLO any -> any; run 200s"
+             at 30s merge; at {healed_s}s pass every HELLO any -> any; run 200s"
         ));
     }
 }
