@@ -158,13 +158,14 @@ fn each_witness_violates_its_property() {
 
 /// Below four peers a node names the leader without a vote, and three one-way cuts leave c and d with different peers.
 #[test]
-fn small_peer_tables_can_give_a_term_two_leaders_until_the_links_heal() {
+fn small_peer_tables_give_a_term_two_leaders_unless_members_are_agreed() {
     let lines = "protocol itchain; nodes a b c d; spacing 0s; params patience=800ms; network latency=20ms; \
                  at 9s cut c -> a; at 10.5s crash a; at 10.6s restart a; at 14s cut d -> b; at 15s crash d; \
                  at 23s restart d; at 29s cut a -> b; at 60s tx mint x 1 to c; at 70s merge; run 150s; \
                  expect property one_leader; expect world everyone is x=1";
-    assert_violates(lines, &["one_leader"]);
-    assert_violates(&format!("{lines}; rules -small_cluster"), &[]);
+    assert_violates(&format!("{lines}; rules -agreed_members"), &["one_leader"]);
+    assert_violates(&format!("{lines}; rules -agreed_members -small_cluster"), &[]);
+    assert_violates(lines, &[]);
 }
 
 #[test]

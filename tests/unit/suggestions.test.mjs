@@ -18,6 +18,7 @@ const PREPARED = {
   'watercraft dial': ['spawn Zoe'],
   'itchain dial': ['spawn Zoe'],
   'itchain join': ['spawn Zoe'],
+  'itchain remove': ['spawn Zoe through Ann', 'crash Di'],
   'itchain query': ['tx mint alice 100 to leader'],
   'itchain prove': ['tx mint alice 100 to leader'],
   'itchain tamper': ['tx mint alice 100 to leader'],

@@ -79,6 +79,7 @@ export function piecesOf({ verb, line, example }, { rows, lines, parts: played }
     if (index % 2 === 0) return { value: blank };
     if (blank === 'at') return { blank, value: at, isNode: true };
     if (NODE_BLANKS.includes(blank)) return { blank, value: others.at(-1) ?? at, isNode: true };
+    if (blank === 'absent') return { blank, value: rows.findLast(({ status }) => status !== 'running')?.name ?? at };
     if (blank === 'members') return { blank, value: [at, ...others.slice(0, -1)].join(' ') };
     if (blank === 'transaction') return { blank, value: `${at}#1` };
     const value = shown?.[(index + 1) / 2] ?? SAMPLES.get(`${verb} ${blank}`) ?? SAMPLES.get(blank) ?? '1';

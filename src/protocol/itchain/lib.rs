@@ -46,7 +46,9 @@ use std::sync::Arc;
 use strum::VariantNames;
 
 use crate::collections::{SortedMap, SortedSet};
-use crate::node::{Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, Sometimes};
+use crate::node::{
+    Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, Sometimes,
+};
 use crate::view::{
     Appearance, Column, Diagram, Domain, Drawing, Exhibit, FactForm, MessageStyle, NodeView, Pace, Phrase, Proof,
     Relation, RequestForm, RoleInfo, RoundTrips, RunView, SearchStart, Sheet, Warning, Workload,
@@ -325,7 +327,9 @@ impl Exhibit for ItChain {
             "role" => Domain::Words(&["leader", "candidate", "ticking", "peer", "leaderless"]),
             "stage" => Domain::Words(&["Idle", "Listens", "Propose", "Prevote", "PreCommit"]),
             "term" | "height" => Domain::Number,
-            "leader" | "peers" | "members" | "votes" | "connected" | "dials" | "prevotes" | "precommits" => Domain::Nodes,
+            "leader" | "peers" | "members" | "votes" | "connected" | "dials" | "prevotes" | "precommits" => {
+                Domain::Nodes
+            }
             "world" => Domain::Pairs,
             _ => Domain::Any,
         }

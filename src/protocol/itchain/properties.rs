@@ -404,7 +404,8 @@ fn nothing_lost(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
             || cluster.rules.keeps_pool() && seen.resting.values().any(|pool| pool.contains(&open.transaction));
         let is_stored = || seen.chains.values().any(|chain| open.is_in_chain(chain));
         // Its publisher usually has it.
-        let mut states = cluster.state(open.transaction.id.publisher).into_iter().chain(cluster.running.iter().map(|it| it.1));
+        let mut states =
+            cluster.state(open.transaction.id.publisher).into_iter().chain(cluster.running.iter().map(|it| it.1));
         if !states.any(has) && !is_kept() && !is_stored() {
             let id = open.transaction.id;
             return Finding::Broken { why: Note::TransactionIsLost(id), cells: vec![(id.publisher, "pool")] };

@@ -377,7 +377,7 @@ pub static OPENINGS: &[SearchStart] = &[
     SearchStart {
         id: "closed",
         title: "a cluster whose nodes never dial again",
-        script: "nodes A B C D\nspacing 0ms\nrules -redial -small_cluster +tell_candidates\nrun 1s",
+        script: "nodes A B C D\nspacing 0ms\nrules -redial -small_cluster -agreed_members +tell_candidates\nrun 1s",
         asks: &["close D"],
         steps: &[],
         window_ms: 200,
@@ -435,7 +435,7 @@ pub static REQUESTS: &[RequestForm] = &[
     },
     RequestForm {
         verb: "remove",
-        line: "remove {node}",
+        line: "remove {absent}",
         title: "Remove a member",
         help: "Submits a transaction after which a disconnected member no longer counts towards quorums.",
         example: "",

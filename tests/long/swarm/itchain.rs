@@ -1,4 +1,4 @@
-//! it-chain with at most one node down, and with a leader that equivocates.
+//! it-chain with at most one node down, with nodes that join, and with a leader that equivocates.
 
 use consensus_lab::lab::swarm::{Profile, Swarm};
 use consensus_lab::protocol::itchain::ItChain;
@@ -26,8 +26,6 @@ fn itchain(nodes: u8, profile: Profile, rules: &str) -> Swarm {
         nodes: Some((nodes, nodes)),
         params: "batch=200ms patience=800ms sync=300ms gossip=2s",
         recovery: &["network jitter=5ms"],
-        excluded_properties: &[],
-        ends_with_proof: true,
         ..swarm.workload
     };
     swarm
@@ -58,6 +56,19 @@ fn with_all_rules_it_holds_and_converges() {
     }
 }
 
+#[test]
+#[ignore = "slow: plays many runs"]
+fn nodes_join_during_faults_with_or_without_rotation() {
+    for (nodes, rules) in [(1, ""), (3, "+rotate_leader"), (4, "")] {
+        let mut swarm = swarm("itchain", Profile::MIXED);
+        swarm.rules = rules.to_owned();
+        swarm.workload.nodes = Some((nodes, nodes));
+        swarm.workload.params = "batch=200ms patience=800ms rotation=7s";
+        swarm.lines = (1..=4).map(|n| format!("at {}s spawn j{n} through a", 2 * n - 1)).collect();
+        assert_holds(&swarm, 8);
+    }
+}
+
 /// No node is down, and the first leader proposes different blocks to different nodes. It may block all progress.
 fn equivocating(nodes: u8, rules: &str) -> Swarm {
     let mut swarm = itchain(nodes, Profile { faults: "delay=4 drop=1", ..PROFILE }, rules);
@@ -72,6 +83,9 @@ fn equivocating(nodes: u8, rules: &str) -> Swarm {
 fn a_leader_that_equivocates_splits_no_chain() {
     assert_holds(&equivocating(4, ""), 12);
     assert_holds(&equivocating(7, ""), 6);
+    let mut with_all_faults = equivocating(4, "");
+    with_all_faults.profile = Profile::MIXED;
+    assert_holds(&with_all_faults, 20);
 }
 
 #[test]

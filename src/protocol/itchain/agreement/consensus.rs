@@ -283,8 +283,11 @@ fn listen(ctx: &Context<ItChain>, state: &mut State, proposal: &Propose, bus: &m
 fn vote(ctx: &Context<ItChain>, state: &mut State, stage: Stage, bus: &mut Bus<'_>) {
     let Some(round) = &mut state.consensus.round else { return };
     let (id, seal) = (round.id, round.block.seal);
-    let mut receivers: Vec<NodeId> =
-        if membership::applies(ctx) { state.peers.table().iter().copied().collect() } else { round.representatives.to_vec() };
+    let mut receivers: Vec<NodeId> = if membership::applies(ctx) {
+        state.peers.table().iter().copied().collect()
+    } else {
+        round.representatives.to_vec()
+    };
     receivers.retain(|node| *node != ctx.me);
     if ctx.rules.counts_own_vote() {
         if ctx.is_disk_slow {

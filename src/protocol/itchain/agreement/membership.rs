@@ -11,7 +11,7 @@ use crate::collections::SortedSet;
 use crate::ledger::block::Block;
 use crate::ledger::members::{Change, removed_by};
 use crate::ledger::transaction::Transaction;
-use crate::message::{Stage, Term};
+use crate::message::{Stage, TERM_MAX, Term};
 use crate::node::{Context, NodeId};
 use crate::rules::Rules;
 use crate::state::{Round, State};
@@ -50,7 +50,19 @@ pub fn is_of_later_epoch(ctx: &Context<ItChain>, state: &State, term: Term) -> b
 /// Whether this node knows the members that elect the leader of `term`, and is one of them.
 pub fn may_lead(ctx: &Context<ItChain>, state: &State, term: Term) -> bool {
     let is_of_own_epoch = !ctx.rules.is_over(term, term_floor(ctx, state)) && !is_of_later_epoch(ctx, state, term);
-    is_of_own_epoch && !is_outsider(ctx, state, ctx.me)
+    is_of_own_epoch && !is_outsider(ctx, state, ctx.me) && term_for(ctx, state, ctx.me, term) == term
+}
+
+/// The first term, from `earliest` on, in which `node` can lead. A rotating leader hands over without a vote, so with
+/// rotation the terms belong to the members in turn.
+pub fn term_for(ctx: &Context<ItChain>, state: &State, node: NodeId, earliest: Term) -> Term {
+    if !applies(ctx) || !ctx.rules.rotates() || !ctx.rules.has_terms() {
+        return earliest;
+    }
+    let order = ctx.roster.in_order(state.members().iter().copied().collect());
+    let Some((first, _)) = (1..).zip(&order).find(|(_, member)| **member == node) else { return earliest };
+    let count = order.len() as Term;
+    TERM_MAX.min(earliest + (first + count - earliest % count) % count)
 }
 
 /// Whether the voters are enough for an election.

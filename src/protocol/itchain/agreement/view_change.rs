@@ -82,6 +82,7 @@ pub fn handle_leader_timeout(ctx: &Context<ItChain>, state: &mut State, bus: &mu
             let voters = state.consensus.given_up.iter().filter(|(_, vote)| vote.term >= term).map(|(node, _)| *node);
             let term = election::next_term(ctx, state);
             let next = round_robin_leader(ctx, state, voters, term);
+            let term = membership::term_for(ctx, state, next, term);
             vote_for_next(ctx, state, (term, next), bus);
         }
         _ => vote_in_new_term(ctx, state, bus),
@@ -159,7 +160,12 @@ pub fn peer_deleted(state: &mut State, peer: NodeId) {
 }
 
 /// The leader for `term` without an election: round-robin over the members in `among`, in name order.
-fn round_robin_leader(ctx: &Context<ItChain>, state: &State, among: impl Iterator<Item = NodeId>, term: Term) -> NodeId {
+fn round_robin_leader(
+    ctx: &Context<ItChain>,
+    state: &State,
+    among: impl Iterator<Item = NodeId>,
+    term: Term,
+) -> NodeId {
     let order = ctx.roster.in_order(among.filter(|node| !membership::is_outsider(ctx, state, *node)).collect());
     let place = usize::try_from(term % order.len().max(1) as u64).unwrap_or(0);
     order.get(place).copied().unwrap_or(ctx.me)
@@ -241,6 +247,7 @@ fn share_transactions(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) 
 fn vote_in_new_term(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     let term = election::next_term(ctx, state);
     let next = round_robin_leader(ctx, state, state.peers.table().iter().copied(), term);
+    let term = membership::term_for(ctx, state, next, term);
     vote_for_next(ctx, state, (term, next), bus);
 }
 

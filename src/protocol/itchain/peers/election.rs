@@ -196,7 +196,12 @@ pub fn rotate(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
         rotate_later(ctx, bus);
         return;
     };
-    let leader = Leader { term: ctx.rules.stamp(next_term(ctx, state)), node: next };
+    let term = membership::term_for(ctx, state, next, next_term(ctx, state));
+    if membership::is_of_later_epoch(ctx, state, term) || membership::is_outsider(ctx, state, next) {
+        // It has to fetch or make the block that says whose turn it is.
+        return rotate_later(ctx, bus);
+    }
+    let leader = Leader { term: ctx.rules.stamp(term), node: next };
     bus.note(Note::HandsOn(next));
     install(ctx, state, leader, bus);
 }
@@ -257,7 +262,7 @@ fn wait(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) {
 }
 
 fn become_candidate(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
-    let term = ctx.rules.stamp(next_term(ctx, state));
+    let term = ctx.rules.stamp(membership::term_for(ctx, state, ctx.me, next_term(ctx, state)));
     if !membership::may_lead(ctx, state, term) {
         return ask_for_leader(ctx, state, bus);
     }
@@ -285,7 +290,8 @@ fn ask_for_leader(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) 
 
 fn win_if_enough(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     let has_voted = |node| node == ctx.me || state.peers.votes.contains(&node);
-    let is_elected = || membership::may_lead(ctx, state, state.peers.ballot.term) && membership::is_majority(state, &has_voted);
+    let is_elected =
+        || membership::may_lead(ctx, state, state.peers.ballot.term) && membership::is_majority(state, &has_voted);
     if membership::applies(ctx) && !is_elected() {
         return;
     }

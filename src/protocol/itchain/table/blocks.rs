@@ -71,7 +71,11 @@ fn check(chain: &Chain, height: Height) -> Content {
 
 fn transactions(node: &NodeView<'_, ItChain>, transactions: &[Transaction]) -> Content {
     let words = |transaction: &Transaction| {
-        format!("{} {}", format_transaction_id(transaction.id, node.roster), describe_transaction(transaction, node.roster))
+        format!(
+            "{} {}",
+            format_transaction_id(transaction.id, node.roster),
+            describe_transaction(transaction, node.roster)
+        )
     };
     let mut values: Vec<String> = transactions.iter().take(LISTED_MAX).map(words).collect();
     if transactions.len() > LISTED_MAX {

@@ -2,6 +2,7 @@
 
 mod any_input;
 pub mod fixture;
+mod members;
 mod rounds;
 pub mod samples;
 mod steps;
