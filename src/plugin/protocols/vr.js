@@ -1,11 +1,15 @@
 // Viewstamped Replication, after Liskov and Cowling, "Viewstamped Replication Revisited" (2012).
 //
-// An operation is a word, and there is no client table and no reconfiguration. The log is only in memory, as in the
-// paper. The view number is saved, so that a replica never returns to a view that it has left.
+// The service is a register, and an operation is the word that it writes. There is no client table and no
+// reconfiguration. The log is only in memory, as in the paper. The view number is saved, so that a replica never
+// returns to a view that it has left.
 
 const DOUBLINGS_MAX = 4;
 const CHECKPOINT_OPS = 32;
+/** A read takes its place in the log like a write, as the one word that no client can write. */
+const READ = '';
 
+const named = (op) => (op === READ ? '(read)' : op);
 const primaryOf = (ctx, view) => ctx.nodes[view % ctx.nodes.length];
 const isNormal = ({ role }) => role === 'primary' || role === 'backup';
 
@@ -54,7 +58,10 @@ function learnCommit(ctx, s, commit) {
   if (ops.length === 0) return;
   // Only a commit shows that a view works. The others may have given it up before they heard of its start.
   s.doublings = 0;
-  ctx.note(`commits ${ops.join(', ')}`, { importance: s.role === 'primary' ? 'major' : 'detail', column: 'log' });
+  ctx.note(`commits ${ops.map(named).join(', ')}`, {
+    importance: s.role === 'primary' ? 'major' : 'detail',
+    column: 'log',
+  });
 }
 
 /** Becomes a backup with the primary's log. */
@@ -80,7 +87,8 @@ function follows(ctx, s, view, from) {
     return true;
   }
   if (view > s.view && opNumber(s) > s.commit && !ctx.rules.keep_log) {
-    ctx.note(`discards ${s.log.splice(s.commit - checkpointed(s)).join(', ')}: it has heard of view ${view}`, {
+    const discarded = s.log.splice(s.commit - checkpointed(s));
+    ctx.note(`discards ${discarded.map(named).join(', ')}: it has heard of view ${view}`, {
       importance: 'major',
       column: 'log',
     });
@@ -91,18 +99,25 @@ function follows(ctx, s, view, from) {
   return false;
 }
 
+/** Gives a client the result of its committed operation. A read returns the last word that was written before it. */
+function answer(ctx, s, { op, request }) {
+  if (opsAfter(s, op - 1)[0] !== READ) return ctx.reply(request);
+  const earlier = opsAfter(s, 0).slice(0, op);
+  ctx.reply(request, earlier.findLast((other) => other !== READ) ?? 'nothing');
+}
+
 // §4.1
 const normalOperation = {
   // The next operation, with its number and the commit number.
   Prepare(ctx, s, { view, op, value, commit }, from) {
     const isLeaving = s.role === 'view-change' && view === s.normalView;
     if (isLeaving && ctx.rules.leave_old_view)
-      return ctx.note(`ignores ${value}: it has left view ${view}`, { importance: 'key', column: 'view' });
+      return ctx.note(`ignores ${named(value)}: it has left view ${view}`, { importance: 'key', column: 'view' });
     if (!isLeaving && !follows(ctx, s, view, from)) return;
     if (op > opNumber(s) + 1) return ctx.send(from, 'GetState', { view, after: opNumber(s) });
     if (op > opNumber(s)) {
       s.log.push(value);
-      ctx.note(`appends ${value}`);
+      ctx.note(`appends ${named(value)}`);
     }
     ctx.send(from, 'PrepareOK', { view, op });
     learnCommit(ctx, s, commit);
@@ -113,7 +128,7 @@ const normalOperation = {
     const index = ctx.nodes.indexOf(from);
     s.acks[index] = Math.max(s.acks[index], op);
     learnCommit(ctx, s, s.acks.toSorted((one, other) => other - one)[ctx.majority - 1]);
-    while (s.clients[0]?.op <= s.commit) ctx.reply(s.clients.shift().request);
+    while (s.clients[0]?.op <= s.commit) answer(ctx, s, s.clients.shift());
   },
   // The heartbeat of the primary. It also repairs the loss of a Prepare or a PrepareOK.
   Commit(ctx, s, { view, op, commit }, from) {
@@ -123,6 +138,16 @@ const normalOperation = {
     learnCommit(ctx, s, commit);
   },
 };
+
+function submit(ctx, s, value, request) {
+  if (s.role !== 'primary') return ctx.reply(request, 'not the primary', 'failed');
+  s.log.push(value);
+  const op = opNumber(s);
+  s.clients.push({ op, request });
+  ctx.note(`appends ${named(value)}`, { importance: 'key', column: 'log' });
+  ctx.broadcast('Prepare', { view: s.view, op, value, commit: s.commit });
+  ctx.tell(ctx.me, 'PrepareOK', { view: s.view, op });
+}
 
 function changeView(ctx, s, view) {
   // A view change that others took part in may have needed more time. An isolated replica gains nothing by waiting.
@@ -257,12 +282,25 @@ function compact(history) {
   }
 }
 
+/** Removes one copy of an operation from a list of the history. Returns whether there was one. */
+function take(history, list, op) {
+  const before = history[list];
+  history[list] = before.replace(` ${op} `, ' ');
+  return history[list] !== before;
+}
+
+function observeFirstCommit(history, node, value, view) {
+  history.ops.push({ value, view });
+  history.unacknowledged += `${value} `;
+  if (!take(history, 'uncommitted', value)) history.invalid ??= { node, value, isRefused: false };
+}
+
 function observeCommits(history, node, state) {
   const after = agreed(state, history);
   const known = committedAfter(history, after);
   const ops = opsAfter(state, after).slice(0, state.commit - after);
   for (const [index, value] of ops.entries()) {
-    if (index >= known.length) history.ops.push({ value, view: state.view });
+    if (index >= known.length) observeFirstCommit(history, node, value, state.view);
     else if (known[index].value !== value) history.conflict ??= { node, value: known[index].value };
   }
   while (history.ops.length >= CHECKPOINT_OPS) compact(history);
@@ -271,14 +309,17 @@ function observeCommits(history, node, state) {
 function observe(history, { type, node, state, request, status }) {
   if (type !== 'state') history.hasJustServed = status === 'done';
   if (state) observeCommits(history, node, state);
-  const value = status === 'done' && request.split(' ')[1];
-  if (!value || history.ops.some((op) => op.value === value)) return;
-  if (!wordsAfter(history, 0).includes(value)) history.early ??= { node, value };
+  if (!request) return;
+  const [, value = READ] = request.split(' ');
+  if (type === 'request') history.uncommitted += `${value} `;
+  if (status === 'done' && !take(history, 'unacknowledged', value)) history.early ??= { node, value };
+  if (status === 'failed' && !take(history, 'uncommitted', value)) history.invalid ??= { node, value, isRefused: true };
 }
 
 const invariants = {
   durability: {
     help: 'The primary of a view has every operation that was committed in that view or an earlier one.',
+    sometimes: { 'a primary has a committed operation': (states) => states.some((s) => s.isPrimary && s.commit > 0) },
     check(states, { running, history }) {
       for (const [at, state] of states.entries()) {
         if (!state.isPrimary) continue;
@@ -287,7 +328,7 @@ const invariants = {
         const lost = committedAfter(history, after).find(
           (op, index) => state.view >= op.view && log[index] !== op.value,
         );
-        const why = `${running[at]} is the primary, but lacks the committed operation ${lost?.value}`;
+        const why = `${running[at]} is the primary, but lacks the committed operation ${named(lost?.value)}`;
         if (lost) return { why, nodes: [running[at]], column: 'log' };
       }
       return true;
@@ -295,16 +336,33 @@ const invariants = {
   },
   agreement: {
     help: 'No two replicas ever commit different operations at the same place in the log.',
+    sometimes: {
+      'a majority commits an operation': (states, { majority }) =>
+        states.filter((s) => s.commit > 0).length >= majority,
+    },
     check(_states, { history: { conflict } }) {
-      const why = `${conflict?.node} has committed another operation in the place of ${conflict?.value}`;
+      const why = `${conflict?.node} has committed another operation in the place of ${named(conflict?.value)}`;
       return !conflict || { why, nodes: [conflict.node], column: 'log' };
     },
   },
   acknowledgement: {
-    help: 'A client is told that its write is done only after it has been committed.',
+    help: 'A client is told that its request is done only after it has been committed.',
+    sometimes: { 'a request is acknowledged': (_states, { history }) => history.hasJustServed },
     check(_states, { history: { early } }) {
-      const why = `${early?.node} has acknowledged ${early?.value}, which was not committed`;
+      const why = `${early?.node} has acknowledged ${named(early?.value)}, which was not committed`;
       return !early || { why, nodes: [early.node], column: 'log' };
+    },
+  },
+  validity: {
+    help: 'Each committed operation has a request of its own, which is not refused.',
+    sometimes: { 'an operation is committed': (states) => states.some((s) => s.commit > 0) },
+    check(_states, { history: { invalid } }) {
+      if (!invalid) return true;
+      const { node, value, isRefused } = invalid;
+      const why = isRefused
+        ? `${node} has refused ${named(value)}, which is committed`
+        : `${node} has committed ${named(value)} more often than it was requested and not refused`;
+      return { why, nodes: [node], column: 'log' };
     },
   },
 };
@@ -403,15 +461,8 @@ export default {
     },
   },
   requests: {
-    'write {value}'(ctx, s, { value }, request) {
-      if (s.role !== 'primary') return ctx.reply(request, 'not the primary', 'failed');
-      s.log.push(value);
-      const op = opNumber(s);
-      s.clients.push({ op, request });
-      ctx.note(`appends ${value}`, { importance: 'key', column: 'log' });
-      ctx.broadcast('Prepare', { view: s.view, op, value, commit: s.commit });
-      ctx.tell(ctx.me, 'PrepareOK', { view: s.view, op });
-    },
+    'write {value}': (ctx, s, { value }, request) => submit(ctx, s, value, request),
+    read: (ctx, s, _blanks, request) => submit(ctx, s, READ, request),
   },
   watch({ role, normalView: view, log, commit, checkpoint }) {
     const isPrimary = role === 'primary';
@@ -425,10 +476,20 @@ export default {
       checkpoint,
     };
   },
-  // Each committed operation, with the view in which a replica first committed it; the first violations.
-  history: { ops: [], conflict: null, early: null, hasJustServed: false },
+  // Each committed operation, with the view in which a replica first committed it; the operations that are requested
+  // and uncommitted, or committed and unacknowledged, each between spaces; the first violations.
+  history: {
+    ops: [],
+    uncommitted: ' ',
+    unacknowledged: ' ',
+    conflict: null,
+    early: null,
+    invalid: null,
+    hasJustServed: false,
+  },
   observe,
   invariants,
+  linearizable: { model: 'register', initial: 'nothing' },
   liveness,
   convergenceMs: 20_000,
   warnings({ rules, params, majorityMs }) {
@@ -456,7 +517,7 @@ export default {
     view: { kind: 'term', durable: true, help: 'The latest view that it has joined or is changing to.' },
     log: {
       kind: 'sequence',
-      value: (s) => opsAfter(s, 0).map((label, index) => ({ label, committed: index < s.commit })),
+      value: (s) => opsAfter(s, 0).map((op, index) => ({ label: named(op), committed: index < s.commit })),
       help: 'Its operations. A crash loses them.',
     },
     commit: { help: 'How many operations it knows to be committed.' },
@@ -530,6 +591,7 @@ export default {
     },
   },
   workload: {
+    nodes: [2, 16],
     // Random crashes can leave a majority recovering at once, and VR promises no progress after that.
     endsWithProof: false,
     // Time for three view changes at the longest timeout: the next two primaries may be recovering.
@@ -538,8 +600,13 @@ export default {
     actions: [
       [4, 'write v{n} at primary'],
       [2, 'write v{n} at {node}'],
+      [2, 'read at primary'],
+      [1, 'read at {node}'],
       [1, 'force timeout at {node}; write v{n} at primary'],
-      [1, 'isolate {node}; write v{n} at {node}; force timeout at {other}; write w{n} at {other}; merge'],
+      [
+        1,
+        'isolate {node}; write v{n} at {node}; force timeout at {other}; write w{n} at {other}; read at {node}; merge',
+      ],
     ],
   },
   proof: { request: 'write v{n} at primary', expect: 'log everyone has v{n}', down: 'minority' },
