@@ -34,14 +34,19 @@ fn a_change_replaces_a_confirmed_value_that_has_not_reached_its_node() {
 }
 
 #[test]
-fn a_change_that_is_repeated_to_a_second_host_does_not_undo_its_successor_at_the_first() {
-    for (first, second) in [("set x old", "set x new"), ("delete x", "set x new")] {
-        assert_holds(&format!(
-            "nodes a b c d; at 2s set x 0 at a; at 3s drop every WC_REGISTER a -> c; at 3.1s {first} at c; \
-             at 3.2s drop every WC_REGISTER a -> b; at 3.2s drop every WC_REGISTER a -> d; at 3.3s partition a | b c d; \
-             at 9s {second} at d; at 10s crash a; run 20s; expect register b c d is x=new"
-        ));
-    }
+fn a_deletion_that_a_former_host_applies_late_spares_a_later_set() {
+    assert_holds(
+        "nodes a b c d; at 2s set x 0 at a; at 3s pause a; at 3.1s set x new at d; at 3.2s delete x at c; \
+         at 10s resume a; run 30s; expect from 9s register b c d is x=new",
+    );
+}
+
+#[test]
+fn a_set_that_is_repeated_to_a_second_live_host_stays_deleted() {
+    assert_holds(
+        "nodes a b c d; at 3s cut a -> c; at 3s cut a -> d; at 3.1s set x old at d; at 3.2s delete x at b; \
+         at 3.3s set x new at c; at 3.4s partition a b | c d; at 15s merge; run 40s; expect register everyone is x=new",
+    );
 }
 
 #[test]
@@ -70,7 +75,7 @@ fn versions_can_be_switched_while_the_register_is_in_use() {
     );
 }
 
-/// Far more changes of each key than the workload makes, and also under the policy that it leaves out.
+/// Far more changes of each key than the workload makes, and also under `keep-first` and with the settings of `joinGroup`.
 fn busy_run(seed: u64) -> String {
     const NODES: [&str; 4] = ["a", "b", "c", "d"];
     let mut random = seed + 1;
@@ -78,8 +83,8 @@ fn busy_run(seed: u64) -> String {
         random = fingerprint_of(&random);
         (random % limit as u64) as usize
     };
-    let policy = ["smallest", "keep-first"][below(2)];
-    let mut script = format!("nodes a b c d; params host={policy}; network loss=5%; at 45s network loss=0%; run 90s");
+    let params = ["host=smallest", "host=keep-first", "step=200ms patience=75; rules +notice_closed"][below(3)];
+    let mut script = format!("nodes a b c d; params {params}; network loss=5%; at 45s network loss=0%; run 90s");
     for start_ms in (3_000..40_000).step_by(8_000) {
         let victim = below(2);
         let (fault, repair) = [("pause", "resume"), ("cut", "heal"), ("crash", "restart")][below(3)];
@@ -99,5 +104,5 @@ fn busy_run(seed: u64) -> String {
 #[test]
 fn no_set_or_deletion_is_undone_under_random_pauses_partitions_and_crashes() {
     (0..30).for_each(|seed| assert_holds(&busy_run(seed)));
-    assert!((0..30).any(|seed| check(&format!("{}; rules -version_values", busy_run(seed))).is_err()));
+    assert!((0..30).any(|seed| check(&format!("{}; at 1s rule version_values off", busy_run(seed))).is_err()));
 }

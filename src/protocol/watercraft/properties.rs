@@ -1,5 +1,7 @@
 //! WaterCraft's invariants and convergence properties, and the observer that records the history they need.
 
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
 
 use crate::collections::{SortedMap, SortedSet};
@@ -105,7 +107,7 @@ pub struct Met {
     network: Vec<NodeId>,
     /// The digest of each node's peer table when it was last observed.
     seen: SortedMap<NodeId, u64>,
-    /// For each node id, its register when it was last observed; empty while the node is down.
+    /// For each node id, its entries and their digest when it was last observed; empty while the node is down.
     registers: Vec<Held>,
     /// The first key that a running node lost.
     lost_key: Option<(NodeId, String)>,
@@ -146,11 +148,12 @@ impl Met {
         if before.digest() == register.digest() {
             return;
         }
-        let lost = self.changes.compare(node, before, register);
+        // Sharing the node's register would make the node copy all of it for each change.
+        let lost = self.changes.compare(node, Arc::make_mut(&mut before.entries), &register.entries);
         if self.lost_key.is_none() && (register.has_versions() || register.len() < KEYS_MAX) {
-            self.lost_key = lost.map(|key| (node, key.clone()));
+            self.lost_key = lost.map(|key| (node, key));
         }
-        *before = register.clone();
+        before.digest = register.digest();
     }
 
     /// The representative of a node's network.

@@ -7,7 +7,6 @@ pub const TOLERANCE: Tolerance = Tolerance::of(Down::AllButOne);
 pub const WORKLOAD: Workload = Workload {
     nodes: Some((1, 16)),
     params: "{|step={200ms|500ms|1s}} {|host={smallest|oldest|largest}}",
-    optional_rules: &["notice_closed"],
     actions: &[
         (1, "send hello at {node}"),
         (3, "set {key} {n} at {node}"),

@@ -200,6 +200,9 @@ fn next_id(state: &mut State) -> ChangeId {
 /// Answers the changes that this node's copy includes, and removes the values that they have missed.
 pub fn confirm(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
     let count = state.client.waiting.partition_point(|waiting| state.register.includes(&waiting.change.id));
+    if count == 0 {
+        return;
+    }
     let included: Vec<Waiting> = state.client.waiting.drain(..count).collect();
     for mut waiting in included {
         let replaces = leftovers(&waiting, state.register.values_of(&waiting.change.key));
@@ -221,11 +224,11 @@ pub fn confirm(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<W
 
 /// Which of its key's values a change that has been applied still has to remove.
 fn leftovers(Waiting { request, change, first_serial, missed, .. }: &Waiting, values: &[Value]) -> Vec<ChangeId> {
-    let mut ids = ids_of(values);
     // Two hosts may have applied repeated sets in opposite orders, and their writers would remove each other's values.
     if request.is_none() || (change.value.is_some() && change.attempt > 1) {
         return Vec::new();
     }
+    let mut ids = ids_of(values);
     if change.value.is_some() {
         ids.retain(|id| missed.contains(id));
         return ids;

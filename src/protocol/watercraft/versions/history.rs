@@ -121,7 +121,7 @@ impl Held {
     /// key that remain.
     pub(crate) fn apply(&mut self, Change { id, replaces, attempt, key, value }: &Change) -> Vec<ChangeId> {
         let before = self.values_of(key);
-        let mut values = Vec::new();
+        let mut values = Vec::with_capacity(1);
         for old in before {
             // A deletion must not uncover a hidden value.
             if !replaces.contains(&old.id) || (value.is_none() && !values.is_empty()) {
@@ -183,28 +183,32 @@ impl Held {
     pub(super) fn put(&mut self, key: &str, values: Vec<Value>) {
         let entries = Arc::make_mut(&mut self.entries);
         let history = Arc::make_mut(&mut self.history);
-        if let Some((text, before)) = entries.remove(key).zip(history.values.remove(key)) {
-            self.digest ^= fingerprint_of(&(key, &before));
-            history.bytes -= key.len() + text.len();
-        }
-        if let Some(highest) = values.last() {
-            self.digest ^= fingerprint_of(&(key, &values));
-            history.bytes += key.len() + highest.text.len();
+        let digest_and_bytes = |values: &[Value]| {
+            values.last().map_or((0, 0), |highest| (fingerprint_of(&(key, values)), key.len() + highest.text.len()))
+        };
+        let (digest, bytes) = digest_and_bytes(&values);
+        let before = if let Some(highest) = values.last() {
             entries.insert(key.to_owned(), String::from(&*highest.text));
-            history.values.insert(key.to_owned(), values);
-        }
+            history.values.insert(key.to_owned(), values)
+        } else {
+            entries.remove(key);
+            history.values.remove(key)
+        };
+        let (digest_before, bytes_before) = digest_and_bytes(&before.unwrap_or_default());
+        self.digest ^= digest ^ digest_before;
+        history.bytes = history.bytes + bytes - bytes_before;
     }
 
     /// Raises a writer's entry in the version vector.
-    pub(super) fn include(&mut self, writer: &Writer, mut latest: Latest) {
+    pub(super) fn include(&mut self, writer: &Writer, latest: Latest) {
         let history = Arc::make_mut(&mut self.history);
-        if let Some(before) = history.writers.get(writer) {
-            self.digest ^= fingerprint_of(&(writer, before));
-            latest = Latest { serial: latest.serial.max(before.serial), time: latest.time.max(before.time) };
+        let entry = history.writers.get_or_insert_with(Arc::clone(writer), Latest::default);
+        if entry.serial > 0 {
+            self.digest ^= fingerprint_of(&(writer, *entry));
         }
-        self.digest ^= fingerprint_of(&(writer, &latest));
+        *entry = Latest { serial: latest.serial.max(entry.serial), time: latest.time.max(entry.time) };
+        self.digest ^= fingerprint_of(&(writer, *entry));
         history.time = history.time.max(latest.time);
-        history.writers.insert(Arc::clone(writer), latest);
     }
 
     fn forget_old_writers(&mut self) {
@@ -219,7 +223,7 @@ impl Held {
             let is_kept =
                 latest.time >= times[excess] || values.values().flatten().any(|value| value.id.writer == *writer);
             if !is_kept {
-                self.digest ^= fingerprint_of(&(writer, &*latest));
+                self.digest ^= fingerprint_of(&(writer, *latest));
             }
             is_kept
         });

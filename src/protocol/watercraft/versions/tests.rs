@@ -149,7 +149,7 @@ fn judge(confirmed: &str, shown: &str) -> &'static str {
         before = value;
     }
     for (before, after) in shown.chars().zip(shown.chars().skip(1)) {
-        if changes.compare(NodeId(1), &copy(before), &copy(after)).is_some() {
+        if changes.compare(NodeId(1), &mut Register::clone(&copy(before).entries), &copy(after).entries).is_some() {
             return "lost";
         }
     }

@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::collections::SortedMap;
-use crate::message::Request;
+use crate::message::{Register, Request};
 use crate::node::{Answer, AnswerKind, NodeId, fingerprint_of};
 use crate::users::held::Held;
 
@@ -96,22 +96,25 @@ impl Changes {
         self.records.values_mut().for_each(|record| record.gone_at.retain(|other| *other != node));
     }
 
-    /// Checks a change of a running node's register. Returns a key that it has lost although no deletion explains that.
-    pub fn compare<'a>(&mut self, node: NodeId, before: &'a Held, after: &Held) -> Option<&'a String> {
-        for (key, value) in after.iter().filter(|(key, value)| before.get(key) != Some(value)) {
-            let previous = before.get(key).map(|previous| fingerprint(key, Some(previous)));
-            if self.undone.is_none() && self.is_step_back(node, previous, fingerprint(key, Some(value))) {
-                self.undone = Some((node, key.clone()));
-            }
-        }
+    /// Checks a running node's register against `seen`, and updates that. Returns a key that the node has lost although
+    /// no deletion explains that.
+    pub fn compare(&mut self, node: NodeId, seen: &mut Register, now: &Register) -> Option<String> {
         let mut lost = None;
-        for (key, value) in before.iter().filter(|(key, _)| after.get(key).is_none()) {
-            let value = fingerprint(key, Some(value));
-            let deletions = self.records.get(&fingerprint(key, None)).map_or(0, |deletions| deletions.asked);
-            if deletions > self.records.get(&value).map_or(0, |record| record.deletions_before) {
-                self.mark_gone(node, value);
-            } else if !self.is_incomplete {
-                lost = lost.or(Some(key));
+        for key in differing_keys(seen, now) {
+            let previous = seen.get(&key).map(|previous| fingerprint(&key, Some(previous)));
+            if let Some(value) = now.get(&key) {
+                if self.undone.is_none() && self.is_step_back(node, previous, fingerprint(&key, Some(value))) {
+                    self.undone = Some((node, key.clone()));
+                }
+                seen.insert(key, value.clone());
+            } else if let Some(previous) = previous {
+                seen.remove(&key);
+                let deletions = self.records.get(&fingerprint(&key, None)).map_or(0, |deletions| deletions.asked);
+                if deletions > self.records.get(&previous).map_or(0, |record| record.deletions_before) {
+                    self.mark_gone(node, previous);
+                } else if !self.is_incomplete {
+                    lost = lost.or(Some(key));
+                }
             }
         }
         lost
@@ -132,6 +135,27 @@ impl Changes {
     fn mark_gone(&mut self, node: NodeId, value: Fingerprint) {
         if let Some(record) = self.records.get_mut(&value).filter(|record| !record.gone_at.contains(&node)) {
             record.gone_at.push(node);
+        }
+    }
+}
+
+/// The keys with different values, found in one pass over both registers.
+fn differing_keys(one: &Register, other: &Register) -> Vec<String> {
+    let mut keys = Vec::new();
+    let (mut ones, mut others) = (one.iter(), other.iter());
+    let (mut left, mut right) = (ones.next(), others.next());
+    loop {
+        while left.is_some() && left == right {
+            left = ones.next();
+            right = others.next();
+        }
+        let Some((smallest, _)) = left.into_iter().chain(right).min() else { return keys };
+        keys.push(smallest.clone());
+        if left.is_some_and(|(key, _)| key == smallest) {
+            left = ones.next();
+        }
+        if right.is_some_and(|(key, _)| key == smallest) {
+            right = others.next();
         }
     }
 }

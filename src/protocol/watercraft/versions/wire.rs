@@ -57,7 +57,7 @@ pub fn write_change(Change { id, replaces, attempt, value, .. }: &Change) -> Str
 
 pub fn read_change(key: &str, text: &str) -> Option<Change> {
     let mut reader = Reader { rest: text };
-    let id = reader.id()?;
+    let id = reader.id().filter(|id| id.writer.contains('.'))?;
     let attempt = reader.count()?;
     let replaces = reader.ids()?;
     let value = match reader.rest {
@@ -153,8 +153,9 @@ struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     fn word(&mut self) -> &'a str {
-        let (word, rest) = self.rest.split_once(' ').unwrap_or((self.rest, ""));
-        self.rest = rest;
+        let end = self.rest.as_bytes().iter().position(|byte| *byte == b' ').unwrap_or(self.rest.len());
+        let (word, rest) = self.rest.split_at(end);
+        self.rest = rest.get(1..).unwrap_or_default();
         word
     }
 
@@ -165,7 +166,7 @@ impl<'a> Reader<'a> {
     fn id(&mut self) -> Option<ChangeId> {
         let writer = self.word();
         let serial = self.count()?;
-        (writer.contains('.') && serial > 0).then(|| ChangeId { writer: writer.into(), serial })
+        (serial > 0).then(|| ChangeId { writer: writer.into(), serial })
     }
 
     fn ids(&mut self) -> Option<Vec<ChangeId>> {
