@@ -3,11 +3,14 @@
 //   CONSENSUS_LAB_SECONDS=600 node --test tests/e2e/group.test.mjs
 
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '../fixture/real-time.mjs';
 import { eachBrowser } from './harness.mjs';
 
 const EMPTY = '/tests/fixture/blank.html';
 const SECONDS = Number(process.env['CONSENSUS_LAB_SECONDS'] ?? 0);
+/** In the long form, a fault may outlast the ping timeout, or not. */
+const PAUSE_MS_MAX = SECONDS > 0 ? 4000 : 0;
 const KEYS = ['eggs', 'oat milk', 'rice', 'tea'];
 
 const pick = (list) => list[Math.floor(Math.random() * list.length)];
@@ -78,7 +81,12 @@ eachBrowser(
     ];
 
     const expectedList = () =>
-      JSON.stringify(KEYS.filter((key) => expected.get(key)).map((key) => [key, expected.get(key)]));
+      JSON.stringify(
+        [...expected.keys()]
+          .sort()
+          .filter((key) => expected.get(key))
+          .map((key) => [key, expected.get(key)]),
+      );
     const untilCurrent = (tab) => eventually(async () => (await listOf(tab)) === expectedList());
 
     /** A tab changes only what it has seen, so there is no conflict, and the guarantee covers every change. */
@@ -96,6 +104,15 @@ eachBrowser(
       expected.set(key, count);
     }
 
+    /** A returning tab adds an item at once, even if it still takes itself for the host. */
+    async function welcome(tab) {
+      counts.changes += 1;
+      const key = `item ${counts.changes}`;
+      await tab.evaluate((item) => window.group.set(item, 1), key);
+      expected.set(key, 1);
+      awake.add(tab);
+    }
+
     async function findHost() {
       for (const tab of awake) if (await tab.evaluate(() => window.group.isHost)) return tab;
       return null;
@@ -110,12 +127,14 @@ eachBrowser(
       awake.delete(victim);
       // A peer that has all changes lives on.
       await untilCurrent(pick([...awake]));
-      away.push(await (planned ?? pick(faults))(victim));
+      const [bringBack] = await Promise.all([(planned ?? pick(faults))(victim), change()]);
+      away.push(bringBack);
       counts.faults += 1;
       for (let made = 0; made < 3; made += 1) await change();
-      while (away.length > pick([0, 1, 2])) awake.add(await away.shift()());
+      await sleep(Math.random() * PAUSE_MS_MAX);
+      while (away.length > pick([0, 1, 2])) await welcome(await away.shift()());
     }
-    for (const bringBack of away) awake.add(await bringBack());
+    for (const bringBack of away) await welcome(await bringBack());
     for (const tab of awake) await eventually(() => tab.evaluate(() => window.group.peers.length === 5));
     for (const tab of awake) await untilCurrent(tab);
     if (SECONDS > 0) {

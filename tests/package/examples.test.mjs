@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cpSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
@@ -47,6 +47,49 @@ test('Raft in three processes keeps a write when all are killed', { timeout: HAN
   await Promise.all(first.map(({ kill }) => kill()));
   const [a] = await launchAll(['a', 'c'], await freePorts());
   assert.deepEqual([await a.insist('read x'), await a.insist('read y')], ['done: 41', 'done: 42']);
+});
+
+/** A peer that makes the change on each line of its input, and prints its host and values. */
+const PEER = `
+import { createInterface } from 'node:readline';
+import { joinGroup } from 'consensus-lab/runtime';
+import { fileStore } from './file-store.mjs';
+import { tcpTransport } from './tcp-transport.mjs';
+
+const [name, ...ports] = process.argv.slice(2);
+const [a, b, c] = ports.map(Number);
+const group = await joinGroup('lobby', { name, transport: tcpTransport({ a, b, c }), store: fileStore });
+for await (const line of createInterface({ input: process.stdin })) {
+  const [key, value] = line.split('=');
+  if (key) await (value ? group.set(key, value) : group.delete(key));
+  console.log(group.host, group.entries().join(' '));
+}`;
+
+test('a group of processes outlives its host, whose old store undoes nothing', { timeout: HANG_MS }, async (t) => {
+  const cwd = path.join(await publishedProject(), 'group');
+  cpSync(path.join(await installed(), 'examples', 'tcp'), cwd, { recursive: true });
+  writeFileSync(path.join(cwd, 'peer.mjs'), PEER);
+  const launch = (name, ports) => {
+    const { child, closed } = start([process.execPath, 'peer.mjs', name, ...ports], { cwd });
+    const kill = () => child.kill('SIGKILL') && closed;
+    t.after(kill);
+    const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+    const ask = async (line) => {
+      child.stdin.write(`${line}\n`);
+      return (await lines.next()).value;
+    };
+    return { ask, kill, shows: (text) => eventually(async () => (await ask('')) === text) };
+  };
+  const launchBoth = (ports) => [launch('a', ports), launch('b', ports)];
+  const [a, b] = launchBoth(await freePorts());
+  await a.ask('x=1');
+  await a.ask('y=1');
+  await b.shows('a x,1 y,1');
+  await a.kill();
+  await b.ask('x=2');
+  assert.equal(await b.ask('y'), 'b x,2');
+  await b.kill();
+  for (const peer of launchBoth(await freePorts())) await peer.shows('a x,2');
 });
 
 eachBrowser('WaterCraft’s values outlive the host’s tab, and its empty return', async ({ open }) => {

@@ -1,10 +1,13 @@
 // `joinGroup`: its size, the cost of a change and its memory over a bus in this process, and a new host in Chromium.
+// Also what its versions cost the simulator.
 
+import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import v8 from 'node:v8';
 import vm from 'node:vm';
+import { commandLine } from '../build/cargo.mjs';
 import { RUNTIME, sizeOf } from '../build/files.mjs';
 import { inBlankPage } from './runtime.mjs';
 
@@ -105,6 +108,23 @@ async function medianTakeOverMs(first) {
   return times.sort((one, other) => one - other)[1] ?? Number.NaN;
 }
 
+/** The simulator's time with versions, against its time without them. @param {number} everyMs - between sets */
+async function costOfVersions(everyMs) {
+  const program = await commandLine();
+  const setAt = (/** @type {number} */ count) =>
+    `at ${3000 + count * everyMs}ms set k${count % 16} ${count} at ${'abcde'[count % 5]}`;
+  const sets = Array.from({ length: 900 }, (_, count) => setAt(count));
+  const timeOf = (/** @type {string} */ rules) => {
+    const end = [`run ${4000 + sets.length * everyMs}ms`, 'expect property same_register'];
+    const input = ['protocol watercraft', 'nodes a b c d e', rules, ...sets, ...end].join('\n');
+    const beganMs = performance.now();
+    execFileSync(program, ['run', '-'], { input });
+    return performance.now() - beganMs;
+  };
+  const bestOf = (/** @type {string} */ rules) => Math.min(...Array.from({ length: 7 }, () => timeOf(rules)));
+  return bestOf('') / bestOf('rules -version_values');
+}
+
 /** @param {boolean} quick @returns {Promise<Row[]>} */
 export async function groupRows(quick) {
   const keys = quick ? 10_000 : 100_000;
@@ -126,5 +146,6 @@ export async function groupRows(quick) {
     atMost(`memory over ${keys} sets and deletions of new keys`, growth, 1.1, '×'),
     atMost('a new host after the host’s tab closes', await inBlankPage(medianTakeOverMs), 500, 'ms'),
     atMost('a page that only joins a group, gzip', kB, 200, 'kB'),
+    atMost('the simulator at one set a second, against no versions', await costOfVersions(1000), 1.2, '×'),
   ];
 }

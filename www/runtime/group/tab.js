@@ -6,6 +6,7 @@
 import { messageOf } from '../checks.js';
 import { Remote } from '../remote.js';
 import { startWorker } from '../start-worker.js';
+import { stepFile } from '../step-files.js';
 import { memoryStore } from '../stores.js';
 import { pairChannels } from './channels.js';
 import { PLACES } from './peer.js';
@@ -16,12 +17,17 @@ import { takePlace } from './place.js';
 /** @import { Place } from './place.js' */
 /** @typedef {{module: WebAssembly.Module, id: string, storeOf?: (name: string) => Store}} Options */
 
+/** A place is still taken for a moment after a reload, and while a new tab reads its store. */
+const PLACE_WAIT_MS = 3000;
+const PLACE_RETRY_MS = 100;
+
 /** @param {Options} options @param {Listeners} listeners @returns {Promise<Peer>} */
 export async function startTab(options, listeners) {
   if (!globalThis.navigator?.locks)
     throw new Error('A group of tabs needs a page on HTTPS or localhost. Elsewhere, pass a name and a transport.');
   let visit = await startVisit(options, listeners);
   let joining = Promise.resolve();
+  let onReturn = () => {};
   const events = new AbortController();
 
   /** @param {unknown} error */
@@ -31,21 +37,27 @@ export async function startTab(options, listeners) {
 
   async function rejoin() {
     await visit.stop();
+    if (events.signal.aborted) return;
     listeners.onNews({ name: visit.place.name, host: null, peers: [], updates: [] });
     visit = await startVisit(options, listeners, visit.place);
   }
 
-  /** @param {PageTransitionEvent} event */
-  function onShow({ persisted }) {
-    if (persisted) joining = joining.then(rejoin).catch(fail);
+  /** Later changes wait for the page's return, because its own listeners may hear of that first. */
+  function onHide() {
+    visit.stop().catch(fail);
+    const returned = new Promise((resolve) => {
+      onReturn = () => resolve(undefined);
+    });
+    joining = Promise.all([joining, returned]).then(rejoin).catch(fail);
   }
 
-  globalThis.addEventListener?.('pagehide', () => visit.stop().catch(fail), { signal: events.signal });
-  globalThis.addEventListener?.('pageshow', onShow, { signal: events.signal });
+  globalThis.addEventListener?.('pagehide', onHide, { signal: events.signal });
+  globalThis.addEventListener?.('pageshow', () => onReturn(), { signal: events.signal });
   return {
     change: (key, json) => joining.then(() => visit.change(key, json)),
     async stop() {
       events.abort();
+      onReturn();
       await joining;
       await visit.stop();
     },
@@ -61,31 +73,43 @@ export async function startTab(options, listeners) {
  */
 async function startVisit({ module, id, storeOf }, listeners, previous) {
   const inherited = previous && !storeOf ? [await previous.readRecords()] : [];
-  /** @type {Visit | undefined} */
-  let visit;
+  const own = await findPlace(id, storeOf ?? memoryStore, previous?.name);
+  const visit = new Visit(id, own, listeners);
   /** @type {Place[]} */
   const others = [];
   try {
-    for (const name of new Set(previous ? [previous.name, ...PLACES] : PLACES)) {
-      const place = await takePlace(id, name, storeOf ?? memoryStore);
-      if (!place) continue;
-      if (visit) others.push(place);
-      visit ??= new Visit(id, place, listeners);
-      if (!storeOf) break;
-      const records = await place.readRecords();
-      if (records.length > 0) inherited.push(records);
-      else await others.pop()?.release();
+    if (storeOf) {
+      inherited.push(await own.readRecords());
+      for (const name of PLACES) {
+        const place = await takePlace(id, name, storeOf);
+        if (!place) continue;
+        others.push(place);
+        const records = await place.readRecords();
+        if (records.length > 0) inherited.push(records);
+        else await others.pop()?.release();
+      }
     }
-    if (!visit) throw new Error(`The group “${id}” is full: it has ${PLACES.length} peers.`);
     await visit.start({ module, id, name: visit.place.name, inherited }, Boolean(storeOf));
     for (const place of others) await place.vacate();
     return visit;
   } catch (error) {
-    await visit?.stop();
+    await visit.stop();
     throw error;
   } finally {
     await Promise.allSettled(others.map((place) => place.release()));
   }
+}
+
+/** @param {string} id @param {(name: string) => Store} storeOf @param {string} [preferred] */
+async function findPlace(id, storeOf, preferred) {
+  for (let waitedMs = 0; waitedMs < PLACE_WAIT_MS; waitedMs += PLACE_RETRY_MS) {
+    for (const name of preferred ? [preferred, ...PLACES] : PLACES) {
+      const place = await takePlace(id, name, storeOf);
+      if (place) return place;
+    }
+    await new Promise((resolve) => setTimeout(resolve, PLACE_RETRY_MS));
+  }
+  throw new Error(`The group “${id}” is full: it has ${PLACES.length} peers.`);
 }
 
 /** The worker in a place. */
@@ -119,6 +143,7 @@ class Visit {
     };
     this.#remote = new Remote((message) => this.#worker.postMessage(message), served);
     this.#worker = startWorker(
+      stepFile('worker'),
       'group',
       (message) => this.#remote.receive(message),
       (reason) => {
