@@ -135,9 +135,11 @@ impl<'s> Tokens<'s> {
     pub fn names(&self) -> Names<'s> {
         let (outer, after) = self.brackets();
         let has_params = |paren: usize| self.0[paren] == "(" && ["=>", "{"].contains(&after[paren]);
-        let is_pattern = |brace: usize| {
-            ["=", "of"].contains(&after[brace]) || (outer[brace].is_some_and(has_params) && self.get(brace - 1) != "=")
-        };
+        let mut is_pattern = vec![false; self.0.len()];
+        for at in (0..self.0.len()).filter(|at| ["{", "["].contains(&self.0[*at])) {
+            let is_bound = outer[at].is_some_and(|open| has_params(open) || is_pattern[open]) && self.0[at - 1] != "=";
+            is_pattern[at] = is_bound || ["=", "of"].contains(&after[at]);
+        }
         let mut names = Names::default();
         for (at, token) in self.0.iter().copied().enumerate() {
             let back = |count| self.get(at.wrapping_sub(count));
@@ -166,7 +168,7 @@ impl<'s> Tokens<'s> {
                 && ([",", "}", ":"].contains(&next) || back(1) == "get")
                 && let Some(brace) = outer[at].filter(|open| self.0[*open] == "{")
             {
-                let set = if is_pattern(brace) { &mut names.read } else { &mut names.written };
+                let set = if is_pattern[brace] { &mut names.read } else { &mut names.written };
                 set.insert(token);
             }
         }
@@ -185,7 +187,7 @@ mod tests {
 
     #[test]
     fn reads_are_told_from_writes() {
-        let source = "({ a }, { running }) => { const { b } = s?.c; s.d <= Math.PI; s.list.map(f).length; // s.no
+        let source = "([{ a }], { running }) => { const { b } = s?.c; s.d <= Math.PI; s.list.map(f).length; // s.no
             s.u = 'it\\'s s.no'; s.v ??= { w: 1.5, x, ...no }; s['y']; s.z++; return s.role !== 'chief'; }";
         let names = Tokens::of(source).names();
         assert_eq!(listed(&names.read), "a b c d list role");

@@ -152,6 +152,17 @@ fn find_tries_even_the_largest_size() {
 }
 
 #[test]
+#[ignore = "slow: plays many runs"]
+fn a_large_cluster_that_runs_out_of_events_is_not_taken_for_broken() {
+    let code = "export default { name: 'chatty', workload: { nodes: [9, 10] }, watch: (s) => s.isReady,
+        init(ctx) { ctx.setTimer('beat', 5); ctx.setTimer('ready', 1100); return { isReady: false }; },
+        timers: { beat(ctx) { ctx.broadcast('Beat'); ctx.setTimer('beat', 5); }, ready(ctx, s) { s.isReady = true; } },
+        on: { Beat() {} }, invariants: { fine: { check: () => true, sometimes: { ready: (all) => all[0] } } } };";
+    let found = result("chatty", code, &format!("{FIND} --states 0 --window 0s"), 1);
+    assert!(!found.to_string().contains("Not tested"), "{found}");
+}
+
+#[test]
 fn a_proof_request_that_fails_without_faults_is_a_violation_that_replays() {
     let code = copy_of("2pc", &[("[...s.votes, from].sort()", "[...s.votes, from].sort().slice(0, 3)")]);
     for (command, status) in [(SWEEP, 1), ("swarm --threads 1 --seeds 3", 1), (&format!("{FIND} --states 100"), 0)] {
@@ -194,13 +205,13 @@ fn mutants_that_only_stop_progress_or_answer_wrongly_are_caught() {
             SWEEP,
             "property linearizable",
         ),
+        (&paxos, ("request, s.chosen)", "request, value)"), "sweep --faults loss --seed 0", "property agreement"),
         (
             &paxos,
-            ("ctx.tellAll('Chosen',", "ctx.tell(ctx.me, 'Chosen',"),
+            ("s.round.request, value)", "s.round.request, value, 'failed')"),
             "sweep --faults loss --seed 0",
-            "all nodes learn",
+            "property validity",
         ),
-        (&paxos, ("s.round.request, value)", "s.round.request, value, 'unknown')"), SWEEP, "violated"),
         (&commit, ("? ctx.nodes.length :", "? ctx.nodes.length | 1 :"), SWEEP, "with no fault at all"),
         (
             &commit,
@@ -210,9 +221,9 @@ fn mutants_that_only_stop_progress_or_answer_wrongly_are_caught() {
         ),
         (
             &commit,
-            ("'committed' ? 'done' : 'failed'", "'committed' ? 'unknown' : 'failed'"),
-            "sweep --faults recovery --seeds 12",
-            "undecided",
+            ("s.status !== 'working') return", "s.status !== 'idle') return"),
+            "sweep --faults loss --seed 0",
+            "property validity",
         ),
     ] {
         let args = format!("{command} --protocol copy --transport direct --json");

@@ -154,6 +154,12 @@ fn rapid_restarts_leave_time_to_answer_requests() {
         let text = assert_status(&call(&words(&args)), 0);
         assert!(!text.contains("no request was answered"), "{text}");
     }
+    // A control run could have answered them, so this copy fails in the run that does.
+    let telltale = "const invariants = { idle: (_states, { history }) => !history.hasJustServed,";
+    let args = words("swarm --protocol copy --transport direct --faults restarts --seeds 4 --no-shrink");
+    let text =
+        assert_status(&with_plugin("telltale", copy_of("vr", &[("const invariants = {", telltale)]), &args, ""), 1);
+    assert_eq!(text.matches("copy, profile restarts").count(), 4, "{text}");
 }
 
 #[test]

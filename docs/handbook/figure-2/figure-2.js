@@ -227,6 +227,7 @@ function observe(history, { node, state, request, status }) {
 const invariants = {
   election_safety: {
     help: 'At most one leader is elected in a term.',
+    sometimes: { 'some node leads': (states) => states.some((s) => s.isLeader) },
     check: (_states, { history: { rival } }) =>
       !rival || {
         why: `${rival.nodes.join(' and ')} both lead term ${rival.term}`,
@@ -254,6 +255,9 @@ const invariants = {
   },
   true_answers: {
     help: 'A client is told that its write is done only if it is committed.',
+    sometimes: {
+      'a write is committed': (_states, { history }) => history.committed.some((it) => it.command !== NO_OP),
+    },
     check(_states, { history: { lie } }) {
       const why = `${lie?.node} has confirmed ${lie?.command}, which was never committed`;
       return !lie || { why, nodes: [lie.node], column: 'log' };

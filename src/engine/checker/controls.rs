@@ -44,7 +44,8 @@ impl Controls {
         coverage.set_size(nodes);
         let failure = Control::of_size(&first.scenario, nodes).play(&mut coverage).ok()?;
         // It has tried several seeds, and no fault explains a miss.
-        self.reach.add_goals(&coverage.sample(), SIZE_RUNS_MIN, SIZE_RUNS_MIN);
+        let misses = if coverage.is_cut_short { 0 } else { SIZE_RUNS_MIN };
+        self.reach.add_goals(&coverage.sample(), SIZE_RUNS_MIN, misses);
 
         let Failure { property, violation: why, schedule } =
             failure.filter(|it| it.property != PROOF || self.is_proof_asked)?;

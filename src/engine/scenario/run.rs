@@ -246,7 +246,9 @@ pub fn measure_fully(scenario: &Scenario, seed: u64) -> Result<(Measured, Remark
     }
     let broken = |why: String| (false, why);
     let (is_as_declared, words) = match (&scenario.verdict, fix.zip(mended.as_ref())) {
-        (None | Some(Verdict::Holds), _) if remarks.is_undecided => broken(format!("undecided: {}", why(&given))),
+        (None | Some(Verdict::Holds), _) if remarks.is_undecided => {
+            broken(format!("undecided: {} Remove that cause, or expect it at another time.", why(&given)))
+        }
         (Some(Verdict::Broken(_)), _) if given.standing != "broken" => {
             broken("declared broken, but it holds".to_owned())
         }

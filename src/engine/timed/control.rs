@@ -126,9 +126,11 @@ impl<'a> Control<'a> {
         coverage.open.clear();
         coverage.see_conditions(start.here());
         runner.coverage = Some(std::mem::take(coverage));
+        let declared_ms = info.patience_ms.max(info.workload.settle_ms.unwrap_or(0) / 2).max(READY_MS);
+        let deadlines_ms = (0..info.properties.len()).map(|index| start.world().deadline_ms(index));
         let mut client = Client {
             names: roster.ids().map(|node| roster.name(node).to_owned()).collect(),
-            timeout_ms: info.patience_ms.max(READY_MS) + start.world().slowness_ms(),
+            timeout_ms: deadlines_ms.fold(declared_ms + start.world().slowness_ms(), u64::max),
             rng: SimRng::new(seed),
             now_ms: 0,
             runner,
@@ -141,6 +143,7 @@ impl<'a> Control<'a> {
         client.send_workload(seed as usize - 1);
         client.wait(client.timeout_ms, &|_| false);
         *coverage = client.runner.coverage.take().unwrap_or_default();
+        coverage.is_cut_short |= client.runner.is_stopped() && client.now_ms < READY_MS + info.patience_ms;
         if !has_given_up {
             coverage.clear(&[Reason::GaveUp]);
         }
@@ -215,7 +218,10 @@ impl Client<'_> {
                 self.runner.take(self.now_ms, words);
                 answers.push(answer);
             }
-            self.wait(if turn + 1 < tries { self.timeout_ms / tries as u64 } else { self.timeout_ms }, &is_served);
+            self.wait(
+                if turn + 1 < tries { self.info.patience_ms.max(READY_MS) / tries as u64 } else { self.timeout_ms },
+                &is_served,
+            );
             if self.is_over() || is_served(self.coverage()) {
                 return None;
             }

@@ -54,6 +54,8 @@ pub struct Coverage {
     pub(super) sample: Sample,
     /// Whether the goals about requests are left to the search too.
     is_lenient: bool,
+    /// Whether a control run was out of events before the cluster had had time to converge.
+    pub is_cut_short: bool,
     /// The smallest cluster that has to make progress.
     nodes_min: usize,
     /// The first words of a request that shows progress.
