@@ -1,6 +1,7 @@
 //! The search for an order of some calls: depth first, with a cache of visited states (Wing and Gong, 1993; Lowe, 2017).
 //!
-//! It tries the calls in the order given, which is nearly right. These reductions lose no linearization:
+//! It prefers answered calls, then those that use the present state, and otherwise the order given, which is nearly
+//! right. These reductions lose no linearization:
 //!
 //! - A read that fits is placed at once, and so is a write if nothing needs the state before or after it.
 //! - A value is not replaced while a response needs it and no other call can bring it back.
@@ -16,6 +17,9 @@ use super::Fit;
 use super::call::{Call, Demand, Effect, Sequential, Time};
 use super::order::Point;
 use crate::collections::{SortedMap, sort_by_key};
+
+/// A new state costs one step, and so do this many tries of a call.
+const TRIES_PER_STEP: usize = 16;
 
 /// An order of some of the calls.
 struct Node<S> {
@@ -109,7 +113,7 @@ impl<'a, O: Sequential> Search<'a, O> {
             calls,
             relations,
             invocations,
-            by_preference: sorted(calls, &|call| ((!call.is_answered()).into(), 0)),
+            by_preference: sorted(calls, &|call| ((!call.is_answered()).into(), call.overwrites().into())),
             by_deadline: sorted(calls, &|call| (call.deadline.into(), call.invoked)),
             by_need: sorted(calls, &|call| (call.needs().unwrap_or(0), call.deadline)),
             by_effect,
@@ -117,7 +121,8 @@ impl<'a, O: Sequential> Search<'a, O> {
     }
 
     /// An order with all answered calls, as their indices and the states after them.
-    pub fn run(&self, start: &Point<O::State>, mut steps_left: usize) -> Result<Vec<(usize, O::State)>, Fit> {
+    pub fn run(&self, start: &Point<O::State>, steps_max: usize) -> Result<Vec<(usize, O::State)>, Fit> {
+        let mut tries = 0;
         let placed = vec![0; self.calls.len().div_ceil(64)];
         let mut nodes = vec![Node { origin: None, point: start.clone(), placed, answered: 0, tried: 0 }];
         let mut visited: SortedMap<u64, Vec<usize>> = SortedMap::new();
@@ -131,7 +136,10 @@ impl<'a, O: Sequential> Search<'a, O> {
             let moves = self.moves(&nodes[at].point.state, &rest, follows_guess);
             while let Some(&index) = moves.get(nodes[at].tried) {
                 nodes[at].tried += 1;
-                steps_left = steps_left.checked_sub(1).ok_or(Fit::Undecided)?;
+                tries += 1;
+                if nodes.len() + tries / TRIES_PER_STEP > steps_max {
+                    return Err(Fit::Undecided);
+                }
                 let Some(next) = self.extend(&nodes[at], (at, index), rest.invoked[index]) else { continue };
                 let similar = visited.get_or_insert_with(fingerprint_of(&(next.answered, &next.point.state)), Vec::new);
                 let is_subset = |other: &usize| nodes[*other].placed.iter().zip(&next.placed).all(|(a, b)| a & !b == 0);

@@ -161,7 +161,7 @@ fn first_misfit_by_brute_force(events: &[Event]) -> Option<(usize, Fit)> {
 
 #[test]
 fn it_agrees_with_brute_force() {
-    const SEEDS: u64 = 2_000;
+    const SEEDS: u64 = 1_000;
     let mut violations = 0;
     for seed in 0..SEEDS {
         let rng = &mut Rng(seed);

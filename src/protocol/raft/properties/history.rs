@@ -59,7 +59,7 @@ struct Attempts {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct Client {
     /// Its last command that has a result.
-    completed: Option<Command>,
+    completed: Option<(Command, Response)>,
     /// Its later commands.
     open: Vec<Attempts>,
 }
@@ -71,12 +71,14 @@ pub struct History {
     clients: SortedMap<Arc<str>, Arc<Client>>,
     has_read_value: bool,
     verdict: Linearizability,
+    /// The first retry that got another result than its command already had.
+    changed_result: Option<Linearizability>,
 }
 
 impl History {
-    /// The verdict so far.
-    pub fn verdict(&self) -> &Linearizability {
-        &self.verdict
+    /// The verdict so far. `repeats_results` says whether a retry is promised the result of its command.
+    pub fn verdict(&self, repeats_results: bool) -> &Linearizability {
+        self.changed_result.as_ref().filter(|_| repeats_results).unwrap_or(&self.verdict)
     }
 
     /// Whether a read has returned anything but the initial value.
@@ -96,10 +98,10 @@ impl History {
         if let Some(attempts) = client.open.iter_mut().find(|it| it.command == command) {
             return attempts.asked.push(node);
         }
-        if client.completed.as_ref() == Some(&command) {
+        if client.completed.as_ref().is_some_and(|(last, _)| *last == command) {
             return;
         }
-        let is_new = client.completed.as_ref().is_none_or(|last| last.serial < serial)
+        let is_new = client.completed.as_ref().is_none_or(|(last, _)| last.serial < serial)
             && client.open.iter().all(|it| it.command.serial != serial);
         if is_new {
             client.open.push(Attempts { command: command.clone(), asked: vec![node], is_uncertain: false });
@@ -124,15 +126,27 @@ impl History {
             None if answer.kind() == AnswerKind::Failed => Ending::Failed,
             None => Ending::Unknown,
         };
+        let broken = || {
+            let result = has_result.then(|| answer.text().to_owned());
+            Linearizability::Broken { node, request: request.clone(), result }
+        };
         let fit = match session {
             Some(ClientSession { client, serial }) => {
-                self.end_attempt(node, client, &Command { serial: *serial, key: Arc::clone(&key), operation }, ending)
+                let command = Command { serial: *serial, key: Arc::clone(&key), operation };
+                if let Some((last, first)) = self.clients.get(client).and_then(|it| it.completed.as_ref())
+                    && let Ending::Done(response) = &ending
+                    && *last == command
+                    && response != first
+                    && ![first, response].contains(&&Response::Stored)
+                {
+                    self.changed_result.get_or_insert_with(broken);
+                }
+                self.end_attempt(node, client, &command, ending)
             }
             None => self.end_call(&key, Caller::Node(node), &operation, ending),
         };
         if fit == Fit::Violated {
-            let result = has_result.then(|| answer.text().to_owned());
-            self.verdict = Linearizability::Broken { node, request: request.clone(), result };
+            self.verdict = broken();
         } else if fit == Fit::Undecided && self.verdict == Linearizability::Holds {
             self.verdict = Linearizability::Unchecked(key);
         }
@@ -165,9 +179,9 @@ impl History {
         let Some(client) = self.clients.get_mut(name).map(Arc::make_mut) else { return Fit::Fits };
         let Some(index) = client.open.iter().position(|it| it.command == *command) else { return Fit::Fits };
         let mut overtaken = Vec::new();
-        if let Ending::Done(_) = ending {
+        if let Ending::Done(response) = &ending {
             client.open.remove(index);
-            client.completed = Some(command.clone());
+            client.completed = Some((command.clone(), response.clone()));
             overtaken.extend(client.open.extract_if(.., |it| it.command.serial < command.serial));
         } else {
             let attempts = &mut client.open[index];

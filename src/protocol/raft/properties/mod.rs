@@ -408,7 +408,7 @@ fn progress(cluster: &ClusterView<'_, Raft>) -> Finding<Raft> {
 }
 
 fn linearizability(cluster: &ClusterView<'_, Raft>) -> Finding<Raft> {
-    match cluster.seen.history.verdict() {
+    match cluster.seen.history.verdict(cluster.rules.repeats_results()) {
         Linearizability::Holds => Finding::Holds,
         Linearizability::Unchecked(key) => Finding::Unchecked { why: Note::TooManyOrders { key: key.clone() } },
         Linearizability::Broken { node, request, result } => Finding::Broken {

@@ -20,6 +20,11 @@ impl Rules {
     pub fn logged(&self, session: Option<ClientSession>) -> Option<ClientSession> {
         session.filter(|_| self.client_sessions)
     }
+
+    /// Whether a retry gets the result that its command has already had.
+    pub fn repeats_results(&self) -> bool {
+        self.client_sessions
+    }
 }
 
 #[cfg(test)]

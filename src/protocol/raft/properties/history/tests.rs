@@ -52,7 +52,7 @@ fn request_of(line: &str) -> Request {
 }
 
 fn is_linearizable(lines: &[&str]) -> bool {
-    match history_of(lines).verdict {
+    match history_of(lines).verdict(true) {
         Linearizability::Holds => true,
         Linearizability::Broken { .. } => false,
         Linearizability::Unchecked(key) => panic!("{key} was not checked"),
@@ -216,7 +216,7 @@ fn any_of_many_concurrent_writes_may_be_the_last() {
 
 /// The verdict on a history extended by one answer.
 fn verdict_after(lines: &[&str], answer: &str) -> &'static str {
-    match history_of(&[lines, &[answer]].concat()).verdict {
+    match history_of(&[lines, &[answer]].concat()).verdict(true) {
         Linearizability::Holds => "holds",
         Linearizability::Unchecked(_) => "unchecked",
         Linearizability::Broken { .. } => "broken",
@@ -320,6 +320,13 @@ fn a_completed_command_expires_the_earlier_ones_of_its_session() {
     for answer in ["b: read x -> 5", "b: read x -> 6"] {
         assert!(is_linearizable(&[&asked[..], &others, &answered, &[answer]].concat()), "{answer}");
     }
+}
+
+#[test]
+fn a_retry_gets_the_result_of_its_command() {
+    let before = ["a: write x+=1 as alice#1 => x=1", "a: write x=5 => x=5", "b: write x+=1 as alice#1 => x=1"];
+    assert_holds_until(&before, "b: write x+=1 as alice#1 => x=5");
+    assert_holds_until(&["a: cas x nothing 1 as c#1 => x=1"], "a: cas x nothing 1 as c#1 => x is not nothing");
 }
 
 #[test]
