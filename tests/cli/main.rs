@@ -25,6 +25,7 @@ mod traces;
 mod verdicts;
 mod wildcards;
 mod workloads;
+mod wrong_answers;
 
 use std::fs;
 use std::io::Write;

@@ -57,6 +57,18 @@ const WITNESSES: &[Witness] = &[
     },
     Witness {
         protocol: "vr",
+        property: "validity",
+        bug: "s.log.push('x')",
+        lines: "nodes a b c; spacing 0s; at 1s write x at a; run 2s",
+    },
+    Witness {
+        protocol: "vr",
+        property: "linearizable",
+        bug: "blanks.value = 'y'",
+        lines: "nodes a b c; spacing 0s; at 1s write x at a; at 2s read at a; run 3s",
+    },
+    Witness {
+        protocol: "vr",
         property: "progress",
         bug: "",
         lines: "nodes a b c; spacing 0s; at 0s drop every PrepareOK any -> a; at 1s write x at a; run 20s",

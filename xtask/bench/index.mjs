@@ -31,6 +31,7 @@ import { ensureBrowsers, launch, machine } from '../test/browsers.mjs';
 import { serve } from '../serve.mjs';
 import { LIVE_MAX_MS, TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
 import { bugRows } from './bugs.mjs';
+import { busyRows } from './busy.mjs';
 import { checkerInPage } from './checker.mjs';
 import { detectionRows } from './detection.mjs';
 import { failureRows } from './failures.mjs';
@@ -129,6 +130,7 @@ const GROUPS = {
   memory: { about: 'the memory of 1,000 nodes', rows: memoryRows },
   soak: { about: 'the memory of a real-time cluster over ten minutes', rows: soakRows, isExtra: true },
   responses: { about: 'the event loop at top speed, against a fixed workload', rows: responseRows },
+  busy: { about: 'a busy Raft run with its check, against an idle one', rows: busyRows, isNative: true },
   histories: { about: 'the linearizability checker', rows: historyRows, isNative: true },
   detection: {
     about: 'which planted bugs are found, with controls',

@@ -282,7 +282,7 @@ function compact(history) {
   }
 }
 
-/** Removes one copy of an operation from a list of the history. Returns whether there was one. */
+/** Removes one copy of a write from a list of the history. Returns whether there was one. */
 function take(history, list, op) {
   const before = history[list];
   history[list] = before.replace(` ${op} `, ' ');
@@ -291,6 +291,7 @@ function take(history, list, op) {
 
 function observeFirstCommit(history, node, value, view) {
   history.ops.push({ value, view });
+  if (value === READ) return;
   history.unacknowledged += `${value} `;
   if (!take(history, 'uncommitted', value)) history.invalid ??= { node, value, isRefused: false };
 }
@@ -309,8 +310,8 @@ function observeCommits(history, node, state) {
 function observe(history, { type, node, state, request, status }) {
   if (type !== 'state') history.hasJustServed = status === 'done';
   if (state) observeCommits(history, node, state);
-  if (!request) return;
-  const [, value = READ] = request.split(' ');
+  const value = request?.split(' ')[1];
+  if (!value) return;
   if (type === 'request') history.uncommitted += `${value} `;
   if (status === 'done' && !take(history, 'unacknowledged', value)) history.early ??= { node, value };
   if (status === 'failed' && !take(history, 'uncommitted', value)) history.invalid ??= { node, value, isRefused: true };
@@ -346,22 +347,22 @@ const invariants = {
     },
   },
   acknowledgement: {
-    help: 'A client is told that its request is done only after it has been committed.',
+    help: 'A client is told that its write is done only after it has been committed.',
     sometimes: { 'a request is acknowledged': (_states, { history }) => history.hasJustServed },
     check(_states, { history: { early } }) {
-      const why = `${early?.node} has acknowledged ${named(early?.value)}, which was not committed`;
+      const why = `${early?.node} has acknowledged ${early?.value}, which was not committed`;
       return !early || { why, nodes: [early.node], column: 'log' };
     },
   },
   validity: {
-    help: 'Each committed operation has a request of its own, which is not refused.',
+    help: 'Each committed write has a request of its own, which is not refused.',
     sometimes: { 'an operation is committed': (states) => states.some((s) => s.commit > 0) },
     check(_states, { history: { invalid } }) {
       if (!invalid) return true;
       const { node, value, isRefused } = invalid;
       const why = isRefused
-        ? `${node} has refused ${named(value)}, which is committed`
-        : `${node} has committed ${named(value)} more often than it was requested and not refused`;
+        ? `${node} has refused ${value}, which is committed`
+        : `${node} has committed ${value} more often than it was requested and not refused`;
       return { why, nodes: [node], column: 'log' };
     },
   },
@@ -476,7 +477,7 @@ export default {
       checkpoint,
     };
   },
-  // Each committed operation, with the view in which a replica first committed it; the operations that are requested
+  // Each committed operation, with the view in which a replica first committed it; the writes that are requested
   // and uncommitted, or committed and unacknowledged, each between spaces; the first violations.
   history: {
     ops: [],

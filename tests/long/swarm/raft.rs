@@ -17,8 +17,7 @@ use super::{assert_finds, assert_holds, shrunk, swarm};
 
 const EVENTS: u64 = 340_000;
 const PARAMS: &str = "heartbeat=40ms no_leader=120ms spread=120ms election=60ms stagger=50ms compact=20 chunk=2";
-// Each write is retried at another node. Increments have a key of their own: where they mix with writes whose answers
-// were lost, there are soon too many orders to check.
+// Each write is retried at another node.
 const WRITE: &str = "write {key}={n} as {client}#{serial} to {node}; write {key}={n} as {client}#{serial} to {other}";
 const ADD: &str = "write z+=1 as {client}#{serial} to {node}; write z+=1 as {client}#{serial} to {other}";
 const READ: &str = "read {x|x|y|y|z} at {node}";
@@ -154,6 +153,20 @@ fn five_nodes_hold_while_members_change() {
 #[ignore = "slow: plays many runs"]
 fn seven_nodes_hold_while_members_change() {
     holds_while_members_change(7);
+}
+
+#[test]
+#[ignore = "slow: plays many runs"]
+fn the_shipped_workload_changes_members_and_its_busy_runs_are_decided() {
+    let swarm = swarm("raft", Profile::BUSY);
+    let scripts = (0..100).map(|seed| swarm.script(seed)).filter(|script| script.contains(" spawn "));
+    let mut changes = 0;
+    for script in scripts.take(4) {
+        let run = play(&script, Leaders::default()).expect("the script runs");
+        assert!(run.violation.is_none() && !run.is_undecided, "{:?}\n{script}", run.violation);
+        changes += run.inspector.changes;
+    }
+    assert!(changes >= 4, "{changes}");
 }
 
 /// The node receives old messages before new ones, and catches up in the end despite leader changes.

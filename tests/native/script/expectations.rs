@@ -405,13 +405,10 @@ fn a_duplicated_message_counts_as_sent_once() {
 
 #[test]
 fn an_unchecked_property_meets_no_expectation() {
-    // More clients than the linearizability checker tracks.
-    let writes: String = (0..300).map(|n| format!("at {}ms write x=1 as c{n}#1 to a\n", 1_000 + n)).collect();
-    let script = format!(
-        "protocol raft\nnodes a\nrules -client_sessions\nat 1ms force no_leader at a\n{writes}run 3s\n\
-        expect property linearizability\nexpect not property linearizability\nexpect at 1s property linearizability\n"
-    );
-    assert_eq!(standings(&script), ["broken", "broken", "holds"]);
+    // The host has no direct link to c.
+    let script = "protocol watercraft\nnodes b c d e\nrules -redial\nat 3s cut b - c\nrun 60s\n\
+        expect property one_host\nexpect not property one_host\nexpect at 2.9s property one_host\n";
+    assert_eq!(standings(script), ["broken", "broken", "holds"]);
 }
 
 /// The status of the property `progress` at these times.
