@@ -47,7 +47,11 @@ for (const release of releases().filter((one) => one.has('runtime'))) {
       const now = await stepThrough(await protocolOf(key), members, request);
       assert.deepEqual(brokenKeys(step.keys, now.keys), []);
       assert.deepEqual(now.answers, step.answers);
-      assertValues(now.values, step.values, 'after the request');
+      const isCorrected = (id) => release.exceptions('runtime').includes(`${key} ${id}`);
+      for (const [id, values] of Object.entries(step.values)) {
+        if (isCorrected(id)) assert.notDeepEqual(now.values[id], values, `${id} is listed, but has not changed`);
+        else assertValues(now.values, { [id]: values }, 'after the request');
+      }
     });
 
     test(`${key} restarts from the records and the stores of ${release.name}`, async () => {

@@ -31,6 +31,11 @@ async function openTab(first, hasStore = false) {
   return tab;
 }
 
+async function findHost(tabs) {
+  for (const tab of tabs) if (await tab.evaluate(() => window.group.isHost)) return tab;
+  return null;
+}
+
 eachBrowser('stored values outlive all tabs, whichever closes last', async ({ open }) => {
   const first = await open(EMPTY);
   const a = await openTab(first, true);
@@ -113,18 +118,15 @@ eachBrowser(
       awake.add(tab);
     }
 
-    async function findHost() {
-      for (const tab of awake) if (await tab.evaluate(() => window.group.isHost)) return tab;
-      return null;
-    }
-
     const away = [];
     for (const endMs = Date.now() + SECONDS * 1000; counts.faults < faults.length || Date.now() < endMs; ) {
       for (let made = 0; made < 3; made += 1) await change();
       // Each kind of fault hits the host first.
       const planned = faults[counts.faults];
-      const victim = planned || Math.random() < 0.5 ? await eventually(findHost) : pick([...awake]);
+      const victim = planned || Math.random() < 0.5 ? await eventually(() => findHost(awake)) : pick([...awake]);
       awake.delete(victim);
+      // Closing the front tab would show another, which ends its freeze.
+      await first.bringToFront();
       // A peer that has all changes lives on.
       await untilCurrent(pick([...awake]));
       const [bringBack] = await Promise.all([(planned ?? pick(faults))(victim), change()]);

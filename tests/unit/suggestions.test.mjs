@@ -16,6 +16,7 @@ const PREPARED = {
   'raft add': ['spawn Zoe'],
   'raft settle': ['param settles=hand', 'members Ann Bob Cy at leader'],
   'watercraft dial': ['spawn Zoe'],
+  'watercraft delete': ['set x 1 at Ann'],
   'itchain dial': ['spawn Zoe'],
   'itchain join': ['spawn Zoe'],
   'itchain remove': ['spawn Zoe through Ann', 'crash Di'],

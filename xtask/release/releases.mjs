@@ -9,7 +9,7 @@ export const RELEASED = path.join(ROOT, 'tests', 'released');
 /**
  * What a release promised and a later one broke on purpose: reasons, each with the ids that it explains. This is the
  * only file of a release that is edited by hand.
- * @typedef {Partial<Record<'files' | 'scripts' | 'vocabulary' | 'element' | 'core' | 'cli' | 'rust',
+ * @typedef {Partial<Record<'files' | 'scripts' | 'vocabulary' | 'element' | 'core' | 'cli' | 'rust' | 'runtime',
  *   Record<string, string[]>>>} Exceptions
  */
 
