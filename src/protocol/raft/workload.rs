@@ -12,7 +12,12 @@ const RECONFIGURATION: Reconfiguration = Reconfiguration {
         "members {nodes} | {other} at {node}",
         "{param settles={hand|leader}|settle at {node}}",
     ],
-    recovery: &["param settles=leader", "every 2s members {nodes} at leader for 50s"],
+    recovery: &[
+        "param settles=leader",
+        // An idle leader stays in a joint configuration that was to be left by hand.
+        "every 3s settle at leader for 50s",
+        "every 2s members {nodes} at leader for 50s",
+    ],
 };
 
 pub const WORKLOAD: Workload = Workload {
