@@ -196,6 +196,22 @@ impl<'k> Known<'k> {
         if !is_verb(verb.text) || (UNRESERVED.contains(&verb.text) && self.is_request(verb.text)) {
             return self.request(words, false);
         }
+        let mut as_request = words.clone();
+        let roles = words.line.roles.borrow().len();
+        match self.common_action(verb, words) {
+            // A protocol's request may have the verb of an action, as the `release` of a lock does.
+            Err(error) if self.is_request(verb.text) => {
+                words.line.roles.borrow_mut().truncate(roles);
+                let request = self.request(&mut as_request, false).map_err(|_| error)?;
+                *words = as_request;
+                Ok(request)
+            }
+            parsed => parsed,
+        }
+    }
+
+    /// Parses one of the actions that all protocols have.
+    fn common_action<'a>(self, verb: Word<'a>, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
         words.word("an action")?;
         let machine = |words: &mut Reader<'_, 'a>, what| Ok(ParsedAction::Machine(what, self.node(words)?));
         let envelope = |words: &mut Reader<'_, 'a>, what| self.envelopes(words, what);
