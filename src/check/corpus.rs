@@ -43,6 +43,19 @@ impl Outlines {
         mix(outline.texts) ^ outline.timers
     }
 
+    /// The finer kind of a walk's cluster, as seen from this node.
+    pub fn kind_of_cluster<P: Model>(&mut self, space: &Space<P>, walk: &Walk, node: u16) -> u64 {
+        fine_kind(&self.of_cluster(space, walk), walk, node)
+    }
+
+    fn of_cluster<P: Model>(&mut self, space: &Space<P>, walk: &Walk) -> Vec<&Outline> {
+        let machines = space.state(&walk.row).machines();
+        for id in machines {
+            self.of(space, *id);
+        }
+        machines.iter().filter_map(|id| self.0[*id as usize].as_ref()).collect()
+    }
+
     fn of<P: Model>(&mut self, space: &Space<P>, machine: Id) -> &Outline {
         self.0.resize_with(space.interner.machines.len(), || None);
         self.0[machine as usize].get_or_insert_with(|| outline(space, machine))
@@ -68,26 +81,14 @@ impl Corpus {
         if walk.is_found || walk.steps.len() > if self.is_for_short_walks { SHORT_STEPS_MAX } else { STEPS_MAX } {
             return;
         }
-        let machines = space.state(&walk.row).machines();
-        for id in machines {
-            outlines.of(space, *id);
-        }
-        let all: Vec<&Outline> = machines.iter().filter_map(|id| outlines.0[*id as usize].as_ref()).collect();
+        let all = outlines.of_cluster(space, walk);
         let Some(own) = all.get(usize::from(node)).filter(|own| !own.fields.is_empty()) else { return };
-        let mut by_relations = 1_u64;
-        let mut by_texts = 1_u64;
-        for other in &all {
-            let relation = relation(own, other);
-            by_relations = by_relations.wrapping_add(if self.is_for_short_walks {
-                mix(relation ^ other.timers)
-            } else {
-                relation
-            });
-            by_texts = by_texts.wrapping_add(other.texts);
-        }
-        if self.is_for_short_walks {
-            by_relations ^= fingerprint_of(&(&walk.verbs, walk.owing.len(), walk.owing.contains(&node)));
-        }
+        let by_relations = if self.is_for_short_walks {
+            fine_kind(&all, walk, node)
+        } else {
+            all.iter().map(|other| relation(own, other)).fold(1, u64::wrapping_add)
+        };
+        let by_texts = all.iter().map(|other| other.texts).fold(1, u64::wrapping_add);
         for (kind, walks) in [(by_relations, &mut self.by_relations), (by_texts, &mut self.by_texts)] {
             if let Some((shortest, count)) = self.indices.get(kind).and_then(|index| walks.get_mut(index as usize)) {
                 *count += 1;
@@ -108,6 +109,12 @@ impl Corpus {
         walks[rarest].1 += 1;
         Some(walks[rarest].0.clone())
     }
+}
+
+fn fine_kind(all: &[&Outline], walk: &Walk, node: u16) -> u64 {
+    let own = all[usize::from(node)];
+    let relations = all.iter().map(|other| mix(relation(own, other) ^ other.timers)).fold(1, u64::wrapping_add);
+    relations ^ fingerprint_of(&(&walk.verbs, walk.owing.len(), walk.owing.contains(&node)))
 }
 
 fn outline<P: Model>(space: &Space<P>, machine: Id) -> Outline {

@@ -7,6 +7,8 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use consensus_lab_sim::network::Payload;
+
 use super::Coverage;
 use super::expand::Missing;
 use super::hash::{FingerprintMap, mix, pair};
@@ -132,6 +134,19 @@ impl<P: Model> Interner<P> {
         let maps = self.ids.bytes() + effect_ids.bytes() + observers_after.bytes() + checked.bytes();
         let parts = self.machines.len() + self.worlds.len() + self.observers.len();
         maps + (effects.len() + self.envelopes.len()) * ENTRY_BYTES + parts * PART_BYTES
+    }
+
+    /// How many steps of nodes and of the observer it has computed.
+    pub fn distinct_steps(&self) -> u64 {
+        (self.tables.effects.len() + self.observers.len()) as u64
+    }
+
+    /// `None` for a message that opens or closes a connection.
+    pub fn payload(&self, message: Id) -> Option<&P::Message> {
+        match &self.envelopes[message as usize].content {
+            Payload::Message(payload) => Some(payload),
+            _ => None,
+        }
     }
 
     /// The row of a run's present state, given the budgets that it has used and the goal's counters.

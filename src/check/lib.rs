@@ -36,6 +36,7 @@ mod replay;
 mod replica;
 mod requests;
 mod rng;
+mod rounds;
 mod scope;
 mod shrink;
 mod slice;
@@ -64,6 +65,8 @@ pub use random_search::RandomSearch;
 pub use replay::{Witness, fails};
 #[doc(hidden)]
 pub use requests::RequestRows;
+#[doc(hidden)]
+pub use rounds::RoundSearch;
 pub use scope::{Budget, STEPS_MAX, Scope};
 pub use shrink::shrink;
 pub use space::enabled_actions;

@@ -11,8 +11,8 @@
 //! over half of its time on walks that mostly repeat known steps. They have a few episodes and no crashes, deliver an
 //! episode's messages in order, make no move that has no effect, and are checked only after each episode.
 //!
-//! Walks do not keep a partition over several episodes or change it within one, or hold single messages back. None of
-//! these finds the bugs in `tests/planted` sooner, and neither do PCT and partial-order sampling.
+//! Lasting partitions and well-chosen stale messages are left to the walks in `rounds`. PCT and partial-order sampling
+//! do not find the classic bugs in `tests/planted` sooner.
 
 use super::CheckError;
 use super::corpus::{Corpus, Outlines};
@@ -33,7 +33,7 @@ use crate::system_model::FaultSet;
 use crate::timeline::Cursor;
 
 /// The cache of steps is cleared when it exceeds this size, and the corpus with it.
-const CACHE_BYTES_MAX: usize = 96 << 20;
+pub(super) const CACHE_BYTES_MAX: usize = 96 << 20;
 /// A walk has at most this many more episodes than its bounds have steps.
 const LATE_EPISODES: u64 = 5;
 /// The share of walks that continue one of the corpus.
@@ -52,7 +52,7 @@ const REBOOT_PERCENT: u64 = 90;
 const OLD_LOST_PERCENT: u64 = 50;
 
 /// The moves from the cache that take as long as one new step of a plug-in.
-const MOVES_PER_STEP: u64 = 30;
+pub(super) const MOVES_PER_STEP: u64 = 30;
 /// The shares of the work that go to short walks and to the others.
 const SHORT_SHARE: u64 = 3;
 const LONG_SHARE: u64 = 2;
@@ -67,6 +67,8 @@ pub struct RandomSearch<P: Model> {
     short: Option<ShortWalks>,
     rng: Rng,
     moves: u64,
+    /// The distinct steps of the caches that were cleared.
+    cleared_steps: u64,
 }
 
 struct ShortWalks {
@@ -125,6 +127,7 @@ impl<P: Model> RandomSearch<P> {
             short: None,
             rng: Rng::new(seed),
             moves: 0,
+            cleared_steps: 0,
         })
     }
 
@@ -162,7 +165,7 @@ impl<P: Model> RandomSearch<P> {
     /// The number of distinct steps in its cache, which stops changing once the walks repeat themselves.
     #[doc(hidden)]
     pub fn distinct_steps(&self) -> u64 {
-        (self.space.interner.tables.effects.len() + self.space.interner.observers.len()) as u64
+        self.space.interner.distinct_steps()
     }
 
     /// How many machines and observers the walks have met that look different to the invariants.
@@ -195,6 +198,7 @@ impl<P: Model> RandomSearch<P> {
     /// Takes one walk, and shrinks it if it violates a property.
     fn walk(&mut self) -> Result<Option<Witness<P>>, usize> {
         if self.space.interner.bytes() > CACHE_BYTES_MAX.min(self.space.question.bytes_max) {
+            self.cleared_steps += self.distinct_steps();
             self.space.clear();
             self.root = Walk::start(&mut self.space);
             self.corpus = Corpus::default();
@@ -239,9 +243,10 @@ impl<P: Model> RandomSearch<P> {
         replay(&mut self.space, &shrunk.steps.iter().map(|step| step.cause).collect::<Vec<_>>()).map(Some)
     }
 
-    /// An estimate of the work since the cache was cleared, in moves.
-    fn work(&self) -> u64 {
-        self.moves + MOVES_PER_STEP * self.distinct_steps()
+    /// An estimate of all its work, in moves from the cache.
+    #[doc(hidden)]
+    pub fn work(&self) -> u64 {
+        self.moves + MOVES_PER_STEP * (self.cleared_steps + self.distinct_steps())
     }
 
     /// A walk of the corpus to continue, in most cases.

@@ -4,6 +4,7 @@
 //! step sent its message, and a replay delivers whatever that step sends now.
 
 use super::expand::Enabled;
+use super::scope::Budget;
 use super::shrink::shrink;
 use super::space::Space;
 use super::tables::{Cause, Effect, Id, Move};
@@ -94,6 +95,22 @@ impl Walk {
         if !self.is_found {
             tables.enabled(&space.bounds, space.state(&self.row), &mut self.enabled);
         }
+    }
+
+    /// Puts a datagram that has arrived in flight again, by inserting the step that copies it before its delivery.
+    /// Returns whether the bounds allow that.
+    pub fn keep_copy<P: Model>(&mut self, space: &Space<P>, message: Id) -> bool {
+        let state = space.state(&self.row);
+        let has_budget = state.used().of(Budget::Duplicates) < space.bounds.scope.of(Budget::Duplicates);
+        let delivery = self.steps.iter().rposition(|step| step.cause.what == Move::Deliver(message));
+        let Some(at) = delivery.filter(|_| has_budget) else { return false };
+        let cause = Cause { what: Move::Duplicate(message), ..self.steps[at].cause };
+        self.steps.insert(at, Step { cause, serial: self.steps.len(), ..self.steps[at] });
+        let tables = &space.interner.tables;
+        let header = (state.links(), state.observer(), state.used().plus(Some(Budget::Duplicates)));
+        self.row = tables.row(header, state.machines(), &[state.messages(), &[message]].concat());
+        tables.enabled(&space.bounds, space.state(&self.row), &mut self.enabled);
+        true
     }
 
     /// Checks the properties now.

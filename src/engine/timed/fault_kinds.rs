@@ -9,6 +9,7 @@ pub const REBOOT: &str = "crash {node}; restart {node}{|; crash {other}; restart
 pub const WIPE: &str = "wipe {node}; restart {node}";
 pub const SPAWN: &str = "spawn {new} through {node}{|||; crash {new}}{|; {admit}|; {admit}}";
 pub const CUT: &str = "cut {node} - {other}";
+pub const SPLIT: &str = "partition {sides}";
 pub const BLACKOUT: &str = "partition {each}";
 pub const TIMEOUT: &str = "force {timer}";
 pub const FILTER: &str = "drop every {message-filter}";
@@ -44,7 +45,7 @@ pub const KINDS: &[Kind] = &[
     kind("cut", [1, 1], "cut {{node} -> {other}|{other} -> {node}}"),
     kind("partition", [2, 2], "cut {node}"),
     kind("partition", [1, 0], "cut {inbound}"),
-    kind("partition", [1, 1], "partition {sides}"),
+    kind("partition", [1, 1], SPLIT),
     kind("partition", [0, 0], BLACKOUT),
     kind("heal", [3, 2], HEAL),
     kind("drop", [3, 0], "drop {message}"),

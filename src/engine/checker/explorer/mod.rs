@@ -11,9 +11,11 @@
 //! than fresh runs. For a built-in protocol, the search goes on looking for a shorter counterexample while the other
 //! strategies finish.
 //!
-//! For a plug-in, three runs in four consist of epochs (`scheduler.rs`), and check only invariants. They begin at once
+//! For a plug-in, three runs in four consist of epochs or of contending requests (`scheduler.rs`), and check only
+//! invariants. Epochs begin at once
 //! if its kind of state is `memory`, and otherwise after `EPOCHS_DELAY_RUNS` runs. If it depends on time, most runs are
-//! timed walks (`walk.rs`) instead, which are much shorter.
+//! timed walks (`walk.rs`) instead, which are much shorter. After `FOCUS_DELAY_RUNS`, some of those go through each
+//! single kind of fault on each small size of cluster.
 
 mod cluster;
 mod verifier;
@@ -33,7 +35,8 @@ use crate::info::{PropertyKind, ProtocolInfo};
 use crate::network::SimRng;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultSet;
-use crate::timed::generators::{faults::Faults, scheduler::Scheduler, walk::TimedWalk};
+use crate::timed::generators::walk::{Focus, TimedWalk};
+use crate::timed::generators::{faults::Faults, scheduler::Scheduler};
 use crate::timed::reach::Reach;
 use crate::timed::template::{chance, pick};
 use crate::timed::{Coverage, Outcome, Reason, Runner, Tally, fault_kinds::HEAL, workload::progress_verb};
@@ -50,6 +53,10 @@ const SUPPORTED_RUNS: u64 = 100;
 /// If a plug-in's states merge, its runs in epochs begin after this many: the exhaustive search finds shorter
 /// counterexamples.
 const EPOCHS_DELAY_RUNS: u64 = 100;
+/// After this many runs, one in a period has only contending requests: before the epochs begin, and from then on.
+const CONTENTION_DELAY_RUNS: u64 = 16;
+const EARLY_CONTENTION_PERIOD: u64 = 2;
+const LATE_CONTENTION_PERIOD: u64 = 4;
 /// A run counts as at least this many events against the limit: short runs are dominated by starting the nodes.
 const EVENTS_PER_RUN_MIN: u64 = 250;
 const PLUGIN_EVENTS_PER_RUN_MIN: u64 = 50;
@@ -65,6 +72,10 @@ const EXTENDED_STEP_COST_MAX: u64 = 100;
 const VARIANTS_PERIOD: u64 = 3;
 /// For a protocol that depends on time, all runs but the first of each of these many are timed walks.
 const TIMED_WALKS_PERIOD: u64 = 5;
+/// After this many runs, one timed walk in `FOCUS_PERIOD` has a single kind of fault, on one of the smallest sizes.
+const FOCUS_DELAY_RUNS: u64 = 100;
+const FOCUS_PERIOD: u64 = 4;
+const FOCUS_SIZES: usize = 3;
 
 /// How a run gets its faults and requests.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -72,7 +83,9 @@ enum Generator {
     SingleFaults,
     Burst,
     Epochs,
+    Contention,
     TimedWalk,
+    FocusedWalk { focus: Focus, nodes: usize },
 }
 
 impl Generator {
@@ -108,6 +121,7 @@ pub(super) struct Explorer {
     corpus: Vec<Run>,
     runs: u64,
     runs_max: u64,
+    focused_runs: usize,
     events: Rc<Cell<u64>>,
     events_max: u64,
     /// The faults and the cluster sizes of all runs.
@@ -150,6 +164,7 @@ impl Explorer {
             specific,
             corpus: Vec::new(),
             runs: 0,
+            focused_runs: 0,
             runs_max: events_max.div_ceil(events_min),
             events: Rc::default(),
             events_max,
@@ -233,12 +248,32 @@ impl Explorer {
         } else if self.invariants().is_empty() {
             Generator::SingleFaults
         } else if self.starts[0].1.policy.needs_time() && self.runs % TIMED_WALKS_PERIOD != 1 {
-            Generator::TimedWalk
+            self.next_focus().filter(|_| variant.is_none()).unwrap_or(Generator::TimedWalk)
+        } else if plugin.merges_states() && self.is_contention_due() {
+            Generator::Contention
         } else if self.runs % 4 != 1 && (!plugin.merges_states() || self.runs > EPOCHS_DELAY_RUNS) {
             Generator::Epochs
         } else {
             Generator::SingleFaults
         }
+    }
+
+    fn is_contention_due(&self) -> bool {
+        let has_requests = !self.scheduler.faults.requests.is_empty();
+        let period = if self.runs <= EPOCHS_DELAY_RUNS { EARLY_CONTENTION_PERIOD } else { LATE_CONTENTION_PERIOD };
+        has_requests && self.runs > CONTENTION_DELAY_RUNS && self.runs.is_multiple_of(period)
+    }
+
+    /// The kind of fault and the size whose turn it is, if a walk with a focus is due.
+    fn next_focus(&self) -> Option<Generator> {
+        if self.runs <= FOCUS_DELAY_RUNS || self.runs % FOCUS_PERIOD != 1 {
+            return None;
+        }
+        let kinds = Focus::allowed(&self.starts[0].1.policy);
+        let sizes = Cluster::sizes(&self.info).take(FOCUS_SIZES);
+        let pairs = sizes.flat_map(|nodes| kinds.iter().map(move |&focus| Generator::FocusedWalk { focus, nodes }));
+        let pairs = Vec::from_iter(pairs);
+        Some(pairs[self.focused_runs.checked_rem(pairs.len())?])
     }
 
     /// A violation has no counterexample if the fix does not prevent it.
@@ -248,6 +283,10 @@ impl Explorer {
         let mut run = self.draw_start(generator);
         if let Some(variant) = &variant {
             run.cluster = Some(Cluster::of_variant(&self.info, variant, &mut self.scheduler.rng));
+        }
+        if let Generator::FocusedWalk { nodes, .. } = generator {
+            self.focused_runs += 1;
+            run.cluster = run.cluster.map(|drawn| Cluster { seed: drawn.seed, ..Cluster::of_size(nodes) });
         }
         let given = &self.starts[run.start].1;
         let Some(point) = run.cluster.as_ref().map_or(Some(Rc::clone(given)), |cluster| cluster.start(given)) else {
@@ -292,7 +331,11 @@ impl Explorer {
         }
         match generator {
             Generator::TimedWalk => TimedWalk::play(runner, &mut scheduler.faults, &mut scheduler.rng),
+            Generator::FocusedWalk { focus, .. } => {
+                TimedWalk::play_focused(runner, &mut scheduler.faults, &mut scheduler.rng, focus);
+            }
             Generator::Epochs => scheduler.play_epochs(runner),
+            Generator::Contention => scheduler.play_contention(runner),
             Generator::Burst => scheduler.play_burst(runner),
             // The first run has no faults.
             Generator::SingleFaults if self.runs == 1 => {}
