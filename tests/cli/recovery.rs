@@ -6,6 +6,9 @@ use std::process::Output;
 use super::plugins::with_plugin;
 use super::{call, call_with, errors, out};
 
+/// The edit that gives a shipped plug-in the sizes with which the seeds of its planted bugs were found.
+const SEEDS_SIZES: (&str, &str) = ("nodes: [2, 16]", "nodes: [3, 7]");
+
 pub fn words(line: &str) -> Vec<&str> {
     line.split(' ').collect()
 }
@@ -75,7 +78,10 @@ fn it_finds_followers_of_a_leader_that_crashed_behind_a_partition() {
 #[test]
 #[ignore = "slow: plays many runs"]
 fn it_finds_a_backoff_that_each_new_view_resets() {
-    let code = copy_of("vr", &[("s.normalView = view;", "Object.assign(s, { normalView: view, doublings: 0 });")]);
+    let code = copy_of(
+        "vr",
+        &[SEEDS_SIZES, ("s.normalView = view;", "Object.assign(s, { normalView: view, doublings: 0 });")],
+    );
     assert_finds("recovery-reset", &code, "--seed 4", "tries succeeded");
 }
 
@@ -193,8 +199,12 @@ fn itchain_recovers_when_terms_and_peer_tables_have_diverged() {
 #[test]
 #[ignore = "slow: plays many runs"]
 fn competing_paxos_proposers_back_off_until_a_whole_ballot_fits() {
-    let deaf = copy_of("paxos", &[("if (ballot < round?.ballot && ctx.rules.back_off) waitLonger(ctx, round);", "")]);
-    assert_status(&call(&words("sweep --faults recovery --protocol paxos --transport direct --seed 697")), 0);
+    let deaf = copy_of(
+        "paxos",
+        &[SEEDS_SIZES, ("if (ballot < round?.ballot && ctx.rules.back_off) waitLonger(ctx, round);", "")],
+    );
+    let args = words("sweep --faults recovery --protocol copy --transport direct --seed 697");
+    assert_status(&with_plugin("recovery-reject", copy_of("paxos", &[SEEDS_SIZES]), &args, ""), 0);
     assert_finds("recovery-reject", &deaf, "--seed 697", "Its deadline has passed");
     for script in [include_str!("../fixture/paxos-duel-3553.txt"), include_str!("../fixture/paxos-duel-6030.txt")] {
         assert_status(&call_with(&["run", "-"], script), 0);

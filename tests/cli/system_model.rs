@@ -215,7 +215,7 @@ fn parts_are_played_in_order_and_decide_who_takes_a_request() {
         ("parts: { a: {}, b: {} }", "only one part may leave out its count"),
         ("parts: { a: { requests: ['put'] } }", "parts.a: there is no request with the verb “put”"),
         ("parts: { a: { excludedFaults: ['drop'] } }", "cannot exclude “drop”"),
-        ("parts: { a: 5, b: 3 }", "they need 8 nodes"),
+        ("parts: { a: 9, b: 8 }", "they need 17 nodes"),
         ("parts: { a: 2, b: {} }, workload: { nodes: [2, 4] }", "the parts need 3 nodes"),
         ("links: 'fifo'", "expected `unordered` or `ordered`"),
         ("workload: { lostDisks: 1, excludedFaults: ['wipe'] }", "excludedFaults rules out"),

@@ -31,11 +31,15 @@ const LOOKS_PER_TRY: u64 = 4;
 /// A run whose stall is excused gives up after this many events.
 const WARNED_EVENTS_MAX: u64 = 10_000;
 
-/// Plays a plan with these moves in place of its own. A stall that a warning excuses has only tested the invariants, so
-/// the plan is then played on a network that is fast enough to have no warning.
+/// Plays a plan with these moves in place of its own. A stall that a warning excuses has only tested the invariants, and
+/// so has a transaction that always times out. The plan is then played again on ever faster networks.
 pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> Result<Judged, Diagnostic> {
     let judged = play_after(&plan.head, swarm, registry, plan, moves)?;
-    if judged.outcome.reason() != Some(Reason::Excused) {
+    let is_too_slow = |run: &Judged| match run.outcome.reason() {
+        Some(Reason::NoProgress) => swarm.is_one_shot(),
+        reason => reason == Some(Reason::Excused),
+    };
+    if !is_too_slow(&judged) {
         return Ok(judged);
     }
     let slow_ms = start(&plan.head, registry, plan)?.1.world().network().options.latency_ms;
@@ -43,7 +47,10 @@ pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> 
     while latency_ms > 0 {
         let head = plan.head.replace(&format!(" latency={slow_ms}ms"), &format!(" latency={latency_ms}ms"));
         if !excuses_stall(start(&head, registry, plan)?.1.world()) {
-            return play_after(&head, swarm, registry, plan, moves);
+            let faster = play_after(&head, swarm, registry, plan, moves)?;
+            if !is_too_slow(&faster) {
+                return Ok(faster);
+            }
         }
         latency_ms /= 2;
     }
