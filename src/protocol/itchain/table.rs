@@ -325,7 +325,8 @@ pub static OPENINGS: &[SearchStart] = &[
     SearchStart {
         id: "joining",
         title: "nodes that join while a link is cut",
-        script: "nodes A B C D\nspacing 0ms\nrules +announce_newcomers +small_cluster\nat 80ms cut A - C\nrun 80ms",
+        script: "nodes A B C D\nspacing 0ms\nrules +announce_newcomers +small_cluster -agreed_members\n\
+                 at 80ms cut A - C\nrun 80ms",
         asks: &[],
         steps: &[],
         window_ms: 200,
