@@ -3,8 +3,8 @@
 //   CONSENSUS_LAB_SECONDS=600 node --test tests/e2e/group.test.mjs
 
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { eventually } from '../fixture/real-time.mjs';
+import { serve } from '../../xtask/serve.mjs';
+import { eventually, sleep } from '../fixture/real-time.mjs';
 import { eachBrowser } from './harness.mjs';
 
 const EMPTY = '/tests/fixture/blank.html';
@@ -31,12 +31,26 @@ async function openTab(first, hasStore = false) {
   return tab;
 }
 
+/** The harness serves with `no-store`, which keeps a page out of the back/forward cache. */
+function inCacheablePage(body) {
+  return async ({ open }) => {
+    const server = await serve({ cache: 'no-cache' });
+    try {
+      const page = await (await open(EMPTY)).browserContext().newPage();
+      await page.goto(server.url + EMPTY);
+      await body(page);
+    } finally {
+      await server.close();
+    }
+  };
+}
+
 async function findHost(tabs) {
   for (const tab of tabs) if (await tab.evaluate(() => window.group.isHost)) return tab;
   return null;
 }
 
-eachBrowser('stored values outlive all tabs, whichever closes last', async ({ open }) => {
+eachBrowser.both('stored values outlive all tabs, whichever closes last', async ({ open }) => {
   const first = await open(EMPTY);
   const a = await openTab(first, true);
   const b = await openTab(first, true);
@@ -54,8 +68,7 @@ eachBrowser('stored values outlive all tabs, whichever closes last', async ({ op
 
 eachBrowser(
   'five tabs keep every confirmed change while they are closed, reloaded, frozen and sent back',
-  async ({ open }) => {
-    const first = await open(EMPTY);
+  inCacheablePage(async (first) => {
     const awake = new Set(await Promise.all(Array.from({ length: 5 }, () => openTab(first))));
     const expected = new Map();
     const counts = { faults: 0, changes: 0, fromCache: 0 };
@@ -143,7 +156,7 @@ eachBrowser(
       console.log(counts);
       assert.ok(counts.fromCache > 0, 'no page came from the back/forward cache');
     }
-  },
+  }),
   // Only Chromium can be told to freeze a page, and its headless shell has no back/forward cache.
   { browsers: ['chromium'], needsFullBrowser: true, takesMs: SECONDS * 1000 },
 );

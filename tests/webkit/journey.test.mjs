@@ -183,6 +183,22 @@ webkitTest('a real-time cluster elects a leader and commits a write', async (pag
   await page.screenshot('real-time');
 });
 
+webkitTest('a group outlives its host, and its stored values a reload', async (page) => {
+  const visit = async () => {
+    const { indexedDbStore, joinGroup } = await import('/pkg/runtime/index.js');
+    const join = () => joinGroup('list', { store: (name) => indexedDbStore(`list-${name}`) });
+    const [host, member] = [await join(), await join()];
+    const visits = (host.get('visits') ?? 0) + 1;
+    await Promise.all([host.leave(), member.set('visits', visits)]);
+    await member.leave();
+    return member.get('visits');
+  };
+  await page.open('/tests/fixture/blank.html');
+  assert.equal(await page.ask(visit), 1);
+  await page.reload();
+  assert.equal(await page.ask(visit), 2);
+});
+
 webkitTest('real nodes exchange messages while the page is blocked', async (page) => {
   await page.open('/tests/fixture/blank.html');
   const recording = await page.ask(async () => {

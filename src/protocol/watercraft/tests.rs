@@ -461,7 +461,7 @@ fn assert_invariants(ctx: &Context<WaterCraft>, state: &State) {
     assert!(state.peers_len() <= PEERS_MAX && state.received.len() <= INBOX_MAX);
     // With versions, a merge keeps every key.
     let history = &state.register.history;
-    assert!(state.register.len() <= if ctx.rules.has_versions() { history.versions.len() } else { KEYS_MAX });
+    assert!(state.register.len() <= if ctx.rules.has_versions() { history.values.len() } else { KEYS_MAX });
     assert!(state.received.iter().all(|received| received.text.chars().count() <= TEXT_CHARS_MAX));
     for (_, peer) in state.peers() {
         assert!(peer.second.is_none() || peer.second != peer.connection, "the two connections are distinct");
