@@ -31,26 +31,23 @@ const LOOKS_PER_TRY: u64 = 4;
 /// A run whose stall is excused gives up after this many events.
 const WARNED_EVENTS_MAX: u64 = 10_000;
 
-/// Plays a plan with these moves in place of its own. A stall that a warning excuses has only tested the invariants, and
-/// so has a transaction that always times out. The plan is then played again on ever faster networks.
+/// Plays a plan with these moves in place of its own. A stall or an abort that a warning excuses has only tested the
+/// invariants, so the plan is then played on a network that is fast enough to have no warning.
 pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> Result<Judged, Diagnostic> {
     let judged = play_after(&plan.head, swarm, registry, plan, moves)?;
-    let is_too_slow = |run: &Judged| match run.outcome.reason() {
-        Some(Reason::NoProgress) => swarm.is_one_shot(),
-        reason => reason == Some(Reason::Excused),
-    };
-    if !is_too_slow(&judged) {
+    if !matches!(judged.outcome.reason(), Some(Reason::Excused | Reason::NoProgress)) {
         return Ok(judged);
     }
-    let slow_ms = start(&plan.head, registry, plan)?.1.world().network().options.latency_ms;
+    let (_, slow) = start(&plan.head, registry, plan)?;
+    if !excuses_stall(slow.world()) {
+        return Ok(judged);
+    }
+    let slow_ms = slow.world().network().options.latency_ms;
     let mut latency_ms = slow_ms / 2;
     while latency_ms > 0 {
         let head = plan.head.replace(&format!(" latency={slow_ms}ms"), &format!(" latency={latency_ms}ms"));
         if !excuses_stall(start(&head, registry, plan)?.1.world()) {
-            let faster = play_after(&head, swarm, registry, plan, moves)?;
-            if !is_too_slow(&faster) {
-                return Ok(faster);
-            }
+            return play_after(&head, swarm, registry, plan, moves);
         }
         latency_ms /= 2;
     }
