@@ -227,7 +227,7 @@ fn raft_checks_any_number_of_keys_without_a_value() {
 }
 
 #[test]
-fn raft_names_its_limit_and_checks_the_other_keys() {
+fn raft_checks_hundreds_of_keys_and_clients() {
     for load in [
         "at 2s link a latency=1s; at 2s every 1ms write k{n}=1 to a for 300ms; at 2s every 1ms write j{n}=1 to b for 300ms",
         "at 2s rule client_sessions off; at 2s every 100ms write y=1 as c{n}#1 to a for 30s",
@@ -237,7 +237,7 @@ fn raft_names_its_limit_and_checks_the_other_keys() {
         let scenario =
             read(&format!("{lines}; expect at 39s property linearizability").replace("; ", "\n")).expect("it reads");
         let outcome = play::<Erased>(&scenario, 1).expect("it runs").outcome;
-        assert!(outcome.expectations[0].words.contains("limited to 256 keys and 256 clients"), "{outcome:?}");
+        assert_eq!(outcome.expectations[0].standing, "holds", "{outcome:?}");
     }
 }
 
