@@ -44,6 +44,8 @@ const POSTPONED_PERCENT: u64 = 30;
 const CALM_PERCENT: u64 = 40;
 /// The share of the postponed rounds that reach only the nodes that were cut off.
 const STILL_CUT_OFF_PERCENT: u64 = 70;
+/// With its search for stale messages, a move takes as long as this many of the other walks.
+const MOVE_COST: u64 = 2;
 /// A longer walk is not continued: few of its steps would be in the cache.
 const STEPS_PER_NODE_MAX: usize = 18;
 
@@ -141,7 +143,7 @@ impl<P: Presentation> RoundSearch<P> {
                 found = Some(walk.shrunk(&mut self.space, &root, &mut self.moves)).filter(|it| it.is_found);
             }
         }
-        self.work += self.moves - moves_before + MOVES_PER_STEP * (self.distinct_steps() - steps_before);
+        self.work += MOVE_COST * (self.moves - moves_before) + MOVES_PER_STEP * (self.distinct_steps() - steps_before);
         found.map(|walk| replay(&mut self.space, &Vec::from_iter(walk.steps.iter().map(|step| step.cause)))).transpose()
     }
 

@@ -37,7 +37,7 @@ const OTHER_STARTS_PERIOD: u64 = 4;
 const LARGER_DELAY_MOVES: u64 = 20_000;
 /// Walks in rounds begin after this many moves, within which the others find most simple bugs.
 const ROUNDS_DELAY_MOVES: u64 = 5_000;
-/// They work as much as the others up to this amount, which is a few seconds, and half as much from then on.
+/// They work as much as the others up to this amount, which is a few seconds, and a third as much from then on.
 const ROUNDS_EQUAL_WORK: u64 = 400_000;
 /// Their shares of that work: at the first start state, with one or two more nodes, where a quorum needs more than one
 /// response, and at any other.
@@ -101,7 +101,7 @@ impl Wide {
             let at = usize::from(given.is_some());
             starts.splice(at..at, fresh);
         }
-        let mut config = SearchConfig { bytes_max: config.bytes_max / (2 * starts.len()), ..config.clone() };
+        let mut config = SearchConfig { bytes_max: config.bytes_max / starts.len(), ..config.clone() };
         if config.properties.is_empty() {
             let promised = first.properties(&config, |kind| kind == PropertyKind::Safety).ok()?.into_iter();
             let is_promised = |id: &&str| !(first.fix.is_empty() && info.workload.excluded_properties.contains(id));
@@ -119,10 +119,13 @@ impl Wide {
             let mut config = config.clone();
             config.requests.extend(drawn);
             config.requests.retain(|request| point.requests(std::slice::from_ref(request)).is_ok());
-            let (question, list) = point.question(&config, !query.requests.is_empty()).ok()?;
+            let (mut question, list) = point.question(&config, !query.requests.is_empty()).ok()?;
             let rows = query.requests.is_empty().then_some(list.rows);
             let verbs = verbs(&list, roster);
-            let rounds = RoundSearch::new(point.timeline.here(), question.clone(), rows, &verbs).ok()?;
+            let mut in_rounds = question.clone();
+            in_rounds.bytes_max /= 4;
+            question.bytes_max -= in_rounds.bytes_max;
+            let rounds = RoundSearch::new(point.timeline.here(), in_rounds, rows, &verbs).ok()?;
             let mut search = RandomSearch::new(point.timeline.here(), question, 1).ok()?;
             if let Some(rows) = rows {
                 search.set_request_rows(rows);
@@ -179,7 +182,7 @@ impl Wide {
     fn next_in_rounds(&self) -> Option<usize> {
         let own_work: u64 = self.starts.iter().map(|start| start.rounds.work()).sum();
         let other_work: u64 = self.starts.iter().map(|start| start.search.work()).sum();
-        let charged = own_work + own_work.saturating_sub(ROUNDS_EQUAL_WORK);
+        let charged = own_work + 2 * own_work.saturating_sub(ROUNDS_EQUAL_WORK);
         if self.moves() < ROUNDS_DELAY_MOVES || charged > other_work {
             return None;
         }

@@ -11,8 +11,7 @@
 //! than fresh runs. For a built-in protocol, the search goes on looking for a shorter counterexample while the other
 //! strategies finish.
 //!
-//! For a plug-in, three runs in four consist of epochs or of contending requests (`scheduler.rs`), and check only
-//! invariants. Epochs begin at once
+//! For a plug-in, three runs in four consist of epochs (`scheduler.rs`), and check only invariants. They begin at once
 //! if its kind of state is `memory`, and otherwise after `EPOCHS_DELAY_RUNS` runs. If it depends on time, most runs are
 //! timed walks (`walk.rs`) instead, which are much shorter. After `FOCUS_DELAY_RUNS`, some of those go through each
 //! single kind of fault on each small size of cluster.
@@ -53,10 +52,6 @@ const SUPPORTED_RUNS: u64 = 100;
 /// If a plug-in's states merge, its runs in epochs begin after this many: the exhaustive search finds shorter
 /// counterexamples.
 const EPOCHS_DELAY_RUNS: u64 = 100;
-/// After this many runs, one in a period has only contending requests: before the epochs begin, and from then on.
-const CONTENTION_DELAY_RUNS: u64 = 16;
-const EARLY_CONTENTION_PERIOD: u64 = 2;
-const LATE_CONTENTION_PERIOD: u64 = 4;
 /// A run counts as at least this many events against the limit: short runs are dominated by starting the nodes.
 const EVENTS_PER_RUN_MIN: u64 = 250;
 const PLUGIN_EVENTS_PER_RUN_MIN: u64 = 50;
@@ -83,7 +78,6 @@ enum Generator {
     SingleFaults,
     Burst,
     Epochs,
-    Contention,
     TimedWalk,
     FocusedWalk { focus: Focus, nodes: usize },
 }
@@ -249,19 +243,11 @@ impl Explorer {
             Generator::SingleFaults
         } else if self.starts[0].1.policy.needs_time() && self.runs % TIMED_WALKS_PERIOD != 1 {
             self.next_focus().filter(|_| variant.is_none()).unwrap_or(Generator::TimedWalk)
-        } else if plugin.merges_states() && self.is_contention_due() {
-            Generator::Contention
         } else if self.runs % 4 != 1 && (!plugin.merges_states() || self.runs > EPOCHS_DELAY_RUNS) {
             Generator::Epochs
         } else {
             Generator::SingleFaults
         }
-    }
-
-    fn is_contention_due(&self) -> bool {
-        let has_requests = !self.scheduler.faults.requests.is_empty();
-        let period = if self.runs <= EPOCHS_DELAY_RUNS { EARLY_CONTENTION_PERIOD } else { LATE_CONTENTION_PERIOD };
-        has_requests && self.runs > CONTENTION_DELAY_RUNS && self.runs.is_multiple_of(period)
     }
 
     /// The kind of fault and the size whose turn it is, if a walk with a focus is due.
@@ -335,7 +321,6 @@ impl Explorer {
                 TimedWalk::play_focused(runner, &mut scheduler.faults, &mut scheduler.rng, focus);
             }
             Generator::Epochs => scheduler.play_epochs(runner),
-            Generator::Contention => scheduler.play_contention(runner),
             Generator::Burst => scheduler.play_burst(runner),
             // The first run has no faults.
             Generator::SingleFaults if self.runs == 1 => {}

@@ -30,8 +30,6 @@ use crate::world::Action;
 const SINGLE_FAULTS_MAX: u64 = 8;
 /// The faults of a burst begin within this many message delays of its request.
 const BURST_HOPS_MAX: u64 = 4;
-/// The most message delays between two contending requests.
-const CONTENTION_HOPS_MAX: u64 = 10;
 /// The most requests in a burst or an epoch, and the most epochs in a run.
 const REQUESTS_MAX: u64 = 16;
 const EPOCHS_MAX: u64 = 5;
@@ -109,22 +107,6 @@ impl Scheduler {
         }
         at_ms += self.rng.between(0, runner.timeout_ms / 8);
         self.inject(runner, at_ms, HEAL);
-        self.epoch = Epoch::default();
-        self.newest = None;
-    }
-
-    /// Sends requests a few message delays apart, without any fault, so that each meets others halfway.
-    pub fn play_contention(&mut self, runner: &mut Runner<'_>) {
-        let hop_ms = runner.world().network().options.latency_ms.max(1);
-        let gap_ms_max = hop_ms * self.rng.between(2, CONTENTION_HOPS_MAX);
-        // A cluster may have to elect a leader first.
-        let ready_ms = runner.world().timers().map(|(due_ms, ..)| due_ms).min().unwrap_or(0);
-        let mut at_ms = ready_ms.min(runner.timeout_ms).max(runner.next_line_ms());
-        for _ in 0..REQUESTS_MAX {
-            at_ms += self.rng.between(1, gap_ms_max);
-            self.inject(runner, at_ms, REQUEST);
-        }
-        runner.run_until(at_ms + SHORT_HOPS_MAX * hop_ms);
         self.epoch = Epoch::default();
         self.newest = None;
     }
