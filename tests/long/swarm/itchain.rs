@@ -69,6 +69,21 @@ fn nodes_join_during_faults_with_or_without_rotation() {
     }
 }
 
+#[test]
+#[ignore = "slow: plays many runs"]
+fn half_of_the_nodes_restart_behind_a_partition_and_fork_only_without_agreed_members() {
+    let halves = |rules| {
+        let mut swarm = itchain(8, Profile { faults: "delay=4 drop=1", actions: (20, 20), ..PROFILE }, rules);
+        swarm.lines.extend(["e", "f", "g", "h"].map(|node| format!("at 3s crash {node}")));
+        swarm.lines.push("at 4s partition a b c d | e f g h".to_owned());
+        swarm.lines.extend(["e", "f", "g", "h"].map(|node| format!("at 5s restart {node}")));
+        swarm.lines.push("at 40s merge".to_owned());
+        swarm
+    };
+    assert_holds(&halves(""), 6);
+    assert_finds(&halves("-agreed_members"), &["same_blocks", "one_leader"], 6);
+}
+
 /// No node is down, and the first leader proposes different blocks to different nodes. It may block all progress.
 fn equivocating(nodes: u8, rules: &str) -> Swarm {
     let mut swarm = itchain(nodes, Profile { faults: "delay=4 drop=1", ..PROFILE }, rules);
