@@ -11,6 +11,10 @@ use super::plugins::{assert_fails_with, assert_passes, toy, with_plugin};
 const RAFT: &str = include_str!("../planted/raft.js");
 const ABD: &str = include_str!("../planted/abd.js");
 const LEASE: &str = include_str!("../planted/lease.js");
+const HANDOFF: &str = include_str!("../planted/stale/handoff.js");
+const MASTER_LEASE: &str = include_str!("../planted/stale/masterlease.js");
+const QUORUM_LEASE: &str = include_str!("../planted/stale/quorumlease.js");
+const PAXOS: &str = include_str!("../../src/plugin/protocols/paxos.js");
 const TIMING: &str = "timing: { driftPercent: 10 },";
 const SHORT: &str = "--states 500 --moves 5000 --events 3000";
 
@@ -38,7 +42,7 @@ fn each_witness_fails_with_its_bug_and_not_without() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/planted");
     let read = |path: &Path| fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     let mut replayed = 0;
-    for list in ["bugs.json", "deep.json", "published/bugs.json"].map(|name| folder.join(name)) {
+    for list in ["bugs.json", "deep.json", "published/bugs.json", "stale/bugs.json"].map(|name| folder.join(name)) {
         for bug in serde_json::from_str::<Vec<serde_json::Value>>(&read(&list)).unwrap() {
             let [file, protocol, rule] = ["plugin", "protocol", "rule"].map(|key| bug[key].as_str().unwrap());
             let code = read(&list.with_file_name(file));
@@ -70,6 +74,36 @@ fn a_quick_search_finds_a_bug_and_clears_the_correct_version_within_the_same_lim
         assert_eq!(control.status.code(), Some(1), "{}", out(&control));
         assert!(text(&control).contains("the wide walks at "), "the moves are not used up: {}", out(&control));
     }
+}
+
+#[test]
+#[ignore = "slow: searches"]
+fn duplicated_and_stale_messages_are_tried_on_small_clusters() {
+    let untimed = "--events 0 --moves 40000";
+    let timed = "--moves 0 --window 0s --events 40000";
+    for (code, protocol, check, limits, step) in [
+        (PAXOS, "paxos", "round.votes.includes(from)", untimed, " duplicate "),
+        (HANDOFF, "handoff", "ctx.rules.result_of_this_boot", untimed, " restart "),
+        (QUORUM_LEASE, "quorumlease", "ctx.rules.release_by_serial", untimed, " release at "),
+        (MASTER_LEASE, "masterlease", "ctx.rules.distinct_supporters", timed, " duplicate "),
+    ] {
+        let code = code.replace(check, "false");
+        let found =
+            out(&command("stale", &code, &format!("find --protocol {protocol} --threads 1 --states 0 {limits}")));
+        let steps = Vec::from_iter(found.lines().filter(|line| line.starts_with("at ")));
+        assert!(steps.len() <= 25 && steps.iter().any(|line| line.contains(step)), "{protocol}: {found}");
+        assert_passes(&with_plugin("stale", &code, &["run", "-"], &found));
+    }
+}
+
+#[test]
+fn a_request_may_have_the_verb_of_an_action() {
+    let code = "export default { name: 'lock', timers: { tick() {} },
+        init(ctx) { ctx.setTimer('tick', 5000); return { asked: 0 }; },
+        requests: { 'release {key}'(ctx, s) { s.asked++; }, leave(ctx, s) { s.asked++; } } };";
+    let script = "protocol lock\nnodes a b\nat 1s hold tick at a\nat 1s release tick at a\nat 1s leave b\n\
+        at 1s release x at a\nat 1s leave at a\nrun 2s\nexpect asked a is 2\n";
+    assert_passes(&with_plugin("shared-verb", code, &["run", "-"], script));
 }
 
 #[test]

@@ -136,6 +136,17 @@ fn no_strategy_leaves_a_random_declaration() {
     assert!(counterexamples >= 8, "only {counterexamples} counterexamples were inspected");
 }
 
+/// They begin only after 5,000 moves of the other walks.
+#[test]
+#[ignore = "slow: searches"]
+fn no_walk_in_rounds_leaves_a_random_declaration() {
+    for declared in (1..).map(declaration).filter(|it| !it.forbidden.contains(&"delay")).take(3) {
+        let limits = format!("--states 0 --events 0 --moves 7000 --property {}", declared.invariants.join(","));
+        let kept = find("rounds", &spy(&declared.json), &limits);
+        assert!(kept["script"].is_null() && kept["ending"] != "fault", "{}: {kept}", declared.json);
+    }
+}
+
 /// The variant tolerates what another random declaration does.
 #[test]
 #[ignore = "slow: plays many runs"]

@@ -113,19 +113,22 @@ export async function bugRows(quick) {
     const measured = `${all.filter(Number.isFinite).length} of ${all.length}, median ${written(median(all))}`;
     return { what: `planted bugs found in ${LIMIT_S} s, ${way}`, measured };
   });
-  /** @type {Bug[]} */
-  const listed = JSON.parse(read(PLANTED, 'published', 'bugs.json'));
-  const published = listed.map((bug) => ({ ...bug, plugin: path.join('published', bug.plugin) }));
-  for (const bug of published) {
-    rows.push({ what: `the published bug ${bug.rule}`, measured: written(await find(planted(bug), bug.protocol)) });
+  const further = ['published', 'stale'].flatMap((folder) => {
+    /** @type {Bug[]} */
+    const listed = JSON.parse(read(PLANTED, folder, 'bugs.json'));
+    return listed.map((bug) => ({ ...bug, plugin: path.join(folder, bug.plugin) }));
+  });
+  for (const bug of further) {
+    rows.push({ what: `${bug.plugin} without ${bug.rule}`, measured: written(await find(planted(bug), bug.protocol)) });
   }
-  for (const [plugin, protocol] of new Map([...bugs, ...published].map((bug) => [bug.plugin, bug.protocol]))) {
+  for (const [plugin, protocol] of new Map([...bugs, ...further].map((bug) => [bug.plugin, bug.protocol]))) {
     const measured = written(await find(read(PLANTED, plugin), protocol, [], 1));
     rows.push({ what: `a false alarm on the correct ${plugin}`, measured });
   }
   /** @type {[string, string, RegExp, string][]} */
   const edits = [
     ['paxos', 'adopts the first value', /accepted\?\.ballot > round\.highest/, 'accepted && !round.highest'],
+    ['paxos', 'counts a duplicated reply twice', /round\.votes\.includes\(from\)/, 'false'],
     ['vr', 'does not save its view', /ctx\.rules\.durable_view/, 'false'],
   ];
   for (const [name, what, pattern, replacement] of edits) {

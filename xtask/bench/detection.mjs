@@ -20,16 +20,19 @@ const bare = (code) => code.replace(/ {2}starts:[\s\S]*/, '};');
 const LISTS = {
   'bugs.json'(protocol, code) {
     // The observer of ABD tries every order of the open operations, so a move takes it many times longer.
-    const moves = protocol === 'abd' ? 20_000 : 200_000;
+    const moves = protocol === 'abd' ? 40_000 : 400_000;
     return { protocol, code: bare(code), limits: `--moves ${moves} --states 20000 --events 10000`, seeds: 1 };
   },
   'deep.json'(protocol, code) {
     if (protocol === 'vr')
-      return { protocol, code: bare(code), limits: '--moves 200000 --states 1 --events 0', seeds: 1 };
-    return { protocol, code, limits: '--moves 200000 --states 0 --events 0', seeds: 1 };
+      return { protocol, code: bare(code), limits: '--moves 400000 --states 1 --events 0', seeds: 1 };
+    return { protocol, code, limits: '--moves 400000 --states 0 --events 0', seeds: 1 };
   },
   'published/bugs.json'(protocol, code) {
-    return { protocol, code, limits: '--moves 60000 --states 1000 --events 60000', seeds: 5 };
+    return { protocol, code, limits: '--moves 150000 --states 1000 --events 60000', seeds: 5 };
+  },
+  'stale/bugs.json'(protocol, code) {
+    return { protocol, code, limits: '--moves 150000 --states 1000 --events 40000', seeds: 5 };
   },
 };
 
