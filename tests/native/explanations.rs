@@ -59,8 +59,8 @@ fn every_shipped_failure_has_a_red_table_a_headline_and_a_chain_in_plain_words()
         assert_eq!(chain.last().map(|event| event.frame), Some(*frame), "{name}");
         assert!(chain.iter().filter(|event| !event.instead.is_empty()).count() <= 1, "{name}");
         let has_turning_point = chain.iter().any(|event| !event.instead.is_empty());
-        // There, the rule changes only the disk of a node that never restarts.
-        let is_invisible = name.ends_with("durable_pool.txt");
+        // There, the rule changes only the disk of a node that never restarts, or a round that never begins.
+        let is_invisible = name.ends_with("durable_pool.txt") || name.ends_with("count_absent.txt");
         assert!(has_turning_point || explanation.rules.is_empty() || is_invisible, "{name}: {chain:#?}");
         let lines = chain.iter().flat_map(|event| [&event.text, &event.detail, &event.instead]);
         let assertions = read(script).expect("the script is valid").expectations;
