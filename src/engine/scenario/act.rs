@@ -85,6 +85,15 @@ fn resolve<P: Presentation>(
     line: &Line<'_>,
     parsed: ParsedAction<'_>,
 ) -> Result<Action<P>, Diagnostic> {
+    // `release x at a` may be a request, which only the node's timers can tell.
+    if let ParsedAction::Timer { timer, node, .. } = parsed
+        && P::info(world.rules()).requests.iter().any(|form| form.verb == line.words[0].text)
+        && let Ok(request) = P::read_request(world.rules(), &[line.words[0].text, timer.text], world.roster())
+        && let Some(machine) = world.machine(node)
+        && machine.timers().all(|(own, _)| P::timer_word(&own, world.roster()) != timer.text)
+    {
+        return Ok(Action::Request { node, request });
+    }
     Ok(match parsed {
         ParsedAction::Spawn { name, contact } => {
             world.roster().check(name.text).map_err(|error| line.diagnose(Some(name), error.to_string()))?;
