@@ -3,8 +3,7 @@
 
 import path from 'node:path';
 import { readText } from '../build/files.mjs';
-import { pathToFileURL } from 'node:url';
-import { runInNewContext } from 'node:vm';
+import { createContext, runInContext } from 'node:vm';
 import { ROOT, Stop } from '../shell.mjs';
 
 const FOLDER = path.join(ROOT, 'src', 'plugin');
@@ -13,18 +12,21 @@ const FOLDER = path.join(ROOT, 'src', 'plugin');
 export const pluginFile = (name) => path.join(FOLDER, 'protocols', `${name}.js`);
 
 /** The description that the lab gets, with the prelude's defaults. @param {string} file */
-async function descriptionOf(file) {
+function descriptionOf(file) {
   const prelude = readText(path.join(FOLDER, 'prelude.js'));
+  // The prelude recognises only the plain objects of its own context, so the plug-in runs there too.
+  const context = createContext();
+  const plugin = runInContext(`(() => {${readText(file).replace('export default', 'return')}})()`, context);
   // The global object of Node's contexts cannot be frozen.
-  const ask = runInNewContext(prelude.replace('freeze(globalThis);', ''));
-  const { error } = JSON.parse(ask('{"op":"load"}', await import(pathToFileURL(file).href)));
+  const ask = runInContext(prelude.replace('freeze(globalThis);', ''), context);
+  const { error } = JSON.parse(ask('{"op":"load"}', { default: plugin }));
   if (error) throw new Stop(`${file}: ${error.message}`);
   return JSON.parse(ask('{"op":"describe"}'));
 }
 
 /** @param {string} name @returns {Promise<import('./reference.mjs').Described>} */
 export async function describePlugin(name) {
-  const description = await descriptionOf(pluginFile(name));
+  const description = descriptionOf(pluginFile(name));
   const source = readText(pluginFile(name));
   /** @param {string} list @returns {any[]} */
   const all = (list) => description[list].map((/** @type {object} */ entry) => ({ help: '', ...entry }));
