@@ -97,6 +97,16 @@ fn duplicated_and_stale_messages_are_tried_on_small_clusters() {
 }
 
 #[test]
+#[ignore = "slow: searches"]
+fn a_request_is_overtaken_and_then_retried() {
+    let code = include_str!("../planted/published/lwt.js").replace("ctx.rules.no_blind_retry", "false");
+    let find = "find --protocol lwt --threads 1 --seed 2 --states 0 --events 0 --moves 40000";
+    let found = out(&command("overtaken", &code, find));
+    assert!(found.contains(" force retry at "), "{found}");
+    assert_passes(&with_plugin("overtaken", &code, &["run", "-"], &found));
+}
+
+#[test]
 fn a_request_may_have_the_verb_of_an_action() {
     let code = "export default { name: 'lock', timers: { tick() {} },
         init(ctx) { ctx.setTimer('tick', 5000); return { asked: 0 }; },

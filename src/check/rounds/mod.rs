@@ -11,6 +11,7 @@
 //! Every step is a move that the [`Space`] enables, so a walk stays within the protocol's system model.
 
 mod leads;
+mod overtaking;
 mod profile;
 mod round;
 mod stale;
@@ -44,6 +45,9 @@ const POSTPONED_PERCENT: u64 = 30;
 const CALM_PERCENT: u64 = 40;
 /// The share of the postponed rounds that reach only the nodes that were cut off.
 const STILL_CUT_OFF_PERCENT: u64 = 70;
+/// The share of the walks in which a request is overtaken. They have few variations, so they end after some moves.
+const OVERTAKING_PERCENT: u64 = 15;
+const OVERTAKING_MOVES_MAX: u64 = 40_000;
 /// With its search for stale messages, a move takes as long as this many of the other walks.
 const MOVE_COST: u64 = 2;
 /// A longer walk is not continued: few of its steps would be in the cache.
@@ -61,6 +65,7 @@ pub struct RoundSearch<P: Presentation> {
     trials: Trials,
     rng: Rng,
     moves: u64,
+    overtaking_moves: u64,
     work: u64,
 }
 
@@ -92,6 +97,7 @@ impl<P: Presentation> RoundSearch<P> {
             trials: Trials::default(),
             rng: Rng::new(1),
             moves: 0,
+            overtaking_moves: 0,
             work: 0,
         })
     }
@@ -147,11 +153,22 @@ impl<P: Presentation> RoundSearch<P> {
         found.map(|walk| replay(&mut self.space, &Vec::from_iter(walk.steps.iter().map(|step| step.cause)))).transpose()
     }
 
+    fn new_path(&mut self) -> Path {
+        Path::new(self.root.get_or_insert_with(|| Trace::start(&mut self.space)).clone())
+    }
+
     fn walk(&mut self) -> Path {
+        if self.overtaking_moves < OVERTAKING_MOVES_MAX && self.rng.chance(OVERTAKING_PERCENT) {
+            let mut path = self.new_path();
+            self.overtake(&mut path);
+            let moves = 1 + path.steps() as u64;
+            self.moves += moves;
+            self.overtaking_moves += moves;
+            return path;
+        }
         let earlier = if self.rng.chance(CONTINUED_PERCENT) { self.leads.draw(&mut self.rng) } else { None };
         let rounds = self.rng.one_of(if earlier.is_some() { &FURTHER_ROUNDS } else { &ROUNDS });
-        let mut path = earlier
-            .unwrap_or_else(|| Path::new(self.root.get_or_insert_with(|| Trace::start(&mut self.space)).clone()));
+        let mut path = earlier.unwrap_or_else(|| self.new_path());
         if let Some(origin) = path.origin.as_ref().filter(|_| self.rng.chance(POSTPONED_PERCENT)) {
             return self.postpone(origin, rounds);
         }

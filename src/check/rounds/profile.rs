@@ -58,6 +58,17 @@ impl Profile {
         Self { connected_percent: 10, minority_percent: 0, ..Self::with(&[], rng) }
     }
 
+    /// No faults, and rounds that all begin in this way.
+    pub fn only(opening: Opening) -> Self {
+        Self {
+            faults: &[],
+            openings: vec![opening],
+            connected_percent: 100,
+            minority_percent: 0,
+            prefers_first_nodes: true,
+        }
+    }
+
     fn with(faults: &'static [Fault], rng: &mut Rng) -> Self {
         let mut openings = vec![Opening::Request; rng.one_of(&[2, 4, 6])];
         openings.extend(vec![Opening::Timer; rng.one_of(&[1, 2, 4])]);

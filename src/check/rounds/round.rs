@@ -58,7 +58,7 @@ pub struct Origin {
 
 /// The first step of a round.
 #[derive(Clone, Copy)]
-enum First {
+pub enum First {
     Move(Move),
     /// A stale message, which has already arrived.
     Delivered,
@@ -73,10 +73,18 @@ pub struct Round {
     pub side: Vec<u16>,
     has_loopback: bool,
     /// The hops after which it is interrupted.
-    hops: Option<u8>,
+    pub hops: Option<u8>,
     has_duplicates: bool,
     /// Whether its node gets stale messages at the end, when it may be waiting for responses.
     has_stale: bool,
+}
+
+impl Round {
+    /// One that reaches all nodes, and has no fault.
+    pub fn whole(node: u16, first: First, nodes: usize) -> Self {
+        let side = (0..nodes as u16).collect();
+        Self { node, first, side, has_loopback: true, hops: None, has_duplicates: false, has_stale: false }
+    }
 }
 
 impl Path {
@@ -184,7 +192,7 @@ impl<P: Presentation> RoundSearch<P> {
     }
 
     /// The node and the first move of a round. A stale message is delivered at once.
-    fn open(&mut self, path: &mut Path, profile: &Profile) -> Option<(u16, First)> {
+    pub(super) fn open(&mut self, path: &mut Path, profile: &Profile) -> Option<(u16, First)> {
         let opening = self.rng.one_of(&profile.openings);
         if opening == Opening::StaleMessage {
             return self.deliver_stale(path, None).map(|node| (node, First::Delivered));
