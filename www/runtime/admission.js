@@ -31,9 +31,10 @@ const codeOf = ({ version }) => version.split('+')[1];
 /** @param {Header} own @param {Header} other @returns {string} why they cannot work together, or '' */
 function mismatch(own, other) {
   const { from } = other;
+  // Each protocol has its own format.
+  if (other.protocol !== own.protocol) return `${from} runs ${other.protocol}, but ${own.from} runs ${own.protocol}.`;
   if (other.format !== own.format)
     return `${from} has version ${other.version} with packet format ${other.format}, but ${own.from} has format ${own.format}.`;
-  if (other.protocol !== own.protocol) return `${from} runs ${other.protocol}, but ${own.from} runs ${own.protocol}.`;
   if (other.version !== own.version && codeOf(other) !== codeOf(own))
     return `${from} and ${own.from} have different code for ${own.protocol}.`;
   if (other.members !== own.members)
