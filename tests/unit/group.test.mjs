@@ -70,6 +70,7 @@ describe('a group', { concurrency: true }, () => {
     const [a] = await joinAll(context, 'a');
     const cycle = [];
     cycle.push(cycle);
+    await assert.rejects(a.set('when', { at: new Date() }), /which has no Date/);
     for (const value of [undefined, Number.NaN, new Map(), { at: new Date() }, [() => {}], 1n, cycle])
       await assert.rejects(a.set('x', value), TypeError);
     await assert.rejects(a.set('x', 'é'.repeat(16_000)), { status: 'failed', message: /32000/ });

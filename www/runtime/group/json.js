@@ -13,7 +13,9 @@ function check(value, depth) {
     for (const item of value) check(item, depth + 1);
     return;
   }
-  if (Object.prototype.toString.call(value) !== '[object Object]') throw invalid('value', 'JSON', value);
+  const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (kind === 'Undefined' || kind === 'Number') throw invalid('value', 'JSON', value);
+  if (kind !== 'Object') throw new TypeError(`Invalid value: expected JSON, which has no ${kind}.`);
   for (const field of Object.values(Object(value))) if (field !== undefined) check(field, depth + 1);
 }
 
