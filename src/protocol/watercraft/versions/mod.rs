@@ -2,6 +2,7 @@
 
 pub mod client;
 pub mod history;
+mod records;
 pub mod replication;
 pub mod undone;
 pub mod wire;

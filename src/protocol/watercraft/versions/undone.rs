@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::collections::SortedMap;
+use super::records::Records;
 use crate::message::{Register, Request};
 use crate::node::{Answer, AnswerKind, NodeId, fingerprint_of};
 use crate::users::held::Held;
@@ -45,7 +45,7 @@ struct Open {
 /// The changes that clients have requested.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Changes {
-    records: SortedMap<Fingerprint, Record>,
+    records: Records<Record>,
     open: Vec<Open>,
     /// Whether a confirmed change has replaced a value.
     pub has_replaced: bool,
@@ -59,13 +59,16 @@ impl Changes {
     pub fn ask(&mut self, node: NodeId, request: &Request, register: Option<&Held>) {
         let Some((key, value)) = request.change() else { return };
         let change = fingerprint(key, value);
-        if self.records.len() == RECORDS_MAX && !self.records.contains_key(&change) {
+        if let Some(record) = self.records.get_mut(&change) {
+            record.asked += 1;
+        } else if self.records.count() == RECORDS_MAX {
             self.is_incomplete = true;
             return;
+        } else {
+            let deletions_before = self.records.get(&fingerprint(key, None)).map_or(0, |deletions| deletions.confirmed);
+            let index = self.records.count() as u32;
+            self.records.push(change, Record { index, asked: 1, deletions_before, ..Record::default() });
         }
-        let deletions_before = self.records.get(&fingerprint(key, None)).map_or(0, |deletions| deletions.confirmed);
-        let first = Record { index: self.records.len() as u32, deletions_before, ..Record::default() };
-        self.records.get_or_insert_with(change, || first).asked += 1;
         let replaces = register.and_then(|register| register.get(key)).map(|old| fingerprint(key, Some(old)));
         self.open.push(Open { node, change, replaces });
     }
@@ -93,7 +96,8 @@ impl Changes {
 
     pub fn end(&mut self, node: NodeId) {
         self.open.retain(|open| open.node != node);
-        self.records.values_mut().for_each(|record| record.gone_at.retain(|other| *other != node));
+        self.records
+            .update(|record| record.gone_at.contains(&node), |record| record.gone_at.retain(|other| *other != node));
     }
 
     /// Checks a running node's register against `seen`, and updates that. Returns a key that the node has lost although
