@@ -190,15 +190,25 @@ pub fn size_allowance_ms(params: &Params, property: usize, nodes: usize) -> u64 
 fn networks(cluster: &ClusterView<'_, WaterCraft>) -> Vec<Vec<NodeId>> {
     let mut networks = Vec::new();
     for group in cluster.groups() {
-        let mut by_network = vec![Vec::new(); cluster.roster.len()];
-        for node in group.iter().copied().filter(|node| (cluster.reaches)(*node, *node)) {
-            if let Some(network) = by_network.get_mut(cluster.seen.network(node).index()) {
-                network.push(node);
-            }
+        let mut left = group.clone();
+        left.retain(|node| (cluster.reaches)(*node, *node));
+        while let Some(first) = left.iter().map(|node| cluster.seen.network(*node)).min() {
+            let others = left.extract_if(.., |node| cluster.seen.network(*node) != first).collect();
+            networks.push(std::mem::replace(&mut left, others));
         }
-        networks.extend(by_network.into_iter().filter(|network: &Vec<NodeId>| !network.is_empty()));
     }
     networks
+}
+
+/// Whether all running nodes follow one of them and are linked to it. That is the usual case, and much cheaper to check
+/// than it is to compute the one network that it implies.
+fn is_united(cluster: &ClusterView<'_, WaterCraft>) -> bool {
+    let Some(host) = cluster.running.first().and_then(|(_, state)| state.settled_host()) else { return false };
+    let network = cluster.seen.network(host);
+    let follows =
+        |(node, state): &(NodeId, &State)| state.settled_host() == Some(host) && cluster.seen.network(*node) == network;
+    let is_linked = |(node, _): &(NodeId, &State)| (cluster.reaches)(host, *node) && (cluster.reaches)(*node, host);
+    cluster.state(host).is_some() && cluster.running.iter().all(follows) && cluster.running.iter().all(is_linked)
 }
 
 /// The group from [`networks`] that contains `node`.
@@ -235,6 +245,9 @@ fn one_host(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
             _ => {}
         }
     }
+    if is_united(cluster) {
+        return Finding::Holds;
+    }
     let mut finding = Finding::Holds;
     for network in networks(cluster) {
         let Some(violation) = host_violation(cluster, &network) else { continue };
@@ -260,6 +273,11 @@ fn host_violation(cluster: &ClusterView<'_, WaterCraft>, network: &[NodeId]) -> 
 }
 
 fn full_tables(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
+    let all = Vec::from_iter(cluster.running.iter().map(|(node, _)| *node));
+    let is_one_network = is_united(cluster);
+    if is_one_network && cluster.running.iter().all(|(_, state)| **state.listed() == *all) {
+        return Finding::Holds;
+    }
     let wrong = |network: &[NodeId], exempt: &[NodeId], node: NodeId| {
         let listed = cluster.state(node)?.listed();
         if **listed == *network || exempt.binary_search(&node).is_ok() {
@@ -276,7 +294,7 @@ fn full_tables(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
     };
     // Fast path: a table that was wrong is usually still wrong.
     if let Some((_, Finding::Broken { why: Note::WrongTable { node, .. }, .. })) = cluster.since {
-        let network = network_of(cluster, *node);
+        let network = if is_one_network { all } else { network_of(cluster, *node) };
         if let Some(still) = wrong(&network, &exempt_in(&network), *node) {
             return still;
         }
