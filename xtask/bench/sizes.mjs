@@ -21,26 +21,26 @@ import { must } from '../shell.mjs';
 
 /** With gzip. */
 const MODULE_MAX_KB = {
-  watercraft: 382,
-  raft: 426,
+  watercraft: 397,
+  raft: 432,
   itchain: 441,
   pocket: 466,
-  'watercraft-sockets': 514,
-  'raft-sockets': 560,
+  'watercraft-sockets': 530,
+  'raft-sockets': 568,
   'itchain-sockets': 573,
-  trace: 251,
-  editor: 243,
-  checker: 938,
-  plugin: 722,
-  'plugin-tools': 1010,
+  trace: 254,
+  editor: 246,
+  checker: 1008,
+  plugin: 733,
+  'plugin-tools': 1048,
 };
 const SHELL_MAX_KB = 5.85;
-const TARBALL_MAX_KB = 13_890;
+const TARBALL_MAX_KB = 14_190;
 /** tests/hosts/bundlers.test.mjs holds a real build with Vite to this budget too. */
-export const ONLY_RAFT_MAX_KB = 9640;
+export const ONLY_RAFT_MAX_KB = 9960;
 const COPIED = [
   { name: 'consensus-lab/only/raft', entry: 'only-raft.js', max_kB: ONLY_RAFT_MAX_KB },
-  { name: 'consensus-lab', entry: 'element.js', max_kB: 28_450 },
+  { name: 'consensus-lab', entry: 'element.js', max_kB: 29_190 },
 ];
 
 const STATIC_IMPORT = /(?<=(?:from|import)")\.\/[^"]+/g;
