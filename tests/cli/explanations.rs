@@ -48,7 +48,7 @@ fn run_explains_a_declared_failure_of_a_single_file_or_on_request() {
 #[test]
 fn find_and_swarm_explain_in_comments_so_that_their_output_still_runs() {
     let find = ["find", "--protocol", "raft", "--off", "vote_once"];
-    let swarm = ["swarm", "--protocol", "raft", "--transport", "direct", "--rules=-vote_once", "--seed", "13"];
+    let swarm = ["swarm", "--protocol", "raft", "--transport", "direct", "--rules=-vote_once", "--seed", "6"];
     for args in [&find[..], &swarm[..]] {
         let text = out(&call(args));
         assert!(text.contains("# How it happened:") && text.contains(TURN), "{text}");

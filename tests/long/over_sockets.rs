@@ -152,6 +152,8 @@ const RAFT: &[&str] = &[
     "x-crash-before-sending",
     "x-one-way-link",
     "x-one-way-link-quorum",
+    // A socket discards a duplicated segment.
+    "f-duplicated-write",
 ];
 
 const WATERCRAFT: &[&str] =
