@@ -25,6 +25,7 @@ fn itchain(nodes: u8, profile: Profile, rules: &str) -> Swarm {
     swarm.workload = Workload {
         nodes: Some((nodes, nodes)),
         params: "batch=200ms patience=800ms sync=300ms gossip=2s",
+        excluded_properties: &[],
         recovery: &["network jitter=5ms"],
         ..swarm.workload
     };
