@@ -7,10 +7,9 @@ use super::explorer::Found;
 use super::start_point::StartPoint;
 use crate::timed::control::{Control, Failure, PROOF};
 use crate::timed::reach::{Gap, Reach, SIZE_RUNS_MIN};
+use crate::timed::sizes::UNDECLARED_NODES_MAX;
 use crate::timed::{Coverage, Schedule, runner::Violation, shrink::remove_lines};
 
-/// The largest cluster of a protocol that declares no sizes.
-const UNDECLARED_NODES_MAX: u8 = 5;
 const SHRINK_TRIES_MAX: usize = 200;
 
 pub(super) struct Controls {

@@ -5,6 +5,8 @@ use crate::network::SimRng;
 
 /// A cluster with more nodes is large.
 pub const USUAL_NODES_MAX: u8 = 7;
+/// The largest cluster of a protocol that declares no sizes.
+pub const UNDECLARED_NODES_MAX: u8 = 5;
 /// One generated script in this many has a large cluster, if the workload has both kinds.
 const LARGE_PERIOD: u64 = 16;
 

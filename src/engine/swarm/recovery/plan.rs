@@ -3,14 +3,12 @@
 use crate::network::SimRng;
 use crate::swarm::Swarm;
 use crate::system_model::{FaultKind, Part};
-use crate::timed::sizes::{USUAL_NODES_MAX, draw_size};
+use crate::timed::sizes::{UNDECLARED_NODES_MAX, USUAL_NODES_MAX, draw_size};
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::{node_names, playing, size_values};
 use crate::timed::{FaultPolicy, schedule::head, schedule::line};
 
 const NODES_MIN: u8 = 3;
-/// The largest cluster of a protocol that declares neither its sizes nor a tolerance, as in other random runs.
-const UNDECLARED_NODES_MAX: u8 = 5;
 /// A run draws its latency from 1 ms up to one of these.
 const LATENCIES_MS_MAX: [u64; 3] = [20, 200, 2_000];
 const MOVES_MAX: u64 = 10;
