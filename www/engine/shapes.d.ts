@@ -1206,9 +1206,214 @@ export type Explanation = {
    */
   frames: Array<number>;
   /**
+   * The steps that the failure needs, in order. Empty if a rule prevents it.
+   */
+  steps: Array<FailureStep>;
+  /**
+   * How those steps were chosen.
+   */
+  stepsKind: StepsKind;
+  /**
+   * What the property reads and what the steps are, in sentences. Empty if there are no steps.
+   */
+  stepsSummary: string;
+  /**
+   * The columns that the property reads, as far as they are known.
+   */
+  reads: Array<ColumnRead>;
+  /**
    * The requests without which the property would not fail, if an answer is among its witnesses.
    */
   requests?: Array<RequestWitness>;
+};
+
+/**
+ * How the steps of an explanation were chosen.
+ */
+export type StepsKind = 'needed' | 'unreduced' | 'liveness';
+
+/**
+ * One step of a failing run.
+ */
+export type FailureStep = {
+  /**
+   * Its frame in the run.
+   */
+  frame: number;
+  /**
+   * Its time, in milliseconds.
+   */
+  timeMs: number;
+  /**
+   * The node that takes it, or that a fault strikes. Empty if there is none.
+   */
+  node: string;
+  /**
+   * What causes it.
+   */
+  input: StepInput;
+  /**
+   * The cells of its node that it changes.
+   */
+  changes: Array<StepChange>;
+  /**
+   * Its notes, as sentences.
+   */
+  notes: Array<string>;
+  /**
+   * What it sends.
+   */
+  messages: Array<StepMessage>;
+  /**
+   * Its answers to clients, each after its request.
+   */
+  replies: Array<string>;
+  /**
+   * How many more times it happens, if it is part of the exchange that repeats; otherwise 0.
+   */
+  repeats: number;
+  /**
+   * The lines of a JavaScript plug-in that it runs, counted from 1. The handler's is first.
+   */
+  lines: Array<number>;
+  /**
+   * What it does on those lines.
+   */
+  source: Array<SourceLine>;
+};
+
+/**
+ * What kind of event causes a step.
+ */
+export type InputKind = 'message' | 'timer' | 'request' | 'fault' | 'other';
+
+/**
+ * The event that causes a step.
+ */
+export type StepInput = {
+  /**
+   * Its kind.
+   */
+  kind: InputKind;
+  /**
+   * The kind of a message, the name of a timer, or a request with its arguments. Otherwise empty.
+   */
+  name: string;
+  /**
+   * The sender of a message. Otherwise empty.
+   */
+  from: string;
+  /**
+   * The fields of a message. One that has its own text has that as a single field without a name.
+   */
+  fields: Array<Field>;
+  /**
+   * The frame that sent a message.
+   */
+  sentFrame: number | null;
+  /**
+   * The event without its fields: "Grant from c", "Timer give_up", "Request lock", "a crashes".
+   */
+  text: string;
+};
+
+/**
+ * A cell that a step changes.
+ */
+export type StepChange = {
+  /**
+   * The id of its column.
+   */
+  column: string;
+  /**
+   * The title of its column.
+   */
+  title: string;
+  /**
+   * Its text before the step. For a restart, that is its text before the crash.
+   */
+  before: string;
+  /**
+   * Its text after the step.
+   */
+  after: string;
+  /**
+   * Whether the new value violates the property.
+   */
+  isViolating: boolean;
+};
+
+/**
+ * A message that a step sends to one or more nodes.
+ */
+export type StepMessage = {
+  /**
+   * Its kind.
+   */
+  kind: string;
+  /**
+   * Its receivers.
+   */
+  to: Array<string>;
+  /**
+   * Its content. It may be empty.
+   */
+  text: string;
+};
+
+/**
+ * What a step does on a line of source.
+ */
+export type SourceKind = 'handler' | 'write' | 'save' | 'send' | 'reply' | 'timer';
+
+/**
+ * A line of a plug-in that a step runs.
+ */
+export type SourceLine = {
+  /**
+   * Its number, counted from 1.
+   */
+  line: number;
+  /**
+   * What the step does there.
+   */
+  kind: SourceKind;
+  /**
+   * The values involved.
+   */
+  text: string;
+};
+
+/**
+ * A column that the violated property reads.
+ */
+export type ColumnRead = {
+  /**
+   * Its id.
+   */
+  column: string;
+  /**
+   * Its title.
+   */
+  title: string;
+  /**
+   * The nodes whose value violates the property.
+   */
+  nodes: Array<string>;
+};
+
+/**
+ * A field of a message.
+ */
+export type Field = {
+  /**
+   * Its name in the message.
+   */
+  name: string;
+  /**
+   * Its value as a cell would show it: `2`, `(1,b)`, `(1,x) (2,y)`. It is empty for an empty list.
+   */
+  value: string;
 };
 
 /**

@@ -1,12 +1,15 @@
 //! The fields of a plug-in's messages, and how their values compare with each other and with cells.
 
+use serde::Serialize;
+
 use crate::erased::{Erased, Value};
 use crate::model::Presentation;
 use crate::network::{Envelope, Payload};
 use crate::view::Content;
 
 /// A field of a message.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct Field {
     /// Its name in the message.
     pub name: String,

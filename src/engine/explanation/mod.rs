@@ -33,6 +33,7 @@ mod select;
 mod signals;
 mod specifics;
 pub mod statement;
+pub mod step;
 mod tables;
 mod turning;
 mod values;
@@ -62,6 +63,7 @@ use failure::Failure;
 use outline::Outline;
 use rerun::Reruns;
 use statement::Statements;
+use step::{ColumnRead, FailureStep, StepsKind};
 pub use tables::FailureTable;
 use witness::Witnesses;
 use wording::Writer;
@@ -98,6 +100,18 @@ pub struct Explanation {
     pub columns: Vec<&'static str>,
     /// All frames that its events stand for, and those that sent their messages.
     pub frames: Vec<usize>,
+    /// The steps that the failure needs, in order. Empty if a rule prevents it.
+    #[doc(hidden)]
+    pub steps: Vec<FailureStep>,
+    /// How those steps were chosen.
+    #[doc(hidden)]
+    pub steps_kind: StepsKind,
+    /// What the property reads and what the steps are, in sentences. Empty if there are no steps.
+    #[doc(hidden)]
+    pub steps_summary: String,
+    /// The columns that the property reads, as far as they are known.
+    #[doc(hidden)]
+    pub reads: Vec<ColumnRead>,
     /// The requests without which the property would not fail, if an answer is among its witnesses.
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -234,9 +248,13 @@ impl Explainer {
             nodes: Vec<String>,
             columns: Vec<String>,
             frames: Vec<String>,
+            steps: Vec<String>,
+            steps_kind: &'a str,
+            steps_summary: &'a str,
+            reads: Vec<String>,
         }
         let Explanation { frame, time_ms, is_assertion, ref headline, ref requirement, .. } = self.summary;
-        Summary { frame, time_ms, is_assertion, headline, requirement, ..Summary::default() }
+        Summary { frame, time_ms, is_assertion, headline, requirement, steps_kind: "needed", ..Summary::default() }
     }
 
     /// Simulates at most `steps_max` steps. Returns the result once, when it is complete.

@@ -51,6 +51,8 @@ pub use crate::explanation::RequestWitness;
 #[doc(hidden)]
 pub use crate::explanation::statement as chain_statement;
 #[doc(hidden)]
+pub use crate::explanation::step as failure_step;
+#[doc(hidden)]
 pub use crate::explanation::{ChainEvent, Explainer, Explanation, FailureTable};
 pub use crate::remote::{BATCH_BYTES_MAX, Host, RemoteError};
 pub use crate::scenario::{Completion, Diagnostic, complete_with};

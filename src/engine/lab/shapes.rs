@@ -13,6 +13,7 @@ use super::checker::{
 };
 use super::{Caption, Completion, Diagnostic, Difference, Hit, MarkLabel};
 use crate::check::{Coverage, Doubt};
+use crate::explanation::{statement, step};
 use crate::scenario::provenance::{CountedSteps, Finding, TitleClause};
 use crate::scenario::syntax::{ParsedScript, ScriptAction, ScriptLine};
 use crate::view::{
@@ -86,6 +87,16 @@ fn written() -> String {
         Caption,
         super::Highlight,
         Explanation,
+        step::StepsKind,
+        step::FailureStep,
+        step::InputKind,
+        step::StepInput,
+        step::StepChange,
+        step::StepMessage,
+        step::SourceKind,
+        step::SourceLine,
+        step::ColumnRead,
+        statement::Field,
         ChainEvent,
         FailureTable,
         RequestWitness,

@@ -1,0 +1,157 @@
+//! The rows that show a failure which no rule prevents, as plain data.
+
+use serde::Serialize;
+
+use super::fields::Field;
+
+/// How the steps of an explanation were chosen.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+pub enum StepsKind {
+    /// Replays have shown that each is needed.
+    #[default]
+    Needed,
+    /// The replays ran out, so some may be unnecessary.
+    Unreduced,
+    /// They are the last changes before a deadline, and the exchange that repeats.
+    Liveness,
+}
+
+/// One step of a failing run.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+pub struct FailureStep {
+    /// Its frame in the run.
+    pub frame: usize,
+    /// Its time, in milliseconds.
+    pub time_ms: f64,
+    /// The node that takes it, or that a fault strikes. Empty if there is none.
+    pub node: String,
+    /// What causes it.
+    pub input: StepInput,
+    /// The cells of its node that it changes.
+    pub changes: Vec<StepChange>,
+    /// Its notes, as sentences.
+    pub notes: Vec<String>,
+    /// What it sends.
+    pub messages: Vec<StepMessage>,
+    /// Its answers to clients, each after its request.
+    pub replies: Vec<String>,
+    /// How many more times it happens, if it is part of the exchange that repeats; otherwise 0.
+    pub repeats: usize,
+    /// The lines of a JavaScript plug-in that it runs, counted from 1. The handler's is first.
+    pub lines: Vec<u32>,
+    /// What it does on those lines.
+    pub source: Vec<SourceLine>,
+}
+
+/// What kind of event causes a step.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+pub enum InputKind {
+    /// A message arrives.
+    Message,
+    /// A timer fires.
+    Timer,
+    /// A client sends a request.
+    Request,
+    /// A fault or a repair.
+    Fault,
+    /// Anything else, such as a new node or a write that becomes durable.
+    #[default]
+    Other,
+}
+
+/// The event that causes a step.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+pub struct StepInput {
+    /// Its kind.
+    pub kind: InputKind,
+    /// The kind of a message, the name of a timer, or a request with its arguments. Otherwise empty.
+    pub name: String,
+    /// The sender of a message. Otherwise empty.
+    pub from: String,
+    /// The fields of a message. One that has its own text has that as a single field without a name.
+    pub fields: Vec<Field>,
+    /// The frame that sent a message.
+    pub sent_frame: Option<usize>,
+    /// The event without its fields: "Grant from c", "Timer give_up", "Request lock", "a crashes".
+    pub text: String,
+}
+
+/// A cell that a step changes.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+pub struct StepChange {
+    /// The id of its column.
+    pub column: &'static str,
+    /// The title of its column.
+    pub title: &'static str,
+    /// Its text before the step. For a restart, that is its text before the crash.
+    pub before: String,
+    /// Its text after the step.
+    pub after: String,
+    /// Whether the new value violates the property.
+    pub is_violating: bool,
+}
+
+/// A message that a step sends to one or more nodes.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+pub struct StepMessage {
+    /// Its kind.
+    pub kind: &'static str,
+    /// Its receivers.
+    pub to: Vec<String>,
+    /// Its content. It may be empty.
+    pub text: String,
+}
+
+/// What a step does on a line of source.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+pub enum SourceKind {
+    /// Its handler begins there.
+    Handler,
+    /// It writes to the state.
+    Write,
+    /// It writes to the disk.
+    Save,
+    /// It sends a message.
+    Send,
+    /// It answers a client.
+    Reply,
+    /// It sets or cancels a timer.
+    Timer,
+}
+
+/// A line of a plug-in that a step runs.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+pub struct SourceLine {
+    /// Its number, counted from 1.
+    pub line: u32,
+    /// What the step does there.
+    pub kind: SourceKind,
+    /// The values involved.
+    pub text: String,
+}
+
+/// A column that the violated property reads.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+pub struct ColumnRead {
+    /// Its id.
+    pub column: &'static str,
+    /// Its title.
+    pub title: &'static str,
+    /// The nodes whose value violates the property.
+    pub nodes: Vec<String>,
+}
