@@ -13,6 +13,8 @@ pub mod checksum;
 pub mod collections;
 pub mod erased;
 pub mod info;
+#[doc(hidden)]
+pub mod inspector;
 pub mod loaded;
 pub mod model;
 pub mod module;

@@ -10,6 +10,7 @@ use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
 use crate::info::SometimesInfo;
+use crate::inspector::Inspector;
 use crate::node::{ParamError, Roster};
 use crate::registry::Registration;
 use crate::system_model::SystemModel;
@@ -111,6 +112,12 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
     #[doc(hidden)]
     fn set_hypothetical(&self, _is_hypothetical: bool) -> bool {
         false
+    }
+
+    /// A new inspector, if it has source code.
+    #[doc(hidden)]
+    fn inspector(&self) -> Option<Box<dyn Inspector>> {
+        None
     }
 
     /// Says that its nodes serve a program from now on, which needs their answers and values whole.
