@@ -111,7 +111,7 @@ fn send_act(sent: &[(&'static str, NodeId)]) -> Option<Act> {
     let (kind, _) = *sent.first()?;
     let mut to: Vec<NodeId> = sent.iter().filter(|(its, _)| *its == kind).map(|(_, to)| *to).collect();
     to.dedup();
-    Some(Act::Sends { kind, to, fields: Vec::new() })
+    Some(Act::Sends { kind, to })
 }
 
 fn facts(record: &Record, acts: Vec<Act>) -> StepFacts {
@@ -145,7 +145,7 @@ fn input(record: &Record, is_needed: bool, answers: &[usize]) -> Option<Act> {
     match (&step.action, record.received()) {
         _ if step.node.is_none() => Some(Act::Action),
         _ if record.kind == Kind::Step && !is_needed => None,
-        (Action::Deliver { .. }, Some((kind, from))) => Some(Act::Receives { kind, from, fields: Vec::new() }),
+        (Action::Deliver { .. }, Some((kind, from))) => Some(Act::Receives { kind, from }),
         (Action::Fire { .. }, _) => Some(Act::TimesOut),
         (Action::Request { request, .. }, _) => {
             let is_answered = answers.iter().any(|index| step.replies[*index].0 == *request);

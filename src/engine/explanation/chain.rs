@@ -1,7 +1,6 @@
 //! Turns what the replays have found into the [`Line`]s of the chain.
 
 use super::acts::{self, Telling};
-use super::dataflow::Dataflow;
 use super::failure::{Failure, Test};
 use super::record::{Kind, Past, Record, index_of};
 use super::remedy::Faults;
@@ -9,7 +8,7 @@ use super::rerun::GoodRun;
 use super::select::{self, Known, Ranking};
 use super::statement::{Act, Line, Remark, StepFacts, Subject};
 use super::turning::{Point, Turn};
-use super::{comparison, liveness, remarks, specifics};
+use super::{liveness, remarks};
 use crate::scenario::{When, config_warnings};
 use crate::world::Action;
 
@@ -29,8 +28,8 @@ impl Findings {
     }
 }
 
-pub(super) fn lines(past: &Past, flow: &Dataflow<'_>, findings: &Findings) -> (Vec<Line>, Ranking) {
-    let Dataflow { records, failure, .. } = *flow;
+pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings) -> (Vec<Line>, Ranking) {
+    let records = &past.records;
     let has_cause = failure.deadline_ms.is_none();
     let extra = extra_line(failure, findings.turn.as_ref());
     let turn = findings.turn.as_ref().and_then(Turn::index);
@@ -44,14 +43,11 @@ pub(super) fn lines(past: &Past, flow: &Dataflow<'_>, findings: &Findings) -> (V
         spare_faults: indices(&findings.faults.spare),
         extra_line_after: extra.as_ref().map(|(after_frame, _)| *after_frame),
     };
-    let (mut groups, ranking) = select::choose(flow, &known);
+    let (mut groups, ranking) = select::choose(records, failure, &known);
     let earlier_len = groups.len();
     groups.extend(known.cause.map(|cause| vec![cause]));
     let listed = groups.concat();
-    let is_witness = |index: &usize| has_cause && (known.cause == Some(*index) || known.witnesses.contains(index));
-    let alone = groups.iter().filter(|group| group.len() == 1).map(|group| group[0]);
-    let comparisons = comparison::at_witnesses(flow, &alone.filter(is_witness).collect::<Vec<_>>());
-    let builder = Builder { past, failure, findings, flow, known: &known, listed: &listed, comparisons };
+    let builder = Builder { past, failure, findings, known: &known, listed: &listed };
     let mut lines: Vec<Line> = groups.iter().map(|group| builder.line(group)).collect();
     if let Some((after_frame, line)) = extra {
         let place = groups[..earlier_len].partition_point(|group| records[group[0]].frame <= after_frame);
@@ -78,43 +74,28 @@ struct Builder<'a> {
     past: &'a Past,
     failure: &'a Failure,
     findings: &'a Findings,
-    flow: &'a Dataflow<'a>,
     known: &'a Known,
     /// The indices of all records that have a line.
     listed: &'a [usize],
-    /// How the nodes differ after the records with these indices.
-    comparisons: Vec<(usize, Remark)>,
 }
 
 impl Builder<'_> {
     fn line(&self, group: &[usize]) -> Line {
         let repeated = self.known.repeated.filter(|index| group.contains(index));
         let repeats = repeated.and_then(|index| liveness::repeats(self.past, index, self.failure));
-        // The fields and cells of a step need not be those of its repeats.
-        let is_specific = !matches!(repeats, Some(Remark::Repeats { is_identical: true, .. }));
         let mut remarks = self.circumstances(group);
         remarks.extend(repeats);
-        remarks.extend(self.comparisons.iter().filter(|(index, _)| group == [*index]).map(|(_, it)| it.clone()));
         remarks.extend(self.instead(group));
-        Line { subject: Subject::Steps(self.steps(group, is_specific)), remarks }
+        Line { subject: Subject::Steps(self.steps(group)), remarks }
     }
 
-    fn steps(&self, group: &[usize], is_specific: bool) -> Vec<StepFacts> {
+    fn steps(&self, group: &[usize]) -> Vec<StepFacts> {
         let Self { past, failure, known, .. } = *self;
         let is_decisive =
             |index: &usize| [known.cause, known.turn].contains(&Some(*index)) || known.witnesses.contains(index);
         let telling = if group.iter().any(is_decisive) { Telling::Full } else { Telling::Brief };
-        let records = || group.iter().map(|index| &past.records[*index]);
-        let mut steps: Vec<StepFacts> = records().map(|record| acts::of_step(record, failure, telling)).collect();
-        if is_specific && failure.info.loaded.is_some() {
-            let mut specific = steps.clone();
-            for (step, record) in specific.iter_mut().zip(records()) {
-                specifics::add(step, record, self.flow, telling);
-            }
-            if specific.iter().all(|step| step.acts == specific[0].acts) {
-                return specific;
-            }
-        }
+        let records = group.iter().map(|index| &past.records[*index]);
+        let mut steps: Vec<StepFacts> = records.map(|record| acts::of_step(record, failure, telling)).collect();
         // The cells of several nodes would bury what they all do.
         if steps.iter().filter(|step| step.node.is_some()).count() > 1 {
             for step in &mut steps {
@@ -157,10 +138,7 @@ impl Builder<'_> {
     /// The last line of a failure that no step causes.
     fn deadline(&self, at_ms: u64) -> Line {
         let Self { past, failure, .. } = *self;
-        // An assertion about a cell or a count says itself what it has found.
-        let is_of_cluster = failure.found.property.is_some();
-        let mut remarks = if is_of_cluster { comparison::at_deadline(self.flow) } else { Vec::new() };
-        remarks.extend(liveness::never_arriving(past, failure));
+        let mut remarks = Vec::from_iter(liveness::never_arriving(past, failure));
         let good = self.findings.good_run();
         // A warning that a run without the failure has too is about something else.
         let is_relevant = |warning: &String| good.is_none_or(|good| !good.warnings.contains(warning));

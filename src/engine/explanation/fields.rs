@@ -1,11 +1,10 @@
-//! The fields of a plug-in's messages, and how their values compare with each other and with cells.
+//! The fields of a plug-in's messages, and the order of values.
 
 use serde::Serialize;
 
 use crate::erased::{Erased, Value};
 use crate::model::Presentation;
 use crate::network::{Envelope, Payload};
-use crate::view::Content;
 
 /// A field of a message.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -15,17 +14,6 @@ pub struct Field {
     pub name: String,
     /// Its value as a cell would show it: `2`, `(1,b)`, `(1,x) (2,y)`. It is empty for an empty list.
     pub value: String,
-}
-
-impl Field {
-    pub(super) fn parts(&self) -> Vec<&str> {
-        parts(&self.value)
-    }
-
-    /// Whether it is a list or a tuple. Unlike a number, such a value is seldom equal to another by chance.
-    pub(super) fn is_compound(&self) -> bool {
-        self.value.is_empty() || self.value.starts_with('(')
-    }
 }
 
 /// The fields of a message, in the author's order. A compiled protocol's messages have none.
@@ -41,7 +29,8 @@ fn read(json: &str) -> Vec<Field> {
     let field = |member: &str| {
         let (name, value) = member.strip_prefix('"')?.split_once("\":")?;
         // Without its quotes, an empty text would read as an empty list, and an escape would be misread.
-        (value != "\"\"" && !member.contains('\\')).then(|| Field { name: name.to_owned(), value: shown(value) })
+        let is_verbatim = value == "\"\"" || value.contains('\\');
+        Some(Field { name: name.to_owned(), value: if is_verbatim { value.to_owned() } else { shown(value) } })
     };
     items(members).into_iter().filter_map(field).collect()
 }
@@ -84,11 +73,7 @@ pub(super) fn parts(text: &str) -> Vec<&str> {
     text.split(|sign: char| !sign.is_alphanumeric() && sign != '-').filter(|part| !part.is_empty()).collect()
 }
 
-pub(super) fn cell_parts(cell: &Content) -> Vec<&str> {
-    cell.values.iter().flat_map(|value| parts(value)).collect()
-}
-
-pub(super) fn is_number(part: &str) -> bool {
+fn is_number(part: &str) -> bool {
     part.parse::<i64>().is_ok()
 }
 
@@ -120,8 +105,8 @@ mod tests {
     }
 
     #[test]
-    fn texts_do_not_end_a_field_and_what_would_be_misread_is_left_out() {
-        assert_eq!(texts(r#"{"a":"x,[y","b":"\",\\","c":"","d":1}"#), ["a=x,[y", "d=1"]);
+    fn texts_do_not_end_a_field_and_what_would_be_misread_keeps_its_quotes() {
+        assert_eq!(texts(r#"{"a":"x,[y","b":"\",\\","c":"","d":1}"#), ["a=x,[y", r#"b="\",\\""#, r#"c="""#, "d=1"]);
         assert!(texts("[1,2]").is_empty() && texts(r#"{"a":[1,…"#).is_empty() && texts("").is_empty());
     }
 

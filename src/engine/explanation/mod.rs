@@ -6,9 +6,8 @@
 //! 2. Variations of it (`rerun`) establish what prevents the failure (`remedy`) and where the run goes wrong
 //!    (`turning`). `witness` finds the steps that make the property fail. What a bounded replay cannot establish is left
 //!    out.
-//! 3. `select` chooses the steps, with the scores of `signals`, `values` and `dataflow`, and `lines` groups them.
-//! 4. `chain` turns them into the typed claims of `statement`, with `acts`, `remarks`, `comparison` and
-//!    `liveness`. For a plug-in, `specifics` adds cells and the `fields` of messages.
+//! 3. `select` chooses the steps, with the scores of `signals` and `values`, and `lines` groups them.
+//! 4. `chain` turns them into the typed claims of `statement`, with `acts`, `remarks` and `liveness`.
 //! 5. `outline` picks the lines of the short chain and the steps that get a table, and `scope` their rows and columns.
 //! 6. `wording` and `phrases` write the English of the lines, and `tables` that of the captions.
 //!
@@ -16,8 +15,6 @@
 
 mod acts;
 mod chain;
-mod comparison;
-mod dataflow;
 mod failure;
 mod fields;
 mod lines;
@@ -31,7 +28,6 @@ mod rerun;
 mod scope;
 mod select;
 mod signals;
-mod specifics;
 pub mod statement;
 pub mod step;
 mod tables;
@@ -58,7 +54,6 @@ use crate::lab::{Limits, Progress};
 use crate::scenario::Scenario;
 use crate::timeline::Timeline;
 use chain::Findings;
-use dataflow::Dataflow;
 use failure::Failure;
 use outline::Outline;
 use rerun::Reruns;
@@ -307,10 +302,9 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     }
     let needs = faults.needs(&reruns);
     let findings = Findings { turn, faultless, witnesses, faults };
-    let flow = Dataflow::new(&past.records, &failure);
-    let (lines, ranking) = chain::lines(&past, &flow, &findings);
+    let (lines, ranking) = chain::lines(&past, &failure, &findings);
     let outline = Outline::new(&lines, &ranking, &past.records);
-    let scope::Scope { nodes, columns, frames } = scope::of(&flow, &findings, &lines, &outline);
+    let scope::Scope { nodes, columns, frames } = scope::of(&past.records, &failure, &findings, &lines, &outline);
     let statements = Statements { short_lines: outline.short_lines(&lines, &past.records), lines, fix, needs };
     if let Some(good) = findings.good_run().filter(|good| good.roster.len() > failure.names.len()) {
         failure.names = Arc::clone(&good.roster);

@@ -102,9 +102,8 @@ impl Outline {
             let main = main_act(line, step, record);
             let is_kept = |act: &Act| match act {
                 Act::Action | Act::GetsRequest | Act::Answers { .. } | Act::IsCutShort => true,
-                // Without a turning point, the mistake may be in any of these.
-                Act::Receives { fields, .. } => self.mistake.is_none() && !fields.is_empty(),
-                Act::Note { .. } | Act::Keeps { .. } => self.mistake.is_none() || *act == main,
+                // Without a turning point, the mistake may be in any note.
+                Act::Note { .. } => self.mistake.is_none() || *act == main,
                 _ => false,
             };
             if matches!(main, Act::Note { .. } | Act::Answers { .. }) {
@@ -138,7 +137,7 @@ impl Outline {
 }
 
 /// The lines that get a table before the failure's. A turning point has one, after its set-up. If it is not known, or
-/// shares the failure's table, the last step that is known to matter has one, and so has a step halfway there.
+/// shares the failure's table, the last step that is known to matter takes its place.
 fn tables(lines: &[Line], turn: Option<usize>, established: &[usize], records: &[Record]) -> Vec<usize> {
     let frame = |index: usize| frame_after(&lines[index], records);
     let last = lines.len() - 1;
@@ -154,10 +153,9 @@ fn tables(lines: &[Line], turn: Option<usize>, established: &[usize], records: &
         let sequel = candidates.last().copied().filter(|index| frame(turn) <= 1 && frame(*index) > frame(turn));
         return set_up(lines, turn, records).into_iter().chain([turn]).chain(sequel).collect();
     }
-    let known = candidates.iter().rfind(|index| 2 * **index >= last && established.contains(index));
-    let Some(&middle) = known.or(candidates.last()) else { return Vec::new() };
-    let halfway = before(middle).into_iter().min_by_key(|index| index.abs_diff(middle / 2));
-    halfway.into_iter().chain([middle]).collect()
+    let known = candidates.iter().rfind(|index| established.contains(index));
+    let Some(&step) = known.or(candidates.last()) else { return Vec::new() };
+    set_up(lines, step, records).into_iter().chain([step]).collect()
 }
 
 /// The line that sets the stage for the one with the index `next`. That is the last to write a cell that `next`
@@ -183,7 +181,7 @@ fn is_down(node: NodeId, frame: usize, records: &[Record]) -> bool {
 
 /// Whether a remark says what a table shows anyway, or is no part of the failing run's story.
 pub(super) fn is_circumstance(remark: &Remark) -> bool {
-    matches!(remark, Remark::Forced | Remark::Cells { .. } | Remark::Awaited { .. })
+    matches!(remark, Remark::Forced | Remark::Awaited { .. })
 }
 
 /// The act that best stands for a step: a fault itself, what a rule would prevent, or else the most important note.

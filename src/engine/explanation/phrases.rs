@@ -2,13 +2,13 @@
 
 use super::failure::Failure;
 use super::record::Record;
-use super::statement::{Act, Field};
+use super::statement::Act;
 use crate::collections::sort_by_key;
 use crate::erased::Erased;
 use crate::lab::actions::{Description, describe_step, request_text};
 use crate::lab::caption::{phrase_of, reply_phrase};
 use crate::model::Presentation;
-use crate::view::{Content, Phrase, Tense, Voice, list_of, say};
+use crate::view::{Content, Phrase, Tense, Voice, say};
 use crate::world::Action;
 
 /// A longer cell is abbreviated.
@@ -45,11 +45,9 @@ fn of_act(record: &Record, act: &Act, failure: &Failure) -> Option<Description> 
         }
         (Act::TimesOut, Action::Fire { timer, .. }) => say("@ ~time out ($0)", &[&Erased::timer_title(timer, roster)]),
         (Act::Action | Act::GetsRequest | Act::TimesOut, _) => return Some(describe_step(step, &failure.world)),
-        (Act::Receives { kind, from, fields }, _) if fields.is_empty() => say("@ ~get $0 from $1", &[kind, from]),
-        (Act::Receives { kind, from, fields }, _) => say("@ ~get $0 from $1 with $2", &[kind, from, &listed(fields)]),
+        (Act::Receives { kind, from }, _) => say("@ ~get $0 from $1", &[kind, from]),
         (Act::Note { index, .. }, _) => phrase_of(&step.notes[*index], step.node?, record.state.as_ref(), roster),
-        (Act::Sends { kind, to, fields }, _) if fields.is_empty() => say("@ ~send $0 to $1", &[kind, to]),
-        (Act::Sends { kind, to, fields }, _) => say("@ ~send $0 with $2 to $1", &[kind, to, &listed(fields)]),
+        (Act::Sends { kind, to }, _) => say("@ ~send $0 to $1", &[kind, to]),
         (Act::Answers { index }, _) => {
             let (request, answer) = &step.replies[*index];
             reply_phrase(request, answer, false, roster)?
@@ -66,24 +64,9 @@ fn of_act(record: &Record, act: &Act, failure: &Failure) -> Option<Description> 
                 (false, false) => say("@ ~change ~its $0", &[&format!("“{title}” from {was} to {now}")]),
             }
         }
-        (Act::ChangesEntry { column, key, was, now }, _) => {
-            let entry = if roster.find(key).is_some() { format!("for {key}") } else { format!("entry “{key}”") };
-            let [was, now] = [was, now].map(|it| if it.is_empty() { "none".to_owned() } else { it.replace(':', ",") });
-            say("@ ~change ~its $0", &[&format!("“{}” {entry} from {was} to {now}", title(column))])
-        }
-        (Act::Keeps { column, text }, _) => say("@ ~keep ~its “$0” at $1", &[&title(column), text]),
         (Act::IsCutShort, _) => say("@ ~crash in the middle of this step", &[]),
     };
     Some((step.node, phrase))
-}
-
-/// "term 2, no entries and commit 3".
-fn listed(fields: &[Field]) -> String {
-    let words = |Field { name, value }: &Field| match &**value {
-        "" => format!("no {name}"),
-        _ => format!("{name} {value}"),
-    };
-    list_of(&fields.iter().map(words).collect::<Vec<_>>())
 }
 
 /// That an act does not happen. A protocol's own words are quoted, because no rule negates every sentence correctly.
@@ -93,7 +76,7 @@ pub(super) fn negated(record: &Record, act: &Act, failure: &Failure) -> Descript
             if record.is_outside() { "@ ~keep ~its “$0”" } else { "@ ~do not change ~its “$0”" },
             &[&failure.info.columns[*column].title],
         ),
-        (Act::Sends { kind, to, .. }, _) => say("@ ~do not send $0 to $1", &[kind, to]),
+        (Act::Sends { kind, to }, _) => say("@ ~do not send $0 to $1", &[kind, to]),
         (Act::Answers { .. }, Some((_, mut answer))) => {
             answer.template = "@ ~do not answer the request $0 with “$1”";
             answer

@@ -2,7 +2,6 @@
 
 use super::Fuel;
 use super::failure::{Failure, Test};
-use super::fields::{self, Field};
 use super::witness::Observations;
 use crate::collections::{SortedMap, sort_by_key};
 use crate::erased::{Erased, Memory, Value};
@@ -45,13 +44,6 @@ pub(super) struct Change {
     pub now: Content,
 }
 
-impl Change {
-    /// Whether it lowers a number, or something that starts with one.
-    pub fn goes_back(&self) -> bool {
-        fields::is_lower(&fields::cell_parts(&self.now), &fields::cell_parts(&self.was))
-    }
-}
-
 /// The faults of the network that are in force.
 #[derive(Clone, Default)]
 pub(super) struct NetworkFaults {
@@ -76,10 +68,6 @@ pub(super) struct Record {
     pub network: NetworkFaults,
     /// The column that shows its node's members, if it changes them. It may be hidden, and so not be among `changes`.
     pub members_column: Option<usize>,
-    /// The world after it, if it is a plug-in's step whose cells were compared.
-    pub world: Option<Box<World<Erased>>>,
-    /// The fields of the message that such a step handled.
-    pub fields: Vec<Field>,
 }
 
 impl Record {
@@ -89,24 +77,6 @@ impl Record {
 
     pub fn change_of(&self, column: usize) -> Option<&Change> {
         self.changes().iter().find(|change| change.column == column)
-    }
-
-    /// A cell of its node after it, if it has its world. Changes of a hidden column are not known, so it has none.
-    pub fn cell(&self, column: usize) -> Option<Content> {
-        let world = self.world.as_ref()?;
-        let view =
-            showing(world, self.step.node?).filter(|_| !Erased::info(world.rules()).columns[column].is_detail)?;
-        Some(Erased::cell(&view, column))
-    }
-
-    pub fn cell_before(&self, column: usize) -> Option<Content> {
-        self.change_of(column).map(|change| change.was.clone()).or_else(|| self.cell(column))
-    }
-
-    /// What it sent of one kind, if it has its world.
-    pub fn envelopes(&self, kind: &str) -> Vec<&Envelope<Value>> {
-        let sent = self.world.iter().flat_map(|world| sent_in(&self.step, world));
-        sent.filter(|envelope| envelope_kind::<Erased>(envelope) == kind).collect()
     }
 
     /// Whether it changes this cell.
@@ -215,8 +185,6 @@ impl Recorder {
             state: None,
             network: NetworkFaults::default(),
             members_column: None,
-            world: None,
-            fields: Vec::new(),
         };
         if record.notes().any(|note| Erased::importance(note) != Some(Importance::Routine)) {
             record.state = step.node.and_then(|node| world.machine(node)?.state().cloned());
@@ -242,16 +210,15 @@ impl Recorder {
         if let Some(node) = step.node.filter(|_| record.changes_members()) {
             record.members_column = members_column(before, world, node, failure);
         }
-        if failure.info.loaded.is_some() && step.node.is_some() {
-            record.world = Some(Box::new(world.clone()));
-            record.fields = step.envelope.as_ref().map(fields::of).unwrap_or_default();
-        }
         record
     }
 }
 
 /// What a step sent, whether it was lost or not.
-fn sent_in<'a>(step: &'a Step<Erased>, world: &'a World<Erased>) -> impl Iterator<Item = &'a Envelope<Value>> {
+pub(super) fn sent_in<'a>(
+    step: &'a Step<Erased>,
+    world: &'a World<Erased>,
+) -> impl Iterator<Item = &'a Envelope<Value>> {
     let posted = step.posted.iter().filter_map(|id| world.network().envelope(*id));
     let lost = step.lost.iter().map(|(envelope, _)| envelope).filter(|envelope| envelope.sent_frame == step.frame);
     posted.chain(lost).filter(|it| Some(it.from) == step.node && !matches!(it.content, Payload::Accept))

@@ -4,7 +4,6 @@
 use std::cmp::Reverse;
 
 use super::chain::Findings;
-use super::dataflow::Dataflow;
 use super::failure::Failure;
 use super::outline::{Outline, main_step};
 use super::record::{Change, Record, record_at};
@@ -22,8 +21,13 @@ pub(super) struct Scope {
     pub frames: Vec<usize>,
 }
 
-pub(super) fn of(flow: &Dataflow<'_>, findings: &Findings, lines: &[Line], outline: &Outline) -> Scope {
-    let Dataflow { records, failure, .. } = *flow;
+pub(super) fn of(
+    records: &[Record],
+    failure: &Failure,
+    findings: &Findings,
+    lines: &[Line],
+    outline: &Outline,
+) -> Scope {
     let steps_of = |index: usize| lines[index].steps().iter().map(|step| record_at(records, step.frame));
     let turn = findings.turn.as_ref();
     let wrong = turn.and_then(|turn| Some(&records[turn.index()?]));
@@ -43,7 +47,7 @@ pub(super) fn of(flow: &Dataflow<'_>, findings: &Findings, lines: &[Line], outli
 
     // A narrow table has room for two columns: one that the property reads, and one that the mistake gets wrong.
     let mut read = failure_columns(failure);
-    read.extend(columns_read(flow, &findings.witnesses));
+    read.extend(columns_read(records, failure, &findings.witnesses));
     let mut columns = Vec::from_iter(read.first().copied());
     let differs = |column: &usize| {
         wrong.and_then(|record| record.change_of(*column)) != right.and_then(|record| record.change_of(*column))
@@ -53,7 +57,6 @@ pub(super) fn of(flow: &Dataflow<'_>, findings: &Findings, lines: &[Line], outli
     columns.extend(wrong.or(right).and_then(|it| declared_columns(it, it.step.main_note()?, failure).first().copied()));
     columns.extend(all.iter().find_map(|record| record.members_column));
     columns.extend(read);
-    columns.extend(flow.replicated.filter(|column| all.iter().any(|record| record.change_of(*column).is_some())));
     // Each of the main steps gets one column before any gets a second. The rest go by how often they change.
     columns.extend(main.iter().filter_map(|record| changed_columns(record, failure).first().copied()));
     let changed: Vec<usize> = main.iter().chain(&all).flat_map(|record| changed_columns(record, failure)).collect();
@@ -97,8 +100,7 @@ fn indices(ids: &[&str], failure: &Failure) -> Vec<usize> {
 
 /// A plug-in's property need not name a column. It reads what its witnesses write: two columns of each, those that other
 /// steps seldom change. It cannot read one that changes while the watched state, and so the key fields, stay the same.
-fn columns_read(flow: &Dataflow<'_>, witnesses: &[usize]) -> Vec<usize> {
-    let Dataflow { records, failure, .. } = *flow;
+fn columns_read(records: &[Record], failure: &Failure, witnesses: &[usize]) -> Vec<usize> {
     let writers = |column: usize| records.iter().filter(move |record| record.change_of(column).is_some());
     let mut columns = Vec::new();
     for witness in witnesses.iter().rev().filter(|_| failure.info.loaded.is_some()) {

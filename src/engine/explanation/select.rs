@@ -2,7 +2,6 @@
 //! exchange that repeats, hints, and the needed faults. The best [scores](super::signals) fill the remaining lines.
 
 use super::acts::{fault_noun, importance_of};
-use super::dataflow::Dataflow;
 use super::failure::Failure;
 use super::lines::{self, BURST_MS, Group, has_same_effect};
 use super::liveness;
@@ -37,14 +36,6 @@ const LAST_FAULT: f32 = 0.5;
 const ROLLBACK: f32 = 0.75;
 /// The score of a step that introduces one of the values in conflict.
 const ORIGIN: f32 = 0.75;
-/// The same for a value that a plug-in's failing step works with, which is likelier to be the wrong one.
-const ORIGIN_AT_FAILURE: f32 = 0.82;
-/// The score of a plug-in's step that acts on a message that is behind its node's own state, which is seldom right.
-const OUTDATED: f32 = 0.85;
-/// The score of a plug-in's step that decides what a witness's round is about.
-const ROUND_START: f32 = 0.8;
-/// The score of a plug-in's step that gives a witness's node its role. Its note has the term, which the witness's may lack.
-const PROMOTION: f32 = 0.8;
 /// The score of a step that leaves its node in an old term, in a run that makes no progress.
 const LEFT_BEHIND: f32 = 0.9;
 /// The score of a change of members, on which every quorum depends. With more changes than this, they are routine.
@@ -86,8 +77,7 @@ pub(super) struct Ranking {
 }
 
 /// The lines before the failure's own, in the order of time.
-pub(super) fn choose(flow: &Dataflow<'_>, known: &Known) -> (Vec<Group>, Ranking) {
-    let Dataflow { records, failure, .. } = *flow;
+pub(super) fn choose(records: &[Record], failure: &Failure, known: &Known) -> (Vec<Group>, Ranking) {
     // A deadline may be noticed only at the next step.
     let in_time = records.partition_point(|record| record.step.at_ms <= failure.at_ms());
     let before = &records[..known.cause.unwrap_or(in_time)];
@@ -111,7 +101,7 @@ pub(super) fn choose(flow: &Dataflow<'_>, known: &Known) -> (Vec<Group>, Ranking
         }
     }
     let established = std::mem::take(&mut chain.added);
-    chain.fill(candidates(flow, known));
+    chain.fill(candidates(records, failure, known));
     let likely = std::mem::take(&mut chain.added);
     chain.add_companions();
     (lines::group(before, &chain.chosen, known.extra_line_after), Ranking { established, likely })
@@ -168,8 +158,7 @@ struct Candidate {
 }
 
 /// The best-scoring steps.
-fn candidates(flow: &Dataflow<'_>, known: &Known) -> Vec<Candidate> {
-    let Dataflow { records, failure, .. } = *flow;
+fn candidates(records: &[Record], failure: &Failure, known: &Known) -> Vec<Candidate> {
     let event = |record: &Record| Event {
         kind: record.kind,
         node: record.node().map(|node| node.index()),
@@ -191,15 +180,7 @@ fn candidates(flow: &Dataflow<'_>, known: &Known) -> Vec<Candidate> {
     let writes = writes(records, failure);
     let conflicting = conflicting(records, &writes, &anchors.witnesses, signals::sides(&events, &anchors.witnesses));
     signals::raise(&mut scores, &values::origins(&writes, &conflicting), ORIGIN);
-    signals::raise(&mut scores, &rollbacks(flow, &writes), ROLLBACK);
-    if failure.info.loaded.is_some() && known.cause.is_some() {
-        for (witness, score) in anchors.witnesses.iter().rev().zip([ORIGIN_AT_FAILURE, ORIGIN]) {
-            signals::raise(&mut scores, &flow.origins(*witness), score);
-        }
-        signals::raise(&mut scores, &flow.outdated(), OUTDATED);
-        signals::raise(&mut scores, &signals::round_starts(&events, &anchors.witnesses), ROUND_START);
-        signals::raise(&mut scores, &flow.promotions(&anchors.witnesses), PROMOTION);
-    }
+    signals::raise(&mut scores, &rollbacks(records, &writes), ROLLBACK);
     if known.cause.is_none() {
         signals::raise(&mut scores, liveness::left_behind(records).as_slice(), LEFT_BEHIND);
     }
@@ -251,10 +232,10 @@ fn conflicting<'a>(
 }
 
 /// The steps that roll a cell back. A restart loses state in any case, and an answer clears its request.
-fn rollbacks(flow: &Dataflow<'_>, writes: &[Write<'_>]) -> Vec<usize> {
+fn rollbacks(records: &[Record], writes: &[Write<'_>]) -> Vec<usize> {
     let is_plain = |record: &Record| record.kind == Kind::Step && record.step.replies.is_empty();
-    let plain: Vec<Write<'_>> = writes.iter().copied().filter(|write| is_plain(&flow.records[write.step])).collect();
-    values::rollbacks(&plain).into_iter().filter(|index| flow.is_loss(*index)).collect()
+    let plain: Vec<Write<'_>> = writes.iter().copied().filter(|write| is_plain(&records[write.step])).collect();
+    values::rollbacks(&plain)
 }
 
 /// In a run whose members seldom change, the last two steps that introduce new members, and with them a new quorum.

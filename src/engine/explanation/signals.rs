@@ -184,16 +184,6 @@ fn quorum_overlap(events: &[Event], witnesses: &[usize]) -> Vec<usize> {
     overlap.unwrap_or_default()
 }
 
-/// The steps that started the rounds that the last two witnesses complete, if they did so upon a message. That is where a
-/// node decides, from the replies to its previous round, what to propose.
-pub(super) fn round_starts(events: &[Event], witnesses: &[usize]) -> Vec<usize> {
-    let start = |witness: &usize| {
-        let start = events[events[*witness].sender?].sender?;
-        (events[start].node == events[*witness].node && events[start].sender.is_some()).then_some(start)
-    };
-    witnesses.iter().rev().take(2).filter_map(start).collect()
-}
-
 /// If the failure is an answer: the last step that leaves a request's outcome open, which may still take effect later.
 pub(super) fn open_outcome(events: &[Event], cause: Option<usize>) -> Option<usize> {
     let cause = cause.filter(|cause| events[*cause].outcome.is_some())?;
@@ -295,14 +285,6 @@ mod tests {
             [&[step(leader, Key)][..], &votes, &counts].concat()
         };
         assert_eq!(quorum_overlap(&[election(0, 0, 3), election(5, 1, 4)].concat(), &[4, 9]), [1, 6]);
-    }
-
-    #[test]
-    fn a_round_that_a_message_starts_is_a_decision_and_one_that_a_timer_starts_is_not() {
-        let round = |start| [from(start, step(1, Key)), from(start + 1, step(0, Key))];
-        let events = [&[step(0, Key)][..], &round(0), &round(2)].concat();
-        assert_eq!(round_starts(&events, &[4]), [2]);
-        assert!(round_starts(&events, &[2]).is_empty());
     }
 
     #[test]

@@ -1,7 +1,6 @@
 //! What an explanation claims about a run, as plain data. Its sentences are written from this alone, and the audit in
 //! `tests/audit` checks each claim against the run.
 
-pub use super::fields::Field;
 use crate::network::Cause;
 use crate::node::NodeId;
 
@@ -101,23 +100,19 @@ pub enum Act {
     Action,
     /// The node gets the request of the step's action.
     GetsRequest,
-    /// The node handles a message, which has these fields among others.
-    Receives { kind: &'static str, from: NodeId, fields: Vec<Field> },
+    /// The node handles a message.
+    Receives { kind: &'static str, from: NodeId },
     /// The node handles the timer of the step's action.
     TimesOut,
     /// The node emits its note with this index.
     Note { index: usize, kind: &'static str },
-    /// The node sends a message of this kind to each of these nodes. All that it sends of this kind has these fields.
-    Sends { kind: &'static str, to: Vec<NodeId>, fields: Vec<Field> },
+    /// The node sends a message of this kind to each of these nodes.
+    Sends { kind: &'static str, to: Vec<NodeId> },
     /// The node gives its answer with this index to a client.
     Answers { index: usize },
     /// The text of a cell of the node changes. A cell without values has no text. Before a restart, a cell has its
     /// value from before the crash.
     Changes { column: usize, was: String, now: String },
-    /// A cell of the node has values of the form `KEY:VALUE`, and the one with this key changes.
-    ChangesEntry { column: usize, key: String, was: String, now: String },
-    /// A cell of the node has this text before and after the step.
-    Keeps { column: usize, text: String },
     /// The node crashes before the step is complete.
     IsCutShort,
 }
@@ -151,9 +146,6 @@ pub enum Remark {
     },
     /// A variation that does not have the failure has this step, and the failing run has no step like it.
     Awaited { step: StepFacts, variation: Variation },
-    /// At this frame, which may also be that of a deadline, the running nodes are exactly these, and have these texts in
-    /// this column. A cell with a tone has its values for a text. A part in which no node has a value is left out.
-    Cells { frame: usize, column: usize, groups: Vec<(String, Vec<NodeId>)> },
     /// The settings at the failure have this configuration warning.
     Warning(String),
     /// A variation that does not have the failure differs at this step.

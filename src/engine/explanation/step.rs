@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::fields::Field;
+pub use super::fields::Field;
 
 /// How the steps of an explanation were chosen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
@@ -90,9 +90,9 @@ pub struct StepInput {
 #[serde(rename_all = "camelCase")]
 pub struct StepChange {
     /// The id of its column.
-    pub column: &'static str,
+    pub column: String,
     /// The title of its column.
-    pub title: &'static str,
+    pub title: String,
     /// Its text before the step. For a restart, that is its text before the crash.
     pub before: String,
     /// Its text after the step.
@@ -149,9 +149,9 @@ pub struct SourceLine {
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct ColumnRead {
     /// Its id.
-    pub column: &'static str,
+    pub column: String,
     /// Its title.
-    pub title: &'static str,
+    pub title: String,
     /// The nodes whose value violates the property.
     pub nodes: Vec<String>,
 }

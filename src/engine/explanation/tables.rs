@@ -119,7 +119,7 @@ fn columns(writer: Writer<'_>, line: &Line) -> Vec<usize> {
     let record = record_at(if is_missing { writer.good } else { writer.records }, step.frame);
     let declared = match main_act(line, step, record) {
         Act::Note { index, .. } => declared_columns(record, index, writer.failure),
-        Act::Changes { column, .. } | Act::ChangesEntry { column, .. } | Act::Keeps { column, .. } => vec![column],
+        Act::Changes { column, .. } => vec![column],
         _ => Vec::new(),
     };
     if declared.is_empty() && !record.is_outside() { changed_columns(record, writer.failure) } else { declared }
@@ -134,11 +134,7 @@ fn headline(writer: Writer<'_>, line: &Line) -> String {
             *steps = Vec::from_iter(main_step(line).cloned());
         }
         for step in steps {
-            let mut act = main_act(line, step, record_at(writer.records, step.frame));
-            if let Act::Receives { fields, .. } | Act::Sends { fields, .. } = &mut act {
-                fields.clear();
-            }
-            step.acts = vec![act];
+            step.acts = vec![main_act(line, step, record_at(writer.records, step.frame))];
         }
     }
     let text = Writer { has_causes: false, ..writer }.event(&Line { subject, remarks: Vec::new() }).text;

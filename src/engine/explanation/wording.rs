@@ -260,23 +260,11 @@ impl Writer<'_> {
                 let opening = format!("{}at {} ", self.condition(variation, event), clock(step.at_ms));
                 self.text(self.phrases(self.good, step), &opening)
             }
-            Remark::Cells { column, groups, .. } => self.cells(*column, groups),
             Remark::Warning(warning) => warning.clone(),
             Remark::Instead { frame, difference, variation } => {
                 self.instead(record_at(self.records, *frame), difference, &self.condition(variation, event), is_alone)
             }
         }
-    }
-
-    /// "“Term” is now 2 at a and b, and 1 at c."
-    fn cells(&self, column: usize, groups: &[(String, Vec<NodeId>)]) -> String {
-        let mut sentence = format!("“{}” is now ", self.failure.info.columns[column].title);
-        for (index, (text, nodes)) in groups.iter().enumerate() {
-            let text = if text.is_empty() { "empty" } else { text };
-            let (conjunction, mark) = if index + 1 == groups.len() { ("and ", ".") } else { ("", ", ") };
-            sentence += &format!("{conjunction}{text} at {}{mark}", self.names(nodes));
-        }
-        sentence
     }
 
     fn end_of_fault(&self, fault: &Record, at: &str, place: &str, is_partial: bool, is_alone: bool) -> String {

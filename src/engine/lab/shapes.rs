@@ -13,7 +13,7 @@ use super::checker::{
 };
 use super::{Caption, Completion, Diagnostic, Difference, Hit, MarkLabel};
 use crate::check::{Coverage, Doubt};
-use crate::explanation::{statement, step};
+use crate::explanation::step;
 use crate::scenario::provenance::{CountedSteps, Finding, TitleClause};
 use crate::scenario::syntax::{ParsedScript, ScriptAction, ScriptLine};
 use crate::view::{
@@ -96,7 +96,7 @@ fn written() -> String {
         step::SourceKind,
         step::SourceLine,
         step::ColumnRead,
-        statement::Field,
+        step::Field,
         ChainEvent,
         FailureTable,
         RequestWitness,

@@ -48,6 +48,15 @@ impl<P: Model> Cursor<P> {
         switched
     }
 
+    /// Moves on to a world that the caller has computed from this one by `step`, and checks the properties.
+    #[doc(hidden)]
+    pub fn adopt(&mut self, world: World<P>, step: Step<P>) {
+        self.observed.world = world;
+        self.position.frame += 1;
+        self.observed.observe(&step);
+        self.step = Some(step);
+    }
+
     /// Applies a valid action and moves to the frame that it leads to.
     pub(super) fn take_checked(&mut self, at_ms: u64, action: Action<P>, run: &mut RunStep<'_, P>) -> Turns {
         let step = self.step.get_or_insert_with(Step::blank);
