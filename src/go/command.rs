@@ -4,15 +4,15 @@ use std::io::Write;
 use std::time::Instant;
 
 use consensus_lab_host::output::print_error;
+use consensus_lab_host::progress::ms_since;
 use consensus_lab_host::system::Interrupt;
-use consensus_lab_host::{CallError, lanes, to_json};
+use consensus_lab_host::{CallError, lanes, page, to_json};
 
 use crate::lab::{self, Assignment, Lab};
-use crate::progress::ms_since;
 use crate::report::Report;
 use crate::scope::{Part, Scope, Skipped};
 use crate::toolchain::{Built, Toolchain};
-use crate::{Environment, Go, Verdict, page, saved};
+use crate::{Environment, Go, Verdict, saved};
 
 /// For each lab.
 const TIME_LIMIT_MS: u64 = 60_000;
@@ -47,7 +47,7 @@ impl Go {
             && !report.is_interrupted
             && page::is_wanted()
         {
-            page::open(finding);
+            page::open(&finding.module_file, &finding.script_file);
         }
         Ok(report.verdict())
     }

@@ -6,16 +6,17 @@ use std::path::Path;
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::scenario::read_with;
 use consensus_lab_host::args::DEFAULT_SEED;
+use consensus_lab_host::page;
 use consensus_lab_host::system::shown;
 use serde::Serialize;
 
+use crate::Environment;
 use crate::faults::Faults;
 use crate::options::RAFT_CHECKS;
 use crate::play::{Answered, COMPACTED, Hint, LINEARIZABLE, Record, Signature, Stage, node_name};
 use crate::saved::{Failure, MODULE, SCRIPT};
 use crate::sources::{Place, SOURCES, Sources};
 use crate::trace::{Step, Trace};
-use crate::{Environment, page};
 
 const HINTS_MAX: usize = 4;
 const ANSWERS_MAX: usize = 12;

@@ -6,15 +6,15 @@ use std::time::Instant;
 
 use consensus_lab_api::registry::Registry;
 use consensus_lab_api::view::count_of;
-use consensus_lab_host::lanes;
 use consensus_lab_host::output::print_error;
+use consensus_lab_host::progress::{Progress, ms_since};
 use consensus_lab_host::system::shown;
+use consensus_lab_host::{lanes, page};
 use serde::{Deserialize, Serialize};
 
 use crate::finding::Finding;
 use crate::groups::{Example, GROUPS_MAX, Groups};
 use crate::play::Stage;
-use crate::progress::{Progress, ms_since};
 use crate::report::Report;
 use crate::saved::{self, Failure};
 use crate::scope::{Part, Scope, Skipped};
@@ -23,7 +23,7 @@ use crate::sources::Sources;
 use crate::tester::Trial;
 use crate::toolchain::Built;
 use crate::totals::Totals;
-use crate::{Environment, pace, page, shrink};
+use crate::{Environment, pace, shrink};
 
 /// The percentages of the time limit at which the shrinking of the plan, that of the script, and that of the stalls end.
 const SHRINK_ENDS_PERCENT: [u64; 3] = [65, 90, 100];
@@ -178,7 +178,11 @@ impl<'a> Lab<'a> {
         let is_over = || ms_since(began) >= limit_ms || is_stopped();
         let search = Search { stage: self.stage(&is_over), seed, runs_max, threads, keeps_going };
         let mut progress = Progress::begin();
-        let limited = search.run(groups, totals, &mut |totals| progress.show(totals));
+        let limited = search.run(groups, totals, &mut |totals| {
+            progress.show(|| {
+                format!("{}, {} s of simulated time", count_of(totals.runs, "run"), totals.simulated_ms / 1_000)
+            });
+        });
         progress.end();
         limited
     }

@@ -8,7 +8,9 @@ pub mod args;
 mod error;
 pub mod lanes;
 pub mod output;
+pub mod page;
 pub mod process;
+pub mod progress;
 pub mod system;
 
 pub use error::CallError;

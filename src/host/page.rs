@@ -3,10 +3,9 @@
 use std::env;
 use std::io::{self, IsTerminal};
 
-use crate::finding::Finding;
-use consensus_lab_host::output::print_error;
-use consensus_lab_host::process::{self, Program};
-use consensus_lab_host::system::is_windows;
+use crate::output::print_error;
+use crate::process::{self, Program};
+use crate::system::is_windows;
 
 /// Without this option, npx would download whatever has the package's name.
 const ARGUMENTS_OF_NPX: [&str; 2] = ["--no-install", "consensus-lab"];
@@ -34,6 +33,7 @@ fn quoted(path: &str, is_windows: bool) -> String {
     }
 }
 
+/// Asks the user, if there is one at a terminal.
 pub fn is_wanted() -> bool {
     if !(io::stdin().is_terminal() && io::stdout().is_terminal()) {
         return false;
@@ -45,14 +45,14 @@ pub fn is_wanted() -> bool {
 }
 
 /// Returns when the user stops the server.
-pub fn open(finding: &Finding) {
+pub fn open(module: &str, script: &str) {
     // The npm package names its own launcher.
     let own = env::var("CONSENSUS_LAB_NODE").ok().zip(env::var("CONSENSUS_LAB_LAUNCHER").ok());
     let (name, mut args) = match &own {
         Some((node, launcher)) => (node.as_str(), vec![launcher.as_str()]),
         None => (npx(), ARGUMENTS_OF_NPX.to_vec()),
     };
-    args.extend(["serve", "--open", "--plugin", &finding.module_file, &finding.script_file]);
+    args.extend(["serve", "--open", "--plugin", module, script]);
     if let Err(why) = process::run(&Program { name, args: &args, env: &[], is_interactive: true }) {
         print_error(&format!(
             "The page is in the npm package, and {name} cannot be run: {why}. Install Node.js, or use `run --tables --plugin`."

@@ -3,15 +3,14 @@
 use std::io::{self, IsTerminal, Write};
 use std::time::Instant;
 
-use consensus_lab_api::view::count_of;
-use consensus_lab_host::output::print_error;
+use crate::output::print_error;
 
-use crate::totals::Totals;
-
+/// The real time since then.
 pub fn ms_since(start: Instant) -> u64 {
     start.elapsed().as_millis() as u64
 }
 
+/// The progress line on the standard error.
 pub struct Progress {
     began: Instant,
     next_ms: u64,
@@ -19,23 +18,23 @@ pub struct Progress {
 }
 
 impl Progress {
+    /// Starts the clock.
     pub fn begin() -> Self {
         Self { began: Instant::now(), next_ms: 0, is_terminal: io::stderr().is_terminal() }
     }
 
-    pub fn show(&mut self, totals: &Totals) {
+    /// Writes the time and the counts, if a line is due. Their text must not get shorter.
+    pub fn show(&mut self, counts: impl FnOnce() -> String) {
         let now_ms = ms_since(self.began);
         if now_ms < self.next_ms {
             return;
         }
         let (start, end, period_ms) = if self.is_terminal { ("\r", "", 200) } else { ("", "\n", 10_000) };
-        let seconds = now_ms / 1_000;
-        let runs = count_of(totals.runs, "run");
-        let simulated = totals.simulated_ms / 1_000;
-        _ = write!(io::stderr(), "{start}Searching for {seconds} s: {runs}, {simulated} s of simulated time{end}");
+        _ = write!(io::stderr(), "{start}Searching for {} s: {}{end}", now_ms / 1_000, counts());
         self.next_ms = now_ms + period_ms;
     }
 
+    /// Ends a line that is being rewritten.
     pub fn end(&self) {
         if self.is_terminal {
             print_error("");
