@@ -64,10 +64,7 @@ impl Controls {
     /// The sizes with which neither a control run nor any of `all` runs reaches what control runs reach with others.
     pub fn gaps(&self, all: &Reach) -> Vec<Gap> {
         let mut gaps = self.reach.gaps();
-        gaps.retain_mut(|Gap { goal, sizes }| {
-            sizes.retain(|nodes| all.hits(goal, Some(*nodes)) == 0);
-            !sizes.is_empty()
-        });
-        gaps
+        gaps.retain(|gap| !gap.sizes.is_empty());
+        all.unreached(gaps)
     }
 }

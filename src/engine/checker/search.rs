@@ -310,7 +310,8 @@ impl Search {
     }
 
     /// What all strategies have reached together, and what they have not.
-    fn reach(&self) -> (Reach, Vec<Gap>) {
+    #[doc(hidden)]
+    pub fn reach(&self) -> (Reach, Vec<Gap>) {
         let mut all = self.explorer.as_ref().map(|explorer| explorer.reach.clone()).unwrap_or_default();
         self.lanes().for_each(|lane| all.add(&lane.reach));
         self.controls.iter().for_each(|controls| all.add(&controls.reach));

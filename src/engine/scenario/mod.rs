@@ -76,6 +76,8 @@ mod redundancy;
 mod request_status;
 mod roles;
 mod run;
+#[doc(hidden)]
+pub mod saved_failure;
 mod script_cursor;
 #[doc(hidden)]
 pub mod stepper;

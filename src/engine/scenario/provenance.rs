@@ -76,12 +76,28 @@ pub(super) fn finding(title: &[TitleClause], description: &str) -> Option<Findin
     Some(Finding { summary: summary.to_owned(), bounds: bounds.trim().to_owned() })
 }
 
+/// The comments above a script's first line. A user may have put notes and blank lines before those of a search.
+fn comments_above(script: &str) -> impl Iterator<Item = &str> {
+    let lines = script.trim_start_matches('\u{feff}').lines().map(str::trim).filter(|line| !line.is_empty());
+    lines.map_while(|line| line.strip_prefix('#')).map(str::trim)
+}
+
+fn stated_steps(comment: &str) -> Option<usize> {
+    number_between(comment, " is violated after ", " step")
+}
+
+/// Whether a search wrote the script, so that each of its lines was once possible.
+pub fn is_found(script: &str) -> bool {
+    let title = lines_of(script).into_iter().find(|line| line.keyword == "title").unwrap_or_default();
+    finding(&title_clauses(&title.args.join(" ")), "").is_some()
+        || comments_above(script).any(|line| stated_steps(line).is_some() || line.starts_with("Expected “"))
+}
+
 /// The steps of a counterexample; `None` unless the script is the checker's, and time stands still in it.
 pub fn counted_steps(script: &str) -> Option<CountedSteps> {
-    let comment = leading_comment(script);
-    let is_changed = comment.first() == Some(&ORIGINAL);
-    let head = comment.get(usize::from(is_changed));
-    let steps = head.and_then(|head| number_between(head, " is violated after ", " step"));
+    let comment = Vec::from_iter(comments_above(script));
+    let is_changed = comment.contains(&ORIGINAL);
+    let steps = comment.iter().copied().find_map(stated_steps);
     // A link of version 0.1.0 may have only the checker's title.
     let title = script.lines().next()?.strip_prefix("title ").unwrap_or_default().trim();
     let has_title = title.starts_with("Without ") && title.ends_with(" breaks");

@@ -129,6 +129,18 @@ impl Reach {
         gaps
     }
 
+    /// What is left of the gaps of another search, given what these runs have reached.
+    pub fn unreached(&self, mut gaps: Vec<Gap>) -> Vec<Gap> {
+        gaps.retain_mut(|Gap { goal, sizes }| {
+            if sizes.is_empty() {
+                return self.rows.iter().all(|row| row.goal != *goal || row.hits == 0);
+            }
+            sizes.retain(|nodes| self.hits(goal, Some(*nodes)) == 0);
+            !sizes.is_empty()
+        });
+        gaps
+    }
+
     /// The tally of these runs, in which those that have held within a gap of their search are undecided.
     pub fn judge(&self, tally: &Tally, gaps: &[Gap]) -> Tally {
         let is_in =

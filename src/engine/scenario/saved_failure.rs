@@ -1,0 +1,75 @@
+//! A counterexample as a regression test: it fails with the code that it was found in, and holds once that is fixed.
+//!
+//! A fix may prevent the very message or timer that a line needs. Such a line is skipped, but only in a script that a
+//! search wrote. In any other script it is more likely a typo, and stays an error.
+
+use super::diagnostic::{Diagnostic, quoted};
+use super::expectation::BROKEN_MARK;
+use super::plan::Scenario;
+use super::provenance::is_found;
+use super::run::{Measured, Remarks, measure_fully, without_impossible_actions};
+use super::syntax::{lines_of, parse_action};
+
+/// The script of a counterexample with a title that names `property`, and with the claim that it holds.
+pub fn as_test(script: &str, property: &str) -> String {
+    let mut test = format!("title      {property} breaks\n");
+    for line in lines_of(script.trim_end()) {
+        match (&*line.keyword, &line.args[..]) {
+            ("title" | "verdict", _) => {}
+            ("expect", [mark, claim @ ..]) if mark == BROKEN_MARK => {
+                test.extend(["expect     ", &claim.join(" "), "\n"]);
+            }
+            _ => test.extend([&line.text, "\n"]),
+        }
+    }
+    test + "verdict    holds\n"
+}
+
+/// The run of a script with code that may have changed since the script was written.
+#[non_exhaustive]
+pub struct Replay {
+    /// The scenario without the skipped lines.
+    pub scenario: Scenario,
+    pub measured: Measured,
+    pub remarks: Remarks,
+    /// A warning for each skipped line.
+    pub skipped: Vec<Diagnostic>,
+}
+
+/// Plays a scenario that was read from `script`, and compares it with its verdict.
+///
+/// # Errors
+/// A line of a handwritten script is impossible, a line names an unknown timer, or nothing is left to play.
+pub fn replay(script: &str, scenario: Scenario, seed: u64) -> Result<Replay, Diagnostic> {
+    let error = match measure_fully(&scenario, seed) {
+        Ok((measured, remarks)) => return Ok(Replay { scenario, measured, remarks, skipped: Vec::new() }),
+        Err(error) if is_found(script) => error,
+        Err(error) => return Err(error),
+    };
+    let (rest, impossible) = without_impossible_actions(&scenario, seed)?;
+    if let Some(unknown) = impossible.iter().find_map(|why| unknown_timer(&scenario, why.line?)) {
+        return Err(unknown);
+    }
+    let (measured, remarks) = measure_fully(&rest, seed)?;
+    let starts = rest.timed.iter().filter(|planned| planned.line == rest.nodes_line).count();
+    if measured.frames <= starts {
+        let message = format!("{} No other step of the run is possible either.", error.message);
+        return Err(Diagnostic { message, ..error });
+    }
+    let warning = |why: Diagnostic| Diagnostic {
+        message: format!("Skipped, because the code now makes it impossible: {}", why.message),
+        is_warning: true,
+        nearest: None,
+        ..why
+    };
+    Ok(Replay { scenario: rest, measured, remarks, skipped: impossible.into_iter().map(warning).collect() })
+}
+
+/// The parser knows the names of messages and requests, but not those of timers. Renaming one fixes nothing.
+fn unknown_timer(scenario: &Scenario, line: u32) -> Option<Diagnostic> {
+    let planned = scenario.timed.iter().chain(&scenario.framed).find(|planned| planned.line == line)?;
+    let action = parse_action(&planned.words);
+    let plugin = scenario.info().ok()?.loaded.as_ref()?;
+    (action.verb == "force" && plugin.lacks_timer(&action.subject))
+        .then(|| Diagnostic::at_line(line, format!("The protocol has no timer {}.", quoted(&action.subject))))
+}
