@@ -6,6 +6,7 @@ use super::observation_log::LoggedObservation;
 use super::observed::{ObservedWorld, PropertyStatus, Turns};
 use crate::info::PropertyInfo;
 use crate::model::Model;
+use crate::network::SimRng;
 use crate::schedule::earliest;
 use crate::world::{Action, ActionError, RunStep, Step, World, WorldConfig};
 
@@ -36,6 +37,20 @@ impl<P: Model> Cursor<P> {
         self.world().check(&action)?;
         self.take_checked(at_ms, action, &mut |ctx, input| input.pass(ctx));
         Ok(())
+    }
+
+    /// Like [`take`](Self::take), with `run` in place of the node's step.
+    #[doc(hidden)]
+    pub fn take_with(&mut self, at_ms: u64, action: Action<P>, run: &mut RunStep<'_, P>) -> Result<(), ActionError> {
+        self.world().check(&action)?;
+        self.take_checked(at_ms, action, run);
+        Ok(())
+    }
+
+    /// Gives the rest of the run other random delays and losses.
+    #[doc(hidden)]
+    pub fn reseed(&mut self, seed: u64) {
+        self.observed.world.rng = SimRng::new(seed);
     }
 
     /// Switches a rule now. Unlike the action, this does not leave a recording: the run follows that until the rule

@@ -82,7 +82,7 @@ pub struct World<P: Model> {
     frame: u64,
     /// The time of the last external action.
     disturbed_ms: u64,
-    rng: SimRng,
+    pub(crate) rng: SimRng,
     /// The seed, if the protocol reads the clock.
     clock_seed: Option<u64>,
     /// Quiet timers are extended only if they are due before this time.
