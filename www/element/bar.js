@@ -19,7 +19,7 @@ import { renderTimeline } from '../view/timeline.js';
 /** Minimum timeline span of an open-ended run, so that the playhead does not race during the first seconds. */
 const STORY_MIN_MS = 10_000;
 
-/** More tables than this are not numbered on the timeline. */
+/** The highest number that a pin of the timeline has room for. */
 const NUMBERED_MAX = 99;
 
 /** @type {WeakMap<object, ReturnType<typeof createEras>>} */
@@ -89,17 +89,17 @@ function numberedMarks(scene) {
   const { steps, series } = scene.shown;
   const compared = comparedSteps(scene);
   const labels = steps?.branches[0] === status.branch ? steps.labels : [];
-  /** @type {{frame: number, timeMs?: number, label?: string}[] | undefined} */
+  /** @type {{frame: number, timeMs?: number, label?: string, number?: number}[] | undefined} */
   const moments = compared ? [...new Set(compared)].map((frame, at) => ({ frame, label: labels[at] })) : series?.tables;
-  if (!moments || moments.length > NUMBERED_MAX) return null;
-  return moments.map(({ frame, timeMs: own, label }, index) => {
+  if (!moments || Math.max(moments.length, moments.at(-1)?.number ?? 0) > NUMBERED_MAX) return null;
+  return moments.map(({ frame, timeMs: own, label, number }, index) => {
     // A table may come some steps after the event that it is about.
     const latest = marks.findLast((one) => one.frame <= frame && one.frame > (moments[index - 1]?.frame ?? -1));
     const isLate = !compared && own === undefined;
     const timeMs = own ?? (isLate && latest?.frame !== frame ? timeAt(scene, frame) : status.endMs);
     const plain = { frame, timeMs, kind: /** @type {const} */ ('news'), words: '', label: '' };
     const mark = latest?.frame === frame ? latest : { ...plain, ...(isLate && latest), frame, timeMs };
-    return { ...mark, label: (mark.kind !== 'failure' && label) || mark.label, number: index + 1 };
+    return { ...mark, label: (mark.kind !== 'failure' && label) || mark.label, number: number ?? index + 1 };
   });
 }
 

@@ -80,6 +80,7 @@ function stepping({ lab, exclusive, shown, playback, walk, menus, send }) {
   const toTable = async (by) => {
     const status = await exclusive(() => lab.status());
     const frame = loadedPanes()?.nextTable(tables(), selected(), by);
+    if (shown.series?.steps) return walk.seek(frame ?? status.frame);
     if (by > 0 && isRealTime() && (frame === undefined || frame === tables().at(-1))) return toPresent();
     if (frame !== undefined) return walk.seek(frame);
     const isOver = shown.recorded.has(status.branch) && !shown.hasActions;
@@ -152,6 +153,14 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
       shown.tab = tab;
       shown.followed = { branch: lab.status().branch, frame: failure };
       await walk.seek(frame);
+      reveal(layout.main);
+    },
+    'show-steps': async ({ failure }) => {
+      const { branch } = lab.status();
+      const seen = shown.seenTables.get(branch) ?? { usual: [], extent: '', added: [] };
+      shown.seenTables.set(branch, { ...seen, isTold: true, failure });
+      Object.assign(shown, { tab: 'over-time', isToolWanted: false, followed: null });
+      await walk.seek(failure);
       reveal(layout.main);
     },
     dim: async ({ isOn, failure }) => {

@@ -31,7 +31,7 @@ export function drawScene(scene) {
   for (const part of [layout.outcome, layout.story, layout.main, layout.bar]) part.dataset['moment'] = model.id;
   const violation = violationAt(scene, model.frame);
   shown.failure = loadedExplanation()?.chooseFailure(scene, violation);
-  loadedExplanation()?.drawExplanation(scene, shown.isExplained ? shown.failure : undefined);
+  loadedExplanation()?.drawExplanation(scene, shown.isExplained && !shown.series?.steps ? shown.failure : undefined);
   drawFrame(scene);
   drawNotice(scene);
   if (!shown.isHome) {
@@ -68,6 +68,7 @@ function drawFrame({ layout, shown, model }) {
   setAttribute(body, 'data-split', isSplit(shown));
   setAttribute(body, 'data-tools', hasTools(shown));
   setAttribute(body, 'data-explained', !layout.explanation.hidden);
+  setAttribute(body, 'data-steps', Boolean(shown.series?.steps));
   setAttribute(body, 'data-few', shown.rowsMax <= FEW_ROWS);
   setAttribute(body, 'data-free', shown.isFree);
   setAttribute(body, 'data-skimmed', shown.isSkimmed);

@@ -8,7 +8,8 @@ import { showsTrace } from './scene.js';
 import { chooseTables, replayedBy, scopeOf } from './table-series.js';
 import { violationAt } from './violation.js';
 import { mainFailureOf } from '../run/marks.js';
-import { lastFrameOf, placeOf, shortChainOf } from '../text/chain.js';
+import { stopsOf } from '../run/stops.js';
+import { hasSteps, lastFrameOf, placeOf, shortChainOf } from '../text/chain.js';
 import { show } from '../view/dom.js';
 import { renderExplanation } from '../view/explanation.js';
 
@@ -60,6 +61,8 @@ export function drawExplanation(scene, at) {
   if (!known || !violation) return;
   const { frame, explanation } = known;
   const isOverTime = shown.tab === 'over-time';
+  // An author's frames keep Over time, so the steps cannot be shown there.
+  const offersSteps = hasSteps(explanation) && stopsOf(shown, model.status).length === 0;
   /** @param {Explanation['chain'][number]} event */
   const lineOf = (event) => ({
     event,
@@ -82,7 +85,8 @@ export function drawExplanation(scene, at) {
         scene.redraw();
       },
       remedy: explanation === undefined ? null : remedyAt(scene, frame, explanation?.rules ?? []),
-      lines: explanation?.chain.map(lineOf) ?? [],
+      offersSteps,
+      lines: explanation && !offersSteps ? explanation.chain.map(lineOf) : [],
       shortLines: explanation ? shortChainOf(explanation).map(lineOf) : [],
       names: frame.rows.map(({ name }) => name),
       isClosable: shown.isGuided || !isOverTime,

@@ -2,7 +2,10 @@
  * The failures of a run. The engine explains one on demand, and the scene is drawn again once it has.
  */
 
+import { withTimeout } from '../engine/engine-error.js';
+import { explainOnce } from '../run/explain-once.js';
 import { mainFailureOf } from '../run/marks.js';
+import { hasSteps } from '../text/chain.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 /** @typedef {import('../engine/shapes.js').Explanation} Explanation */
@@ -16,6 +19,18 @@ const KNOWN_MAX = 16;
 
 /** @type {WeakMap<object, Map<string, Known>>} */
 const runs = new WeakMap();
+
+/** @type {((scene: Scene, explanation: Explanation) => void) | undefined} */
+let stepsView;
+
+/** Draws the steps of an explanation. It has been loaded by the time that `failureAt` gives one with steps. */
+export const loadedSteps = () => stepsView;
+
+async function loadSteps() {
+  const { drawSteps, loadStyle } = await import('./steps.js');
+  const sheet = await loadStyle();
+  stepsView = (scene, explanation) => drawSteps(scene, explanation, sheet);
+}
 
 /**
  * The frame of a failure, and its explanation if that has been computed. This starts the computation.
@@ -40,13 +55,14 @@ export function failureAt({ lab, model, shown, redraw }, at) {
   if (all.size > KNOWN_MAX) all.delete(all.keys().next().value);
   if (!known.isAsked && !shown.isSkimmed) {
     known.isAsked = true;
-    const done = (/** @type {Explanation | null} */ explanation) => {
+    const done = async (/** @type {Explanation | null} */ explanation) => {
+      if (hasSteps(explanation)) await withTimeout(loadSteps(), 'Its steps could not be loaded.');
       known.explanation = explanation;
       // The branch was left before the work began.
       if (!explanation && lab.status().branch !== model.status.branch) all.delete(key);
     };
     const failed = (/** @type {Error} */ { message }) => Object.assign(known, { explanation: null, error: message });
-    lab.explain(at).then(done).catch(failed).then(redraw);
+    explainOnce(lab, at).then(done).catch(failed).then(redraw);
   }
   return known;
 }

@@ -4,6 +4,7 @@
 
 import { drawCardPicture, treeAt } from './card-picture.js';
 import { noteUsedColumns } from './columns.js';
+import { loadedSteps } from './failures.js';
 import { clockOf, isCounted, isInteractive, showsTrace } from './scene.js';
 import { REQUIRED_COLUMNS, isUnrecorded } from './table-series.js';
 import { violationAt } from './violation.js';
@@ -12,8 +13,8 @@ import { stopsOf } from '../run/stops.js';
 import { grouped } from '../text/format.js';
 import { renderCaption } from '../view/caption.js';
 import { NODES_MAX } from '../view/cluster.js';
-import { mistakeNotes } from '../view/explanation.js';
-import { renderOverTime } from '../view/over-time.js';
+import { addMistake } from '../view/explanation.js';
+import { closeOverTime, renderOverTime } from '../view/over-time.js';
 import { cardColumns } from '../view/parts/card-columns.js';
 import { renderTable } from '../view/parts-table.js';
 
@@ -35,7 +36,8 @@ export function drawOverTime(scene) {
   const isRealTime = lab.realTime?.presentMs(status) !== undefined;
   const table = tables[current];
   // The last table stands for the end of the run, where nothing has changed since.
-  const isAtTable = table?.frame === status.frame || (status.frame === status.frames && !isAuthored && !isRealTime);
+  const isAtEnd = status.frame === status.frames && !isAuthored && !isRealTime && !series.steps;
+  const isAtTable = table?.frame === status.frame || isAtEnd;
   if (table && isAtTable && !isPlaying)
     series.clockMs = timeOf(scene, table, lab.frame({ frame: table.frame, isTextOnly: true }));
   if (!isPending) {
@@ -43,6 +45,11 @@ export function drawOverTime(scene) {
     const nearest = table ?? tables[0];
     shown.snapFrom = undefined;
     if (isDue && nearest) send({ do: 'seek', frame: nearest.frame });
+  }
+  if (series.steps && explanation) {
+    closeOverTime(layout.panes['over-time']);
+    loadedSteps()?.(scene, explanation);
+    return;
   }
   // An assertion can fail at a frame that already has its table.
   const failures = new Set(marks.filter(({ kind }) => kind === 'failure').map(({ frame }) => frame));
@@ -61,6 +68,7 @@ export function drawOverTime(scene) {
       tables: tables.map(({ frame, since }) => ({ frame, key: `${since}.${frame}.${failures.has(frame)}` })),
       told,
       canTell,
+      hasSteps: series.hasSteps ?? false,
       current,
       isSelected: isAtTable || isPlaying,
       isWaiting: isPending || isPlaying || isRealTime,
@@ -147,7 +155,7 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   renderCaption(hosts.caption, { caption: { ...caption, headline, text: text ?? '' }, names, isTitled: true });
   hosts.caption.querySelector('.label')?.remove();
   if (headline === '') hosts.caption.querySelector('h3')?.remove();
-  if (table.instead) hosts.caption.append(...mistakeNotes(table, names));
+  if (table.instead) addMistake(hosts.caption, table, names);
   return { when, frame, hasTree, drawTable, ...headingOf(scene, table, frame, caption) };
 }
 

@@ -118,7 +118,10 @@ export function drawPanels(scene) {
   const isExplained = !layout.explanation.hidden;
   show(layout.toolTabs, !isFixed && (!shown.isGuided || shown.isToolWanted));
   show(layout.toolBody, !isFixed && !isExplained);
-  show(/** @type {HTMLElement} */ (layout.toolTabs.firstElementChild), shown.failure !== undefined);
+  show(
+    /** @type {HTMLElement} */ (layout.toolTabs.firstElementChild),
+    shown.failure !== undefined && !shown.series?.steps,
+  );
   for (const tab of layout.toolTabs.children)
     setAttribute(tab, 'aria-pressed', String(tab.getAttribute('data-tool') === (isExplained ? 'why' : shown.tool)));
   if (layout.toolBody.hidden) return;

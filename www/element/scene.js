@@ -162,12 +162,12 @@ export function isPictured(shown) {
 
 /**
  * A guide or the Over time view takes the tool panel's space, unless a tool was requested or a failure is to be
- * explained there.
+ * explained there. The steps of a failure explain it by themselves.
  * @param {Shown} shown
  */
-export function hasTools({ controls, isGuided, isToolWanted, tab, failure, isExplained, isHome }) {
+export function hasTools({ controls, isGuided, isToolWanted, tab, failure, isExplained, isHome, series }) {
   const hasRoom = isGuided ? isExplained === true : tab !== 'over-time' || failure !== undefined;
-  return controls === 'full' && !isHome && (isToolWanted || hasRoom);
+  return controls === 'full' && !isHome && (isToolWanted || (hasRoom && !series?.steps));
 }
 
 /** @param {Shown} shown */

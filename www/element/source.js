@@ -60,7 +60,7 @@ function createView(first, files, sheet) {
   let [file = ''] = files.keys();
   /** Null until the view first opens or is put away. @type {boolean | null} */
   let isOpen = null;
-  /** The other views need their width, so it is beside one only if it was asked for there. */
+  /** Most other views need their width, so it is beside one only if it was asked for there. */
   let askedTab = '';
   /** @type {Choice | null} */
   let choice = null;
@@ -94,9 +94,9 @@ function createView(first, files, sheet) {
     const button = /** @type {Element} */ (target).closest('.source-place');
     if (!(button instanceof HTMLElement)) return;
     if (!host.contains(button)) opener = button;
-    // The line of a chain gets the click too, and goes to its table by itself. A card of Over time does not.
+    // A step or a line of a chain gets the click too, and goes there by itself. A card of Over time does not.
     const table = button.closest('.moment')?.getAttribute('data-table');
-    const frame = Number(table ?? button.closest('.chain-go')?.getAttribute('data-frame') ?? status.frame);
+    const frame = Number(table ?? button.closest('.chain-go, .step')?.getAttribute('data-frame') ?? status.frame);
     if (table) send({ do: 'seek', frame });
     choose(button.dataset['file'] ?? '', Number(button.dataset['line']), [momentOf(), momentOf(frame)], false);
   };
@@ -117,7 +117,7 @@ function createView(first, files, sheet) {
     // The lines of the failing step itself may be innocent.
     const lead = status.frame === mainFailureOf(lab, model.marks) ? titled : undefined;
     if ((lead || marks.length > 0) && shown.isWide) isOpen ??= true;
-    show(host, isOpen === true && ['state', askedTab].includes(shown.tab));
+    show(host, isOpen === true && (['state', askedTab].includes(shown.tab) || Boolean(shown.series?.steps)));
     setAttribute(toggle, 'aria-expanded', String(!host.hidden));
     setAttribute(layout.body, 'data-source', !host.hidden);
     if (!choice?.moments.includes(momentOf())) choice = null;

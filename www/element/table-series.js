@@ -1,6 +1,7 @@
 /**
  * Chooses the tables of Over time: the author's frames, or else the engine's choice. A failure that is known from the
- * start is told by the tables of its explanation, and a replay with other rules has tables at the same moments.
+ * start is told by the steps or the tables of its explanation, and a replay with other rules has tables at the same
+ * moments.
  *
  * No table is shown until that is settled. From then on tables are only appended, unless the reader asks for others.
  */
@@ -8,15 +9,17 @@
 import { explainedOn, failureAt } from './failures.js';
 import { initialSwitches } from './remedy.js';
 import { isChanged, mainFailureOf } from '../run/marks.js';
+import { stepOf } from '../run/steps.js';
 import { stopsOf } from '../run/stops.js';
 import { appended, tablesToEnd } from '../run/tables.js';
-import { lastFrameOf } from '../text/chain.js';
+import { hasSteps, lastFrameOf } from '../text/chain.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 /** @typedef {import('../engine/shapes.js').Explanation} Explanation */
 /**
- * A table without `text` gets the engine's caption. `label` names it on the timeline.
- * @typedef {Partial<import('../engine/shapes.js').FailureTable> & {frame: number, since: number, label?: string}} Table
+ * A table without `text` gets the engine's caption. `label` and `number` name it on the timeline.
+ * @typedef {Partial<import('../engine/shapes.js').FailureTable> & {frame: number, since: number, label?: string,
+ *   number?: number}} Table
  */
 /**
  * @typedef {object} Series
@@ -26,6 +29,8 @@ import { lastFrameOf } from '../text/chain.js';
  * @property {number} told - how many of the tables, from the first on, tell the failure or its replay
  * @property {boolean} canTell - the user can choose between those and all tables
  * @property {Explanation | null | undefined} [explanation] - the one that the told tables come from
+ * @property {Explanation['steps']} [steps] - the rows that are shown instead of cards; `tables` has their frames
+ * @property {boolean} [hasSteps] - the failure can be told by such rows
  * @property {import('../view/story.js').Suggestion[]} [actions] - those to offer, if the user can act
  * @property {number} [clockMs] - the time of the selected table, while the run is paused there
  */
@@ -71,9 +76,14 @@ export function chooseTables(scene) {
   if (lab.realTime?.isRunning) seen.isTold ??= false;
   if (failure !== undefined && explanation === undefined && seen.isTold !== false)
     return { ...(shown.series?.branch === branch ? shown.series : { ...plain, tables: [] }), isPending: true };
+  if (explanation && !replayed && hasSteps(explanation)) {
+    seen.isTold ??= true;
+    if (seen.isTold) return { ...plain, ...bySteps(explanation, model.start) };
+    return { ...plain, tables: withAdded(scene, seen, seen.usual, null), canTell: true, hasSteps: true };
+  }
   // An older core chooses no tables.
   const own = explanation?.tables ?? [];
-  const chosen = replayed ? inReplay(scene, own) : own.map((table, index) => labelled(table, index, own.length));
+  const chosen = replayed ? inReplay(scene, own) : own.map((table, index) => labelled(table, index, own));
   seen.isTold ??= chosen.length > 0;
   const told = seen.isTold ? chosen : [];
   const frames = seen.usual.map(({ frame }) => frame);
@@ -82,11 +92,26 @@ export function chooseTables(scene) {
   return { ...plain, tables, told: count, canTell: chosen.length > 0, explanation: count > 0 ? explanation : null };
 }
 
+/** @param {Explanation} explanation @param {number} start */
+function bySteps(explanation, start) {
+  const { steps } = explanation;
+  // A deadline can expire after a step that has no part in the failure.
+  const moments = steps.some(({ frame }) => frame === explanation.frame) ? steps : [...steps, explanation];
+  const tables = moments.map(({ frame, timeMs }) => ({
+    frame,
+    timeMs,
+    since: Math.max(0, frame - 1),
+    number: stepOf(frame, start),
+  }));
+  return { steps, tables, explanation };
+}
+
 /** A branch that the reader makes in this view keeps the tables before its action. @param {Scene} scene @returns {Seen} */
-function inherited({ shown: { series }, model: { status } }) {
+function inherited({ shown: { series, seenTables }, model: { status } }) {
   const { parent, fork = 0 } = status.branches.find(({ id }) => id === status.branch) ?? {};
   if (!series || series.branch !== parent || fork === 0) return { usual: [], extent: '', added: [] };
-  const before = series.tables.filter(({ frame }) => frame <= fork);
+  const tables = series.steps ? (seenTables.get(series.branch)?.usual ?? []) : series.tables;
+  const before = tables.filter(({ frame }) => frame <= fork);
   return { usual: appended(before, [fork + 1]), extent: '', added: [], isTold: false };
 }
 
@@ -146,10 +171,11 @@ function withAdded(scene, seen, tables, explanation) {
   return added.length === 0 ? tables : [...tables, ...added].sort((one, other) => one.frame - other.frame);
 }
 
-/** @param {Table} table @param {number} index @param {number} count @returns {Table} */
-function labelled(table, index, count) {
-  const label = table.instead ? 'Mistake' : index === 0 ? 'Set-up' : undefined;
-  return { ...table, text: table.headline ? table.text : undefined, label: index + 1 < count ? label : undefined };
+/** @param {Table} table @param {number} index @param {Table[]} all @returns {Table} */
+function labelled(table, index, all) {
+  const isSetUp = index === 0 && all.some(({ instead }) => instead);
+  const label = table.instead ? 'Mistake' : isSetUp ? 'Set-up' : undefined;
+  return { ...table, text: table.headline ? table.text : undefined, label: index + 1 < all.length ? label : undefined };
 }
 
 /** The line of the chain that has led to the shown frame. @param {Scene} scene @param {Explanation} explanation */

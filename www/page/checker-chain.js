@@ -3,11 +3,12 @@
  */
 
 import { openLab } from '../engine/lab.js';
-import { lastFrameOf, placeOf, shortChainOf } from '../text/chain.js';
+import { hasSteps, lastFrameOf, placeOf, shortChainOf } from '../text/chain.js';
 import { h } from '../view/dom.js';
 
 /**
- * A section that fills itself once the chain is known. It stays empty for a result that violates nothing.
+ * A section that fills itself once the chain is known. It stays empty for a result that violates nothing. Where no rule
+ * prevents the failure it has only the headline, since Over time shows the steps.
  * @param {string} script
  * @param {import('../engine/messages.js').Setup['core']} core
  * @param {(frame: number) => void} show
@@ -18,15 +19,23 @@ export function renderChainOf(script, core, show) {
     const lab = await openLab(script, { engine: 'in-page', ...(core ? { core } : {}) });
     const explain = async () => {
       await lab.finish();
-      return { explanation: await lab.explain(lab.mainFailure() ?? 0), start: lab.startFrame() };
+      const frame = lab.mainFailure() ?? 0;
+      const summary = lab.failure(frame);
+      // Without rules the replays are not needed here, unless an older core has only a chain.
+      const isRuleless = lab.setup.rules.length === 0 && summary?.steps !== undefined;
+      return { explanation: isRuleless ? summary : await lab.explain(frame), start: lab.startFrame() };
     };
     const { explanation, start } = await explain().finally(lab.dispose);
     if (!explanation) return;
+    if (hasSteps(explanation) || explanation.chain.length === 0) {
+      section.append(h('h3', { text: explanation.headline }));
+      return;
+    }
     const lines = shortChainOf(explanation).map((event) => {
       const go = h('button', { type: 'button', class: 'checker-link', text: placeOf(explanation, event, start) });
       go.addEventListener('click', () => show(lastFrameOf(event)));
-      const instead = event.instead !== '' && h('small', { text: event.instead });
-      return h('li', { class: event.instead === '' ? '' : 'is-turn' }, go, h('span', {}, event.text, instead));
+      const instead = event.instead !== '' && h('div', { text: event.instead });
+      return h('li', { class: event.instead === '' ? '' : 'is-turn' }, go, h('div', {}, event.text, instead));
     });
     const details = explanation.chain
       .filter(({ detail }) => detail !== '')

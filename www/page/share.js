@@ -211,7 +211,7 @@ async function slides(element, frames) {
     })),
   );
   const [link, css] = await Promise.all([element.toURL(), fetchCss(import.meta.url, 'slides.css')]);
-  return toSlides({ title: lab.setup.title, link, slides: made }, css);
+  return toSlides({ title: lab.setup.title, link, slides: made, start: lab.startFrame() }, css);
 }
 
 /**

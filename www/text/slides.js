@@ -3,7 +3,8 @@
  * the notes, and printing gives one slide per page.
  */
 
-import { placeOf, shortChainOf } from './chain.js';
+import { hasSteps, placeOf, shortChainOf } from './chain.js';
+import { stepRows } from './steps.js';
 import { escaped } from './tables.js';
 
 /** @typedef {import('../engine/messages.js').Mark} Mark */
@@ -15,8 +16,11 @@ import { escaped } from './tables.js';
  * @property {number} columns - the table's column count
  * @property {string} picture - as SVG
  * @property {string[]} notes - why it happened
- * @property {import('../engine/shapes.js').Explanation | null} [explanation] - of a failure; it gets the next slide
+ * @property {import('../engine/shapes.js').Explanation | null} [explanation] - of a failure; it gets the next slides
  */
+
+/** About so many lines of steps fit a slide, with so many characters in each of a row's cells. */
+const SLIDE = { lines: 16, cellChars: 45 };
 
 /** The priority of each kind of mark; lower is more important. @type {Record<Mark['kind'], number>} */
 const WEIGHTS = {
@@ -70,9 +74,10 @@ show();
  * @param {string} run.title
  * @param {string} run.link - a URL that opens the run in the lab
  * @param {Slide[]} run.slides
+ * @param {number} [run.start] - the frame after which steps are counted
  * @param {string} css - inlined as it is
  */
-export function toSlides({ title, link, slides }, css) {
+export function toSlides({ title, link, slides, start = 0 }, css) {
   const bodies = slides.flatMap(({ time, sentence, table, columns, picture, notes, explanation }) => {
     const moment = [
       `<h1>${escaped(explanation ? `${explanation.headline}.` : sentence)}</h1>`,
@@ -82,7 +87,9 @@ export function toSlides({ title, link, slides }, css) {
       '</div>',
       `<aside>${notes.map((note) => `<p>${escaped(note)}</p>`).join('')}</aside>`,
     ];
-    return [moment, ...(explanation ? [chainSlide(explanation)] : [])].map((lines) => ({ time, lines }));
+    if (!explanation) return [{ time, lines: moment }];
+    const how = hasSteps(explanation) ? stepSlides(explanation, start) : [chainSlide(explanation, start)];
+    return [moment, ...how].map((lines) => ({ time, lines }));
   });
   const pages = bodies.map(({ time, lines }, place) => {
     const head = `<p>${escaped(title)} · ${escaped(time)} · ${place + 1} of ${bodies.length + 1}</p>`;
@@ -106,11 +113,55 @@ ${pages.join('\n')}
 `;
 }
 
-/** @param {import('../engine/shapes.js').Explanation} explanation */
-function chainSlide(explanation) {
+/** @param {import('../engine/shapes.js').Explanation} explanation @param {number} start */
+function chainSlide(explanation, start) {
   const lines = shortChainOf(explanation).map((event) => {
     const instead = event.instead === '' ? '' : ` <em>${escaped(event.instead)}</em>`;
-    return `<li><time>${placeOf(explanation, event)}</time> <span>${escaped(event.text)}${instead}</span></li>`;
+    return `<li><time>${placeOf(explanation, event, start)}</time> <span>${escaped(event.text)}${instead}</span></li>`;
   });
   return ['<h1>How it happened</h1>', '<ol class="chain">', ...lines, '</ol>'];
+}
+
+/** As many slides as the steps need. @param {import('../engine/shapes.js').Explanation} explanation @param {number} start */
+function stepSlides(explanation, start) {
+  /** @type {string[][]} */
+  const pages = [];
+  let free = 0;
+  for (const { html, lines } of stepRows(explanation, start).map(stepHtml)) {
+    if (lines > free) {
+      pages.push([]);
+      free = SLIDE.lines;
+    }
+    pages.at(-1)?.push(html);
+    free -= lines;
+  }
+  const heads = ['Step', 'Node', 'Handles', 'Changes', 'Sends'].map((title) => `<th scope="col">${title}</th>`);
+  return pages.map((rows) => [
+    '<h1>How it happened</h1>',
+    `<table class="steps"><caption>${escaped(explanation.stepsSummary)}</caption><tr>${heads.join('')}</tr>`,
+    ...rows,
+    '</table>',
+  ]);
+}
+
+/** A row, and an estimate of its height. @param {import('./steps.js').StepRow} row */
+function stepHtml({ step, number, time, fields, sent, repeats, changes, messages }) {
+  const plain = (/** @type {string[]} */ ...texts) => texts.filter(Boolean).map((text) => ({ text, tag: 'div' }));
+  const changed = changes.map(({ name, whole, isViolating }) => ({
+    text: `${name} ${whole.before} → ${whole.after}`,
+    tag: isViolating ? 'strong' : 'div',
+  }));
+  const cells = [
+    plain(number, time),
+    plain(step.node),
+    plain(step.input.text, [fields, sent].filter(Boolean).join(' · '), repeats),
+    [...changed, ...plain(...step.notes)],
+    plain(...messages, ...step.replies),
+  ];
+  const heights = cells.map((all) => all.reduce((sum, { text }) => sum + Math.ceil(text.length / SLIDE.cellChars), 0));
+  const html = cells.map(
+    (all) => `<td>${all.map(({ text, tag }) => `<${tag}>${escaped(text)}</${tag}>`).join('')}</td>`,
+  );
+  // The padding takes half a line.
+  return { html: `<tr>${html.join('')}</tr>`, lines: Math.max(...heights) + 0.5 };
 }

@@ -13,7 +13,7 @@
  *   | {do: 'mark', by: -1 | 1}
  *   | {do: 'failure'}
  *   | {do: 'explain', isOpen: boolean} | {do: 'follow-chain', failure: number, frame: number, tab?: Tab}
- *   | {do: 'dim', isOn: boolean, failure?: number}
+ *   | {do: 'dim', isOn: boolean, failure?: number} | {do: 'show-steps', failure: number}
  *   | {do: 'play'} | {do: 'pause'} | {do: 'toggle'}
  *   | {do: 'finish'}
  *   | {do: 'replay-with', lines: string[], name: string}

@@ -30,6 +30,7 @@ import { addendumOf } from './violation.js';
  * @property {Explanation | null | undefined} explanation - undefined while it is being computed, null if there is none
  * @property {string} error - why there is none, if that is a fault
  * @property {() => void} onRetry
+ * @property {boolean} offersSteps - a button leads to the steps of the failure, in place of the chain
  * @property {Line[]} lines - the whole chain
  * @property {Line[]} shortLines - what is shown of it at first
  * @property {Remedy | null} remedy
@@ -49,7 +50,8 @@ import { addendumOf } from './violation.js';
  */
 export function renderExplanation(host, data, send) {
   const { violation, explanation, remedy, isClosable, hasSource } = data;
-  const signature = [violation, explanation ?? String(explanation), remedy, isClosable, hasSource, data.isWhole];
+  const content = data.offersSteps ? explanation?.stepsSummary : (explanation?.chain ?? String(explanation));
+  const signature = [violation, content, explanation?.needs, remedy, isClosable, hasSource, data.isWhole];
   once(host, JSON.stringify(signature), () => {
     const sections = [whatOf(data, send), howOf(data, send), detailsOf(data, send)];
     const body = h('div', { class: 'explanation-body' }, ...sections);
@@ -75,15 +77,14 @@ export function renderExplanation(host, data, send) {
 }
 
 /**
- * What the table of the mistake has below its caption.
+ * Completes the caption of the mistake's table: first what the rule would do, and last the step's messages.
+ * @param {HTMLElement} caption
  * @param {{instead?: string, messages?: string[]}} table
  * @param {readonly string[]} names
  */
-export function mistakeNotes({ instead = '', messages = [] }, names) {
-  return [
-    ...messages.map((text) => h('div', { class: 'step-message', text })),
-    h('div', { class: 'instead' }, ...prose(instead, names)),
-  ];
+export function addMistake(caption, { instead = '', messages = [] }, names) {
+  caption.querySelector('p')?.before(h('div', { class: 'instead' }, ...prose(instead, names)));
+  caption.append(...messages.map((text) => h('div', { class: 'step-message', text })));
 }
 
 /** @param {ExplanationData} data @param {Send} send */
@@ -118,6 +119,12 @@ function howOf(data, send) {
     const busy = h('p', { class: 'help', 'aria-busy': 'true', text: 'Replaying the run …' });
     return h('div', { class: 'explanation-how' }, label, busy);
   }
+  if (data.offersSteps) {
+    const look = { class: `button show-steps${data.remedy?.action ? '' : ' primary'}`, text: 'Show the steps' };
+    const summary = h('p', {}, ...prose(explanation.stepsSummary, data.names));
+    const go = button(send, { do: 'show-steps', failure: violation.frame }, look);
+    return h('div', { class: 'explanation-how' }, label, summary, go);
+  }
   const { lines, shortLines, isWhole } = data;
   if (lines.some(({ event }, index) => event.text !== shortLines[index]?.event.text)) {
     const look = { type: 'button', class: 'link whole-chain', 'aria-expanded': String(isWhole) };
@@ -146,7 +153,7 @@ function lineOf({ event, place, frame }, { violation, names, hasSource }, send) 
       ...prose(event.text, names),
       ' ',
       hasSource ? h('button', timeLook, time) : time,
-      event.instead !== '' && h('small', { class: 'instead' }, ' ', ...prose(event.instead, names)),
+      event.instead !== '' && h('span', { class: 'instead' }, ' ', ...prose(event.instead, names)),
     ),
   );
   onPress(go, send, { do: 'follow-chain', failure: violation.frame, frame });

@@ -24,6 +24,7 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
  * @property {readonly {frame: number, key: string}[]} tables - a card is built once for each key
  * @property {number} told - so many of the first tables tell a failure, and are kept in view together
  * @property {boolean} canTell - the user can choose between those and all tables
+ * @property {boolean} hasSteps - that choice leads to the steps of the failure instead
  * @property {number} current - the index of the last table that is not after the shown frame; -1 before the first
  * @property {boolean} isSelected - false while the run is paused between two tables
  * @property {boolean} isWaiting - tables will come without the reader's help
@@ -107,6 +108,7 @@ export function renderOverTime(host, data, send) {
     made.scroller.addEventListener('scroll', () => drawCards(made), { passive: true });
     const sizes = new ResizeObserver(() =>
       requestAnimationFrame(() => {
+        if (strips.get(host) !== made) return sizes.disconnect();
         draw(made);
         fit(made);
       }),
@@ -124,6 +126,16 @@ export function renderOverTime(host, data, send) {
   if (drawn === strip.drawn && strip.width > 0) return;
   strip.drawn = drawn;
   draw(strip);
+}
+
+/** Frees the host for another view. @param {HTMLElement} host */
+export function closeOverTime(host) {
+  const strip = strips.get(host);
+  if (!strip) return;
+  setTall(strip, false);
+  host.classList.remove('is-told', 'is-terse');
+  host.replaceChildren();
+  strips.delete(host);
 }
 
 /** @param {Strip} strip */
@@ -179,7 +191,7 @@ function measure(strip) {
 function draw(strip) {
   const { tables, current, canGoOn, hasPictures, edition, told, canTell } = strip.data;
   show(strip.all, canTell);
-  setText(strip.all, told > 0 ? 'All tables' : 'Main tables');
+  setText(strip.all, told > 0 ? 'All tables' : strip.data.hasSteps ? 'Show the steps' : 'Main tables');
   strip.host.classList.toggle('is-told', told > 0);
   show(strip.columns, strip.data.hasColumnMenu);
   // Not a custom property, which every cell would inherit and be restyled for.

@@ -196,6 +196,7 @@ function draw(host, state) {
     const share = (hostWidth - 0.1) / slots.reduce((sum, { width }) => sum + width, nameWidth);
     table.style.fontSize = share < 1 && share >= SHRUNK_MIN ? `calc(var(--cell) * ${Math.floor(share * 20) / 20})` : '';
   }
+  if (data.corner && !data.heading) setText(/** @type {Element} */ (table.querySelector('th > span')), data.corner);
   setText(/** @type {Element} */ (table.caption?.firstChild), data.caption ?? '');
   drawWindows(state);
 

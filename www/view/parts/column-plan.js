@@ -41,6 +41,7 @@
  * @property {Map<number, number>} [ranks] - the only columns to choose from, ranked as by `rankColumns`
  * @property {string[]} [explained] - for a full table: the ids of the columns that an open explanation is about
  * @property {string[]} [preferred] - for a full table: the ids of the columns that a request has changed
+ * @property {string} [corner] - the heading of the names, which says when the table is: "After step 6"
  * @property {boolean} [isCompact]
  * @property {boolean} [isNarrow]
  */
@@ -56,6 +57,8 @@ export const TEXT_MAX = 24;
 const TEXT_STEP = 8;
 /** The width of “crashed” below a node's name. */
 const STATUS_WIDTH = 2.6;
+/** The width of “After step 99”. */
+const CORNER_WIDTH = 5.8;
 
 const CHIP = 1.68;
 const ARROW = 1.55;
@@ -168,7 +171,7 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
   const names = [...survey.names, ...(setup.parts ?? []).map(({ id }) => id)];
   const longestName = Math.min(TEXT_MAX / 2, Math.max(0, ...names.map(textWidth)));
   const widthFor = (/** @type {number} */ text) => text * survey.scale + (isTight ? 1.15 : 1.6);
-  let nameWidth = widthFor(Math.max(isCompact ? 0 : STATUS_WIDTH, longestName));
+  let nameWidth = widthFor(Math.max(isCompact ? 0 : STATUS_WIDTH, wishes.corner ? CORNER_WIDTH : 0, longestName));
   const { ranks, late } = rankColumns(setup, survey, wishes, rows);
   const sized = (/** @type {number} */ index) => sizeOf(setup, survey, index, isTight);
   let free = hostWidth - nameWidth - 0.4;

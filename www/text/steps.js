@@ -1,0 +1,74 @@
+/**
+ * Words for the steps that a failure needs. A step has the number that the player gives it, so the numbers of
+ * successive rows can have gaps.
+ */
+
+import { clock, count, grouped, list } from './format.js';
+
+/** @typedef {import('../engine/shapes.js').FailureStep} FailureStep */
+/** @typedef {import('../engine/shapes.js').StepChange} StepChange */
+/** @typedef {ReturnType<typeof stepRows>[number]} StepRow */
+
+/** If the two values of a change are longer than this together, their brief form omits what they share. */
+const BRIEF_CHARS_MAX = 24;
+
+/**
+ * @param {Pick<import('../engine/shapes.js').Explanation, 'steps' | 'reads'>} explanation
+ * @param {number} start - the last frame of a counterexample's start state, after which steps are counted
+ */
+export function stepRows({ steps, reads }, start) {
+  const isTimed = steps.some(({ timeMs }) => timeMs !== steps[0]?.timeMs);
+  const numberOf = (/** @type {number | null} */ frame) =>
+    frame !== null && frame > start ? grouped(frame - start) : '';
+  const isRead = (/** @type {StepChange} */ change) => reads.some(({ column }) => column === change.column);
+  const weightOf = (/** @type {StepChange} */ change) => (change.isViolating ? 2 : Number(isRead(change)));
+  return steps.map((step) => {
+    const sent = numberOf(step.input.sentFrame);
+    return {
+      step,
+      number: numberOf(step.frame),
+      time: isTimed ? clock(step.timeMs) : '',
+      fields: step.input.fields.map(({ name, value }) => `${name} ${value || '–'}`.trim()).join(' · '),
+      sent: sent && `sent in ${sent}`,
+      repeats: step.repeats > 0 ? `Repeats ${count(step.repeats, 'more time')}` : '',
+      changes: step.changes
+        .toSorted((one, other) => weightOf(other) - weightOf(one))
+        .map((change) => ({ ...changeWords(change), isViolating: change.isViolating, isRead: weightOf(change) > 0 })),
+      kinds: [...new Set(step.messages.map(({ kind }) => kind))].join(', '),
+      messages: step.messages.map(({ kind, to, text }) => `${kind} to ${list(to)}${text && `: ${text}`}`),
+      sentence: sentenceOf(step, sent),
+    };
+  });
+}
+
+/** @param {StepChange} change */
+function changeWords({ title, before, after }) {
+  const whole = { before: before || '–', after: after || '–' };
+  // An abbreviation keeps its capitals.
+  const name = title.replace(/^\p{Lu}(?!\p{Lu})/u, (letter) => letter.toLowerCase());
+  return { name, whole, brief: before.length + after.length > BRIEF_CHARS_MAX ? withoutShared(whole) : whole };
+}
+
+/** Replaces the words that both values start or end with by an ellipsis. @param {{before: string, after: string}} values */
+function withoutShared({ before, after }) {
+  const [old, now] = [before.split(' '), after.split(' ')];
+  const most = Math.min(old.length, now.length);
+  let head = 0;
+  while (head < most && old[head] === now[head]) head += 1;
+  let tail = 0;
+  while (head + tail < most && old.at(-1 - tail) === now.at(-1 - tail)) tail += 1;
+  const shortened = (/** @type {string[]} */ words) => {
+    const own = words.slice(head, words.length - tail).join(' ');
+    return own === '' ? '…' : `${head > 0 ? '… ' : ''}${own}${tail > 0 ? ' …' : ''}`;
+  };
+  return { before: shortened(old), after: shortened(now) };
+}
+
+/** @param {FailureStep} step @param {string} sent - the number of the step that sent its message, if it has one */
+function sentenceOf({ node, input: { kind, name, from, text } }, sent) {
+  if (kind === 'timer') return `The timer ${name} fires at ${node}.`;
+  if (kind === 'request') return `${node} handles the request “${name}”.`;
+  if (kind !== 'message') return `${text}.`;
+  if (sent === '') return `${node} handles the ${name} from ${from}.`;
+  return `${node} handles the ${name} that ${from === node ? 'it' : from} sent in step ${sent}.`;
+}
