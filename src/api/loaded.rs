@@ -87,6 +87,12 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
         false
     }
 
+    /// Whether it is certain that no node ever has a timer with this word.
+    #[doc(hidden)]
+    fn lacks_timer(&self, _word: &str) -> bool {
+        false
+    }
+
     /// Whether its first request decides the outcome, so that only faults during that request test anything.
     #[doc(hidden)]
     fn is_one_shot(&self) -> bool {

@@ -93,25 +93,8 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
         Ok::<_, Diagnostic>(search)
     };
     let mut search = start().map_err(|error| CallError::Usage(error.to_string()))?;
-    let mut tuning = find.options.tuning.get();
-    let count = if search.has_lanes() { std::mem::replace(&mut tuning.threads, 1).min(lanes::LANES_MAX) } else { 1 };
-    search.tune(tuning);
-    let help = |lane, send: &dyn Fn(String) -> bool| {
-        let Ok(mut search) = start() else { return };
-        search.set_lane(lane);
-        while !search.advance() && send(to_json(&search.lane_report())) {}
-        send(to_json(&search.lane_report()));
-        std::mem::forget(search);
-    };
-    let stopped = lanes::run(count, &help, |receive| {
-        supervisor.finish_search("Searching", &mut search, |search| {
-            for lane in 1..count {
-                while let Some(report) = receive(lane, false).and_then(|text| serde_json::from_str(&text).ok()) {
-                    search.merge_lane(lane, report);
-                }
-            }
-            search.advance()
-        })
+    let stopped = with_lanes(&mut search, find.options.tuning.get(), &start, |search, advance| {
+        supervisor.finish_search("Searching", search, advance)
     });
     let known = search.known();
     let mut report = search.report();
@@ -157,6 +140,35 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
         write!(out, "{}", explained.map(|it| explanation::text(&it, "# ")).unwrap_or_default())?;
     }
     Ok(if found.is_some() { Status::Passed } else { Status::Failed })
+}
+
+/// Calls `main` while copies of a search, which `start` makes, run on other cores. `main` gets the search, and a
+/// function that advances it with what they have found.
+pub fn with_lanes<T>(
+    search: &mut Search,
+    mut tuning: Tuning,
+    start: &(dyn Fn() -> Result<Search, Diagnostic> + Sync),
+    main: impl FnOnce(&mut Search, &dyn Fn(&mut Search) -> bool) -> T,
+) -> T {
+    let count = if search.has_lanes() { std::mem::replace(&mut tuning.threads, 1).min(lanes::LANES_MAX) } else { 1 };
+    search.tune(tuning);
+    let help = |lane, send: &dyn Fn(String) -> bool| {
+        let Ok(mut search) = start() else { return };
+        search.set_lane(lane);
+        while !search.advance() && send(to_json(&search.lane_report())) {}
+        send(to_json(&search.lane_report()));
+        std::mem::forget(search);
+    };
+    lanes::run(count, &help, |receive| {
+        main(search, &|search| {
+            for lane in 1..count {
+                while let Some(report) = receive(lane, false).and_then(|text| serde_json::from_str(&text).ok()) {
+                    search.merge_lane(lane, report);
+                }
+            }
+            search.advance()
+        })
+    })
 }
 
 /// Writes text in lines that start with `prefix`. Lines after the first are indented.

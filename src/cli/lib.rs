@@ -32,6 +32,7 @@ mod sweep;
 mod table_layout;
 mod tables;
 mod tally;
+mod test;
 mod trace;
 mod wildcards;
 
@@ -57,32 +58,11 @@ const CLOSED_PIPE_STATUS: u8 = 141;
 /// Runs, checks and renders scenarios of the Consensus Lab.
 #[derive(Parser)]
 #[command(name = NAME, version = VERSION, propagate_version = true, args_override_self = true)]
-#[command(after_help = "Exit status: 0 all passed, 1 some failed, 2 wrong usage or an unreadable or invalid file.\n\
+#[command(after_help = "To begin: `consensus-lab new` writes mine.js, and `consensus-lab test mine.js` tests it.\n\n\
+                        Exit status: 0 all passed, 1 some failed, 2 wrong usage or an unreadable or invalid file.\n\
                         `find` exits with 0 if it finds a counterexample and with 1 if not.")]
 enum Command {
-    Run(run::Run),
-    Go(go::Go),
-    Rules(rules::Rules),
-    #[command(alias = "sift")]
-    Lint(lint::Lint),
-    #[command(alias = "judge")]
-    Linearizability(linearizability::Linearizability),
-    Trace(trace::Trace),
-    Find(find::Find),
-    Check(find::Check),
-    #[command(alias = "harms")]
-    Counterexamples(counterexamples::Counterexamples),
-    Render(render::Render),
-    Mdbook(render::Book),
-    Swarm(swarm::Swarm),
-    Sweep(sweep::Sweep),
-    Merge(merge::Merge),
-    New(plugins::New),
-    /// Write .br and .gz copies of a folder's scripts and modules (only in the npm package)
-    Compress {
-        /// The folder, with its subfolders
-        folder: String,
-    },
+    // The help has this order, so the everyday commands come first.
     /// Serve the lab page on 127.0.0.1 (only in the npm package: npx consensus-lab serve)
     Serve {
         /// The port; 0 takes any free port [default: 8080, or the next free port]
@@ -96,6 +76,30 @@ enum Command {
         /// Open the page in the default browser
         #[arg(long)]
         open: bool,
+    },
+    New(plugins::New),
+    Test(test::Test),
+    Go(go::Go),
+    Run(run::Run),
+    Find(find::Find),
+    Swarm(swarm::Swarm),
+    Rules(rules::Rules),
+    #[command(alias = "sift")]
+    Lint(lint::Lint),
+    #[command(alias = "judge")]
+    Linearizability(linearizability::Linearizability),
+    Trace(trace::Trace),
+    Check(find::Check),
+    #[command(alias = "harms")]
+    Counterexamples(counterexamples::Counterexamples),
+    Render(render::Render),
+    Mdbook(render::Book),
+    Sweep(sweep::Sweep),
+    Merge(merge::Merge),
+    /// Write .br and .gz copies of a folder's scripts and modules (only in the npm package)
+    Compress {
+        /// The folder, with its subfolders
+        folder: String,
     },
 }
 
@@ -142,6 +146,7 @@ impl Command {
     fn execute(self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         match self {
             Self::Run(command) => command.execute(cx, plugins, out),
+            Self::Test(command) => command.execute(cx, plugins, out),
             Self::Go(command) => go::execute(&command, cx, plugins, out),
             Self::Rules(command) => command.execute(cx, out),
             Self::Lint(command) => command.execute(cx, out),
@@ -183,9 +188,12 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
     let is_long = matches!(command, Command::Swarm(_) | Command::Sweep(_));
     let mut stdout: &mut dyn Write = if is_long { &mut stdout } else { &mut output::Finishing(stdout) };
     let out: &mut dyn Write = if is_verbatim { &mut stdout } else { &mut output::Escaping(stdout) };
-    // It loads its own plug-in, and reports on that itself.
-    let is_go = matches!(command, Command::Go(_));
-    if is_long || is_go || matches!(command, Command::Find(_) | Command::Check(_) | Command::Counterexamples(_)) {
+    // These load their own plug-in, and report on that themselves.
+    let has_own_plugin = matches!(command, Command::Go(_) | Command::Test(_));
+    if is_long
+        || has_own_plugin
+        || matches!(command, Command::Find(_) | Command::Check(_) | Command::Counterexamples(_))
+    {
         plugins.expect_search();
     }
     let done = plugins.register(registry, &files).map_err(CallError::Usage).and_then(|loaded| {
@@ -193,7 +201,7 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
         let file = command.output_file(&files)?;
         let execute = |out: &mut dyn Write| {
             let done = command.execute(&Context::new(registry).with_plugins(loaded, &files), plugins, out);
-            if is_go {
+            if has_own_plugin {
                 return done;
             }
             for warning in &plugins.warnings() {

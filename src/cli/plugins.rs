@@ -12,7 +12,7 @@ use super::{CallError, Status};
 
 const OPTION: &str = "plugin";
 /// The commands that run no protocol, or bring their own.
-const WITHOUT_PLUGINS: [&str; 6] = ["go", "linearizability", "trace", "new", "serve", "help"];
+const WITHOUT_PLUGINS: [&str; 7] = ["test", "go", "linearizability", "trace", "new", "serve", "help"];
 
 /// Loads protocols at run time. Errors are sentences for the user.
 pub trait Plugins {
@@ -109,7 +109,7 @@ impl New {
         let created = OpenOptions::new().write(true).create_new(true).open(&file);
         let written = created.and_then(|mut created| created.write_all(source.as_bytes()));
         written.map_err(|error| CallError::Usage(cannot_write(Path::new(&file), &error)))?;
-        writeln!(out, "Wrote {file}. Try: consensus-lab find --plugin {file} --protocol {name} --off vote_once")?;
+        writeln!(out, "Wrote {file}. Test it now, and after each edit: consensus-lab test {file}")?;
         Ok(Status::Passed)
     }
 }

@@ -17,8 +17,8 @@ use consensus_lab_api::erased::Erased;
 use consensus_lab_api::view::Outcome;
 use consensus_lab_engine::lab::{Explanation, swarm};
 use consensus_lab_engine::scenario::{
-    Claim, Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play, unmatched_values,
-    without_impossible_actions,
+    Claim, Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play, saved_failure,
+    unmatched_values, without_impossible_actions,
 };
 
 /// The version of the JSON format. Adding a field keeps it; changing or removing one increments it.
@@ -97,11 +97,22 @@ pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
 
 fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
     let mut skipped = Vec::new();
+    // With another seed or transport, an impossible line says nothing about the code.
+    let is_as_written = run.seed.is_none() && run.transport.is_none();
     let outcome = prepare(cx, run, text).and_then(|(mut scenario, seed, seed_label)| {
         let mut measured = measure_fully(&scenario, seed);
         if measured.is_err() && run.rules.is_some() && play::<Erased>(&cx.read(text, run.transport)?, seed).is_ok() {
             (scenario, skipped) = without_impossible_actions(&scenario, seed)?;
+            for why in &mut skipped {
+                why.message.insert_str(0, "Skipped, because --rules makes it impossible: ");
+                why.is_warning = true;
+            }
             measured = measure_fully(&scenario, seed);
+        } else if measured.is_err() && is_as_written && cx.plugin_file(scenario.module.protocol).is_some() {
+            let replay = saved_failure::replay(text, scenario, seed)?;
+            scenario = replay.scenario;
+            skipped = replay.skipped;
+            measured = Ok((replay.measured, replay.remarks));
         }
         let (measured, remarks) = measured?;
         let ids: Vec<&str> = scenario.info()?.columns.iter().map(|column| column.id).collect();
@@ -134,11 +145,7 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         unmatched.retain(|warning| others.iter().all(|other| other.line != warning.line));
         others.append(&mut unmatched);
     }
-    others.extend(skipped.into_iter().map(|why| Diagnostic {
-        message: format!("Skipped, because --rules makes it impossible: {}", why.message),
-        is_warning: true,
-        ..why
-    }));
+    others.extend(skipped);
     Report { file: shown(path), done, tables, outcome, others, saved: None }
 }
 

@@ -65,7 +65,7 @@ pub(crate) fn write(name: &str, out: &mut dyn Write) -> Result<Status, CallError
   cd {name}
   rustup target add wasm32-unknown-unknown
   cargo build --release --target wasm32-unknown-unknown
-  consensus-lab find --plugin target/wasm32-unknown-unknown/release/plugin.wasm --protocol {name} --off vote_once"
+  consensus-lab test target/wasm32-unknown-unknown/release/plugin.wasm --failures failures"
     )?;
     Ok(Status::Passed)
 }

@@ -22,7 +22,7 @@ use super::system::{Interrupt, cannot_write, portable, write_with_folders};
 use super::tally::{Runs, Totals, Variants};
 use super::{CallError, Context, Status, args, explanation, lanes};
 
-const SEEDS: u64 = 50;
+pub const SEEDS: u64 = 50;
 /// Unless a transport is named, a plug-in runs over sockets with this many seeds, and then with one in this many. Those
 /// runs take twice the events, and mostly test the sockets.
 const SOCKETS_PERIOD: usize = 10;

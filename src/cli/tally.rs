@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::Status;
 
 /// Fewer runs of a variant may all be undecided by chance.
-const VARIANT_RUNS_MIN: u64 = 10;
+pub const VARIANT_RUNS_MIN: u64 = 10;
 
 /// The runs of each protocol, by the variant of its workload. The passes of one say nothing about another.
 #[derive(Default)]
@@ -25,7 +25,7 @@ impl Variants {
 #[derive(Clone, Default)]
 pub struct Runs {
     pub tally: Tally,
-    reach: Reach,
+    pub reach: Reach,
 }
 
 impl Runs {
@@ -51,7 +51,7 @@ pub struct Totals {
     pub tally: Tally,
     /// A sentence for each protocol of which no run is decided, and for each gap.
     #[serde(default)]
-    untested: Vec<String>,
+    pub untested: Vec<String>,
     #[serde(default)]
     remedies: Vec<String>,
 }

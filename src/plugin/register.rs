@@ -241,6 +241,11 @@ impl Loaded for Registered {
         self.code.description().members == Members::Fixed
     }
 
+    fn lacks_timer(&self, word: &str) -> bool {
+        // The sockets have timers of their own.
+        self.transport == Transport::Direct && crate::timers::read(self.code.description(), word).is_err()
+    }
+
     fn work_us(&self) -> u64 {
         self.code.0.as_ref().map_or(0, |plugin| plugin.work_us())
     }

@@ -1,0 +1,106 @@
+//! `test`: replays a plug-in's saved failures, searches for a new one, and saves that.
+
+mod report;
+mod saved;
+mod search;
+
+use std::io::Write;
+use std::num::NonZeroUsize;
+use std::path::PathBuf;
+use std::slice;
+
+use consensus_lab_host::{lanes, page, to_json};
+
+use crate::output::print_error;
+use crate::system::{portable, shown};
+use crate::{CallError, Context, Plugins, SEED, Status, args};
+use report::{Failure, Report, Verdict};
+use search::Conclusion;
+
+/// Test your protocol: replay its saved failures, search for a new one, and save that
+///
+/// Exits with 0 only if the properties held.
+#[derive(clap::Args)]
+pub struct Test {
+    /// The protocol, as a JavaScript or wasm file; `new` writes one
+    file: PathBuf,
+    /// The folder of its saved failures [default: NAME.failures, beside the file]
+    #[arg(long, value_name = "FOLDER")]
+    failures: Option<PathBuf>,
+    /// Search for this long [default: 60s, or less if the exhaustive search is complete]
+    #[arg(long = "time-limit", value_name = "TIME", value_parser = args::duration_ms)]
+    time_limit_ms: Option<u64>,
+    /// Another seed gives other runs
+    #[arg(long, value_name = "N", value_parser = args::seed, default_value_t = SEED, allow_negative_numbers = true)]
+    seed: u64,
+    /// The most threads [default: one per CPU]
+    #[arg(long, value_name = "N")]
+    threads: Option<NonZeroUsize>,
+    /// Print the result as one line of JSON
+    #[arg(long = "json")]
+    is_json: bool,
+}
+
+impl Test {
+    pub fn execute(&self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
+        let mut report = Report::new(shown(&self.file));
+        let error = match self.check(cx, plugins, &mut report) {
+            Ok(()) => None,
+            Err(CallError::Usage(message)) => Some(message),
+            Err(error) => return Err(error),
+        };
+        report.finish(plugins.failure().or(error));
+        plugins.warnings().iter().for_each(|warning| print_error(warning));
+        if self.is_json {
+            writeln!(out, "{}", to_json(&report))?;
+        } else {
+            report.write(out)?;
+        }
+        out.flush()?;
+        if let Some(error) = &report.error {
+            print_error(&error.message);
+        }
+        if let Some(Failure { file: Some(script), .. }) = &report.failure
+            && !self.is_json
+            && page::is_wanted()
+        {
+            page::open(&report.file, script);
+        }
+        Ok(report.status())
+    }
+
+    fn check(&self, cx: &Context, plugins: &dyn Plugins, report: &mut Report) -> Result<(), CallError> {
+        if self.file.extension().is_some_and(|it| it.eq_ignore_ascii_case("txt")) {
+            let message = format!("Expected a protocol, such as mine.js. “run” plays a scenario like {}.", report.file);
+            return Err(CallError::Usage(message));
+        }
+        let files = slice::from_ref(&self.file);
+        let registry = plugins.register(&cx.built_in, files).map_err(CallError::Usage)?;
+        let cx = &cx.clone().with_plugins(registry, files);
+        let module = cx.registry.modules().find(|module| cx.plugin_file(module.key).is_some());
+        let module = module.ok_or_else(|| CallError::Usage(format!("{} adds no protocol.", report.file)))?;
+        report.protocol = Some(module.protocol);
+        let folder = self.failures.clone().unwrap_or_else(|| portable(&self.file).with_extension("failures"));
+
+        // Under WASI each lane gets here too.
+        let is_replayed: bool = lanes::assignment().unwrap_or_default();
+        if !is_replayed {
+            saved::replay_all(cx, module.protocol, &folder, report)?;
+            if plugins.failure().is_some() || report.saved.iter().any(|saved| saved.outcome != Verdict::Held) {
+                return Ok(());
+            }
+            lanes::assign(&true);
+        }
+
+        let conclusion = search::run(self, cx, module, &mut report.details);
+        match conclusion.map_err(|error| CallError::Usage(format!("{}: {error}", report.file)))? {
+            Conclusion::Held(words) => report.conclude(Verdict::Held, words),
+            Conclusion::Undecided(words) => report.conclude(Verdict::Undecided, words),
+            Conclusion::Violated(found) => {
+                report.failure = Some(saved::save(cx, &folder, &found));
+                report.conclude(Verdict::Violated, found.summary);
+            }
+        }
+        Ok(())
+    }
+}

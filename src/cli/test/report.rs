@@ -1,0 +1,127 @@
+//! The result of `test`, as text and as JSON.
+
+use std::io::{self, Write};
+
+use consensus_lab_engine::lab::Explanation;
+use consensus_lab_engine::scenario::Diagnostic;
+use consensus_lab_host::page;
+use serde::Serialize;
+
+use crate::output::{fitted, one_line};
+use crate::report::JSON_VERSION;
+use crate::{Status, explanation};
+
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Verdict {
+    Held,
+    Violated,
+    #[default]
+    Undecided,
+}
+
+/// The replay of a saved failure.
+#[derive(Serialize)]
+pub struct Saved {
+    pub file: String,
+    pub outcome: Verdict,
+    pub words: String,
+    pub skipped: Vec<Diagnostic>,
+}
+
+/// A new failure, or the first saved one that still fails.
+#[derive(Serialize)]
+pub struct Failure {
+    /// `None` if it could not be saved.
+    pub file: Option<String>,
+    pub script: String,
+    pub explanation: Option<Explanation>,
+}
+
+#[derive(Serialize)]
+pub struct Error {
+    pub message: String,
+}
+
+#[derive(Default, Serialize)]
+pub struct Report {
+    version: u32,
+    kind: &'static str,
+    pub file: String,
+    pub protocol: Option<&'static str>,
+    passed: bool,
+    outcome: Verdict,
+    /// Empty if an error is all there is to say.
+    words: String,
+    pub saved: Vec<Saved>,
+    /// What a search without a failure has covered.
+    pub details: Vec<String>,
+    pub failure: Option<Failure>,
+    pub error: Option<Error>,
+}
+
+impl Report {
+    pub fn new(file: String) -> Self {
+        Self { version: JSON_VERSION, kind: "test", file, ..Self::default() }
+    }
+
+    pub fn conclude(&mut self, outcome: Verdict, words: String) {
+        self.outcome = outcome;
+        self.words = words;
+    }
+
+    /// An error, such as an exception in the plug-in, takes a pass away.
+    pub fn finish(&mut self, error: Option<String>) {
+        if error.is_some() && self.outcome != Verdict::Violated {
+            self.conclude(Verdict::Undecided, String::new());
+        }
+        self.error = error.map(|message| Error { message });
+        self.passed = self.outcome == Verdict::Held;
+    }
+
+    pub fn status(&self) -> Status {
+        match self.error {
+            Some(_) => Status::Invalid,
+            None if self.passed => Status::Passed,
+            None => Status::Failed,
+        }
+    }
+
+    pub fn write(&self, out: &mut dyn Write) -> io::Result<()> {
+        let mut paragraphs = vec![
+            self.saved.iter().map(Saved::text).collect(),
+            self.details.iter().map(|detail| fitted(&format!("{}\n", one_line(detail)))).collect(),
+        ];
+        if let Some(Failure { file, script, explanation }) = &self.failure {
+            paragraphs.extend(explanation.iter().map(|it| explanation::text(it, "")));
+            paragraphs.push(match file {
+                Some(file) => format!(
+                    "The run is saved as {file}. To see it in the lab page:\n  {}\n",
+                    page::command(&self.file, file)
+                ),
+                None => format!("The run could not be saved. This is its script:\n{script}"),
+            });
+        }
+        if !self.words.is_empty() {
+            paragraphs.push(result_line(self.outcome, &self.file, &self.words));
+        }
+        paragraphs.retain(|text: &String| !text.is_empty());
+        write!(out, "{}", paragraphs.join("\n"))
+    }
+}
+
+impl Saved {
+    fn text(&self) -> String {
+        let skipped: String = self.skipped.iter().map(|why| fitted(&format!("        {why}\n"))).collect();
+        result_line(self.outcome, &self.file, &self.words) + &skipped
+    }
+}
+
+fn result_line(outcome: Verdict, file: &str, words: &str) -> String {
+    let label = match outcome {
+        Verdict::Held => "passed",
+        Verdict::Violated => "FAILED",
+        Verdict::Undecided => "UNDECIDED",
+    };
+    fitted(&format!("{label}  {}: {}\n", one_line(file), one_line(words)))
+}

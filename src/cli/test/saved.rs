@@ -1,0 +1,130 @@
+//! The folder of a plug-in's failures. Each is a script, and none is ever overwritten or deleted.
+
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Write};
+use std::path::{Path, PathBuf};
+
+use consensus_lab_api::view::count_of;
+use consensus_lab_engine::lab::Explanation;
+use consensus_lab_engine::scenario::Diagnostic;
+use consensus_lab_engine::scenario::saved_failure::{self, Replay};
+use consensus_lab_engine::scenario::syntax::parse_script;
+
+use super::report::{Failure, Report, Saved, Verdict};
+use super::search::Found;
+use crate::files::{FILES_MAX, find_files, read_script};
+use crate::output::{one_line, print_error};
+use crate::system::{cannot_write, portable, shown};
+use crate::{CallError, Context, SEED, explanation};
+
+/// Adds each script's result to the report, and concludes it unless all hold.
+pub fn replay_all(cx: &Context, protocol: &str, folder: &Path, report: &mut Report) -> Result<(), CallError> {
+    let mut paths = Vec::new();
+    match fs::metadata(folder) {
+        Err(error) if error.kind() == ErrorKind::NotFound => {}
+        Ok(found) if !found.is_dir() => {
+            return Err(CallError::Usage(format!("{} is not a folder. Name one with --failures.", shown(folder))));
+        }
+        _ => find_files(folder, &mut paths)?,
+    }
+    let mut unplayable = 0;
+    for path in &paths {
+        let file = shown(path);
+        let played = read_script(path).and_then(|script| {
+            check_protocol(&script, protocol)?;
+            Ok((replay(cx, &script)?, script))
+        });
+        let saved = match played {
+            Ok((replay, script)) => {
+                let (outcome, words) = judge(&replay);
+                if outcome == Verdict::Violated && report.failure.is_none() {
+                    let explanation = explain(&script, &replay);
+                    report.failure = Some(Failure { file: Some(file.clone()), script, explanation });
+                }
+                Saved { file, outcome, words, skipped: replay.skipped }
+            }
+            Err(error) => {
+                unplayable += 1;
+                Saved { file, outcome: Verdict::Undecided, words: error.to_string(), skipped: Vec::new() }
+            }
+        };
+        report.saved.push(saved);
+    }
+    for (outcome, what) in [(Verdict::Violated, "failed"), (Verdict::Undecided, "could not be judged")] {
+        let count = report.saved.iter().filter(|saved| saved.outcome == outcome).count();
+        if count > 0 {
+            let runs = count_of(count as u64, "saved run");
+            report.conclude(outcome, format!("{runs} {what}, so there was no search."));
+            break;
+        }
+    }
+    if unplayable > 0 {
+        let runs = count_of(unplayable, "saved run");
+        return Err(CallError::Usage(format!("{runs} cannot be played. Edit each to match the code, or delete it.")));
+    }
+    Ok(())
+}
+
+/// After a copy of a shipped protocol is renamed, its scripts would play the original, and pass.
+fn check_protocol(script: &str, protocol: &str) -> Result<(), Diagnostic> {
+    match parse_script(script).lines.iter().find(|line| line.keyword == "protocol") {
+        Some(line) if line.args != [protocol] => {
+            Err(Diagnostic::at_line(line.number, format!("Expected “protocol {protocol}”, the name of this plug-in.")))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// The verdict is ignored, so that the output of `find` is a test as it is.
+fn replay(cx: &Context, script: &str) -> Result<Replay, Diagnostic> {
+    let mut scenario = cx.read(script, None)?;
+    scenario.verdict = None;
+    let seed = scenario.seed.unwrap_or(SEED);
+    saved_failure::replay(script, scenario, seed)
+}
+
+/// A fix must not trade one invariant for another, so those that the script does not expect count too.
+fn judge(Replay { scenario, measured, remarks, .. }: &Replay) -> (Verdict, String) {
+    let is_promised = |id| scenario.info().is_ok_and(|info| !info.workload.excluded_properties.contains(&id));
+    if let Some(violated) = remarks.violated.iter().find(|it| it.is_safety && is_promised(it.property)) {
+        return (Verdict::Violated, format!("{} is violated.", violated.property));
+    }
+    match measured.given.expectations.iter().find(|it| it.standing == "broken") {
+        Some(unmet) => {
+            let outcome = if remarks.is_undecided { Verdict::Undecided } else { Verdict::Violated };
+            (outcome, format!("Expected “{}”: {}", unmet.text, unmet.words))
+        }
+        None => (Verdict::Held, "The run holds.".to_owned()),
+    }
+}
+
+fn explain(script: &str, Replay { scenario, .. }: &Replay) -> Option<Explanation> {
+    let seed = scenario.seed.unwrap_or(SEED);
+    explanation::of_scenario(scenario, seed, explanation::start_frame(script, scenario, seed))
+}
+
+/// Saves and explains a new failure. A folder that cannot be written gives only a warning.
+pub fn save(cx: &Context, folder: &Path, found: &Found) -> Failure {
+    let comments = [&found.summary].into_iter().chain(&found.details).map(|text| format!("# {}\n", one_line(text)));
+    let script = comments.collect::<String>() + &saved_failure::as_test(&found.script, found.property);
+    let written = write_new(folder, found.property, &script);
+    if let Err(error) = &written {
+        print_error(&format!("warning: {} Name another folder with --failures.", cannot_write(folder, error)));
+    }
+    let explanation = replay(cx, &script).ok().and_then(|replay| explain(&script, &replay));
+    Failure { file: written.ok().as_deref().map(shown), script, explanation }
+}
+
+/// Writes `PROPERTY-N.txt`, with the first number that is free.
+fn write_new(folder: &Path, property: &str, script: &str) -> io::Result<PathBuf> {
+    fs::create_dir_all(portable(folder))?;
+    let name = property.replace(|c: char| !c.is_alphanumeric(), "_");
+    for number in 1..=FILES_MAX {
+        let path = folder.join(format!("{name}-{number}.txt"));
+        match File::create_new(&path) {
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
+            created => return created?.write_all(script.as_bytes()).map(|()| path),
+        }
+    }
+    Err(ErrorKind::AlreadyExists.into())
+}
