@@ -229,6 +229,7 @@ function viewing({ lab, exclusive, shown, layout }) {
     },
     // Every command is followed by a draw.
     redraw: () => {},
+    observe: ({ onDraw }) => set({ onDraw }),
     source: ({ draw }) => set({ drawSource: draw }),
     tool: ({ tool }) => {
       if (tool !== shown.tool) layout.toolBody.scrollTop = 0;

@@ -51,6 +51,7 @@ export function drawScene(scene) {
   loadedPanes()?.drawColumnMenu(scene);
   if (shown.controls === 'full' && (!shown.isHome || shown.menuNode !== null)) loadedWorkbench()?.draw(scene);
   shown.restrict?.(scene);
+  shown.onDraw?.();
 }
 
 /**

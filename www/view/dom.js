@@ -60,6 +60,7 @@
  *   | {do: 'dismiss', notice: number}
  *   | {do: 'redraw'}
  *   | {do: 'source', draw: (scene: any) => void}
+ *   | {do: 'observe', onDraw: () => void}
  *   | {do: 'fullscreen'}
  *   | {do: 'help'}
  *   | {do: 'escape'}} PageCommand
