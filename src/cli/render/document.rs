@@ -6,10 +6,9 @@ use std::fmt::Write as _;
 use consensus_lab_engine::lab::figure::{Drawing, Snapshot, Style, Table, escape_html, escape_markdown};
 use consensus_lab_engine::lab::{ChainEvent, Explanation};
 
+use super::super::explanation::{lines_after_rows, rows};
 use super::figure::{Capture, Figure};
 use super::{FigureOptions, View};
-
-const HOW: &str = "How it happened:";
 
 /// The element with a static figure inside, which shows in print, without JavaScript, and until the element has loaded.
 /// It contains no blank line, so it can be embedded in Markdown. `plugin` is a URL, or empty.
@@ -49,7 +48,8 @@ pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
         }
         let chain: String = chain(figure, capture).map(|text| format!("<li>{}</li>", escape_html(&text))).collect();
         if !chain.is_empty() {
-            let _ = writeln!(out, "<p class=\"lab-sentence\">{HOW}</p>\n<ol class=\"lab-reasons\">{chain}</ol>");
+            let how = escape_html(&introduction(capture));
+            let _ = writeln!(out, "<p class=\"lab-sentence\">{how}</p>\n<ol class=\"lab-reasons\">{chain}</ol>");
         }
     }
     let _ = writeln!(out, "<figcaption>{}</figcaption>", escape_html(&figure.verdict));
@@ -76,7 +76,7 @@ pub fn markdown(figure: &Figure) -> String {
         out += gap;
         if capture.explanation.is_some() {
             let lines: String = chain(figure, capture).map(|text| format!("1. {}\n", escape_markdown(&text))).collect();
-            let _ = writeln!(out, "{HOW}\n\n{lines}");
+            let _ = writeln!(out, "{}\n\n{lines}", escape_markdown(&introduction(capture)));
         }
         let _ = writeln!(out, "*{}*", escape_markdown(&figure.place(&capture.frame)));
     }
@@ -96,9 +96,11 @@ pub fn svg(figure: &Figure, view: View) -> String {
     for capture in &figure.moments {
         let Some(explanation) = &capture.explanation else { continue };
         let turns = events(figure, explanation).iter().map(|event| !event.instead.is_empty());
-        drawing = drawing.with_list(&format!("{}.\n{HOW}", explanation.headline), chain(figure, capture).zip(turns));
+        let turns = explanation.steps.iter().map(|_| false).chain(turns);
+        let how = introduction(capture);
+        drawing = drawing.with_list(&format!("{}.\n{how}", explanation.headline), chain(figure, capture).zip(turns));
         // A screen reader gets only the label of an image.
-        let _ = write!(label, " {HOW} {}", chain(figure, capture).collect::<Vec<_>>().join(" "));
+        let _ = write!(label, " {how} {}", chain(figure, capture).collect::<Vec<_>>().join(" "));
     }
     drawing.svg(&label) + "\n"
 }
@@ -108,18 +110,29 @@ fn violations(capture: &Capture) -> impl Iterator<Item = &str> {
     capture.frame.reasons.iter().map(|reason| reason.text.as_str()).filter(|text| text.starts_with('✗'))
 }
 
+/// What stands above the lines of a failure.
+fn introduction(capture: &Capture) -> String {
+    let summary = capture.explanation.as_ref().map_or("", |explanation| &explanation.steps_summary);
+    format!("{summary} How it happened:").trim_start().to_owned()
+}
+
 /// The events that led to a failure at this moment, a line each.
 fn chain(figure: &Figure, capture: &Capture) -> impl Iterator<Item = String> {
     capture.explanation.iter().flat_map(|explanation| {
-        events(figure, explanation).iter().map(|event| {
+        let rows = rows::of(explanation).into_iter().map(|row| {
+            let parts =
+                [&row.heading].into_iter().chain(&row.details).map(|part| part.strip_suffix('.').unwrap_or(part));
+            format!("{}: {}.", row.place, Vec::from_iter(parts).join(". "))
+        });
+        rows.chain(events(figure, explanation).iter().map(|event| {
             format!("{}: {} {}", explanation.place(event), event.text, event.instead).trim_end().to_owned()
-        })
+        }))
     })
 }
 
 /// The captions of an explanation's own tables have all its events, so the short chain is enough there.
 fn events<'e>(figure: &Figure, explanation: &'e Explanation) -> &'e [ChainEvent] {
-    if figure.tells_failure { &explanation.short_chain } else { &explanation.chain }
+    lines_after_rows(explanation, if figure.tells_failure { &explanation.short_chain } else { &explanation.chain })
 }
 
 fn table(figure: &Figure, capture: &Capture) -> Table {

@@ -5,9 +5,10 @@ use super::failure::{Failure, Test};
 use super::record::{Kind, Past, Record, index_of};
 use super::remedy::Faults;
 use super::rerun::GoodRun;
+use super::rows::Rows;
 use super::select::{self, Known, Ranking};
 use super::statement::{Act, Line, Remark, StepFacts, Subject};
-use super::turning::{Point, Turn};
+use super::turning::Turn;
 use super::{liveness, remarks};
 use crate::scenario::{When, config_warnings};
 use crate::world::Action;
@@ -28,11 +29,11 @@ impl Findings {
     }
 }
 
-pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings) -> (Vec<Line>, Ranking) {
+pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings, rows: &Rows) -> (Vec<Line>, Ranking) {
     let records = &past.records;
     let has_cause = failure.deadline_ms.is_none();
-    let extra = extra_line(failure, findings.turn.as_ref());
-    let turn = findings.turn.as_ref().and_then(Turn::index);
+    let extra = earlier_assertion(failure).filter(|_| findings.turn.is_none());
+    let turn = findings.turn.as_ref().map(|turn| turn.index);
     let indices = |frames: &[usize]| frames.iter().filter_map(|frame| index_of(records, *frame)).collect();
     let known = Known {
         cause: has_cause.then(|| records.len() - 1),
@@ -41,6 +42,7 @@ pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings) -> (Vec
         repeated: if has_cause { None } else { liveness::repeated(past, failure, turn) },
         needed_faults: indices(&findings.faults.needed),
         spare_faults: indices(&findings.faults.spare),
+        needed_steps: rows.needed_frames().map(|frames| indices(&frames)),
         extra_line_after: extra.as_ref().map(|(after_frame, _)| *after_frame),
     };
     let (mut groups, ranking) = select::choose(records, failure, &known);
@@ -57,17 +59,11 @@ pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings) -> (Vec
     (lines, ranking)
 }
 
-/// The line of a missing step, or else of an earlier assertion, with the frame that it follows.
-fn extra_line(failure: &Failure, turn: Option<&Turn>) -> Option<(usize, Line)> {
-    let (frame, subject) = match (turn, &failure.earlier) {
-        (Some(Turn { point: Point::Missing { after_frame, step }, good }), _) => {
-            let (after_frame, variation) = (*after_frame, good.variation.clone());
-            (after_frame, Subject::Missing { after_frame, step: step.clone(), variation })
-        }
-        (None, Some(it)) => (it.frame, Subject::EarlierAssertion { frame: it.frame, at_ms: it.at_ms }),
-        _ => return None,
-    };
-    Some((frame, Line { subject, remarks: Vec::new() }))
+/// The line of an earlier assertion, with the frame that it follows.
+fn earlier_assertion(failure: &Failure) -> Option<(usize, Line)> {
+    let earlier = failure.earlier.as_ref()?;
+    let subject = Subject::EarlierAssertion { frame: earlier.frame, at_ms: earlier.at_ms };
+    Some((earlier.frame, Line { subject, remarks: Vec::new() }))
 }
 
 struct Builder<'a> {
@@ -129,9 +125,9 @@ impl Builder<'_> {
 
     /// What the good run does instead, if the turning point is among these steps.
     fn instead(&self, group: &[usize]) -> Option<Remark> {
-        let Turn { point: Point::Step { index, difference }, good } = self.findings.turn.as_ref()? else { return None };
+        let Turn { index, difference, evidence, good } = self.findings.turn.as_ref()?;
         let frame = self.past.records[*index].frame;
-        let remark = || Remark::Instead { frame, difference: difference.clone(), variation: good.variation.clone() };
+        let remark = || Remark::Instead { frame, difference: difference.clone(), evidence: *evidence, variation: good.variation.clone() };
         group.contains(index).then(remark)
     }
 
@@ -145,7 +141,7 @@ impl Builder<'_> {
         remarks.extend(config_warnings(&failure.world).into_iter().find(is_relevant).map(Remark::Warning));
         let awaited = good.and_then(|good| Some((liveness::awaited(good, &past.records, failure)?, good)));
         if let Some((step, good)) = awaited
-            && self.findings.turn.as_ref().and_then(Turn::good_frame) != Some(step.frame)
+            && self.findings.turn.as_ref().map(|turn| turn.evidence.first_frame) != Some(step.frame)
         {
             let step = acts::of_step(step, failure, Telling::Brief);
             remarks.push(Remark::Awaited { step, variation: good.variation.clone() });

@@ -4,33 +4,44 @@
 //!
 //! 1. `record` replays the run up to the `failure`.
 //! 2. Variations of it (`rerun`) establish what prevents the failure (`remedy`) and where the run goes wrong
-//!    (`turning`). `witness` finds the steps that make the property fail. What a bounded replay cannot establish is left
+//!    (`turning`, `contrast`). `witness` finds the steps that make the property fail. What a bounded replay cannot establish is left
 //!    out.
 //! 3. `select` chooses the steps, with the scores of `signals` and `values`, and `lines` groups them.
 //! 4. `chain` turns them into the typed claims of `statement`, with `acts`, `remarks` and `liveness`.
 //! 5. `outline` picks the lines of the short chain and the steps that get a table, and `scope` their rows and columns.
-//! 6. `wording` and `phrases` write the English of the lines, and `tables` that of the captions.
+//! 6. `wording`, `phrases` and `mistake` write the English of the lines, and `tables` that of the captions.
+//!
+//! If no rule prevents the failure, nothing tells which step is wrong, so `rows` shows all that matter: those that are
+//! `needed` in a `subrun`, or the last ones of a cluster that is `stuck`.
 //!
 //! Nothing here knows a protocol, and all work is bounded in steps, so the result is the same in the page and natively.
 
 mod acts;
 mod chain;
+mod contrast;
 mod failure;
 mod fields;
 mod lines;
 mod liveness;
+mod mistake;
+mod needed;
 mod outline;
 mod phrases;
 mod record;
 mod remarks;
 mod remedy;
 mod rerun;
+mod rows;
 mod scope;
 mod select;
 mod signals;
+mod source;
 pub mod statement;
 pub mod step;
+mod stuck;
+mod subrun;
 mod tables;
+mod taken;
 mod turning;
 mod values;
 mod witness;
@@ -51,12 +62,14 @@ use crate::lab::caption::clock;
 use crate::lab::key_frames::KeyFrames;
 use crate::lab::simulated::Open;
 use crate::lab::{Limits, Progress};
+use crate::model::Model;
 use crate::scenario::Scenario;
 use crate::timeline::Timeline;
 use chain::Findings;
 use failure::Failure;
 use outline::Outline;
 use rerun::Reruns;
+use rows::Rows;
 use statement::Statements;
 use step::{ColumnRead, FailureStep, StepsKind};
 pub use tables::FailureTable;
@@ -183,6 +196,16 @@ impl Explanation {
         lab.explainer(lab.main_failure()?)?.advance(usize::MAX)
     }
 
+    /// The place of a row: its number as on the page, and its time unless time stands still.
+    #[doc(hidden)]
+    pub fn place_of_step(&self, step: &FailureStep) -> String {
+        let number = match step.frame.saturating_sub(self.start_frame) {
+            0 => "before".to_owned(),
+            number => format!("step {number}"),
+        };
+        if self.time_ms == 0.0 { number } else { format!("{number}, {}", clock(step.time_ms as u64)) }
+    }
+
     /// The place of an event, as on the page: its time, or its step where time stands still. That of several steps is a
     /// span.
     pub fn place(&self, event: &ChainEvent) -> String {
@@ -290,7 +313,8 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     let fix = remedy::find_fix(&mut reruns).await;
     let mut turn = None;
     if let Some(fix) = &fix {
-        turn = turning::find(&mut reruns, fix, &witnesses).await;
+        let reruns = Reruns::new(&scenario, &timeline, &failure, &past, &fuel);
+        turn = turning::find(reruns, &timeline, fix, &witnesses).await;
     }
     let faults = remedy::find_faults(&mut reruns).await;
     let mut faultless = None;
@@ -302,10 +326,17 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     }
     let needs = faults.needs(&reruns);
     let findings = Findings { turn, faultless, witnesses, faults };
-    let (lines, ranking) = chain::lines(&past, &failure, &findings);
+    let mut rows = Rows::default();
+    // Each subrun would start a WASI program again.
+    if fix.is_none() && !Erased::reads_clock(failure.world.rules()) {
+        rows = rows::find(&timeline, &past, &failure, &findings, &fuel).await;
+    }
+    let reads = source::annotate(&mut rows.steps, &timeline, &past, &failure, &fuel).await;
+    let (lines, ranking) = chain::lines(&past, &failure, &findings, &rows);
     let outline = Outline::new(&lines, &ranking, &past.records);
     let scope::Scope { nodes, columns, frames } = scope::of(&past.records, &failure, &findings, &lines, &outline);
-    let statements = Statements { short_lines: outline.short_lines(&lines, &past.records), lines, fix, needs };
+    let statements =
+        Statements { short_lines: outline.short_lines(&lines, &past.records), lines, fix, needs, pinned: Vec::new() };
     if let Some(good) = findings.good_run().filter(|good| good.roster.len() > failure.names.len()) {
         failure.names = Arc::clone(&good.roster);
     }
@@ -313,5 +344,7 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     let writer = Writer { failure: &failure, records: &past.records, good, has_causes: true };
     let tables = tables::write(writer, &statements.lines, &outline);
     let nodes = nodes.into_iter().map(|node| failure.names.name(node).to_owned()).collect();
-    Explanation { tables, nodes, columns, frames, requests, ..writer.explanation(statements) }
+    let mut explanation = Explanation { tables, nodes, columns, frames, requests, ..writer.explanation(statements) };
+    rows.add_to(&mut explanation, reads, &failure);
+    explanation
 }

@@ -100,14 +100,7 @@ impl Record {
 
     /// The node that takes the step, or that the fault strikes.
     pub fn node(&self) -> Option<NodeId> {
-        match self.step.action {
-            Action::Crash { node, .. }
-            | Action::Wipe { node }
-            | Action::Leave { node }
-            | Action::Pause { node }
-            | Action::Resume { node } => Some(node),
-            _ => self.step.node,
-        }
+        node_of(&self.step)
     }
 
     /// The notes that are more than bookkeeping.
@@ -149,6 +142,18 @@ impl Record {
                 (Action::Deliver { .. }, Action::Deliver { .. }) => origin(self) == origin(other),
                 (own, its) => own == its,
             }
+    }
+}
+
+/// The node that takes a step, or that its fault strikes.
+pub(super) fn node_of(step: &Step<Erased>) -> Option<NodeId> {
+    match step.action {
+        Action::Crash { node, .. }
+        | Action::Wipe { node }
+        | Action::Leave { node }
+        | Action::Pause { node }
+        | Action::Resume { node } => Some(node),
+        _ => step.node,
     }
 }
 
@@ -224,7 +229,7 @@ pub(super) fn sent_in<'a>(
     posted.chain(lost).filter(|it| Some(it.from) == step.node && !matches!(it.content, Payload::Accept))
 }
 
-fn sent_by(step: &Step<Erased>, world: &World<Erased>) -> Vec<(&'static str, NodeId)> {
+pub(super) fn sent_by(step: &Step<Erased>, world: &World<Erased>) -> Vec<(&'static str, NodeId)> {
     let mut sent: Vec<_> = sent_in(step, world).map(|it| (envelope_kind::<Erased>(it), it.to)).collect();
     sort_by_key(&mut sent, |(_, to)| *to);
     sent

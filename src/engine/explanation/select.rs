@@ -64,6 +64,8 @@ pub(super) struct Known {
     pub needed_faults: Vec<usize>,
     /// The faults without all of which the run still fails.
     pub spare_faults: Vec<usize>,
+    /// All steps that the failure needs, if they are known. No other is a likely cause.
+    pub needed_steps: Option<Vec<usize>>,
     /// The frame after which a line goes to something other than a step, besides the failure's own.
     pub extra_line_after: Option<usize>,
 }
@@ -190,6 +192,11 @@ fn candidates(records: &[Record], failure: &Failure, known: &Known) -> Vec<Candi
         signals::raise(&mut scores, &reconfigurations(records), RECONFIGURATION);
     }
     score_faults(&mut scores, records, known);
+    for (index, score) in scores.iter_mut().enumerate() {
+        if known.needed_steps.as_ref().is_some_and(|needed| needed.binary_search(&index).is_err()) {
+            *score = 0.0;
+        }
+    }
     let mut candidates = Vec::new();
     while candidates.len() < CANDIDATES_MAX
         && let Some(index) = best(&scores)

@@ -15,6 +15,9 @@ pub struct Statements {
     pub fix: Option<Variation>,
     /// The faults that the failure needs.
     pub needs: Option<Needs>,
+    /// The frames of the rows that are the failure, its witnesses, or faults that its schedule needs. If the rows are
+    /// called needed, they lead to the failure by themselves, and no other than these can be left out.
+    pub pinned: Vec<usize>,
 }
 
 /// Another run. It is the failing run up to `from_frame`, where the rules are switched. From there on, the scripted and
@@ -29,6 +32,21 @@ pub struct Variation {
     pub omitted: Vec<usize>,
     /// The time up to which it is known not to have the failure.
     pub until_ms: u64,
+    /// If there is one, the rules are switched only for the nodes' code in these steps, and that takes no frame.
+    pub stretch: Option<Stretch>,
+    /// Whether the random delays and losses are other ones from the start of the stretch on.
+    pub is_reseeded: bool,
+}
+
+/// Consecutive steps of a run.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Stretch {
+    /// The frame of the first.
+    pub first_frame: usize,
+    /// None has a later frame.
+    pub last_frame: usize,
+    /// None has a later time.
+    pub last_ms: u64,
 }
 
 /// Each scripted fault up to the failure is needed. If its line is deleted, the failure does not happen, and no other
@@ -68,9 +86,6 @@ impl Line {
 pub enum Subject {
     /// These steps happen, in this order. No other fault or repair, and no step of another line, lies between them.
     Steps(Vec<StepFacts>),
-    /// The failing run does not have this step of a variation at that time, which is not before `after_frame`.
-    #[expect(missing_docs, reason = "the variant's documentation covers the fields")]
-    Missing { after_frame: usize, step: StepFacts, variation: Variation },
     /// An assertion of the script about the mechanism fails at this frame, before the failure.
     #[expect(missing_docs, reason = "the variant's documentation covers the fields")]
     EarlierAssertion { frame: usize, at_ms: u64 },
@@ -82,7 +97,7 @@ pub enum Subject {
 /// Some of what happens in one step.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StepFacts {
-    /// Its frame. In a variation, each switched rule counts as a frame.
+    /// Its frame. In a variation without a stretch, each switched rule counts as a frame.
     pub frame: usize,
     /// Its time.
     pub at_ms: u64,
@@ -148,8 +163,9 @@ pub enum Remark {
     Awaited { step: StepFacts, variation: Variation },
     /// The settings at the failure have this configuration warning.
     Warning(String),
-    /// A variation that does not have the failure differs at this step.
-    Instead { frame: usize, difference: Difference, variation: Variation },
+    /// A variation that does not have the failure first differs at this step. With `evidence` for its stretch it does not
+    /// have the failure either, but it does if that stretch starts one frame later.
+    Instead { frame: usize, difference: Difference, variation: Variation, evidence: Stretch },
 }
 
 /// How a variation differs at a step of the failing run.
@@ -159,6 +175,33 @@ pub enum Difference {
     /// The node handles the same event in `other`. It does what `other` lists, which the failing step does not, and it
     /// does not do what `omits` lists of the failing step.
     Otherwise { other: StepFacts, omits: Vec<Act> },
-    /// The variation has no such step at that time.
-    NotThen,
+    /// The failing step has the text `own` for this aspect, and the variation's has `good`. `None` if a step lacks it.
+    Value { aspect: Aspect, own: Option<String>, good: Option<String> },
+    /// The failing step leaves this cell as it is. The variation has its main note only `later`, and changes the cell then.
+    Stalls { column: usize, later: StepFacts },
+}
+
+impl Difference {
+    /// The column that it is about, if it names one.
+    pub fn column(&self) -> Option<usize> {
+        match self {
+            Self::Value { aspect: Aspect::Cell { column, .. } | Aspect::Saved { column }, .. }
+            | Self::Stalls { column, .. } => Some(*column),
+            _ => None,
+        }
+    }
+}
+
+/// One result of a step.
+#[derive(Clone, Debug, PartialEq)]
+#[expect(missing_docs, reason = "each variant's documentation covers its fields")]
+pub enum Aspect {
+    /// A cell of the node. Before the step it `was` this, unless the node starts.
+    Cell { column: usize, was: Option<String> },
+    /// The cell that the node would have if it restarted with the fix once the step's writes are on its disk.
+    Saved { column: usize },
+    /// The content of a message that only one of the two steps sends.
+    Message { kind: &'static str, to: NodeId },
+    /// The duration to which the node sets a timer. It is empty if the node cancels the timer.
+    Timer { title: String },
 }

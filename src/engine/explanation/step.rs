@@ -113,33 +113,18 @@ pub struct StepMessage {
     pub text: String,
 }
 
-/// What a step does on a line of source.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
-#[serde(rename_all = "camelCase")]
-pub enum SourceKind {
-    /// Its handler begins there.
-    Handler,
-    /// It writes to the state.
-    Write,
-    /// It writes to the disk.
-    Save,
-    /// It sends a message.
-    Send,
-    /// It answers a client.
-    Reply,
-    /// It sets or cancels a timer.
-    Timer,
-}
-
 /// A line of a plug-in that a step runs.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct SourceLine {
     /// Its number, counted from 1.
     pub line: u32,
-    /// What the step does there.
-    pub kind: SourceKind,
+    /// What the step does there. A `call` leads to an effect in another function, and a `return` has none.
+    #[cfg_attr(
+        feature = "typescript",
+        ts(type = "'handler' | 'write' | 'save' | 'send' | 'reply' | 'timer' | 'call' | 'return' | 'throw'")
+    )]
+    pub kind: &'static str,
     /// The values involved.
     pub text: String,
 }
@@ -148,10 +133,24 @@ pub struct SourceLine {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 pub struct ColumnRead {
-    /// Its id.
+    /// Its id, or `state.FIELD` for a field that has no column.
     pub column: String,
     /// Its title.
     pub title: String,
     /// The nodes whose value violates the property.
     pub nodes: Vec<String>,
+    /// For a field that has no column: its value at each running node, after each step and at the failure.
+    pub values: Vec<FieldValue>,
+}
+
+/// The value of a node's field at a frame.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+pub struct FieldValue {
+    /// The frame.
+    pub frame: usize,
+    /// The node's name.
+    pub node: String,
+    /// The value, as a cell would show it.
+    pub text: String,
 }

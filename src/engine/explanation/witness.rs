@@ -19,9 +19,9 @@ use crate::erased::{Erased, Memory, Value};
 use crate::info::PropertyKind;
 use crate::model::{Model, Presentation};
 use crate::node::{Answer, ClusterView, Finding, NodeId};
-use crate::scenario::Claim;
+use crate::scenario::{Claim, Expectation, When};
 use crate::timeline::{Cursor, LoggedObservation};
-use crate::world::{Action, Status};
+use crate::world::{Action, Status, World};
 
 /// Only this many of the last observations can be left out.
 const OBSERVATIONS_MAX: usize = 3_000;
@@ -50,6 +50,13 @@ struct Observed {
 impl Observations {
     pub fn new(initial: Memory) -> Self {
         Self { initial, log: VecDeque::new() }
+    }
+
+    /// Passes them all to the observer again, and returns it.
+    pub fn replay(&self) -> Memory {
+        let mut seen = self.initial.clone();
+        self.log.iter().for_each(|observed| observed.what.replay(&mut seen));
+        seen
     }
 
     /// Adds those of the step that led to the cursor's frame, if it can have changed a property.
@@ -97,9 +104,7 @@ pub(super) async fn find(past: &Past, failure: &Failure, fuel: &Fuel) -> Witness
             requests = search.requests();
             frames.into_iter().filter_map(|frame| index_of(&past.records, frame)).collect()
         }
-        (_, Test::Assertion(failed)) if failure.deadline_ms.is_none() => {
-            of_assertion(&past.records, failure, &failed.claim)
-        }
+        (_, Test::Assertion(failed)) if failure.deadline_ms.is_none() => of_assertion(&past.records, failure, failed),
         _ => Vec::new(),
     };
     sort_by_key(&mut witnesses, |index| *index);
@@ -110,14 +115,20 @@ pub(super) async fn find(past: &Past, failure: &Failure, fuel: &Fuel) -> Witness
 }
 
 /// The last steps that an assertion has counted, or those that wrote its cells.
-fn of_assertion(records: &[Record], failure: &Failure, claim: &Claim) -> Vec<usize> {
-    let latest_first = || (0..records.len()).rev();
-    let is_named = |name: &Option<String>, node: Option<NodeId>| {
+fn of_assertion(records: &[Record], failure: &Failure, assertion: &Expectation) -> Vec<usize> {
+    let writers = failure.found.cells.iter().filter_map(|cell| records.iter().rposition(|it| it.writes(*cell)));
+    writers.chain(counted(records, failure, assertion)).take(OF_ASSERTION_MAX).collect()
+}
+
+/// The steps whose notes or messages an assertion has counted, the latest first.
+pub(super) fn counted(records: &[Record], failure: &Failure, assertion: &Expectation) -> impl Iterator<Item = usize> {
+    let is_named = move |name: &Option<String>, node: Option<NodeId>| {
         name.as_ref().is_none_or(|name| failure.world.roster().find(name) == node)
     };
-    let is_counted = |index: &usize| {
+    let is_counted = move |index: &usize| {
         let Record { step, sent, .. } = &records[*index];
-        match claim {
+        match &assertion.claim {
+            _ if matches!(assertion.when, When::During(from_ms, _) if step.at_ms < from_ms) => false,
             Claim::Notes { kind, node, .. } => {
                 is_named(node, step.node) && step.notes.iter().any(|note| Erased::note_kind(note) == *kind)
             }
@@ -127,8 +138,7 @@ fn of_assertion(records: &[Record], failure: &Failure, claim: &Claim) -> Vec<usi
             _ => false,
         }
     };
-    let writers = failure.found.cells.iter().filter_map(|cell| latest_first().find(|it| records[*it].writes(*cell)));
-    writers.chain(latest_first().filter(is_counted)).take(OF_ASSERTION_MAX).collect()
+    (0..records.len()).rev().filter(is_counted)
 }
 
 /// What the property finds in a variation.
@@ -360,20 +370,7 @@ impl<'a> Search<'a> {
     }
 
     fn finding(&self, seen: &Memory, running: &[(NodeId, &Memory)]) -> Finding<Erased> {
-        let world = &self.failure.world;
-        let runs = |node| world.machine(node).is_some_and(|machine| machine.status() == Status::Running);
-        let cluster = ClusterView::<Erased> {
-            running: running.to_vec(),
-            reaches: &|from, to| runs(from) && runs(to) && world.network().is_up(from, to),
-            seen,
-            roster: world.roster(),
-            rules: world.rules(),
-            params: world.params(),
-            since: None,
-            groups: OnceCell::new(),
-        };
-        let (mut findings, _) = Erased::check(cluster, None, &|index| index == self.property);
-        findings.swap_remove(self.property)
+        finding(&self.failure.world, self.property, seen, running)
     }
 
     async fn spend(&mut self) -> Option<()> {
@@ -381,4 +378,26 @@ impl<'a> Search<'a> {
         self.calls_left = self.calls_left.checked_sub(1)?;
         Some(())
     }
+}
+
+/// What a property finds in a world with this observer and these states.
+pub(super) fn finding(
+    world: &World<Erased>,
+    property: usize,
+    seen: &Memory,
+    running: &[(NodeId, &Memory)],
+) -> Finding<Erased> {
+    let runs = |node| world.machine(node).is_some_and(|machine| machine.status() == Status::Running);
+    let cluster = ClusterView::<Erased> {
+        running: running.to_vec(),
+        reaches: &|from, to| runs(from) && runs(to) && world.network().is_up(from, to),
+        seen,
+        roster: world.roster(),
+        rules: world.rules(),
+        params: world.params(),
+        since: None,
+        groups: OnceCell::new(),
+    };
+    let (mut findings, _) = Erased::check(cluster, None, &|index| index == property);
+    findings.swap_remove(property)
 }

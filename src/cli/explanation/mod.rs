@@ -1,7 +1,10 @@
 //! Writes the explanation of a failure as lines of text.
 
+pub mod rows;
+
 use consensus_lab_api::erased::Erased;
-use consensus_lab_engine::lab::Explanation;
+use consensus_lab_engine::lab::{ChainEvent, Explanation};
+use consensus_lab_engine::lab::failure_step::StepsKind;
 use consensus_lab_engine::scenario::provenance::counted_steps;
 use consensus_lab_engine::scenario::{Scenario, play_up_to};
 
@@ -57,6 +60,15 @@ pub fn remedies(Explanation { rules, needs, .. }: &Explanation) -> Vec<String> {
     rules.into_iter().chain((!needs.is_empty()).then(|| format!("Faults needed: {needs}"))).collect()
 }
 
+/// The lines of a chain that its explanation's rows do not replace. A deadline is no step, so it keeps its line.
+pub fn lines_after_rows<'c>(explanation: &Explanation, chain: &'c [ChainEvent]) -> &'c [ChainEvent] {
+    match explanation.steps_kind {
+        _ if explanation.steps.is_empty() => chain,
+        StepsKind::Liveness => &chain[chain.len().saturating_sub(1)..],
+        StepsKind::Needed | StepsKind::Unreduced => &[],
+    }
+}
+
 /// The whole explanation, each line after `prefix`. `>` marks the turning point and `✗` the failure. In a terminal,
 /// the lines wrap.
 pub fn text(explanation: &Explanation, prefix: &str) -> String {
@@ -64,20 +76,32 @@ pub fn text(explanation: &Explanation, prefix: &str) -> String {
 }
 
 fn text_within(explanation: &Explanation, prefix: &str, columns: usize) -> String {
-    let Explanation { headline, requirement, chain, is_assertion, .. } = explanation;
+    let Explanation { headline, requirement, is_assertion, .. } = explanation;
+    let rows = rows::of(explanation);
+    let chain = lines_after_rows(explanation, &explanation.chain);
     let mut text = String::new();
     let mut write = |margin: &str, line: &str| {
         let indent = " ".repeat(margin.chars().count());
         text += &wrapped(&one_line(line), &format!("{prefix}{margin}"), &format!("{prefix}{indent}"), columns);
     };
-    let width = chain.iter().map(|event| explanation.place(event).chars().count()).max().unwrap_or(0);
+    let places = chain.iter().map(|event| explanation.place(event)).chain(rows.iter().map(|row| row.place.clone()));
+    let width = places.map(|place| place.chars().count()).max().unwrap_or(0);
     let margin = |sign: char, event| format!("{sign} {:>width$}  ", explanation.place(event));
 
     write("", &format!("{headline}."));
     if !is_assertion {
         write("", requirement);
     }
+    if !rows.is_empty() {
+        write("", &explanation.steps_summary);
+    }
     write("", "How it happened:");
+    for row in &rows {
+        write(&format!("{} {:>width$}  ", if row.is_failing { '✗' } else { ' ' }, row.place), &row.heading);
+        for detail in &row.details {
+            write(&" ".repeat(width + 6), detail);
+        }
+    }
     for (index, event) in chain.iter().enumerate() {
         let sign = match event.instead.is_empty() {
             _ if index + 1 == chain.len() => '✗',

@@ -1,0 +1,67 @@
+//! Writes the rows of a failure that no rule prevents as text, for the terminal and for figures.
+
+use consensus_lab_api::view::list_of;
+use consensus_lab_engine::lab::Explanation;
+use consensus_lab_engine::lab::failure_step::{FailureStep, Field, InputKind, StepChange, StepMessage, StepsKind};
+
+/// A step in words.
+pub struct Row {
+    /// Its number as on the page, and its time unless time stands still.
+    pub place: String,
+    /// The node and its input.
+    pub heading: String,
+    /// What it does, and on which lines.
+    pub details: Vec<String>,
+    /// Whether it causes the failure.
+    pub is_failing: bool,
+}
+
+pub fn of(explanation: &Explanation) -> Vec<Row> {
+    let row = |step: &FailureStep| Row {
+        place: explanation.place_of_step(step),
+        heading: heading(step, explanation.start_frame),
+        details: details(step),
+        is_failing: step.frame == explanation.frame && explanation.steps_kind != StepsKind::Liveness,
+    };
+    explanation.steps.iter().map(row).collect()
+}
+
+fn heading(step: &FailureStep, start_frame: usize) -> String {
+    let input = &step.input;
+    if matches!(input.kind, InputKind::Fault | InputKind::Other) {
+        return input.text.clone();
+    }
+    let field = |Field { name, value }: &Field| match (name.is_empty(), value.is_empty()) {
+        (true, _) => value.clone(),
+        (false, true) => format!("{name}: –"),
+        (false, false) => format!("{name}: {value}"),
+    };
+    let fields: Vec<String> = input.fields.iter().map(field).collect();
+    let mut heading = format!("{}: {}{}", step.node, input.text, in_parentheses(&fields.join(", ")));
+    if let Some(frame) = input.sent_frame.filter(|frame| *frame > start_frame) {
+        heading += &format!(", sent in step {}", frame - start_frame);
+    }
+    if step.repeats > 0 {
+        heading += &format!(" (repeats {} times)", step.repeats);
+    }
+    heading
+}
+
+fn in_parentheses(text: &str) -> String {
+    if text.is_empty() { String::new() } else { format!(" ({text})") }
+}
+
+fn details(step: &FailureStep) -> Vec<String> {
+    let change = |it: &StepChange| format!("{}: {} → {}{}", it.title, it.before, it.after, if it.is_violating { " ✗" } else { "" });
+    let message = |it: &StepMessage| format!("Sends {}{} to {}", it.kind, in_parentheses(&it.text), list_of(&it.to));
+    let mut details = vec![Vec::from_iter(step.changes.iter().map(change)).join(" · ")];
+    details.extend(step.messages.iter().map(message));
+    details.extend(step.replies.iter().map(|reply| format!("Answers {reply}")));
+    details.push(step.notes.join(" "));
+    if let Some((handler, others)) = step.lines.split_first() {
+        let others: String = others.iter().map(|line| format!(", {line}")).collect();
+        details.push(format!("{} {handler} (handler){others}", if others.is_empty() { "Line" } else { "Lines" }));
+    }
+    details.retain(|detail| !detail.is_empty());
+    details
+}

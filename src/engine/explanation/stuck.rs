@@ -1,0 +1,110 @@
+//! Chooses the rows of a failure that is a missed deadline. No step causes it, so they are the last things that happened,
+//! and one round of the exchange that has gone on since.
+
+use super::failure::Failure;
+use super::record::{Kind, Past, Record};
+use crate::collections::SortedMap;
+use crate::node::{NodeId, fingerprint_of};
+use crate::world::Action;
+
+/// A step repeats if it happens at least this often after the last fault or repair.
+const OCCURRENCES_MIN: usize = 3;
+/// The number of rows for the last steps that do not repeat, and for the last changes of cells besides those.
+const LAST_STEPS: usize = 8;
+const LAST_CHANGES: usize = 6;
+/// Of an exchange with more steps than this, only the part of one node is shown.
+const EXCHANGE_MAX: usize = 16;
+
+/// The frames of the rows, each with the number of other times that its step happens in the exchange.
+pub(super) fn find(past: &Past, failure: &Failure) -> SortedMap<usize, usize> {
+    let records = &past.records[..past.records.partition_point(|it| it.step.at_ms <= failure.at_ms())];
+    let calm_from = records.iter().rposition(Record::is_outside).map_or(0, |index| index + 1).max(past.complete_from);
+    let calm = records.get(calm_from..).unwrap_or_default();
+    let repeating = repeating(calm, failure.at_ms());
+    let round = one_round(calm, &repeating, failure);
+    let mut rows = SortedMap::new();
+
+    let is_event = |it: &&Record| it.kind != Kind::Silent && !repeating.contains_key(&pattern(it));
+    let is_news = |it: &&Record| it.step.node.is_some() || it.is_outside() || it.kind == Kind::Request;
+    for record in records.iter().rev().filter(is_event).filter(is_news).take(LAST_STEPS) {
+        rows.insert(record.frame, 0);
+    }
+    let mut written: Vec<(NodeId, usize)> = round.iter().flat_map(|(record, _)| cells(record)).collect();
+    let rows_max = rows.len() + LAST_CHANGES;
+    for record in records.iter().rev() {
+        let last: Vec<_> = cells(record).filter(|cell| !written.contains(cell)).collect();
+        let is_marked = failure.found.cells.iter().take(LAST_CHANGES).any(|cell| last.contains(cell));
+        if is_marked || (!last.is_empty() && rows.len() < rows_max) {
+            rows.insert(record.frame, 0);
+        }
+        written.extend(last);
+    }
+    for (record, count) in round {
+        rows.insert(record.frame, count - 1);
+    }
+    rows
+}
+
+fn cells(record: &Record) -> impl Iterator<Item = (NodeId, usize)> {
+    record.changes().iter().filter_map(|change| Some((record.step.node?, change.column)))
+}
+
+/// Equal for steps in which one node handles the same timer, or the same kind of message from the same sender, and sends
+/// the same kinds to the same nodes. Their values may differ, as the terms of elections do.
+fn pattern(record: &Record) -> u64 {
+    let timer = match &record.step.action {
+        Action::Fire { timer, .. } => Some(timer),
+        _ => None,
+    };
+    let mut sent = record.sent.clone();
+    sent.dedup();
+    let from = record.step.envelope.as_ref().map(|it| it.from);
+    fingerprint_of(&(record.kind as u8, record.step.node, timer, from, record.received(), sent))
+}
+
+/// The steps of each pattern that is still recurring at the deadline.
+fn repeating(calm: &[Record], deadline_ms: u64) -> SortedMap<u64, Vec<&Record>> {
+    let mut all: SortedMap<u64, Vec<&Record>> = SortedMap::new();
+    for record in calm.iter().filter(|it| it.kind == Kind::Step && it.step.node.is_some()) {
+        all.get_or_insert_with(pattern(record), Vec::new).push(record);
+    }
+    all.retain(|_, steps| {
+        let (first_ms, last_ms) = (steps[0].step.at_ms, steps[steps.len() - 1].step.at_ms);
+        steps.len() >= OCCURRENCES_MIN && deadline_ms - last_ms < last_ms - first_ms
+    });
+    all
+}
+
+/// One step of each pattern, with the number of its occurrences. The deadline may cut the last round short, so this is
+/// the one before it, in which each message is followed to its receiver.
+fn one_round<'a>(
+    calm: &'a [Record],
+    repeating: &SortedMap<u64, Vec<&Record>>,
+    failure: &Failure,
+) -> Vec<(&'a Record, usize)> {
+    let mut round = Vec::new();
+    let mut left = repeating.clone();
+    let mut frames = Vec::new();
+    // An exchange starts with a timer, unless messages alone keep it going.
+    for starts_with_message in [false, true] {
+        for record in calm {
+            let pattern = pattern(record);
+            let Some(steps) = left.get(&pattern) else { continue };
+            let sender = record.sender_frame();
+            let is_start = sender.is_some() == starts_with_message && steps[steps.len() - 2].frame == record.frame;
+            if is_start || sender.is_some_and(|frame| frames.contains(&frame)) {
+                round.push((record, steps.len()));
+                frames.push(record.frame);
+                left.remove(&pattern);
+            }
+        }
+    }
+    if round.len() > EXCHANGE_MAX {
+        let takes_part =
+            |it: &Record, node| it.step.node == Some(node) || it.received().is_some_and(|(_, from)| from == node);
+        let marked = failure.found.nodes.iter().copied().find(|node| round.iter().any(|(it, _)| takes_part(it, *node)));
+        let node = marked.or(round[0].0.step.node);
+        round.retain(|(it, _)| node.is_some_and(|node| takes_part(it, node)));
+    }
+    round
+}
