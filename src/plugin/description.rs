@@ -41,7 +41,7 @@ pub enum StateKind {
 }
 
 /// A text that was made [`plain`].
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Text(pub String);
 
 impl<'de> Deserialize<'de> for Text {

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use crate::failure::{Failure, FailureKind};
+use crate::inspector::Inspect;
 use crate::limits::{ANSWER_BYTES_MAX, FUEL_MAX};
 use crate::meter::{self, Linkage};
 use crate::runtime::{Compiled, Instance};
@@ -16,10 +17,14 @@ const EVAL_MODULE: i32 = 1;
 const PROMISE_FULFILLED: i32 = 1;
 
 /// What a guest is started from.
+#[derive(Clone, Default)]
 pub struct Program {
     /// `None` for JavaScript in the linked engine.
     pub module: Option<Arc<dyn Compiled>>,
     pub source: Option<Box<str>>,
+    /// JavaScript that runs before the prelude; empty except in an inspector.
+    pub extension: &'static str,
+    pub inspect: Option<Inspect>,
     pub linkage: Arc<Linkage>,
     /// The host of a WASI program, which has its module.
     pub wasi: Option<Arc<dyn Host>>,
@@ -33,7 +38,7 @@ impl Program {
         match (&self.module, &self.source) {
             (Some(module), _) => Ok(Box::new(WasmGuest::start(&**module, self)?)),
             #[cfg(not(target_arch = "wasm32"))]
-            (None, Some(source)) => Ok(Box::new(crate::native_script::NativeScript::start(source)?)),
+            (None, Some(source)) => Ok(Box::new(crate::native_script::NativeScript::start(source, self.extension)?)),
             _ => unreachable!("the loader gives any other program a module"),
         }
     }
@@ -119,7 +124,7 @@ impl WasmGuest {
             guest.invoke("_initialize", &[])?;
         }
         if let Some(source) = &program.source {
-            guest.load_script(source)?;
+            guest.load_script(source, program.extension)?;
         } else if let Some(name) = ["lab_alloc", "lab_call"].iter().find(|name| !guest.instance.has_function(name)) {
             return Err(Failure::invalid(format!("the wasm module does not export {name}")));
         }
@@ -192,8 +197,11 @@ impl WasmGuest {
         self.invoke("qjs_eval", &[at, len, at + len + 1, flags])
     }
 
-    fn load_script(&mut self, source: &str) -> Result<(), Failure> {
+    fn load_script(&mut self, source: &str, extension: &str) -> Result<(), Failure> {
         self.invoke("qjs_init", &[])?;
+        if !extension.is_empty() {
+            self.eval(extension, "extension", 0)?;
+        }
         self.script = Some((self.eval(PRELUDE, "prelude", 0)?, self.invoke("qjs_get_undefined", &[])?));
         let promise = self.eval(source, "plugin", EVAL_MODULE)?;
         let (is_loaded, value) = if self.invoke("qjs_is_exception", &[promise])? == 0 {

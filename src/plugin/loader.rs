@@ -6,6 +6,7 @@ use consensus_lab_api::node::fingerprint_of;
 
 use crate::failure::{Failure, FailureKind};
 use crate::guest::Program;
+use crate::inspector::{Inspect, inspect};
 use crate::limits::{MODULE_BYTES_MAX, SOURCE_BYTES_MAX};
 use crate::meter::{Plain, meter};
 use crate::plugin::Plugin;
@@ -27,6 +28,7 @@ pub struct Loader {
     read_engine: Option<ReadEngine>,
     engine: OnceLock<Result<Arc<dyn Compiled>, Failure>>,
     load_wasi: Option<LoadWasi>,
+    inspect: Option<Inspect>,
 }
 
 impl Loader {
@@ -35,24 +37,32 @@ impl Loader {
         runtime: impl Runtime + 'static,
         read_engine: impl Fn() -> Result<Vec<u8>, String> + Send + Sync + 'static,
     ) -> Self {
-        Self {
-            runtime: Box::new(runtime),
-            read_engine: Some(Box::new(read_engine)),
-            engine: OnceLock::new(),
-            load_wasi: None,
-        }
+        Self::bare(Box::new(runtime), Some(Box::new(read_engine))).with_inspector()
+    }
+
+    fn bare(runtime: Box<dyn Runtime>, read_engine: Option<ReadEngine>) -> Self {
+        Self { runtime, read_engine, engine: OnceLock::new(), load_wasi: None, inspect: None }
     }
 
     /// A loader that needs no file: it runs JavaScript in the QuickJS that is linked into this crate.
     #[doc(hidden)]
     #[cfg(not(target_arch = "wasm32"))]
     pub fn with_linked_engine(runtime: impl Runtime + 'static) -> Self {
-        Self { runtime: Box::new(runtime), read_engine: None, engine: OnceLock::new(), load_wasi: None }
+        Self::bare(Box::new(runtime), None).with_inspector()
     }
 
     /// A loader for a host that has compiled the [`metered_engine`] itself, to share it between threads.
     pub fn with_engine(runtime: impl Runtime + 'static, engine: Arc<dyn Compiled>) -> Self {
-        Self { engine: OnceLock::from(Ok(engine)), ..Self::new(runtime, || unreachable!("the engine is set")) }
+        let read_engine: ReadEngine = Box::new(|| unreachable!("the engine is set"));
+        Self { engine: OnceLock::from(Ok(engine)), ..Self::bare(Box::new(runtime), Some(read_engine)) }
+    }
+
+    /// Lets explanations show source lines. Only a loader [with its own engine](Self::with_engine) needs this call, so that
+    /// a module that explains nothing leaves the inspector out of its download.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_inspector(self) -> Self {
+        Self { inspect: Some(inspect), ..self }
     }
 
     /// Also loads WASI programs. A module that does not call this leaves their host out of its download.
@@ -82,12 +92,12 @@ impl Loader {
             program
         } else if is_wasm {
             let (module, linkage) = meter(code, &Plain)?;
-            Program { module: Some(self.compile(&module)?), source: None, linkage: Arc::new(linkage), wasi: None }
+            Program { module: Some(self.compile(&module)?), linkage: Arc::new(linkage), ..Program::default() }
         } else {
             let source = str::from_utf8(code).map_err(|_| Failure::invalid(NOT_CODE))?;
             let compiled = |read| self.engine.get_or_init(|| self.compile_engine(read)).clone();
             let module = self.read_engine.as_ref().map(compiled).transpose()?;
-            Program { module, source: Some(source.into()), linkage: Arc::default(), wasi: None }
+            Program { module, source: Some(source.into()), inspect: self.inspect, ..Program::default() }
         };
         let source = if is_wasm { "" } else { str::from_utf8(code).unwrap_or_default() };
         Plugin::new(fingerprint_of(code), program).map_err(|failure| with_advice(failure, source))

@@ -4,7 +4,7 @@
 //! It cannot be metered like a wasm module, so it uses QuickJS's own limits. Each is set so that whatever stays within
 //! the limits of the wasm build stays within these.
 
-use std::sync::atomic::{AtomicU32, AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicI32, AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 
 use rquickjs::allocator::RustAllocator;
@@ -17,11 +17,11 @@ use crate::limits::{ANSWER_BYTES_MAX, MEMORY_BYTES_MAX};
 use crate::{native_json, wire};
 
 /// QuickJS polls once in 10,000 calls and jumps.
-const POLLS_MAX: u32 = 300;
+const POLLS_MAX: i32 = 300;
 /// Values and pointers are twice as large as in wasm.
 const HEAP_BYTES_MAX: usize = 2 * MEMORY_BYTES_MAX as usize;
 /// A call that fills the heap with small values takes more polls than this, unless built-in functions do nearly all of it.
-const SHORT_CALL_POLLS: u32 = 2;
+const SHORT_CALL_POLLS: i32 = 2;
 const STACK_BYTES_MAX: usize = 512 << 10;
 /// Removes what the wasm build lacks, and lets the methods that never poll run out of fuel on a huge sparse array.
 const ADAPTER: &str = "
@@ -64,7 +64,8 @@ const MATH: [(&str, Unary); 11] = {
 
 #[derive(Default)]
 struct Meter {
-    polls: AtomicU32,
+    /// A call with more than the usual fuel starts below 0.
+    polls: AtomicI32,
     /// The number of the running call, unique in the process; 0 between calls.
     call: AtomicU64,
 }
@@ -88,7 +89,7 @@ pub struct NativeScript {
 }
 
 impl NativeScript {
-    pub fn start(source: &str) -> Result<Self, Failure> {
+    pub fn start(source: &str, extension: &str) -> Result<Self, Failure> {
         let engine_failure = |error: rquickjs::Error| Failure::new(FailureKind::Engine, error.to_string());
         let runtime = Runtime::new_with_alloc(RustAllocator).map_err(engine_failure)?;
         let meter = Arc::new(Meter::default());
@@ -107,11 +108,11 @@ impl NativeScript {
         let may_throw_null =
             source.contains("reject") || source.split("throw").skip(1).any(|rest| !rest.starts_with(" new "));
         let script = Self { context: Context::full(&runtime).map_err(engine_failure)?, meter, may_throw_null };
-        wire::parse::<wire::Loaded>(&script.metered(|ctx| Self::load(ctx, source))?)?;
+        wire::parse::<wire::Loaded>(&script.metered(|ctx| Self::load(ctx, source, extension))?)?;
         Ok(script)
     }
 
-    fn load(ctx: &Ctx<'_>, source: &str) -> rquickjs::Result<String> {
+    fn load(ctx: &Ctx<'_>, source: &str, extension: &str) -> rquickjs::Result<String> {
         let math: Object = ctx.globals().get("Math")?;
         let coercing: Function = ctx.eval("(f) => (x, y) => f(+x, +y)")?;
         for (name, function) in MATH {
@@ -120,6 +121,9 @@ impl NativeScript {
         math.set("atan2", coercing.call::<_, Function>((Function::new(ctx.clone(), libm::atan2)?,))?)?;
         ctx.eval::<(), _>(ADAPTER)?;
         ctx.globals().set("hostStringify", Function::new(ctx.clone(), native_json::stringify)?)?;
+        if !extension.is_empty() {
+            ctx.eval::<(), _>(extension)?;
+        }
         let mut options = EvalOptions::default();
         options.strict = false;
         let answer: Function = ctx.eval_with_options(PRELUDE, options)?;
@@ -159,7 +163,7 @@ impl NativeScript {
 
     /// QuickJS throws `null` if it has no memory for an error, and keeps no record of that. Returns `None` if the `null`
     /// of a call that took so many polls is the plug-in's own.
-    fn null_failure(&self, polls: u32) -> Option<Failure> {
+    fn null_failure(&self, polls: i32) -> Option<Failure> {
         let is_heap_full = self.context.runtime().memory_usage().malloc_size > (HEAP_BYTES_MAX / 2) as i64;
         if is_heap_full || !self.may_throw_null {
             return Some(Failure::out_of_memory());
@@ -177,7 +181,7 @@ fn failure_of(thrown: &Value<'_>) -> Option<Failure> {
 
 impl Guest for NativeScript {
     fn call(&mut self, request: &str, fuel_percent: u32) -> Result<String, Failure> {
-        self.meter.polls.store(POLLS_MAX / 100 * (100 - fuel_percent), Relaxed);
+        self.meter.polls.store(POLLS_MAX / 100 * (100 - fuel_percent as i32), Relaxed);
         self.metered(|ctx| ctx.userdata::<Function>().expect("the prelude is loaded").call((request,)))
     }
 }

@@ -218,10 +218,11 @@ impl Plugin {
 
     /// What a search has to reach. Only a search asks, so loading does not pay for reading the source.
     pub(crate) fn conditions(&self) -> &[Condition] {
-        self.conditions.get_or_init(|| {
-            let program = Arc::clone(&self.calls().program);
-            sometimes::conditions(self, program.source.as_deref())
-        })
+        self.conditions.get_or_init(|| sometimes::conditions(self, self.program().source.as_deref()))
+    }
+
+    pub(crate) fn program(&self) -> Arc<Program> {
+        Arc::clone(&self.calls().program)
     }
 
     pub(crate) fn warn(&self, warning: String) {

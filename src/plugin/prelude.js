@@ -655,11 +655,15 @@
     }
   }
 
+  // Only the guests of an explanation have an extension; see inspector/mod.rs.
+  const shared = { respond, stringify, Context, compound, deepFreeze, handlerOf, judge, lineOf, titled };
+  const serve = globalThis.extendPrelude?.({ ...shared, columns: () => columns }) ?? respond;
+
   freeze(globalThis);
 
   return (text, value) => {
     needsStates = false;
-    const response = respond(text, value);
+    const response = serve(text, value);
     return needsStates ? '' : response;
   };
 })();

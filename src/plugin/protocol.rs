@@ -11,6 +11,7 @@ use consensus_lab_api::system_model::Part;
 
 use crate::description::{Description, LOG_KIND, NOTE_KINDS, StateKind, WAKE_TIMER};
 use crate::failure::{Failure, FailureKind};
+use crate::inspector::calls::{self, Call};
 use crate::limits::{DISK_BYTES_MAX, EFFECTS_MAX, PROPERTIES_MAX};
 use crate::plugin::{Outcome, Plugin, Reader};
 use crate::timers;
@@ -98,10 +99,14 @@ fn step(
     let now = ctx.clock.map(|(now_ms, _)| format!(r#""now":{},"#, ctx.local_clock.read_ms(now_ms))).unwrap_or_default();
     let request = [r#"{"op":""#, op, r#"","#, &node_context(plugin, ctx), ",", &now, rest, "}"].concat();
     let (stepped, inputs) = match plugin.state_kind() {
-        StateKind::Value => (plugin.step_value(&request)?, state.inputs.clone()),
+        StateKind::Value => {
+            calls::record(|| Call::Step(request.clone()));
+            (plugin.step_value(&request)?, state.inputs.clone())
+        }
         StateKind::Memory => {
             let fields = &request[1..request.len() - 1];
             let inputs = state.inputs.then(fields.to_owned());
+            calls::record(|| Call::MemoryStep(inputs.clone()));
             (plugin.step_memory(&inputs)?, inputs)
         }
     };
@@ -256,7 +261,19 @@ fn activity(roster: &Roster, event: &Event<Plugged>) -> String {
     }
 }
 
+/// An event for `observe`.
+fn observation_json(kind: &str, name: &str, fields: &[&str]) -> String {
+    [r#"{"type":""#, kind, r#"","node":"#, &quoted(name), &fields.concat(), "}"].concat()
+}
+
 impl Observer {
+    fn show_inspector(&self, kind: &str, name: &str, fields: &[&str]) {
+        calls::record(|| Call::Observation {
+            history: self.history.clone(),
+            event: observation_json(kind, name, fields),
+        });
+    }
+
     /// Passes an event about a node to the plug-in's `observe`. `fields` are the pieces of its further fields, each
     /// of which starts with a comma.
     fn record(&mut self, kind: &str, node: NodeId, fields: &[&str]) {
@@ -268,11 +285,16 @@ impl Observer {
         let ask = |has_fields| {
             let fields = if has_fields { fields } else { &[] };
             plugin.ask::<Observed>(fingerprint_of(&("observe", history, kind, name, fields)), || {
-                let event = [r#"{"type":""#, kind, r#"","node":"#, &quoted(name), &fields.concat(), "}"].concat();
+                let event = observation_json(kind, name, fields);
                 [r#"{"op":"observe","history":"#, history, r#","event":"#, &event, "}"].concat()
             })
         };
-        let observed = if kind == "state" { plugin.ask_reader(Reader::Observer, ask) } else { ask(true) };
+        let observed = if kind == "state" {
+            plugin.ask_reader(Reader::Observer, ask)
+        } else {
+            self.show_inspector(kind, name, fields);
+            ask(true)
+        };
         match observed {
             Ok(observed) => self.history = Some(Arc::clone(&observed.history.0)),
             Err(failure) if plugin.excuses(&failure, history) => self.is_outgrown = true,
@@ -349,6 +371,10 @@ pub fn ask_check(
         json.extend([r#","groups":"#, &groups, r#","reaches":"#, &reaches, r#","history":"#, history, "}"]);
         json
     };
+    calls::record(|| {
+        let states = joined(ARRAY, states().map(|(_, state)| state.json.to_string()));
+        Call::Check { request: request(true), states }
+    });
     let reader = if condition.is_some() { Reader::Sometimes(index) } else { Reader::Property(index) };
     plugin.ask_reader(reader, |has_states| {
         let sent = Vec::from_iter(watched.iter().map(|(node, state)| (node, has_states.then_some(state))));
@@ -536,13 +562,18 @@ impl Protocol for Plugged {
                 }
                 let asked: Vec<_> = seen.asked.extract_if(.., |(at, _)| *at == node.0).collect();
                 // An outsider has no state.
-                if !state.code.description().observes || state.failure.is_some() || state.json.is_empty() {
+                if state.failure.is_some() || state.json.is_empty() {
                     return;
+                }
+                let whole = [r#","state":"#, &state.json];
+                if !state.code.description().observes {
+                    return seen.show_inspector("state", &state.name, &whole);
                 }
                 seen.names.insert(node.0, Arc::clone(&state.name));
                 for (_, request) in asked {
                     seen.record("request", node, &[r#","request":"#, &quoted(&request)]);
                 }
+                seen.show_inspector("state", &state.name, &whole);
                 seen.record("state", node, &[r#","state":"#, &state.watched]);
             }
             Observation::Answered { node, request, answer } => {

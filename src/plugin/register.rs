@@ -6,6 +6,7 @@ use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, LazyLock, Mutex, OnceLock, PoisonError};
 
 use consensus_lab_api::info::{PropertyKind, ProtocolInfo, SometimesInfo};
+use consensus_lab_api::inspector::Inspector;
 use consensus_lab_api::loaded::{ClientOperation, Deferred, Loaded, WorkloadVariant};
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::{ParamError, ParamSet, Roster, RuleInfo};
@@ -256,6 +257,12 @@ impl Loaded for Registered {
 
     fn set_hypothetical(&self, is_hypothetical: bool) -> bool {
         self.code.0.as_ref().is_some_and(|plugin| plugin.set_hypothetical(is_hypothetical))
+    }
+
+    fn inspector(&self) -> Option<Box<dyn Inspector>> {
+        let plugin = self.code.0.as_ref()?;
+        let inspect = plugin.program().inspect?;
+        inspect(plugin)
     }
 
     fn serve_program(&self) {

@@ -93,7 +93,7 @@ pub const ARRAY: [char; 2] = ['[', ']'];
 pub const OBJECT: [char; 2] = ['{', '}'];
 
 /// JSON that only the plug-in interprets.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Json(pub Arc<str>);
 
 impl<'de> Deserialize<'de> for Json {
@@ -127,7 +127,7 @@ pub struct Versioned {
 }
 
 /// The answer to `start` and `step`.
-#[derive(Deserialize)]
+#[derive(PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Stepped {
     pub state: Json,
@@ -136,7 +136,7 @@ pub struct Stepped {
     pub effects: Vec<Effect>,
 }
 
-#[derive(Deserialize)]
+#[derive(PartialEq, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Effect {
     Send { to: String, kind: String, body: Json, label: Option<Text>, text: Option<Text>, term: Option<u64> },
@@ -149,7 +149,7 @@ pub enum Effect {
     Warn(Text),
 }
 
-#[derive(Clone, Copy, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Status {
     Done,

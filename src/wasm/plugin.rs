@@ -10,7 +10,7 @@ macro_rules! export_plugin_loader {
     () => {
         $crate::export_plugin_loader!(false);
     };
-    ($has_wasi:expr) => {
+    ($has_tools:expr) => {
         use std::cell::RefCell;
         use std::collections::BTreeMap;
         use std::sync::{Arc, OnceLock};
@@ -143,7 +143,7 @@ macro_rules! export_plugin_loader {
         pub fn load_plugin(runtime: HostRuntime, engine: JsValue, code: &[u8]) -> Result<String, JsValue> {
             install_panic_hook();
             let loader = Loader::with_engine(Browser(runtime.clone()), Arc::new(Module(runtime, engine)));
-            let loader = if $has_wasi { loader.with_wasi() } else { loader };
+            let loader = if $has_tools { loader.with_wasi().with_inspector() } else { loader };
             let plugin = loader.load(code).map_err(|failure| thrown(&failure))?;
             let registry = plugin.register(Registry::new()).map_err(|failure| thrown(&failure))?;
             let name = plugin.name().to_owned();

@@ -1362,11 +1362,6 @@ export type StepMessage = {
 };
 
 /**
- * What a step does on a line of source.
- */
-export type SourceKind = 'handler' | 'write' | 'save' | 'send' | 'reply' | 'timer';
-
-/**
  * A line of a plug-in that a step runs.
  */
 export type SourceLine = {
@@ -1375,9 +1370,9 @@ export type SourceLine = {
    */
   line: number;
   /**
-   * What the step does there.
+   * What the step does there. A `call` leads to an effect in another function, and a `return` has none.
    */
-  kind: SourceKind;
+  kind: 'handler' | 'write' | 'save' | 'send' | 'reply' | 'timer' | 'call' | 'return' | 'throw';
   /**
    * The values involved.
    */
@@ -1389,7 +1384,7 @@ export type SourceLine = {
  */
 export type ColumnRead = {
   /**
-   * Its id.
+   * Its id, or `state.FIELD` for a field that has no column.
    */
   column: string;
   /**
@@ -1400,6 +1395,28 @@ export type ColumnRead = {
    * The nodes whose value violates the property.
    */
   nodes: Array<string>;
+  /**
+   * For a field that has no column: its value at each running node, after each step and at the failure.
+   */
+  values: Array<FieldValue>;
+};
+
+/**
+ * The value of a node's field at a frame.
+ */
+export type FieldValue = {
+  /**
+   * The frame.
+   */
+  frame: number;
+  /**
+   * The node's name.
+   */
+  node: string;
+  /**
+   * The value, as a cell would show it.
+   */
+  text: string;
 };
 
 /**

@@ -93,12 +93,7 @@ pub fn load(loader: &Loader, code: &[u8]) -> Result<Option<Program>, Failure> {
     }
     let image = Arc::new(Image::new(loader.compile(&module)?, linkage)?);
     let nodes = (0..THREADS_MAX).map(|_| Mutex::new(Nodes::new(&image))).collect();
-    Ok(Some(Program {
-        module: None,
-        source: None,
-        linkage: Arc::default(),
-        wasi: Some(Arc::new(Programs { image, nodes })),
-    }))
+    Ok(Some(Program { wasi: Some(Arc::new(Programs { image, nodes })), ..Program::default() }))
 }
 
 impl Host for Programs {
