@@ -18,6 +18,7 @@ mod plugin;
 mod run;
 #[doc(hidden)]
 pub mod step;
+mod swarm;
 
 /// The names that the macro expansions use.
 #[doc(hidden)]

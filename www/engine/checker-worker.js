@@ -67,6 +67,17 @@ async function search({ kind, asked, lane, ...source }) {
   report();
 }
 
+/** Reports after each seed, since shrinking a failure may take long. @param {Source} source - of a plug-in */
+async function swarm(source) {
+  const tools = /** @type {import('./plugin-host.js').Tools} */ (/** @type {unknown} */ (await load(source)));
+  const runs = new tools.Swarm();
+  let isOver = false;
+  while (!isOver) {
+    isOver = runs.advance();
+    post({ type: 'known', known: runs.known() });
+  }
+}
+
 /** @param {Source & {script: string, frames: number}} run */
 async function write({ script, frames, ...source }) {
   const { toItf } = await load(source);
@@ -75,7 +86,8 @@ async function write({ script, frames, ...source }) {
 
 self.onmessage = ({ data }) => {
   if ('report' in data) return void laneReports.set(data.lane, data.report);
-  ('script' in data ? write(data) : search(data)).catch((error) => {
+  const find = data.kind === 'swarm' ? swarm : search;
+  ('script' in data ? write(data) : find(data)).catch((error) => {
     // Running out of memory causes a trap. Earlier reports remain valid.
     const isTrap = error instanceof WebAssembly.RuntimeError;
     const message = typeof error?.message === 'string' ? error.message : String(error);

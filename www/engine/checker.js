@@ -10,11 +10,19 @@ import { pluginFiles } from './plugin-files.js';
 /** @typedef {import('./messages.js').HuntAsked} HuntAsked */
 
 /**
+ * The random runs of a plug-in so far. `script` is one that fails, and is shrunk once the search is over. `gaps` are
+ * clauses about what no run has reached, and `remedies` are sentences about the undecided runs.
+ * @typedef {{isOver: boolean, script: string | null, outcomes: import('./shapes.js').Tally, gaps: string[],
+ *   remedies: string[]}} SwarmKnown
+ */
+
+/**
  * The report type of each kind of search.
  * @typedef {object} Answers
  * @property {import('./messages.js').HuntKnown} hunt
  * @property {import('./messages.js').RoadMap} roads
  * @property {import('./messages.js').KnowledgeTable} knowledge
+ * @property {SwarmKnown} swarm
  */
 
 /**
