@@ -22,41 +22,12 @@ import {
   untilStoredRun,
   untilInShadow,
 } from './lab.mjs';
+import { edit, untilText } from './plugin-editor.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
 const STARTER = readFileSync(new URL('../../src/plugin/starter.js', import.meta.url), 'utf8');
 const POKE = 'protocol toy\nnodes a b\nseed 1\nat 1s poke at a\nrun 3s\n';
-
-/** @param {Page} page @param {string} selector @param {RegExp} pattern */
-async function untilText(page, selector, pattern) {
-  const found = await page
-    .waitForFunction(
-      (part, source) => {
-        const text = document.querySelector(part)?.textContent ?? '';
-        return new RegExp(source).test(text) && text;
-      },
-      { polling: 50 },
-      selector,
-      pattern.source,
-    )
-    .catch(async (error) =>
-      assert.fail(`${selector} reads “${await page.$eval(selector, (part) => part.textContent)}”: ${error}`),
-    );
-  return found.jsonValue();
-}
-
-/** @param {Page} page @param {string} text */
-function edit(page, text) {
-  return page.$eval(
-    '#plugin-source',
-    (field, source) => {
-      field.value = source;
-      field.dispatchEvent(new Event('input', { bubbles: true }));
-    },
-    text,
-  );
-}
 
 /** @param {Page} page @param {string} name @param {string | number[]} content */
 async function dropFile(page, name, content) {
@@ -203,7 +174,6 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
   await until(reader, (element) => element.hasAttribute('failed'));
   assert.equal(await ask(reader, (element) => element.lab.frame().mark), 'failure', 'the link opens at the violation');
   assert.equal(await textOf(reader, '.foreign-code'), 'code from this link');
-  await reader.locator('#edit-plugin').click();
   await untilText(reader, '#plugin-editor label', /^Code from this link$/);
   await edit(reader, `${STARTER}// edited`);
   await until(reader, (element) => element.hasAttribute('ready') && element.lab.setup.core.js.endsWith('edited'));

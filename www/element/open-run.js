@@ -10,6 +10,7 @@ import { showOutline, showPreview, wantsPreview } from './preview.js';
 import { loadPrerendered } from '../engine/catalogue.js';
 import { withTimeout } from '../engine/engine-error.js';
 import { openWanted } from '../run/open.js';
+import { ownPlugin } from '../run/plugin-code.js';
 import { readStops, recordStops } from '../run/stops.js';
 import { plainTitle } from '../text/about.js';
 import { cellsOf } from '../text/tables.js';
@@ -49,6 +50,7 @@ export async function openRun(host, given, show, signal) {
   if (signal.aborted) opened.lab.dispose();
   signal.throwIfAborted();
   opened.lab.setup.title = plainTitle(opened.lab.setup);
+  dropStaleClaims(opened.lab);
   nameTrace(
     opened.lab.setup,
     host.dataset['file'] ??
@@ -72,6 +74,19 @@ export async function openRun(host, given, show, signal) {
   if (stops.length < frames.length && !watcher.isCancelled())
     opened.notices.push(`This run ends before step ${frames[stops.length]}.`);
   return { ...opened, wanted, stops, chapter };
+}
+
+/**
+ * The script of a counterexample says that it fails. Once the user has fixed the code, that is no longer shown.
+ * @param {import('../engine/messages.js').Lab} lab
+ */
+function dropStaleClaims({ setup, status }) {
+  if (!ownPlugin(setup) || !(setup.parsed.finding || setup.parsed.steps)) return;
+  if (status().branches[0]?.outcome.standing !== 'holds') return;
+  const summary = 'These steps led to a failure with other code.';
+  setup.title = 'Replay of an earlier failure';
+  setup.verdict = null;
+  setup.parsed = { ...setup.parsed, description: summary, finding: { summary, bounds: '' } };
 }
 
 /**

@@ -36,6 +36,9 @@ const HERE = 'here';
  * @property {() => Pick<HuntAsked, 'script' | 'moment'>} moment - returns the run's current position
  */
 
+/** A search's memory limit in MiB; null for the default. */
+export const memoryLimit = () => (matchMedia('(pointer: coarse)').matches ? PHONE_MEGABYTES : null);
+
 /** Creates the form. */
 export function createForm() {
   const rule = h('select', { id: 'checker-rule' });
@@ -120,7 +123,7 @@ export function createForm() {
       properties: ['', REACH, ALTERNATIVES].includes(goal.value) ? [] : [goal.value],
       reach: goal.value === REACH ? reach.value.split(',').flatMap((words) => words.trim() || []) : [],
       steps: scope.steps(),
-      megabytes: matchMedia('(pointer: coarse)').matches ? PHONE_MEGABYTES : null,
+      megabytes: memoryLimit(),
     }),
   };
 }

@@ -4,6 +4,7 @@
  */
 
 import { startSearch } from '../engine/checker.js';
+import { ownPlugin } from '../run/plugin-code.js';
 import {
   effortWords,
   endingWords,
@@ -26,6 +27,7 @@ import { createForm } from './checker-form.js';
 
 /** After this long, partial results are shown while the search continues. */
 const PARTIAL_RESULT_MS = 6_000;
+const OLDER = 'This result is for older code. Search again to check the current code.';
 
 /**
  * @typedef {object} CheckerOptions
@@ -53,7 +55,10 @@ export function createChecker(options) {
   const status = h('p', { class: 'checker-status', role: 'status' });
   const result = h('div', { class: 'checker-result', hidden: true });
   const roads = createAlternatives(options.play);
-  options.container.replaceChildren(form.element, status, result);
+  const older = h('p', { class: 'checker-older', text: OLDER, hidden: true });
+  options.container.replaceChildren(form.element, status, older, result);
+  /** The code that the result is for. @type {string | undefined} */
+  let searched;
   /** @type {Shown | null} */
   let shown = null;
   let stop = () => {};
@@ -92,6 +97,8 @@ export function createChecker(options) {
     roads.stop();
     const asked = { ...form.asked(shown), core: shown.setup.core };
     setText(status, '');
+    searched = ownPlugin(shown.setup)?.js;
+    show(older, false);
     result.replaceChildren();
     show(result, form.kind() === 'roads');
     if (form.kind() === 'roads') roads.show(result, asked);
@@ -111,6 +118,7 @@ export function createChecker(options) {
       const isNew = shown?.setup.module !== module || shown.setup.script !== script || shown.setup.core !== core;
       const turnedOff = now.setup.rules.find((rule, at) => rule.default && shown?.standing[at] && !now.standing[at]);
       shown = now;
+      show(older, searched !== undefined && searched !== ownPlugin(now.setup)?.js);
       if (isNew) form.offer(now);
       else if (turnedOff) form.choose(turnedOff.id);
     },

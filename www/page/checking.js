@@ -13,6 +13,7 @@ import { sendCommand } from '../view/guide.js';
  * @property {HTMLElement} opener
  * @property {() => ConsensusLab} shown
  * @property {(script: string) => void} run - opens a script in place of the current run
+ * @property {(script: string) => void} runToFailure - the same, and stops at its failure
  * @property {(find: import('./missions.js').Find) => Promise<void>} takeMission - turns a result into a mission
  * @property {() => Promise<void>} copyLink - copies the current run's link
  * @property {(words: string) => void} notify
@@ -21,7 +22,7 @@ import { sendCommand } from '../view/guide.js';
 const NO_CHECKER = 'The checker could not be loaded. Check the connection and try again.';
 
 /** @param {Page} page */
-export function createChecking({ container, opener, shown, run, takeMission, copyLink, notify }) {
+export function createChecking({ container, opener, shown, run, runToFailure, takeMission, copyLink, notify }) {
   /** @type {Promise<ReturnType<typeof import('./checker.js').createChecker>> | null} */
   let checker = null;
 
@@ -40,14 +41,14 @@ export function createChecking({ container, opener, shown, run, takeMission, cop
     checker ??= import('./checker.js').then(({ createChecker }) =>
       createChecker({
         container,
-        play,
-        show: (script, frame) => void showOutcome(play(script), frame).catch(reportError),
+        play: playToFailure,
+        show: (script, frame) => void showOutcome(playToFailure(script), frame).catch(reportError),
         compare: (script, rules, search) => void compareWith(play(script), rules, search).catch(reportError),
         challenge: (find) => {
           open(false);
           takeMission(find).catch(reportError);
         },
-        share: (script) => void showOutcome(play(script)).then(copyLink).catch(reportError),
+        share: (script) => void showOutcome(playToFailure(script)).then(copyLink).catch(reportError),
       }),
     );
     const moment = () => momentOf(shown());
@@ -69,6 +70,13 @@ export function createChecking({ container, opener, shown, run, takeMission, cop
   function play(script) {
     open(false);
     run(script);
+    return shown();
+  }
+
+  /** @param {string} script */
+  function playToFailure(script) {
+    open(false);
+    runToFailure(script);
     return shown();
   }
 

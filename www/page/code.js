@@ -9,6 +9,7 @@ import { EditorState, StateEffect, StateField } from '@codemirror/state';
 import { Decoration, EditorView, GutterMarker, gutter, keymap, lineNumbers } from '@codemirror/view';
 
 /** @typedef {import('../engine/messages.js').Completion} Completion */
+/** @typedef {import('../engine/shapes.js').SourceLine} SourceLine */
 /** @typedef {{from: number, to: number, message: string, isWarning: boolean}} Mark */
 /** @typedef {ReturnType<typeof createCode>} Code */
 
@@ -17,6 +18,13 @@ import { Decoration, EditorView, GutterMarker, gutter, keymap, lineNumbers } fro
  * @typedef {object} Progress
  * @property {Map<number, number>} frames - the first frame of each executed line, by line number
  * @property {number | null} line - the last line executed at the current frame
+ */
+
+/**
+ * What the editor needs for a text that is no script.
+ * @typedef {object} Language
+ * @property {import('@codemirror/state').Extension} extension
+ * @property {(view: EditorView, source: SourceLine[], shouldScroll: boolean) => void} showStep
  */
 
 /** The maximum number of completions shown. */
@@ -226,10 +234,13 @@ function listOf(offers, typed, from) {
  * @param {(frame: number) => void} options.onFrame - called when the user asks for the frame that a line produced
  * @param {string} [options.label]
  * @param {boolean} [options.hasFrames] - whether lines produce frames, as those of a script do
+ * @param {Language} [options.language]
  */
-export function createCode({ host, text, onInput, complete, onFrame, label = 'Script', hasFrames = true }) {
+export function createCode({ host, text, onInput, complete, onFrame, label = 'Script', hasFrames = true, language }) {
   // In a shadow root, CodeMirror uses constructed style sheets, which any Content Security Policy allows.
   const root = host.shadowRoot ?? host.attachShadow({ mode: 'open' });
+  /** Whether the text has changed since the editor got the focus. */
+  let isTyping = false;
 
   /** @param {import('@codemirror/autocomplete').CompletionContext} context */
   async function offer({ state, pos }) {
@@ -263,9 +274,11 @@ export function createCode({ host, text, onInput, complete, onFrame, label = 'Sc
     ]),
     keymap.of([...completionKeymap, ...historyKeymap, ...defaultKeymap]),
     EditorView.updateListener.of((update) => {
+      isTyping = update.view.hasFocus && (isTyping || update.docChanged);
       if (update.docChanged) onInput(update.state.doc.toString());
     }),
     theme,
+    language?.extension ?? [],
   ];
   const stateOf = (/** @type {string} */ doc) => EditorState.create({ doc, extensions });
   const view = new EditorView({ state: stateOf(text), parent: root, root });
@@ -303,6 +316,8 @@ export function createCode({ host, text, onInput, complete, onFrame, label = 'Sc
       if (isSame && [...now.frames].every(([line, frame]) => before.frames.get(line) === frame)) return;
       view.dispatch({ effects: setProgress.of(now) });
     },
+    /** @param {SourceLine[]} source */
+    showStep: (source) => language?.showStep(view, source, !(isTyping && view.hasFocus)),
     caret: () => view.state.selection.main.head,
     focus: () => view.focus(),
   };

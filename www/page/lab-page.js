@@ -163,6 +163,11 @@ const checking = createChecking({
   opener: findButton,
   shown,
   run: (script) => run(script, { isEdited: true, scenario: OWN }),
+  runToFailure(script) {
+    if (ownPlugin(shown().lab?.setup)) return runToFailure(script);
+    run(script, { isEdited: true, scenario: OWN });
+    stopAtFailure(shown());
+  },
   takeMission: (find) => takeMission(guided, find),
   copyLink: sharing.copyLink,
   notify,
@@ -172,6 +177,12 @@ const plugins = createPlugins({
   opener: byId('edit-plugin'),
   shownRun: runs.shown,
   run: (script, plugin, past) => run(script, { isEdited: true, scenario: OWN, plugin, past }),
+  runToFailure,
+  hasRoom: () =>
+    !editor.isOpen() &&
+    byId('checker').hidden === true &&
+    !runs.shown().guide &&
+    !readCoreQuery(location.href, 'sources').core,
   onOpen: closePanels,
   showError: (message) => editor.showError({ message, detail: null }),
 });
@@ -243,6 +254,7 @@ const home = createHome({
   open(script) {
     runs.shown().draft = editor.draft();
     closePanels();
+    plugins.close();
     byId('diagnostic').hidden = true;
     runs.open(script, { scenario: OWN, isEdited: false, seed: null, past: null, startAt: '0s' });
   },
@@ -311,7 +323,10 @@ async function showRun() {
   for (const tool of ['edit', 'nodes-tool', 'seed-tool']) byId(tool).hidden = !isOurs;
   if (!isOurs) closePanels();
   editor.show(isOurs && setup.script.trim() === '' ? element.script : setup.script, draft, isEdited);
-  if (isOurs && restoredDraft?.isShown && restoredDraft.isOpen) editor.open(true);
+  if (isOurs && restoredDraft?.isShown && restoredDraft.isOpen) {
+    plugins.close();
+    editor.open(true);
+  }
   restoredDraft = null;
   if (query.refusal) editor.showError({ message: query.refusal, detail: null });
   query.refusal = '';
@@ -406,6 +421,13 @@ function run(text, options = {}) {
     shown().scrollIntoView();
 }
 
+/** Opens a run on the steps of its failure. @param {string} script @param {import('../engine/plugins.js').Plugin} [plugin] */
+function runToFailure(script, plugin) {
+  run(script, { isEdited: true, scenario: OWN, plugin, startAt: 'first-failure' });
+  shown().setAttribute('view', 'over-time');
+  shown().scrollIntoView();
+}
+
 /** Opens a run in the view that the user has chosen for the shown one. @param {() => void} open */
 function inSameView(open) {
   const tab = runs.shown().guide ? undefined : shown().shownView?.tab;
@@ -472,7 +494,8 @@ async function openFile(text, name) {
   else {
     const found = await examine(text);
     if ('error' in found) throw new Error(found.error);
-    run(text, { isEdited: true, scenario: OWN });
+    if (found.checksOwnCode) runToFailure(text);
+    else run(text, { isEdited: true, scenario: OWN });
     shown().dataset['file'] = name;
     // A trace opens paused at its first state.
     if (found.isTrace) shown().removeAttribute('autoplay');

@@ -2,8 +2,10 @@
 
 import { pageCore } from './core-query.js';
 import { showsTrace } from '../element/scene.js';
+import { lineOf } from '../engine/script.js';
 import { readText } from '../engine/text-file.js';
 import { diagnosticOf, loadEngine, messageOf } from '../run/open.js';
+import { ownPlugin } from '../run/plugin-code.js';
 
 /** Larger files are rejected without being read. */
 const BYTES_MAX = 64 * 2 ** 20;
@@ -77,14 +79,16 @@ export function receiveFiles({ field, onFile, onPlugin, untilOpen, notify, showE
  * Validates a file's text by opening it in a temporary lab.
  * @param {string} text
  * @param {Parameters<import('../run/open.js').OpenLab>[1]} [stored] - given for the script of a saved run
- * @returns {Promise<{error: string} | {isTrace: boolean}>} the error with its position, or the kind of file
+ * @returns {Promise<{error: string} | {isTrace: boolean, checksOwnCode: boolean}>} the error with its position, or the
+ *   kind of file. `checksOwnCode`: it expects something of the user's JavaScript plug-in
  */
 export async function examine(text, stored = {}) {
   try {
     const { openLab } = await loadEngine();
     const lab = await openLab(text, { engine: 'in-page', core: pageCore(), ...stored });
     lab.dispose();
-    return { isTrace: showsTrace(lab) };
+    const checksOwnCode = ownPlugin(lab.setup)?.js !== undefined && lineOf(lab.setup.parsed, 'expect') !== undefined;
+    return { isTrace: showsTrace(lab), checksOwnCode };
   } catch (error) {
     const { line, column } = diagnosticOf(error) ?? {};
     const where = line ? `Line ${line}${column ? `, column ${column}` : ''}: ` : '';

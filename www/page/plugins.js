@@ -3,10 +3,8 @@
  * editor is loaded on first use.
  */
 
-import { replay } from '../run/journal.js';
-import { loadEngine, messageOf } from '../run/open.js';
-import { ownPlugin, readPlugin } from '../run/plugin-code.js';
-import { h } from '../view/dom.js';
+import { messageOf } from '../run/open.js';
+import { ownPlugin } from '../run/plugin-code.js';
 import { setPagePlugin } from './core-query.js';
 import { createScriptField } from './script-field.js';
 
@@ -17,6 +15,8 @@ import { createScriptField } from './script-field.js';
  * @property {HTMLElement} opener - the button that shows the code of the run's plug-in
  * @property {() => import('./runs.js').Run} shownRun
  * @property {(script: string, plugin: Plugin, past?: import('../run/open.js').Past) => void} run
+ * @property {(script: string, plugin: Plugin) => void} runToFailure - opens a run on the steps of its failure
+ * @property {() => boolean} hasRoom - whether the editor may open without being asked for
  * @property {() => void} onOpen - closes the other drawers
  * @property {(message: string) => void} showError
  */
@@ -24,8 +24,9 @@ import { createScriptField } from './script-field.js';
 /** The localStorage key of the user's source. */
 const SAVED = 'consensus-lab.plugin';
 
-/** The editor imports nothing, so that the bundler does not split the chunks of a page that never opens it. */
-export const TOOLS = { SAVED, createScriptField, h, loadEngine, messageOf, readPlugin, replay };
+/** Passed to the editor, because importing them would split the chunks of a page that never opens it. */
+const TOOLS = { SAVED, createScriptField };
+/** @typedef {typeof TOOLS} Tools */
 
 /** @returns {Plugin | undefined} */
 function savedPlugin() {
@@ -63,7 +64,8 @@ export function createPlugins(page) {
       if (plugin && !plugin.from) own = plugin;
       setPagePlugin(plugin, own);
       page.opener.hidden = typeof setup.core !== 'object' || setup.core.wasm !== undefined;
-      editor?.follow();
+      if (editor) void editor.follow();
+      else if (plugin?.js !== undefined) void withEditor((loaded) => loaded.follow());
     },
   };
 }

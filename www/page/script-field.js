@@ -15,23 +15,30 @@ import { pageCore } from './core-query.js';
  * @param {() => void} options.onInput - the text has changed
  * @param {(frame: number) => void} options.onFrame - called when the user asks for the frame that a line produced
  * @param {Partial<Parameters<typeof import('./code.js').createCode>[0]>} [options.look] - for a text that is no script
+ * @param {() => Promise<import('./code.js').Language>} [options.loadLanguage] - for the same. A textarea cannot show a
+ *   step's lines, so this gets CodeMirror on any device
  */
-export function createScriptField({ field, host, undo, onInput, onFrame, look }) {
+export function createScriptField({ field, host, undo, onInput, onFrame, look, loadLanguage }) {
   /** @type {import('./code.js').Code | null} */
   let code = null;
-  let isComing = false;
+  /** @type {Promise<void> | null} */
+  let loading = null;
   let replaced = '';
 
   /** Upgrades to CodeMirror, unless it fails to load or the device uses touch, where a textarea selects better. */
   async function improve() {
-    if (code || isComing || matchMedia('(pointer: coarse)').matches) return;
-    isComing = true;
+    if (code || (!loadLanguage && matchMedia('(pointer: coarse)').matches)) return;
+    loading ??= load();
+    await loading;
+  }
+
+  async function load() {
     try {
-      code = await openCode(field, host, onInput, onFrame, look);
+      code = await openCode(field, host, onInput, onFrame, { ...look, language: await loadLanguage?.() });
     } catch (error) {
       console.warn('Could not load the code editor; using a textarea:', error);
     }
-    isComing = false;
+    loading = null;
   }
 
   /** @param {string} text @param {() => void} write */
@@ -68,6 +75,7 @@ export function createScriptField({ field, host, undo, onInput, onFrame, look })
     focus: () => (code ?? field).focus(),
     mark: (/** @type {import('./code.js').Mark[]} */ marks) => code?.mark(marks),
     follow: (/** @type {import('./code.js').Progress} */ now) => code?.follow(now),
+    showStep: (/** @type {import('./code.js').SourceLine[]} */ source) => code?.showStep(source),
     /** Loads another run's script and clears the undo history. @param {string} text */
     begin(text) {
       field.value = text;

@@ -118,7 +118,6 @@ async function editRow(page, quick) {
     element.removeAttribute('frame');
   };
   await page.evaluate(prepare, source, `protocol edited\n${DUEL}`, EDITED_FRAMES);
-  await page.locator('#edit-plugin').click();
   await page.waitForSelector('#plugin-code:not([hidden])');
   const edit = async (/** @type {string} */ js, /** @type {number} */ frame) => {
     const field = /** @type {HTMLTextAreaElement} */ (document.getElementById('plugin-source'));

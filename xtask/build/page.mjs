@@ -25,7 +25,11 @@ const PAGE_ENTRIES = ['page/lab-page.js', 'early.js'];
  */
 const LIBRARIES = {
   'idb-keyval': ['idb-keyval'],
-  codemirror: ['autocomplete', 'commands', 'state', 'view'].map((name) => `@codemirror/${name}`),
+  codemirror: [
+    ...['autocomplete', 'commands', 'language', 'state', 'view'].map((name) => `@codemirror/${name}`),
+    '@lezer/highlight',
+    '@lezer/javascript',
+  ],
 };
 const LIB = path.join(PKG, 'lib');
 
@@ -51,8 +55,10 @@ const CHUNKS = {
     'element/extras.js',
     'element/tour-card.js',
     'page/checker.js',
+    'page/checker-form.js',
     'page/knowledge.js',
     'page/missions.js',
+    'page/plugin/search.js',
     'page/present.js',
     'page/progress.js',
     'page/share.js',
@@ -60,10 +66,18 @@ const CHUNKS = {
   ],
   diagrams: ['element/diagrams.js'],
   editor: ['engine/editor.js'],
+  'plugin-editor': ['page/plugin-editor.js'],
   source: ['element/source.js'],
   'real-time': ['element/real-time.js', 'run/real-time.js'],
 };
-const BASES = { extras: 'run', diagrams: 'run', editor: 'run', source: 'run', 'real-time': 'run' };
+const BASES = {
+  extras: 'run',
+  diagrams: 'run',
+  editor: 'run',
+  'plugin-editor': 'run',
+  source: 'run',
+  'real-time': 'run',
+};
 
 export async function buildPage() {
   const libraries = Object.keys(LIBRARIES).map((name) => path.join(LIB, `${name}.js`));
@@ -133,6 +147,7 @@ async function bundlePage() {
     path.join(ROOT, 'node_modules', '@codemirror', 'view', 'LICENSE'),
     path.join(PAGE, 'LICENCE-codemirror'),
   );
+  copyFileSync(path.join(ROOT, 'node_modules', '@lezer', 'javascript', 'LICENSE'), path.join(PAGE, 'LICENCE-lezer'));
   await bundleWorker(PAGE);
   await bundlePluginHost(PAGE);
   // Written last, because its timestamp marks the page as up to date.

@@ -1,0 +1,127 @@
+// What the editor of plug-ins says after an edit and after a search, and the tests that it saves.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { customGlueFor } from '../../www/engine/lab.js';
+import { qualified, savedTestOf } from '../../www/page/plugin/results.js';
+import { resultOfSearch, searchPlugin } from '../../www/page/plugin/search.js';
+import { comparisonOf, tryOut } from '../../www/page/plugin/trial.js';
+import { failureOf, judge } from '../../www/page/plugin/verdict.js';
+import { replay, withJournal } from '../../www/run/journal.js';
+import { openLab } from '../fixture/core.mjs';
+import { GENEROUS, LOCK, TWO_HOLDERS } from '../fixture/lock.mjs';
+
+async function played(js, script = TWO_HOLDERS) {
+  const lab = withJournal(await openLab(script, { core: { js }, seed: '1' }));
+  await lab.finish();
+  return lab;
+}
+
+/** The run that the page shows after an edit. */
+async function edited(shown, js) {
+  const core = { js };
+  const { signal } = new AbortController();
+  const { record } = await tryOut(core, shown, signal);
+  const lab = withJournal(await openLab(record.script, { core, seed: record.seed }));
+  await replay(lab, record, signal);
+  return lab;
+}
+
+function verdictOf(lab) {
+  const { title, text } = judge(lab, failureOf(lab), comparisonOf(lab));
+  return `${title}. ${text}`;
+}
+
+test('each edit is compared with the failing run, and the bug fails again when it is put back', async () => {
+  let lab = await played(GENEROUS);
+  for (const [js, expected] of [
+    [LOCK, /^This run now holds\. It now differs at step 5: “Given” at b is a, not c\. Other runs may/],
+    [GENEROUS, /^This run still fails\. Nothing differs up to step 6/],
+    [GENEROUS.replace('given: from', 'given: 1'), /still fails.* step 1, in a save/],
+    [GENEROUS.replace("'Grant'", "'Grant', { n: 7 }"), /still fails.* step 2: it sends Grant.*7.* to a/],
+    [LOCK.replace('grants: []', '$&, more: 0'), /now holds.* at the start.* At step 5, “Given”/],
+    [LOCK.replace('invariants: {', '$& calm: (all) => all.every((s) => !s.given),'), /differently. “Calm” .* step 1/],
+  ]) {
+    lab = await edited(lab, js);
+    assert.match(verdictOf(lab), expected);
+  }
+});
+
+test('a saved test fails with the bug and holds with the fix, also if the run was made by hand', async () => {
+  const byHand = await played(GENEROUS, 'protocol lock\nnodes a b c\nspacing 0s\nat 1s lock at a\nat 9s crash b');
+  await byHand.advance({ untilMs: 2000, eventsMax: 100 });
+  await byHand.act('lock at c');
+  await byHand.advance({ untilMs: 10_000, eventsMax: 100 });
+  for (const failing of [byHand, await played(GENEROUS)]) {
+    const { name, script } = savedTestOf(await edited(failing, LOCK));
+    assert.equal(name, 'one_holder');
+    assert.match(script, /one_holder breaks\n.*\nexpect +property one_holder\nverdict +holds\n$/s);
+    assert.equal((await played(GENEROUS, script)).status().outcome.standing, 'broken');
+    assert.equal((await played(LOCK, script)).status().outcome.standing, 'holds');
+  }
+  const renamed = await edited(byHand, GENEROUS.replace(/one_holder.*/, 'other: () => true'));
+  assert.match(verdictOf(renamed), /^Cannot tell.*no longer has the property/);
+  const silent = await edited(byHand, GENEROUS.replace("ctx.tellAll('Ask');", ''));
+  assert.match(verdictOf(silent), /^Cannot tell.*could not be repeated/);
+  assert.match(verdictOf(await edited(silent, GENEROUS)), /still fails/);
+});
+
+/** A node that was down never hears the news. */
+const GOSSIP = `export default {
+  name: 'gossip',
+  init: () => ({ knows: false }),
+  requests: { tell(ctx, s, _blanks, request) { s.knows = true; ctx.broadcast('News'); ctx.reply(request); } },
+  timers: { again(ctx) { ctx.broadcast('News'); ctx.setTimer('again', 500); } },
+  on: { News(ctx, s) { s.knows = true; } },
+  liveness: { agree: { withinMs: 2000, check: (all) => all.every((s) => s.knows === all[0].knows) } },
+};`;
+
+test('the long random runs find a liveness failure, which holds after its fix', async () => {
+  const swarm = new (await customGlueFor('protocol gossip', { js: GOSSIP })).Swarm();
+  for (let turns = 0; !swarm.advance(); turns += 1) assert.ok(turns < 50);
+  const lab = await played(GOSSIP, swarm.known().script);
+  assert.equal(savedTestOf(lab).name, 'agree');
+  assert.match(verdictOf(await edited(lab, `${GOSSIP}\n`)), /still fails/);
+  const fixed = GOSSIP.replaceAll('s.knows = true;', "if (!s.knows) ctx.setTimer('again', 500); $&");
+  assert.match(verdictOf(await edited(lab, fixed)), /now holds/);
+});
+
+const PROTOCOL = { setup: { protocol: { key: 'lock' }, properties: [] } };
+const PASSED = { passed: 50, undecided: 0, reasons: [] };
+const UNREACHED = { passed: 0, undecided: 50, reasons: [['unreached', 50]] };
+const huntOf = (outcomes) => ({ ending: 'none', report: { details: [], sampling: { runs: 50, outcomes } } });
+const swarmOf = (outcomes, gaps = []) => ({ outcomes, gaps, remedies: [] });
+
+test('a search is green only if it has ended, has tested something, and is about the shown code', () => {
+  const clean = { hunt: huntOf(PASSED), swarm: swarmOf(PASSED) };
+  const result = resultOfSearch(clean, PROTOCOL);
+  assert.match(result.text, /100 timed runs\. This is not a proof/);
+  for (const change of [
+    { isStopped: true },
+    { error: 'Out of memory.' },
+    { swarm: swarmOf({ ...UNREACHED, reasons: [] }) },
+    { hunt: huntOf(UNREACHED), swarm: swarmOf(UNREACHED, ['no run elects a leader']) },
+  ])
+    assert.equal(resultOfSearch({ ...clean, ...change }, PROTOCOL).kind, 'open');
+  const kindFor = (text, isFailing) => qualified({ js: 'a', result }, text, isFailing).kind;
+  assert.deepEqual([kindFor('a', false), kindFor('b', false), kindFor('a', true)], ['holds', 'open', 'open']);
+});
+
+test('the time limit ends both searches, but waits for a failure that is being shrunk', (t) => {
+  t.mock.timers.enable({ apis: ['Date'] });
+  for (const script of [null, 'long']) {
+    const running = new Map();
+    const results = [];
+    const options = { limitMs: 60_000, onProgress() {}, onEnd: (result) => results.push(result.script ?? result.kind) };
+    searchPlugin(PROTOCOL, options, (kind, _asked, { hear }) => {
+      running.set(kind, hear);
+      return () => running.delete(kind);
+    });
+    running.get('hunt')(huntOf(PASSED));
+    t.mock.timers.tick(60_000);
+    running.get('hunt')(huntOf(PASSED));
+    running.get('swarm')({ ...swarmOf(PASSED), script });
+    running.get('swarm')?.({ script: 'short', isOver: true });
+    assert.deepEqual([results, running.size], [[script ? 'short' : 'holds'], 0]);
+  }
+});

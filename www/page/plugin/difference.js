@@ -1,0 +1,79 @@
+/** Finds the step from which a run differs after an edit of its plug-in. */
+
+import { nextTask } from '../../engine/drive.js';
+import { stepOf } from '../../run/steps.js';
+
+/** @typedef {import('../../engine/messages.js').Lab} Lab */
+/** @typedef {import('../../engine/messages.js').Frame} Frame */
+/** `frame` is null if the runs are the same. @typedef {{frame: number | null, text: string}} Difference */
+
+/** The page gets a turn after this many frames. */
+const SLICE_FRAMES = 50;
+/** This many of a step's messages can be named. The fingerprint covers all. */
+const MESSAGES_MAX = 64;
+
+/** @param {Lab} lab @param {number} frame */
+function frameOf(lab, frame) {
+  return lab.seek(frame).frame === frame ? lab.frame({ isTextOnly: true }) : null;
+}
+
+/** @param {Lab} lab @param {number} frame */
+function sentIn(lab, frame) {
+  const sent = lab.messages(MESSAGES_MAX).filter(({ sentFrame }) => sentFrame === frame);
+  return sent.map(({ kind, words, to }) => `${words.startsWith(kind) ? words : `${kind} ${words}`.trim()} to ${to}`);
+}
+
+/**
+ * What a reader can see to differ in a frame, as a clause; empty for nothing. Both labs are at that frame.
+ * @param {{lab: Lab, frame: Frame}} old
+ * @param {{lab: Lab, frame: Frame}} now
+ */
+function describe(old, now) {
+  if (old.frame.line !== now.frame.line) return `“${now.frame.line}” happens instead of “${old.frame.line}”`;
+  if (old.frame.timeMs !== now.frame.timeMs) return `it happens at ${now.frame.timeMs} ms, not ${old.frame.timeMs} ms`;
+  if (old.frame.fingerprint === now.frame.fingerprint) return '';
+  for (const [index, { id, title }] of now.lab.setup.columns.entries()) {
+    const oldIndex = old.lab.setup.columns.findIndex((column) => column.id === id);
+    for (const { name, cells } of now.frame.rows) {
+      const was = old.frame.rows.find((row) => row.name === name)?.cells[oldIndex]?.text;
+      const is = cells[index]?.text;
+      if (was !== undefined && was !== is) return `“${title}” at ${name} is ${is || 'empty'}, not ${was || 'empty'}`;
+    }
+  }
+  const before = sentIn(old.lab, old.frame.frame);
+  const after = sentIn(now.lab, now.frame.frame);
+  const added = after.find((message) => !before.includes(message));
+  const removed = before.find((message) => !after.includes(message));
+  if (added) return `it sends ${added}${removed ? `, not ${removed}` : ''}`;
+  return removed ? `it no longer sends ${removed}` : '';
+}
+
+/**
+ * Compares the inputs, states, disks, timers and messages of two recorded runs. This moves both labs.
+ * @param {Lab} before
+ * @param {Lab} after
+ * @param {number} lastFrame - that of the failure in `before`
+ * @param {AbortSignal} signal
+ * @returns {Promise<Difference>}
+ */
+export async function findDifference(before, after, lastFrame, signal) {
+  const start = before.startFrame();
+  const place = (/** @type {number} */ frame) => (stepOf(frame, start) ? `step ${stepOf(frame, start)}` : 'the start');
+  /** A difference that no cell or message shows. @type {Difference | null} */
+  let hidden = null;
+  for (let frame = 0; frame <= lastFrame; frame += 1) {
+    if (frame % SLICE_FRAMES === 0) await nextTask();
+    signal.throwIfAborted();
+    const old = frameOf(before, frame);
+    const now = frameOf(after, frame);
+    if (!old) break;
+    const clause = now
+      ? describe({ lab: before, frame: old }, { lab: after, frame: now })
+      : `“${old.line}” no longer happens`;
+    if (clause && hidden) return { frame, text: `${hidden.text} At ${place(frame)}, ${clause}.` };
+    if (clause) return { frame, text: `It now differs at ${place(frame)}: ${clause}.` };
+    if (old.fingerprint !== now?.fingerprint)
+      hidden ??= { frame, text: `It now differs at ${place(frame)}, in a save, a timer, or a new or hidden value.` };
+  }
+  return hidden ?? { frame: null, text: `Nothing differs up to ${place(lastFrame)}.` };
+}

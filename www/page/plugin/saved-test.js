@@ -1,0 +1,28 @@
+/** Turns a failing run into a script that `consensus-lab test` replays: it fails with the bug, and passes with the fix. */
+
+import { linesWithout, textOf } from '../../engine/script.js';
+import { branchScript } from '../../run/capture-link.js';
+
+/**
+ * @param {import('../../run/journal.js').JournalledLab} lab
+ * @param {import('./verdict.js').Failure | null} failure - null for a counterexample that no longer fails
+ */
+export function testOf(lab, failure) {
+  const { parsed } = lab.setup;
+  const isExpected = lab.status().outcome.standing === 'broken';
+  if (!failure?.property || (parsed.finding && isExpected && lab.actions().length === 0)) {
+    // The script as it was given also has the lines that this code skips.
+    const script = parsed.finding && lab.actions().length === 0 ? parsed : lab.parseScript(branchScript(lab));
+    const lines = linesWithout(script, ['verdict']).map(({ keyword, args, text }) => ({
+      text: keyword === 'expect' && args[0] === 'broken' ? `expect     ${args.slice(1).join(' ')}` : text,
+    }));
+    return `${textOf(lines).trimEnd()}\nverdict    holds\n`;
+  }
+  const { property, frame, timeMs } = failure;
+  const lines = linesWithout(lab.parseScript(branchScript(lab)), ['', 'title', 'run', 'expect', 'verdict']);
+  const needed = lines.filter(
+    (line) => line.keyword !== 'at' || ((line.timeMs ?? 0) <= timeMs && (line.frame ?? 0) <= frame),
+  );
+  const end = `run        ${timeMs}ms\nexpect     property ${property}\nverdict    holds\n`;
+  return `title      ${property} breaks\n${textOf(needed)}\n${end}`;
+}

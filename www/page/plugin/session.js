@@ -1,0 +1,134 @@
+/** The text in the editor, and its way into the run. An edit replaces the run only if the code does not fail there. */
+
+import { messageOf } from '../../run/open.js';
+import { createPane } from './pane.js';
+import { createDrafts, createStore } from './store.js';
+import { tryOut } from './trial.js';
+
+/** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
+/** @typedef {import('../plugins.js').Page} Page */
+/** @typedef {ReturnType<typeof createSession>} Session */
+/**
+ * @typedef {object} State
+ * @property {Plugin['from']} from - set while the text is a stranger's, which is not saved as the user's code
+ * @property {WeakMap<Plugin, string>} versions - the plug-ins that the text has been, each with its source
+ * @property {string | null} lastText - the text before the last change; null if that replaced all of it
+ * @property {'idle' | 'trying' | 'refused'} phase - of the last edit
+ * @property {boolean} isSaved
+ */
+
+/** The pause in typing after which an edit is tried. */
+const TYPING_MS = 300;
+const KEPT = 'The last good run is kept.';
+const UNSAVED = 'The browser cannot store the code, so a reload would lose it.';
+
+/** @param {Page} page @param {Plugin} plugin @param {import('./trial.js').Trial} trial */
+async function showRun(page, plugin, { script, record, isSame }) {
+  if (!record) return page.run(script, plugin);
+  const run = page.shownRun();
+  const { isFree, shownView, paused } = run.element;
+  const refuse = (/** @type {string} */ why) => {
+    throw new Error(`The run cannot be replayed with the edited plug-in: ${why}`);
+  };
+  const past = { record: Promise.resolve({ ...record, isFree, ...shownView }), refuse };
+  if (!isSame) return page.run(script, plugin, past);
+  run.isEdited = true;
+  Object.assign(run.element, { past, pluginCode: plugin });
+  // The element reports its own errors.
+  if (!paused) await run.element.play().catch(() => {});
+}
+
+/** @param {unknown} error */
+function placed(error) {
+  const { line, detail } = /** @type {{line?: number, detail?: {line: number | null}}} */ (error);
+  const where = detail?.line ? `Line ${detail.line} of the run’s script: ` : '';
+  return { message: where + messageOf(error), line };
+}
+
+/**
+ * @param {Page} page
+ * @param {import('../plugins.js').Tools} tools
+ * @param {{onEdit: () => void, onChange: () => void}} listener
+ */
+export function createSession(page, { SAVED, createScriptField }, { onEdit, onChange }) {
+  const store = createStore(SAVED);
+  const drafts = createDrafts();
+  const pane = createPane(createScriptField, onInput);
+  const { source, report } = pane;
+  /** @type {State} */
+  const state = { from: undefined, versions: new WeakMap(), lastText: null, phase: 'idle', isSaved: true };
+  let trying = new AbortController();
+  let timer = 0;
+  /** The source of the shown run, if that is a version of the text. */
+  const shownCode = () => state.versions.get(/** @type {Plugin} */ (page.shownRun().element.lab?.setup.core));
+
+  /** Cancels the trial of the last edit. @param {State['phase']} phase */
+  function enter(phase) {
+    clearTimeout(timer);
+    trying.abort();
+    state.phase = phase;
+    pane.label.textContent = state.from ? `Code from this ${state.from}` : '';
+    pane.buttons.adopt.hidden = !state.from;
+    pane.buttons.restore.hidden = !store.other(source.text());
+    onChange();
+  }
+
+  function onInput() {
+    const text = source.text();
+    if (text === state.lastText) return;
+    if (!state.from) state.isSaved = store.save(text, state.lastText);
+    state.lastText = text;
+    drafts.set(shownCode() ?? text, text);
+    onEdit();
+    enter('trying');
+    timer = window.setTimeout(apply, TYPING_MS);
+  }
+
+  /** The text as a plug-in. */
+  function version() {
+    const plugin = { js: source.text(), from: state.from };
+    state.versions.set(plugin, plugin.js);
+    return plugin;
+  }
+
+  /** @param {{isNew?: boolean}} [how] - start a new run, and do not replay the shown one */
+  async function apply({ isNew = false } = {}) {
+    enter('trying');
+    const { signal } = (trying = new AbortController());
+    const plugin = version();
+    try {
+      const shown = isNew ? null : await page.shownRun().element.ready.catch(() => null);
+      const trial = await tryOut(plugin, /** @type {import('./trial.js').Lab | null} */ (shown), signal);
+      if (signal.aborted) return;
+      const show = () => showRun(page, plugin, trial);
+      report(trial.error ? KEPT : `${state.isSaved ? '' : UNSAVED}${trial.warnings}`, trial.error);
+      Object.assign(pane.buttons.failing, { hidden: !trial.error, onclick: show });
+      if (trial.error) return enter('refused');
+      for (const code of [shownCode(), plugin.js]) if (code) drafts.set(code, code);
+      await show();
+      await page.shownRun().element.ready;
+      if (!signal.aborted) enter('idle');
+    } catch (error) {
+      if (signal.aborted) return;
+      report(KEPT, placed(error));
+      enter('refused');
+    }
+  }
+
+  /** Shows a text that is not an edit. @param {string} code @param {Plugin} [plugin] - the shown run's, if it has that code */
+  function begin(code, plugin) {
+    const text = plugin ? drafts.of(code) : code;
+    Object.assign(state, { from: plugin?.from, lastText: text, versions: new WeakMap(plugin ? [[plugin, code]] : []) });
+    source.begin(text);
+    report('');
+    enter('idle');
+  }
+
+  /** Replaces the text by one that is the user's own. @param {string} text */
+  function replace(text) {
+    Object.assign(state, { from: undefined, lastText: null });
+    source.put(text);
+  }
+
+  return { pane, store, state, shownCode, version, enter, apply, begin, replace };
+}

@@ -1,0 +1,57 @@
+/** Says whether a run fails, and compares that with the failure that the user is fixing. */
+
+import { stepOf } from '../../run/steps.js';
+
+/** @typedef {import('../../engine/messages.js').Lab} Lab */
+/** `property` is null if only an assertion fails. @typedef {{frame: number, timeMs: number, property: string | null}} Failure */
+/** @typedef {{kind: 'fails' | 'holds' | 'open', title: string, text: string}} Verdict */
+
+/** @param {Lab} lab @param {number} frame */
+const propertiesAt = (lab, frame) => lab.frame({ frame, isTextOnly: true }).properties;
+
+/** @param {Lab} lab @param {string} id */
+const titleOf = (lab, id) => `“${lab.setup.properties.find((one) => one.id === id)?.title ?? id}”`;
+
+/** The failure of the shown branch, as far as it has been played. @param {Lab} lab @returns {Failure | null} */
+export function failureOf(lab) {
+  const frame = lab.mainFailure();
+  if (frame === undefined) return null;
+  const violated = propertiesAt(lab, frame).filter(({ standing }) => standing === 'broken');
+  const [latest] = violated.toSorted((one, other) => (other.frame ?? 0) - (one.frame ?? 0));
+  return { frame, timeMs: lab.failure(frame)?.timeMs ?? lab.status().endMs, property: latest?.id ?? null };
+}
+
+/** Why a run without a failure says nothing about a property; empty if it does. @param {Lab} lab @param {string} id */
+function doubtAbout(lab, id) {
+  const standing = propertiesAt(lab, lab.status().frames).find((one) => one.id === id)?.standing;
+  if (standing === undefined) return `The code no longer has the property ${titleOf(lab, id)}.`;
+  if (standing === 'unchecked') return `${titleOf(lab, id)} could not be checked.`;
+  return standing === 'open' ? `${titleOf(lab, id)} does not hold yet, and its deadline has not passed.` : '';
+}
+
+/**
+ * @param {Lab} lab
+ * @param {Failure | null} failure - the lab's
+ * @param {import('./trial.js').Comparison | null} comparison - if the lab replays a failing run with edited code
+ * @returns {Verdict}
+ */
+export function judge(lab, failure, comparison) {
+  const before = comparison?.baseline.failure;
+  const difference = comparison?.difference.text ?? '';
+  // The script's assertion also fails for a property that is merely undecided.
+  const doubt = comparison?.unplayed || (before?.property ? doubtAbout(lab, before.property) : '');
+  if (doubt && !failure?.property)
+    return { kind: 'open', title: 'Cannot tell if it still fails', text: `${doubt} ${difference}` };
+  if (failure) {
+    if (!before) return { kind: 'fails', title: 'This run fails', text: '' };
+    if (before.property === failure.property) return { kind: 'fails', title: 'This run still fails', text: difference };
+    const what = failure.property ? `${titleOf(lab, failure.property)} is violated` : 'An assertion fails';
+    const text = `${what} at step ${stepOf(failure.frame, lab.startFrame())}. ${difference}`;
+    return { kind: 'fails', title: 'This run fails differently', text };
+  }
+  const { standing, expectations } = lab.status().outcome;
+  if (!before && (standing !== 'holds' || expectations.length === 0))
+    return { kind: 'open', title: 'No failure so far', text: '' };
+  const title = before ? 'This run now holds' : 'This run holds';
+  return { kind: 'holds', title, text: `${difference} Other runs may still fail.`.trim() };
+}
