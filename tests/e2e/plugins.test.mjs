@@ -174,6 +174,7 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
   await until(reader, (element) => element.hasAttribute('failed'));
   assert.equal(await ask(reader, (element) => element.lab.frame().mark), 'failure', 'the link opens at the violation');
   assert.equal(await textOf(reader, '.foreign-code'), 'code from this link');
+  await reader.waitForSelector('#plugin-editor:not([hidden])');
   await untilText(reader, '#plugin-editor label', /^Code from this link$/);
   await edit(reader, `${STARTER}// edited`);
   await until(reader, (element) => element.hasAttribute('ready') && element.lab.setup.core.js.endsWith('edited'));

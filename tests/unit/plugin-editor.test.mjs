@@ -35,7 +35,7 @@ function verdictOf(lab) {
 test('each edit is compared with the failing run, and the bug fails again when it is put back', async () => {
   let lab = await played(GENEROUS);
   for (const [js, expected] of [
-    [LOCK, /^This run now holds\. It now differs at step 5: “Given” at b is a, not c\. Other runs may/],
+    [LOCK, /^This run now holds\. It now differs at step 5: “Given” at b is a, not c\. Skipped 1 step that/],
     [GENEROUS, /^This run still fails\. Nothing differs up to step 6/],
     [GENEROUS.replace('given: from', 'given: 1'), /still fails.* step 1, in a save/],
     [GENEROUS.replace("'Grant'", "'Grant', { n: 7 }"), /still fails.* step 2: it sends Grant.*7.* to a/],

@@ -229,7 +229,7 @@ function viewing({ lab, exclusive, shown, layout }) {
     },
     // Every command is followed by a draw.
     redraw: () => {},
-    observe: ({ onDraw }) => set({ onDraw }),
+    observe: ({ onDraw, onTools }) => set({ onDraw, onTools }),
     source: ({ draw }) => set({ drawSource: draw }),
     tool: ({ tool }) => {
       if (tool !== shown.tool) layout.toolBody.scrollTop = 0;
@@ -256,7 +256,7 @@ function viewing({ lab, exclusive, shown, layout }) {
       const own = lab.setup.columns.length - shown.computed.length;
       if (isAll) for (let index = 0; index < own; index += 1) shown.columnChoice.set(index, true);
     },
-    dismiss: ({ notice }) => {
+    dismiss: ({ notice = shown.notice?.id }) => {
       if (shown.notice?.id === notice) shown.notice = null;
     },
     clients: async () => {

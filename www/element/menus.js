@@ -63,6 +63,7 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
   function openPanel(id) {
     const { section } = layout.panels[id];
     Object.assign(shown, { tool: PANELS.find((panel) => panel.id === id)?.tool, isToolWanted: true });
+    shown.onTools?.();
     if (shown.failure !== undefined) shown.isExplained = false;
     if (section instanceof HTMLDetailsElement) section.open = true;
     drawing.draw();

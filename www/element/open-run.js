@@ -86,7 +86,9 @@ function dropStaleClaims({ setup, status }) {
   const summary = 'These steps led to a failure with other code.';
   setup.title = 'Replay of an earlier failure';
   setup.verdict = null;
-  setup.parsed = { ...setup.parsed, description: summary, finding: { summary, bounds: '' } };
+  // Some of the steps may have been skipped.
+  const steps = setup.parsed.steps && { ...setup.parsed.steps, count: 0 };
+  setup.parsed = { ...setup.parsed, title: [], steps, description: summary, finding: { summary, bounds: '' } };
 }
 
 /**

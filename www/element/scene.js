@@ -30,6 +30,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {boolean} [isHome] - the page shows only the tables, and draws its own controls around them
  * @property {(scene: Scene) => void} [restrict] - disables the controls that a real-time cluster lacks
  * @property {() => void} [onDraw] - lets the page's editor follow the run
+ * @property {() => void} [onTools] - tells that editor to uncover the tool panel
  * @property {(scene: Scene) => void} [drawSource] - draws the Source view, if the page has the plug-in's sources
  * @property {boolean} isComparing - a link's comparison is being opened
  * @property {boolean} isDimmed - Space-time dims what is not part of the chain

@@ -30,6 +30,8 @@ const theme = EditorView.theme({
   '&.cm-focused': { outline: 'none' },
   '.cm-scroller': { height: '100%', resize: 'none', fontSize: 'var(--code-size)', lineHeight: '1.667' },
   '.cm-gutters': { color: 'var(--code-comment)', paddingLeft: '8px' },
+  // The rest of a long line is indented beyond the usual depth of a handler.
+  '.cm-line': { paddingLeft: 'calc(6px + 10ch)', textIndent: '-10ch' },
   '.signs': { width: '.8em' },
   '.step-line, .step-values': { background: 'var(--code-step)' },
   '.is-path': { background: 'color-mix(in srgb, var(--code-step) 45%, transparent)' },

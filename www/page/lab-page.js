@@ -466,6 +466,9 @@ function playFreely() {
 /** @param {string} text @param {{isEdited?: boolean, isUpToCaret?: boolean}} [options] */
 async function tryRun(text, { isEdited = false, isUpToCaret = false } = {}) {
   if (!(await editor.check(text))) return;
+  const { lab } = shown();
+  // Only a counterexample that has been played is known to fail with the current code.
+  if (!isUpToCaret && ownPlugin(lab?.setup) && lab?.parseScript(text).finding) return runToFailure(text);
   const end = isUpToCaret ? await editor.upToCaret() : {};
   if (end) run(text, { isEdited, scenario: isEdited ? OWN : '', ...end });
 }

@@ -46,11 +46,27 @@ async function showSteps(element) {
   element.scrollIntoView();
 }
 
+/**
+ * Whether the editor opens by itself. It would cover the explanation of a failure that a rule prevents.
+ * @param {import('./plugin/trial.js').Lab} lab
+ * @param {boolean} isNewCode
+ */
+function needsCode({ setup, mainFailure }, isNewCode) {
+  if (setup.verdict?.fixedBy.length) return false;
+  return isNewCode || setup.parsed.finding !== null || mainFailure() !== undefined;
+}
+
 /** Creates the parts, and gives the buttons their jobs. @param {Page} page @param {Tools} tools */
 function assemble(page, tools) {
   const lab = () => /** @type {import('./plugin/trial.js').Lab | null} */ (page.shownRun().element.lab);
   const onChange = () => draw();
-  const searching = createSearching({ onChange, onFound: page.runToFailure });
+  /** @type {Page['runToFailure']} */
+  function onFound(script, plugin) {
+    page.runToFailure(script, plugin);
+    session.enter('idle');
+    pane.report('');
+  }
+  const searching = createSearching({ onChange, onFound });
   const session = createSession(page, tools, { onEdit: searching.cancel, onChange });
   const draw = createResults(page, session, searching);
   const { pane, store, apply, replace } = session;
@@ -91,7 +107,7 @@ function assemble(page, tools) {
     if (!isOpen) return searching.cancel();
     page.onOpen();
     draw();
-    void sendCommand(page.shownRun().element, { do: 'observe', onDraw: onChange });
+    void sendCommand(page.shownRun().element, { do: 'observe', onDraw: onChange, onTools: () => open(false) });
     await source.improve();
     draw({ isFresh: true });
     showError();
@@ -108,7 +124,7 @@ function assemble(page, tools) {
 
 /** @param {Page} page @param {Tools} tools */
 export function createPluginEditor(page, tools) {
-  const { pane, store, state, lab, shownCode, enter, apply, begin, replace, open } = assemble(page, tools);
+  const { pane, store, drafts, state, lab, shownCode, enter, apply, begin, replace, open } = assemble(page, tools);
   /** The run that was shown last, and its protocol. */
   let last = { id: page.shownRun().id, key: lab()?.setup.protocol.key };
   /** The runs for which the editor has had its chance to open by itself. */
@@ -128,23 +144,22 @@ export function createPluginEditor(page, tools) {
       const run = page.shownRun();
       const shown = lab();
       if (!shown) return;
-      const { core, protocol, parsed } = shown.setup;
+      const { core, protocol } = shown.setup;
       const code = shownCode();
       const isOther = run.id !== last.id;
-      const isNewest = !seen.has(run) && state.phase === 'trying';
-      const isKept = code !== undefined && (protocol.key === last.key || isNewest || code === pane.source.text());
       const isFirst = !seen.has(run);
+      // The editor has opened this run itself, and the user may have typed on since.
+      const isOwn = isFirst && code !== undefined;
+      const isKept = code !== undefined && (isOwn || protocol.key === last.key);
       seen.add(run);
       last = { id: run.id, key: protocol.key };
-      if (isOther && !(isKept && isNewest)) enter('idle');
-      if (!isKept) {
-        if (typeof core !== 'object' || core.js === undefined) return isOther ? open(false) : undefined;
-        begin(core.js, core);
-      }
+      if (isOther && !isOwn) enter('idle');
+      if (isKept) drafts.set(code, pane.source.text());
+      else if (typeof core === 'object' && core.js !== undefined) begin(core.js, core);
+      else return isOther ? open(false) : undefined;
+      if (!page.hasRoom()) return open(!pane.container.hidden && !run.guide);
       if (isFirst && run.element.src && !run.isEdited) void showSteps(run.element);
-      const isDue = isFirst && (!isKept || parsed.finding !== null || shown.mainFailure() !== undefined);
-      if (pane.container.hidden ? isDue && page.hasRoom() : !run.guide) await open(true);
-      else await open(false);
+      if (!pane.container.hidden || (isFirst && needsCode(shown, !isKept))) await open(true);
     },
     async toggle() {
       const core = lab()?.setup.core;

@@ -57,10 +57,10 @@
  *   | {do: 'more-views'}
  *   | {do: 'compare-at', at: number}
  *   | {do: 'compare-close'}
- *   | {do: 'dismiss', notice: number}
+ *   | {do: 'dismiss', notice?: number}
  *   | {do: 'redraw'}
  *   | {do: 'source', draw: (scene: any) => void}
- *   | {do: 'observe', onDraw: () => void}
+ *   | {do: 'observe', onDraw: () => void, onTools: () => void}
  *   | {do: 'fullscreen'}
  *   | {do: 'help'}
  *   | {do: 'escape'}} PageCommand

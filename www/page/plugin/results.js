@@ -32,7 +32,7 @@ function outcomeOf(lab) {
 export function savedTestOf(lab) {
   const { failure } = outcomeOf(lab);
   const baseline = failure ? undefined : comparisonOf(lab)?.baseline;
-  const property = (failure ?? baseline?.failure)?.property ?? lab.setup.parsed.title.at(-1)?.property;
+  const property = (failure ?? baseline?.failure)?.property ?? lab.parseScript(lab.setup.script).title.at(-1)?.property;
   return { name: property ?? 'assertion', script: baseline?.test ?? testOf(lab, failure) };
 }
 

@@ -1,9 +1,11 @@
 /** The text in the editor, and its way into the run. An edit replaces the run only if the code does not fail there. */
 
 import { messageOf } from '../../run/open.js';
+import { sendCommand } from '../../view/guide.js';
+import { readCoreQuery } from '../core-query.js';
 import { createPane } from './pane.js';
 import { createDrafts, createStore } from './store.js';
-import { tryOut } from './trial.js';
+import { comparisonOf, tryOut } from './trial.js';
 
 /** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
 /** @typedef {import('../plugins.js').Page} Page */
@@ -20,7 +22,14 @@ import { tryOut } from './trial.js';
 /** The pause in typing after which an edit is tried. */
 const TYPING_MS = 300;
 const KEPT = 'The last good run is kept.';
-const UNSAVED = 'The browser cannot store the code, so a reload would lose it.';
+
+/** @param {State} state */
+function storageNote({ isSaved }) {
+  if (!isSaved) return 'The browser cannot store the code, so a reload would lose it.';
+  return readCoreQuery(location.href, 'plugin').core
+    ? 'Edits do not change the served file. “Download” saves them.'
+    : '';
+}
 
 /** @param {Page} page @param {Plugin} plugin @param {import('./trial.js').Trial} trial */
 async function showRun(page, plugin, { script, record, isSame }) {
@@ -34,6 +43,9 @@ async function showRun(page, plugin, { script, record, isSame }) {
   if (!isSame) return page.run(script, plugin, past);
   run.isEdited = true;
   Object.assign(run.element, { past, pluginCode: plugin });
+  const lab = /** @type {import('./trial.js').Lab} */ (await run.element.ready);
+  // The verdict counts the skipped lines. Their numbers in the element's notice would pass for those of the code.
+  if (comparisonOf(lab)?.skipped) await sendCommand(run.element, { do: 'dismiss' });
   // The element reports its own errors.
   if (!paused) await run.element.play().catch(() => {});
 }
@@ -101,7 +113,7 @@ export function createSession(page, { SAVED, createScriptField }, { onEdit, onCh
       const trial = await tryOut(plugin, /** @type {import('./trial.js').Lab | null} */ (shown), signal);
       if (signal.aborted) return;
       const show = () => showRun(page, plugin, trial);
-      report(trial.error ? KEPT : `${state.isSaved ? '' : UNSAVED}${trial.warnings}`, trial.error);
+      report(trial.error ? KEPT : storageNote(state) + trial.warnings, trial.error);
       Object.assign(pane.buttons.failing, { hidden: !trial.error, onclick: show });
       if (trial.error) return enter('refused');
       for (const code of [shownCode(), plugin.js]) if (code) drafts.set(code, code);
@@ -130,5 +142,5 @@ export function createSession(page, { SAVED, createScriptField }, { onEdit, onCh
     source.put(text);
   }
 
-  return { pane, store, state, shownCode, version, enter, apply, begin, replace };
+  return { pane, store, drafts, state, shownCode, version, enter, apply, begin, replace };
 }

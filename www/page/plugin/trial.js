@@ -4,6 +4,7 @@
  */
 
 import { whatRuns, withLine } from '../../engine/fallbacks.js';
+import { actionsIn } from '../../engine/script.js';
 import { replay, withJournal } from '../../run/journal.js';
 import { loadEngine } from '../../run/open.js';
 import { findDifference } from './difference.js';
@@ -19,6 +20,7 @@ import { failureOf } from './verdict.js';
  * @property {Baseline} baseline
  * @property {import('./difference.js').Difference} difference
  * @property {string} unplayed - says which of the user's actions could not be repeated; empty for none
+ * @property {number} skipped - how many more of the script's actions are impossible
  * @property {string} run - the `identityOf` the replay
  */
 /**
@@ -40,6 +42,9 @@ const comparisons = new WeakMap();
 
 /** @param {Lab} lab */
 const identityOf = (lab) => JSON.stringify([lab.setup.script, lab.setup.seed, lab.actions(), lab.status().branch]);
+
+/** The script that a lab writes leaves out the skipped actions. @param {Lab} lab */
+const actionCount = (lab) => actionsIn(lab.parseScript(lab.script())).length;
 
 /** How a run differs from the failing one that it replays; null if it is no such replay. @param {Lab} lab */
 export function comparisonOf(lab) {
@@ -115,13 +120,17 @@ async function replayUntil(lab, record, untilMs, signal) {
 async function compare(lab, baseline, selected, signal) {
   const { plugin, record, failure } = baseline;
   const unplayed = await replayUntil(lab, record, Math.max(failure.timeMs, lab.setup.endMs ?? 0), signal);
-  const difference = await withLab({ plugin, script: record.script, seed: record.seed, signal }, async (before) => {
-    await replay(before, record, signal);
-    return findDifference(before, lab, failure.frame, signal);
-  });
+  const { difference, planned } = await withLab(
+    { plugin, script: record.script, seed: record.seed, signal },
+    async (before) => {
+      await replay(before, record, signal);
+      return { planned: actionCount(before), difference: await findDifference(before, lab, failure.frame, signal) };
+    },
+  );
+  const skipped = unplayed ? 0 : Math.max(0, planned - actionCount(lab));
   const failing = lab.mainFailure();
   lab.seek(failing === undefined ? (difference.frame ?? failure.frame) : Math.min(selected ?? failing, failing));
-  return { baseline, difference, unplayed, run: identityOf(lab) };
+  return { baseline, difference, unplayed, skipped, run: identityOf(lab) };
 }
 
 /** @param {Lab} lab */

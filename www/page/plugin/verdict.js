@@ -1,6 +1,7 @@
 /** Says whether a run fails, and compares that with the failure that the user is fixing. */
 
 import { stepOf } from '../../run/steps.js';
+import { count } from '../../text/format.js';
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
 /** `property` is null if only an assertion fails. @typedef {{frame: number, timeMs: number, property: string | null}} Failure */
@@ -37,7 +38,8 @@ function doubtAbout(lab, id) {
  */
 export function judge(lab, failure, comparison) {
   const before = comparison?.baseline.failure;
-  const difference = comparison?.difference.text ?? '';
+  const skipped = comparison?.skipped ? ` Skipped ${count(comparison.skipped, 'step')} that can no longer happen.` : '';
+  const difference = (comparison?.difference.text ?? '') + skipped;
   // The script's assertion also fails for a property that is merely undecided.
   const doubt = comparison?.unplayed || (before?.property ? doubtAbout(lab, before.property) : '');
   if (doubt && !failure?.property)
