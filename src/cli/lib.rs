@@ -191,8 +191,7 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
     // These load their own plug-in, and report on that themselves.
     let has_own_plugin = matches!(command, Command::Go(_) | Command::Test(_));
     if is_long
-        || has_own_plugin
-        || matches!(command, Command::Find(_) | Command::Check(_) | Command::Counterexamples(_))
+        || matches!(command, Command::Test(_) | Command::Find(_) | Command::Check(_) | Command::Counterexamples(_))
     {
         plugins.expect_search();
     }

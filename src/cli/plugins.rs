@@ -31,7 +31,8 @@ pub trait Plugins {
         self.failure().iter().count()
     }
 
-    /// Called before `register` if the command takes enough steps to pay for compiling a plug-in.
+    /// Called once the command is known to take enough steps to pay for compiling a plug-in. After `register`, it
+    /// affects only WASI programs.
     #[doc(hidden)]
     fn expect_search(&self) {}
 

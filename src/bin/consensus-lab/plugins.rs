@@ -94,6 +94,7 @@ impl Plugins for Files {
     #[cfg(all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))]
     fn expect_search(&self) {
         self.loader.get_or_init(|| loader(crate::jit::Compiler));
+        crate::tiered::compile_loaded();
     }
 
     fn warnings(&self) -> Vec<String> {
