@@ -2,13 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cpSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
 import { commandLine, filesUnder } from '../../xtask/build/index.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { FAILURES, toy } from '../fixture/plugins.mjs';
+import { README } from '../fixture/readme.mjs';
 import {
   NPX,
   SCRIPT,
@@ -134,6 +135,29 @@ describe('npx consensus-lab equals the native program', () => {
     const program = path.join(await publishedProject(), 'node_modules', '.bin', 'consensus-lab');
     assert.deepEqual(await observe([...shell, 'node', '--eval', parent, program]), expected);
   });
+});
+
+test('the README’s new and test save a failure, which fails until it is fixed', async () => {
+  const cwd = path.join(await publishedProject(), 'my protocol');
+  mkdirSync(cwd, { recursive: true });
+  const options = { cwd, env: withoutRust() };
+  const argsOf = (/** @type {string} */ name) => README.command(`npx consensus-lab ${name}`).slice(2);
+  await succeed([...NPX, ...argsOf('new')], options);
+  const starter = readFileSync(path.join(cwd, 'mine.js'), 'utf8');
+  writeFiles(cwd, { 'mine.js': starter.replace('ctx.rules.vote_once', 'false') });
+
+  const found = await call([...NPX, ...argsOf('test')], options);
+  assert.equal(found.status, 1, found.stderr);
+  assert.deepEqual(readdirSync(path.join(cwd, 'mine.failures')), ['one_leader-1.txt']);
+  const replayed = await call([...NPX, ...argsOf('test')], options);
+  assert.match(replayed.stdout, /1 saved run failed/);
+  assert.deepEqual(replayed, await call([await native(), ...argsOf('test')], options));
+
+  writeFiles(cwd, { 'mine.js': starter });
+  // The second thread is another instance of the program, which must print nothing.
+  const fixed = await succeed([...NPX, ...argsOf('test'), '--json', '--threads', '2', '--time-limit', '3s'], options);
+  const { passed, saved } = JSON.parse(fixed);
+  assert.deepEqual([passed, saved.length, saved[0].outcome], [true, 1, 'held']);
 });
 
 test('merge accepts the shards of a sweep, which name the build that made them', async () => {

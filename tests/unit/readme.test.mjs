@@ -32,6 +32,8 @@ const EXECUTED = [
   'npm install --global',
   'npx consensus-lab serve',
   'npx consensus-lab find',
+  'npx consensus-lab new',
+  'npx consensus-lab test',
   'consensus-lab go',
   'node',
   'wasm-pack',

@@ -22,6 +22,13 @@ run 0ms
 check property election_safety timers 2
 expect shortest 6
 `;
+const PLUGIN = `export default {
+  name: 'toy',
+  init: () => ({ n: 0 }),
+  requests: { poke(ctx, s) { s.n += 1; } },
+  invariants: { calm: (states) => states.every((s) => s.n === 0) },
+};
+`;
 
 /** @param {string} line */
 const words = (line) => line.split(' ');
@@ -37,6 +44,9 @@ export const SAMPLES = [
   { args: words('render --at 11s --as json FILE'), file: HOLDS },
   { args: words('sweep --json --protocol watercraft --transport direct --weather link-cut --seeds 1') },
   { args: words('merge --json FILE'), fileIs: 'what the sample before has printed' },
+  // The first call saves a failure, and the second replays it.
+  { args: words('test --json FILE'), file: PLUGIN },
+  { args: words('test --json FILE'), file: PLUGIN },
   { args: words('run --itf OUT FILE'), file: HOLDS },
 ];
 
