@@ -416,7 +416,7 @@ fn judge(cluster: &ClusterView<'_, Plugged>, index: usize) -> Finding<Plugged> {
             let node = roster.find(name).ok_or_else(|| unknown("node", name))?;
             cells.extend(column.map(|column| (node, column.id.as_str())));
         }
-        let text = judged.why.or(&format!("{} does not hold", property.id)).to_owned();
+        let text = judged.why.or(&format!("“{}” does not hold", property.title.or(&property.id))).to_owned();
         Ok(Finding::Broken {
             why: Note {
                 kind: Name(NOTE_KINDS[0]),

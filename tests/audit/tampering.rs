@@ -4,6 +4,7 @@
 use consensus_lab::erased::Erased;
 use consensus_lab::lab::caption_statement::{Event, Fact, Frequency, Source, Statement, Time};
 use consensus_lab::lab::chain_statement::{Act, Difference, Line, Needs, Remark, StepFacts, Subject, Variation};
+use consensus_lab::lab::failure_step::FailureStep;
 use consensus_lab::lab::{Caption, Explanation};
 use consensus_lab::model::Presentation;
 use consensus_lab::node::Event as NodeEvent;
@@ -37,7 +38,6 @@ const BLOCKED: &str = include_str!("cases/loss-that-a-later-line-depends-on.txt"
 const EARLY_COMMIT: &str = include_str!("../scenarios/raft/fig-8.txt");
 const PLANTED_RAFT: &str = include_str!("../planted/raft.js");
 const OLD_VOTE: &str = include_str!("witnesses/vote_term_check.txt");
-const SHORT_LOG: &str = include_str!("witnesses/compare_last_term.txt");
 
 /// Expects that these checks pass before the change and fail after it.
 fn assert_catches(checks: &[Check], before: &Report, after: &Report) {
@@ -52,16 +52,11 @@ fn tamper_with_chain(script: &str, checks: &[Check], tamper: impl FnOnce(&Run, &
     tamper_with_sample(&Sample::play(registry(), script), checks, tamper);
 }
 
-/// Tampers with each act of the chain of a bug in the planted Raft.
-fn tamper_with_acts(witness: &str, tamper: impl Fn(&mut Act)) {
-    let sample = Sample::play(&registry_of(PLANTED_RAFT.as_bytes()), witness);
-    tamper_with_sample(&sample, &[Check::Step], |_, explanation| {
-        for line in &mut explanation.statements.lines {
-            if let Subject::Steps(steps) = &mut line.subject {
-                steps.iter_mut().flat_map(|step| &mut step.acts).for_each(&tamper);
-            }
-        }
-    });
+/// Tampers with the rows of a hard-coded bug in the planted Raft.
+fn tamper_with_rows(script: &str, check: Check, tamper: impl FnOnce(&mut Vec<FailureStep>)) {
+    let code = PLANTED_RAFT.replace("ctx.rules.vote_term_check", "false");
+    let sample = Sample::play(&registry_of(code.as_bytes()), script);
+    tamper_with_sample(&sample, &[check], |_, explanation| tamper(&mut explanation.steps));
 }
 
 fn tamper_with_sample(sample: &Sample, checks: &[Check], tamper: impl FnOnce(&Run, &mut Explanation)) {
@@ -241,50 +236,28 @@ fn a_label_that_counts_from_another_step() {
 }
 
 #[test]
-fn a_field_with_another_sign() {
-    tamper_with_acts(OLD_VOTE, |act| {
-        if let Act::Receives { fields, .. } = act {
-            fields.iter_mut().for_each(|field| field.value.insert(0, '-'));
-        }
-    });
-}
-
-#[test]
 fn a_field_with_another_value() {
-    tamper_with_acts(OLD_VOTE, |act| {
-        if let Act::Receives { fields, .. } = act {
-            fields.iter_mut().for_each(|field| field.value.push('0'));
-        }
+    tamper_with_rows(OLD_VOTE, Check::Row, |rows| {
+        rows.iter_mut().flat_map(|row| &mut row.input.fields).for_each(|field| field.value.push('0'));
     });
 }
 
 #[test]
-fn a_kept_cell_with_another_value() {
-    tamper_with_acts(OLD_VOTE, |act| {
-        if let Act::Keeps { text, .. } = act {
-            text.push('0');
-        }
-    });
+fn a_row_that_leaves_out_a_change() {
+    tamper_with_rows(OLD_VOTE, Check::Row, |rows| drop(rows[0].changes.pop()));
 }
 
 #[test]
-fn an_entry_that_changes_the_other_way() {
-    tamper_with_acts(SHORT_LOG, |act| {
-        if let Act::ChangesEntry { was, now, .. } = act {
-            std::mem::swap(was, now);
-        }
-    });
+fn a_needed_step_without_a_row() {
+    tamper_with_rows(OLD_VOTE, Check::RowsSuffice, |rows| drop(rows.remove(0)));
 }
 
 #[test]
-fn a_comparison_that_leaves_out_a_node() {
-    let sample = Sample::play(&registry_of(PLANTED_RAFT.as_bytes()), SHORT_LOG);
-    tamper_with_sample(&sample, &[Check::Cells], |_, explanation| {
-        for remark in explanation.statements.lines.iter_mut().flat_map(|line| &mut line.remarks) {
-            if let Remark::Cells { groups, .. } = remark {
-                groups.pop();
-            }
-        }
+fn a_row_that_the_failure_does_not_need() {
+    // A follower refuses the write, which is the first step after the three starts.
+    let script = OLD_VOTE.replacen("\nat ", "\nat 0s write x at a\nat ", 1);
+    tamper_with_rows(&script, Check::RowIsNeeded, |rows| {
+        rows.insert(0, FailureStep { frame: 4, ..FailureStep::default() })
     });
 }
 

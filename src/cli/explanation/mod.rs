@@ -94,6 +94,10 @@ fn text_within(explanation: &Explanation, prefix: &str, columns: usize) -> Strin
     }
     if !rows.is_empty() {
         write("", &explanation.steps_summary);
+        // The heading of a timed counterexample counts only the lines of its script.
+        if explanation.start_frame == 0 && explanation.time_ms > 0.0 {
+            write("", "Their numbers count all events of the run, scripted or not.");
+        }
     }
     write("", "How it happened:");
     for row in &rows {

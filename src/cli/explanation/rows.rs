@@ -31,12 +31,7 @@ fn heading(step: &FailureStep, start_frame: usize) -> String {
     if matches!(input.kind, InputKind::Fault | InputKind::Other) {
         return input.text.clone();
     }
-    let field = |Field { name, value }: &Field| match (name.is_empty(), value.is_empty()) {
-        (true, _) => value.clone(),
-        (false, true) => format!("{name}: –"),
-        (false, false) => format!("{name}: {value}"),
-    };
-    let fields: Vec<String> = input.fields.iter().map(field).collect();
+    let fields: Vec<String> = input.fields.iter().map(Field::to_string).collect();
     let mut heading = format!("{}: {}{}", step.node, input.text, in_parentheses(&fields.join(", ")));
     if let Some(frame) = input.sent_frame.filter(|frame| *frame > start_frame) {
         heading += &format!(", sent in step {}", frame - start_frame);
@@ -58,10 +53,19 @@ fn details(step: &FailureStep) -> Vec<String> {
     details.extend(step.messages.iter().map(message));
     details.extend(step.replies.iter().map(|reply| format!("Answers {reply}")));
     details.push(step.notes.join(" "));
-    if let Some((handler, others)) = step.lines.split_first() {
-        let others: String = others.iter().map(|line| format!(", {line}")).collect();
-        details.push(format!("{} {handler} (handler){others}", if others.is_empty() { "Line" } else { "Lines" }));
-    }
+    details.push(source_lines(step));
     details.retain(|detail| !detail.is_empty());
     details
+}
+
+/// "Lines: handler 25 · write 27 · save 28 · send 29". Calls and returns are left to the page and the JSON.
+fn source_lines(step: &FailureStep) -> String {
+    let mut parts = Vec::new();
+    for kind in ["handler", "write", "save", "send", "reply", "timer", "throw"] {
+        let lines: Vec<String> = step.source.iter().filter(|it| it.kind == kind).map(|it| it.line.to_string()).collect();
+        if !lines.is_empty() {
+            parts.push(format!("{kind} {}", lines.join(", ")));
+        }
+    }
+    if parts.is_empty() { String::new() } else { format!("Lines: {}", parts.join(" · ")) }
 }

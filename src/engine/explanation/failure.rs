@@ -206,6 +206,7 @@ impl Failure {
 fn requirement_of(property: &PropertyInfo) -> String {
     match property.help.split_inclusive(". ").next() {
         Some(help) => format!("Required: {}", help.trim_end()),
+        None if property.kind == PropertyKind::Safety => format!("“{}” should hold after every step.", property.title),
         None => format!("“{}” should hold.", property.title),
     }
 }

@@ -45,9 +45,6 @@ pub(super) async fn find(
         is_minimal = reduce(&mut stages, &run, &mut subruns, played_max).await.is_some() && skipped == 0;
         kept = stages.iter().map(|stage| stage.index).collect();
     }
-    if std::env::var("MODE").is_ok() {
-        eprintln!("played {} pins {}", subruns.played, pinned.len());
-    } //X
     steps.extend(run.into_iter().enumerate().filter(|(index, _)| kept.binary_search(index).is_ok()).map(|(_, it)| it));
     (steps, is_minimal)
 }

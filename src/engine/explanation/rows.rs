@@ -13,10 +13,9 @@ use crate::erased::{Erased, Value};
 use crate::info::PropertyKind;
 use crate::lab::actions::{describe_step, request_text};
 use crate::lab::caption::sentences_of;
-use crate::lab::words::envelope_words;
 use crate::model::{Model, Presentation};
 use crate::network::{Cause, Envelope, Payload};
-use crate::node::{Event, Importance};
+use crate::node::{Event, Importance, NodeId};
 use crate::scenario::{Claim, envelope_kind, showing};
 use crate::timeline::Timeline;
 use crate::view::{Content, list_of};
@@ -245,7 +244,7 @@ impl<'a> RowWriter<'a> {
             input: input(taken),
             changes: changes.collect(),
             notes: self.notes(taken),
-            messages: messages(taken),
+            messages: grouped(taken, &|envelope| Some(content(envelope, taken))),
             replies: replies.collect(),
             ..FailureStep::default()
         }
@@ -309,23 +308,24 @@ fn input(taken: &Taken) -> StepInput {
                 _ => InputKind::Other,
             };
             let text = sentences_of(vec![describe_step(step, &taken.after)], "", roster);
-            StepInput { kind, text: text.trim_end_matches('.').to_owned(), ..StepInput::default() }
+            let mut text = text.trim_end_matches('.').to_owned();
+            if let Action::Partition { groups } = &step.action {
+                let side = |group: &Vec<NodeId>| Vec::from_iter(group.iter().map(|node| roster.name(*node))).join(" ");
+                text = format!("The network is partitioned: {}", Vec::from_iter(groups.iter().map(side)).join(" | "));
+            }
+            StepInput { kind, text, ..StepInput::default() }
         }
     }
 }
 
 /// Empty for a message without a body, and for one that only opens or closes a connection.
 fn content(envelope: &Envelope<Value>, taken: &Taken) -> String {
-    match &envelope.content {
-        Payload::Message(message) if Erased::fields_json(message) != "null" => {
-            envelope_words::<Erased>(envelope, taken.after.roster())
-        }
-        _ => String::new(),
+    let Payload::Message(message) = &envelope.content else { return String::new() };
+    let fields: Vec<String> = fields::of(envelope).iter().map(Field::to_string).collect();
+    if fields.is_empty() && !matches!(&*Erased::fields_json(message), "null" | "{}") {
+        return Erased::describe(message, taken.after.roster());
     }
-}
-
-fn messages(taken: &Taken) -> Vec<StepMessage> {
-    grouped(taken, &|envelope| Some(content(envelope, taken)))
+    fields.join(", ")
 }
 
 /// The messages of a step that have a text. Those of one kind and text are merged.

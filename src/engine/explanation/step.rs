@@ -1,8 +1,18 @@
 //! The rows that show a failure which no rule prevents, as plain data.
 
+use std::fmt;
+
 use serde::Serialize;
 
 pub use super::fields::Field;
+
+/// `term: 2`, with a dash for an empty list.
+impl fmt::Display for Field {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let value = if self.value.is_empty() { "–" } else { &self.value };
+        if self.name.is_empty() { f.write_str(value) } else { write!(f, "{}: {value}", self.name) }
+    }
+}
 
 /// How the steps of an explanation were chosen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]

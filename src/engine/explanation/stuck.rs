@@ -2,15 +2,16 @@
 //! and one round of the exchange that has gone on since.
 
 use super::failure::Failure;
-use super::record::{Kind, Past, Record};
+use super::record::{Kind, Past, Record, index_of};
 use crate::collections::SortedMap;
 use crate::node::{NodeId, fingerprint_of};
 use crate::world::Action;
 
 /// A step repeats if it happens at least this often after the last fault or repair.
 const OCCURRENCES_MIN: usize = 3;
-/// The number of rows for the last steps that do not repeat, and for the last changes of cells besides those.
+/// The number of rows for the last steps that do not repeat, and besides those for the last losses and changes.
 const LAST_STEPS: usize = 8;
+const LAST_LOSSES: usize = 2;
 const LAST_CHANGES: usize = 6;
 /// Of an exchange with more steps than this, only the part of one node is shown.
 const EXCHANGE_MAX: usize = 16;
@@ -27,6 +28,12 @@ pub(super) fn find(past: &Past, failure: &Failure) -> SortedMap<usize, usize> {
     let is_event = |it: &&Record| it.kind != Kind::Silent && !repeating.contains_key(&pattern(it));
     let is_news = |it: &&Record| it.step.node.is_some() || it.is_outside() || it.kind == Kind::Request;
     for record in records.iter().rev().filter(is_event).filter(is_news).take(LAST_STEPS) {
+        rows.insert(record.frame, 0);
+    }
+    // A message that is lost and never sent again may be what the cluster is waiting for.
+    let lost = records.iter().rev().flat_map(|record| &record.step.lost);
+    let senders = lost.filter_map(|(envelope, _)| Some(&records[index_of(records, envelope.sent_frame as usize)?]));
+    for record in senders.filter(is_event).take(LAST_LOSSES) {
         rows.insert(record.frame, 0);
     }
     let mut written: Vec<(NodeId, usize)> = round.iter().flat_map(|(record, _)| cells(record)).collect();

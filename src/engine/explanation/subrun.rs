@@ -161,18 +161,8 @@ impl<'a> Subruns<'a> {
     fn does_the_same(&self, index: usize, step: &Step<Erased>, before: &World<Erased>, after: &World<Erased>) -> bool {
         let (taken, failure) = (&self.run[index], self.failure);
         let shown = &taken.step;
-        let mode = std::env::var("MODE").unwrap_or_default(); //X
-        let loose = mode == "0" && !self.pinned.contains(&index); //X
-        if step.node != shown.node || step.is_cut_short != shown.is_cut_short || step.replies != shown.replies {
-            return false;
-        }
-        if loose {
-            if !notable(step).all(|n| shown.notes.contains(n)) {
-                return false;
-            }
-        } else
-        //X
-        if !notable(step).eq(notable(shown)) {
+        let has_same_outcome = step.node == shown.node && step.is_cut_short == shown.is_cut_short;
+        if !has_same_outcome || step.replies != shown.replies || !notable(step).eq(notable(shown)) {
             return false;
         }
         let counts_messages = matches!(&failure.test, Test::Assertion(it) if matches!(it.claim, Claim::Count { .. }));
@@ -185,12 +175,6 @@ impl<'a> Subruns<'a> {
             return true;
         }
         let own = changes(before, after, node, failure);
-        if loose {
-            return own.iter().all(|a| taken.changes(failure).iter().any(|b| a.column == b.column));
-        } //X
-        if mode == "2" {
-            return own.iter().map(|it| &it.now).eq(taken.changes(failure).iter().map(|it| &it.now));
-        } //X
         own.iter().map(|it| it.column).eq(taken.changes(failure).iter().map(|it| it.column))
     }
 

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use super::Fuel;
 use super::failure::Failure;
 use super::record::{Change, sent_in};
-use crate::collections::SortedMap;
+use crate::collections::{SortedMap, sort_by_key};
 use crate::erased::{Erased, Value};
 use crate::model::Presentation;
 use crate::network::Envelope;
@@ -42,13 +42,11 @@ impl Taken {
     }
 }
 
-/// The cells of a node that differ between two worlds. A plug-in's bug may be in any column, but the hidden columns of a
-/// compiled protocol are bookkeeping.
+/// The cells of a node that differ between two worlds. A hidden column counts only if it shows the failure.
 pub(super) fn changes(before: &World<Erased>, after: &World<Erased>, node: NodeId, failure: &Failure) -> Vec<Change> {
     let Some((before, after)) = showing(before, node).zip(showing(after, node)) else { return Vec::new() };
     let info = &failure.info;
-    let is_shown =
-        |column: &usize| info.loaded.is_some() || !info.columns[*column].is_detail || failure.is_about(*column);
+    let is_shown = |column: &usize| !info.columns[*column].is_detail || failure.is_about(*column);
     let change = |column| Change { column, was: Erased::cell(&before, column), now: Erased::cell(&after, column) };
     (0..info.columns.len()).filter(is_shown).map(change).filter(|it| it.was.text != it.now.text).collect()
 }
@@ -73,7 +71,8 @@ pub(super) async fn replay(
             _ => None,
         };
         if frames.binary_search(&frame).is_ok() {
-            let sent = sent_in(step, here.world()).cloned().collect();
+            let mut sent: Vec<_> = sent_in(step, here.world()).cloned().collect();
+            sort_by_key(&mut sent, |envelope| envelope.id);
             let is_violated = failure.found.property.is_some_and(|index| here.standings()[index].is_broken);
             all.push(Taken { step: step.clone(), before, after, sent, is_violated, changes: OnceCell::new() });
         }

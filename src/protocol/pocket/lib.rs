@@ -246,6 +246,10 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
         explain::envelope(message, &decoded, carried, roster)
     }
 
+    fn fields_json(message: &Wire) -> String {
+        carried::<P>(&decode(message)).map(|message| P::fields_json(&message)).unwrap_or_default()
+    }
+
     fn timer_word(timer: &Timer<P>, roster: &Roster) -> String {
         match timer {
             Timer::Net(timer) => explain::timer_word(*timer, roster),

@@ -148,9 +148,7 @@ fn otherwise(failing: Taken, other: Taken, adds: &[Act], omits: &[Act]) -> Verdi
 /// Splits an act by its receivers, as the two runs have to differ for each of them.
 fn one_by_one(act: &Act) -> Vec<Act> {
     match act {
-        Act::Sends { kind, to, fields } => {
-            to.iter().map(|to| Act::Sends { kind, to: vec![*to], fields: fields.clone() }).collect()
-        }
+        Act::Sends { kind, to } => to.iter().map(|to| Act::Sends { kind, to: vec![*to] }).collect(),
         _ => vec![act.clone()],
     }
 }

@@ -5,6 +5,7 @@ mod counterfactual;
 mod lines;
 mod needs;
 mod remarks;
+mod rows;
 mod stale_read;
 mod steps;
 mod tables;
@@ -48,6 +49,7 @@ pub fn check(run: &Run, explanation: &Explanation, report: &mut Report) {
     stale_read::check(&chain, report);
     wording::check(&chain, report);
     tables::check(&chain, report);
+    rows::check(&chain, report);
 
     // The short chain must be true, and must not mislead, without the lines that it leaves out.
     let mut short = explanation.clone();

@@ -1,7 +1,7 @@
 //! Checks the remarks about the failing run itself: messages, counts, the ends of faults and warnings.
 
 use consensus_lab::erased::{Erased, Value};
-use consensus_lab::lab::chain_statement::{Act, Line, Remark};
+use consensus_lab::lab::chain_statement::{Line, Remark};
 use consensus_lab::model::Model;
 use consensus_lab::network::{Cause, Envelope};
 use consensus_lab::node::{Importance, NodeId};
@@ -22,7 +22,6 @@ pub fn check(chain: &Chain, report: &mut Report) {
                 Remark::Ends { .. } => Check::Ends,
                 Remark::Repeats { .. } => Check::Repeats,
                 Remark::NeverArrive { .. } => Check::NeverArrive,
-                Remark::Cells { .. } => Check::Cells,
                 Remark::Warning(_) => Check::Warning,
                 // `counterfactual` checks these.
                 Remark::Awaited { .. } | Remark::Instead { .. } => continue,
@@ -65,8 +64,6 @@ fn verify(chain: &Chain, line: &Line, remark: &Remark) -> Verdict {
         Remark::Repeats { frame, count, last_frame, last_ms, is_identical } => {
             let found = repeats(chain, own_frame(chain, line, frame)?, is_identical)?;
             ensure!(found.len() == count, "it happens {} more times", found.len());
-            let mut acts = line.steps().iter().flat_map(|step| &step.acts);
-            ensure!(!is_identical || !acts.any(has_values), "the repeats may have other values");
             let term = |frame: &Frame| frame.step.key_fields.1.map(|fields| fields.term);
             let first_term = term(own_frame(chain, line, frame)?);
             let mut repeated = chain.after(frame).iter().filter(|later| found.contains(&later.number));
@@ -82,24 +79,6 @@ fn verify(chain: &Chain, line: &Line, remark: &Remark) -> Verdict {
             let found = fates.losses.iter().filter(|it| **it == cause).count();
             ensure!(found == count && count > 0, "{found} are lost for this cause");
             has_time(chain, first_frame, first_ms)?;
-        }
-        Remark::Cells { frame, column, ref groups } => {
-            let own = line.steps().last().map_or(chain.explanation.frame, |step| step.frame);
-            ensure!(frame == own, "the line ends at frame {own}");
-            let world = chain.history.world(frame);
-            let part = |node| world.part_of(node).map(|part| &part.id);
-            let has_value = |node| chain.history.cell(frame, node, column).is_some_and(|it| !it.values.is_empty());
-            for node in world.roster().ids() {
-                let has_column =
-                    part(node).is_none() || world.roster().ids().any(|it| part(it) == part(node) && has_value(it));
-                let found = chain.history.cell(frame, node, column).filter(|_| has_column);
-                let found = found.map(|cell| match (&cell.values[..], cell.tone) {
-                    ([_, ..], "") => cell.text,
-                    (values, _) => values.join(" "),
-                });
-                let said = groups.iter().filter(|(_, nodes)| nodes.contains(&node)).map(|(text, _)| text);
-                ensure!(said.eq(&found), "{} has {found:?}", chain.history.name(node));
-            }
         }
         Remark::Warning(ref warning) => {
             let warnings = config_warnings(chain.history.world(chain.explanation.frame));
@@ -163,13 +142,6 @@ fn ends(chain: &Chain, line: &Line, fault: &Frame, end_frame: usize, is_partial:
         ensure!(chain.has_line(number), "frame {number} ends a part earlier");
     }
     Ok(())
-}
-
-fn has_values(act: &Act) -> bool {
-    match act {
-        Act::Receives { fields, .. } | Act::Sends { fields, .. } => !fields.is_empty(),
-        _ => matches!(act, Act::ChangesEntry { .. } | Act::Keeps { .. }),
-    }
 }
 
 fn notable(frame: &Frame) -> Vec<&Value> {

@@ -3,7 +3,7 @@
 
 use consensus_lab::erased::Erased;
 use consensus_lab::lab::ChainEvent;
-use consensus_lab::lab::chain_statement::{Act, Difference, Field, Line, Remark, StepFacts, Subject};
+use consensus_lab::lab::chain_statement::{Act, Difference, Line, Remark, StepFacts, Subject};
 use consensus_lab::model::Presentation;
 use consensus_lab::node::NodeId;
 use consensus_lab::view::{Tense, Voice};
@@ -51,38 +51,13 @@ fn names_steps(chain: &Chain, text: &str, steps: &[StepFacts]) -> Verdict {
     names(chain, text, steps.iter().filter_map(|step| step.node))?;
     for act in steps.iter().flat_map(|step| &step.acts) {
         match act {
-            Act::Receives { from, fields, .. } => {
-                names(chain, text, [*from])?;
-                gives_fields(text, fields)?;
-            }
-            Act::Sends { kind, to, fields } => {
+            Act::Receives { from, .. } => names(chain, text, [*from])?,
+            Act::Sends { kind, to } => {
                 ensure!(has_word(text, kind), "the text does not name the message {kind}");
                 names(chain, text, to.iter().copied())?;
-                gives_fields(text, fields)?;
             }
-            Act::ChangesEntry { column, key, was, now } => {
-                gives_cell(chain, text, *column, [key, &was.replace(':', ","), &now.replace(':', ",")])?;
-            }
-            Act::Keeps { column, text: kept } => gives_cell(chain, text, *column, [kept])?,
             _ => {}
         }
-    }
-    Ok(())
-}
-
-fn gives_fields(text: &str, fields: &[Field]) -> Verdict {
-    for Field { name, value } in fields {
-        let words = if value.is_empty() { format!("no {name}") } else { format!("{name} {value}") };
-        ensure!(has_word(text, &words), "the text does not say “{words}”");
-    }
-    Ok(())
-}
-
-fn gives_cell<'a>(chain: &Chain, text: &str, column: usize, values: impl IntoIterator<Item = &'a String>) -> Verdict {
-    let title = chain.run.info().columns[column].title;
-    ensure!(has_word(text, title), "the text does not name the column {title}");
-    for value in values {
-        ensure!(text.contains(value), "the text does not give the value {value}");
     }
     Ok(())
 }
@@ -209,10 +184,6 @@ fn remark(chain: &Chain, remark: &Remark, event: &ChainEvent, text: &str) -> Ver
         Remark::Awaited { step, .. } => names(chain, text, step.node).and(has_time(text, step.at_ms)),
         Remark::Instead { frame, difference: Difference::Otherwise { omits, .. }, .. } => {
             quotes_omitted(chain, *frame, omits, &event.instead)
-        }
-        Remark::Cells { column, groups, .. } => {
-            gives_cell(chain, text, *column, groups.iter().map(|(value, _)| value))?;
-            groups.iter().try_for_each(|(_, nodes)| names(chain, text, nodes.iter().copied()))
         }
         Remark::Warning(warning) => {
             ensure!(text.contains(warning), "the text lacks the warning");

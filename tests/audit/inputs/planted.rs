@@ -79,6 +79,8 @@ fn witnesses() {
     let minimums = [
         (Check::Failure, bugs.len()),
         (Check::Fix, bugs.len() / 2),
+        (Check::RowsSuffice, bugs.len() / 2),
+        (Check::RowIsNeeded, 2 * bugs.len()),
         (Check::BothElections, 6),
         (Check::BothVotes, 2),
         (Check::StaleRead, 4),
