@@ -14,7 +14,11 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
   const TEXTS_PER_LINE_MAX = 8;
   const VALUE_CHARS_MAX = 60;
 
-  /** @typedef {{line: number, kind: string, text: string, field?: string, before?: unknown, after?: unknown}} Mark */
+  /**
+   * What happens at a line. A write has its field and values, and a send its kind of message and its receiver.
+   * @typedef {{line: number, kind: string, text: string, field?: string, before?: unknown, after?: unknown,
+   *   message?: string, to?: string}} Mark
+   */
   /**
    * A running function. It, or its present line, is idle until it has written or had an effect.
    * @typedef {{firstLine: number, line: number, name: string, isHandler: boolean, isIdle: boolean, isLineIdle: boolean,
@@ -28,8 +32,10 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
   /** @type {Mark[] | null} */
   let lastMarks = null;
   /**
-   * The running handler, unless the probes are off. `json` is its state at the latest probe.
-   * @type {{id: string, mark: Mark, frames: Frame[], state?: object, json?: string} | undefined}
+   * The running handler, unless the probes are off. `json` is its state at the latest probe. `init` has no state at
+   * first, but may have a `variable` in which it builds one.
+   * @type {{id: string, mark: Mark, frames: Frame[], isInit: boolean, state?: object, json?: string,
+   *   variable?: () => unknown} | undefined}
    */
   let handler;
 
@@ -115,6 +121,23 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
     return frames.at(-1)?.line ?? handler.mark.line;
   }
 
+  function builtState() {
+    try {
+      return handler.variable();
+    } catch {
+      // Its declaration has not run yet.
+      return undefined;
+    }
+  }
+
+  function markNewState(state) {
+    if (!isObject(state) || state === handler.state) return;
+    const line = markCallers();
+    const json = unprobed(() => jsonOf(state));
+    Object.assign(handler, { state, json });
+    step.marks.push({ line, kind: 'write', text: fieldsText(JSON.parse(json)) });
+  }
+
   /** Marks what has been written since the latest probe. Returns whether the probes are on. */
   function markWrites() {
     if (!handler) return false;
@@ -125,6 +148,7 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
       handler = undefined;
       return false;
     }
+    if (handler.variable) markNewState(builtState());
     const { state } = handler;
     const json = state && unprobed(() => jsonOf(state));
     if (json === handler.json) return true;
@@ -144,12 +168,13 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
   function markResult(value) {
     const frame = handler.frames.at(-1);
     const { line, name } = frame;
-    if (frame.isHandler && !handler.state) {
-      step.marks.push({ line, kind: 'write', text: unprobed(() => fieldsText(value)) });
+    if (frame.isHandler && handler.isInit) {
+      handler.variable = undefined;
+      markNewState(value);
     } else if (frame.isLineIdle && (frame.isHandler ? line !== handler.mark.line : name)) {
       const data = unprobed(() => dataOf(value));
-      const result = data === undefined ? '' : ` ${cut(textOf(data))}`;
-      step.marks.push({ line, kind: 'return', text: frame.isHandler ? 'returns' : `${name} returns${result}` });
+      const result = data === undefined ? ' here' : ` ${cut(textOf(data))}`;
+      step.marks.push({ line, kind: 'return', text: frame.isHandler ? 'returns here' : `${name} returns${result}` });
     }
     frame.hasReturned = true;
   }
@@ -163,6 +188,9 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
       const isHandler = frames.length === 0 || isWrapped;
       if (isHandler) mark.line = line;
       frames.push({ firstLine: line, line, name, isHandler, isIdle: true, isLineIdle: true, hasReturned: false });
+    },
+    builds(variable) {
+      if (handler?.isInit && handler.frames.at(-1).isHandler) handler.variable = variable;
     },
     at(line) {
       if (!markWrites()) return;
@@ -183,30 +211,33 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
     },
   };
 
-  function sendText(to, kind, body = {}) {
-    const fields = fieldsText(body);
-    return `sends ${kind} to ${to}${fields && ` (${fields})`}`;
-  }
+  const sending = (to, message, body = {}) => ({ kind: 'send', to, message, text: fieldsText(body) });
 
-  /** The kind and the text of each method of `ctx`. */
+  /** The mark of each method of `ctx`, without its line. */
   const EFFECTS = {
-    send: ['send', sendText],
-    tell: ['send', sendText],
-    broadcast: ['send', (kind, body) => sendText('the others', kind, body)],
-    tellAll: ['send', (kind, body) => sendText('all', kind, body)],
-    save: ['save', (values) => `saves ${fieldsText(values) || 'nothing'}`],
-    reply: ['reply', (_, text = 'ok', status = 'done') => `replies ${text}${status === 'done' ? '' : ` (${status})`}`],
-    setTimer: ['timer', (id, min, max = min) => `sets ${id} to ${min === max ? min : `${min}–${max}`} ms`],
-    cancelTimer: ['timer', (id) => `cancels ${id}`],
+    send: sending,
+    tell: sending,
+    broadcast: (message, body) => sending('the others', message, body),
+    tellAll: (message, body) => sending('all', message, body),
+    save: (values) => ({ kind: 'save', text: `saves ${fieldsText(values) || 'nothing'}` }),
+    reply: (_, text = 'ok', status = 'done') => ({
+      kind: 'reply',
+      text: `replies ${text}${status === 'done' ? '' : ` (${status})`}`,
+    }),
+    setTimer: (id, min, max = min) => ({
+      kind: 'timer',
+      text: `sets ${id} to ${min === max ? min : `${min}–${max}`} ms`,
+    }),
+    cancelTimer: (id) => ({ kind: 'timer', text: `cancels ${id}` }),
   };
 
-  for (const [name, [kind, describe]] of entries(EFFECTS)) {
+  for (const [name, markOf] of entries(EFFECTS)) {
     const method = Context.prototype[name];
     Context.prototype[name] = function (...args) {
       unprobed(() => method.apply(this, args));
       if (!markWrites()) return;
       const line = markCallers();
-      step.marks.push({ line, kind, text: unprobed(() => describe(...args)) });
+      step.marks.push({ line, ...unprobed(() => markOf(...args)) });
     };
   }
 
@@ -221,7 +252,7 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
   /** Calls a handler with the probes on. @param {Mark} mark - for its first line */
   function handle(id, mark, state, call) {
     step.marks.push(mark);
-    handler = { id, mark, frames: [], state, json: state && jsonOf(state) };
+    handler = { id, mark, frames: [], isInit: !state, state, json: state && jsonOf(state) };
     try {
       return call();
     } catch (error) {
@@ -257,6 +288,16 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
     return Object.setPrototypeOf(traced, plugin);
   }
 
+  const markText = ({ field, before, after, text }) => (field === undefined ? text : changeText(field, before, after));
+
+  /** One text for all receivers of a message. @param {Mark[]} marks */
+  function sendTexts(marks) {
+    return [...Map.groupBy(marks, ({ message, text }) => `${message} ${text}`).values()].map((same) => {
+      const { message, text } = same[0];
+      return `sends ${message} to ${same.map(({ to }) => to).join(', ')}${text && ` (${text})`}`;
+    });
+  }
+
   /** One entry for each line and kind, in the order of their first marks. @param {Mark[]} marks */
   function merged(marks) {
     const groups = Map.groupBy(
@@ -264,8 +305,7 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
       ({ line, kind }) => `${line} ${kind}`,
     );
     return [...groups.values()].map((group) => {
-      const all = group.map((it) => (it.field === undefined ? it.text : changeText(it.field, it.before, it.after)));
-      const texts = [...new Set(all)];
+      const texts = [...new Set(group[0].kind === 'send' ? sendTexts(group) : group.map(markText))];
       const rest = texts.splice(TEXTS_PER_LINE_MAX);
       if (rest.length > 0) texts.push(`and ${rest.length} more`);
       return { line: group[0].line, kind: group[0].kind, text: texts.join('; ').toWellFormed() };

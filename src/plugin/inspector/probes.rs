@@ -276,6 +276,13 @@ impl<'s> Writer<'s> {
         name.trim_matches(['\'', '"', ']'])
     }
 
+    /// The `s` of a final `return s`, given the index of the brace after it. In `init`, that variable has the new state.
+    fn returned_variable(&self, brace: usize) -> Option<&'s str> {
+        let end = brace - usize::from(self.before(brace, 1).text == ";");
+        let last = self.before(end, 1);
+        (last.kind == Kind::Word && !last.is_first_on_line && self.before(end, 2).text == "return").then_some(last.text)
+    }
+
     /// The body of the function whose parameters start at this index.
     fn function(&mut self, parameters: usize) -> Option<()> {
         let enter = format!("$probe.enter({},{});try{{", self.token(parameters).line, quoted(self.name(parameters)));
@@ -292,6 +299,9 @@ impl<'s> Writer<'s> {
         let outer_key = std::mem::take(&mut self.key);
         if self.skip("{") {
             self.write(&enter);
+            if let Some(variable) = self.returned_variable(self.before(self.at, 1).partner) {
+                self.write(&format!("$probe.builds(()=>{variable});"));
+            }
             self.statements()?;
             self.write(leave);
             self.at += 1;

@@ -2,7 +2,7 @@
 //
 // A field is read if the check gets it by name. One that only reaches the check through `watch`, `observe` or a copy of
 // the whole state counts unless the finding is the same when that field never changes. A value violates the property if
-// that holds with another value of the run in its place.
+// that holds with another value of the run in its place. Where the check names a column and its nodes, those stand.
 //
 //   reads {check, states, history, events}  begins, and answers with what is known so far
 //   resume                                  goes on, with new fuel
@@ -31,7 +31,7 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, judge, titl
   /** @type {Entry[]} */
   let run;
   let readsHistory = false;
-  /** @type {{field: string, title: string, column?: number, nodes: string[]}[]} */
+  /** @type {{field: string, title: string, column?: number, nodes: string[], isDeclared?: boolean}[]} */
   let fields = [];
   let work = 0;
   let search;
@@ -121,12 +121,12 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, judge, titl
   }
 
   /** The fields of the state behind a reading: `all`, and those that it has `named`. @param {Reading} reading */
-  function sourcesOf({ keys, isWhole }) {
+  function sourcesOf({ keys, isWhole, isUsed }) {
     const states = statesOf(run).slice(-2 * check.ctx.nodes.length);
     const isField = (key) => states.every((entry) => isSame(entry.state[key], watched(entry)?.[key]));
     const kept = [...keys].filter(isField);
     const byWatch = new Reading();
-    if (plugin.watch && (kept.length < keys.size || (isWhole && keys.size === 0))) {
+    if (plugin.watch && (kept.length < keys.size || ((isWhole || isUsed) && keys.size === 0))) {
       for (const { state } of states) stringify(plugin.watch(byWatch.spy(copy(state))));
     }
     return { named: isWhole ? [] : kept, all: [...kept, ...byWatch.keys] };
@@ -189,7 +189,9 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, judge, titl
   }
 
   function* markValues(entries, node) {
-    for (const { field, nodes } of fields) if (yield* violates(entries, node, field)) nodes.push(node);
+    for (const { field, nodes, isDeclared } of fields) {
+      if (!isDeclared && (yield* violates(entries, node, field))) nodes.push(node);
+    }
   }
 
   /** Fills `fields`, and yields wherever it can pause. */
@@ -214,6 +216,9 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, judge, titl
     }
     // A liveness property may wait for a field that has never changed.
     if (fields.length === 0) fields = candidates.filter((it) => direct.all.includes(it.field));
+    const { nodes, column } = parse(finding);
+    const declared = fields.find((it) => it.column !== undefined && columns()[it.column][0] === column);
+    if (declared && nodes?.length > 0) Object.assign(declared, { nodes, isDeclared: true });
     for (const node of check.running) yield* markValues(run, node);
 
     // If a and b both contradict c, each hides the other's part.
