@@ -18,13 +18,13 @@ export function readSources(file) {
   if (!found) return undefined;
   if (!found.isFile()) throw new Error('it is not a file');
   if (found.size > MIB_MAX << 20) throw new Error(`it is larger than ${MIB_MAX} MiB`);
-  const { version, files } = parse(readFileSync(file));
+  const { version, files, failure } = parse(readFileSync(file));
   if (typeof version === 'number' && version > VERSION)
     throw new Error(`it has version ${version}, and this consensus-lab reads version ${VERSION}. Update consensus-lab`);
   if (version !== VERSION) throw new Error(`it is damaged: expected "version": ${VERSION}`);
   if (!isObject(files) || !Object.entries(files).every(([name, text]) => name !== '' && typeof text === 'string'))
     throw new Error('it is damaged: expected "files" with a text for each name');
-  return Buffer.from(JSON.stringify({ version, files }));
+  return Buffer.from(JSON.stringify({ version, files, failure }));
 }
 
 /** @param {Uint8Array} bytes */

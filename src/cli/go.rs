@@ -11,6 +11,7 @@ use crate::{CallError, Context, Plugins, Status, explanation};
 pub fn execute(command: &Go, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
     let environment = Environment {
         load: &|file| plugins.register(&cx.registry, &[file.to_owned()]),
+        expect_search: &|| plugins.expect_search(),
         warnings: &|| plugins.warnings(),
         explanation_text: |explanation| explanation::text(explanation, ""),
         json_version: JSON_VERSION,

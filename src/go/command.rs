@@ -12,7 +12,7 @@ use crate::lab::{self, Assignment, Lab};
 use crate::report::Report;
 use crate::scope::{Part, Scope, Skipped};
 use crate::toolchain::{Built, Toolchain};
-use crate::{Environment, Go, Verdict, saved};
+use crate::{Environment, Go, Verdict, repository, saved};
 
 /// For each lab.
 const TIME_LIMIT_MS: u64 = 60_000;
@@ -90,7 +90,11 @@ impl Go {
 
     /// Builds the labs that are to be checked, in the order of their searches.
     fn assignments(&self, report: &mut Report) -> Result<Vec<Assignment>, String> {
-        let toolchain = Toolchain::set_up(|| print_error("Building. The first time, this takes about half a minute."))?;
+        let toolchain = Toolchain::set_up(|| {
+            repository::check(&self.folder)?;
+            print_error("Building. The first time, this takes about half a minute.");
+            Ok(())
+        })?;
         let mut labs: Vec<(Built, Scope)> = Vec::new();
         if self.part >= Some(Part::Kv) {
             let built = toolchain.build(self, true)?;

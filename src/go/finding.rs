@@ -11,18 +11,17 @@ use consensus_lab_host::system::shown;
 use serde::Serialize;
 
 use crate::Environment;
+use crate::diagnosis::{Diagnosis, FRAMES_MAX, Sentence};
 use crate::faults::Faults;
 use crate::options::RAFT_CHECKS;
-use crate::play::{Answered, COMPACTED, Hint, LINEARIZABLE, Record, Signature, Stage, node_name};
+use crate::play::{Answered, COMPACTED, Hint, LINEARIZABLE, Record, Signature, Stage};
 use crate::saved::{Failure, MODULE, SCRIPT};
 use crate::sources::{Place, SOURCES, Sources};
-use crate::trace::{Step, Trace};
+use crate::trace::Trace;
 
 const HINTS_MAX: usize = 4;
 const ANSWERS_MAX: usize = 12;
 const EXCERPTS_MAX: usize = 6;
-/// A line is shown with this many of its frames.
-const FRAMES_MAX: usize = 3;
 /// The condition that has led to a line is usually above it.
 const LINES_BEFORE: usize = 6;
 const LINES_AFTER: usize = 2;
@@ -49,24 +48,6 @@ struct Excerpt {
     text: String,
 }
 
-/// A step of a [`Trace`], as a sentence.
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-struct Traced {
-    frame: u64,
-    time_ms: u64,
-    text: String,
-}
-
-impl Traced {
-    fn new(Step { when, text, at, .. }: &Step, servers: usize) -> Self {
-        let frames: Vec<String> = at.0.iter().take(FRAMES_MAX).map(Place::to_string).collect();
-        let place = if frames.is_empty() { String::new() } else { format!(" ({})", frames.join(", called from ")) };
-        let text = format!("{} {text}{place}.", node_name(when.node, servers));
-        Self { frame: when.frame, time_ms: when.time_ms, text }
-    }
-}
-
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Finding {
@@ -74,7 +55,6 @@ pub struct Finding {
     pub signature: Signature,
     pub title: &'static str,
     words: String,
-    frame: u64,
     /// How many runs of this search have failed in this way.
     pub runs: u64,
     at_fault: Culprit,
@@ -83,7 +63,8 @@ pub struct Finding {
     faults: Vec<&'static str>,
     needs_harsh: bool,
     differences: Vec<String>,
-    trace: Vec<Traced>,
+    #[serde(flatten)]
+    diagnosis: Diagnosis,
     hints: Vec<Hint>,
     answers: Vec<Answered>,
     code: Vec<Excerpt>,
@@ -107,15 +88,12 @@ impl Finding {
         }
         let (at_fault, blame) = blame(stage, record, violation.property);
         let trace = Trace::of(record, stage.sources);
-        let mut steps: Vec<Traced> = trace.steps.iter().map(|step| Traced::new(step, record.servers)).collect();
-        steps.sort_by_key(|step| step.frame);
         let explanation = explain(stage, script);
         let sources_file = folder.join(SOURCES);
         Self {
             signature: record.signature(stage.sources),
             title: violation.title,
             words: violation.text.clone(),
-            frame: record.frames,
             runs,
             at_fault,
             blame,
@@ -123,7 +101,7 @@ impl Finding {
             needs_harsh: faults.scope().is_harsh,
             differences,
             code: excerpts(stage.sources, &trace, violation.property),
-            trace: steps,
+            diagnosis: Diagnosis::new(&trace, record),
             hints: distinct_hints(record),
             answers: record.answers[record.answers.len().saturating_sub(ANSWERS_MAX)..].to_vec(),
             explanation,
@@ -134,25 +112,13 @@ impl Finding {
         }
     }
 
-    fn write_trace(&self, out: &mut dyn Write) -> io::Result<()> {
-        match (&self.signature.place, self.trace.is_empty()) {
-            (Some(place), true) => writeln!(out, "Traced to {place}.")?,
-            (Some(place), false) => writeln!(out, "Traced to {place}:")?,
-            (None, true) => writeln!(out, "No line is established. Start from the step that is marked ✗.")?,
-            (None, false) => writeln!(out, "No line is established. The failure is about these steps:")?,
-        }
-        for Traced { time_ms, text, .. } in &self.trace {
+    pub fn write(&self, environment: &Environment<'_>, out: &mut dyn Write) -> io::Result<()> {
+        writeln!(out, "\nFAILED: {}\n", self.title)?;
+        writeln!(out, "{}", self.diagnosis.trace_heading)?;
+        for Sentence { time_ms, text, .. } in &self.diagnosis.trace {
             writeln!(out, "  {}  {text}", seconds(*time_ms))?;
         }
         writeln!(out)?;
-        for Excerpt { reason, place, text } in &self.code {
-            writeln!(out, "{place}, {reason}:\n{text}")?;
-        }
-        Ok(())
-    }
-
-    pub fn write(&self, environment: &Environment<'_>, out: &mut dyn Write) -> io::Result<()> {
-        writeln!(out, "\nFAILED: {}\n", self.title)?;
         if !self.blame.is_empty() {
             writeln!(out, "{}\n", self.blame)?;
         }
@@ -167,7 +133,9 @@ impl Finding {
             }
             writeln!(out)?;
         }
-        self.write_trace(out)?;
+        for Excerpt { reason, place, text } in &self.code {
+            writeln!(out, "{place}, {reason}:\n{text}")?;
+        }
         if !self.hints.is_empty() {
             writeln!(out, "Hints, which may have nothing to do with this failure:")?;
             for Hint { time_ms, text, .. } in &self.hints {
@@ -182,11 +150,11 @@ impl Finding {
             format!("The course's tester differs: {}", self.differences.join("; "))
         };
         writeln!(out, "Faults in this run: {faults}. {fairness}.\n")?;
-        writeln!(out, "The run, which is saved and is tried first the next time:")?;
-        for line in self.script.lines() {
-            writeln!(out, "  {line}")?;
-        }
-        writeln!(out, "\nTo see it as tables over time:\n  {}", page::command(&self.module_file, &self.script_file))
+        writeln!(
+            out,
+            "The run is saved, and is tried first the next time. To see it as tables over time:\n  {}",
+            page::command(&self.module_file, &self.script_file)
+        )
     }
 }
 

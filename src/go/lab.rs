@@ -114,6 +114,9 @@ impl<'a> Lab<'a> {
         let is_searched = limited.is_none() && (groups.all.is_empty() || self.assignment.keeps_going);
         if is_searched {
             let began = Instant::now();
+            (environment.expect_search)();
+            report.real_ms.build += ms_since(began);
+            let began = Instant::now();
             let stopped = self.search(is_stopped, &mut groups, &mut totals);
             limited = stopped.map(|trial| self.failure(trial));
             report.real_ms.search += ms_since(began);

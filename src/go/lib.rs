@@ -10,6 +10,7 @@
 mod align;
 mod clerks;
 mod command;
+mod diagnosis;
 mod episodes;
 mod facts;
 mod faults;
@@ -23,6 +24,7 @@ mod pace;
 mod plan;
 mod play;
 mod report;
+mod repository;
 mod saved;
 mod scope;
 mod search;
@@ -45,6 +47,8 @@ pub use options::Go;
 pub struct Environment<'a> {
     /// Returns a registry with the plug-in in a file.
     pub load: &'a dyn Fn(&Path) -> Result<Registry, String>,
+    /// Compiles the loaded plug-ins for a search. That takes longer than replaying a short run without it.
+    pub expect_search: &'a dyn Fn(),
     /// The warnings of all loaded plug-ins so far, each as `FILE: warning: TEXT`.
     pub warnings: &'a dyn Fn() -> Vec<String>,
     /// Writes an explanation as the other commands do.

@@ -130,7 +130,7 @@ pub struct Answered {
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub struct Signature {
     pub property: String,
-    /// The line that it is traced to.
+    /// The line that it is traced to, or at which it shows.
     pub place: Option<Place>,
 }
 

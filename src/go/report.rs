@@ -131,7 +131,14 @@ impl Report {
         if !failed.is_empty() {
             why += &format!("; --part kv --skip {} goes on past it", failed.join(","));
         }
-        self.skipped.push(Skipped { what: "the service", why });
+        let what = if ended >= runs {
+            "the service"
+        } else if self.keeps_going {
+            "the end of some runs of the service"
+        } else {
+            "further runs of the service"
+        };
+        self.skipped.push(Skipped { what, why });
     }
 
     pub fn finish(&mut self, is_interrupted: bool) {

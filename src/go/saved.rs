@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
+use crate::diagnosis::Diagnosis;
 use crate::faults::Faults;
 use crate::play::{Record, Signature, Stage, Violation, replay, with_param};
 use crate::scope::Part;
@@ -58,9 +59,9 @@ impl Failure {
         let script = with_cause_marked(stage, script, &record);
         let lines = script.lines().filter(|line| !line.starts_with("title ") && !line.starts_with("expect "));
         let lines: String = lines.flat_map(|line| [line, "\n"]).collect();
-        let title = record.signature(stage.sources).described(violation.title);
+        let title = title_of(stage, &record);
         let when = if violation.is_liveness { "" } else { "from 0s " };
-        let script = format!("title      Violated: {title}\n{lines}expect     {when}property {}\n", violation.property);
+        let script = format!("title      {title}\n{lines}expect     {when}property {}\n", violation.property);
         Self { folder, script, record }
     }
 
@@ -91,17 +92,26 @@ impl Failure {
             signature: Some(signature),
             adapter: Some(stage.built.adapter.clone()),
         });
-        let read = |file: PathBuf| fs::read(&file).map_err(|error| cannot_read(&file, &error));
-        let module = read(stage.built.module())?;
-        let sources = read(stage.built.work.join(SOURCES))?;
-        for (name, bytes) in
-            [(MODULE, &module[..]), (SOURCES, &sources), (SCRIPT, self.script.as_bytes()), (FACTS, facts.as_bytes())]
-        {
+        let built = stage.built.module();
+        let module = fs::read(&built).map_err(|error| cannot_read(&built, &error))?;
+        let diagnosis = Diagnosis::new(&Trace::of(&self.record, stage.sources), &self.record);
+        let sources = stage.sources.to_json_with(&title_of(stage, &self.record), &diagnosis);
+        for (name, bytes) in [
+            (MODULE, &module[..]),
+            (SOURCES, sources.as_bytes()),
+            (SCRIPT, self.script.as_bytes()),
+            (FACTS, facts.as_bytes()),
+        ] {
             let file = folder.join(name);
             write_with_folders(&file, bytes).map_err(|error| cannot_write(&file, &error))?;
         }
         Ok(())
     }
+}
+
+fn title_of(stage: Stage<'_>, record: &Record) -> String {
+    let violation = record.violation.as_ref().expect("the run has failed");
+    format!("Violated: {}", record.signature(stage.sources).described(violation.title))
 }
 
 /// Leaves the script as it is if the mark changes the course of its run.

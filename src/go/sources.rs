@@ -8,6 +8,8 @@ use std::path::Path;
 use consensus_lab_host::system::{cannot_read, shown};
 use serde::{Deserialize, Serialize};
 
+use crate::diagnosis::Diagnosis;
+
 /// The file in which `adapter/prepare` keeps them, and from which the page shows them.
 pub const SOURCES: &str = "sources.json";
 /// An excerpt ends a longer line, such as one with embedded data, with an ellipsis.
@@ -45,6 +47,13 @@ impl Sources {
         let text = fs::read_to_string(&file).map_err(|error| cannot_read(&file, &error))?;
         serde_json::from_str(&text)
             .map_err(|error| format!("{} is damaged ({error}). Run the command again.", shown(&file)))
+    }
+
+    /// The file for a saved failure. The page shows the diagnosis for the run that has this title.
+    pub fn to_json_with(&self, title: &str, diagnosis: &Diagnosis) -> String {
+        let mut failure = serde_json::json!(diagnosis);
+        failure["title"] = title.into();
+        serde_json::json!({ "version": 1, "files": self.files, "failure": failure }).to_string()
     }
 
     /// Each `FILE:LINE` of a text whose file is one of these, in order.

@@ -28,8 +28,9 @@ macro_rules! adapter {
 
 const ADAPTER: &[(&str, &str)] = adapter! {
     "node": "applied" "blocked" "callers" "clerk" "codec" "describe" "effects" "exchange" "facts" "fields" "generated"
-        "hints" "hooks" "host" "judge" "kvserver" "late" "liveness" "log" "model" "operation" "origin" "persister"
-        "requests" "retries" "rpc" "service" "solution" "stacks" "step" "store" "story" "table" "tap" "values" "writes";
+        "hints" "hooks" "host" "judge" "kvserver" "late" "liveness" "locks" "log" "model" "operation" "origin" "persister"
+        "requests" "retries" "rpc" "service" "solution" "stacks" "step" "store" "story" "table" "tap" "values"
+        "writes";
     "prepare": "build" "connect" "course" "follow" "instrument" "layout" "main" "module" "persister" "replies"
         "service" "solution" "source" "survey";
 };
@@ -137,8 +138,8 @@ pub struct Toolchain {
 }
 
 impl Toolchain {
-    /// `on_first_use` is called before the slow first build.
-    pub fn set_up(on_first_use: impl FnOnce()) -> Result<Self, String> {
+    /// `on_first_use` is called before the slow first build, and can prevent it.
+    pub fn set_up(on_first_use: impl FnOnce() -> Result<(), String>) -> Result<Self, String> {
         let version = version()?;
         let settings = run("go", &["env", "GOROOT", "GOHOSTOS", "GOHOSTARCH"], &[])?;
         let [go_root, system, architecture] = settings.lines().collect::<Vec<_>>()[..] else {
@@ -155,7 +156,7 @@ impl Toolchain {
             }
         }
         if !adapter.join(TOOL).is_file() {
-            on_first_use();
+            on_first_use()?;
             // An empty variable would not override `go env -w`.
             let target = [("GOOS", system), ("GOARCH", architecture)];
             let built =

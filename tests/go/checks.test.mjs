@@ -15,6 +15,7 @@ import {
   lineOf,
   placeOf,
   student,
+  untimed,
   write,
 } from './student.mjs';
 
@@ -41,7 +42,7 @@ const BUGS = [
   ['a forgotten follower', 'progress', 's1 does not apply index 1', ['peer := 1', 'peer := 2']],
 ];
 
-/** The line that each is traced to. The others lack code, so no line has written anything wrong. */
+/** The line that each is traced to, or shows at. The others lack code, so no line has written anything wrong. */
 const LINES = {
   'another command': placeOf('rf.log = args.Entries'),
   'a gap': placeOf(UNORDERED[0]),
@@ -61,6 +62,8 @@ for (const [name, property, words, ...edits] of BUGS) {
     assert.equal(failure.property, property, failure.words);
     assert.ok(failure.words.includes(words), failure.words);
     assert.equal(lineOf(failure), LINES[name], JSON.stringify(failure.trace));
+    // Only a goroutine that blocks with the lock has demonstrably broken a rule here.
+    assert.equal(failure.isEstablished, property === 'no_deadlock');
     assert.ok(failure.script.split('\n').length <= 25, failure.script);
     // The search and the lab's ordinary player take the same course.
     assert.equal(failure.explanation.frame, failure.frame);
@@ -135,8 +138,12 @@ test('a failure is saved, tried first, and honest about a fix', () => {
   const { stdout } = lab(['go', folder, ...SEARCH]);
   const chapter = readFileSync(new URL('../../docs/handbook/go.md', import.meta.url), 'utf8');
   // The steps depend on the version of Go.
-  assert.ok(chapter.includes(stdout.split('How it happened')[0].trim()), `The handbook should show:\n${stdout}`);
+  assert.ok(
+    untimed(chapter).includes(untimed(stdout).split('How it happened')[0].trim()),
+    `The handbook should show:\n${stdout}`,
+  );
   assert.match(stdout, /How it happened[\s\S]*serve --open --plugin/);
+  assert.doesNotMatch(stdout, /protocol +go-raft/);
   const { saved, runs, failure } = check(folder);
   assert.deepEqual([saved[0].status, runs], ['fails', 0]);
   assert.equal(lab(['run', '--plugin', failure.moduleFile, failure.scriptFile]).status, 1);

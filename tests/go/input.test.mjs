@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, readFileSync, readdirSync } from 'node:fs';
+import { chmodSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import {
@@ -141,6 +141,23 @@ test('a long map shows its highest keys', () => {
   const { failure } = check(student(['type Raft struct {', 'type Raft struct { seen map[int]int;'], fills));
   const { stdout } = lab(['run', '--tables', '--plugin', failure.moduleFile, failure.scriptFile]);
   assert.match(stdout, /\[17 more, then 17:1 18:1 19:1\]/);
+});
+
+test('a folder without a solution is refused before anything is built', () => {
+  const env = { ...ENV, CONSENSUS_LAB_CACHE: write({}) };
+  const { status, stderr } = lab(['go'], { cwd: write({ '.git/HEAD': '', 'main.go': 'package main' }), env });
+  assert.equal(status, 2);
+  assert.match(stderr, /^No Raft lab was found in this folder/);
+});
+
+test('the module is built again only after a change', () => {
+  const folder = student(importing('os'), inHandler('panic(os.Getenv("WORD"))'));
+  const failureWith = (word) => check(folder, '--env', `WORD=${word}`, '--shrink-limit', '0s').failure;
+  const module = path.join(failureWith('one').moduleFile, '..', '..', 'node.wasm');
+  const { mtimeMs } = statSync(module);
+  failureWith('one');
+  assert.equal(statSync(module).mtimeMs, mtimeMs);
+  assert.match(failureWith('two').words, /: two/);
 });
 
 test('no Go, and an old one', () => {

@@ -68,14 +68,39 @@ test('a refusal that repeats has its fields and its return, and its busy loop is
   );
   const { failure, warnings } = check(folder, '--part', 'log');
   assert.equal(lineOf(failure), placeOf(COPY));
+  assert.equal(failure.traceHeading, `The cause is not established. The failure shows at ${placeOf(COPY)}:`);
   assert.match(failure.trace[0].text, /s0’s Copy “Term: 1, Entries: .*” with “Success: false, RetryAt: 77”/);
   assert.match(warnings[0], /repeats the same Copy without waiting/);
   assert.ok(failure.frame < 2000, String(failure.frame));
 });
 
-test('a lock that is not released is traced to where it was taken', () => {
+test('a lock that is not released is traced to where it was taken, whatever else waits', () => {
   const leaks = ['reply.Success = true', 'go func() { rf.mu.Lock() }()'];
-  assert.equal(lineOf(check(student(leaks)).failure), placeOf(leaks[0]));
+  const waits = 'c := sync.NewCond(&sync.Mutex{}); c.L.Lock(); for { time.AfterFunc(time.Second, c.Signal); c.Wait() }';
+  const idle = ['go rf.apply(applyCh)', `$&; go func() { ${waits} }()`];
+  const { traceHeading, trace } = check(student(leaks, idle)).failure;
+  assert.equal(traceHeading, `Traced to ${placeOf(leaks[0])}:`);
+  assert.ok(trace.some(({ text }) => text.includes(`waits for a condition (${placeOf(idle[0])})`)));
+});
+
+test('a vote that is cleared and given again in one step is traced to the clearing', () => {
+  const election = `type Ask struct{ Term, CandidateId int }
+type Ballot struct{ VoteGranted bool }
+func (rf *Raft) RequestVote(args *Ask, reply *Ballot) {
+  rf.votedFor = -1
+  rf.votedFor, reply.VoteGranted = args.CandidateId, true
+}`;
+  const asks = `time.Sleep(time.Duration(1+me) * 20 * time.Millisecond); var b Ballot
+    peers[2].Call("Raft.RequestVote", &Ask{1, me}, &b); rf.won = b.VoteGranted && len(peers) == 3`;
+  const source = toy(
+    'raft/raft.go',
+    ['type Raft struct {', '$& votedFor int; won bool;'],
+    ['currentTerm: 1}', `currentTerm: 1, votedFor: -1}; if me < 2 { rf.votedFor = me; go func() { ${asks} }() }`],
+    ['rf.me == 0', 'rf.won'],
+  );
+  const folder = write({ ...files(), 'src/raft/raft.go': source, 'src/raft/vote.go': `package raft\n${election}` });
+  const { failure } = check(folder, '--part', 'A', ...SEARCH, ...UNSHRUNK);
+  assert.equal(failure.traceHeading, 'Traced to vote.go:5:');
 });
 
 test('a lock that a wrapper has taken is traced to the wrapper’s caller', () => {

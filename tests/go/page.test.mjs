@@ -70,6 +70,12 @@ for (const name of BROWSER_NAMES) {
     const current = await untilInShadow(page, '#lab >>> .source [aria-current] .source-number');
     assert.equal(await current.evaluate((one) => Number(one.textContent)), failure.place.line);
 
+    const diagnosis = await untilInShadow(page, '#lab >>> .explanation .diagnosis');
+    const shown = await diagnosis.evaluate((one) => one.textContent);
+    for (const words of [failure.traceHeading, ...failure.trace.map(({ text }) => text)])
+      assert.ok(shown.includes(words), shown);
+    assert.match(await page.$eval('#lab >>> .source-step', (one) => one.textContent), /^Shows at /);
+
     const story = await element.evaluate((one) => one.lab.story(1, one.frame));
     const { frame } = story.find((line) => JSON.stringify(line).includes('got 1 entries'));
     for (const [tab, words] of [

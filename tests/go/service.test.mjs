@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { auditKept, keepForAudit } from './audit.mjs';
-import { check, inHandler, lab, lineOf, placeOf, serviceFiles, toy, write } from './student.mjs';
+import { check, inHandler, lab, lineOf, placeOf, serviceFiles, toy, untimed, write } from './student.mjs';
 
 const SEARCH = ['--part', 'kv', '--runs', '60'];
 const inServer = (text) => placeOf(text, 'kvraft/server.go');
@@ -118,7 +118,15 @@ test('the last line names the way past a bug of Raft, here with a variadic Make'
   assert.match(lab(['go', folder, '--skip', 'no_panic']).stderr, /possible values: one_leader/);
 });
 
-test('a command that overtakes its handler is traced to the stall, also without shrinking', () => {
+test('a service counts as checked in the runs that Raft has not ended', () => {
+  const raft = [['rf.commitIndex = rf.covered', '$&; if len(peers) == 5 { panic("five") }']];
+  const search = ['--part', 'kv', '--keep-going', '--runs', '4', '--shrink-limit', '0s'];
+  const { skipped, failure, runs } = check(write(serviceFiles({ raft })), ...search);
+  assert.ok(failure.runs < runs);
+  assert.equal(skipped.at(-1).what, 'the end of some runs of the service');
+});
+
+test('a command that overtakes its handler shows at the stall, also without shrinking', () => {
   const server = [
     ['applied int', '$&; waiters [999]chan bool'],
     ['for kv.applied < index {', 'if kv.waiters[index] = make(chan bool, 1); time.Second > 0 {'],
@@ -141,7 +149,7 @@ test('the handbook shows what go prints for the service', () => {
   const { stdout } = lab(['go', folder, ...SEARCH]);
   // The steps depend on the version of Go.
   for (const part of [stdout.split('How it happened')[0], /^server.go:.*\n(.+\n){10}/m.exec(stdout)[0]]) {
-    assert.ok(chapter.includes(part.trim()), `The handbook should show:\n${stdout}`);
+    assert.ok(untimed(chapter).includes(untimed(part).trim()), `The handbook should show:\n${stdout}`);
   }
 });
 

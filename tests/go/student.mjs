@@ -26,8 +26,11 @@ export function toy(name, ...edits) {
 export const placeOf = (text, name = 'raft/raft.go') =>
   `${path.basename(name)}:${toy(name, [text, text]).split(text)[0].split('\n').length}`;
 
-/** The place that a failure is traced to, if any. */
+/** The place that a failure is traced to or shows at, if any. */
 export const lineOf = ({ place }) => (place ? `${place.file}:${place.line}` : undefined);
+
+/** A report without its times, which depend on the version of Go. */
+export const untimed = (text) => text.replaceAll(/\d+\.\d\d s/g, '');
 
 export function write(files, folder = mkdtempSync(path.join(scratch, 'my lab é'))) {
   for (const [name, text] of Object.entries(files)) {

@@ -44,7 +44,7 @@ test('each line is marked once, and a caller knows what it calls', () => {
 });
 
 test('serve has the sources at an address of their own, for its own host name only', async () => {
-  const sources = { version: 1, files: { 'a.c': 'int é;' } };
+  const sources = { version: 1, files: { 'a.c': 'int é;' }, failure: { frame: 3 } };
   const errors = await withServed('clerks', JSON.stringify({ ...sources, other: 1 }), async (url) => {
     const address = new URL(new URL(url).searchParams.get('sources'), url);
     assert.match(address.href, /^http:\/\/127\.0\.0\.1:\d+\/own\/[0-9a-f]{20}$/);

@@ -9,6 +9,7 @@ import { stepOf } from '../run/steps.js';
 import { grouped } from '../text/format.js';
 import { filesOf, marksOf, placeFinder } from '../text/places.js';
 import { fetchCss, lazySheet } from '../view/css.js';
+import { isDiagnosis, renderDiagnosis } from '../view/diagnosis.js';
 import { h, setAttribute, show } from '../view/dom.js';
 import { placeButton, renderSource } from '../view/source.js';
 
@@ -34,28 +35,36 @@ const CLOSED = 'button, a, summary, select, svg, code, table.state';
 export async function loadSource(url) {
   const [response, sheet] = await Promise.all([fetch(url), loadStyle()]);
   if (!response.ok) throw new Error(`The server answered ${response.status}.`);
-  const { version, files: texts } = (await response.json().catch(() => null)) ?? {};
+  const { version, files: texts, failure } = (await response.json().catch(() => null)) ?? {};
   if (version !== 1 || !texts || !Object.values(texts).every((text) => typeof text === 'string'))
     throw new Error('Expected a sources.json of version 1.');
+  if (failure !== undefined && !isDiagnosis(failure)) throw new Error('The "failure" in its sources.json is damaged.');
   const files = filesOf(texts);
   /** @type {WeakMap<object, (scene: Scene) => void>} */
   const views = new WeakMap();
   return (scene) => {
     if (files.size === 0) return;
-    const draw = views.get(scene.layout) ?? createView(scene, files, sheet);
+    const draw = views.get(scene.layout) ?? createView(scene, files, sheet, failure);
     views.set(scene.layout, draw);
     draw(scene);
   };
 }
 
-/** @param {Scene} first @param {Files} files @param {CSSStyleSheet} sheet */
-function createView(first, files, sheet) {
+/**
+ * @param {Scene} first
+ * @param {Files} files
+ * @param {CSSStyleSheet} sheet
+ * @param {import('../view/diagnosis.js').Diagnosis | undefined} diagnosis
+ */
+function createView(first, files, sheet, diagnosis) {
   const { layout, redraw, send } = first;
   const findPlaces = placeFinder(files);
   /** The place that the run's title names. */
   const titled = findPlaces(first.lab.setup.title)[0]?.place;
   const host = h('section', { class: 'card source', 'aria-label': 'Source', hidden: true });
   const toggle = h('button', { type: 'button', class: 'link source-toggle', text: 'Source' });
+  const diagnosisHost = h('div', { class: 'diagnosis' });
+  if (diagnosis) renderDiagnosis(diagnosisHost, diagnosis, send);
   let { status } = first.model;
   let [file = ''] = files.keys();
   /** Null until the view first opens or is put away. @type {boolean | null} */
@@ -96,7 +105,9 @@ function createView(first, files, sheet) {
     if (!host.contains(button)) opener = button;
     // A step or a line of a chain gets the click too, and goes there by itself. A card of Over time does not.
     const table = button.closest('.moment')?.getAttribute('data-table');
-    const frame = Number(table ?? button.closest('.chain-go, .step')?.getAttribute('data-frame') ?? status.frame);
+    const frame = Number(
+      table ?? button.closest('.chain-go, .step, .diagnosis-step')?.getAttribute('data-frame') ?? status.frame,
+    );
     if (table) send({ do: 'seek', frame });
     choose(button.dataset['file'] ?? '', Number(button.dataset['line']), [momentOf(), momentOf(frame)], false);
   };
@@ -111,6 +122,12 @@ function createView(first, files, sheet) {
 
   return (/** @type {Scene} */ { lab, model, shown }) => {
     status = model.status;
+    // Another run or branch may fail for another reason.
+    const isDiagnosed =
+      diagnosis?.title === lab.setup.title && status.branch === 0 && shown.failure === diagnosis.frame;
+    if (!isDiagnosed) diagnosisHost.remove();
+    else if (!diagnosisHost.isConnected)
+      layout.explanation.querySelector('.explanation-what > .status')?.after(diagnosisHost);
     if (shown.isSkimmed) return;
     const { sentence, reasons, frame } = model.narrated;
     const marks = marksOf([sentence, ...reasons.map(({ text }) => text)], findPlaces);
@@ -126,7 +143,9 @@ function createView(first, files, sheet) {
     const places = [lead, ...marks.map(({ place }) => place)];
     const line = choice?.line ?? places.find((place) => place?.file === file)?.line ?? null;
     const step = `Step ${grouped(stepOf(frame, model.start))}`;
-    renderSource(host, { files, file, line, lead, marks, step, visit: `${visits} ${momentOf(frame)}` }, actions);
+    const isTraced = isDiagnosed && diagnosis.isEstablished;
+    const visit = `${visits} ${momentOf(frame)}`;
+    renderSource(host, { files, file, line, lead, isTraced, marks, step, visit }, actions);
     if (choice?.moments.at(-1) !== momentOf()) return;
     if (!choice.isRevealed) reveal(host, shown.isWide);
     Object.assign(choice, { moments: [momentOf()], isRevealed: true });

@@ -12,7 +12,8 @@ import { h, icon, once, setAttribute } from './dom.js';
  * @property {import('../text/places.js').Files} files
  * @property {string} file - the shown one
  * @property {number | null} line - the line to keep in view
- * @property {Place | undefined} lead - the place that the shown failure is traced to
+ * @property {Place | undefined} lead - the place that the run's title names for the shown failure
+ * @property {boolean} isTraced - that place is known to have broken a rule
  * @property {Mark[]} marks - of all files
  * @property {string} step - "Step 12"
  * @property {string} visit - the view scrolls to the line whenever this changes
@@ -32,7 +33,7 @@ export function placeButton({ file, line }) {
 /** @param {HTMLElement} host @param {SourceData} data @param {SourceActions} actions */
 export function renderSource(host, data, actions) {
   if (!host.firstChild) build(host, data, actions);
-  const { files, file, line, lead, marks, step, visit } = data;
+  const { files, file, line, lead, isTraced, marks, step, visit } = data;
   const [head, summary, code] = /** @type {[HTMLElement, HTMLElement, HTMLElement]} */ ([...host.children]);
   const lines = /** @type {HTMLElement} */ (code.firstChild);
   /** @type {HTMLSelectElement} */ (head.querySelector('select')).value = file;
@@ -44,14 +45,14 @@ export function renderSource(host, data, actions) {
     for (const [index, text] of texts.entries())
       lines.append(h('li', {}, h('span', { class: 'source-number', text: index + 1 }), h('code', { text })));
   });
-  once(summary, JSON.stringify([step, lead, marks]), () => {
+  once(summary, JSON.stringify([step, lead, isTraced, marks]), () => {
     const places = marks.flatMap(({ place, notes }) => [
       ' ',
       notes.length === 0 ? 'caller\u00a0' : '',
       placeButton(place),
     ]);
     summary.replaceChildren(h('b', { text: marks.length === 0 ? `${step} names no line.` : `${step}:` }), ...places);
-    if (lead) summary.prepend(h('b', { text: 'Traced to' }), ' ', placeButton(lead), ' ');
+    if (lead) summary.prepend(h('b', { text: isTraced ? 'Traced to' : 'Shows at' }), ' ', placeButton(lead), ' ');
   });
   once(code, JSON.stringify([file, line, marks, visit]), () => {
     drawMarks(lines, data);

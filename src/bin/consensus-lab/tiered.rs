@@ -7,9 +7,10 @@ use consensus_lab::plugin::{Compiled, Instance, Interpreter, Runtime};
 
 use crate::jit::Compiler;
 
-/// A module is compiled once it has used this much fuel for each of its bytes. Interpreting that much takes about as long
-/// as compiling the module on a few cores.
-const FUEL_PER_BYTE: u64 = 3;
+/// Interpreting this much fuel takes about as long as compiling one byte of a module on one core.
+const FUEL_PER_BYTE: u64 = 20;
+/// The compiler is not counted on to use more cores than this.
+const CORES_MAX: usize = 6;
 
 /// The modules that have been loaded since the last search began.
 static LOADED: Mutex<Vec<Weak<Tiers>>> = Mutex::new(Vec::new());
@@ -27,7 +28,9 @@ pub struct Tiered;
 impl Runtime for Tiered {
     fn compile(&self, module: &[u8]) -> Result<Arc<dyn Compiled>, String> {
         let interpreted = Interpreter.compile(module)?;
-        let tiers = Arc::new(Tiers { interpreted, bytes: module.into(), compiled: OnceLock::new() });
+        let cores = std::thread::available_parallelism().map_or(1, usize::from).min(CORES_MAX);
+        let fuel_max = FUEL_PER_BYTE * module.len() as u64 / cores as u64;
+        let tiers = Arc::new(Tiers { interpreted, bytes: module.into(), fuel_max, compiled: OnceLock::new() });
         LOADED.lock().unwrap_or_else(PoisonError::into_inner).push(Arc::downgrade(&tiers));
         Ok(tiers)
     }
@@ -36,6 +39,8 @@ impl Runtime for Tiered {
 struct Tiers {
     interpreted: Arc<dyn Compiled>,
     bytes: Box<[u8]>,
+    /// The module is compiled once it has used this much.
+    fuel_max: u64,
     /// `None` if Wasmtime refuses the module, which is then still interpreted.
     compiled: OnceLock<Option<Arc<dyn Compiled>>>,
 }
@@ -52,7 +57,7 @@ impl Compiled for Tiers {
     }
 
     fn faster(&self, fuel: u64) -> Option<Arc<dyn Compiled>> {
-        if fuel < FUEL_PER_BYTE * self.bytes.len() as u64 {
+        if fuel < self.fuel_max {
             return self.compiled.get()?.clone();
         }
         self.compile()

@@ -44,7 +44,8 @@ pub fn wrong_answer(history: History<'_>) -> Option<Trace> {
         return Some(trace.with(event, text));
     }
     if let Some(other) = command_at(then, answer.index).filter(|it| *it != answer.command) {
-        return Some(for_other_command(event, answer, &text, other));
+        // The same request may have been applied at another index, which would justify the answer.
+        return Some(for_other_command(event, answer, &text, other).established_if(false));
     }
     for write in writes().filter(|it| it.result == "OK" && it.end.when.frame < disputed.begin.when.frame) {
         let value = &write.ask.value;
@@ -52,7 +53,8 @@ pub fn wrong_answer(history: History<'_>) -> Option<Trace> {
         if index > answer.applied {
             let how = if answer.index == 0 { " without calling Start," } else { "" };
             let text = format!("{text}{how} before it has applied {value} at index {index}");
-            return Some(to_answer(event, answer, text).with(write.end, format!("has returned OK for {value}")));
+            let trace = to_answer(event, answer, text).established_if(answer.has_result);
+            return Some(trace.with(write.end, format!("has returned OK for {value}")));
         }
         let has_store = then.all().any(|it| matches!(it.fact, Fact::Store { .. }));
         if let Some((apply, index)) = applies_of(then, value).find(|(it, _)| it.when.node == node)
@@ -130,7 +132,7 @@ fn misreported(history: History<'_>, write: &Finished<'_>) -> Option<Trace> {
     if write.result == "ErrVersion" {
         let (store, _) = stores_of(history, value).next()?;
         let trace = match write.calls {
-            1 => to_answer(event, answer, text),
+            1 => to_answer(event, answer, text).established_if(false),
             calls => Trace::to(write.end, format!("returns ErrVersion for {value} after {calls} calls")),
         };
         return Some(trace.with(store, format!("stores {value}")));
@@ -180,9 +182,11 @@ fn repeated(history: History<'_>, node: usize, disputed: &Finished<'_>) -> Optio
                     .with(again, text)
             }
             (_, Some((load, name))) => {
-                Trace::to(load, format!("does not get {name} back from a snapshot")).with_code(again, &again.at, text)
+                let lacks = format!("does not get {name} back from a snapshot");
+                Trace::shows_at(again, text).with_code(load, &load.at, lacks)
             }
-            _ => Trace::to(again, text),
+            // The clerk's ids, the table of duplicates or its check may be wrong.
+            _ => Trace::shows_at(again, text),
         };
         Some(trace.with(first, format!("stores {value} at index {first_index}")))
     })

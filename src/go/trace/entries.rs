@@ -8,7 +8,7 @@ use consensus_lab_api::view::count_of;
 use super::receipts::{miscount, of_acceptance};
 use super::senders::{false_candidacy, false_entry, false_leader, handler_of};
 use super::{Trace, votes};
-use crate::facts::{Entry, Event, Fact, History, Reply, Slot, label, select};
+use crate::facts::{Cursor, Entry, Event, Fact, History, Reply, Slot, label, select};
 
 pub fn named(entry: &Entry) -> String {
     format!("{} at index {}", label(&entry.command), entry.index)
@@ -69,11 +69,13 @@ fn of_origin(history: History<'_>, applied: &Applied<'_>) -> Option<Trace> {
     if is_moved || history.election(term).is_none_or(|it| it.when.node != origin.when.node) {
         let text = format!("puts {} with term {term}, where no leader of that term has appended it", named(entry));
         let cause = false_entry(history, origin, entry);
+        let request = handler_of(history, origin).map(|(_, it)| it);
         // Either side may have misplaced the entry if the lab cannot read where the request has put it.
-        if cause.is_none() && is_moved && handler_of(history, origin).is_some_and(|(_, it)| it.is_inferred) {
+        if cause.is_none() && is_moved && request.is_some_and(|it| it.is_inferred) {
             return Some(Trace::near(origin, text));
         }
-        return Some(Trace::to_unless(cause, origin, text));
+        let is_request_checked = request.is_none_or(|it| it.previous >= 0 && !it.is_inferred);
+        return Some(Trace::to(origin, text).established_if(is_request_checked).unless(cause));
     }
     None
 }
@@ -96,7 +98,10 @@ fn of_apply(history: History<'_>, applied: &Applied<'_>) -> Option<Trace> {
     let commits = select!(then.latest(node), Fact::Commit { index: it, .. } if *it >= index => ());
     let Some((commit, ())) = commits.last() else {
         select!(history.all(), Fact::Commit { .. } => ()).next()?;
-        return Some(Trace::to(apply, format!("sends index {index}, which it has not committed")));
+        // A commit index that ever falls may count from the snapshot, and then says nothing about this index.
+        let mut moves = select!(history.all(), Fact::Move(it) if it.cursor == Cursor::CommitIndex => it);
+        let is_absolute = moves.all(|(_, it)| it.from <= it.to);
+        return is_absolute.then(|| Trace::to(apply, format!("sends index {index}, which it has not committed")));
     };
     if commit.when.frame < write.when.frame {
         // The other command's trace says why a committed entry was replaced.
@@ -132,7 +137,7 @@ fn of_commit(history: History<'_>, commit: &Event, entry: &Entry) -> Option<Trac
     if let Some(cause) = false_leader(history, commit) {
         return Some(cause.with(commit, text));
     }
-    let Some((event, reply)) = handler_of(history, commit) else { return Some(Trace::to(commit, text)) };
+    let Some((event, reply)) = handler_of(history, commit) else { return Some(Trace::shows_at(commit, text)) };
     let request = format!(
         "{}’s request with {} after index {}",
         history.name(reply.peer),
@@ -152,7 +157,8 @@ fn of_commit(history: History<'_>, commit: &Event, entry: &Entry) -> Option<Trac
         return Some(of_acceptance(history, first, it, entry.index, kept).with(commit, text));
     }
     let verb = if reply.consents { "accepts" } else { "answers" };
-    let trace = Trace::to(commit, text);
+    // Within the entries of a request, a follower has to trust its leader's commit index.
+    let trace = Trace::to(commit, text).established_if(reply.previous >= 0 && !reply.acknowledges(entry));
     Some(if reply.previous >= 0 { trace.with(event, format!("{verb} {request}")) } else { trace })
 }
 
@@ -168,7 +174,10 @@ fn of_count(history: History<'_>, commit: &Event, entry: &Entry) -> Option<Trace
     if !history.is_majority(holders) {
         let lost = first_loss(then, entry);
         let cause = lost.or_else(|| miscount(then, leader, &lacking, entry));
-        return Some(Trace::to_unless(cause, commit, text));
+        // Unless the adapter sees matchIndex, the line may have counted wrong numbers correctly.
+        let sees_matches =
+            history.all().any(|it| matches!(&it.fact, Fact::Move(it) if it.cursor == Cursor::MatchIndex));
+        return Some(Trace::to(commit, text).established_if(sees_matches).unless(cause));
     }
     let elections = select!(history.all(), Fact::Leads { term: it, .. } if *it > term => *it);
     let lacks = |(election, _): &(&Event, i64)| !history.up_to(election).holds(election.when.node, entry);
@@ -210,7 +219,10 @@ fn of_election(history: History<'_>, election: &Event, term: i64, entry: &Entry)
         };
         let text = format!("votes for {}, whose log is less up to date than its own", history.name(winner));
         let cause = || false_candidacy(history, winner, term, Ordering::Greater);
-        (is_behind && voter != winner).then(|| Trace::to_unless(cause(), vote, text))
+        // The facts have the last term that a candidate has claimed, but not its last index.
+        let last_term = |node| end(node).map(|(term, _)| term);
+        let is_by_term = last_term(winner) != last_term(voter);
+        (is_behind && voter != winner).then(|| Trace::to(vote, text).established_if(is_by_term).unless(cause()))
     };
     votes::without_majority(history, election, term).or_else(|| (0..history.servers).find_map(by_voter))
 }
@@ -249,5 +261,5 @@ pub fn loss(history: History<'_>, node: usize, entry: &Entry) -> Option<Trace> {
         format!("although its leader {} has it too", history.name(leader))
     };
     let text = format!("removes {}, {whose}", named(entry));
-    is_leaders.then(|| Trace::to_unless(false_leader(history, removal), removal, text))
+    is_leaders.then(|| Trace::to(removal, text).unless(false_leader(history, removal)))
 }

@@ -1,7 +1,10 @@
 //! Traces a failure back to the line that has written what it is about.
 //!
 //! Each module starts from one kind of disputed thing, such as a vote or an entry, and follows the [facts](crate::facts)
-//! about that thing alone. Hints play no part. Where the facts do not single out a line, the trace has steps and no line.
+//! about that thing alone. Hints play no part.
+//!
+//! A line is established only if the facts show that it has broken a rule. A line at which a check has merely failed, or
+//! whose input the adapter could not check, is where the failure shows. A trace may also have steps and no line.
 
 mod answers;
 mod disks;
@@ -16,7 +19,7 @@ mod tests;
 mod votes;
 mod waits;
 
-use crate::facts::{self, Event, Fact, History, Moment, Stack, Waiter, select};
+use crate::facts::{self, Event, Fact, History, Moment, Stack, select};
 use crate::play::{COMPACTED, LINEARIZABLE, Record};
 use crate::sources::{Place, Sources};
 
@@ -31,10 +34,14 @@ pub struct Step {
 
 #[derive(Default)]
 pub struct Trace {
-    /// The line that is established, with its callers.
+    /// The line that the report names, with its callers.
     pub line: Stack,
-    /// The first is the one that the failure is traced to.
+    /// Whether that line has demonstrably broken a rule. Otherwise the failure only shows there.
+    pub is_established: bool,
+    /// The first is usually the one that has run that line.
     pub steps: Vec<Step>,
+    /// The other goroutines of a server that is stuck.
+    pub blocked: Vec<Step>,
     /// Whether the line sends a request or a reply, which the lines above it have put together.
     pub is_message: bool,
 }
@@ -63,7 +70,9 @@ impl Trace {
             "applied_in_order" | "snapshots_agree" => {
                 order::misplaced(history, violation.property).or_else(|| disks::torn_restart(history, end.node))
             }
-            "no_deadlock" | "no_mutual_wait" => waits::of_waiter(history, sources, Waiter::Call),
+            "no_deadlock" => waits::of_call(history, sources),
+            // Raft and the service wait for each other, and either could give way.
+            "no_mutual_wait" => waits::of_call(history, sources).map(|trace| trace.established_if(false)),
             "service_runs" => waits::of_service(history, sources),
             "progress" => progress::stall(history, record.end_ms),
             "answered" => waits::of_request(history, sources),
@@ -87,15 +96,24 @@ impl Trace {
     }
 
     fn to_line(event: &Event, line: &Stack, text: impl Into<String>) -> Self {
-        Self { line: line.clone(), ..Self::default() }.with_code(event, line, text)
+        Self { line: line.clone(), is_established: !line.0.is_empty(), ..Self::default() }.with_code(event, line, text)
     }
 
-    /// Establishes the line of an event, unless it only follows from `cause`.
-    fn to_unless(cause: Option<Self>, event: &Event, text: String) -> Self {
-        match cause {
-            Some(cause) => cause.with(event, text),
-            None => Self::to(event, text),
-        }
+    /// Names the line of an event as the place where the failure shows.
+    fn shows_at(event: &Event, text: impl Into<String>) -> Self {
+        Self::to(event, text).established_if(false)
+    }
+
+    /// Without the evidence, the line is only where the failure shows.
+    fn established_if(self, has_evidence: bool) -> Self {
+        Self { is_established: self.is_established && has_evidence, ..self }
+    }
+
+    /// Gives way to `cause`, if there is one. This trace's steps then only follow from that.
+    fn unless(self, cause: Option<Self>) -> Self {
+        let Some(mut cause) = cause else { return self };
+        cause.steps.extend(self.steps.into_iter().map(|step| Step { has_code: false, ..step }));
+        cause
     }
 
     /// Has a step, and no line.

@@ -12,7 +12,7 @@ pub fn misplaced(history: History<'_>, property: &str) -> Option<Trace> {
             Fact::Install { index, fits: false, .. } if property == "snapshots_agree" => {
                 let cause =
                     senders::false_snapshot(before, *index).or_else(|| disks::torn_restart(before, send.when.node));
-                Some(Trace::to_unless(cause, send, format!("sends a snapshot for index {index} with other data")))
+                Some(Trace::shows_at(send, format!("sends a snapshot for index {index} with other data")).unless(cause))
             }
             Fact::Misplaced { check, index, next } if check == property => {
                 Some(of_send(history, before, send, *index, *next))
@@ -20,6 +20,15 @@ pub fn misplaced(history: History<'_>, property: &str) -> Option<Trace> {
             _ => None,
         }
     })
+}
+
+/// Whether a cursor may have fallen only because it counts from a snapshot that this step has taken.
+fn may_be_relative(history: History<'_>, event: &Event, fall: &Move) -> bool {
+    let covered = |then: History<'_>| {
+        select!(then.latest(event.when.node), Fact::Log { first, .. } => first - 1).next().map_or(0, |(_, it)| it)
+    };
+    let advance = covered(history.up_to(event)) - covered(history.before(event));
+    advance > 0 && fall.index() == (fall.from + fall.offset - advance).max(0)
 }
 
 /// `history` also has the rest of the send's frame, at whose end the log is reported.
@@ -42,25 +51,26 @@ fn of_send(history: History<'_>, before: History<'_>, send: &Event, index: i64, 
     let set = |it: &Move| format!("moves {} from {} to {}", it.name, it.from, it.to);
     let has_own_cursor = before.moves(node, Cursor::LastApplied, node).next().is_some();
     let cursor = if has_own_cursor { Cursor::LastApplied } else { Cursor::CommitIndex };
-    let rewind = before.moves(node, cursor, node).find(|(_, it)| it.to < it.from);
+    let rewind =
+        before.moves(node, cursor, node).find(|(event, it)| it.to < it.from && !may_be_relative(history, event, it));
     if let Some((event, it)) = rewind.filter(|(_, it)| index < next && it.index() + 1 == index) {
         return Trace::to(event, set(it)).with_code(send, &send.at, sends);
     }
     let mut moves = before.moves(node, Cursor::LastApplied, node);
     let skip = moves.find(|(_, it)| index > next && it.from + it.offset < next && next <= it.index());
-    // The send rightly goes on from where lastApplied has jumped to.
+    // The jump is sound if the snapshot is sent first, so it establishes nothing.
     if let Some((event, it)) = skip.filter(|(_, it)| it.index() + 1 == index)
         && matches!(history.slot(node, it.index()), Slot::Compacted)
     {
         let text = set(it) + " for a snapshot that its service has not received";
-        return Trace::to(event, text).with_code(send, &send.at, sends);
+        return Trace::shows_at(send, sends).with_code(event, &event.at, text);
     }
     // The lab does not see which lines of Make decide where the applies go on.
     if let Some(restart) = disks::fresh_restart(before, node) {
         let text = format!("restarts with a service that is at index {}", next - 1);
         return Trace::near(restart, text).with(send, sends);
     }
-    let mut trace = Trace::to(send, sends);
+    let mut trace = Trace::shows_at(send, sends);
     if let Some((event, it)) = skip {
         trace = trace.with_code(event, &event.at, set(it));
     }

@@ -1,4 +1,4 @@
-//! Traces a panic. Its line is known, and the commonest bad index there comes from nextIndex.
+//! Traces a panic. Its own line is only where it shows, and the commonest bad index there comes from nextIndex.
 
 use super::{Trace, disks};
 use crate::facts::{Cursor, History, Moment, Stack};

@@ -111,7 +111,8 @@ fn repeated(history: History<'_>, end: History<'_>, leader: usize, node: usize) 
         });
         return Some(lost.unwrap_or_default().with(first, text));
     }
-    let mut trace = Trace::to(first, text);
+    // The refusal may be right, and the leader wrong to ask the same again.
+    let mut trace = Trace::shows_at(first, text);
     if !reply.written_at.0.is_empty() && reply.written_at != first.at {
         trace = trace.with_code(first, &reply.written_at, "has last written to that reply");
     }

@@ -66,7 +66,8 @@ pub fn of_acceptance(history: History<'_>, event: &Event, reply: &Reply, index: 
         return if differs { Trace::to_message(event, text) } else { Trace::near(event, text) };
     }
     match then.since(event).all().find(|it| matches!(it.fact, Fact::Log { .. })) {
-        Some(write) => Trace::to(write, "writes its log").with(event, text),
+        // Either the write or the reply is wrong.
+        Some(write) => Trace::shows_at(write, "writes its log").with(event, text),
         None => Trace::to_message(event, text),
     }
 }

@@ -24,7 +24,7 @@ fn fact(words: &[&str]) -> String {
     fact.to_string()
 }
 
-/// The line that a history is traced to; empty if the trace has only steps.
+/// The line that a history is traced to; after `~` if the failure only shows there; empty if the trace has only steps.
 fn traced(property: &'static str, parts: &[&str]) -> String {
     let violation =
         Violation { property, title: "", is_liveness: false, text: "panicked at a.go:2: a.go:3".to_owned() };
@@ -39,7 +39,8 @@ fn traced(property: &'static str, parts: &[&str]) -> String {
     }
     let trace = Trace::of(&record, &serde_json::from_str(r#"{"files": {"a.go": "func f() {\nuse(field)"}}"#).unwrap());
     assert!(!trace.steps.is_empty(), "the history is not understood");
-    trace.place().map(Place::to_string).unwrap_or_default()
+    let mark = if trace.is_established { "" } else { "~" };
+    trace.place().map(|place| format!("{mark}{place}")).unwrap_or_default()
 }
 
 /// The vote is at line 10, and the win at line 11.
@@ -104,7 +105,8 @@ fn an_entry_that_a_crash_takes_is_traced_to_its_append_unless_it_was_saved() {
 #[test]
 fn a_commit_in_a_minority_is_traced_to_what_was_counted() {
     let counts = "0 Move cursor=matchIndex peer=1 from=0 to=1 @8";
-    assert_eq!(overwritten(&[]), "a.go:30");
+    assert_eq!(overwritten(&[]), "~a.go:30");
+    assert_eq!(overwritten(&["2 Move cursor=matchIndex peer=1 from=0 to=1"]), "a.go:30");
     assert_eq!(overwritten(&[counts]), "a.go:8");
     assert_eq!(overwritten(&["1 Reply peer=0 term=1 previous=0 count=1 @9", counts]), "a.go:9");
 }
@@ -132,7 +134,7 @@ fn an_entry_that_no_leader_has_made_is_traced_to_its_writer() {
 fn only_a_refusal_that_repeats_has_a_line() {
     let refusal = "1 Request method=Append\n+ Reply peer=0 term=1 consents=false @9\n";
     let with = |count| traced("progress", &[&elects(1, 0, 1), &appends(0, 1, "x"), &refusal.repeat(count)]);
-    assert_eq!([with(1), with(3)], ["", "a.go:9"]);
+    assert_eq!([with(1), with(3)], ["", "~a.go:9"]);
 }
 
 #[test]
@@ -197,7 +199,7 @@ fn indices_that_count_from_0_are_understood() {
 #[test]
 fn guessed_indices_count_once_an_apply_has_confirmed_them() {
     let with = |node| overwritten(&[&format!("{node} Log kept=1 is_aligned=false")]);
-    assert_eq!([with(0), with(1)], ["a.go:30", ""]);
+    assert_eq!([with(0), with(1)], ["~a.go:30", ""]);
 }
 
 #[test]
@@ -218,23 +220,23 @@ fn a_gap_after_a_restart_is_traced_to_a_save_or_to_nothing() {
 }
 
 #[test]
-fn a_gap_before_a_snapshot_is_traced_to_the_jump_of_last_applied() {
+fn a_gap_only_shows_at_its_send() {
     let with = |log| traced("applied_in_order", &["0 Move cursor=lastApplied peer=0 from=0 to=3 @8", log, GAP]);
-    assert_eq!([with("+ Log first=4 kept=3"), with("")], ["a.go:8", "a.go:31"]);
+    assert_eq!([with("+ Log first=4 kept=3"), with("")], ["~a.go:31", "~a.go:31"]);
 }
 
 #[test]
 fn wrong_snapshot_data_is_traced_as_far_back_as_it_was_wrong() {
     let sent = "0 SentOtherData index=3 @8";
     let with = |disk, request| traced("snapshots_agree", &[disk, request, "1 Install index=3 applied=0 fits=false @9"]);
-    assert_eq!([with(TORN, sent), with("", sent), with(TORN, "")], ["a.go:7", "a.go:8", "a.go:9"]);
+    assert_eq!([with(TORN, sent), with("", sent), with(TORN, "")], ["a.go:7", "a.go:8", "~a.go:9"]);
 }
 
 #[test]
 fn a_panic_is_traced_to_the_next_index_that_a_leader_has_set_or_kept() {
     let beyond = "0 Log kept=0\n+ Move cursor=nextIndex peer=1 from=1 to=5 @8";
     let with = |later: &str| traced("no_panic", &[&elects(1, 0, 1), beyond, later]);
-    assert_eq!([with(""), with(&elects(1, 0, 2)), with("0 Term term=2")], ["a.go:8", "a.go:11", "a.go:2"]);
+    assert_eq!([with(""), with(&elects(1, 0, 2)), with("0 Term term=2")], ["a.go:8", "a.go:11", "~a.go:2"]);
 }
 
 #[test]
@@ -265,6 +267,28 @@ fn a_snapshot_that_repeats_has_a_line_only_if_it_is_ignored() {
     let with = |log, round: &str| {
         traced("progress", &[&elects(1, 0, 1), "0 Entry index=2 term=1 command=x", log, &round.repeat(3)])
     };
-    assert_eq!(with("", &[snapshot, refusal].concat()), "a.go:7");
+    assert_eq!(with("", &[snapshot, refusal].concat()), "~a.go:7");
     assert_eq!(with("1 Log first=2 kept=1", snapshot), "");
+}
+
+#[test]
+fn the_writes_of_a_vote_in_one_step_are_told_apart() {
+    let with = |first: &str, second: &str| {
+        let one = format!("0 Term term=1\n1 Term term=1\n{first}+ Reply peer=0 term=1 is_vote=true\n0 Leads term=1");
+        let other = format!("2 Term term=1\n1 Call\n{second}+ Reply peer=2 term=1 is_vote=true\n2 Leads term=1");
+        traced("one_leader", &[&one, &other])
+    };
+    let vote = |candidate: i64, line: u32| format!("+ Vote term=1 candidate={candidate} @{line}\n");
+    assert_eq!(with(&vote(0, 4), &[vote(-1, 5), vote(2, 6)].concat()), "a.go:5");
+    assert_eq!(with(&[vote(0, 4), vote(-1, 5)].concat(), &vote(2, 6)), "a.go:5");
+    assert_eq!(with(&[vote(0, 4), vote(-1, 5), vote(0, 4)].concat(), &vote(2, 6)), "a.go:6");
+    assert_eq!(with("", &vote(2, 6)), "~a.go:6");
+}
+
+#[test]
+fn a_cursor_that_counts_from_the_snapshot_has_not_gone_back() {
+    let fall = "0 Move cursor=lastApplied peer=0 from=5 to=2 @8";
+    let repeat = "0 Misplaced check=applied_in_order index=3 next=6 @31";
+    let with = |log| traced("applied_in_order", &[fall, log, repeat]);
+    assert_eq!([with(""), with("+ Log first=4 kept=5")], ["a.go:8", "~a.go:31"]);
 }

@@ -1,5 +1,7 @@
 //! Traces an election that should not have been won, through the votes of its term.
 
+use std::ptr;
+
 use super::Trace;
 use crate::facts::{Entry, Event, Fact, History, select};
 
@@ -13,7 +15,7 @@ pub fn two_leaders(history: History<'_>) -> Option<Trace> {
         let one = vote(history, voter, first, term)?;
         let other = vote(history, voter, second, term)?;
         let mut votes = [(one, first.when.node), (other, second.when.node)];
-        votes.sort_by_key(|(vote, _)| vote.when.frame);
+        votes.sort_by_key(|(vote, _)| history.all().position(|it| ptr::eq(it, *vote)));
         Some(second_vote(history, votes, term))
     };
     without_majority(history, second, term)
@@ -80,17 +82,22 @@ fn second_vote(history: History<'_>, [(first, one), (second, other)]: [(&Event, 
     let voter = first.when.node;
     let voted = |candidate| format!("votes for {} in term {of_term}", history.name(candidate));
     let between = history.since(first).up_to(second);
-    let undoes = |event: &&Event| match event.fact {
-        Fact::Term { term } => term < of_term,
-        Fact::Vote { candidate, .. } => candidate != one as i64,
-        _ => false,
-    };
-    let undoings = || between.of(voter).filter(|it| it.when.frame > first.when.frame).filter(undoes);
+    // Within a frame, only the writes of the vote are in order.
+    let is_later = |it: &&Event| it.when.frame > first.when.frame || matches!(first.fact, Fact::Vote { .. });
+    let mut events: Vec<&Event> = between.of(voter).skip_while(|it| !ptr::eq(*it, first)).filter(is_later).collect();
+    if let Some(last) = events.iter().position(|it| ptr::eq(*it, second)) {
+        events.truncate(last + 1);
+    }
+    let is_first_vote = |it: &&Event| matches!(it.fact, Fact::Vote { candidate, .. } if candidate == one as i64);
+    let writes = events.iter().copied().filter(|it| matches!(it.fact, Fact::Vote { .. }));
+    let lost = writes.rev().take_while(|it| !is_first_vote(it)).last();
     // A server that leaves the term may vote in it again, whatever has become of its vote.
-    let undone = undoings().find(|it| matches!(it.fact, Fact::Term { .. })).or_else(|| undoings().next());
+    let undone = events.iter().copied().find(|it| matches!(it.fact, Fact::Term { term } if term < of_term)).or(lost);
     let Some(undone) = undone.filter(|it| it.when.frame < second.when.frame || !it.at.0.is_empty()) else {
-        return Trace::to(second, voted(other) + " too").with_code(first, &first.at, voted(one));
+        return Trace::shows_at(second, voted(other) + " too").with_code(first, &first.at, voted(one));
     };
+    // No later write can be blamed for a first vote that the field has never had.
+    let was_recorded = events.iter().any(is_first_vote);
     let trace = match undone.fact {
         _ if history.is_recovered(undone) => {
             let restart = "restarts without that vote";
@@ -102,9 +109,9 @@ fn second_vote(history: History<'_>, [(first, one), (second, other)]: [(&Event, 
         }
         Fact::Term { term } => Trace::to(undone, format!("goes back to term {term}")).with(first, voted(one)),
         Fact::Vote { candidate, .. } if candidate == other as i64 => {
-            return Trace::to(undone, voted(other) + " too").with(first, voted(one));
+            return Trace::to(undone, voted(other) + " too").established_if(was_recorded).with(first, voted(one));
         }
-        _ => Trace::to(undone, "clears that vote").with(first, voted(one)),
+        _ => Trace::to(undone, "clears that vote").established_if(was_recorded).with(first, voted(one)),
     };
     trace.with(second, voted(other))
 }

@@ -1,6 +1,6 @@
 //! Traces a call or a request that does not return: from its goroutine, through the holders of the locks that it waits for.
 
-use super::Trace;
+use super::{Step, Trace};
 use crate::facts::{Blocked, Event, Fact, History, Stack, Waiter, select};
 use crate::sources::Sources;
 
@@ -42,9 +42,30 @@ impl<'a> Dump<'a> {
         goroutine.at.0.iter().any(|frame| self.sources.lines_between(&lock.0[0], frame).any(is_unlock))
     }
 
+    /// Whether a loop may have taken a lock's holder to a line above the lock, where it now waits for something else.
+    fn may_be_held_above(&self, lock: &Stack) -> bool {
+        let is_above = |event: &Event| event.at.0.iter().any(|frame| self.sources.follows(&lock.0[0], frame));
+        self.goroutines.iter().any(|(event, it)| it.locked_at != *lock && is_above(event))
+    }
+
+    fn trace(&self, waiter: Goroutine<'a>) -> Trace {
+        self.with_others(self.follow(waiter))
+    }
+
+    /// Lists the goroutines that a trace does not name.
+    fn with_others(&self, mut trace: Trace) -> Trace {
+        for (event, it) in self.goroutines.iter().rev() {
+            if trace.steps.iter().all(|step| step.at != event.at) {
+                trace.blocked.push(Step { when: event.when, text: waits(it), at: event.at.clone(), has_code: false });
+            }
+        }
+        trace
+    }
+
     /// Goes from a goroutine to the one that keeps it waiting.
     fn follow(&self, (mut event, mut blocked): Goroutine<'a>) -> Trace {
         let mut locks: Vec<&Stack> = Vec::new();
+        let mut are_holders_known = true;
         while blocked.wants_lock && !locks.contains(&&blocked.locked_at) {
             let lock = &blocked.locked_at;
             if lock.0.is_empty() {
@@ -55,20 +76,23 @@ impl<'a> Dump<'a> {
                 [holder] if holder.1.locked_at != *lock || !self.may_have_unlocked(holder.0, lock) => holder,
                 [] => {
                     let text = "has taken a lock, and has not released it";
-                    return Trace::to_line(event, lock, text).with(event, "waits for it");
+                    let is_leaked = are_holders_known && !self.may_be_held_above(lock);
+                    return Trace::to_line(event, lock, text).established_if(is_leaked).with(event, "waits for it");
                 }
                 ref several => {
                     let text = "has last taken a lock, which is never released";
-                    let trace = Trace::to_line(event, lock, text);
+                    let trace = Trace::to_line(event, lock, text).established_if(false);
                     return several
                         .iter()
                         .fold(trace, |trace, (event, it)| trace.with_code(event, &event.at, waits(it)));
                 }
             };
+            are_holders_known &= !self.may_have_unlocked(holder.0, lock);
             locks.push(lock);
             (event, blocked) = holder;
         }
-        let trace = Trace::to(event, waits(blocked));
+        // A wait without a lock breaks no rule: the fault may be in the code that should end it.
+        let trace = Trace::to(event, waits(blocked)).established_if(are_holders_known && !locks.is_empty());
         locks
             .iter()
             .rev()
@@ -87,16 +111,26 @@ fn dumps<'a>(history: History<'a>, sources: &'a Sources) -> Vec<Dump<'a>> {
     dumps
 }
 
-pub fn of_waiter(history: History<'_>, sources: &Sources, waiter: Waiter) -> Option<Trace> {
-    dumps(history, sources).iter().find_map(|dump| Some(dump.follow(dump.with_waiter(waiter)?)))
+fn of_waiter(history: History<'_>, sources: &Sources, waiter: Waiter) -> Option<Trace> {
+    dumps(history, sources).iter().find_map(|dump| Some(dump.trace(dump.with_waiter(waiter)?)))
+}
+
+fn only_goroutines(history: History<'_>, sources: &Sources) -> Option<Trace> {
+    dumps(history, sources).first().map(|dump| dump.with_others(Trace::default()))
+}
+
+pub fn of_call(history: History<'_>, sources: &Sources) -> Option<Trace> {
+    of_waiter(history, sources, Waiter::Call).or_else(|| only_goroutines(history, sources))
 }
 
 pub fn of_service(history: History<'_>, sources: &Sources) -> Option<Trace> {
     let of_reader = |dump: &Dump<'_>| match dump.past(dump.reader)[..] {
-        [reader] => Some(dump.follow(reader)),
+        [reader] => Some(dump.trace(reader)),
         _ => None,
     };
-    of_waiter(history, sources, Waiter::Start).or_else(|| dumps(history, sources).iter().find_map(of_reader))
+    of_waiter(history, sources, Waiter::Start)
+        .or_else(|| dumps(history, sources).iter().find_map(of_reader))
+        .or_else(|| only_goroutines(history, sources))
 }
 
 /// Traces the oldest request that is open.
@@ -122,10 +156,10 @@ pub fn of_request(history: History<'_>, sources: &Sources) -> Option<Trace> {
         let text = format!("answers {name}’s request with “{}”, {count} times in a row", answer.fields);
         if count >= REFUSALS_MIN {
             // A clerk that gets its result and asks again is not the server's fault.
-            return Some(if answer.has_result { Trace::near(last, text) } else { Trace::to(last, text) });
+            return Some(if answer.has_result { Trace::near(last, text) } else { Trace::shows_at(last, text) });
         }
     }
-    of_waiter(since, sources, Waiter::Handler)
+    of_waiter(since, sources, Waiter::Handler).or_else(|| only_goroutines(since, sources))
 }
 
 /// `since` begins with the handler's call of Start.
@@ -136,9 +170,13 @@ fn of_handler(since: History<'_>, sources: &Sources, node: usize, of_index: i64)
         && !handler.1.wants_lock
     {
         let text = format!("applies index {of_index} before the handler has begun to wait, while that is stalled");
-        return Some(Trace::to(event, text).with_code(handler.0, &handler.0.at, "still waits for it"));
+        return Some(dump.with_others(Trace::shows_at(event, text).with_code(
+            handler.0,
+            &handler.0.at,
+            "still waits for it",
+        )));
     }
-    let trace = dump.follow(handler);
+    let trace = dump.trace(handler);
     Some(match since.of(node).find(|it| matches!(it.fact, Fact::Apply { index, .. } if index == of_index)) {
         Some(apply) => trace.with(apply, format!("applies index {of_index}, and the handler goes on waiting")),
         None => trace,

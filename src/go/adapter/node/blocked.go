@@ -14,22 +14,8 @@ const (
 	blockedFactsMax  = 40
 )
 
-var (
-	// lockedAt has the place at which each of the locks was last taken; empty if that does not tell who has it.
-	lockedAt = make([]string, len(lockPlaces))
-	// readAt is where the service has last received from the apply channel.
-	readAt string
-)
-
-// Locked follows Lock. After RLock the place is empty, since an earlier reader may be the one that stays.
-func Locked(lock int, place string) {
-	lockedAt[lock] = place
-}
-
-// Relocked follows the Wait of a sync.Cond, which takes a lock that the lab cannot tell.
-func Relocked() {
-	clear(lockedAt)
-}
+// readAt is where the service has last received from the apply channel.
+var readAt string
 
 // waiterOf says what a goroutine does for the lab.
 func waiterOf(trace string) string {
@@ -66,7 +52,7 @@ func reportBlocked(traces []string) {
 			reason = waitReasons[i][1]
 		}
 		if lock := slices.IndexFunc(lockPlaces, func(all []string) bool { return slices.Contains(all, frames[0]) }); lock >= 0 {
-			holder = lockedAt[lock]
+			holder = locks[lock].holder()
 		}
 		fact("Blocked").text("waiter", waiterOf(trace)).text("reason", reason).
 			flag("wants_lock", strings.Contains(trace, lockSign)).places("locked_at", holder).at(place)

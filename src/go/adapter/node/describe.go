@@ -74,8 +74,8 @@ func params() []object {
 			"help": "How often in a hundred a request or a reply is lost, so that its Call returns false at once."},
 		{"id": "slow_replies", "title": "Slow replies", "max": 100,
 			"help": "How often in a hundred a reply to a server is held for 0.2 to 2.2 s. It arrives even if the link is cut meanwhile."},
-		{"id": "cause_step", "title": "Step of the cause", "max": math.MaxInt32,
-			"help": "Set by the command go: the id of the step that a failure is traced to. It takes the place of the hints in the chain."},
+		{"id": "cause_step", "title": "Step of the trace", "max": math.MaxInt32,
+			"help": "Set by the command go: the id of the main step of a failure's trace. It takes the place of the hints in the chain."},
 		{"id": "facts", "title": "Facts", "max": factsWithCalls,
 			"help": "Set by the command go: 1 adds notes with the data from which it traces a failure, and 2 one for each call."},
 	}

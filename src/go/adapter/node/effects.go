@@ -62,7 +62,7 @@ func reply(request, status, text string) {
 
 // importance has the kinds of notes.
 var importance = map[string]string{
-	"Campaigns": "key", "Votes": "detail", "Leads": "major", "StepsDown": "key", "Term": "detail",
+	"Campaigns": "key", "Votes": "detail", "ClearsVote": "key", "Leads": "major", "StepsDown": "key", "Term": "detail",
 	"Appends": "detail", "Rejects": "detail", "Truncates": "key", "Commits": "key", "Applies": "detail", "Snapshots": "key",
 	"Installs": "key", "Misapplies": "key", "Recovers": "key", "Hint": "major", "Stalls": "routine", "CallFails": "routine",
 	"LateReply": "routine", "Repeats": "trivial", "Changes": "trivial",

@@ -115,10 +115,10 @@ func stepID() int {
 	return lastStepMs*idsPerMs + slices.Index(ctx.Nodes, ctx.Me)*idsPerNode + min(stepsInMs+1, idsPerNode-1)
 }
 
-// markCause gets the step that a failure is traced to a line in the chain, which the lab gives to this kind of note.
+// markCause gets the main step of a failure's trace a line in the chain, which the lab gives to this kind of note.
 func markCause() {
 	if stepID() == ctx.Params.CauseStep {
-		noteAs("Hint", "routine", "takes the step that the failure is traced to")
+		noteAs("Hint", "routine", "takes a step of the failure’s trace")
 	}
 }
 

@@ -211,7 +211,7 @@ func (f *field) wrote(place string) {
 		return
 	}
 	// Finding the callers is slow, and most assignments to a list such as nextIndex change nothing.
-	if isNumber || f == logField || f == roleField {
+	if isNumber || f == logField || f == roleField || f == voteField {
 		place = withCallers(place)
 	}
 	f.latest = place
@@ -219,6 +219,9 @@ func (f *field) wrote(place string) {
 		f.reportMove(me, f.last, n, place)
 	} else if f.cursor != "" {
 		f.reportPeers(place)
+	}
+	if f == voteField {
+		addVoteWrite(n, place)
 	}
 	if f == logField {
 		recentWrites.add(place, entriesNow())

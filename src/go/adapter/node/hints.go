@@ -63,7 +63,7 @@ func remarkOn(rule, remark, text string) {
 	} else {
 		text += " (" + remark + ")"
 	}
-	// Once the cause is known, the hints of other steps stay out of the chain.
+	// Once the trace has a step, the hints of other steps stay out of the chain.
 	if ctx.Params.CauseStep > 0 && ctx.Params.CauseStep != stepID() {
 		noteHint("Aside", rule, text)
 	} else {

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 )
@@ -136,4 +137,47 @@ func TestATermIsFoundInAnEmbeddedStruct(t *testing.T) {
 	type Base struct{ Term int }
 	expect(t, numberIn(reflect.ValueOf(struct{ Base }{Base{3}}), "term"), 3)
 	expect(t, numberIn(reflect.ValueOf(struct{ Last Base }{Base{3}}), "term"), -1)
+}
+
+func TestAWaitTakesOnlyTheLockOfItsOwnCond(t *testing.T) {
+	var plain sync.Mutex
+	server := &struct {
+		term int
+		sync.RWMutex
+	}{}
+	cond := sync.NewCond(server)
+	locks = make([]lockState, 3)
+	places := func() []string { return []string{locks[0].takenAt, locks[1].takenAt, locks[2].takenAt} }
+	Locked(0, &plain, "plain")
+	Locked(1, &server, "embedded")
+	Locked(2, &cond.L, "alias")
+	Relocked(&sync.WaitGroup{}, "group")
+	expect(t, places(), []string{"plain", "alias", "alias"})
+	Relocked(&cond, "wait")
+	expect(t, places(), []string{"plain", "wait", "wait"})
+	Relocked(nil, "unknown")
+	expect(t, places(), []string{"", "", ""})
+	Locked(0, &sync.Mutex{}, "another")
+	expect(t, locks[0].holder(), "")
+}
+
+func TestAnEntryThatStaysIsNotRemoved(t *testing.T) {
+	a, b, c, x := entry{1, "a"}, entry{1, "b"}, entry{1, "c"}, entry{2, "x"}
+	removed := func(now ...entry) string {
+		return changedSpans(raftLog{1, []entry{a, b, c}}, raftLog{1, now}, 1, removes)
+	}
+	expect(t, removed(x, b, c), "a at index 1")
+	expect(t, removed(x, b), "a at index 1, and c at index 3")
+	expect(t, removed(b, c), "a at index 1")
+	expect(t, removed(), "a, b, c at index 1 to 3")
+}
+
+func TestACommitIndexMayCountFromTheSnapshot(t *testing.T) {
+	defer func() { isCommitRelative, commitBase, newestSnapshot, requestedIndex = false, 0, 0, 0 }()
+	fits := func(requested, from, to int) bool {
+		isCommitRelative, commitBase, newestSnapshot, requestedIndex = false, 0, 3, requested
+		return mayBeRelative(change{from, to, "a.go:1"})
+	}
+	expect(t, []bool{fits(3, 5, 2), fits(3, 6, 3), fits(0, 5, 2), fits(0, 2, 0)}, []bool{true, true, true, true})
+	expect(t, []bool{fits(3, 5, 3), fits(0, 5, 4)}, []bool{false, false})
 }

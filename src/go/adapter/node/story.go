@@ -5,6 +5,7 @@ package node
 // Says what a step has changed, with the lines of the student's code that did it.
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -31,6 +32,8 @@ var (
 	// requestedIndex is that of a snapshot that the service has given to Raft, or a leader has sent, since the last check.
 	requestedIndex   int
 	isCommitRelative bool
+	// commitBase is the snapshot's index from which the commit index counts, if it is relative.
+	commitBase int
 )
 
 func roleNow() string {
@@ -90,6 +93,7 @@ func recall() {
 			f.recallPeers()
 		}
 	}
+	commitBase = snapshotIndex
 	fact("Start").flag("has_log", logField != nil).at("")
 	reportVariables(seen)
 	if isFresh {
@@ -149,18 +153,31 @@ func narrate() {
 	seen, hasSnapshotted = now, 0
 }
 
+// mayBeRelative reports whether a drop of the commit index fits code that counts from its snapshot, and sets
+// isCommitRelative once that is clear. Such code may lower the number in another step than it gets or saves the snapshot.
+func mayBeRelative(drop change) bool {
+	from, to := drop.from+commitOffset, drop.to+commitOffset
+	if newSnapshot := max(savedIndex, requestedIndex); newSnapshot > 0 && to != newSnapshot {
+		isCommitRelative = true
+	}
+	for _, base := range [...]int{newestSnapshot, snapshotIndex, baseField.number()} {
+		if base > commitBase && max(to, 0) == max(from-(base-commitBase), 0) {
+			// From 6 to 3 at a snapshot of index 3 could be either.
+			isCommitRelative = isCommitRelative || to != base
+			commitBase = base
+			return true
+		}
+	}
+	return isCommitRelative
+}
+
 func narrateCommit(was, now variables) {
 	if commitField == nil {
 		return
 	}
 	drop := commitField.drop
 	commitField.drop = change{}
-	// Some solutions count from their snapshot, so that each snapshot lowers the number.
-	newSnapshot := max(savedIndex, requestedIndex)
-	if drop.place != "" && newSnapshot > 0 && drop.to+commitOffset != newSnapshot {
-		isCommitRelative = true
-	}
-	if drop.place != "" && !isCommitRelative {
+	if drop.place != "" && !mayBeRelative(drop) {
 		hint("commit_lowered", "lowers %s from %d to %d (%s)", commitField.name, drop.from, drop.to, drop.place)
 	}
 	switch {
@@ -185,6 +202,12 @@ func narrateElection(was, now variables) {
 		note("Campaigns", "starts an election for term %d%s", now.term, termField.at())
 	case now.term != was.term && now.vote < 0:
 		note("Term", "moves to term %d%s", now.term, termField.at())
+	}
+	if now.term == was.term && was.vote >= 0 && now.vote >= 0 && now.vote != was.vote {
+		// No frame has the cleared vote.
+		if i := slices.IndexFunc(voteWrites, func(w voteWrite) bool { return w.vote < 0 }); i >= 0 {
+			note("ClearsVote", "clears its vote for %s%s", nodeName(was.vote), bracketed(voteWrites[i].place))
+		}
 	}
 	if now.vote >= 0 && now.vote != me && (now.vote != was.vote || now.term != was.term) {
 		kind := "Votes"
@@ -234,17 +257,50 @@ func firstDifference(was, now raftLog) int {
 
 func narrateLog(was, now variables) {
 	from := firstDifference(was.log, now.log)
-	if from <= was.log.last() {
-		note("Truncates", "removes %s%s", was.log.tail(from), recentWrites.at(was.log, from, removes))
+	if removed := changedSpans(was.log, now.log, from, removes); removed != "" {
+		note("Truncates", "removes %s", removed)
 	}
-	if from <= now.log.last() {
-		note("Appends", "appends %s%s", now.log.tail(from), recentWrites.at(now.log, from, adds))
+	if added := changedSpans(now.log, was.log, from, adds); added != "" {
+		note("Appends", "appends %s", added)
 	}
+}
+
+// changedSpans names the entries of a log, from an index on, that the other lacks. One that has only moved is left out.
+func changedSpans(log, other raftLog, from, change int) string {
+	const spansMax = 3
+	isChanged := func(index int) bool {
+		e, has := log.at(index)
+		same, hasSame := other.at(index)
+		// A clerk may repeat a command, whose earlier copy a snapshot takes in the same step.
+		return has && (!hasSame || same != e) && copies(log.since(from), e) > copies(other.since(from), e)
+	}
+	var spans []string
+	var place string
+	for index := from; index <= log.last(); index++ {
+		if !isChanged(index) {
+			continue
+		}
+		if len(spans) == spansMax {
+			spans = append(spans, "more")
+			break
+		}
+		first := index
+		for isChanged(index + 1) {
+			index++
+		}
+		spans = append(spans, raftLog{log.first, log.entries[:index+1-log.first]}.tail(first))
+		place = cmp.Or(place, recentWrites.at(log, first, change))
+	}
+	return strings.Join(spans, ", and ") + place
+}
+
+func (l raftLog) since(from int) []entry {
+	return l.entries[min(from-l.first, len(l.entries)):]
 }
 
 func (l raftLog) tail(from int) string {
 	var commands []string
-	for _, e := range l.entries[from-l.first:] {
+	for _, e := range l.since(from) {
 		commands = append(commands, e.command)
 	}
 	return span(commands, from)

@@ -15,7 +15,7 @@ import (
 const adds, removes = 1, -1
 
 // Of more writes, the earliest are forgotten.
-const logWritesMax = 64
+const logWritesMax, voteWritesMax = 64, 16
 
 // logWrite is an assignment to the log, with what it has left there.
 type logWrite struct {
@@ -41,8 +41,8 @@ func (all *logWrites) add(place string, entries []entry) {
 	}
 }
 
-func (w logWrite) copies(wanted entry) (count int) {
-	for _, e := range w.entries {
+func copies(entries []entry, wanted entry) (count int) {
+	for _, e := range entries {
 		if e == wanted {
 			count++
 		}
@@ -53,7 +53,7 @@ func (w logWrite) copies(wanted entry) (count int) {
 // placeOf goes by an entry's content, as its position changes with a snapshot.
 func (all logWrites) placeOf(e entry, change int) string {
 	for i := len(all) - 1; i > 0; i-- {
-		if cmp.Compare(all[i].copies(e), all[i-1].copies(e)) == change {
+		if cmp.Compare(copies(all[i].entries, e), copies(all[i-1].entries, e)) == change {
 			return all[i].place
 		}
 	}
@@ -63,6 +63,47 @@ func (all logWrites) placeOf(e entry, change int) string {
 func (all logWrites) at(log raftLog, index, change int) string {
 	e, _ := log.at(index)
 	return bracketed(all.placeOf(e, change))
+}
+
+// voteWrite is an assignment that has changed the vote, with the term at that moment.
+type voteWrite struct {
+	term, vote int
+	place      string
+}
+
+var (
+	voteSpace [voteWritesMax]voteWrite
+	// voteWrites are those since the last facts.
+	voteWrites = voteSpace[:0]
+)
+
+func addVoteWrite(vote int, place string) {
+	if len(voteWrites) == voteWritesMax {
+		voteWrites = slices.Delete(voteWrites, 0, 1)
+	}
+	if vote < 0 || vote >= len(servers) {
+		vote = -1
+	}
+	term := current.Term
+	if termField != nil {
+		term = termField.number()
+	}
+	voteWrites = append(voteWrites, voteWrite{term, vote, place})
+}
+
+// reportVotes has each value that the vote has had in this step, since the server has been in its term.
+func reportVotes(was, now variables) {
+	term, vote := was.term, was.vote
+	for _, w := range voteWrites {
+		if w.term == now.term && (w.term != term || w.vote != vote) {
+			fact("Vote").number("term", w.term).number("candidate", w.vote).at(w.place)
+			term, vote = w.term, w.vote
+		}
+	}
+	if now.vote != vote || now.term != term {
+		fact("Vote").number("term", now.term).number("candidate", now.vote).at(voteField.lastPlace())
+	}
+	voteWrites = voteWrites[:0]
 }
 
 // reported is as of the last facts.
@@ -78,9 +119,7 @@ func reportVariables(now variables) {
 	if now.term != was.term {
 		fact("Term").number("term", now.term).at(termField.lastPlace())
 	}
-	if now.vote != was.vote || now.term != was.term {
-		fact("Vote").number("term", now.term).number("candidate", now.vote).at(voteField.lastPlace())
-	}
+	reportVotes(was, now)
 	if now.logVersion != was.logVersion {
 		reportLog(was.log, now.log, now.isLogAligned, now.hasSpareSlots)
 		recentWrites = append(recentWrites[:0], logWrite{entries: allEntries})

@@ -3,6 +3,7 @@ package main
 // Writes the copy into a temporary folder, and compiles it.
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -112,6 +113,13 @@ func (b build) run(isInstrumented bool) error {
 		return err
 	}
 	b.removeInterrupted()
+	sources := b.sources(isInstrumented)
+	module, stampFile := filepath.Join(b.work, "node.wasm"), filepath.Join(b.work, "built.txt")
+	// Go would link the module again. A go.mod can replace a dependency with a folder, whose changes only Go sees.
+	hasOtherSources := strings.Contains(string(sources["go.mod"]), "=>")
+	if stamp, _ := os.ReadFile(stampFile); !hasOtherSources && string(stamp) == b.stamp(sources, module) {
+		return b.writeSources()
+	}
 	folder, err := os.MkdirTemp(b.work, "build")
 	if err != nil {
 		return err
@@ -120,7 +128,7 @@ func (b build) run(isInstrumented bool) error {
 	if err := os.CopyFS(filepath.Join(folder, "consensuslab", "node"), os.DirFS(filepath.Join(b.Adapter, "node"))); err != nil {
 		return err
 	}
-	for name, text := range b.sources(isInstrumented) {
+	for name, text := range sources {
 		file := filepath.Join(folder, name)
 		os.MkdirAll(filepath.Dir(file), 0o700)
 		if err := os.WriteFile(file, text, 0o600); err != nil {
@@ -140,7 +148,20 @@ func (b build) run(isInstrumented bool) error {
 	if err := b.writeSources(); err != nil {
 		return err
 	}
-	return os.Rename(filepath.Join(folder, "node.wasm"), filepath.Join(b.work, "node.wasm"))
+	built := filepath.Join(folder, "node.wasm")
+	if err := os.WriteFile(stampFile, []byte(b.stamp(sources, built)), 0o600); err != nil {
+		return err
+	}
+	return os.Rename(built, module)
+}
+
+// stamp is a checksum of a module and of what it is built from. The adapter's folder stands for Go's version too.
+func (b build) stamp(sources map[string][]byte, module string) string {
+	sum := sha256.New()
+	json.NewEncoder(sum).Encode([]any{b.Adapter, os.Getenv("GOEXPERIMENT"), os.Getenv("GOWASM"), sources})
+	code, _ := os.ReadFile(module)
+	sum.Write(code)
+	return fmt.Sprintf("%x", sum.Sum(nil))
 }
 
 // removeInterrupted removes the copies that Ctrl-C has left.

@@ -14,6 +14,7 @@ var (
 		`(net|rpc|http)\.(Dial|Listen|Get|Post)\w*|exec\.Command\w*|signal\.Notify)$`)
 	wrapperPattern   = regexp.MustCompile(`(?i)lock|acquire`)
 	channelPattern   = regexp.MustCompile(`^\(?\*?[\w.]+\)?$`)
+	itemPattern      = regexp.MustCompile(`^[\w.\[\]]+$`)
 	selectorsPattern = regexp.MustCompile(`^[\w.]+$`)
 )
 
@@ -151,7 +152,7 @@ func (s instrumenter) call(call *ast.CallExpr) {
 		s.insert(call.Pos(), "%s.Stall(%s);", hooks, s.place(call))
 		s.locked(call, method)
 	case name == "Wait" && len(call.Args) == 0:
-		s.insert(call.End(), ";%s.Relocked()", hooks)
+		s.insert(call.End(), ";%s.Relocked(%s, %s)", hooks, s.receiverOf(call, method), s.place(call))
 	case strings.HasPrefix(name, "Fatal") || s.textOf(method) == "os.Exit":
 		s.insert(call.Pos(), "%s.Exiting();", hooks)
 	case name == "Store" || name == "Add":
@@ -173,7 +174,20 @@ func (s instrumenter) locked(call *ast.CallExpr, method *ast.SelectorExpr) {
 	} else if slices.ContainsFunc(s.functions(), isWrapper) {
 		place = hooks + ".CallerOfWrapper()"
 	}
-	s.insert(call.End(), ";%s.Locked(%d, %s)", hooks, number, place)
+	s.insert(call.End(), ";%s.Locked(%d, %s, %s)", hooks, number, s.receiverOf(call, method), place)
+}
+
+// receiverOf is an expression for the receiver of a call; nil unless that can be evaluated again without effects.
+func (s instrumenter) receiverOf(call *ast.CallExpr, method *ast.SelectorExpr) string {
+	switch text := s.textOf(method.X); {
+	case s.libraryFunction(call) != "":
+	case selectorsPattern.MatchString(text):
+		return "&" + text
+	// An item of a map has no address.
+	case itemPattern.MatchString(text):
+		return text
+	}
+	return "nil"
 }
 
 func (s instrumenter) loop(loop *ast.ForStmt) {
