@@ -253,8 +253,9 @@ for (const [head, condition, folder] of [
       assert.equal(await textOf(page, '.explanation h3'), 'a is down');
       intercept(() => undefined);
       await press(page, '.explanation-how .link');
-      await untilChain(page);
-      assert.match(await textOf(page, '.causes'), /a crashes/);
+      // The tables that were shown meanwhile stay, until the steps are asked for.
+      await press(page, '.show-steps');
+      await until(page, ({ shadowRoot }) => /a crashes/.test(shadowRoot.querySelector('.steps-rows')?.textContent));
     },
     { allowed: [/503|Loading/] },
   );

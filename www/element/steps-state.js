@@ -8,6 +8,9 @@
 /** @typedef {import('../engine/shapes.js').Explanation} Explanation */
 /** @typedef {Scene['lab']['setup']} Setup */
 
+/** A longer previous value would wrap, and the step's row has it already. */
+const WAS_CHARS_MAX = 9;
+
 /**
  * @param {Pick<Scene['lab'], 'setup' | 'frame'>} lab
  * @param {Pick<Explanation, 'frame' | 'steps' | 'reads'>} explanation
@@ -28,25 +31,36 @@ export function stepsState(lab, { frame: failure, steps, reads }) {
   const added = fields.map(({ column, title }) => ({ ...look, id: column, title, kind: 'text' }));
   const columns = [...own, ...added];
   const violators = columns.map(({ id }) => reads.find(({ column }) => column === id)?.nodes);
+  const hasViolators = reads.some(({ nodes }) => nodes.length > 0);
 
   /** @param {Explanation['reads'][number]} field @param {number} at @param {Frame['rows'][number]} row */
-  const cellOf = ({ column, values }, at, { name, status }) => {
-    const isHere = (/** @type {{frame: number, node: string}} */ { frame, node }) => frame === at && node === name;
+  const cellOf = ({ values }, at, { name, status }) => {
     // A field is recorded only at the steps that have rows.
-    const text = values.find(isHere)?.text ?? (status === 'running' ? '?' : '');
-    const was = steps.find(isHere)?.changes.find((change) => change.column === column)?.before ?? null;
+    const text =
+      values.find(({ frame, node }) => frame === at && node === name)?.text ?? (status === 'running' ? '?' : '');
     const tone = /** @type {const} */ ('');
-    return { text, values: text === '' ? [] : [text], tone, was, isChanged: was !== null, isFailed: false };
+    return { text, values: text === '' ? [] : [text], tone, was: null, isChanged: false, isFailed: false };
   };
   /** @param {number} at */
   const frameAt = (at) => {
     const frame = lab.frame({ frame: at, since: Math.max(0, at - 1) });
     const rows = frame.rows.map((row) => {
       const cells = [...row.cells, ...fields.map((field) => cellOf(field, at, row))];
-      const isViolating = (/** @type {number} */ index) => at === failure && violators[index]?.includes(row.name);
-      return { ...row, cells: cells.map((cell, index) => (isViolating(index) ? { ...cell, isFailed: true } : cell)) };
+      const step = steps.find((one) => one.frame === at && one.node === row.name);
+      const marked = cells.map((cell, index) => {
+        const isFailed = at === failure && hasViolators ? Boolean(violators[index]?.includes(row.name)) : cell.isFailed;
+        if (!step) return { ...cell, isFailed };
+        const change = step.changes.find(({ column }) => column === columns[index]?.id);
+        // As in its row, a restart is compared with the state before the crash.
+        const isChanged = change !== undefined || (cell.isChanged && row.statusWas !== 'crashed');
+        const was = change?.before ?? cell.was ?? '';
+        const wraps = columns[index]?.kind === 'text' && (was.length > WAS_CHARS_MAX || was.includes(' '));
+        return { ...cell, isFailed, isChanged, was: isChanged && !wraps ? was : null };
+      });
+      return { ...row, cells: marked };
     });
-    return { ...frame, rows };
+    // Without the sides of a partition, the nodes keep the order of their lanes.
+    return { ...frame, rows, cuts: [] };
   };
   return { setup: { ...lab.setup, columns }, frameAt };
 }

@@ -8,8 +8,8 @@ import { isInteractive } from './scene.js';
 import { restOf, stateColumns, stepsState } from './steps-state.js';
 import { violationAt } from './violation.js';
 import { stepOf } from '../run/steps.js';
-import { grouped, list } from '../text/format.js';
-import { stepRows } from '../text/steps.js';
+import { grouped } from '../text/format.js';
+import { lineWords, stepRows, withFailure } from '../text/steps.js';
 import { fetchCss, lazySheet } from '../view/css.js';
 import { renderTable } from '../view/parts-table.js';
 import { drawnColumns } from '../view/state.js';
@@ -23,6 +23,8 @@ import { addendumOf } from '../view/violation.js';
 
 /** So many steps are replayed beforehand to find the widths of the columns, which then seldom change. */
 const SAMPLES = 4;
+/** With this much more width, a column has room for most changes on one line. */
+const SPREAD_EM = 7;
 
 export const loadStyle = lazySheet(() => fetchCss(import.meta.url, 'style/steps.css'));
 
@@ -45,9 +47,7 @@ export function drawSteps(scene, explanation, sheet) {
   if (known.frame.frame !== at) known.frame = known.frameAt(at);
   const { frame } = known;
   const row = rows.find(({ step }) => step.frame === at);
-  const lines = row?.step.lines.map(String) ?? [];
-  let aside = lines.length > 0 ? `${lines.length === 1 ? 'Line' : 'Lines'} ${list(lines)}` : '';
-  if (!row && at > 0 && at !== explanation.frame) aside = 'This step has no row.';
+  const isConcluded = at === explanation.frame && hasRedValues(explanation);
   renderSteps(
     layout.panes['over-time'],
     {
@@ -57,8 +57,9 @@ export function drawSteps(scene, explanation, sheet) {
       terms: explanation.reads.map(({ title }) => title),
       failure: explanation.frame,
       frame: at,
-      caption: row?.sentence ?? frame.sentence,
-      aside,
+      caption: `${row?.sentence ?? frame.sentence}${isConcluded ? ` ${explanation.headline}.` : ''}`,
+      aside: row ? lineWords(row.step.lines) : 'This step has no row.',
+      actor: frame.rows.find(({ name }) => name === row?.step.node)?.node,
       links: linksOf(scene, explanation, failed),
       hasKeys: shown.hasKeys,
       edition,
@@ -82,15 +83,32 @@ function prepare({ lab, model, shown }, explanation, edition) {
   const samples = [...earlier, failed];
   for (const frame of samples) noteUsedColumns({ shown, model: { frame } });
   const ranks = stateColumns(setup.columns, explanation, shown);
-  return { edition, setup, frameAt, ranks, rows: stepRows(explanation, model.start), failed, samples, frame: failed };
+  return {
+    edition,
+    setup,
+    frameAt,
+    ranks,
+    rows: stepRows(withFailure(explanation), model.start),
+    failed,
+    samples,
+    frame: failed,
+  };
+}
+
+/** Whether values show what is wrong, so that the headline can wait for the last caption. @param {Explanation} explanation */
+function hasRedValues({ reads, stepsKind, isAssertion }) {
+  return !isAssertion && stepsKind !== 'liveness' && reads.length === 1 && reads.some(({ nodes }) => nodes.length > 0);
 }
 
 /** @param {Scene} scene @param {Explanation} explanation @param {Frame} failed */
-function headOf(scene, { frame, headline, requirement, stepsSummary }, failed) {
+function headOf(scene, explanation, failed) {
+  const { frame, headline, requirement, stepsSummary } = explanation;
   const violation = violationAt(scene, failed);
   const isInvariant = violation?.kind === 'invariant';
   const verdict = isInvariant ? `“${violation.title}” is violated` : 'An assertion fails';
-  const sentences = [`${headline}.`, !isInvariant && requirement, stepsSummary].filter(Boolean);
+  const sentences = [!hasRedValues(explanation) && `${headline}.`, !isInvariant && requirement, stepsSummary].filter(
+    Boolean,
+  );
   return {
     title: `${verdict} at step\u00a0${grouped(stepOf(frame, scene.model.start))}`,
     summary: sentences.join(' ') + (violation ? addendumOf({ ...violation, overdue: '' }) : ''),
@@ -128,6 +146,7 @@ function drawState(host, scene, { setup, frame, ranks, samples }) {
     isNamed: shown.named.length > 0,
     choice: shown.columnChoice,
     isNarrow: true,
+    spread: SPREAD_EM,
     isInteractive: isInteractive(scene),
   };
   renderTable(host, data, send);

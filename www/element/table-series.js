@@ -97,11 +97,12 @@ function bySteps(explanation, start) {
   const { steps } = explanation;
   // A deadline can expire after a step that has no part in the failure.
   const moments = steps.some(({ frame }) => frame === explanation.frame) ? steps : [...steps, explanation];
-  const tables = moments.map(({ frame, timeMs }) => ({
+  const tables = moments.map(({ frame, timeMs }, index) => ({
     frame,
     timeMs,
     since: Math.max(0, frame - 1),
     number: stepOf(frame, start),
+    label: steps[index]?.input.name,
   }));
   return { steps, tables, explanation };
 }

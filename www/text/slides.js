@@ -4,7 +4,7 @@
  */
 
 import { hasSteps, placeOf, shortChainOf } from './chain.js';
-import { stepRows } from './steps.js';
+import { stepRows, withFailure } from './steps.js';
 import { escaped } from './tables.js';
 
 /** @typedef {import('../engine/messages.js').Mark} Mark */
@@ -127,7 +127,7 @@ function stepSlides(explanation, start) {
   /** @type {string[][]} */
   const pages = [];
   let free = 0;
-  for (const { html, lines } of stepRows(explanation, start).map(stepHtml)) {
+  for (const { html, lines } of stepRows(withFailure(explanation), start).map(stepHtml)) {
     if (lines > free) {
       pages.push([]);
       free = SLIDE.lines;

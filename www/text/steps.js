@@ -9,8 +9,33 @@ import { clock, count, grouped, list } from './format.js';
 /** @typedef {import('../engine/shapes.js').StepChange} StepChange */
 /** @typedef {ReturnType<typeof stepRows>[number]} StepRow */
 
-/** If the two values of a change are longer than this together, their brief form omits what they share. */
-const BRIEF_CHARS_MAX = 24;
+/** If the two values of a change are longer than this together, it omits what they share. The state has all of it. */
+const CHARS_MAX = { brief: 24, whole: 80 };
+/** The brief form cuts an old value here, so that the new one stays in view. */
+const BEFORE_CHARS_MAX = 16;
+
+/**
+ * Gives the failure a row if no step has its frame, as when a deadline expires.
+ * @param {import('../engine/shapes.js').Explanation} explanation
+ */
+export function withFailure({ steps, reads, frame, timeMs, stepsKind }) {
+  if (!steps.every((step) => step.frame < frame)) return { steps, reads };
+  const text = stepsKind === 'liveness' ? 'Time is up' : 'The check fails';
+  /** @type {FailureStep['input']} */
+  const input = { kind: 'other', name: '', from: '', fields: [], sentFrame: null, text };
+  const nothing = { changes: [], notes: [], messages: [], replies: [], repeats: 0, lines: [], source: [] };
+  return { steps: [...steps, { frame, timeMs, node: '', input, ...nothing }], reads };
+}
+
+/** "Lines 4, 31–33", or nothing. @param {number[]} lines */
+export function lineWords(lines) {
+  const sorted = [...new Set(lines)].sort((one, other) => one - other);
+  const ends = sorted.filter((line) => !lines.includes(line + 1));
+  const ranges = sorted
+    .filter((line) => !lines.includes(line - 1))
+    .map((first, index) => (first === ends[index] ? first : `${first}–${ends[index]}`));
+  return sorted.length === 0 ? '' : `${sorted.length === 1 ? 'Line' : 'Lines'} ${ranges.join(', ')}`;
+}
 
 /**
  * @param {Pick<import('../engine/shapes.js').Explanation, 'steps' | 'reads'>} explanation
@@ -30,12 +55,14 @@ export function stepRows({ steps, reads }, start) {
       time: isTimed ? clock(step.timeMs) : '',
       fields: step.input.fields.map(({ name, value }) => `${name} ${value || '–'}`.trim()).join(' · '),
       sent: sent && `sent in ${sent}`,
-      repeats: step.repeats > 0 ? `Repeats ${count(step.repeats, 'more time')}` : '',
+      repeats: step.repeats > 0 ? `Repeats ${count(step.repeats, 'time')}` : '',
       changes: step.changes
         .toSorted((one, other) => weightOf(other) - weightOf(one))
         .map((change) => ({ ...changeWords(change), isViolating: change.isViolating, isRead: weightOf(change) > 0 })),
+      // A property of the state is seldom about a request's immediate answer.
+      isReplyMinor: step.input.kind === 'request' && reads.length > 0,
       kinds: [...new Set(step.messages.map(({ kind }) => kind))].join(', '),
-      messages: step.messages.map(({ kind, to, text }) => `${kind} to ${list(to)}${text && `: ${text}`}`),
+      messages: step.messages.map(({ kind, to, text }) => `${kind}${text && ` (${text})`} to ${list(to)}`),
       sentence: sentenceOf(step, sent),
     };
   });
@@ -43,10 +70,15 @@ export function stepRows({ steps, reads }, start) {
 
 /** @param {StepChange} change */
 function changeWords({ title, before, after }) {
-  const whole = { before: before || '–', after: after || '–' };
+  const values = { before: before || '–', after: after || '–' };
+  const length = before.length + after.length;
   // An abbreviation keeps its capitals.
   const name = title.replace(/^\p{Lu}(?!\p{Lu})/u, (letter) => letter.toLowerCase());
-  return { name, whole, brief: before.length + after.length > BRIEF_CHARS_MAX ? withoutShared(whole) : whole };
+  if (length <= CHARS_MAX.brief) return { name, whole: values, brief: values };
+  const own = withoutShared(values);
+  const letters = [...own.before];
+  const cut = letters.length > BEFORE_CHARS_MAX ? `${letters.slice(0, BEFORE_CHARS_MAX).join('')}…` : own.before;
+  return { name, whole: length > CHARS_MAX.whole ? own : values, brief: { ...own, before: cut } };
 }
 
 /** Replaces the words that both values start or end with by an ellipsis. @param {{before: string, after: string}} values */

@@ -21,6 +21,7 @@ import { stepRow } from './parts/step-row.js';
  * @property {string[]} terms - the titles of the columns that the property reads
  * @property {number} failure - its frame
  * @property {number} frame - the shown one, which may have no row
+ * @property {number | undefined} actor - the node of the selected step
  * @property {string} caption
  * @property {string} aside - follows the caption in small print
  * @property {Link[]} links
@@ -213,6 +214,16 @@ function select(view, hadFocus) {
   }
   drawLines(view);
   reveal(view);
+  revealActor(view);
+}
+
+/** Scrolls a state with many nodes to the one that takes the step. @param {View} view */
+function revealActor({ state, data }) {
+  const scroller = /** @type {HTMLElement} */ (state.firstChild);
+  const row = scroller.querySelector(`[data-node="${data.actor}"]`)?.closest('tr');
+  if (!row) return;
+  const [place, room] = [row.getBoundingClientRect(), scroller.getBoundingClientRect()];
+  scroller.scrollTop += place.top - room.top - Math.max(0, room.height - place.height) / 2;
 }
 
 /** Joins each step to the one that sent its message, if that has a row. @param {View} view */

@@ -42,6 +42,7 @@
  * @property {string[]} [explained] - for a full table: the ids of the columns that an open explanation is about
  * @property {string[]} [preferred] - for a full table: the ids of the columns that a request has changed
  * @property {string} [corner] - the heading of the names, which says when the table is: "After step 6"
+ * @property {number} [spread] - how much of the spare width each column may take
  * @property {boolean} [isCompact]
  * @property {boolean} [isNarrow]
  */
@@ -233,7 +234,7 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
     const wanted = Math.ceil(lineOf(slot) / TEXT_STEP) * TEXT_STEP;
     widen(slot, Math.min(wanted, slot.width + free / (wrapping.length - done)));
   }
-  const share = isCompact ? Math.min(3, free / slots.length) : 0;
+  const share = Math.min(wishes.spread ?? (isCompact ? 3 : 0), free / slots.length);
   for (const slot of slots) widen(slot, slot.width + share);
   return { nameWidth, slots };
 }

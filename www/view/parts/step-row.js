@@ -11,7 +11,7 @@ import { textWidth } from './column-plan.js';
 /** @typedef {StepRow['changes'][number]} Change */
 
 /** What a change needs besides its words, in em: the arrow, the padding and the gap. */
-const CHANGE_EM = 2.6;
+const CHANGE_EM = 3;
 
 /**
  * How many changes a closed row shows: those that fit on one line, and in any case those that the property reads.
@@ -40,7 +40,7 @@ export function stepRow(row, { lanes, labels, failure, roomEm }) {
   const shown = changesShown(changes, roomEm);
   const cells = changes.map((change, index) => changeOf(change, index < shown));
   if (shown < changes.length) cells.push(h('small', { class: 'when-closed', text: `+${changes.length - shown}` }));
-  const classes = `step is-${step.input.kind}${step.frame === failure ? ' is-failure' : ''}`;
+  const classes = `step is-${step.input.kind}${step.frame === failure ? ' is-failure' : ''}${row.kinds ? '' : ' is-silent'}`;
   return h(
     'div',
     { role: 'row', class: classes, 'data-frame': step.frame },
@@ -51,8 +51,9 @@ export function stepRow(row, { lanes, labels, failure, roomEm }) {
       'div',
       { role: 'cell', class: 'step-effects' },
       cells.length > 0 && h('div', { class: 'step-changes' }, ...cells),
+      row.repeats && h('b', { text: row.repeats }),
       step.notes.length > 0 && h('p', { class: 'step-notes', text: step.notes.join(' ') }),
-      ...step.replies.map((text) => h('p', { class: 'step-reply' }, 'Replies ', h('b', { text }))),
+      ...step.replies.map((text) => h('p', { class: row.isReplyMinor && 'when-open' }, 'Answers ', h('b', { text }))),
       ...row.messages.map((text) => h('p', { class: 'step-sent when-open', text: `Sends ${text}` })),
     ),
     h('div', { role: 'cell', class: 'step-sends', text: row.kinds }),
@@ -60,7 +61,7 @@ export function stepRow(row, { lanes, labels, failure, roomEm }) {
 }
 
 /** @param {StepRow} row */
-function inputOf({ step: { input }, fields, sent, repeats }) {
+function inputOf({ step: { input }, fields, sent }) {
   const { kind, name, text } = input;
   const at = kind === 'message' ? text.indexOf(name) : text.lastIndexOf(name);
   const words = name && at >= 0 ? [text.slice(0, at), h('b', { text: name }), text.slice(at + name.length)] : [text];
@@ -70,7 +71,6 @@ function inputOf({ step: { input }, fields, sent, repeats }) {
     { role: 'cell', class: 'step-input' },
     h('p', {}, ...words),
     (fields || sent) && h('small', { class: 'step-fields' }, ...details),
-    repeats && h('small', { class: 'step-repeats', text: repeats }),
   );
 }
 
