@@ -4,12 +4,12 @@
  * link, record or export can have them.
  */
 
+import { drawDiagnosis, isDiagnosis } from './diagnosis.js';
 import { mainFailureOf } from '../run/marks.js';
 import { stepOf } from '../run/steps.js';
 import { grouped } from '../text/format.js';
 import { filesOf, marksOf, placeFinder } from '../text/places.js';
 import { fetchCss, lazySheet } from '../view/css.js';
-import { isDiagnosis, renderDiagnosis } from '../view/diagnosis.js';
 import { h, setAttribute, show } from '../view/dom.js';
 import { placeButton, renderSource } from '../view/source.js';
 
@@ -24,6 +24,8 @@ import { placeButton, renderSource } from '../view/source.js';
 
 const loadStyle = lazySheet(() => fetchCss(import.meta.url, 'style/source.css'));
 
+/** Each of these leads to the frame in its `data-frame`. */
+const LINES = '.chain-go, .step, .diagnosis-step';
 /** No button may be put into these. */
 const CLOSED = 'button, a, summary, select, svg, code, table.state';
 
@@ -54,7 +56,7 @@ export async function loadSource(url) {
  * @param {Scene} first
  * @param {Files} files
  * @param {CSSStyleSheet} sheet
- * @param {import('../view/diagnosis.js').Diagnosis | undefined} diagnosis
+ * @param {import('./diagnosis.js').Diagnosis | undefined} diagnosis
  */
 function createView(first, files, sheet, diagnosis) {
   const { layout, redraw, send } = first;
@@ -63,8 +65,6 @@ function createView(first, files, sheet, diagnosis) {
   const titled = findPlaces(first.lab.setup.title)[0]?.place;
   const host = h('section', { class: 'card source', 'aria-label': 'Source', hidden: true });
   const toggle = h('button', { type: 'button', class: 'link source-toggle', text: 'Source' });
-  const diagnosisHost = h('div', { class: 'diagnosis' });
-  if (diagnosis) renderDiagnosis(diagnosisHost, diagnosis, send);
   let { status } = first.model;
   let [file = ''] = files.keys();
   /** Null until the view first opens or is put away. @type {boolean | null} */
@@ -105,9 +105,7 @@ function createView(first, files, sheet, diagnosis) {
     if (!host.contains(button)) opener = button;
     // A step or a line of a chain gets the click too, and goes there by itself. A card of Over time does not.
     const table = button.closest('.moment')?.getAttribute('data-table');
-    const frame = Number(
-      table ?? button.closest('.chain-go, .step, .diagnosis-step')?.getAttribute('data-frame') ?? status.frame,
-    );
+    const frame = Number(table ?? button.closest(LINES)?.getAttribute('data-frame') ?? status.frame);
     if (table) send({ do: 'seek', frame });
     choose(button.dataset['file'] ?? '', Number(button.dataset['line']), [momentOf(), momentOf(frame)], false);
   };
@@ -120,14 +118,10 @@ function createView(first, files, sheet, diagnosis) {
   for (const part of [layout.story, layout.explanation, layout.panes['over-time'], layout.panes.logs, host])
     keepLinked(part, findPlaces);
 
-  return (/** @type {Scene} */ { lab, model, shown }) => {
+  return (/** @type {Scene} */ scene) => {
+    const { lab, model, shown } = scene;
     status = model.status;
-    // Another run or branch may fail for another reason.
-    const isDiagnosed =
-      diagnosis?.title === lab.setup.title && status.branch === 0 && shown.failure === diagnosis.frame;
-    if (!isDiagnosed) diagnosisHost.remove();
-    else if (!diagnosisHost.isConnected)
-      layout.explanation.querySelector('.explanation-what > .status')?.after(diagnosisHost);
+    const isTraced = diagnosis !== undefined && drawDiagnosis(scene, diagnosis) && diagnosis.isEstablished;
     if (shown.isSkimmed) return;
     const { sentence, reasons, frame } = model.narrated;
     const marks = marksOf([sentence, ...reasons.map(({ text }) => text)], findPlaces);
@@ -143,7 +137,6 @@ function createView(first, files, sheet, diagnosis) {
     const places = [lead, ...marks.map(({ place }) => place)];
     const line = choice?.line ?? places.find((place) => place?.file === file)?.line ?? null;
     const step = `Step ${grouped(stepOf(frame, model.start))}`;
-    const isTraced = isDiagnosed && diagnosis.isEstablished;
     const visit = `${visits} ${momentOf(frame)}`;
     renderSource(host, { files, file, line, lead, isTraced, marks, step, visit }, actions);
     if (choice?.moments.at(-1) !== momentOf()) return;

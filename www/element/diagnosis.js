@@ -3,7 +3,7 @@
  */
 
 import { clock } from '../text/format.js';
-import { h, onPress } from './dom.js';
+import { h, onPress } from '../view/dom.js';
 
 /**
  * The field `failure` of a sources.json.
@@ -30,8 +30,22 @@ export function isDiagnosis(value) {
   );
 }
 
-/** @param {HTMLElement} host @param {Diagnosis} diagnosis @param {import('./dom.js').Send} send */
-export function renderDiagnosis(host, { frame: failure, traceHeading, trace }, send) {
+/**
+ * Puts the diagnosis first in the explanation. Returns whether it is about the shown failure.
+ * @param {import('./scene.js').Scene} scene
+ * @param {Diagnosis} diagnosis
+ */
+export function drawDiagnosis({ lab, layout, model, shown, send }, diagnosis) {
+  // Another run or branch may fail for another reason.
+  const isShown = diagnosis.title === lab.setup.title && model.status.branch === 0 && shown.failure === diagnosis.frame;
+  const drawn = layout.explanation.querySelector('.diagnosis');
+  if (!isShown) drawn?.remove();
+  else if (!drawn) layout.explanation.querySelector('.explanation-what > .status')?.after(cardOf(diagnosis, send));
+  return isShown;
+}
+
+/** @param {Diagnosis} diagnosis @param {import('../view/dom.js').Send} send */
+function cardOf({ frame: failure, traceHeading, trace }, send) {
   const items = trace.map(({ frame, timeMs, text }) => {
     const look = { type: 'button', class: 'chain-time', title: 'Go there' };
     const time = h('button', look, h('time', { text: clock(timeMs) }));
@@ -39,6 +53,6 @@ export function renderDiagnosis(host, { frame: failure, traceHeading, trace }, s
     onPress(item, send, { do: 'follow-chain', failure, frame });
     return item;
   });
-  host.replaceChildren(h('p', { text: traceHeading }));
-  if (items.length > 0) host.append(h('ol', { 'aria-label': 'Trace' }, ...items));
+  const list = items.length > 0 && h('ol', { 'aria-label': 'Trace' }, ...items);
+  return h('div', { class: 'diagnosis' }, h('p', { text: traceHeading }), list);
 }
