@@ -97,7 +97,7 @@ impl Test {
             Conclusion::Held(words) => report.conclude(Verdict::Held, words),
             Conclusion::Undecided(words) => report.conclude(Verdict::Undecided, words),
             Conclusion::Violated(found) => {
-                report.failure = Some(saved::save(cx, &folder, &found));
+                report.set_failure(cx, saved::save(cx, &folder, &found));
                 report.conclude(Verdict::Violated, found.summary);
             }
         }

@@ -3,13 +3,14 @@
 use std::io::{self, Write};
 
 use consensus_lab_engine::lab::Explanation;
+use consensus_lab_engine::lab::swarm::timing_note;
 use consensus_lab_engine::scenario::Diagnostic;
 use consensus_lab_host::page;
 use serde::Serialize;
 
 use crate::output::{fitted, one_line};
 use crate::report::JSON_VERSION;
-use crate::{Status, explanation};
+use crate::{Context, Status, explanation};
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -54,7 +55,7 @@ pub struct Report {
     /// Empty if an error is all there is to say.
     words: String,
     pub saved: Vec<Saved>,
-    /// What a search without a failure has covered.
+    /// What the search has covered, or what the failure assumes of timers.
     pub details: Vec<String>,
     pub failure: Option<Failure>,
     pub error: Option<Error>,
@@ -68,6 +69,11 @@ impl Report {
     pub fn conclude(&mut self, outcome: Verdict, words: String) {
         self.outcome = outcome;
         self.words = words;
+    }
+
+    pub fn set_failure(&mut self, cx: &Context, failure: Failure) {
+        self.details.extend(timing_note(&cx.registry, &failure.script));
+        self.failure = Some(failure);
     }
 
     /// An error, such as an exception in the plug-in, takes a pass away.
@@ -88,12 +94,13 @@ impl Report {
     }
 
     pub fn write(&self, out: &mut dyn Write) -> io::Result<()> {
+        let explained = self.failure.as_ref().and_then(|failure| failure.explanation.as_ref());
         let mut paragraphs = vec![
             self.saved.iter().map(Saved::text).collect(),
+            explained.map(|it| explanation::text(it, "")).unwrap_or_default(),
             self.details.iter().map(|detail| fitted(&format!("{}\n", one_line(detail)))).collect(),
         ];
-        if let Some(Failure { file, script, explanation }) = &self.failure {
-            paragraphs.extend(explanation.iter().map(|it| explanation::text(it, "")));
+        if let Some(Failure { file, script, .. }) = &self.failure {
             paragraphs.push(match file {
                 Some(file) => format!(
                     "The run is saved as {file}. To see it in the lab page:\n  {}\n",

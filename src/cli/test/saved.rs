@@ -39,7 +39,7 @@ pub fn replay_all(cx: &Context, protocol: &str, folder: &Path, report: &mut Repo
                 let (outcome, words) = judge(&replay);
                 if outcome == Verdict::Violated && report.failure.is_none() {
                     let explanation = explain(&script, &replay);
-                    report.failure = Some(Failure { file: Some(file.clone()), script, explanation });
+                    report.set_failure(cx, Failure { file: Some(file.clone()), script, explanation });
                 }
                 Saved { file, outcome, words, skipped: replay.skipped }
             }

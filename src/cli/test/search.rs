@@ -20,12 +20,15 @@ use crate::swarm::SEEDS;
 use crate::tally::{Runs, Totals, VARIANT_RUNS_MIN, Variants};
 
 const TIME_LIMIT_MS: u64 = 60_000;
+/// By default, a protocol whose exhaustive search is complete and whose long runs are all played gets only this long.
+const PROVED_LIMIT_MS: u64 = 15_000;
 /// The checker has this long to itself, or half of a short time limit, because its failures are easier to read.
 const HEAD_START_MS: u64 = 5_000;
 /// After that the long runs get one part in this many of the first thread's time.
 const LONG_RUNS_PERIOD: u64 = 3;
 /// What a failure is named after if no property is violated, but the cluster does not serve a request.
 const PROOF: &str = "proof";
+const NO_PROPERTY: &str = "There is no property to test. Declare an invariant, and do not exclude it in the workload.";
 
 pub struct Found {
     pub property: &'static str,
@@ -49,9 +52,9 @@ pub fn run(
     details: &mut Vec<String>,
 ) -> Result<Conclusion, Diagnostic> {
     let info = cx.registry.info(module.key).ok_or_else(|| Diagnostic::absent(module))?;
-    if promised(info).is_empty() {
-        let advice = "There is no property to test. Declare an invariant, and do not exclude it in the workload.";
-        return Ok(Conclusion::Undecided(advice.to_owned()));
+    // A proof alone is enough for a failure, but not for a pass.
+    if promised(info).is_empty() && info.proof.ask.is_empty() {
+        return Ok(Conclusion::Undecided(NO_PROPERTY.to_owned()));
     }
     let query = Query { protocol: module.protocol.to_owned(), ..Query::default() };
     let start = |has_limits: bool| {
@@ -114,7 +117,7 @@ fn take_turns(
         let is_late = now_ms >= limit_ms;
         if let Some(found) = known.found {
             if !is_over && !is_late {
-                // It may still find a shorter one.
+                progress.show(|| "found a failure, looking for a shorter one".to_owned());
                 continue;
             }
             let report = search.report();
@@ -133,7 +136,8 @@ fn take_turns(
         });
         let share_ms = now_ms.saturating_sub(HEAD_START_MS.min(limit_ms / 2)) / LONG_RUNS_PERIOD;
         let has_seeds = played < SEEDS || time_limit_ms.is_some();
-        if is_late || (is_over && !has_seeds) {
+        let has_enough = is_over || (known.ending == Ending::None && now_ms >= PROVED_LIMIT_MS);
+        if is_late || (has_enough && !has_seeds) {
             return if played == 0 { long_runs.play_next() } else { Ok(None) };
         }
         if has_seeds
@@ -196,7 +200,7 @@ fn conclude(search: &Search, long_runs: &LongRuns<'_>, details: &mut Vec<String>
         Some(bounds) if known.ending == Ending::None => {
             format!("complete for {} within the bounds ({})", count_of(bounds.nodes as u64, "node"), known.scope)
         }
-        _ => "which prove nothing".to_owned(),
+        _ => "without a proof".to_owned(),
     };
     details.push(format!("Exhaustive search: {}, {extent}.", count_of(known.states, "state")));
     let short_runs = count_of(known.runs + sampled(search).runs(), "short timed run");
@@ -216,6 +220,9 @@ fn conclude(search: &Search, long_runs: &LongRuns<'_>, details: &mut Vec<String>
 
 /// Why the runs are no evidence for a pass, and what to do about it. A goal is reached if either search got there.
 fn doubts(search: &Search, LongRuns { info, runs, variants, .. }: &LongRuns<'_>) -> Vec<String> {
+    if promised(info).is_empty() {
+        return vec![NO_PROPERTY.to_owned()];
+    }
     if let Some(sentence) = runs.tally.untested(info.key)
         && (runs.tally.runs() >= VARIANT_RUNS_MIN || sampled(search).held() == 0)
     {
