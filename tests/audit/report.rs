@@ -16,7 +16,6 @@ pub enum Check {
     Order,
     Merge,
     Span,
-    Missing,
     EarlierAssertion,
     Deadline,
     SentEarlier,
@@ -27,6 +26,8 @@ pub enum Check {
     Awaited,
     Warning,
     Instead,
+    /// Whether the mistake’s step has the fix decides whether the run fails.
+    Mistake,
     Highlight,
     /// No line contradicts the faults and repairs that the chain has told so far.
     Belief,

@@ -3,7 +3,9 @@
 
 use consensus_lab::erased::Erased;
 use consensus_lab::lab::caption_statement::{Event, Fact, Frequency, Source, Statement, Time};
-use consensus_lab::lab::chain_statement::{Act, Difference, Line, Needs, Remark, StepFacts, Subject, Variation};
+use consensus_lab::lab::chain_statement::{
+    Act, Aspect, Difference, Line, Needs, Remark, StepFacts, Subject, Variation,
+};
 use consensus_lab::lab::failure_step::FailureStep;
 use consensus_lab::lab::{Caption, Explanation};
 use consensus_lab::model::Presentation;
@@ -351,11 +353,23 @@ fn a_run_that_ends_at_its_last_step() {
 }
 
 #[test]
-fn an_absence_that_is_moved_to_an_earlier_time() {
-    tamper_with_chain(LOST_CREDIT, &[Check::Missing], |run, explanation| {
-        for line in &mut explanation.statements.lines {
-            if let Subject::Missing { after_frame, step, .. } = &mut line.subject {
-                step.at_ms = run.history.time_ms(*after_frame);
+fn a_mistake_that_the_failure_does_not_depend_on() {
+    tamper_with_chain(DOUBLE_VOTE, &[Check::Mistake], |_, explanation| {
+        for remark in explanation.statements.lines.iter_mut().flat_map(|line| &mut line.remarks) {
+            if let Remark::Instead { frame, evidence, .. } = remark {
+                *frame -= 1;
+                evidence.first_frame -= 1;
+            }
+        }
+    });
+}
+
+#[test]
+fn a_timer_that_the_rule_does_not_change() {
+    tamper_with_chain(LOST_CREDIT, &[Check::Instead], |_, explanation| {
+        for remark in explanation.statements.lines.iter_mut().flat_map(|line| &mut line.remarks) {
+            if let Remark::Instead { difference: Difference::Value { aspect, .. }, .. } = remark {
+                *aspect = Aspect::Timer { title: "redial".to_owned() };
             }
         }
     });

@@ -2,10 +2,12 @@
 
 use consensus_lab::erased::Erased;
 use consensus_lab::lab::chain_statement::Variation;
+use consensus_lab::model::Model;
+use consensus_lab::node::{Context, Finding, NodeId};
 use consensus_lab::scenario::{Claim, Expectation, Judge, When};
 use consensus_lab::schedule::earliest;
 use consensus_lab::timeline::{Cursor, FRAMES_MAX};
-use consensus_lab::world::Action;
+use consensus_lab::world::{Action, NodeInput};
 
 use crate::history::History;
 use crate::run::{Run, SEED};
@@ -34,11 +36,22 @@ pub fn deadline_ms(assertion: &Expectation, end_ms: u64) -> u64 {
 }
 
 pub fn replay(run: &Run, variation: &Variation, failure: Failure) -> Replay {
-    Player::new(run, failure).play(variation)
+    Player::new(run, variation, failure).play()
+}
+
+/// The nodes that a property marks at this time, unless it holds.
+pub fn marked(history: &History, property: usize, at_ms: u64) -> Option<Vec<NodeId>> {
+    nodes_of(&history.all().iter().rfind(|frame| frame.step.at_ms <= at_ms)?.properties[property].finding)
+}
+
+fn nodes_of(finding: &Finding<Erased>) -> Option<Vec<NodeId>> {
+    let Finding::Broken { cells, .. } = finding else { return None };
+    Some(cells.iter().map(|(node, _)| *node).collect())
 }
 
 struct Player<'a> {
     run: &'a Run,
+    variation: &'a Variation,
     failure: Failure,
     cursor: Cursor<Erased>,
     judge: Judge,
@@ -65,15 +78,15 @@ impl EventCount {
 }
 
 impl<'a> Player<'a> {
-    fn new(run: &'a Run, failure: Failure) -> Self {
+    fn new(run: &'a Run, variation: &'a Variation, failure: Failure) -> Self {
         let scenario = &run.scenario;
         let cursor = Cursor::begin(scenario.beginning(scenario.seed.unwrap_or(SEED)).expect("the script is valid"));
         let replay = Replay { history: History::new(cursor.world()), has_failure: false };
-        Self { run, failure, cursor, judge: Judge::new(scenario), events: EventCount::default(), replay }
+        Self { run, variation, failure, cursor, judge: Judge::new(scenario), events: EventCount::default(), replay }
     }
 
-    fn play(mut self, variation: &Variation) -> Replay {
-        let run = self.run;
+    fn play(mut self) -> Replay {
+        let Self { run, variation, .. } = self;
         let until_ms = match self.failure {
             Failure::Property(_) => variation.until_ms,
             Failure::Assertion(index) => {
@@ -88,7 +101,7 @@ impl<'a> Player<'a> {
         }
         // A property may have been violated and restored before the two runs part.
         self.replay.has_failure = self.is_violated();
-        for &(rule, on) in &variation.switches {
+        for &(rule, on) in variation.switches.iter().filter(|_| variation.stretch.is_none()) {
             self.take(self.cursor.world().now_ms(), Action::Switch { rule, on });
         }
 
@@ -103,7 +116,7 @@ impl<'a> Player<'a> {
             }
             self.run_events(entry.at_ms, original_events.at(entry.at_ms));
             if let Ok(action) = run.scenario.read_line(self.cursor.world(), &line.words)
-                && !switches_any(&action, variation)
+                && (variation.stretch.is_some() || !switches_any(&action, variation))
             {
                 self.take(entry.at_ms, action);
             }
@@ -130,7 +143,18 @@ impl<'a> Player<'a> {
 
     /// Takes a step, unless it is impossible.
     fn take(&mut self, at_ms: u64, action: Action<Erased>) {
-        if self.cursor.take(at_ms, action).is_err() {
+        let (variation, frame) = (self.variation, self.cursor.position().frame + 1);
+        let has_fix = variation.stretch.is_some_and(|it| {
+            it.first_frame <= frame && frame <= it.last_frame && at_ms <= it.last_ms && it.except != Some(frame)
+        });
+        let mut run = |ctx: &Context<Erased>, input: NodeInput<Erased>| {
+            let mut ctx = ctx.clone();
+            for &(rule, on) in variation.switches.iter().filter(|_| has_fix) {
+                Erased::switch(&mut ctx.rules, rule, on);
+            }
+            input.pass(&ctx)
+        };
+        if self.cursor.take_with(at_ms, action, &mut run).is_err() {
             return;
         }
         match self.failure {
@@ -141,7 +165,12 @@ impl<'a> Player<'a> {
     }
 
     fn is_violated(&self) -> bool {
-        matches!(self.failure, Failure::Property(index) if self.cursor.standings()[index].is_broken)
+        let Failure::Property(index) = self.failure else { return false };
+        let status = &self.cursor.standings()[index];
+        let nodes = nodes_of(&status.finding).unwrap_or_default();
+        status.is_broken
+            && self.variation.only_at.iter().all(|node| nodes.contains(node))
+            && self.variation.stretch.is_none_or(|it| it.first_frame <= self.cursor.position().frame)
     }
 }
 

@@ -93,7 +93,7 @@ fn main_notes(record: &Record, notes_max: usize) -> Vec<usize> {
     notes
 }
 
-fn note_act(record: &Record, index: usize) -> Act {
+pub(super) fn note_act(record: &Record, index: usize) -> Act {
     Act::Note { index, kind: Erased::note_kind(&record.step.notes[index]) }
 }
 
@@ -114,7 +114,7 @@ fn send_act(sent: &[(&'static str, NodeId)]) -> Option<Act> {
     Some(Act::Sends { kind, to })
 }
 
-fn facts(record: &Record, acts: Vec<Act>) -> StepFacts {
+pub(super) fn facts(record: &Record, acts: Vec<Act>) -> StepFacts {
     StepFacts { frame: record.frame, at_ms: record.step.at_ms, node: record.step.node, acts }
 }
 
@@ -200,8 +200,9 @@ pub(super) fn has_event_of(record: &Record, other: &Record) -> bool {
     record.step.node == other.step.node && record.step.notes.contains(&other.step.notes[main])
 }
 
-/// How `good` differs from `own`, when both handle the same event; `None` if a reader would see no difference.
-pub(super) fn difference(own: &Record, good: &Record, failure: &Failure) -> Option<Difference> {
+/// How `good` differs from `own` in its notes, its answers, or the kinds and receivers of its messages. With a slow disk
+/// only the notes are compared, because the rest may be waiting for a write.
+pub(super) fn difference(own: &Record, good: &Record, is_disk_slow: bool, failure: &Failure) -> Option<Difference> {
     let own_notes = notes_only_of(own, good, failure);
     let good_notes = notes_only_of(good, own, failure);
     let rank = |record: &Record, notes: &[usize]| notes.iter().map(|it| importance_of(&record.step.notes[*it])).max();
@@ -213,6 +214,9 @@ pub(super) fn difference(own: &Record, good: &Record, failure: &Failure) -> Opti
     if omits.is_empty() || rank(good, &good_notes) >= Some(Importance::Detail) {
         does.extend(good_notes.iter().take(2).map(|index| note_act(good, *index)));
     }
+    if does.is_empty() && omits.is_empty() && is_disk_slow {
+        return None;
+    }
     let answer_only_of = |one: &Record, other: &Record| {
         let index = one.step.replies.iter().position(|reply| !other.step.replies.contains(reply))?;
         Some(Act::Answers { index })
@@ -220,7 +224,7 @@ pub(super) fn difference(own: &Record, good: &Record, failure: &Failure) -> Opti
     let sent_only_by = |one: &Record, other: &Record| {
         send_act(&one.sent.iter().copied().filter(|sent| !other.sent.contains(sent)).collect::<Vec<_>>())
     };
-    if does.is_empty() {
+    if does.is_empty() && !is_disk_slow {
         does.extend(answer_only_of(good, own));
     }
     if does.is_empty() && omits.is_empty() {
@@ -233,21 +237,14 @@ pub(super) fn difference(own: &Record, good: &Record, failure: &Failure) -> Opti
         omits.extend(sent_only_by(own, good));
     }
     if does.is_empty() && omits.is_empty() {
-        let (own_changes, good_changes) = own.changes.as_ref().zip(good.changes.as_ref())?;
-        let is_kept = |change: &&Change| good_changes.iter().all(|its| its.column != change.column);
-        let is_other =
-            |change: &&Change| own_changes.iter().all(|its| its.column != change.column || its.now != change.now);
-        match own_changes.iter().find(is_kept) {
-            Some(change) => omits.push(change_act(change)),
-            None => does.push(change_act(good_changes.iter().find(is_other)?)),
-        }
+        return None;
     }
     Some(Difference::Otherwise { other: facts(good, does), omits })
 }
 
 /// The indices of the notes of `one` that `other` lacks, the most important first and without bookkeeping. Two notes may
 /// differ only in values that are never shown, such as a random timeout, so they are compared as a reader would compare them.
-fn notes_only_of(one: &Record, other: &Record, failure: &Failure) -> Vec<usize> {
+pub(super) fn notes_only_of(one: &Record, other: &Record, failure: &Failure) -> Vec<usize> {
     let (node, roster) = (one.step.node.unwrap_or(NodeId(0)), failure.world.roster());
     let shown = |note: &Value| {
         let phrase = phrase_of(note, node, None, roster);

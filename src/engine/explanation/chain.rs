@@ -16,8 +16,8 @@ use crate::world::Action;
 /// What the replays have found.
 pub(super) struct Findings {
     pub turn: Option<Turn>,
-    /// Without a turning point, a run that holds without a fault.
-    pub faultless: Option<GoodRun>,
+    /// Without a turning point, a run that holds with the fix, or else without a fault.
+    pub other_run: Option<GoodRun>,
     /// Indices of records.
     pub witnesses: Vec<usize>,
     pub faults: Faults,
@@ -25,7 +25,7 @@ pub(super) struct Findings {
 
 impl Findings {
     pub fn good_run(&self) -> Option<&GoodRun> {
-        self.turn.as_ref().map(|turn| &turn.good).or(self.faultless.as_ref())
+        self.turn.as_ref().map(|turn| &turn.good).or(self.other_run.as_ref())
     }
 }
 
@@ -127,7 +127,12 @@ impl Builder<'_> {
     fn instead(&self, group: &[usize]) -> Option<Remark> {
         let Turn { index, difference, evidence, good } = self.findings.turn.as_ref()?;
         let frame = self.past.records[*index].frame;
-        let remark = || Remark::Instead { frame, difference: difference.clone(), evidence: *evidence, variation: good.variation.clone() };
+        let remark = || Remark::Instead {
+            frame,
+            difference: difference.clone(),
+            evidence: *evidence,
+            variation: good.variation.clone(),
+        };
         group.contains(index).then(remark)
     }
 
@@ -141,7 +146,7 @@ impl Builder<'_> {
         remarks.extend(config_warnings(&failure.world).into_iter().find(is_relevant).map(Remark::Warning));
         let awaited = good.and_then(|good| Some((liveness::awaited(good, &past.records, failure)?, good)));
         if let Some((step, good)) = awaited
-            && self.findings.turn.as_ref().map(|turn| turn.evidence.first_frame) != Some(step.frame)
+            && self.findings.turn.as_ref().map(|turn| past.records[turn.index].frame) != Some(step.frame)
         {
             let step = acts::of_step(step, failure, Telling::Brief);
             remarks.push(Remark::Awaited { step, variation: good.variation.clone() });

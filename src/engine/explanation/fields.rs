@@ -19,9 +19,13 @@ pub struct Field {
 /// The fields of a message, in the author's order. A compiled protocol's messages have none.
 pub(super) fn of(envelope: &Envelope<Value>) -> Vec<Field> {
     match &envelope.content {
-        Payload::Message(message) => read(&Erased::fields_json(message)),
+        Payload::Message(message) => of_message(message),
         _ => Vec::new(),
     }
+}
+
+pub(super) fn of_message(message: &Value) -> Vec<Field> {
+    read(&Erased::fields_json(message))
 }
 
 fn read(json: &str) -> Vec<Field> {

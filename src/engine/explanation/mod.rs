@@ -317,15 +317,15 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
         turn = turning::find(reruns, &timeline, fix, &witnesses).await;
     }
     let faults = remedy::find_faults(&mut reruns).await;
-    let mut faultless = None;
+    let mut other_run = None;
     if turn.is_none()
         && failure.deadline_ms.is_some()
-        && let Some(last) = faults.needed.last()
+        && let Some(variation) = fix.clone().or_else(|| Some(reruns.without(vec![*faults.needed.last()?])))
     {
-        faultless = reruns.good_run(reruns.without(vec![*last])).await;
+        other_run = reruns.good_run(variation).await;
     }
     let needs = faults.needs(&reruns);
-    let findings = Findings { turn, faultless, witnesses, faults };
+    let findings = Findings { turn, other_run, witnesses, faults };
     let mut rows = Rows::default();
     // Each subrun would start a WASI program again.
     if fix.is_none() && !Erased::reads_clock(failure.world.rules()) {

@@ -29,24 +29,20 @@ pub(super) struct Outline {
 }
 
 pub(super) fn is_mistake(line: &Line) -> bool {
-    matches!(line.subject, Subject::Missing { .. })
-        || line.remarks.iter().any(|it| matches!(it, Remark::Instead { .. }))
+    line.remarks.iter().any(|it| matches!(it, Remark::Instead { .. }))
 }
 
 /// The frame that shows the state after a line.
 pub(super) fn frame_after(line: &Line, records: &[Record]) -> usize {
     match &line.subject {
         Subject::Steps(steps) => steps[steps.len() - 1].frame,
-        Subject::Missing { after_frame: frame, .. } | Subject::EarlierAssertion { frame, .. } => *frame,
+        Subject::EarlierAssertion { frame, .. } => *frame,
         Subject::Deadline { .. } => records[records.len() - 1].frame,
     }
 }
 
-/// The step that a line is mainly about: the one that goes wrong, or else its last. A missing one is of the variation.
+/// The step that a line is mainly about: the one that goes wrong, or else its last.
 pub(super) fn main_step(line: &Line) -> Option<&StepFacts> {
-    if let Subject::Missing { step, .. } = &line.subject {
-        return Some(step);
-    }
     let goes_wrong = |step: &&StepFacts| {
         line.remarks.iter().any(|it| matches!(it, Remark::Instead { frame, .. } if *frame == step.frame))
     };

@@ -31,7 +31,7 @@ pub(super) fn of_acts(record: &Record, acts: &[Act], failure: &Failure) -> Vec<D
     phrases
 }
 
-fn of_act(record: &Record, act: &Act, failure: &Failure) -> Option<Description> {
+pub(super) fn of_act(record: &Record, act: &Act, failure: &Failure) -> Option<Description> {
     let (step, roster) = (&record.step, &*failure.names);
     let title = |column: &usize| failure.info.columns[*column].title;
     let phrase = match (act, &step.action) {
@@ -72,10 +72,6 @@ fn of_act(record: &Record, act: &Act, failure: &Failure) -> Option<Description> 
 /// That an act does not happen. A protocol's own words are quoted, because no rule negates every sentence correctly.
 pub(super) fn negated(record: &Record, act: &Act, failure: &Failure) -> Description {
     let phrase = match (act, of_act(record, act, failure)) {
-        (Act::Changes { column, .. }, _) => say(
-            if record.is_outside() { "@ ~keep ~its “$0”" } else { "@ ~do not change ~its “$0”" },
-            &[&failure.info.columns[*column].title],
-        ),
         (Act::Sends { kind, to }, _) => say("@ ~do not send $0 to $1", &[kind, to]),
         (Act::Answers { .. }, Some((_, mut answer))) => {
             answer.template = "@ ~do not answer the request $0 with “$1”";

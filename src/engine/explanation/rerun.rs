@@ -9,13 +9,14 @@ use super::Fuel;
 use super::acts::fault_noun;
 use super::failure::{Failure, Found, Test};
 use super::record::{Fork, Kind, Past, RECORDS_MAX, Record, SLOW_WITH_CELLS_MAX, WITH_CELLS_MAX, kind_of};
-use super::statement::Variation;
+use super::statement::{Stretch, Variation};
 use crate::erased::Erased;
-use crate::node::{Finding, Roster};
+use crate::model::Model;
+use crate::node::{Context, Finding, Roster};
 use crate::scenario::{Claim, Expectation, Scenario, When, config_warnings, offending_cells};
 use crate::schedule::earliest;
 use crate::timeline::{Cursor, Timeline};
-use crate::world::{Action, Step, World};
+use crate::world::{Action, NodeInput, Step, World};
 
 /// The number of steps for all reruns of one explanation. A plug-in's steps are much slower.
 const STEPS_MAX: usize = 50_000;
@@ -28,6 +29,8 @@ const PROBATION_SHARE: u64 = 4;
 const MARGIN_MS: u64 = 2_000;
 /// After that it goes on towards the end of the script, with this share of all steps.
 const OVERTIME_SHARE: usize = 25;
+/// The search for the turning point needs more reruns than the rest, so it has this many times the steps.
+const STRETCH_STEPS_FACTOR: usize = 4;
 
 /// What a variation has shown.
 #[derive(Clone, Copy, PartialEq)]
@@ -85,7 +88,7 @@ pub(super) struct Reruns<'a> {
     pub scenario: &'a Scenario,
     pub failure: &'a Failure,
     pub past: &'a Past,
-    fuel: &'a Fuel,
+    pub fuel: &'a Fuel,
     script: Vec<Scripted>,
     /// A rerun has to reach this time in order to hold.
     pub required_ms: u64,
@@ -144,6 +147,32 @@ impl<'a> Reruns<'a> {
         Self { scenario, failure, past, fuel, script, required_ms, end_ms, overtime_steps, steps_left }
     }
 
+    /// The same for stretches. These go on after the end of a shrunk script, because a fix that only puts off the
+    /// violating step would seem to prevent it.
+    pub fn for_stretches(mut self) -> Self {
+        if matches!(self.failure.test, Test::Safety(_)) {
+            self.required_ms = self.failure.at_ms().saturating_add(MARGIN_MS);
+            self.end_ms = self.end_ms.max(self.required_ms);
+        }
+        self.steps_left *= STRETCH_STEPS_FACTOR;
+        self
+    }
+
+    /// The variation that has a fix only in these steps.
+    pub fn during(&self, stretch: Stretch, fix: &Variation) -> Variation {
+        let from_frame = self.fork_at(stretch.first_frame - 1).cursor.position().frame;
+        Variation { from_frame, stretch: Some(stretch), ..fix.clone() }
+    }
+
+    /// Whether a variation is free of the failure, if that is known. A cluster that has not recovered by the end has it.
+    pub async fn holds(&mut self, variation: &Variation) -> Option<bool> {
+        match self.outcome(variation).await {
+            Outcome::Holds { .. } => Some(true),
+            Outcome::Unknown if self.steps_left == 0 || !matches!(self.failure.test, Test::Liveness(_)) => None,
+            _ => Some(false),
+        }
+    }
+
     /// The frames of the scripted and manual faults up to the failure.
     pub fn faults(&self) -> Vec<usize> {
         self.script
@@ -191,7 +220,8 @@ impl<'a> Reruns<'a> {
         mut recorded: Option<&mut GoodRun>,
     ) -> Option<Outcome> {
         let Fork { mut cursor, mut judge, mut recorder } = self.fork_at(variation.from_frame).clone();
-        for &(rule, on) in &variation.switches {
+        let first_frame = variation.stretch.map_or(0, |stretch| stretch.first_frame);
+        for &(rule, on) in variation.switches.iter().filter(|_| variation.stretch.is_none()) {
             cursor.switch_rule(rule, on).ok()?;
         }
         let later = &self.script[self.script.partition_point(|line| line.frame <= variation.from_frame)..];
@@ -209,6 +239,7 @@ impl<'a> Reruns<'a> {
         let mut overtime_steps = self.overtime_steps;
         let mut until_ms = self.end_ms;
         let mut has_recovered = false;
+        let mut was_elsewhere = false;
         let mut relapse = Relapse::of(self.failure, variation);
         let is_slow = self.failure.is_slow_wait();
         let mut cells_left = if is_slow { SLOW_WITH_CELLS_MAX } else { WITH_CELLS_MAX };
@@ -227,24 +258,34 @@ impl<'a> Reruns<'a> {
                 overtime_steps -= 1;
             }
             *steps_left = steps_left.checked_sub(1)?;
-            has_recovered |= at_ms > self.failure.at_ms() && self.is_live(&cursor);
-            let has_cells = recorded.is_some() && cells_left > 0;
+            has_recovered |=
+                at_ms > self.failure.at_ms() && (self.is_live(&cursor) || self.is_elsewhere(&cursor, variation));
+            let is_shared = cursor.position().frame + 1 < first_frame;
+            // The recorder has to see each crash.
+            let is_recorded = recorded.is_some() && (!is_shared || kind_of(&action, cursor.world()) != Kind::Step);
+            let has_cells = is_recorded && cells_left > 0;
             let before = has_cells.then(|| cursor.world().clone());
-            if cursor.take(at_ms, action).is_err() {
+            if !take(&mut cursor, at_ms, action, variation) {
                 continue;
             }
             judge.see(&cursor);
+            let is_elsewhere = self.is_elsewhere(&cursor, variation);
+            if at_ms <= self.failure.at_ms() {
+                was_elsewhere = is_elsewhere;
+            }
             if let Some(relapse) = &mut relapse {
                 relapse.see(&cursor);
             }
-            if let Some(run) = &mut recorded {
+            if is_recorded && let Some(run) = &mut recorded {
                 // Only a step that the property can see may be the one that is awaited.
                 let before = before.filter(|_| !is_slow || cursor.step().is_some_and(Step::needs_check));
-                cells_left -= usize::from(before.is_some());
+                cells_left -= usize::from(before.is_some() && !is_shared);
                 run.records.push(recorder.record(before.as_ref(), &cursor, self.failure));
             }
             if let Test::Safety(index) | Test::Liveness(index) = self.failure.test
                 && cursor.standings()[index].is_broken
+                && !is_shared
+                && !is_elsewhere
             {
                 let is_same = |found: Found| at_ms <= self.required_ms && found.words == self.failure.found.words;
                 // What a liveness property finds is only the latest symptom.
@@ -255,16 +296,30 @@ impl<'a> Reruns<'a> {
         }
         judge.close(&cursor);
         if let Some(run) = recorded {
-            run.warnings = config_warnings(cursor.world());
+            let mut switched = cursor.clone();
+            for &(rule, on) in &variation.switches {
+                switched.switch_rule(rule, on).ok()?;
+            }
+            run.warnings = config_warnings(switched.world());
             run.roster = Arc::clone(cursor.world().roster());
         }
+        let holds = Some(Outcome::Holds { until_ms, is_as_scripted: player.is_as_scripted });
         match self.failure.test {
+            Test::Safety(_) | Test::Liveness(_) if self.is_elsewhere(&cursor, variation) => holds,
+            Test::Assertion(_) if was_elsewhere => holds,
             Test::Safety(index) if !matches!(cursor.standings()[index].finding, Finding::Holds) => None,
             Test::Liveness(_) if !has_recovered && !self.is_live(&cursor) => None,
             Test::Assertion(_) if judge.outcome().standing != "holds" => Some(Outcome::Fails),
             _ if self.moves(relapse.as_mut(), &mut cursor).await => Some(Outcome::Fails),
-            _ => Some(Outcome::Holds { until_ms, is_as_scripted: player.is_as_scripted }),
+            _ => holds,
         }
+    }
+
+    /// Whether the property finds something that does not count, by [`Variation::only_at`].
+    fn is_elsewhere(&self, here: &Cursor<Erased>, variation: &Variation) -> bool {
+        let finding = self.failure.found.property.map(|index| &here.standings()[index].finding);
+        let Some(Finding::Broken { cells, .. }) = finding else { return false };
+        variation.only_at.iter().any(|node| cells.iter().all(|(marked, _)| marked != node))
     }
 
     /// Whether a variation that has been played up to the moment of an assertion has its failure at another time. A
@@ -302,6 +357,30 @@ impl<'a> Reruns<'a> {
     fn is_live(&self, here: &Cursor<Erased>) -> bool {
         matches!(self.failure.test, Test::Liveness(index) if matches!(here.standings()[index].finding, Finding::Holds))
     }
+}
+
+/// A node's context with the rules of a variation.
+pub(super) fn with_switches(ctx: &Context<Erased>, variation: &Variation) -> Context<Erased> {
+    let mut ctx = ctx.clone();
+    for &(rule, on) in &variation.switches {
+        Erased::switch(&mut ctx.rules, rule, on);
+    }
+    ctx
+}
+
+/// Takes a step of a variation. Returns whether that was possible.
+fn take(cursor: &mut Cursor<Erased>, at_ms: u64, action: Action<Erased>, variation: &Variation) -> bool {
+    let frame = cursor.position().frame + 1;
+    let stretch =
+        variation.stretch.filter(|it| (it.first_frame..=it.last_frame).contains(&frame) && at_ms <= it.last_ms);
+    let Some(stretch) = stretch.filter(|it| it.except != Some(frame)) else {
+        return cursor.take(at_ms, action).is_ok();
+    };
+    if variation.is_reseeded && frame == stretch.first_frame {
+        cursor.reseed(!(frame as u64));
+    }
+    let mut run = |ctx: &Context<Erased>, input: NodeInput<Erased>| input.pass(&with_switches(ctx, variation));
+    cursor.take_with(at_ms, action, &mut run).is_ok()
 }
 
 /// Watches whether the claim of an assertion about one moment turns false by itself. If a failure comes and goes, leaving
@@ -374,7 +453,9 @@ impl Player<'_> {
             }
             self.is_as_scripted &= !line.is_framed;
             match self.scenario.read_line(world, &line.words) {
-                Ok(Action::Switch { rule, .. }) if self.variation.switches.iter().any(|(own, _)| *own == rule) => {}
+                Ok(Action::Switch { rule, .. })
+                    if self.variation.stretch.is_none()
+                        && self.variation.switches.iter().any(|(own, _)| *own == rule) => {}
                 Ok(action) if world.check(&action).is_ok() => {
                     return Some((line.moment.ms.max(world.now_ms()), action));
                 }

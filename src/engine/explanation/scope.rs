@@ -30,8 +30,8 @@ pub(super) fn of(
 ) -> Scope {
     let steps_of = |index: usize| lines[index].steps().iter().map(|step| record_at(records, step.frame));
     let turn = findings.turn.as_ref();
-    let wrong = turn.and_then(|turn| Some(&records[turn.index()?]));
-    let right = turn.and_then(|turn| Some(record_at(&turn.good.records, turn.good_frame()?)));
+    let wrong = turn.map(|turn| &records[turn.index]);
+    let right = turn.map(|turn| record_at(&turn.good.records, records[turn.index].frame));
     let witnesses = findings.witnesses.iter().rev().map(|index| &records[*index]);
     let tabled = outline.tables.iter().rev().copied().flat_map(steps_of);
     let main: Vec<&Record> = wrong.into_iter().chain(right).chain(witnesses).chain(tabled).collect();
@@ -49,12 +49,13 @@ pub(super) fn of(
     let mut read = failure_columns(failure);
     read.extend(columns_read(records, failure, &findings.witnesses));
     let mut columns = Vec::from_iter(read.first().copied());
+    columns.extend(turn.and_then(|turn| turn.difference.column()));
     let differs = |column: &usize| {
         wrong.and_then(|record| record.change_of(*column)) != right.and_then(|record| record.change_of(*column))
     };
     let mistaken = wrong.into_iter().chain(right).flat_map(|record| changed_columns(record, failure));
     columns.extend(mistaken.filter(differs).find(|column| !columns.contains(column)));
-    columns.extend(wrong.or(right).and_then(|it| declared_columns(it, it.step.main_note()?, failure).first().copied()));
+    columns.extend(wrong.and_then(|it| declared_columns(it, it.step.main_note()?, failure).first().copied()));
     columns.extend(all.iter().find_map(|record| record.members_column));
     columns.extend(read);
     // Each of the main steps gets one column before any gets a second. The rest go by how often they change.

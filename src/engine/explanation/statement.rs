@@ -36,6 +36,8 @@ pub struct Variation {
     pub stretch: Option<Stretch>,
     /// Whether the random delays and losses are other ones from the start of the stretch on.
     pub is_reseeded: bool,
+    /// A violation counts as the failure only if its property marks all of these nodes.
+    pub only_at: Vec<NodeId>,
 }
 
 /// Consecutive steps of a run.
@@ -47,6 +49,15 @@ pub struct Stretch {
     pub last_frame: usize,
     /// None has a later time.
     pub last_ms: u64,
+    /// The frame of a step that does not belong to it all the same.
+    pub except: Option<usize>,
+}
+
+impl Stretch {
+    /// All steps from this frame on.
+    pub fn onwards(first_frame: usize) -> Self {
+        Self { first_frame, last_frame: usize::MAX, last_ms: u64::MAX, except: None }
+    }
 }
 
 /// Each scripted fault up to the failure is needed. If its line is deleted, the failure does not happen, and no other
@@ -163,8 +174,8 @@ pub enum Remark {
     Awaited { step: StepFacts, variation: Variation },
     /// The settings at the failure have this configuration warning.
     Warning(String),
-    /// A variation that does not have the failure first differs at this step. With `evidence` for its stretch it does not
-    /// have the failure either, but it does if that stretch starts one frame later.
+    /// A variation that does not have the failure differs at this step. With `evidence` for its stretch it does not
+    /// have the failure either, but it does if this step is left out of that stretch.
     Instead { frame: usize, difference: Difference, variation: Variation, evidence: Stretch },
 }
 

@@ -5,6 +5,7 @@ use std::ops::Range;
 
 use serde::Serialize;
 
+use super::mistake::heading;
 use super::outline::{EARLIER_TABLES, Outline, frame_after, is_circumstance, main_act, main_step};
 use super::record::{Record, record_at};
 use super::scope::{changed_columns, declared_columns, failure_columns};
@@ -36,9 +37,9 @@ pub struct FailureTable {
     pub frame: usize,
     /// The frame that it is compared with.
     pub since: usize,
-    /// Its time, in milliseconds. That of a deadline or of a missing step can be later than its frame.
+    /// Its time, in milliseconds. That of a deadline can be later than its frame.
     pub time_ms: f64,
-    /// Its event, without a full stop. It is empty if the chain has no line for this table.
+    /// Its event, or at the mistake what is wrong, without a full stop. It is empty if the chain has no line for this table.
     pub headline: String,
     /// The events of the chain since the previous table, in sentences. It may be empty.
     pub text: String,
@@ -112,11 +113,21 @@ fn table(writer: Writer<'_>, lines: &[Line], told: Range<usize>, outline: &Outli
     }
 }
 
+/// The frame of the mistake and what is wrong there, if a line has it.
+fn difference(line: &Line) -> Option<(usize, &Difference)> {
+    line.remarks.iter().find_map(|remark| match remark {
+        Remark::Instead { frame, difference, .. } => Some((*frame, difference)),
+        _ => None,
+    })
+}
+
 /// The columns that a line's headline declares, or else those that its step changes.
 fn columns(writer: Writer<'_>, line: &Line) -> Vec<usize> {
+    if let Some(column) = difference(line).and_then(|(_, difference)| difference.column()) {
+        return vec![column];
+    }
     let Some(step) = main_step(line).filter(|step| !step.acts.is_empty()) else { return Vec::new() };
-    let is_missing = matches!(line.subject, Subject::Missing { .. });
-    let record = record_at(if is_missing { writer.good } else { writer.records }, step.frame);
+    let record = record_at(writer.records, step.frame);
     let declared = match main_act(line, step, record) {
         Act::Note { index, .. } => declared_columns(record, index, writer.failure),
         Act::Changes { column, .. } => vec![column],
@@ -127,6 +138,12 @@ fn columns(writer: Writer<'_>, line: &Line) -> Vec<usize> {
 
 /// A line in one clause.
 fn headline(writer: Writer<'_>, line: &Line) -> String {
+    if let Some((frame, difference)) = difference(line)
+        && let [own, good] = [writer.records, writer.good].map(|records| record_at(records, frame))
+        && let Some(heading) = heading(own, good, difference, writer.failure)
+    {
+        return heading;
+    }
     let mut subject = line.subject.clone();
     if let Subject::Steps(steps) = &mut subject {
         // Unlike the steps of nodes, the faults of one line need not be alike.
@@ -143,20 +160,14 @@ fn headline(writer: Writer<'_>, line: &Line) -> String {
 
 fn messages(writer: Writer<'_>, mistake: &Line) -> Vec<String> {
     let Some(step) = main_step(mistake) else { return Vec::new() };
-    let is_missing = matches!(mistake.subject, Subject::Missing { .. });
-    let record = record_at(if is_missing { writer.good } else { writer.records }, step.frame);
+    let record = record_at(writer.records, step.frame);
     let roster = &*writer.failure.names;
     let Some(name) = step.node.map(|node| roster.name(node)) else { return Vec::new() };
     let missing = |message: String| format!("Missing: {message}");
     let (handled, sent) = (input(record, name, roster), output(&record.sent, name, roster));
-    if is_missing {
-        return handled.into_iter().chain(sent).map(missing).collect();
-    }
     let mut unsent = Vec::new();
-    for remark in &mistake.remarks {
-        if let Remark::Instead { difference: Difference::Otherwise { other, .. }, .. } = remark {
-            unsent.extend(record_at(writer.good, other.frame).sent.iter().filter(|sent| !record.sent.contains(sent)));
-        }
+    if let Some((frame, Difference::Otherwise { .. })) = difference(mistake) {
+        unsent.extend(record_at(writer.good, frame).sent.iter().filter(|sent| !record.sent.contains(sent)));
     }
     handled.into_iter().chain(sent).chain(output(&unsent, name, roster).map(missing)).collect()
 }

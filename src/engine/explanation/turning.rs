@@ -1,255 +1,188 @@
-//! Finds the turning point: the first step at which the failing run differs from the run with the fix.
+//! Finds the turning point, which the page calls the mistake. Two things are established about that step:
 //!
-//! The fix is applied at the latest moment at which it still prevents the failure. If it changes the run from its first
-//! step on, that step is the turning point. A failure that no rule prevents has none, because a fault is a condition
-//! that the protocol should survive, and not its mistake.
+//! 1. Its node acts differently on the same input if it has the fix.
+//! 2. Of two replays that differ only in whether this step has the fix, one has the failure, at the same nodes, and
+//!    the other does not.
+//!
+//! If a step causes the failure, all later steps of both replays have the fix, so the mistake is the point of no return.
+//! A missed deadline can often be averted up to the last moment, which says little. There, the fix is applied for as
+//! short a [`Stretch`] as will do.
+//!
+//! A failure that no rule prevents has no turning point, because a fault is a condition that the protocol should survive.
 
-use super::acts::{self, Telling};
-use super::failure::Failure;
-use super::record::{Kind, Record, index_of};
-use super::rerun::{GoodRun, Outcome, Reruns};
-use super::statement::{Difference, StepFacts, Variation};
+use super::contrast::{self, BothWays};
+use super::record::index_of;
+use super::rerun::{GoodRun, Reruns};
+use super::statement::{Aspect, Difference, Stretch, Variation};
 use crate::erased::Erased;
-use crate::model::Presentation;
-use crate::world::Action;
+use crate::timeline::{Position, Timeline};
 
-/// Steps that are no further apart than this may only have changed places.
-const REORDER_STEPS: usize = 12;
-const REORDER_MS: u64 = 50;
-/// A message that is handled this much earlier or later in the other run is only delayed, and not missing.
-const DELAY_MS: u64 = 1_000;
-/// Once the runs differ in this many ways that a reader cannot see, they are no longer comparable.
-const UNSEEN_MAX: usize = 8;
+/// The number of later steps that are tried if the fix first changes only a node's bookkeeping.
+const SEQUELS_MAX: usize = 3;
 
 pub(super) struct Turn {
-    pub point: Point,
+    /// The index of the failing run's record that goes wrong.
+    pub index: usize,
+    pub difference: Difference,
+    /// With the fix in these steps the run holds, and without it in this one it fails.
+    pub evidence: Stretch,
+    /// The run that has the fix from the first of those steps on.
     pub good: GoodRun,
 }
 
-/// Where and how two runs first differ.
-pub(super) enum Point {
-    /// The good run differs at the failing run's record with this index.
-    Step { index: usize, difference: Difference },
-    /// The failing run lacks a step of the good run.
-    Missing { after_frame: usize, step: StepFacts },
+pub(super) async fn find(
+    reruns: Reruns<'_>,
+    timeline: &Timeline<Erased>,
+    fix: &Variation,
+    witnesses: &[usize],
+) -> Option<Turn> {
+    let suspects = suspects(&reruns, timeline, fix).await?;
+    let mut search = Search { reruns: reruns.for_stretches(), timeline, fix: fix.clone(), suspects };
+    let mut stretch = search.stretch(witnesses).await?;
+    // The same bug may strike in several places, and the step may belong to another of them.
+    if !search.needs(stretch, stretch.first_frame).await? {
+        search.fix.only_at.clone_from(&search.reruns.failure.found.nodes);
+        stretch = search.stretch(witnesses).await?;
+    }
+    search.turn(stretch).await
 }
 
-impl Turn {
-    fn is_at(&self, other: &Self) -> bool {
-        match (&self.point, &other.point) {
-            (Point::Missing { step: own, .. }, Point::Missing { step: its, .. }) => {
-                own.at_ms == its.at_ms && own.node == its.node
+/// The frames of the failing run's steps that the fix would change.
+async fn suspects(reruns: &Reruns<'_>, timeline: &Timeline<Erased>, fix: &Variation) -> Option<Vec<usize>> {
+    let records = &reruns.past.records[reruns.past.complete_from..];
+    let mut cursor = timeline.cursor(Position { frame: records.first()?.frame - 1, ..timeline.position() }).ok()?;
+    let mut frames = Vec::new();
+    for record in records.iter().take_while(|record| record.step.at_ms <= reruns.failure.at_ms()) {
+        reruns.fuel.spend().await;
+        if BothWays::take(&mut cursor, timeline, fix).is_some_and(|step| step.differs()) {
+            frames.push(record.frame);
+        }
+    }
+    Some(frames)
+}
+
+/// Its methods return `None` if nothing is established.
+struct Search<'a> {
+    reruns: Reruns<'a>,
+    timeline: &'a Timeline<Erased>,
+    fix: Variation,
+    suspects: Vec<usize>,
+}
+
+impl Search<'_> {
+    async fn holds(&mut self, stretch: Stretch) -> Option<bool> {
+        self.reruns.holds(&self.reruns.during(stretch, &self.fix)).await
+    }
+
+    /// Whether the run fails at the same nodes if a stretch lacks this step.
+    async fn needs(&mut self, stretch: Stretch, frame: usize) -> Option<bool> {
+        let variation = self.reruns.during(Stretch { except: Some(frame), ..stretch }, &self.fix);
+        let only_at = self.reruns.failure.found.nodes.clone();
+        Some(!self.reruns.holds(&Variation { only_at, ..variation }).await?)
+    }
+
+    /// A stretch that prevents the failure, but not without its first step.
+    async fn stretch(&mut self, witnesses: &[usize]) -> Option<Stretch> {
+        if self.reruns.failure.deadline_ms.is_some()
+            && let Some(stretch) = self.short_stretch(witnesses).await
+        {
+            return Some(stretch);
+        }
+        self.latest(&self.suspects.clone(), u64::MAX).await
+    }
+
+    /// A stretch up to `last_ms` that prevents the failure if it starts at one of these frames, but not at the next.
+    async fn latest(&mut self, frames: &[usize], last_ms: u64) -> Option<Stretch> {
+        let mut found = None;
+        let mut untried = frames;
+        while let Some(&first_frame) = untried.get(untried.len() / 2) {
+            let stretch = Stretch { last_ms, ..Stretch::onwards(first_frame) };
+            if self.holds(stretch).await? {
+                found = Some(stretch);
+                untried = &untried[untried.len() / 2 + 1..];
+            } else {
+                untried = &untried[..untried.len() / 2];
             }
-            _ => self.index().is_some() && self.index() == other.index(),
         }
+        found
     }
 
-    /// The frame of the good run's step at this point, if it has one.
-    pub fn good_frame(&self) -> Option<usize> {
-        match &self.point {
-            Point::Step { difference: Difference::Otherwise { other: step, .. }, .. } | Point::Missing { step, .. } => {
-                Some(step.frame)
+    /// A rule often acts long before it matters, as in an earlier election. So the search starts after as many scripted
+    /// actions as possible, but before the last witness: after that, a rule can only repair what has gone wrong.
+    async fn short_stretch(&mut self, witnesses: &[usize]) -> Option<Stretch> {
+        let past = self.reruns.past;
+        let witness_frame = witnesses.last().map_or(usize::MAX, |index| past.records[*index].frame);
+        let forks = past.forks.iter().map(|fork| fork.cursor.position().frame).filter(|frame| *frame < witness_frame);
+        let mut starts: Vec<usize> =
+            forks.filter_map(|fork| self.suspects.iter().copied().find(|frame| *frame > fork)).collect();
+        starts.dedup();
+        let rest = self.latest(&starts, u64::MAX).await?;
+        let stretch = self.shortened(rest).await?;
+        // Any change shifts the random delays and losses after it. If that alone averts the failure, the stretch shows nothing.
+        let control = Variation { is_reseeded: true, switches: Vec::new(), ..self.reruns.during(stretch, &self.fix) };
+        (!self.reruns.holds(&control).await?).then_some(stretch)
+    }
+
+    /// An early and short part of a stretch that prevents the failure too.
+    async fn shortened(&mut self, whole: Stretch) -> Option<Stretch> {
+        let alone = Stretch { last_frame: whole.first_frame, ..whole };
+        if self.holds(alone).await? {
+            return Some(alone);
+        }
+        let timeline = self.timeline;
+        let time_ms = |frame: usize| timeline.entry(frame).map_or(0, |entry| entry.at_ms);
+        let mut frames = self.suspects.clone();
+        frames.retain(|frame| *frame >= whole.first_frame);
+        // It may end just before any later suspect.
+        let mut ends: Vec<u64> = frames.iter().map(|frame| time_ms(*frame)).collect();
+        ends.dedup();
+        let mut last_ms = whole.last_ms;
+        let mut too_short = 0;
+        let mut long_enough = ends.len();
+        while too_short + 1 < long_enough {
+            let tried = (2 * too_short + 1).min(usize::midpoint(too_short, long_enough));
+            if self.holds(Stretch { last_ms: ends[tried] - 1, ..whole }).await? {
+                long_enough = tried;
+                last_ms = ends[tried] - 1;
+            } else {
+                too_short = tried;
             }
-            Point::Step { .. } => None,
         }
+        frames.retain(|frame| time_ms(*frame) <= last_ms);
+        self.latest(&frames, last_ms).await
     }
 
-    /// The index of the failing run's record that goes wrong, if one does.
-    pub fn index(&self) -> Option<usize> {
-        match self.point {
-            Point::Step { index, .. } => Some(index),
-            Point::Missing { .. } => None,
-        }
-    }
-}
-
-/// A rule often acts long before it matters, as in an earlier election. So the rules are switched as late as possible,
-/// but before the last witness: after that, a rule can only repair what has gone wrong.
-pub(super) async fn find(reruns: &mut Reruns<'_>, fix: &Variation, witnesses: &[usize]) -> Option<Turn> {
-    let witness_frame = witnesses.last().map_or(usize::MAX, |index| reruns.past.records[*index].frame);
-    let last_frame = last_chance(reruns, fix, witness_frame).await;
-    // Of several rules, one may change the start of the run without bearing on the failure.
-    if let Some(&fault) = reruns.faults().first()
-        && fix.switches.len() > 1
-        && let before_fault = reruns.without(vec![fault]).from_frame
-        && before_fault > last_frame
-        && let Some(turn) = compare(reruns, fix, before_fault).await
-    {
-        return Some(turn);
-    }
-    let late = compare(reruns, fix, last_frame).await;
-    if last_frame == 0 {
-        return late;
-    }
-    match (compare(reruns, fix, 0).await, late) {
-        (Some(early), Some(late)) if early.is_at(&late) => Some(early),
-        (Some(early), Some(late)) if is_same_mistake(&early, &late, reruns) => Some(early),
-        (early, late) => late.or(early),
-    }
-}
-
-/// The last fork at which switching the rules still prevents the failure, by binary search.
-async fn last_chance(reruns: &mut Reruns<'_>, fix: &Variation, witness_frame: usize) -> usize {
-    let mut frames: Vec<usize> = reruns.past.forks.iter().map(|fork| fork.cursor.position().frame).collect();
-    frames.retain(|frame| *frame < witness_frame);
-    let mut in_time = 0;
-    let mut too_late = frames.len();
-    while in_time + 1 < too_late {
-        let middle = in_time.midpoint(too_late);
-        match reruns.outcome(&Variation { from_frame: frames[middle], ..fix.clone() }).await {
-            Outcome::Holds { .. } => in_time = middle,
-            _ => too_late = middle,
-        }
-    }
-    frames[in_time]
-}
-
-/// Whether a node that makes no progress mishandles the same event at both turning points. Then the first one counts.
-fn is_same_mistake(early: &Turn, late: &Turn, reruns: &Reruns<'_>) -> bool {
-    let idle_step = |turn: &Turn| {
-        let Point::Step { index, difference: Difference::Otherwise { .. } } = turn.point else { return None };
-        let step = &reruns.past.records[index].step;
-        (step.key_fields.0 == step.key_fields.1 && !step.notes.is_empty()).then_some(step)
-    };
-    let Some((early, late)) = idle_step(early).zip(idle_step(late)) else { return false };
-    let progress = |fields: crate::node::KeyFields| (fields.role, fields.term, fields.leader, fields.committed);
-    // A plug-in's notes may all be of one kind.
-    reruns.failure.info.loaded.is_none()
-        && early.node == late.node
-        && early.key_fields.0.map(progress) == late.key_fields.0.map(progress)
-        && early.notes.iter().map(Erased::note_kind).eq(late.notes.iter().map(Erased::note_kind))
-}
-
-/// The turning point against the run in which the rules are switched after `from_frame`.
-async fn compare(reruns: &Reruns<'_>, fix: &Variation, from_frame: usize) -> Option<Turn> {
-    let good = reruns.good_run(Variation { from_frame, ..fix.clone() }).await?;
-    let (records, failure) = (&reruns.past.records, reruns.failure);
-    let first = records.partition_point(|record| record.frame <= from_frame);
-    if first < reruns.past.complete_from {
-        return None;
-    }
-    let mut alignment = Alignment { failing: of_nodes(&records[first..]), good: of_nodes(&good.records) };
-    let mut mismatches = std::iter::from_fn(|| alignment.next_mismatch()).take(UNSEEN_MAX);
-    let point = mismatches.find_map(|mismatch| point_of(mismatch, records, &good.records, failure))?;
-    Some(Turn { point, good })
-}
-
-/// The steps of nodes, the last first.
-fn of_nodes(records: &[Record]) -> Vec<&Record> {
-    records.iter().rev().filter(|record| record.step.node.is_some()).collect()
-}
-
-enum Mismatch<'a> {
-    Outcome { failing: &'a Record, good: &'a Record },
-    OnlyFailing(&'a Record),
-    OnlyGood(&'a Record),
-}
-
-/// Pairs the steps of two runs by their inputs. Both lists are used up from their ends.
-struct Alignment<'a> {
-    failing: Vec<&'a Record>,
-    good: Vec<&'a Record>,
-}
-
-impl<'a> Alignment<'a> {
-    /// The next step that has no twin in the other run, or whose twin does something else.
-    fn next_mismatch(&mut self) -> Option<Mismatch<'a>> {
-        loop {
-            let next_failing = self.failing.last().copied();
-            if let Some(good) = self.good.last().copied()
-                && twin(good, &self.failing).is_none()
-                && next_failing.is_none_or(|it| good.step.at_ms < it.step.at_ms || twin(it, &self.good).is_some())
-            {
-                self.good.pop();
-                if is_visible(good) {
-                    return Some(Mismatch::OnlyGood(good));
+    /// The turning point of a stretch, if a reader can be shown what differs there.
+    async fn turn(&mut self, evidence: Stretch) -> Option<Turn> {
+        let Reruns { past, failure, .. } = self.reruns;
+        let frame = evidence.first_frame;
+        let index = index_of(&past.records, frame)?;
+        let good = self.reruns.good_run(self.reruns.during(Stretch::onwards(frame), &self.fix)).await?;
+        let mut cursor = self.timeline.cursor(Position { frame: frame - 1, ..self.timeline.position() }).ok()?;
+        let before = cursor.world().clone();
+        let step = BothWays::take(&mut cursor, self.timeline, &self.fix)?;
+        let (own, fixed) = (&past.records[index..], &good.records[index_of(&good.records, frame)?..]);
+        let difference = contrast::of(&step, before, cursor.world(), own, fixed, failure);
+        // The fix may only keep a record here, such as a count of attempts, on which the node acts later.
+        if matches!(difference, None | Some(Difference::Value { aspect: Aspect::Timer { .. }, .. })) {
+            let sequels: Vec<_> = contrast::sequels(own, fixed, &step, failure).take(SEQUELS_MAX).collect();
+            for (sequel, difference) in sequels {
+                if let Some(evidence) = self.evidence_for(sequel, frame).await {
+                    return Some(Turn { index: index_of(&past.records, sequel)?, difference, evidence, good });
                 }
-                continue;
-            }
-            let failing = self.failing.pop()?;
-            match twin(failing, &self.good).map(|index| self.good.remove(index)) {
-                Some(good) if !is_same_outcome(failing, good) => return Some(Mismatch::Outcome { failing, good }),
-                None if is_visible(failing) => return Some(Mismatch::OnlyFailing(failing)),
-                _ => {}
             }
         }
+        Some(Turn { index, difference: difference?, evidence, good })
     }
-}
 
-/// The index of the step with the same input among the next few of the other run.
-fn twin(record: &Record, others: &[&Record]) -> Option<usize> {
-    let mut next = (0..others.len()).rev().take(REORDER_STEPS);
-    next.find(|index| {
-        let other = others[*index];
-        other.step.at_ms.abs_diff(record.step.at_ms) <= REORDER_MS && other.has_input_of(record)
-    })
-}
-
-fn is_visible(record: &Record) -> bool {
-    record.notes().next().is_some()
-        || !record.sent.is_empty()
-        || !record.changes().is_empty()
-        || !record.step.replies.is_empty()
-}
-
-/// The contents of messages and of the disk are not compared: they show in later steps.
-fn is_same_outcome(one: &Record, other: &Record) -> bool {
-    one.sent == other.sent
-        && one.step.replies == other.step.replies
-        && one.notes().eq(other.notes())
-        && (one.changes.is_none() || other.changes.is_none() || one.changes == other.changes)
-}
-
-/// What can be said of a mismatch; `None` if a reader would see the same thing happen in both runs.
-fn point_of(mismatch: Mismatch<'_>, records: &[Record], good: &[Record], failure: &Failure) -> Option<Point> {
-    let at = |record: &Record, difference| Some(Point::Step { index: index_of(records, record.frame)?, difference });
-    match mismatch {
-        Mismatch::Outcome { failing, good } => at(failing, acts::difference(failing, good, failure)?),
-        Mismatch::OnlyFailing(step) if step.kind == Kind::Step && !happens_in(good, step) => {
-            at(step, Difference::NotThen)
+    /// A stretch from `first_frame` that prevents the failure, but not without the step of `frame`.
+    async fn evidence_for(&mut self, frame: usize, first_frame: usize) -> Option<Stretch> {
+        for last_frame in [usize::MAX, frame] {
+            let stretch = Stretch { last_frame, ..Stretch::onwards(first_frame) };
+            if self.needs(stretch, frame).await? && self.holds(stretch).await? {
+                return Some(stretch);
+            }
         }
-        Mismatch::OnlyGood(step) if step.step.at_ms <= failure.at_ms() => {
-            let step = at_marked_node(step, good, failure);
-            let after = records.iter().rfind(|record| record.step.at_ms < step.step.at_ms || record.frame == 1)?;
-            let after_frame = after.frame.max(last_shared_frame(records, good, step));
-            let facts = acts::of_step(step, failure, Telling::Brief);
-            (!happens_in(records, step)).then_some(Point::Missing { after_frame, step: facts })
-        }
-        _ => None,
+        None
     }
-}
-
-/// The failing run's last step at the time of a missing one that the good run takes before it. Where time stands still,
-/// only this places the missing step.
-fn last_shared_frame(records: &[Record], good: &[Record], missing: &Record) -> usize {
-    let is_at_once = |record: &&Record| record.step.at_ms == missing.step.at_ms;
-    let earlier = good.iter().filter(is_at_once).take_while(|record| record.frame < missing.frame);
-    let mut failing = records.iter().filter(is_at_once);
-    let mut frame = 0;
-    for step in earlier {
-        let mut rest = failing.clone();
-        if let Some(shared) = rest.find(|record| record.has_input_of(step)) {
-            frame = shared.frame;
-            failing = rest;
-        }
-    }
-    frame
-}
-
-/// Whether a run has the same input, or the same notes at the same node, at about the time of a step.
-fn happens_in(run: &[Record], step: &Record) -> bool {
-    let apart_ms = if matches!(step.step.action, Action::Fire { .. }) { REORDER_MS } else { DELAY_MS };
-    let mut near = run.iter().filter(|other| other.step.at_ms.abs_diff(step.step.at_ms) <= apart_ms);
-    near.any(|other| acts::has_event_of(other, step))
-}
-
-/// Of the nodes that take a step like this one at this moment, prefers one that shows the failure.
-fn at_marked_node<'a>(first: &'a Record, good: &'a [Record], failure: &Failure) -> &'a Record {
-    let last_ms = (first.step.at_ms + REORDER_MS).min(failure.at_ms());
-    let mut at_once = good.iter().filter(|record| record.frame >= first.frame && record.step.at_ms <= last_ms);
-    let is_marked = |record: &Record| record.step.node.is_some_and(|node| failure.found.nodes.contains(&node));
-    let alike = at_once.find(|record| {
-        is_marked(record) && !first.note_kinds().is_empty() && record.note_kinds() == first.note_kinds()
-    });
-    alike.unwrap_or(first)
 }

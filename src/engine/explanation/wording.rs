@@ -2,10 +2,11 @@
 
 use super::acts::{fault_noun, is_bare};
 use super::failure::Failure;
+use super::mistake::of_value;
 use super::outline::is_mistake;
 use super::phrases::{negated, of_acts, shown_change};
 use super::record::{Change, Record, record_at};
-use super::statement::{Act, Difference, Line, Needs, Remark, Statements, StepFacts, Subject, Variation};
+use super::statement::{Difference, Line, Needs, Remark, Statements, StepFacts, Subject, Variation};
 use super::{ChainEvent, Explanation};
 use crate::collections::sort_by_key;
 use crate::erased::Erased;
@@ -60,6 +61,15 @@ fn distance(frame: usize, line: &ChainEvent) -> String {
     }
 }
 
+fn with_rules(variation: &Variation) -> &'static str {
+    match variation.switches[..] {
+        [(_, true)] => "With the rule on",
+        [(_, false)] => "With the rule off",
+        _ if variation.switches.iter().all(|(_, on)| *on) => "With the rules on",
+        _ => "With the rules switched",
+    }
+}
+
 impl Writer<'_> {
     pub fn explanation(&self, statements: Statements) -> Explanation {
         let rules = statements.fix.iter().flat_map(|fix| &fix.switches);
@@ -104,14 +114,6 @@ impl Writer<'_> {
         let failure = self.failure;
         let mut event = match &line.subject {
             Subject::Steps(steps) => self.steps(steps),
-            Subject::Missing { after_frame, step, variation } => {
-                let record = record_at(self.good, step.frame);
-                let main = step.acts.iter().find(|act| matches!(act, Act::Note { .. })).unwrap_or(&step.acts[0]);
-                let text = self.text(vec![negated(record, main, failure)], "");
-                let event = ChainEvent::at(*after_frame, step.at_ms, text);
-                let instead = self.text(self.phrases(self.good, step), &self.condition(variation, &event));
-                ChainEvent { instead, ..event }
-            }
             Subject::EarlierAssertion { frame, at_ms } => {
                 let headline = failure.earlier.as_ref().map_or("", |earlier| &earlier.headline);
                 let instead = "This is the first assertion that fails.".to_owned();
@@ -189,19 +191,12 @@ impl Writer<'_> {
             let step = &record_at(self.records, *frame).step;
             return format!("Without the {} at {}, ", fault_noun(&step.action).unwrap_or("action"), clock(step.at_ms));
         }
-        let condition = match variation.switches[..] {
-            [(_, true)] => "With the rule on",
-            [(_, false)] => "With the rule off",
-            _ if variation.switches.iter().all(|(_, on)| *on) => "With the rules on",
-            _ => "With the rules switched",
-        };
-        // A replay from the start takes another course. The switch comes just before the next scripted action.
-        match self.records.iter().find(|record| record.frame > variation.from_frame) {
-            Some(next) if variation.from_frame > 0 && next.step.at_ms > 0 => {
-                format!("{condition} from {}, ", clock(next.step.at_ms))
-            }
-            Some(next) if variation.from_frame > 0 => format!("{condition} from {}, ", distance(next.frame, event)),
-            _ => format!("{condition}, "),
+        let condition = with_rules(variation);
+        // A replay from the start takes another course.
+        match variation.stretch.map(|stretch| record_at(self.records, stretch.first_frame)) {
+            Some(first) if event.time_ms > 0.0 => format!("{condition} from {}, ", clock(first.step.at_ms)),
+            Some(first) => format!("{condition} from {}, ", distance(first.frame, event)),
+            None => format!("{condition}, "),
         }
     }
 
@@ -261,8 +256,8 @@ impl Writer<'_> {
                 self.text(self.phrases(self.good, step), &opening)
             }
             Remark::Warning(warning) => warning.clone(),
-            Remark::Instead { frame, difference, variation } => {
-                self.instead(record_at(self.records, *frame), difference, &self.condition(variation, event), is_alone)
+            Remark::Instead { frame, difference, variation, .. } => {
+                self.instead(record_at(self.records, *frame), difference, with_rules(variation))
             }
         }
     }
@@ -280,22 +275,22 @@ impl Writer<'_> {
         self.sentence(fault.node(), say(template, &[&place, &fault_noun(&fault.step.action).unwrap_or("fault"), &at]))
     }
 
-    fn instead(&self, own: &Record, difference: &Difference, condition: &str, is_alone: bool) -> String {
+    fn instead(&self, own: &Record, difference: &Difference, condition: &str) -> String {
+        let mut opening = format!("{condition}, ");
         let described = match difference {
             Difference::Otherwise { other, omits } => {
                 let omitted = omits.iter().map(|act| negated(own, act, self.failure));
                 self.phrases(self.good, other).into_iter().chain(omitted).collect()
             }
-            Difference::NotThen => {
-                let template = match own.step.action {
-                    Action::Fire { .. } => "this timer ^do not run out at @ now",
-                    _ if is_alone => "this ^do not happen now",
-                    _ => "this ^do not happen at @ now",
-                };
-                vec![(own.step.node, say(template, &[]))]
+            Difference::Value { aspect, own: wrong, good } => {
+                vec![(own.step.node, of_value(aspect, wrong, good, self.failure).right)]
+            }
+            Difference::Stalls { later, .. } => {
+                opening += &format!("at {} ", clock(later.at_ms));
+                self.phrases(self.good, later)
             }
         };
-        self.text(described, condition)
+        self.text(described, &opening)
     }
 
     fn needs(&self, needs: &Needs) -> String {

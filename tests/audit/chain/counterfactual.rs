@@ -3,16 +3,23 @@
 
 use std::rc::Rc;
 
+use consensus_lab::erased::Erased;
 use consensus_lab::lab::ChainEvent;
-use consensus_lab::lab::chain_statement::{Act, Difference, Line, Remark, StepFacts, Subject, Variation};
+use consensus_lab::lab::chain_statement::{Act, Aspect, Difference, Line, Remark, StepFacts, Stretch, Variation};
+use consensus_lab::model::Presentation;
+use consensus_lab::node::fingerprint_of;
+use consensus_lab::scenario::Claim;
 
 use super::Chain;
 use super::remarks::own_frame;
 use super::steps::{Taken, find_like, verify};
 use crate::faults::is_fault;
-use crate::history::{Frame, History};
+use crate::history::kind_of;
 use crate::report::{Check, Report, Verdict};
-use crate::variation::Replay;
+use crate::variation::{Failure, Replay, marked};
+
+/// A violation that comes this much later still counts.
+const POSTPONED_MS: u64 = 2_000;
 
 pub fn check(chain: &Chain, report: &mut Report) {
     let explanation = chain.explanation;
@@ -24,12 +31,10 @@ pub fn check(chain: &Chain, report: &mut Report) {
         if !event.instead.is_empty() {
             report.add(Check::Highlight, &text, highlight(chain, line, event));
         }
-        if let Subject::Missing { after_frame, step, variation } = &line.subject {
-            report.add(Check::Missing, &text, missing(chain, *after_frame, step, variation));
-        }
         for remark in &line.remarks {
             match remark {
-                Remark::Instead { frame, difference, variation } => {
+                Remark::Instead { frame, difference, variation, evidence } => {
+                    report.add(Check::Mistake, &text, mistake(chain, *frame, variation, *evidence));
                     report.add(Check::Instead, &text, instead(chain, line, *frame, difference, variation));
                 }
                 Remark::Awaited { step, variation } => {
@@ -60,8 +65,20 @@ fn without_failure(chain: &Chain, variation: &Variation) -> Result<Rc<Replay>, S
         ensure!(*frame > variation.from_frame && chain.run.is_scripted(*frame), "frame {frame} cannot be left out");
     }
     let replay = chain.replay(variation);
-    ensure!(!replay.has_failure, "{:?} fails in the other run too: {variation:?}", chain.failure);
+    ensure!(
+        !replay.has_failure || is_elsewhere(chain, &replay, variation),
+        "{:?} fails in the other run too: {variation:?}",
+        chain.failure
+    );
     Ok(replay)
+}
+
+/// Whether an assertion about a property fails only at other nodes than those that count.
+fn is_elsewhere(chain: &Chain, replay: &Replay, variation: &Variation) -> bool {
+    let Failure::Assertion(index) = chain.failure else { return false };
+    let Claim::Property(property) = chain.run.scenario.expectations[index].claim else { return false };
+    let nodes = marked(&replay.history, property, chain.explanation.time_ms as u64);
+    nodes.is_some_and(|nodes| variation.only_at.iter().any(|node| !nodes.contains(node)))
 }
 
 fn fix(chain: &Chain, variation: &Variation) -> Verdict {
@@ -88,18 +105,20 @@ fn highlight(chain: &Chain, line: &Line, event: &ChainEvent) -> Verdict {
     Ok(())
 }
 
-/// The frames after `since` that have this time.
-fn at_time(history: &History, since: usize, at_ms: u64) -> &[Frame] {
-    let frames = history.between(since, usize::MAX);
-    &frames[frames.partition_point(|it| it.step.at_ms < at_ms)..frames.partition_point(|it| it.step.at_ms <= at_ms)]
-}
-
-fn missing(chain: &Chain, after_frame: usize, step: &StepFacts, variation: &Variation) -> Verdict {
-    let replay = without_failure(chain, variation)?;
-    let model = verify(&replay.history, step)?;
-    ensure!(step.at_ms >= chain.history.time_ms(after_frame), "it is due before frame {after_frame}");
-    let found = find_like(chain.history, at_time(chain.history, after_frame, step.at_ms), model, &step.acts);
-    ensure!(found.is_none(), "the failing run does that at frame {found:?}");
+fn mistake(chain: &Chain, frame: usize, variation: &Variation, evidence: Stretch) -> Verdict {
+    let failure_ms = chain.explanation.time_ms as u64;
+    let with = Variation { from_frame: 0, stretch: Some(evidence), until_ms: failure_ms, ..variation.clone() };
+    without_failure(chain, &with)?;
+    let stretch = Some(Stretch { except: Some(frame), ..evidence });
+    let until_ms = match chain.failure {
+        Failure::Property(_) => chain.run.scenario.end_ms().max(failure_ms + POSTPONED_MS),
+        Failure::Assertion(_) => variation.until_ms,
+    };
+    let replay = chain.replay(&Variation { stretch, until_ms, ..with });
+    // The deadline of a liveness property may have moved beyond the end of the run.
+    let is_waiting =
+        matches!(chain.failure, Failure::Property(index) if marked(&replay.history, index, failure_ms).is_some());
+    ensure!(replay.has_failure || is_waiting, "the run holds whether or not frame {frame} has the fix: {evidence:?}");
     Ok(())
 }
 
@@ -118,15 +137,54 @@ fn instead(chain: &Chain, line: &Line, frame: usize, difference: &Difference, va
         Difference::Otherwise { other, omits } => {
             otherwise(failing, verify(&replay.history, other)?, &other.acts, omits)
         }
-        Difference::NotThen => {
-            let told = line.steps().iter().find(|step| step.frame == frame).expect("it is the line's own");
-            verify(chain.history, told)?;
-            let frames = at_time(&replay.history, variation.from_frame, failing.frame.step.at_ms);
-            let found = find_like(&replay.history, frames, failing, &told.acts);
-            ensure!(found.is_none(), "the other run does that at the same time, at its frame {found:?}");
-            Ok(())
+        Difference::Value { aspect, own, good } => {
+            ensure!(own != good, "it names no difference");
+            let other = Taken { history: &replay.history, frame: replay.history.frame(frame)? };
+            value([failing, other], aspect, [own, good])
+        }
+        Difference::Stalls { column, later } => {
+            let node = later.node.filter(|_| later.node == failing.frame.step.node).ok_or("it is another node")?;
+            let [was, now] = [frame - 1, frame].map(|number| chain.history.cell(number, node, *column));
+            ensure!(was == now, "the failing step changes that cell");
+            verify(&replay.history, later).map(drop)
         }
     }
+}
+
+/// Checks the texts of a cell. Of a message, a timer or a disk, it checks that the two steps leave different ones.
+fn value(steps: [Taken; 2], aspect: &Aspect, texts: [&Option<String>; 2]) -> Verdict {
+    let node = steps[0].frame.step.node.ok_or("no node takes the step")?;
+    ensure!(steps[0].frame.trigger() == steps[1].frame.trigger(), "the other step has another event");
+    let machines = steps.map(|it| it.frame.world.machine(node).expect("it has taken a step"));
+    let differs = match aspect {
+        Aspect::Cell { column, .. } => {
+            let cells = steps.map(|it| it.history.cell(it.frame.number, node, *column));
+            // A step that a crash cuts short leaves no cells.
+            for (cell, text) in cells.iter().zip(texts).filter_map(|(cell, text)| cell.as_ref().zip(text.as_ref())) {
+                ensure!(cell.text == *text || (cell.values.is_empty() && text.is_empty()), "the cell is {cell:?}");
+            }
+            true
+        }
+        Aspect::Saved { .. } => fingerprint_of(machines[0].disk()) != fingerprint_of(machines[1].disk()),
+        Aspect::Message { kind, to } => {
+            let [own, good] = steps.map(|step| {
+                let sent = step.frame.envelopes().filter(|it| it.to == *to && kind_of(it) == *kind);
+                sent.map(|it| &it.content).collect::<Vec<_>>()
+            });
+            own != good
+        }
+        Aspect::Timer { title } => {
+            let roster = steps[0].frame.world.roster();
+            let [own, good] = machines.map(|machine| {
+                let named = machine.timers().filter(|(timer, _)| Erased::timer_title(timer, roster) == *title);
+                named.map(|(_, state)| state.due_ms).collect::<Vec<_>>()
+            });
+            own != good
+        }
+    };
+    // On a slow disk, the effects are still waiting.
+    ensure!(differs || machines[0].flushes().ne(machines[1].flushes()), "both steps have the same {aspect:?}");
+    Ok(())
 }
 
 fn otherwise(failing: Taken, other: Taken, adds: &[Act], omits: &[Act]) -> Verdict {

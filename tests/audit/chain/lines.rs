@@ -38,8 +38,6 @@ pub fn check(chain: &Chain, report: &mut Report) {
                 report.add(Check::EarlierAssertion, text, earlier_assertion(chain, *frame, *at_ms));
             }
             Subject::Deadline { at_ms, is_end } => report.add(Check::Deadline, text, deadline(chain, *at_ms, *is_end)),
-            // `counterfactual` checks it.
-            Subject::Missing { .. } => {}
         }
     }
 }
@@ -64,7 +62,6 @@ fn whole(chain: &Chain) -> Verdict {
 fn places(chain: &Chain, line: &Line) -> Vec<Place> {
     match &line.subject {
         Subject::Steps(steps) => steps.iter().map(|step| Place { frame: step.frame, at_ms: step.at_ms }).collect(),
-        Subject::Missing { after_frame, step, .. } => vec![Place { frame: *after_frame, at_ms: step.at_ms }],
         Subject::EarlierAssertion { frame, at_ms } => vec![Place { frame: *frame, at_ms: *at_ms }],
         Subject::Deadline { at_ms, .. } => vec![Place { frame: chain.explanation.frame, at_ms: *at_ms }],
     }

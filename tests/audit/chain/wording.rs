@@ -113,13 +113,11 @@ fn subject(chain: &Chain, line: &Line, event: &ChainEvent) -> Verdict {
     ensure!(!text.is_empty(), "the line has no text");
     let is_end = matches!(line.subject, Subject::Deadline { is_end: true, .. });
     ensure!(text.contains("The run ends") == is_end, "the text and the statement disagree on the end of the run");
-    let has_instead = matches!(line.subject, Subject::Missing { .. })
-        || line.remarks.iter().any(|remark| matches!(remark, Remark::Instead { .. }));
+    let has_instead = line.remarks.iter().any(|remark| matches!(remark, Remark::Instead { .. }));
     let is_assertion = matches!(line.subject, Subject::EarlierAssertion { .. });
     ensure!(is_assertion || event.instead.is_empty() != has_instead, "`instead` and its statement disagree");
     match &line.subject {
         Subject::Steps(steps) => names_steps(chain, text, steps),
-        Subject::Missing { step, .. } => names(chain, text, step.node),
         Subject::EarlierAssertion { .. } | Subject::Deadline { .. } => Ok(()),
     }
 }
