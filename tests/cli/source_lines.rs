@@ -73,6 +73,9 @@ fn writer() -> String {
           log.splice(0, 1, 'y', 'x'); //: write log: (2) → y x
           log.sort(); //: write log: y x → x y
           delete s.seen.a; //: write seen.a: 1 → –
+          s.n = Math.max(s.n, -1); //: write n stays 0
+          s.log[s.log.length - 1] ||= 'z'; //: write log.1 stays y
+          entry.v = 2;
           Object.freeze(s.seen);
           Object.assign(s, { done: less(0, 1), n: s.seen.b }); //: write done: false → true; n: 0 → 2
           persist(ctx, s); //: call calls persist
@@ -251,11 +254,12 @@ fn a_field_that_is_read_is_shown_with_any_table() {
     for (columns, column, values) in [
         ("choice: (s) => s.value", "choice", ""),
         ("value: { detail: true }", "value", ""),
-        ("ready: (s) => s.value !== null", "state.value", "x––x–y"),
+        ("ready: { title: 'Value', value: (s) => s.value !== null }", "state.value", "x––x–y"),
     ] {
         let source = picker(&format!("{AGREE} columns: {{ count: {{}}, {columns} }},"));
         let explanation = explain_with("", "columns", &source, PICKS);
         assert_eq!(reads(&explanation), format!("{column} ac"));
+        assert_eq!(text(&explanation["reads"][0]["title"]).to_lowercase(), column);
         let texts = list(&explanation["reads"][0]["values"]).iter().map(|it| text(&it["text"]));
         assert_eq!(String::from_iter(texts), values);
         let changes = list(&explanation["steps"]).iter().flat_map(|step| list(&step["changes"]));

@@ -13,6 +13,8 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
   const PROBE_BYTES = 400;
   const TEXTS_PER_LINE_MAX = 8;
   const VALUE_CHARS_MAX = 60;
+  /** How deep in the state an assignment that changes nothing is recognised. */
+  const DEPTH_MAX = 3;
 
   /**
    * What happens at a line. A write has its field and values, and a send its kind of message and its receiver.
@@ -121,11 +123,11 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
     return frames.at(-1)?.line ?? handler.mark.line;
   }
 
-  function builtState() {
+  /** Evaluates a probe's expression. Its variable may not be declared yet, or may have changed. */
+  function evaluated(expression) {
     try {
-      return handler.variable();
+      return unprobed(expression);
     } catch {
-      // Its declaration has not run yet.
       return undefined;
     }
   }
@@ -148,7 +150,7 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
       handler = undefined;
       return false;
     }
-    if (handler.variable) markNewState(builtState());
+    if (handler.variable) markNewState(evaluated(handler.variable));
     const { state } = handler;
     const json = state && unprobed(() => jsonOf(state));
     if (json === handler.json) return true;
@@ -162,6 +164,30 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
       else step.marks.push({ line, kind: 'write', text: '', field, before: before[field], after: after[field] });
     }
     return true;
+  }
+
+  /** The keys that lead from a value to an object within it. */
+  function pathTo(object, value, depth = 0) {
+    if (value === object) return [];
+    if (!isObject(value) || depth === DEPTH_MAX) return undefined;
+    for (const [key, item] of entries(value)) {
+      const rest = pathTo(object, item, depth + 1);
+      if (rest) return [key, ...rest];
+    }
+    return undefined;
+  }
+
+  /** Marks an assignment that leaves a field of the state as it was, which may be the very bug. */
+  function markUnchanged(target) {
+    const { state } = handler;
+    const text = evaluated(() => {
+      const [object, key] = target();
+      const path = Object.hasOwn(object, key) && pathTo(object, state);
+      return path && `${[...path, key].join('.')} stays ${cut(textOf(dataOf(object[key]), key))}`;
+    });
+    if (!text) return;
+    const line = markCallers();
+    step.marks.push({ line, kind: 'write', text });
   }
 
   /** Marks a `return` that has no effect of its own: a guard, or the result of a comparison. */
@@ -197,6 +223,9 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
       const frame = handler.frames.at(-1);
       frame.isLineIdle ||= line !== frame.line;
       frame.line = line;
+    },
+    assigned(target) {
+      if (markWrites() && handler.frames.at(-1).isLineIdle) markUnchanged(target);
     },
     result(value) {
       if (markWrites()) markResult(value);

@@ -5,6 +5,8 @@
 //!
 //! This is no full parser. If it misreads a source, the copy does not load or takes a different step, and is not used.
 
+use std::ops::Range;
+
 use super::tokens::{Kind, Token, tokens};
 use crate::wire::quoted;
 
@@ -150,10 +152,39 @@ impl<'s> Writer<'s> {
                 return Some(());
             }
             "return" => self.return_statement()?,
-            _ => self.sequence()?,
+            _ => {
+                let target = self.assigned_field();
+                self.sequence()?;
+                if let Some(target) = target {
+                    self.write(&format!(";$probe.assigned(()=>{target})"));
+                }
+            }
         }
         self.skip(";");
         Some(())
+    }
+
+    /// `[s.next,from]` if the next statement assigns to `s.next[from]`. `None` if evaluating that again might call code.
+    fn assigned_field(&self) -> Option<String> {
+        let is_plain = |token: Token<'_>| {
+            (token.kind == Kind::Word && token.ends_value) || [".", "[", "]", "+", "-"].contains(&token.text)
+        };
+        let code = |range: Range<usize>| {
+            let texts = range.map(|index| self.token(index)).map(|token| is_plain(token).then_some(token.text));
+            texts.collect::<Option<Vec<_>>>().map(|texts| texts.join(" "))
+        };
+        let mut last_access = None;
+        let mut end = self.at + 1;
+        while [".", "["].contains(&self.token(end).text) {
+            last_access = Some(end);
+            end = if self.token(end).opens() { self.token(end).partner + 1 } else { end + 2 };
+        }
+        let equals = (end..).find(|index| !["+", "-", "*", "|", "&", "??"].contains(&self.token(*index).text))?;
+        let is_assignment = self.token(equals).text == "=" && self.token(equals + 1).text != "=";
+        let access = last_access.filter(|_| is_assignment && self.peek().kind == Kind::Word)?;
+        let key =
+            if self.token(access).opens() { code(access + 1..end - 1)? } else { quoted(self.token(access + 1).text) };
+        Some(format!("[{},{key}]", code(self.at..access)?))
     }
 
     /// A keyword, and any parentheses after it.

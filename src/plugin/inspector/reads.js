@@ -149,6 +149,12 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, judge, titl
     return column && columns().indexOf(column);
   }
 
+  /** A heading that no column has. */
+  function titleOf(field) {
+    const isTaken = columns().some(([id, { title = titled(id) }]) => title === titled(field));
+    return isTaken ? `state.${field}` : titled(field);
+  }
+
   /** The run in which each node keeps its first value of a field. */
   function frozen(field) {
     return run.map((entry) => {
@@ -203,7 +209,7 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, judge, titl
     const direct = sourcesOf(ofStates);
     const observed = readsHistory ? sourcesOf(observeRun(initialHistory)).all : [];
     const all = [...new Set([...direct.all, ...observed])].filter(Boolean);
-    const candidates = all.map((field) => ({ field, title: titled(field), column: columnOf(field), nodes: [] }));
+    const candidates = all.map((field) => ({ field, title: titleOf(field), column: columnOf(field), nodes: [] }));
     fields = candidates;
     yield;
 
