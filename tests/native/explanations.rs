@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use consensus_lab::Registry;
+use consensus_lab::lab::failure_step::FailureStep;
 use consensus_lab::lab::{Explanation, Lab, diagnose_with};
 use consensus_lab::plugin::{Interpreter, Loader};
 use consensus_lab::scenario::read_with;
@@ -15,6 +16,26 @@ const OLD_HOST: &str = include_str!("../scenarios/watercraft/w-09-old-host-asks.
 const VOTE_ONCE: &str = include_str!("../scenarios/raft/r-vote-once.txt");
 const NO_MAJORITY: &str =
     "protocol raft\nnodes a b c\nseed 1\nat 8s crash a\nat 8s crash b\nat 9s write x=1 at c\nrun 12s\n";
+
+/// A rule prevents these failures, but no step can be shown to be the mistake.
+const WITHOUT_MISTAKE: [&str; 13] = [
+    // The rule changes what the property requires.
+    "count_absent",
+    "durable_pool",
+    // It wakes a timer, and changes no step.
+    "i-40-gossip",
+    "i-40d-gossip-mends",
+    "r-rotate-leader",
+    // It changes only state that has no column.
+    "keep_promises",
+    "d-fast-clock",
+    "vr/r-grow-waits",
+    "client_sessions",
+    "r-client-sessions",
+    "f-compare-and-set-duplicated",
+    "f-session-retry",
+    "lesson-retry",
+];
 
 fn explain(lab: &dyn Lab) -> Explanation {
     let failure = lab.main_failure().expect("the run fails");
@@ -58,10 +79,9 @@ fn every_shipped_failure_has_a_red_table_a_headline_and_a_chain_in_plain_words()
         );
         assert_eq!(chain.last().map(|event| event.frame), Some(*frame), "{name}");
         assert!(chain.iter().filter(|event| !event.instead.is_empty()).count() <= 1, "{name}");
-        let has_turning_point = chain.iter().any(|event| !event.instead.is_empty());
-        // There, the rule changes only the disk of a node that never restarts, or a round that never begins.
-        let is_invisible = name.ends_with("durable_pool.txt") || name.ends_with("count_absent.txt");
-        assert!(has_turning_point || explanation.rules.is_empty() || is_invisible, "{name}: {chain:#?}");
+        let has_turning_point = explanation.tables.iter().any(|table| !table.instead.is_empty());
+        let is_listed = WITHOUT_MISTAKE.iter().any(|it| name.trim_end_matches(".txt").ends_with(it));
+        assert!(explanation.rules.is_empty() || has_turning_point != is_listed, "{name}: {chain:#?}");
         let lines = chain.iter().flat_map(|event| [&event.text, &event.detail, &event.instead]);
         let assertions = read(script).expect("the script is valid").expectations;
         for text in lines.chain([headline, requirement]) {
@@ -213,39 +233,45 @@ fn a_fault_that_only_shifts_a_recurring_failure_is_not_called_needed() {
 }
 
 #[test]
-fn a_liveness_failure_names_the_nodes_that_are_left_in_an_old_term() {
-    let chain = chain_of(include_str!("../audit/cases/left-in-an-old-term.txt"));
-    assert!(chain.contains("“Term” is now 1 at a, c and f, 21 at b, e and g"), "{chain}");
+fn a_liveness_failure_shows_the_terms_if_nodes_are_left_in_an_old_one() {
+    let explanation = explain(&*played(include_str!("../audit/cases/left-in-an-old-term.txt")));
+    assert!(explanation.columns[..3].contains(&"term"), "{:?}", explanation.columns);
 }
 
-/// The chain of a planted bug's witness. The bug is hard-coded, so no rule gives the turning point away.
-fn chain_of_planted(code: &str, rule: &str) -> String {
+/// The rows of a planted bug's witness. The bug is hard-coded, so no rule gives the turning point away.
+fn rows_of_planted(code: &str, rule: &str) -> Vec<FailureStep> {
     let code = code.replace(&format!("ctx.rules.{rule}"), "false");
     let plugin = Loader::with_linked_engine(Interpreter).load(code.as_bytes());
     let registry = plugin.and_then(|it| it.register(Registry::new())).unwrap_or_else(|failure| panic!("{failure}"));
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/audit/witnesses/{rule}.txt"));
     let script = std::fs::read_to_string(path).expect("the bug has a witness");
     let scenario = read_with(&registry, &script, None).expect("the script is valid");
-    texts(&Explanation::of(&scenario, 1).expect("the run fails")).join("\n")
+    Explanation::of(&scenario, 1).expect("the run fails").steps
 }
 
 #[test]
-fn a_plug_ins_chain_gives_the_fields_and_cells_that_decide() {
+fn a_plug_ins_rows_give_the_fields_and_cells_that_decide() {
     let (raft, abd) = (include_str!("../planted/raft.js"), include_str!("../planted/abd.js"));
     let (twochain, lwt) =
         (include_str!("../planted/published/twochain.js"), include_str!("../planted/published/lwt.js"));
     let cases: [(&str, &str, &[&str]); 6] = [
-        (raft, "commit_to_last_new", &["no entries and commit 1"]),
-        (raft, "commit_own_term", &["c wins term 7", "“Log” is now (3,y) at b and c, and (5,x) at a"]),
-        (raft, "vote_term_check", &["with term 11 and wins term 12", "keeps its “Term” at 12"]),
-        (abd, "write_back", &["“Value” is now x at a and b, and y at c"]),
+        (raft, "commit_to_last_new", &["entries: –, commit: 1"]),
+        (raft, "commit_own_term", &["c wins term 7", "Log: (3,y)", "Log: (5,x)"]),
+        (raft, "vote_term_check", &["term: 11", "wins term 12"]),
+        (abd, "write_back", &["Value: x", "Value: y"]),
         (twochain, "consecutive_views", &["block 3 on block 0", "block 5 on block 1", "block 8 on block 3"]),
         (lwt, "no_blind_retry", &["proposes 1 in ballot 50"]),
     ];
     for (code, rule, parts) in cases {
-        let chain = chain_of_planted(code, rule);
+        let mut texts = Vec::new();
+        for row in rows_of_planted(code, rule) {
+            texts.extend(row.input.fields.iter().map(ToString::to_string));
+            texts.extend(row.changes.iter().map(|change| format!("{}: {}", change.title, change.after)));
+            texts.extend(row.notes);
+        }
+        let rows = texts.join(", ");
         for part in parts {
-            assert!(chain.contains(part), "{rule} lacks “{part}”:\n{chain}");
+            assert!(rows.contains(part), "{rule} lacks “{part}”:\n{rows}");
         }
     }
 }

@@ -18,6 +18,7 @@ mod explanations;
 mod golden;
 mod histories;
 mod itchain_timers;
+mod mistakes;
 mod notes;
 mod properties;
 mod recovery;
