@@ -135,14 +135,14 @@ eachBrowser.slow('x scrolls a long table to its red cell', async ({ open }) => {
 
 eachBrowser('Why gives way to another tab until x is pressed, and has the only replay button', async ({ open }) => {
   const page = await atFailure(open, 'raft/b-11b-two-leaders', 'state', LAPTOP);
-  await untilChain(page);
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.show-steps'));
   const replays = async () =>
     (await textsOf(page, 'button')).filter((words) => /replay (with |$)|and replay/i.test(words));
   assert.equal((await replays()).length, 1);
   // On a ladder the panel keeps to the script's rule, and does not claim that it prevents this earlier violation.
   assert.equal(await textOf(page, '.explanation-remedy .label'), 'The rule that the script names');
   assert.equal(await textOf(page, '.explanation-remedy p'), 'A leader steps down on a higher term.');
-  assert.deepEqual(await textsOf(page, '.explanation details[open], .causes .detail'), []);
+  assert.deepEqual(await textsOf(page, '.explanation details[open], .causes'), []);
 
   await tool(page, 'faults');
   await ask(page, (element) => element.step(1));
@@ -153,7 +153,7 @@ eachBrowser('Why gives way to another tab until x is pressed, and has the only r
 
 eachBrowser('a slide has the explanation beside its table and picture', async ({ open }) => {
   const page = await atFailure(open, 'raft/b-11b-two-leaders', 'state', LAPTOP);
-  await untilChain(page);
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.show-steps'));
   await page.click('#present');
   await page.waitForSelector('#lab[data-present]');
   await drawn(page);

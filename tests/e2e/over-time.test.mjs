@@ -224,7 +224,12 @@ eachBrowser.slow(
     const script = `protocol raft\nnodes ${nodes}\nspacing 0ms\nat 10ms force no_leader at n24
 expect at 1s role n19 is leader\nrun 1s\nverdict broken`;
     await ask(page, (element, text) => Object.assign(element, { script: text }).ready.then(() => {}), script);
-    await showFailure(page);
+    await view(page, 'over-time');
+    await page.keyboard.press('x');
+    // No rule prevents this failure, so it opens on its steps.
+    await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.step.is-failure[aria-current]'));
+    await press(page, '.all-tables');
+    await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-failing[aria-current] table'));
     assert.match(await textOf(page, '.moment.is-failing tr:has(.tone-leader) th'), /^n24/);
     assert.ok((await textsOf(page, '.moment.is-failing tbody th')).includes('n19'));
     assert.match(await textOf(page, '.moment.is-failing .more-rows'), /^\d+ more nodes$/);

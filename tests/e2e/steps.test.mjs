@@ -39,6 +39,7 @@ eachBrowser('the rows of a failure replace its chain, and follow the run in both
   assert.match(await textOf(page, '.steps-state tr:has(td.failed)'), /^a.*30 \(violation\)/);
   await assertAccessible(page, 'consensus-lab');
 
+  // biome-ignore lint/performance/useDomNodeTextContent: a closed row hides some of its text
   const visibleText = () => ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.step[data-frame="6"]').innerText);
   assert.match(await visibleText(), /wear 0 → 10.*\+\d/s);
   await press(page, '.step[data-frame="6"] .step-go');

@@ -13,10 +13,10 @@ const WAS_CHARS_MAX = 9;
 
 /**
  * @param {Pick<Scene['lab'], 'setup' | 'frame'>} lab
- * @param {Pick<Explanation, 'frame' | 'steps' | 'reads'>} explanation
+ * @param {Pick<Explanation, 'frame' | 'steps' | 'reads' | 'requests'>} explanation
  * @returns {{setup: Setup, frameAt: (frame: number) => Frame}} a frame marks the changes of its own step
  */
-export function stepsState(lab, { frame: failure, steps, reads }) {
+export function stepsState(lab, { frame: failure, steps, reads, requests }) {
   const own = lab.setup.columns;
   const fields = reads.filter(({ column }) => !own.some(({ id }) => id === column));
   const look = {
@@ -31,7 +31,8 @@ export function stepsState(lab, { frame: failure, steps, reads }) {
   const added = fields.map(({ column, title }) => ({ ...look, id: column, title, kind: 'text' }));
   const columns = [...own, ...added];
   const violators = columns.map(({ id }) => reads.find(({ column }) => column === id)?.nodes);
-  const hasViolators = reads.some(({ nodes }) => nodes.length > 0);
+  // A frame may mark a plug-in's first column only because it knows no better.
+  const knowsBetter = requests !== undefined || reads.some(({ nodes }) => nodes.length > 0);
 
   /** @param {Explanation['reads'][number]} field @param {number} at @param {Frame['rows'][number]} row */
   const cellOf = ({ values }, at, { name, status }) => {
@@ -48,13 +49,14 @@ export function stepsState(lab, { frame: failure, steps, reads }) {
       const cells = [...row.cells, ...fields.map((field) => cellOf(field, at, row))];
       const step = steps.find((one) => one.frame === at && one.node === row.name);
       const marked = cells.map((cell, index) => {
-        const isFailed = at === failure && hasViolators ? Boolean(violators[index]?.includes(row.name)) : cell.isFailed;
+        const isFailed = at === failure && knowsBetter ? Boolean(violators[index]?.includes(row.name)) : cell.isFailed;
         if (!step) return { ...cell, isFailed };
         const change = step.changes.find(({ column }) => column === columns[index]?.id);
         // As in its row, a restart is compared with the state before the crash.
         const isChanged = change !== undefined || (cell.isChanged && row.statusWas !== 'crashed');
         const was = change?.before ?? cell.was ?? '';
-        const wraps = columns[index]?.kind === 'text' && (was.length > WAS_CHARS_MAX || was.includes(' '));
+        // A list marks its new items instead of repeating the old ones.
+        const wraps = columns[index]?.kind === 'text' && cell.values.length < 2 && was.length > WAS_CHARS_MAX;
         return { ...cell, isFailed, isChanged, was: isChanged && !wraps ? was : null };
       });
       return { ...row, cells: marked };

@@ -47,6 +47,7 @@ export function drawSteps(scene, explanation, sheet) {
   if (known.frame.frame !== at) known.frame = known.frameAt(at);
   const { frame } = known;
   const row = rows.find(({ step }) => step.frame === at);
+  const actor = frame.rows.find(({ name }) => name === row?.step.node)?.node;
   const isConcluded = at === explanation.frame && hasRedValues(explanation);
   renderSteps(
     layout.panes['over-time'],
@@ -56,16 +57,18 @@ export function drawSteps(scene, explanation, sheet) {
       names: failed.rows.map(({ name }) => name),
       terms: explanation.reads.map(({ title }) => title),
       failure: explanation.frame,
+      isAboutAnswers: explanation.requests !== undefined,
       frame: at,
       caption: `${row?.sentence ?? frame.sentence}${isConcluded ? ` ${explanation.headline}.` : ''}`,
       aside: row ? lineWords(row.step.lines) : 'This step has no row.',
-      actor: frame.rows.find(({ name }) => name === row?.step.node)?.node,
+      actor,
       links: linksOf(scene, explanation, failed),
       hasKeys: shown.hasKeys,
       edition,
       drawState(host) {
         drawState(host, scene, known);
-        return restOf(scene, frame, row?.step.node, drawnColumns(host));
+        const part = /** @type {HTMLElement | null} */ (host.querySelector(`.part-table:has([data-node="${actor}"])`));
+        return restOf(scene, frame, row?.step.node, drawnColumns(part ?? host));
       },
       onResize: scene.redraw,
     },
@@ -96,8 +99,8 @@ function prepare({ lab, model, shown }, explanation, edition) {
 }
 
 /** Whether values show what is wrong, so that the headline can wait for the last caption. @param {Explanation} explanation */
-function hasRedValues({ reads, stepsKind, isAssertion }) {
-  return !isAssertion && stepsKind !== 'liveness' && reads.length === 1 && reads.some(({ nodes }) => nodes.length > 0);
+function hasRedValues({ reads, isAssertion }) {
+  return !isAssertion && reads.length === 1 && reads.some(({ nodes }) => nodes.length > 0);
 }
 
 /** @param {Scene} scene @param {Explanation} explanation @param {Frame} failed */

@@ -12,7 +12,7 @@ import { clock, count, grouped, list } from './format.js';
 /** If the two values of a change are longer than this together, it omits what they share. The state has all of it. */
 const CHARS_MAX = { brief: 24, whole: 80 };
 /** The brief form cuts an old value here, so that the new one stays in view. */
-const BEFORE_CHARS_MAX = 16;
+const BEFORE_CHARS_MAX = 20;
 
 /**
  * Gives the failure a row if no step has its frame, as when a deadline expires.
@@ -53,7 +53,7 @@ export function stepRows({ steps, reads }, start) {
       step,
       number: numberOf(step.frame),
       time: isTimed ? clock(step.timeMs) : '',
-      fields: step.input.fields.map(({ name, value }) => `${name} ${value || '–'}`.trim()).join(' · '),
+      fields: step.input.fields.map(({ name, value }) => `${name}\u00a0${value || '–'}`.trim()).join(' · '),
       sent: sent && `sent in ${sent}`,
       repeats: step.repeats > 0 ? `Repeats ${count(step.repeats, 'time')}` : '',
       changes: step.changes

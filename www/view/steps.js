@@ -20,6 +20,7 @@ import { stepRow } from './parts/step-row.js';
  * @property {string[]} names - of all nodes
  * @property {string[]} terms - the titles of the columns that the property reads
  * @property {number} failure - its frame
+ * @property {boolean} isAboutAnswers - what fails is an answer to a client
  * @property {number} frame - the shown one, which may have no row
  * @property {number | undefined} actor - the node of the selected step
  * @property {string} caption
@@ -119,7 +120,7 @@ function build(send) {
     body: h('div', { role: 'rowgroup', class: 'steps-rows' }),
     lines: svg('svg', { class: 'steps-lines', 'aria-hidden': 'true' }),
     state: h('div', { class: 'steps-table' }),
-    rest: h('p', { class: 'steps-rest' }),
+    rest: cueScrolling(h('p', { class: 'steps-rest', tabindex: 0 })),
     caption: h('p', { class: 'steps-caption', part: 'text' }),
     links: h('div', { class: 'steps-links' }),
   };
@@ -147,7 +148,7 @@ function summaryOf({ summary, terms }) {
 /** @param {View} view @param {ReturnType<typeof pageOf>} page @param {Send} send */
 function drawRows(view, { first, end }, send) {
   const { root, head, body, lines } = view;
-  const { rows: all, names, failure } = view.data;
+  const { rows: all, names, failure, isAboutAnswers } = view.data;
   const rows = all.slice(first, end);
   const lanes = names.filter((name) => names.length <= LANES_FEW || rows.some(({ step }) => step.node === name));
   const longest = (/** @type {string[]} */ texts) => texts.reduce((most, { length }) => Math.max(most, length), 1);
@@ -160,7 +161,7 @@ function drawRows(view, { first, end }, send) {
   for (const [name, value] of Object.entries(lengths)) view.list.style.setProperty(name, String(value));
   const effects = /** @type {HTMLElement} */ (head.querySelector('.step-effects'));
   const roomEm = effects.clientWidth / Number.parseFloat(getComputedStyle(effects).fontSize);
-  const context = { lanes, labels: chipLabels(names), failure, roomEm };
+  const context = { lanes, labels: chipLabels(names), failure, isAboutAnswers, roomEm };
   /** @param {number} index @param {string} text */
   const pager = (index, text) => {
     const frame = all[index]?.step.frame;
@@ -184,8 +185,10 @@ function drawState({ state, rest, caption, links, width, data }, send) {
     const look = { class: 'moment-table', role: 'group', 'aria-label': 'State of the nodes', tabindex: 0 };
     state.replaceChildren(cueScrolling(h('div', look)));
   });
-  setText(rest, data.drawState(/** @type {HTMLElement} */ (state.firstChild)));
-  show(rest, rest.textContent !== '');
+  const omitted = data.drawState(/** @type {HTMLElement} */ (state.firstChild));
+  // A new child makes the scroll cue look again.
+  once(rest, omitted, () => rest.replaceChildren(omitted));
+  show(rest, omitted !== '');
   once(caption, data.caption + data.aside, () =>
     caption.replaceChildren(...prose(data.caption, data.names), ' ', h('small', { text: data.aside })),
   );

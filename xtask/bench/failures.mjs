@@ -20,7 +20,7 @@ export async function failureRows(quick) {
     .filter(({ text }) => /^verdict +broken/m.test(text))
     .filter((_, at) => !quick || at % QUICK_STRIDE === 0);
   const [server, browser] = [await serve(), await launch('chromium')];
-  /** @type {Awaited<ReturnType<typeof lookAtFailure>>[]} */
+  /** @type {NonNullable<Awaited<ReturnType<typeof lookAtFailure>>>[]} */
   const looks = [];
   try {
     const page = await browser.newPage();
@@ -29,6 +29,7 @@ export async function failureRows(quick) {
     await page.waitForSelector('consensus-lab[ready]');
     for (const { id, text } of failing) {
       const look = await page.evaluate(lookAtFailure, { script: text, engine: 'in-page' });
+      if (!look) continue;
       const missed = Object.entries(look).flatMap(([name, value]) => (value === false ? [name] : []));
       if (missed.length > 0) say(`${id} misses: ${missed.join(', ')}`);
       looks.push(look);
@@ -76,7 +77,10 @@ export async function lookAtFailure(properties) {
   await element.lab.finish();
   await element.seek(element.lab.mainFailure());
   all('[data-tab="over-time"]')[0]?.click();
-  await until(() => all('.causes').length > 0 && all('.is-told .is-failing[aria-current]').length > 0);
+  const hasSteps = () => all('.step[aria-current]').length > 0;
+  await until(() => hasSteps() || (all('.causes').length > 0 && all('.is-told .is-failing[aria-current]').length > 0));
+  // A failure that no rule prevents has neither a chain nor tables of its own.
+  if (hasSteps()) return null;
   // The cards adapt to their room in several rounds.
   for (let frame = 0; frame < 8; frame += 1) await new Promise(requestAnimationFrame);
 

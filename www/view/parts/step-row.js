@@ -29,9 +29,9 @@ export function changesShown(changes, roomEm) {
 
 /**
  * @param {StepRow} row
- * @param {{lanes: string[], labels: Map<string, string>, failure: number, roomEm: number}} context
+ * @param {{lanes: string[], labels: Map<string, string>, failure: number, isAboutAnswers: boolean, roomEm: number}} context
  */
-export function stepRow(row, { lanes, labels, failure, roomEm }) {
+export function stepRow(row, { lanes, labels, failure, isAboutAnswers, roomEm }) {
   const { step, number, time, changes } = row;
   const label = `${number ? `Step ${number}` : 'Start state'}: ${row.sentence}`;
   const go = h('button', { type: 'button', class: 'step-go', tabindex: -1, 'aria-label': label, text: number || '–' });
@@ -53,7 +53,14 @@ export function stepRow(row, { lanes, labels, failure, roomEm }) {
       cells.length > 0 && h('div', { class: 'step-changes' }, ...cells),
       row.repeats && h('b', { text: row.repeats }),
       step.notes.length > 0 && h('p', { class: 'step-notes', text: step.notes.join(' ') }),
-      ...step.replies.map((text) => h('p', { class: row.isReplyMinor && 'when-open' }, 'Answers ', h('b', { text }))),
+      ...step.replies.map((text) =>
+        h(
+          'p',
+          { class: row.isReplyMinor ? 'when-open' : isAboutAnswers && 'step-answer' },
+          'Answers ',
+          h('b', { text }),
+        ),
+      ),
       ...row.messages.map((text) => h('p', { class: 'step-sent when-open', text: `Sends ${text}` })),
     ),
     h('div', { role: 'cell', class: 'step-sends', text: row.kinds }),
