@@ -8,7 +8,7 @@ use crate::erased::Erased;
 use crate::lab::{Limits, Progress, open_script};
 use crate::network::DELAY_MS_MAX;
 use crate::registry::Registry;
-use crate::scenario::{LINES_MAX, read_line, write_action};
+use crate::scenario::{LINES_MAX, When, read_line, write_action};
 use crate::timed::script::{Judged, Violation};
 use crate::timed::{Line, Outcome, Schedule, shrink::remove_lines};
 use crate::world::{Action, Chaos, World};
@@ -56,7 +56,7 @@ struct Shrinker<'c> {
 
 impl Shrinker<'_> {
     fn run(mut self, registry: &Registry) -> Self {
-        self.truncate();
+        self.truncate(registry);
         // Written-out faults can change the order of events within a millisecond. If that hides the violation, they get
         // a second chance in the shorter script.
         for _ in 0..2 {
@@ -65,7 +65,7 @@ impl Shrinker<'_> {
             remove_lines(&self.schedule.lines.clone(), TRIES_MAX, &mut |lines| {
                 self.attempt(Schedule { lines: lines.to_vec(), ..self.schedule.clone() })
             });
-            self.truncate();
+            self.truncate(registry);
         }
         if let Some((_, without_impossible_lines)) = replay(registry, &self.schedule) {
             self.fails(without_impossible_lines);
@@ -84,10 +84,15 @@ impl Shrinker<'_> {
     }
 
     /// Drops the other expectations, and then everything after the violation.
-    fn truncate(&mut self) {
+    fn truncate(&mut self, registry: &Registry) {
         let mut shorter = self.schedule.clone();
         shorter.expectations.retain(|expectation| *expectation == self.violation.expected);
         self.attempt(shorter);
+        // A stalled cluster's last frame is long before its deadline. Without that time, correct code would fail too.
+        let expectations = read(registry, &self.script).map(|scenario| scenario.expectations).unwrap_or_default();
+        if expectations.iter().any(|it| it.text == self.violation.expected && it.when == When::End) {
+            return;
+        }
         let mut shorter = Schedule { end_ms: Some(self.violation.time_ms), ..self.schedule.clone() };
         shorter.lines.retain(|line| line.at_ms <= self.violation.time_ms);
         self.attempt(shorter);
