@@ -83,7 +83,7 @@ test('the long random runs find a liveness failure, which holds after its fix', 
   assert.equal(savedTestOf(lab).name, 'agree');
   assert.match(verdictOf(await edited(lab, `${GOSSIP}\n`)), /still fails/);
   const fixed = GOSSIP.replaceAll('s.knows = true;', "if (!s.knows) ctx.setTimer('again', 500); $&");
-  assert.match(verdictOf(await edited(lab, fixed)), /now holds/);
+  assert.match(verdictOf(await edited(lab, fixed)), /now holds.* the timer “again” at . is due in 500 ms, not off/);
 });
 
 const PROTOCOL = { setup: { protocol: { key: 'lock' }, properties: [] } };

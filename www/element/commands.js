@@ -155,6 +155,10 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
       await walk.seek(frame);
       reveal(layout.main);
     },
+    'tables-from-here': () => {
+      const { branch, frame } = lab.status();
+      if (frame > 0) shown.seenTables.set(branch, { usual: [{ frame, since: frame - 1 }], extent: '', added: [] });
+    },
     'show-steps': async ({ failure }) => {
       const { branch } = lab.status();
       const seen = shown.seenTables.get(branch) ?? { usual: [], extent: '', added: [] };

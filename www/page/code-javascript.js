@@ -33,8 +33,13 @@ const theme = EditorView.theme({
   // The rest of a long line is indented beyond the usual depth of a handler.
   '.cm-line': { paddingLeft: 'calc(6px + 10ch)', textIndent: '-10ch' },
   '.signs': { width: '.8em' },
-  '.step-line, .step-values': { background: 'var(--code-step)' },
-  '.is-path': { background: 'color-mix(in srgb, var(--code-step) 45%, transparent)' },
+  // The shadow continues the highlight below the line numbers.
+  '.step-line, .step-values': {
+    '--wash': 'var(--code-step)',
+    background: 'var(--wash)',
+    boxShadow: '-6em 0 var(--wash)',
+  },
+  '.is-path': { '--wash': 'color-mix(in srgb, var(--code-step) 45%, transparent)' },
   '.step-values': { padding: '0 6px 3px', color: 'var(--code-value)', lineHeight: '1.4' },
   '.step-values div': { fontFamily: 'var(--page-sans)' },
 });

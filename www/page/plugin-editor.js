@@ -124,7 +124,7 @@ function assemble(page, tools) {
 
 /** @param {Page} page @param {Tools} tools */
 export function createPluginEditor(page, tools) {
-  const { pane, store, drafts, state, lab, shownCode, enter, apply, begin, replace, open } = assemble(page, tools);
+  const { pane, store, drafts, lab, shownCode, enter, apply, begin, replace, open } = assemble(page, tools);
   /** The run that was shown last, and its protocol. */
   let last = { id: page.shownRun().id, key: lab()?.setup.protocol.key };
   /** The runs for which the editor has had its chance to open by itself. */

@@ -23,6 +23,19 @@ function sentIn(lab, frame) {
   return sent.map(({ kind, words, to }) => `${words.startsWith(kind) ? words : `${kind} ${words}`.trim()} to ${to}`);
 }
 
+/** @param {Frame} old @param {Frame} now */
+function describeTimers(old, now) {
+  const textOf = (/** @type {{leftMs: number} | undefined} */ timer) => (timer ? `due in ${timer.leftMs} ms` : 'off');
+  for (const { name, timers } of now.rows) {
+    const before = old.rows.find((row) => row.name === name)?.timers ?? [];
+    for (const { word } of [...timers, ...before]) {
+      const [was, is] = [before, timers].map((all) => textOf(all.find((timer) => timer.word === word)));
+      if (was !== is) return `the timer “${word}” at ${name} is ${is}, not ${was}`;
+    }
+  }
+  return '';
+}
+
 /**
  * What a reader can see to differ in a frame, as a clause; empty for nothing. Both labs are at that frame.
  * @param {{lab: Lab, frame: Frame}} old
@@ -31,7 +44,8 @@ function sentIn(lab, frame) {
 function describe(old, now) {
   if (old.frame.line !== now.frame.line) return `“${now.frame.line}” happens instead of “${old.frame.line}”`;
   if (old.frame.timeMs !== now.frame.timeMs) return `it happens at ${now.frame.timeMs} ms, not ${old.frame.timeMs} ms`;
-  if (old.frame.fingerprint === now.frame.fingerprint) return '';
+  // The fingerprint leaves out times.
+  if (old.frame.fingerprint === now.frame.fingerprint) return describeTimers(old.frame, now.frame);
   for (const [index, { id, title }] of now.lab.setup.columns.entries()) {
     const oldIndex = old.lab.setup.columns.findIndex((column) => column.id === id);
     for (const { name, cells } of now.frame.rows) {
@@ -45,7 +59,7 @@ function describe(old, now) {
   const added = after.find((message) => !before.includes(message));
   const removed = before.find((message) => !after.includes(message));
   if (added) return `it sends ${added}${removed ? `, not ${removed}` : ''}`;
-  return removed ? `it no longer sends ${removed}` : '';
+  return removed ? `it no longer sends ${removed}` : describeTimers(old.frame, now.frame);
 }
 
 /**
@@ -73,7 +87,7 @@ export async function findDifference(before, after, lastFrame, signal) {
     if (clause && hidden) return { frame, text: `${hidden.text} At ${place(frame)}, ${clause}.` };
     if (clause) return { frame, text: `It now differs at ${place(frame)}: ${clause}.` };
     if (old.fingerprint !== now?.fingerprint)
-      hidden ??= { frame, text: `It now differs at ${place(frame)}, in a save, a timer, or a new or hidden value.` };
+      hidden ??= { frame, text: `It now differs at ${place(frame)}, in a save, or in a new or hidden value.` };
   }
   return hidden ?? { frame: null, text: `Nothing differs up to ${place(lastFrame)}.` };
 }

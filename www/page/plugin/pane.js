@@ -6,6 +6,8 @@ import { h, setAttribute, setText, show } from '../../view/dom.js';
 /** @typedef {import('../../engine/shapes.js').SourceLine} SourceLine */
 /** @typedef {ReturnType<typeof createPane>} Pane */
 
+/** A step whose lines are further apart gets links to them, since some may be out of view. */
+const NEARBY_LINES = 12;
 const SIGNS = { fails: '✕ ', holds: '✓ ', open: '' };
 
 /** @param {string} id @param {string} text */
@@ -156,13 +158,14 @@ export function createPane(createScriptField, onInput) {
     /** @param {SourceLine[]} entries */
     showStep(entries) {
       source.showStep(entries);
-      // A helper's lines may be out of view.
-      const links = [...new Set(entries.map(({ line }) => line))].map((line) => {
+      const lines = [...new Set(entries.map(({ line }) => line))];
+      const isSpread = Math.max(...lines) - Math.min(...lines) > NEARBY_LINES;
+      const links = lines.map((line) => {
         const link = h('button', { type: 'button', class: 'plain', text: line, 'aria-label': `Line ${line}` });
         link.onclick = () => goTo(line);
         return link;
       });
-      parts.lines.replaceChildren(...(links.length > 0 ? ['Lines of this step:', ...links] : []));
+      parts.lines.replaceChildren(...(isSpread ? ['Lines of this step:', ...links] : []));
     },
   };
 }
