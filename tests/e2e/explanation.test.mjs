@@ -42,7 +42,7 @@ eachBrowser.short('x goes to the red table, and each line of the chain leads to 
   await untilChain(page);
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-failing[aria-current]'));
   assert.equal(await textOf(page, '.explanation h3'), 'a and b are both hosts');
-  assert.match(await textOf(page, '.causes .is-turn'), /c and d ignore a ping from b\..* With the rule on, c answers/);
+  assert.match(await textOf(page, '.causes .is-turn'), /c and d ignore a ping from b\..* With the rule on, d answers/);
   const table = await textOf(page, '.is-turn .chain-pin');
   await press(page, '.is-turn .chain-go');
   await settle(page);
@@ -216,7 +216,7 @@ const STALE = `export default {
   invariants: { fresh: (states) => Object.values(states).every((s) => s.n === 0) || 'a stale read' },
 };`;
 
-eachBrowser('a violation that names no cell marks the node that caused it', async ({ open }) => {
+eachBrowser('a violation that names no cell marks its node, and its value once it is explained', async ({ open }) => {
   const page = await open('/tests/fixture/blank.html');
   await page.evaluate(async (js) => {
     await import('/pkg/element.js');
@@ -230,6 +230,9 @@ eachBrowser('a violation that names no cell marks the node that caused it', asyn
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.violation:not([hidden])'));
   assert.deepEqual(await textsOf(page, '.state .failed'), ['b (violation)']);
   assert.equal((await textsOf(page, '.cluster-node.failed')).length, 1);
+  await press(page, '.violation .link:nth-of-type(2)');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('td.failed'));
+  assert.deepEqual(await textsOf(page, 'tr:has(td.failed) th'), ['b']);
 });
 
 for (const [head, condition, folder] of [

@@ -57,7 +57,7 @@ eachBrowser.short(
 
     await press(page, '.table-back');
     await settle(page);
-    assert.equal(await textOf(page, '.moment[aria-current] .sentence'), 'c ignores a new connection with d');
+    assert.match(await textOf(page, '.moment[aria-current] .sentence'), /^c ignores a new connection with d/);
     await press(page, '.table-forward');
     await until(page, (element) => element.lab?.frame().mark === 'failure');
 
@@ -77,8 +77,8 @@ eachBrowser('three tables tell a failure, each line has its own, and a replay ke
   const firstThree = async (selector) => (await textsOf(page, `.moment ${selector}`)).slice(0, 3);
   const times = await firstThree('.moment-head > b');
   assert.deepEqual(await firstThree('.sentence'), [
-    'Aïcha votes for Michel in term 1',
-    'Aïcha restarts',
+    'Michel starts an election for term 1',
+    'Aïcha does not save its “Voted for” (Michel)',
     'Michel and Jean-Pierre both led in term 1',
   ]);
   assert.equal((await textsOf(page, '.causes li')).length, 6);

@@ -45,7 +45,7 @@ eachBrowser('the rows of a failure replace its chain, and follow the run in both
   await press(page, '.step[data-frame="6"] .step-go');
   await settle(page);
   assert.match(await visibleText(), /<entry-1>.*name-is-a1.*Sends Token \(hop: 2\) to c/s);
-  assert.match(await textOf(page, '.steps-caption'), /^b handles the Token that a sent in step 4\. Lines 11–/);
+  assert.match(await textOf(page, '.steps-caption'), /^b handles the Token that a sent in step 4\. Lines .*11–15/);
   assert.match(await textOf(page, '.place'), /step 6/);
   await page.keyboard.press('ArrowUp');
   await settle(page);
@@ -55,6 +55,8 @@ eachBrowser('the rows of a failure replace its chain, and follow the run in both
   assert.equal(await textOf(page, '.steps-state th'), 'After step 5');
   await press(page, '.table-forward');
   await until(page, (element) => element.frame === 6);
+  await press(page, '.play');
+  await until(page, (element) => element.paused && element.frame === 8);
 
   await press(page, '.all-tables');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment table'));

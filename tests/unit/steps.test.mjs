@@ -68,7 +68,7 @@ test('each of a thousand rows is on its page, and on a slide as text', () => {
     counts.reduce((sum, count) => sum + count),
     1000,
   );
-  assert.ok(Math.max(...counts) <= 10);
+  assert.ok(Math.max(...counts) <= 13);
 });
 
 test('a failure is explained once for all who ask, and again after an error', async () => {

@@ -87,3 +87,20 @@ export function explainedOn(lab, branch) {
   const all = [...(runs.get(lab) ?? [])];
   return all.findLast(([key, { explanation }]) => explanation && key.startsWith(`${branch}.`))?.[1].explanation;
 }
+
+/**
+ * Marks the values that violate a property which names no cell, once its failure has been explained.
+ * @param {Scene['lab']} lab
+ * @param {Known['frame']} frame
+ */
+export function withViolations(lab, frame) {
+  const known = runs.get(lab)?.get(`${frame.branch}.${frame.frame}`);
+  const reads = known?.frame.fingerprint === frame.fingerprint && known.explanation?.reads;
+  if (!reads || frame.rows.some(({ cells }) => cells.some(({ isFailed }) => isFailed))) return frame;
+  const violators = lab.setup.columns.map(({ id }) => reads.find(({ column }) => column === id)?.nodes);
+  const rows = frame.rows.map((row) => ({
+    ...row,
+    cells: row.cells.map((cell, index) => ({ ...cell, isFailed: Boolean(violators[index]?.includes(row.name)) })),
+  }));
+  return { ...frame, rows };
+}

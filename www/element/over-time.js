@@ -4,7 +4,7 @@
 
 import { drawCardPicture, treeAt } from './card-picture.js';
 import { noteUsedColumns } from './columns.js';
-import { loadedSteps } from './failures.js';
+import { loadedSteps, withViolations } from './failures.js';
 import { clockOf, isCounted, isInteractive, showsTrace } from './scene.js';
 import { REQUIRED_COLUMNS, isUnrecorded } from './table-series.js';
 import { violationAt } from './violation.js';
@@ -122,7 +122,7 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   const { lab, shown, model } = scene;
   const { setup } = lab;
   const table = tables[index] ?? { frame: 0, since: 0 };
-  const frame = lab.frame(table);
+  const frame = withViolations(lab, lab.frame(table));
   const caption = lab.caption(table);
   noteUsedColumns({ shown, model: { frame } });
   const step = stepOf(table.frame, model.start);

@@ -33,6 +33,7 @@ const SMALL_GRIDS = 5;
 const SMALL_GRID_NODES_MAX = 16;
 
 export { drawColumnMenu } from './column-menu.js';
+export { withViolations } from './failures.js';
 export { drawHelp } from './help.js';
 export { drawMode } from './mode.js';
 export { nextTable } from '../run/tables.js';

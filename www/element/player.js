@@ -29,16 +29,20 @@ export function createPlayer({ lab, exclusive, shown, playback, walk, reflection
 
   return {
     play,
-    /** Plays up to the next pause condition or slide. */
+    /** Plays up to the next pause condition or slide, or to the failure whose steps are shown. */
     async playOn() {
       const status = lab.status();
       const stops = stopsOf(shown, status);
+      const rows = shown.series?.steps && !lab.realTime ? shown.series.explanation : null;
       if (shown.pauseOn || shown.pauses.size > 0) {
         await aimAtPauses(goal);
       } else if (stops.length > 0) {
         // Wrap around after the last slide.
         if (nextStop(stops, status.frame, 1) <= status.frame) return walk.seek(stops[0]?.frame ?? 0);
         playback.aim({ hits: stops, untilMs: Infinity });
+      } else if (rows) {
+        if (status.frame >= rows.frame) await walk.seek(Math.max(0, (rows.steps[0]?.frame ?? 0) - 1));
+        playback.aim({ hits: lab.story(rows.frame, 1), untilMs: Infinity });
       }
       play();
     },

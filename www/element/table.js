@@ -24,7 +24,7 @@ export function drawTable(scene) {
   const samples = samplesOf(scene);
   const data = {
     setup: lab.setup,
-    frame,
+    frame: loadedPanes()?.withViolations(lab, frame) ?? frame,
     columns: shownColumns(scene),
     explained: loadedExplanation()?.explainedColumns(scene) ?? [],
     preferred: shown.preferred ?? [],

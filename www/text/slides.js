@@ -20,7 +20,7 @@ import { escaped } from './tables.js';
  */
 
 /** About so many lines of steps fit a slide, with so many characters in each of a row's cells. */
-const SLIDE = { lines: 16, cellChars: 45 };
+const SLIDE = { lines: 20, cellChars: 38 };
 
 /** The priority of each kind of mark; lower is more important. @type {Record<Mark['kind'], number>} */
 const WEIGHTS = {
@@ -147,10 +147,11 @@ function stepSlides(explanation, start) {
 /** A row, and an estimate of its height. @param {import('./steps.js').StepRow} row */
 function stepHtml({ step, number, time, fields, sent, repeats, changes, messages }) {
   const plain = (/** @type {string[]} */ ...texts) => texts.filter(Boolean).map((text) => ({ text, tag: 'div' }));
-  const changed = changes.map(({ name, whole, isViolating }) => ({
-    text: `${name} ${whole.before} → ${whole.after}`,
-    tag: isViolating ? 'strong' : 'div',
-  }));
+  const changed = [true, false].map((isRed) => {
+    const some = changes.filter(({ isViolating }) => isViolating === isRed);
+    const text = some.map(({ name, whole }) => `${name} ${whole.before} → ${whole.after}`).join(' · ');
+    return { text, tag: isRed ? 'strong' : 'div' };
+  });
   const cells = [
     plain(number, time),
     plain(step.node),

@@ -58,8 +58,8 @@ export const TEXT_MAX = 24;
 const TEXT_STEP = 8;
 /** The width of “crashed” below a node's name. */
 const STATUS_WIDTH = 2.6;
-/** The width of “After step 99”. */
-const CORNER_WIDTH = 5.8;
+/** The width of “After step 999”. */
+const CORNER_WIDTH = 6.3;
 
 const CHIP = 1.68;
 const ARROW = 1.55;
