@@ -77,8 +77,7 @@ fn a_plug_in_without_notes_is_explained_by_its_messages_and_cells() {
     let folder = folder("no-notes", &[("lock.js", LOCK), ("run.txt", script)]);
     let path = |name| folder.join(name).to_string_lossy().into_owned();
     let text = out(&call(&["run", "--plugin", &path("lock.js"), &path("run.txt")]));
-    for line in ["a gets Ask from b and sends Grant to b.", "a crashes and restarts", "Holder: b → none", "One crash."]
-    {
+    for line in ["a: Ask from b", "Sends Grant to b", "a crashes", "a restarts", "Holder: b → –", "One crash."] {
         assert!(text.contains(line), "{line}: {text}");
     }
 }
@@ -95,7 +94,10 @@ fn a_long_cell_shows_its_change_and_a_filter_is_not_one_message() {
     let script = "protocol long\nnodes a b c\nat 1s drop every Pong any -> a\nat 2s ask at a\nrun 3s\n\
                   expect property heard\nverdict holds\n";
     let text = out(&super::plugins::with_plugin("long-cell", code, &["run", "-"], script));
-    assert!(text.contains("Round: idle x") && text.contains("… → lost x"), "{text}");
+    assert!(text.contains("Round: idle x") && text.contains("x → lost x"), "{text}");
+    assert!(text.contains("starts to drop every Pong"), "{text}");
+    let json = out(&super::plugins::with_plugin("long-cell", code, &["run", "--json", "-"], script));
+    assert!(json.contains("… → lost x"), "{json}");
     assert!(text.contains("One message filter."), "{text}");
 }
 
@@ -131,11 +133,7 @@ fn chain_of_planted(plugin: &str, rule: &str) -> String {
 #[test]
 fn a_chain_has_the_old_message_that_undoes_a_write() {
     let text = chain_of_planted("tests/planted/abd.js", "newer_only");
-    assert!(
-        text.contains("a stores none and changes its “Tag” from (1,a) to (0,).")
-            && text.contains("was sent 3 steps earlier"),
-        "{text}"
-    );
+    assert!(text.contains("Tag: (1,a) → (0,)") && text.contains("a stores none"), "{text}");
 }
 
 #[test]
@@ -146,7 +144,7 @@ fn a_change_of_a_cell_is_not_said_to_repeat() {
       liveness: { done: { withinMs: 2000, check: () => ({ why: 'a is not done', nodes: ['a'], column: 'count' }) } },
     };";
     let script = "protocol ticks\nnodes a\nrun 5s\nexpect property done\n";
-    let text = out(&super::plugins::with_plugin("ticks", code, &["run", "-"], script));
+    let text = out(&super::plugins::with_plugin("ticks", code, &["run", "--json", "-"], script));
     assert!(text.contains("runs out 20 more times") && !text.contains("does this"), "{text}");
 }
 
@@ -163,7 +161,7 @@ fn equal_votes_of_two_elections_do_not_share_a_line() {
         format!("protocol myraft\nnodes a b c\nspacing 0s\nrun 0s\n{steps}expect property leader_completeness\n");
     let code = std::fs::read_to_string("tests/planted/raft.js").expect("the plug-in exists");
     let code = code.replace("ctx.rules.match_from_reply", "false");
-    let text = out(&super::plugins::with_plugin("two-elections", &code, &["run", "-"], &script));
+    let text = out(&super::plugins::with_plugin("two-elections", &code, &["run", "--json", "-"], &script));
     assert!(text.contains("c wins term 3") && !text.contains("a and b vote"), "{text}");
 }
 
@@ -221,7 +219,7 @@ fn render_shows_the_set_up_the_mistake_and_the_failure_unless_the_author_names_t
 }
 
 #[test]
-fn a_chain_compares_only_the_parts_that_have_a_field_and_a_missing_part_gets_a_warning() {
+fn a_row_has_only_the_fields_of_its_part_and_a_missing_part_gets_a_warning() {
     let code = "export default {
       name: 'copies', parts: { client: { count: 1 }, server: {} },
       init: (ctx) => (ctx.part === 'client' ? { sent: 0 } : { value: null }),
@@ -234,7 +232,10 @@ fn a_chain_compares_only_the_parts_that_have_a_field_and_a_missing_part_gets_a_w
         out(&super::plugins::with_plugin("copies", code, &["run", "-"], &script))
     };
     let text = run("c s1 s2 s3");
-    assert!(text.contains("x at s1 and s2, and empty at s3.") && !text.contains("Too few"), "{text}");
+    assert!(
+        text.matches("Value: – → x").count() == 2 && !text.contains("Sent:") && !text.contains("Too few"),
+        "{text}"
+    );
     assert!(run("c").contains("Too few nodes play the part “server”: the parts need 2 nodes, and the cluster has 1."));
 }
 

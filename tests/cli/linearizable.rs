@@ -76,11 +76,11 @@ fn the_chain_of_a_stale_read_has_the_operations_that_it_contradicts() {
             format!(
                 "put x 1 at a, say done ok at a, {before}put x 2 at a, say done ok at a, {after}get x at b, say done 1 at b"
             ),
-            ["“put x 1” with “ok”", "“put x 2” with “ok”"],
+            ["Answers put x 1 → ok", "Answers put x 2 → ok"],
         ),
         (
             format!("put x 2 at c, {before}get x at a, say done 2 at a, {after}get x at b, say done none at b"),
-            ["c gets the request “put x 2”", "“get x” with “2”"],
+            ["c: Request put x 2", "Answers get x → 2"],
         ),
     ];
     for (steps, lines) in histories {
@@ -88,7 +88,7 @@ fn the_chain_of_a_stale_read_has_the_operations_that_it_contradicts() {
         let script = format!("protocol puppet\nnodes a b c\n{steps}run 2s\nexpect property linearizable\n");
         let text = out(&with_plugin("chain", puppet("get {key}, put {key} {value}", "'kv'"), &["run", "-"], &script));
         let chain = text.split_once("How it happened:").map_or("", |(_, chain)| chain);
-        assert!(lines.iter().all(|line| chain.contains(line)), "{lines:?}: {text}");
+        assert!(lines.iter().all(|line| chain.contains(line)) && !chain.contains("put y"), "{lines:?}: {text}");
     }
 }
 

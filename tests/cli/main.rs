@@ -20,6 +20,7 @@ mod reach;
 mod recovery;
 mod saved_runs;
 mod source_lines;
+mod steps;
 mod system_model;
 mod test_command;
 mod tlc;

@@ -89,14 +89,14 @@ fn text_within(explanation: &Explanation, prefix: &str, columns: usize) -> Strin
     let margin = |sign: char, event| format!("{sign} {:>width$}  ", explanation.place(event));
 
     write("", &format!("{headline}."));
-    if !is_assertion {
+    if !is_assertion && !explanation.is_requirement_implied {
         write("", requirement);
     }
     if !rows.is_empty() {
         write("", &explanation.steps_summary);
         // The heading of a timed counterexample counts only the lines of its script.
         if explanation.start_frame == 0 && explanation.time_ms > 0.0 {
-            write("", "Their numbers count all events of the run, scripted or not.");
+            write("", "Step numbers count all events of the run, scripted or not.");
         }
     }
     write("", "How it happened:");

@@ -58,10 +58,10 @@ fn details(step: &FailureStep) -> Vec<String> {
     details
 }
 
-/// "Lines: handler 25 · write 27 · save 28 · send 29". Calls and returns are left to the page and the JSON.
+/// "Lines: handler 25 · write 27 · save 28 · send 29". Calls are left to the page and the JSON.
 fn source_lines(step: &FailureStep) -> String {
     let mut parts = Vec::new();
-    for kind in ["handler", "write", "save", "send", "reply", "timer", "throw"] {
+    for kind in ["handler", "write", "save", "send", "reply", "timer", "return", "throw"] {
         let lines: Vec<String> = step.source.iter().filter(|it| it.kind == kind).map(|it| it.line.to_string()).collect();
         if !lines.is_empty() {
             parts.push(format!("{kind} {}", lines.join(", ")));

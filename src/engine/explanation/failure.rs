@@ -164,12 +164,20 @@ impl Failure {
 
     /// Whether it is a liveness failure of a WASI program. Such a run is long, and each of its steps and cells is slow.
     pub fn is_slow_wait(&self) -> bool {
-        matches!(self.test, Test::Liveness(_)) && Erased::reads_clock(self.world.rules())
+        matches!(self.test, Test::Liveness(_)) && self.is_of_program()
+    }
+
+    /// Whether the nodes are a WASI program, which has to start again for each variation of the run.
+    pub fn is_of_program(&self) -> bool {
+        Erased::reads_clock(self.world.rules())
     }
 
     /// The explanation without its chain.
     pub fn summary(&self) -> Explanation {
+        let property = self.found.property.map(|index| &self.info.properties[index]);
+        let is_bare = |it: &&PropertyInfo| it.help.is_empty() && self.headline == self.found.words;
         Explanation {
+            is_requirement_implied: property.filter(is_bare).is_some_and(|it| self.headline.contains(it.title)),
             frame: self.frame,
             time_ms: self.at_ms() as f64,
             is_assertion: self.is_assertion,
@@ -206,7 +214,6 @@ impl Failure {
 fn requirement_of(property: &PropertyInfo) -> String {
     match property.help.split_inclusive(". ").next() {
         Some(help) => format!("Required: {}", help.trim_end()),
-        None if property.kind == PropertyKind::Safety => format!("“{}” should hold after every step.", property.title),
         None => format!("“{}” should hold.", property.title),
     }
 }

@@ -62,7 +62,6 @@ use crate::lab::caption::clock;
 use crate::lab::key_frames::KeyFrames;
 use crate::lab::simulated::Open;
 use crate::lab::{Limits, Progress};
-use crate::model::Model;
 use crate::scenario::Scenario;
 use crate::timeline::Timeline;
 use chain::Findings;
@@ -125,6 +124,10 @@ pub struct Explanation {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "typescript", ts(optional))]
     pub requests: Option<Vec<RequestWitness>>,
+    /// Whether the requirement only names the property, which the headline does too.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub is_requirement_implied: bool,
     /// What its sentences claim.
     #[doc(hidden)]
     #[serde(skip)]
@@ -327,9 +330,10 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     let needs = faults.needs(&reruns);
     let findings = Findings { turn, other_run, witnesses, faults };
     let mut rows = Rows::default();
-    // Each subrun would start a WASI program again.
-    if fix.is_none() && !Erased::reads_clock(failure.world.rules()) {
-        rows = rows::find(&timeline, &past, &failure, &findings, &fuel).await;
+    // The steps of a WASI program cannot be reduced, so its own hints say more than rows would.
+    let has_hints = failure.is_of_program() && failure.info.note_kinds.contains(&select::HINT_KIND);
+    if fix.is_none() && !has_hints {
+        rows = rows::find(&scenario, &timeline, &past, &failure, &findings, &fuel).await;
     }
     let reads = source::annotate(&mut rows.steps, &timeline, &past, &failure, &fuel).await;
     let (lines, ranking) = chain::lines(&past, &failure, &findings, &rows);

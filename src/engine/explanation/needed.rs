@@ -34,8 +34,8 @@ pub(super) async fn find(
     let mut subruns = Subruns::new(&run, start, &pinned, failure, fuel);
 
     let mut kept = causal_past(&run, &subruns.is_required, failure);
-    let mut stages = subruns.play(&[], &kept).await;
-    if stages.is_none() {
+    let mut stages = if failure.is_of_program() { None } else { subruns.play(&[], &kept).await };
+    if stages.is_none() && !failure.is_of_program() {
         kept = (0..run.len()).filter(|index| subruns.is_required[*index] || has_effect(&run[*index])).collect();
         stages = subruns.play(&[], &kept).await;
     }

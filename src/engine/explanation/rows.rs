@@ -16,7 +16,7 @@ use crate::lab::caption::sentences_of;
 use crate::model::{Model, Presentation};
 use crate::network::{Cause, Envelope, Payload};
 use crate::node::{Event, Importance, NodeId};
-use crate::scenario::{Claim, envelope_kind, showing};
+use crate::scenario::{Claim, Scenario, envelope_kind, showing};
 use crate::timeline::Timeline;
 use crate::view::{Content, list_of};
 use crate::world::Action;
@@ -30,9 +30,12 @@ pub(super) struct Rows {
     pub kind: StepsKind,
     /// See [`Statements::pinned`](super::statement::Statements::pinned).
     pub pinned: Vec<usize>,
+    /// The node whose part of the repeating exchange is shown, if that is not all of it.
+    exchange_of: Option<NodeId>,
 }
 
 pub(super) async fn find(
+    scenario: &Scenario,
     timeline: &Timeline<Erased>,
     past: &Past,
     failure: &Failure,
@@ -45,7 +48,7 @@ pub(super) async fn find(
     pinned.extend(faults.iter().map(|index| records[*index].frame));
     let writer = RowWriter::new(records, failure);
     if is_missed_deadline(failure) {
-        let mut repeats = stuck::find(past, failure);
+        let (mut repeats, exchange_of) = stuck::find(scenario, past, failure);
         for remark in faults.iter().flat_map(|index| ends_of_fault(records, *index, &[])) {
             if let Remark::Ends { end_frame, .. } = remark {
                 pinned.push(end_frame);
@@ -60,7 +63,7 @@ pub(super) async fn find(
         let steps = taken::replay(timeline, &Vec::from_iter(repeats.keys().copied()), failure, fuel).await;
         let steps =
             steps.iter().zip(repeats.into_values()).map(|(it, repeats)| FailureStep { repeats, ..writer.row(it) });
-        return Rows { steps: steps.collect(), kind: StepsKind::Liveness, pinned };
+        return Rows { steps: steps.collect(), kind: StepsKind::Liveness, pinned, exchange_of };
     }
     pinned.push(failure.frame);
     if let Test::Assertion(failed) = &failure.test {
@@ -80,7 +83,12 @@ pub(super) async fn find(
     };
     let steps = steps.iter().filter(has_row).map(|taken| writer.row(taken)).collect();
     let is_established = is_minimal && !findings.faults.undecided.iter().any(|frame| pinned.contains(frame));
-    Rows { steps, kind: if is_established { StepsKind::Needed } else { StepsKind::Unreduced }, pinned }
+    Rows {
+        steps,
+        kind: if is_established { StepsKind::Needed } else { StepsKind::Unreduced },
+        pinned,
+        exchange_of: None,
+    }
 }
 
 fn is_missed_deadline(failure: &Failure) -> bool {
@@ -155,11 +163,17 @@ impl Rows {
                 "The replays ran out: only the last {} steps were examined. The failure may need earlier ones, and not all of these.",
                 needed::EXAMINED_MAX
             ),
+            StepsKind::Unreduced if failure.is_of_program() => {
+                format!(
+                    "A WASI program is too slow for replays, so the failure may not need all of these {count} steps."
+                )
+            }
             StepsKind::Unreduced => {
                 format!("The replays ran out, so the failure may not need all of these {count} steps.")
             }
             StepsKind::Liveness if self.steps.iter().any(|step| step.repeats > 0) => {
-                "These are the last changes, and the exchange that repeats.".to_owned()
+                let part = self.exchange_of.map(|node| format!("{}’s part of ", failure.names.name(node)));
+                format!("These are the last changes, and {}the exchange that repeats.", part.unwrap_or_default())
             }
             StepsKind::Liveness => "These are the last changes. No exchange repeats.".to_owned(),
         };

@@ -50,7 +50,7 @@ const REPEATED: f32 = 0.35;
 const SIMILAR: f32 = 0.6;
 const ECHOED: f32 = 0.7;
 /// The kind of note with which a plug-in marks a suspicious step, and how many such steps get a line.
-const HINT_KIND: &str = "Hint";
+pub(super) const HINT_KIND: &str = "Hint";
 const HINTS_MAX: usize = 3;
 
 /// What the replays have established, as indices of records.

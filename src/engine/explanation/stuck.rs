@@ -3,42 +3,66 @@
 
 use super::failure::Failure;
 use super::record::{Kind, Past, Record, index_of};
-use crate::collections::SortedMap;
+use crate::collections::{SortedMap, SortedSet};
+use crate::erased::Erased;
+use crate::info::ProtocolInfo;
+use crate::model::Presentation;
+use crate::module::Transport;
 use crate::node::{NodeId, fingerprint_of};
+use crate::scenario::Scenario;
 use crate::world::Action;
 
 /// A step repeats if it happens at least this often after the last fault or repair.
 const OCCURRENCES_MIN: usize = 3;
-/// The number of rows for the last steps that do not repeat, and besides those for the last losses and changes.
+/// The number of rows for the last steps that do not repeat, and besides those for losses and the last changes.
 const LAST_STEPS: usize = 8;
-const LAST_LOSSES: usize = 2;
+const LAST_LOSSES: usize = 4;
 const LAST_CHANGES: usize = 6;
 /// Of an exchange with more steps than this, only the part of one node is shown.
 const EXCHANGE_MAX: usize = 16;
 
-/// The frames of the rows, each with the number of other times that its step happens in the exchange.
-pub(super) fn find(past: &Past, failure: &Failure) -> SortedMap<usize, usize> {
+/// The frames of the rows, each with the number of other times that its step happens in the exchange; and the node
+/// to whose part the exchange was cut down, if it was.
+pub(super) fn find(scenario: &Scenario, past: &Past, failure: &Failure) -> (SortedMap<usize, usize>, Option<NodeId>) {
+    let plugin = plugin_above_sockets(scenario);
+    let is_own = |record: &&Record| plugin.is_none_or(|plugin| is_step_of(plugin, record, failure));
     let records = &past.records[..past.records.partition_point(|it| it.step.at_ms <= failure.at_ms())];
     let calm_from = records.iter().rposition(Record::is_outside).map_or(0, |index| index + 1).max(past.complete_from);
     let calm = records.get(calm_from..).unwrap_or_default();
     let repeating = repeating(calm, failure.at_ms());
-    let round = one_round(calm, &repeating, failure);
+    let mut round = one_round(calm, &repeating);
+    round.retain(|(record, _)| is_own(record));
+    let exchange_of = cut_down(&mut round, failure);
     let mut rows = SortedMap::new();
 
-    let is_event = |it: &&Record| it.kind != Kind::Silent && !repeating.contains_key(&pattern(it));
+    let is_event = |it: &&Record| it.kind != Kind::Silent && is_own(it) && !repeating.contains_key(&pattern(it));
     let is_news = |it: &&Record| it.step.node.is_some() || it.is_outside() || it.kind == Kind::Request;
     for record in records.iter().rev().filter(is_event).filter(is_news).take(LAST_STEPS) {
         rows.insert(record.frame, 0);
     }
-    // A message that is lost and never sent again may be what the cluster is waiting for.
-    let lost = records.iter().rev().flat_map(|record| &record.step.lost);
-    let senders = lost.filter_map(|(envelope, _)| Some(&records[index_of(records, envelope.sent_frame as usize)?]));
-    for record in senders.filter(is_event).take(LAST_LOSSES) {
-        rows.insert(record.frame, 0);
+    // The first message that a link loses may be the one that the cluster is still waiting for.
+    let mut losses = Vec::new();
+    let mut losing_links = SortedSet::new();
+    for record in records {
+        for (envelope, _) in &record.step.lost {
+            let sender = index_of(records, envelope.sent_frame as usize).map(|index| &records[index]);
+            if let Some(sender) = sender.filter(is_event)
+                && losing_links.insert((envelope.from, envelope.to))
+            {
+                losses.push(sender.frame);
+            }
+        }
+        if let Some(((_, from), to)) = record.received().zip(record.step.node) {
+            losing_links.remove(&(from, to));
+        }
+    }
+    losses.dedup();
+    for frame in losses.into_iter().rev().take(LAST_LOSSES) {
+        rows.insert(frame, 0);
     }
     let mut written: Vec<(NodeId, usize)> = round.iter().flat_map(|(record, _)| cells(record)).collect();
     let rows_max = rows.len() + LAST_CHANGES;
-    for record in records.iter().rev() {
+    for record in records.iter().rev().filter(is_own) {
         let last: Vec<_> = cells(record).filter(|cell| !written.contains(cell)).collect();
         let is_marked = failure.found.cells.iter().take(LAST_CHANGES).any(|cell| last.contains(cell));
         if is_marked || (!last.is_empty() && rows.len() < rows_max) {
@@ -49,7 +73,23 @@ pub(super) fn find(past: &Past, failure: &Failure) -> SortedMap<usize, usize> {
     for (record, count) in round {
         rows.insert(record.frame, count - 1);
     }
-    rows
+    (rows, exchange_of)
+}
+
+/// The description of a plug-in alone, if it runs over sockets.
+fn plugin_above_sockets(scenario: &Scenario) -> Option<&ProtocolInfo> {
+    let is_layered = scenario.module.transport == Transport::Sockets;
+    scenario.registry().info(scenario.module.protocol).filter(|info| is_layered && info.loaded.is_some())
+}
+
+/// Whether a step concerns the plug-in, and not only its sockets.
+fn is_step_of(plugin: &ProtocolInfo, record: &Record, failure: &Failure) -> bool {
+    let has_timer =
+        |timer| plugin.loaded.as_ref().is_some_and(|it| !it.lacks_timer(&Erased::timer_word(timer, &failure.names)));
+    record.kind != Kind::Step
+        || matches!(&record.step.action, Action::Fire { timer, .. } if has_timer(timer))
+        || record.received().iter().chain(&record.sent).any(|(kind, _)| plugin.kinds.contains(kind))
+        || record.changes().iter().any(|change| change.column < plugin.columns.len())
 }
 
 fn cells(record: &Record) -> impl Iterator<Item = (NodeId, usize)> {
@@ -84,11 +124,7 @@ fn repeating(calm: &[Record], deadline_ms: u64) -> SortedMap<u64, Vec<&Record>> 
 
 /// One step of each pattern, with the number of its occurrences. The deadline may cut the last round short, so this is
 /// the one before it, in which each message is followed to its receiver.
-fn one_round<'a>(
-    calm: &'a [Record],
-    repeating: &SortedMap<u64, Vec<&Record>>,
-    failure: &Failure,
-) -> Vec<(&'a Record, usize)> {
+fn one_round<'a>(calm: &'a [Record], repeating: &SortedMap<u64, Vec<&Record>>) -> Vec<(&'a Record, usize)> {
     let mut round = Vec::new();
     let mut left = repeating.clone();
     let mut frames = Vec::new();
@@ -106,12 +142,19 @@ fn one_round<'a>(
             }
         }
     }
-    if round.len() > EXCHANGE_MAX {
-        let takes_part =
-            |it: &Record, node| it.step.node == Some(node) || it.received().is_some_and(|(_, from)| from == node);
-        let marked = failure.found.nodes.iter().copied().find(|node| round.iter().any(|(it, _)| takes_part(it, *node)));
-        let node = marked.or(round[0].0.step.node);
-        round.retain(|(it, _)| node.is_some_and(|node| takes_part(it, node)));
-    }
     round
+}
+
+/// Reduces a long round to the part of one node, and returns that node if any step has gone.
+fn cut_down(round: &mut Vec<(&Record, usize)>, failure: &Failure) -> Option<NodeId> {
+    let length = round.len();
+    if length <= EXCHANGE_MAX {
+        return None;
+    }
+    let takes_part =
+        |it: &Record, node| it.step.node == Some(node) || it.received().is_some_and(|(_, from)| from == node);
+    let marked = failure.found.nodes.iter().copied().find(|node| round.iter().any(|(it, _)| takes_part(it, *node)));
+    let node = marked.or(round[0].0.step.node)?;
+    round.retain(|(it, _)| takes_part(it, node));
+    (round.len() < length).then_some(node)
 }

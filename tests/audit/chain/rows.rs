@@ -46,8 +46,9 @@ pub fn check(chain: &Chain, report: &mut Report) {
 fn list(chain: &Chain) -> Verdict {
     let explanation = chain.explanation;
     let rows = &explanation.steps;
-    let is_program = Erased::reads_clock(chain.history.world(0).rules());
-    ensure!(rows.is_empty() == (is_program || !explanation.rules.is_empty()), "it has {} rows", rows.len());
+    let has_hints =
+        Erased::reads_clock(chain.history.world(0).rules()) && chain.run.info().note_kinds.contains(&"Hint");
+    ensure!(rows.is_empty() == (has_hints || !explanation.rules.is_empty()), "it has {} rows", rows.len());
     ensure!(rows.is_sorted_by(|one, next| one.frame < next.frame), "the rows are out of order");
     let ends_with_failure = rows.last().is_none_or(|row| row.frame == explanation.frame);
     ensure!(ends_with_failure || explanation.steps_kind == StepsKind::Liveness, "the failure has no row");
