@@ -66,11 +66,11 @@ fn writer() -> String {
         }";
     let handler = "go(ctx, s, _, request) { //: handler
           const entry = { v: 1 };
-          s.log.push(entry); //: write log: – → (1)
-          entry.v = 2; //: write log: (1) → (2)
+          s.log.push(entry); //: write log: – → {v:1}
+          entry.v = 2; //: write log: {v:1} → {v:2}
           if (!s.log.includes(entry)) return;
           const { log } = s;
-          log.splice(0, 1, 'y', 'x'); //: write log: (2) → y x
+          log.splice(0, 1, 'y', 'x'); //: write log: {v:2} → y x
           log.sort(); //: write log: y x → x y
           delete s.seen.a; //: write seen.a: 1 → –
           s.n = Math.max(s.n, -1); //: write n stays 0
@@ -201,6 +201,14 @@ fn a_state_in_memory_is_traced() {
           invariants: { few: (states) => states.every((s) => s.count < 2) },
         }";
     assert_lines("memory", source, "at 0s go at a\nat 1ms go at a");
+}
+
+#[test]
+fn a_row_shows_a_change_of_only_a_nested_key() {
+    let source = toy("", "go(ctx, s) { s.done = s.n > 0; s.log = [{ [s.n++]: 1 }]; }");
+    let explanation = explain_with("", "keys", &source, "at 0s go at a\nat 1ms go at a");
+    let change = list(&explanation["steps"][1]["changes"]).iter().find(|it| it["column"] == "log");
+    assert_eq!(change.map(|it| [text(&it["before"]), text(&it["after"])]), Some(["{0:1}", "{1:1}"]));
 }
 
 /// A plug-in with these fields, whose nodes each pick a value.

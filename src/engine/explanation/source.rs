@@ -10,7 +10,7 @@ use crate::model::{Model, Presentation};
 use crate::node::{NodeId, Observation};
 use crate::scenario::showing;
 use crate::timeline::{Position, Timeline};
-use crate::view::ColumnInfo;
+use crate::view::{ColumnInfo, NodeView};
 use crate::world::World;
 use consensus_lab_api::inspector::{FieldRead, Inspector, TracedLine};
 
@@ -40,12 +40,10 @@ impl Field<'_> {
 
     fn text(&self, inspector: &mut dyn Inspector, world: &World<Erased>, node: NodeId) -> Option<String> {
         let view = showing(world, node)?;
-        if let Some(column) = self.read.column {
-            return Some(Erased::cell(&view, column).text);
+        match self.read.column {
+            Some(column) => Some(Erased::cell(&view, column).text),
+            None => field_text(inspector, &view, &self.read.field),
         }
-        let mut seen = Erased::new_observer(world.rules());
-        let mut observe = || Erased::observe(&mut seen, Observation::State { node, state: view.state });
-        inspector.field_text(&self.read.field, &mut observe)
     }
 
     fn add_values(&mut self, inspector: &mut dyn Inspector, world: &World<Erased>, frame: usize) {
@@ -62,6 +60,28 @@ impl Field<'_> {
         let (column, title, after) = (self.id(), self.title(), after.text.clone());
         let is_new = before != after && step.changes.iter().all(|change| change.column != column);
         is_new.then_some(StepChange { column, title, before, after, is_violating: false })
+    }
+}
+
+fn field_text(inspector: &mut dyn Inspector, view: &NodeView<'_, Erased>, field: &str) -> Option<String> {
+    let mut seen = Erased::new_observer(view.rules);
+    let mut observe = || Erased::observe(&mut seen, Observation::State { node: view.me, state: view.state });
+    inspector.field_text(field, &mut observe)
+}
+
+/// Adds the changes that leave a cell as it was, given the node before and after a step. A cell writes a nested object in
+/// parentheses and without its keys.
+fn add_key_changes(step: &mut FailureStep, inspector: &mut dyn Inspector, views: [NodeView<'_, Erased>; 2]) {
+    for (index, column) in Erased::info(views[0].rules).columns.iter().enumerate() {
+        if !column.is_detail
+            && step.changes.iter().all(|change| change.column != column.id)
+            && Erased::cell(&views[1], index).text.contains('(')
+            && let [Some(before), Some(after)] = views.each_ref().map(|view| field_text(inspector, view, column.id))
+            && before != after
+        {
+            let (column, title) = (column.id.to_owned(), column.title.to_owned());
+            step.changes.push(StepChange { column, title, before, after, is_violating: false });
+        }
     }
 }
 
@@ -96,6 +116,11 @@ pub(super) async fn annotate(
                 step.lines.push(line);
             }
             step.source.push(SourceLine { line, kind, text });
+        }
+        let views =
+            |node: NodeId| Some([showing(worlds_before[node.index()].as_ref()?, node)?, showing(here.world(), node)?]);
+        if let Some(views) = node.and_then(views) {
+            add_key_changes(step, inspector, views);
         }
         for field in fields.iter_mut().filter(|field| field.is_hidden()) {
             field.add_values(inspector, here.world(), step.frame);

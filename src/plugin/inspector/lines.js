@@ -1,8 +1,9 @@
 // Extends the prelude with a tracer, for a source with the probes of probes.rs. Besides the usual requests it answers:
 //
-//   trace REQUEST    takes a step, and records what it does at each line
-//   lines            those lines; null if the step was too long to trace
-//   handler REQUEST  only the line of a step's handler, without taking it
+//   trace REQUEST        takes a step, and records what it does at each line
+//   lines                those lines; null if the step was too long to trace
+//   handler REQUEST      only the line of a step's handler, without taking it
+//   text {field, event}  the text of a field of the event's state
 
 // biome-ignore lint/complexity/noExcessiveLinesPerFunction: it is the scope that hides these names from the author
 globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze, handlerOf, lineOf }) => {
@@ -12,7 +13,7 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
   const TOTAL_BYTES_MAX = 200_000_000;
   const PROBE_BYTES = 400;
   const TEXTS_PER_LINE_MAX = 8;
-  const VALUE_CHARS_MAX = 60;
+  const VALUE_CHARS_MAX = 80;
   /** How deep in the state an assignment that changes nothing is recognised. */
   const DEPTH_MAX = 3;
 
@@ -78,8 +79,19 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
     }
   }
 
-  /** A value as its cell would show it. */
+  const holdsRecord = (value) => isObject(value) && Object.values(value).some((it) => isRecord(it) || holdsRecord(it));
+
+  function keyedItems(value) {
+    const write = (item) => {
+      if (!isObject(item)) return String(item ?? '–');
+      return isRecord(item) ? `{${keyedItems(item)}}` : `[${keyedItems(item)}]`;
+    };
+    return isRecord(value) ? entries(value).map(([key, item]) => `${key}:${write(item)}`) : value.map(write);
+  }
+
+  /** A value as its cell would show it, except that nested objects keep their keys. */
   function textOf(value, field) {
+    if (holdsRecord(value)) return keyedItems(value).join(' ');
     return (isObject(value) ? compound(field, value, { nodes: [] }).text : String(value ?? '')) || '–';
   }
 
@@ -100,10 +112,11 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
     const changed = isRecord(before) && isRecord(after) ? changedKeys(before, after) : [];
     if (changed.length === 1) return changeText(`${field}.${changed[0]}`, before[changed[0]], after[changed[0]]);
     let texts = [textOf(before, field), textOf(after, field)];
+    if (texts[0] === texts[1]) texts = [before, after].map((value) => String(stringify(value)));
     if (texts.some((text) => text.length > VALUE_CHARS_MAX)) {
       let common = 0;
       while (common < texts[0].length && texts[0][common] === texts[1][common]) common++;
-      const start = texts[0].lastIndexOf(' ', common - 1);
+      const start = Math.max(texts[0].lastIndexOf(' ', common - 1), common - VALUE_CHARS_MAX / 2);
       if (start > 0) texts = texts.map((text) => `…${text.slice(start)}`);
     }
     return `${field}: ${texts.map(cut).join(' → ')}`;
@@ -361,6 +374,10 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
     if (text.startsWith('handler ')) {
       const run = handlerOf(entryOf(JSON.parse(text.slice('handler '.length))));
       return stringify(merged([handlerMark(run, 'the rest of this step could not be traced')]));
+    }
+    if (text.startsWith('text ')) {
+      const { field, event } = JSON.parse(text.slice('text '.length));
+      return stringify(textOf(event.state[field], field).toWellFormed());
     }
     if (!module?.default) return respond(text, module);
     plugin = module.default;

@@ -206,7 +206,8 @@ impl Inspector for ScriptInspector {
 
     fn field_text(&mut self, field: &str, observe: &mut dyn FnMut()) -> Option<String> {
         let Call::Observation { event, .. } = calls::made_by(observe).pop()? else { return None };
-        let text: Text = self.reader.ask(&format!(r#"text {{"field":{},"event":{event}}}"#, quoted(field)))?;
+        let request = format!(r#"text {{"field":{},"event":{event}}}"#, quoted(field));
+        let text: Text = self.probed.ask(&request).or_else(|| self.unprobed.ask(&request))?;
         Some(text.0)
     }
 }

@@ -6,10 +6,9 @@
 //
 //   reads {check, states, history, events}  begins, and answers with what is known so far
 //   resume                                  goes on, with new fuel
-//   text {field, event}                     a field of the event's state, as a cell would show it
 
 // biome-ignore lint/complexity/noExcessiveLinesPerFunction: it is the scope that hides these names from the author
-globalThis.extendPrelude = ({ respond, stringify, Context, compound, judge, titled, columns }) => {
+globalThis.extendPrelude = ({ respond, stringify, Context, judge, titled, columns }) => {
   const { parse } = JSON;
   /** The bytes that all variations, and those of one request, may pass to the plug-in. A call adds `CALL_BYTES`. */
   const WORK_BYTES_MAX = 3_000_000;
@@ -255,16 +254,9 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, judge, titl
     return advance(0);
   }
 
-  function fieldText({ field, event }) {
-    const value = event.state[field];
-    const text = isObject(value) ? compound(field, value, { nodes: [] }).text : String(value ?? '');
-    return stringify(text.toWellFormed() || '–');
-  }
-
   return (text, module) => {
     if (text === 'resume') return advance(work + REQUEST_BYTES_MAX);
     if (text.startsWith('reads ')) return begin(parse(text.slice('reads '.length)));
-    if (text.startsWith('text ')) return fieldText(parse(text.slice('text '.length)));
     plugin = module?.default;
     return respond(text, module);
   };
