@@ -366,7 +366,7 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
     shadowRoot.querySelector('.panel-shake').textContent.includes('Violated after'),
   );
   await drawn(page);
-  assert.equal(await textOf(page, '.tool-tabs [aria-pressed="true"]'), 'Faults', 'Minimise stays in view');
+  assert.equal(await textOf(page, '.tool-tabs [aria-pressed="true"]'), 'Cluster', 'Minimise stays in view');
   await go('Minimise');
   await go('Open the minimal run');
   await until(page, (element) => element.hasAttribute('ready') && element.lab.setup.title.includes('violated by'));

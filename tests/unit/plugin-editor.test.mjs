@@ -39,6 +39,7 @@ test('each edit is compared with the failing run, and the bug fails again when i
     [GENEROUS, /^This run still fails\. Nothing differs up to step 6/],
     [GENEROUS.replace('given: from', 'given: 1'), /still fails.* step 1, in a save/],
     [GENEROUS.replace("'Grant'", "'Grant', { n: 7 }"), /still fails.* step 2: it sends Grant.*7.* to a/],
+    [GENEROUS.replace('reply(request', "$&, 'soon'"), /step 1: it replies “soon” to “lock”, not “ok”/],
     [LOCK.replace('grants: []', '$&, more: 0'), /now holds.* at the start.* At step 5, “Given”/],
     [LOCK.replace('invariants: {', '$& calm: (all) => all.every((s) => !s.given),'), /differently. “Calm” .* step 1/],
   ]) {
@@ -84,9 +85,12 @@ test('the long random runs find a liveness failure, which holds after its fix', 
   assert.match(verdictOf(await edited(lab, `${GOSSIP}\n`)), /still fails/);
   const fixed = GOSSIP.replaceAll('s.knows = true;', "if (!s.knows) ctx.setTimer('again', 500); $&");
   assert.match(verdictOf(await edited(lab, fixed)), /now holds.* the timer “again” at . is due in 500 ms, not off/);
+  const split = 'at 1s partition a | b\nat 1s tell at a\nat 9s heal\nrun 15s\nexpect property agree';
+  const slow = await played(GOSSIP, `title agree breaks\nprotocol gossip\nnodes a b\nspacing 0s\n${split}`);
+  assert.match(verdictOf(await edited(slow, fixed)), /now recovers/);
 });
 
-const PROTOCOL = { setup: { protocol: { key: 'lock' }, properties: [] } };
+const PROTOCOL = { setup: { protocol: { key: 'lock' }, properties: [{ id: 'one_holder' }] } };
 const PASSED = { passed: 50, undecided: 0, reasons: [] };
 const UNREACHED = { passed: 0, undecided: 50, reasons: [['unreached', 50]] };
 const huntOf = (outcomes) => ({ ending: 'none', report: { details: [], sampling: { runs: 50, outcomes } } });
@@ -103,6 +107,7 @@ test('a search is green only if it has ended, has tested something, and is about
     { hunt: huntOf(UNREACHED), swarm: swarmOf(UNREACHED, ['no run elects a leader']) },
   ])
     assert.equal(resultOfSearch({ ...clean, ...change }, PROTOCOL).kind, 'open');
+  assert.match(resultOfSearch(clean, { setup: { properties: [{ id: 'plugin_runs' }] } }).text, /no property/);
   const kindFor = (text, isFailing) => qualified({ js: 'a', result }, text, isFailing).kind;
   assert.deepEqual([kindFor('a', false), kindFor('b', false), kindFor('a', true)], ['holds', 'open', 'open']);
 });

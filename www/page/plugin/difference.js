@@ -36,6 +36,23 @@ function describeTimers(old, now) {
   return '';
 }
 
+/** The replies to clients, which no fingerprint covers, by frame. @param {Lab} lab */
+async function repliesOf(lab) {
+  /** @type {Map<number | null, string>} */
+  const replies = new Map();
+  for (const { answeredFrame, answer, words } of await lab.clients()) {
+    const earlier = replies.has(answeredFrame) ? `${replies.get(answeredFrame)} and ` : '';
+    replies.set(answeredFrame, `${earlier}“${answer}” to “${words}”`);
+  }
+  return replies;
+}
+
+/** @param {string | undefined} was @param {string | undefined} is */
+function describeReplies(was, is) {
+  if (was === is) return '';
+  return is ? `it replies ${is}${was ? `, not ${was}` : ''}` : `it no longer replies ${was}`;
+}
+
 /**
  * What a reader can see to differ in a frame, as a clause; empty for nothing. Both labs are at that frame.
  * @param {{lab: Lab, frame: Frame}} old
@@ -63,7 +80,7 @@ function describe(old, now) {
 }
 
 /**
- * Compares the inputs, states, disks, timers and messages of two recorded runs. This moves both labs.
+ * Compares the inputs, states, disks, timers, messages and replies of two recorded runs. This moves both labs.
  * @param {Lab} before
  * @param {Lab} after
  * @param {number} lastFrame - that of the failure in `before`
@@ -71,6 +88,8 @@ function describe(old, now) {
  * @returns {Promise<Difference>}
  */
 export async function findDifference(before, after, lastFrame, signal) {
+  const oldReplies = await repliesOf(before);
+  const replies = await repliesOf(after);
   const start = before.startFrame();
   const place = (/** @type {number} */ frame) => (stepOf(frame, start) ? `step ${stepOf(frame, start)}` : 'the start');
   /** A difference that no cell or message shows. @type {Difference | null} */
@@ -82,7 +101,8 @@ export async function findDifference(before, after, lastFrame, signal) {
     const now = frameOf(after, frame);
     if (!old) break;
     const clause = now
-      ? describe({ lab: before, frame: old }, { lab: after, frame: now })
+      ? describe({ lab: before, frame: old }, { lab: after, frame: now }) ||
+        describeReplies(oldReplies.get(frame), replies.get(frame))
       : `“${old.line}” no longer happens`;
     if (clause && hidden) return { frame, text: `${hidden.text} At ${place(frame)}, ${clause}.` };
     if (clause) return { frame, text: `It now differs at ${place(frame)}: ${clause}.` };

@@ -13,10 +13,14 @@ export function testOf(lab, failure) {
   if (!failure?.property || (parsed.finding && isExpected && lab.actions().length === 0)) {
     // The script as it was given also has the lines that this code skips.
     const script = parsed.finding && lab.actions().length === 0 ? parsed : lab.parseScript(branchScript(lab));
-    const lines = linesWithout(script, ['verdict']).map(({ keyword, args, text }) => ({
-      text: keyword === 'expect' && args[0] === 'broken' ? `expect     ${args.slice(1).join(' ')}` : text,
-    }));
-    return `${textOf(lines).trimEnd()}\nverdict    holds\n`;
+    const lines = linesWithout(script, parsed.finding ? ['verdict'] : ['title', 'verdict']).map(
+      ({ keyword, args, text }) => ({
+        text: keyword === 'expect' && args[0] === 'broken' ? `expect     ${args.slice(1).join(' ')}` : text,
+      }),
+    );
+    // Only under such a title does the command skip the lines that a fix makes impossible.
+    const title = parsed.finding ? '' : 'title      assertion breaks\n';
+    return `${title}${textOf(lines).trimEnd()}\nverdict    holds\n`;
   }
   const { property, frame, timeMs } = failure;
   const lines = linesWithout(lab.parseScript(branchScript(lab)), ['', 'title', 'run', 'expect', 'verdict']);

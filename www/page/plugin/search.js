@@ -61,7 +61,8 @@ export function resultOfSearch(known, protocol) {
   const details = hunt ? [hunt.summary, ...hunt.report.details] : [];
   if (swarm) details.push(`Long random runs: ${swarm.outcomes.passed} passed, ${swarm.outcomes.undecided} undecided.`);
   if (isStopped || !hunt || !swarm) return { kind: 'open', title: 'The search was stopped', text, details };
-  const doubt = doubtOf(hunt, swarm);
+  const hasProperty = protocol.setup.properties.some(({ id }) => id !== 'plugin_runs');
+  const doubt = hasProperty ? doubtOf(hunt, swarm) : 'There is no property to test. Declare an invariant.';
   if (doubt) return { kind: 'open', title: 'The search is undecided', text: doubt, details };
   return { kind: 'holds', title: 'No failure found', text: `${text} This is not a proof.`, details };
 }

@@ -22,6 +22,13 @@ export function failureOf(lab) {
   return { frame, timeMs: lab.failure(frame)?.timeMs ?? lab.status().endMs, property: latest?.id ?? null };
 }
 
+/** @param {Lab} lab @param {Failure} failure */
+function hasRecovered(lab, { property }) {
+  const { outcome, frames } = lab.status();
+  const holds = propertiesAt(lab, frames).some(({ id, standing }) => id === property && standing === 'holds');
+  return holds && outcome.standing === 'holds' && lab.setup.parsed.finding !== null;
+}
+
 /** Why a run without a failure says nothing about a property; empty if it does. @param {Lab} lab @param {string} id */
 function doubtAbout(lab, id) {
   const standing = propertiesAt(lab, lab.status().frames).find((one) => one.id === id)?.standing;
@@ -45,6 +52,12 @@ export function judge(lab, failure, comparison) {
   if (doubt && !failure?.property)
     return { kind: 'open', title: 'Cannot tell if it still fails', text: `${doubt} ${difference}` };
   if (failure) {
+    // A liveness property may miss its deadline during a long fault, which a script of `swarm` allows.
+    if (before && failure.property === before.property && hasRecovered(lab, failure)) {
+      const step = stepOf(failure.frame, lab.startFrame());
+      const text = `The property fails at step ${step}, but holds again when the script checks it. ${difference}`;
+      return { kind: 'open', title: 'This run now recovers', text };
+    }
     if (!before) return { kind: 'fails', title: 'This run fails', text: '' };
     if (before.property === failure.property) return { kind: 'fails', title: 'This run still fails', text: difference };
     const what = failure.property ? `${titleOf(lab, failure.property)} is violated` : 'An assertion fails';
