@@ -21,6 +21,7 @@ test('random numbers depend on the seed and the node, and on nothing else', () =
     play(`nodes a b\nseed ${seed}\nrun 2s\nexpect property same_draw`),
   );
   assert.match(first.stdout, /a drew \d+, but b drew \d+/);
+  assert.match(first.stdout, /may not need all of these \d+ steps[\s\S]*b: Timer wake/);
   assert.equal(again.stdout, first.stdout);
   assert.notEqual(other.stdout, first.stdout);
 });

@@ -36,7 +36,13 @@ pub(super) fn find(scenario: &Scenario, past: &Past, failure: &Failure) -> (Sort
     let mut rows = SortedMap::new();
 
     let is_event = |it: &&Record| it.kind != Kind::Silent && is_own(it) && !repeating.contains_key(&pattern(it));
-    let is_news = |it: &&Record| it.step.node.is_some() || it.is_outside() || it.kind == Kind::Request;
+    let is_news = |it: &&Record| {
+        let changes_links = matches!(
+            it.step.action,
+            Action::Cut { .. } | Action::Partition { .. } | Action::Heal { .. } | Action::Merge
+        );
+        it.node().is_some() || it.kind == Kind::Request || changes_links
+    };
     for record in records.iter().rev().filter(is_event).filter(is_news).take(LAST_STEPS) {
         rows.insert(record.frame, 0);
     }
