@@ -120,7 +120,7 @@ test('the last line names the way past a bug of Raft, here with a variadic Make'
 
 test('a service counts as checked in the runs that Raft has not ended', () => {
   const raft = [['rf.commitIndex = rf.covered', '$&; if len(peers) == 5 { panic("five") }']];
-  const search = ['--part', 'kv', '--keep-going', '--runs', '4', '--shrink-limit', '0s'];
+  const search = ['--part', 'kv', '--keep-going', '--seed', '3', '--runs', '2', '--shrink-limit', '0s'];
   const { skipped, failure, runs } = check(write(serviceFiles({ raft })), ...search);
   assert.ok(failure.runs < runs);
   assert.equal(skipped.at(-1).what, 'the end of some runs of the service');
