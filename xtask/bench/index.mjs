@@ -44,6 +44,7 @@ import { goRows } from './go.mjs';
 import { groupRows } from './group.mjs';
 import { runtimeRows, soakRows } from './runtime.mjs';
 import { searchRows } from './proof.mjs';
+import { stepRows } from './steps.mjs';
 import { sizeRows } from './sizes.mjs';
 import { RESPONSIVENESS } from './feel.mjs';
 import { firstTable, inWasm, memoryOf, scrubbing } from './page.mjs';
@@ -146,6 +147,7 @@ const GROUPS = {
   },
   undecided: { about: 'the undecided runs of correct code', rows: undecidedRows, isNative: true, isExtra: true },
   bugs: { about: 'how soon planted bugs are found', rows: bugRows, isNative: true, isExtra: true },
+  steps: { about: 'whether a failure’s steps show a planted bug', rows: stepRows, isNative: true, isExtra: true },
   go: { about: 'the command go, natively and under npx', rows: goRows, isNative: true, isExtra: true },
   failures: { about: 'what the page shows of each failure without scrolling', rows: failureRows, isExtra: true },
   page: { about: 'first table, scrubbing, the memory of a long history', rows: pageRows, isExtra: true },
