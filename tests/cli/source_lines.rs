@@ -207,7 +207,7 @@ fn a_state_in_memory_is_traced() {
 fn a_row_shows_a_change_of_only_a_nested_key() {
     let source = toy("", "go(ctx, s) { s.done = s.n > 0; s.log = [{ [s.n++]: 1 }]; }");
     let explanation = explain_with("", "keys", &source, "at 0s go at a\nat 1ms go at a");
-    let change = list(&explanation["steps"][1]["changes"]).iter().find(|it| it["column"] == "log");
+    let change = list(&explanation["steps"][1]["changes"]).iter().find(|it| it["column"] == "state.log");
     assert_eq!(change.map(|it| [text(&it["before"]), text(&it["after"])]), Some(["{0:1}", "{1:1}"]));
 }
 

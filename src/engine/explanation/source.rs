@@ -79,7 +79,7 @@ fn add_key_changes(step: &mut FailureStep, inspector: &mut dyn Inspector, views:
             && let [Some(before), Some(after)] = views.each_ref().map(|view| field_text(inspector, view, column.id))
             && before != after
         {
-            let (column, title) = (column.id.to_owned(), column.title.to_owned());
+            let (column, title) = (format!("state.{}", column.id), column.title.to_owned());
             step.changes.push(StepChange { column, title, before, after, is_violating: false });
         }
     }
