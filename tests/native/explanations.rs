@@ -19,7 +19,7 @@ const NO_MAJORITY: &str =
 
 /// A rule prevents these failures, but no step can be shown to be the mistake.
 const WITHOUT_MISTAKE: [&str; 13] = [
-    // The rule changes what the property requires.
+    // The rule changes how the run is judged, and fixing steps alone does not help.
     "count_absent",
     "durable_pool",
     // It wakes a timer, and changes no step.

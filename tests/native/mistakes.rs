@@ -24,7 +24,8 @@ const RELAY: &str = "export default {
 };";
 
 fn explain(registry: &Registry, script: &str) -> Explanation {
-    Explanation::of(&read_with(registry, script, None).expect("the script is valid"), 1).expect("the run fails")
+    let scenario = read_with(registry, script, None).expect("the script is valid");
+    Explanation::of(&scenario, scenario.seed.unwrap_or(1)).expect("the run fails")
 }
 
 fn of_scenario(id: &str) -> Explanation {
