@@ -88,7 +88,9 @@ fn the_chain_of_a_stale_read_has_the_operations_that_it_contradicts() {
         let script = format!("protocol puppet\nnodes a b c\n{steps}run 2s\nexpect property linearizable\n");
         let text = out(&with_plugin("chain", puppet("get {key}, put {key} {value}", "'kv'"), &["run", "-"], &script));
         let chain = text.split_once("How it happened:").map_or("", |(_, chain)| chain);
-        assert!(lines.iter().all(|line| chain.contains(line)) && !chain.contains("put y"), "{lines:?}: {text}");
+        assert!(lines.iter().all(|line| chain.contains(line)), "{lines:?}: {text}");
+        // The reason names “say”, so the first “say” is a witness, even if it answers the noise.
+        assert!(chain.matches("Request put y").count() <= 1, "{text}");
     }
 }
 
