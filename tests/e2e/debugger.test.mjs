@@ -87,11 +87,12 @@ eachBrowser('a bug is found, shown at its lines, fixed, saved as a test, and sea
 eachBrowser(
   'a served failure opens beside its code, and edits outlast a search, Back and a reload',
   async ({ open, intercept }) => {
-    const files = { '/own/plugin': GENEROUS, '/own/script': TWO_HOLDERS };
+    const files = { '/own/plugin': GENEROUS.replaceAll('\n', '\r\n'), '/own/script': TWO_HOLDERS };
     intercept((file) => files[file] && { status: 200, contentType: 'text/plain', body: files[file] });
     const page = await open(`${PAGE}?plugin=/own/plugin&src=/own/script`, { width: 1366 });
     await untilSteps(page);
     await untilLine(page, 'Grant(ctx');
+    await untilVerdict(page, /This run fails$/);
 
     await page.locator('#plugin-close').click();
     await view(page, 'state');

@@ -288,8 +288,11 @@ export function createCode({ host, text, onInput, complete, onFrame, label = 'Sc
     /** Replaces the text, as an undoable change. @param {string} text */
     put(text) {
       if (text === view.state.doc.toString()) return;
+      const { scrollTop } = view.scrollDOM;
       // Use a separate undo step from recent typing.
       view.dispatch({ changes: { from: 0, to: length(), insert: text }, annotations: isolateHistory.of('full') });
+      // Another version of a plug-in's file keeps the reader's place.
+      if (language) requestAnimationFrame(() => view.scrollDOM.scrollTo({ top: scrollTop }));
     },
     /** Loads another run's script and clears the undo history. @param {string} text */
     begin(text) {

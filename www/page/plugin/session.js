@@ -129,8 +129,10 @@ export function createSession(page, { SAVED, createScriptField }, { onEdit, onCh
     }
   }
 
-  /** Shows a text that is not an edit. @param {string} code @param {Plugin} [plugin] - the shown run's, if it has that code */
-  function begin(code, plugin) {
+  /** Shows a text that is not an edit. @param {string} given @param {Plugin} [plugin] - the shown run's, if it has that code */
+  function begin(given, plugin) {
+    // The textarea does the same, which must not count as an edit.
+    const code = given.replace(/\r\n?/g, '\n');
     const text = plugin ? drafts.of(code) : code;
     Object.assign(state, { from: plugin?.from, lastText: text, versions: new WeakMap(plugin ? [[plugin, code]] : []) });
     source.begin(text);
