@@ -92,3 +92,10 @@ fn a_step_that_only_passes_on_a_hidden_difference_is_not_blamed() {
     let explanation = of_scenario("raft/f-session-retry");
     assert_eq!((heading(&explanation), &explanation.rules[..]), (None, &["client_sessions"][..]));
 }
+
+#[test]
+fn a_step_is_not_blamed_for_omitting_what_correct_code_never_does() {
+    // Switched on in the middle of this run, the rules would have a follower truncate a log that is correct.
+    let explanation = of_scenario("raft/a-s17-whole-logs");
+    assert_eq!((heading(&explanation), &explanation.rules[..]), (None, &["incremental", "batching"][..]));
+}

@@ -13,7 +13,7 @@
 use super::contrast::{self, BothWays};
 use super::record::index_of;
 use super::rerun::{GoodRun, Reruns};
-use super::statement::{Aspect, Difference, Stretch, Variation};
+use super::statement::{Act, Aspect, Difference, Stretch, Variation};
 use crate::erased::Erased;
 use crate::timeline::{Position, Timeline};
 
@@ -44,7 +44,8 @@ pub(super) async fn find(
         search.fix.only_at.clone_from(&search.reruns.failure.found.nodes);
         stretch = search.stretch(witnesses).await?;
     }
-    search.turn(stretch).await
+    let turn = search.turn(stretch).await?;
+    (!search.is_artefact(&turn).await).then_some(turn)
 }
 
 /// The frames of the failing run's steps that the fix would change.
@@ -173,6 +174,20 @@ impl Search<'_> {
             }
         }
         Some(Turn { index, difference: difference?, evidence, good })
+    }
+
+    /// A fix that comes late can meet a state that it would never have produced, and then do what correct code never
+    /// does. That shows if the run with the fix from its start has the same step, but nowhere has the notes that are due.
+    async fn is_artefact(&self, turn: &Turn) -> bool {
+        let own = &self.reruns.past.records[turn.index];
+        let Difference::Otherwise { other, .. } = &turn.difference else { return false };
+        let Some(Act::Note { kind, .. }) = other.acts.first() else { return false };
+        if self.suspects.first() == Some(&turn.evidence.first_frame) {
+            return false;
+        }
+        let Some(whole) = self.reruns.good_run(self.fix.clone()).await else { return false };
+        whole.records.iter().any(|it| it.has_input_of(own))
+            && whole.records.iter().all(|it| !it.note_kinds().contains(kind))
     }
 
     /// A stretch from `first_frame` that prevents the failure, but not without the step of `frame`.
