@@ -110,7 +110,7 @@ fn unusual_syntax_is_traced() {
               if (n > 5) break outer
               else {
                 s.n += n //: write n: 0 → 3
-                continue outer
+                continue outer //: return continues here
               }
           while (s.n-- > 2) //: write n: 3 → 1
             odd.return?.()
@@ -255,6 +255,8 @@ fn a_property_has_the_fields_that_it_reads_and_the_nodes_that_violate_it() {
 fn the_cells_that_a_property_names_are_the_violating_ones() {
     let named = AGREE.replace(")) }", ")) || { why: 'c differs', nodes: ['c'], column: 'value' } }");
     assert_eq!(reads(&explain_with("", "named", &picker(&named), PICKS)), "value c");
+    let computed = named.replace("'value' }", "'loud' }") + "columns: { value: {}, loud: (s) => `${s.value}!` },";
+    assert_eq!(reads(&explain_with("", "named", &picker(&computed), PICKS)), "value ac, loud c");
 }
 
 #[test]

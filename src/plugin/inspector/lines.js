@@ -244,6 +244,9 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
       if (markWrites()) markResult(value);
       return value;
     },
+    jumps(keyword) {
+      if (handler) step.marks.push({ line: handler.frames.at(-1).line, kind: 'return', text: `${keyword}s here` });
+    },
     leave() {
       if (!markWrites()) return;
       const { firstLine, name, isHandler, isIdle, hasReturned } = handler.frames.pop();

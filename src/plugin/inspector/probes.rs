@@ -152,6 +152,12 @@ impl<'s> Writer<'s> {
                 return Some(());
             }
             "return" => self.return_statement()?,
+            keyword @ ("break" | "continue") => {
+                self.write(&format!("$probe.jumps('{keyword}');"));
+                self.at += 1;
+                let label = self.peek();
+                self.at += usize::from(label.kind == Kind::Word && !label.is_first_on_line);
+            }
             _ => {
                 let target = self.assigned_field();
                 self.sequence()?;

@@ -199,6 +199,15 @@ globalThis.extendPrelude = ({ respond, stringify, Context, judge, titled, column
     }
   }
 
+  /** Marks the cells that the check names. Their column may be computed from the fields that it reads. */
+  function markDeclared({ nodes, column: id }) {
+    const column = columns().findIndex((it) => it[0] === id);
+    if (column < 0 || !nodes?.length) return;
+    const declared = fields.find((it) => it.column === column);
+    if (declared) Object.assign(declared, { nodes, isDeclared: true });
+    else fields.push({ field: id, title: titled(id), column, nodes, isDeclared: true });
+  }
+
   /** Fills `fields`, and yields wherever it can pause. */
   function* findReads(initialHistory) {
     const [ofStates, ofHistory] = [new Reading(), new Reading()];
@@ -221,9 +230,7 @@ globalThis.extendPrelude = ({ respond, stringify, Context, judge, titled, column
     }
     // A liveness property may wait for a field that has never changed.
     if (fields.length === 0) fields = candidates.filter((it) => direct.all.includes(it.field));
-    const { nodes, column } = parse(finding);
-    const declared = fields.find((it) => it.column !== undefined && columns()[it.column][0] === column);
-    if (declared && nodes?.length > 0) Object.assign(declared, { nodes, isDeclared: true });
+    markDeclared(parse(finding));
     for (const node of check.running) yield* markValues(run, node);
 
     // If a and b both contradict c, each hides the other's part.
