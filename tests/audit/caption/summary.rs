@@ -6,6 +6,7 @@ use consensus_lab::lab::frame::contents;
 use consensus_lab::model::Model;
 use consensus_lab::network::Cause;
 use consensus_lab::node::{Importance, NodeId};
+use consensus_lab::world::Action;
 
 use super::facts::is_external;
 use super::{Interval, last_frame};
@@ -74,7 +75,10 @@ fn omitted(interval: &Interval, has_faults: bool) -> Verdict {
             is_violated != interval.history.is_violated(frame.number - 1, index) && !is_told(frame, source)
         })
     };
-    let hides_action = |frame: &Frame| is_external(interval.run, frame) && !is_told(frame, Source::Action);
+    let hides_action = |frame: &Frame| {
+        let is_skipped_request = matches!(frame.step.action, Action::Skip { .. });
+        (is_external(interval.run, frame) || is_skipped_request) && !is_told(frame, Source::Action)
+    };
     let frames = interval.frames();
     ensure!(
         frames.iter().any(hides_fault)
