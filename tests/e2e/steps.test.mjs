@@ -34,6 +34,7 @@ eachBrowser('the rows of a failure replace its chain, and follow the run in both
   await press(page, '.show-steps');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.step.is-failure[aria-current]'));
   assert.equal(await textOf(page, '.steps h3'), '“Fresh” is violated at step 8');
+  assert.match(await textOf(page, '.steps-summary'), /^The property reads /);
   assert.deepEqual(await textsOf(page, '.step-go'), ['4', '6', '7', '8']);
   assert.deepEqual(await textsOf(page, '.causes, .moment, .explanation:not([hidden])'), []);
   assert.match(await textOf(page, '.steps-state tr:has(td.failed)'), /^a.*30 \(violation\)/);
@@ -68,6 +69,7 @@ eachBrowser('forty rows scroll above the state in an embed, whose author can ove
   const page = await openRelay(open, 39, { view: 'over-time' });
   await untilBothInView(page);
   assert.equal((await textsOf(page, '.step')).length, 40);
+  assert.deepEqual(await textsOf(page, '[aria-busy]'), []);
   await resize(page, { width: 360, height: 740 });
   await ask(page, (element) => element.seek(6));
   await untilBothInView(page);

@@ -43,6 +43,18 @@ test('a closed row shows what the property reads, and where a long value differs
   assert.deepEqual([changesShown(changes, 1), changesShown(changes, 60)], [2, 3]);
 });
 
+test('a brief change keeps a tuple whole, and finds the field that differs within an item', () => {
+  const all = [
+    change('mine', '(send 1,0,0) (send 2,1,0)', '(send 1,0,0) (send 2,1,1)'),
+    change('audits', '{id:b,balance:10,open:[a,c],sum:0}', '{id:b,balance:10,open:[a],sum:0}'),
+  ];
+  const [{ changes }] = stepRows({ steps: [step(1, all)], reads: [] }, 0);
+  assert.deepEqual(
+    changes.map(({ brief }) => `${brief.before} → ${brief.after}`),
+    ['… (send 2,1,0) → … (send 2,1,1)', '… open:[a,c] … → … open:[a] …'],
+  );
+});
+
 test('the state always has the columns that are read, and lists the cells that find no room', () => {
   const columns = ['term', 'vote', 'lease'].map((id, place) => ({ id, title: id, place, isDetail: id === 'lease' }));
   const explanation = { steps: [step(1, [change('vote', '', 'b')])], reads: [{ column: 'lease' }], columns: [] };

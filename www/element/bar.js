@@ -135,15 +135,18 @@ function drawTimeline(scene, stops) {
   erasOfLabs.set(lab, erasOf);
   const place = (/** @type {import('../run/axis.js').Moment} */ { frame, timeMs }) =>
     positionOf(axis, { frame, timeMs: spanMs === 0 ? 0 : timeMs });
+  const { explanation, steps: rows } = shown.series ?? {};
+  const deadline = rows && explanation?.stepsKind === 'liveness' ? explanation.frame : undefined;
+  const pins = numbered ?? marks;
   renderTimeline(
     layout.timeline,
     {
-      scale: `${status.branch}.${marks.length}.${spanMs}.${isComplete}.${spanMs === 0 ? frames : axis.length}.${numbered?.map(({ frame }) => frame)}`,
+      scale: `${status.branch}.${deadline}.${marks.length}.${spanMs}.${isComplete}.${spanMs === 0 ? frames : axis.length}.${numbered?.map(({ frame }) => frame)}`,
       place,
       momentAt: (at) => momentAt(axis, at),
       now: { frame: status.frame, timeMs: nowMs },
       words: `${placeOf(scene)}, ${clockOf(lab)(nowMs)}: ${model.caption.headline}.`,
-      marks: numbered ?? marks,
+      marks: deadline ? pins.map((pin) => (pin.frame === deadline ? { ...pin, label: 'Time is up' } : pin)) : pins,
       eras: () => erasOf(status, marks),
       hits: shown.found?.branch === status.branch ? shown.found.hits : stops,
       looks: MARKS,

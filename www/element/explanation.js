@@ -10,7 +10,7 @@ import { violationAt } from './violation.js';
 import { mainFailureOf } from '../run/marks.js';
 import { stopsOf } from '../run/stops.js';
 import { hasSteps, lastFrameOf, placeOf, shortChainOf } from '../text/chain.js';
-import { show } from '../view/dom.js';
+import { once, show } from '../view/dom.js';
 import { renderExplanation } from '../view/explanation.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
@@ -58,6 +58,8 @@ export function drawExplanation(scene, at) {
   const known = at === undefined ? null : failureAt(scene, at);
   const violation = known && violationAt(scene, known.frame);
   show(layout.explanation, violation !== null);
+  // It may still say that the run is being replayed.
+  if (shown.series?.steps) once(layout.explanation, '', () => layout.explanation.replaceChildren());
   if (!known || !violation) return;
   const { frame, explanation } = known;
   const isOverTime = shown.tab === 'over-time';

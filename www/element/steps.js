@@ -48,7 +48,6 @@ export function drawSteps(scene, explanation, sheet) {
   const { frame } = known;
   const row = rows.find(({ step }) => step.frame === at);
   const actor = frame.rows.find(({ name }) => name === row?.step.node)?.node;
-  const isConcluded = at === explanation.frame && hasRedValues(explanation);
   renderSteps(
     layout.panes['over-time'],
     {
@@ -59,7 +58,7 @@ export function drawSteps(scene, explanation, sheet) {
       failure: explanation.frame,
       isAboutAnswers: explanation.requests !== undefined,
       frame: at,
-      caption: `${row?.sentence ?? frame.sentence}${isConcluded ? ` ${explanation.headline}.` : ''}`,
+      caption: row?.sentence ?? frame.sentence,
       aside: row ? lineWords(row.step.lines) : 'This step has no row.',
       actor,
       links: linksOf(scene, explanation, failed),
@@ -98,20 +97,15 @@ function prepare({ lab, model, shown }, explanation, edition) {
   };
 }
 
-/** Whether values show what is wrong, so that the headline can wait for the last caption. @param {Explanation} explanation */
-function hasRedValues({ reads, isAssertion }) {
-  return !isAssertion && reads.length === 1 && reads.some(({ nodes }) => nodes.length > 0);
-}
-
 /** @param {Scene} scene @param {Explanation} explanation @param {Frame} failed */
 function headOf(scene, explanation, failed) {
   const { frame, headline, requirement, stepsSummary } = explanation;
   const violation = violationAt(scene, failed);
   const isInvariant = violation?.kind === 'invariant';
   const verdict = isInvariant ? `“${violation.title}” is violated` : 'An assertion fails';
-  const sentences = [!hasRedValues(explanation) && `${headline}.`, !isInvariant && requirement, stepsSummary].filter(
-    Boolean,
-  );
+  // A plug-in's property that only returns false has no sentence of its own.
+  const repeatsTitle = isInvariant && headline === `“${violation.title}” does not hold`;
+  const sentences = [!repeatsTitle && `${headline}.`, !isInvariant && requirement, stepsSummary].filter(Boolean);
   return {
     title: `${verdict} at step\u00a0${grouped(stepOf(frame, scene.model.start))}`,
     summary: sentences.join(' ') + (violation ? addendumOf({ ...violation, overdue: '' }) : ''),

@@ -13,6 +13,10 @@ import { clock, count, grouped, list } from './format.js';
 const CHARS_MAX = { brief: 24, whole: 80 };
 /** The brief form cuts an old value here, so that the new one stays in view. */
 const BEFORE_CHARS_MAX = 20;
+/** Where the items of a value start: at each space that is not in a tuple. */
+const ITEMS = /(?= (?![^([{]{0,80}[)\]}]))/;
+/** The same, and at each named field within an item. */
+const FIELDS = new RegExp(`${ITEMS.source}|(?=,\\w+:)`);
 
 /**
  * Gives the failure a row if no step has its frame, as when a deadline expires.
@@ -75,22 +79,33 @@ function changeWords({ title, before, after }) {
   // An abbreviation keeps its capitals.
   const name = title.replace(/^\p{Lu}(?!\p{Lu})/u, (letter) => letter.toLowerCase());
   if (length <= CHARS_MAX.brief) return { name, whole: values, brief: values };
-  const own = withoutShared(values);
+  const own = withoutShared(values, FIELDS);
   const letters = [...own.before];
   const cut = letters.length > BEFORE_CHARS_MAX ? `${letters.slice(0, BEFORE_CHARS_MAX).join('')}…` : own.before;
-  return { name, whole: length > CHARS_MAX.whole ? own : values, brief: { ...own, before: cut } };
+  return {
+    name,
+    whole: length > CHARS_MAX.whole ? withoutShared(values, ITEMS) : values,
+    brief: { ...own, before: cut },
+  };
 }
 
-/** Replaces the words that both values start or end with by an ellipsis. @param {{before: string, after: string}} values */
-function withoutShared({ before, after }) {
-  const [old, now] = [before.split(' '), after.split(' ')];
+/**
+ * Replaces the parts that both values start or end with by an ellipsis.
+ * @param {{before: string, after: string}} values
+ * @param {RegExp} starts - matches before the separator of each part
+ */
+function withoutShared({ before, after }, starts) {
+  const [old, now] = [` ${before}`.split(starts), ` ${after}`.split(starts)];
   const most = Math.min(old.length, now.length);
   let head = 0;
   while (head < most && old[head] === now[head]) head += 1;
   let tail = 0;
   while (head + tail < most && old.at(-1 - tail) === now.at(-1 - tail)) tail += 1;
   const shortened = (/** @type {string[]} */ words) => {
-    const own = words.slice(head, words.length - tail).join(' ');
+    const own = words
+      .slice(head, words.length - tail)
+      .join('')
+      .slice(1);
     return own === '' ? '…' : `${head > 0 ? '… ' : ''}${own}${tail > 0 ? ' …' : ''}`;
   };
   return { before: shortened(old), after: shortened(now) };

@@ -28,6 +28,7 @@ const CHUNKS = {
   open: ['element/open-run.js', 'engine/lab.js'],
   stage: ['element/stage.js'],
   panes: ['element/panes.js'],
+  steps: ['element/steps.js'],
   workbench: ['element/workbench.js'],
   diagrams: ['element/diagrams.js'],
   extras: ['element/extras.js', 'run/capture.js', 'run/record.js'],
@@ -36,6 +37,7 @@ const CHUNKS = {
 const BASES = {
   stage: 'open',
   panes: 'stage',
+  steps: 'panes',
   workbench: 'panes',
   diagrams: 'stage',
   extras: 'stage',

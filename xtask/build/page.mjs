@@ -68,6 +68,7 @@ const CHUNKS = {
   editor: ['engine/editor.js'],
   'plugin-editor': ['page/plugin-editor.js'],
   source: ['element/source.js'],
+  steps: ['element/steps.js'],
   'real-time': ['element/real-time.js', 'run/real-time.js'],
 };
 const BASES = {
@@ -76,6 +77,7 @@ const BASES = {
   editor: 'run',
   'plugin-editor': 'run',
   source: 'run',
+  steps: 'run',
   'real-time': 'run',
 };
 
