@@ -170,6 +170,8 @@ eachBrowser('the source is in no link, store, export or print, and in no other r
 eachBrowser('a failure without sources loads no code for them, and leads to its client history', async ({ open }) => {
   await withServed('clerks', undefined, async (url) => {
     const page = await openFailure(open, url);
+    // Without sources, the plug-in's own code opens in the place of the explanation.
+    await page.locator('#edit-plugin[aria-expanded="true"]').click();
     assert.deepEqual(await textsOf(page, '.source, .source-place, div.chain-go'), []);
     const loaded = await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
     assert.doesNotMatch(loaded.join(' '), /\/source-/);
