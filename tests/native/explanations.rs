@@ -18,7 +18,7 @@ const NO_MAJORITY: &str =
     "protocol raft\nnodes a b c\nseed 1\nat 8s crash a\nat 8s crash b\nat 9s write x=1 at c\nrun 12s\n";
 
 /// A rule prevents these failures, but no step can be shown to be the mistake.
-const WITHOUT_MISTAKE: [&str; 13] = [
+const WITHOUT_MISTAKE: [&str; 18] = [
     // The rule changes how the run is judged, and fixing steps alone does not help.
     "count_absent",
     "durable_pool",
@@ -35,6 +35,12 @@ const WITHOUT_MISTAKE: [&str; 13] = [
     "f-compare-and-set-duplicated",
     "f-session-retry",
     "lesson-retry",
+    // Switched on late, it does what it never does in the run that has it from the start.
+    "version_values",
+    "itchain/r-terms",
+    "a-s14b-shorter-log",
+    "a-s17-whole-logs",
+    "w-04b-old-record",
 ];
 
 fn explain(lab: &dyn Lab) -> Explanation {
