@@ -249,5 +249,5 @@ eachBrowser.slow('the cards of a broadcast draw its tree, and their rows line up
     lab.diagrams().flatMap(({ body }) => (body.kind === 'tree' ? body.nodes.filter((node) => node.parent) : [])),
   );
   assert.ok(reached.length > 8);
-  assert.equal((await textsOf(page, '.moment.is-failing .connection.is-tree')).length, reached.length);
+  assert.equal((await textsOf(page, '.is-failing[aria-current] .connection.is-tree')).length, reached.length);
 });
