@@ -63,7 +63,7 @@ export function stepRow(row, { lanes, labels, failure, isAboutAnswers, roomEm })
       ),
       ...row.messages.map((text) => h('p', { class: 'step-sent when-open', text: `Sends ${text}` })),
     ),
-    h('div', { role: 'cell', class: 'step-sends', text: row.kinds }),
+    h('div', { role: 'cell', class: 'step-sends' }, ...breakable(row.kinds)),
   );
 }
 
@@ -93,4 +93,9 @@ function changeOf({ name, whole, brief, isViolating }, isAlwaysShown) {
     ...(brief === whole ? [valuesOf(whole)] : [valuesOf(brief, 'when-closed'), valuesOf(whole, 'when-open')]),
     isViolating && h('span', { class: 'visually-hidden', text: ' (violation)' }),
   );
+}
+
+/** Lets a name such as RequestVoteResponse wrap between its words. @param {string} text */
+function breakable(text) {
+  return text.split(/(?=\p{Lu}\p{Ll})/u).flatMap((word) => [word, h('wbr')]);
 }
