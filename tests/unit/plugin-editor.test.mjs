@@ -37,7 +37,7 @@ test('each edit is compared with the failing run, and the bug fails again when i
   for (const [js, expected] of [
     [LOCK, /^This run now holds\. It now differs at step 5: “Given” at b is a, not c\. Skipped 1 step that/],
     [GENEROUS, /^This run still fails\. Nothing differs up to step 6/],
-    [GENEROUS.replace('given: from', 'given: 1'), /still fails.* step 1, in a save/],
+    [GENEROUS.replace('given: from', 'given: 1'), /still fails.* step 1, in what the node saves/],
     [GENEROUS.replace("'Grant'", "'Grant', { n: 7 }"), /still fails.* step 2: it sends Grant.*7.* to a/],
     [GENEROUS.replace('reply(request', "$&, 'soon'"), /step 1: it replies “soon” to “lock”, not “ok”/],
     [LOCK.replace('grants: []', '$&, more: 0'), /now holds.* at the start.* At step 5, “Given”/],

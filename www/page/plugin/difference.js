@@ -107,7 +107,10 @@ export async function findDifference(before, after, lastFrame, signal) {
     if (clause && hidden) return { frame, text: `${hidden.text} At ${place(frame)}, ${clause}.` };
     if (clause) return { frame, text: `It now differs at ${place(frame)}: ${clause}.` };
     if (old.fingerprint !== now?.fingerprint)
-      hidden ??= { frame, text: `It now differs at ${place(frame)}, in a save, or in a new or hidden value.` };
+      hidden ??= {
+        frame,
+        text: `It now differs at ${place(frame)}, in what the node saves or in a value that the tables do not show.`,
+      };
   }
   return hidden ?? { frame: null, text: `Nothing differs up to ${place(lastFrame)}.` };
 }

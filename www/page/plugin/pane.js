@@ -161,7 +161,8 @@ export function createPane(createScriptField, onInput) {
       const lines = [...new Set(entries.map(({ line }) => line))];
       const isSpread = Math.max(...lines) - Math.min(...lines) > NEARBY_LINES;
       const links = lines.map((line) => {
-        const link = h('button', { type: 'button', class: 'plain', text: line, 'aria-label': `Line ${line}` });
+        const title = entries.flatMap((entry) => (entry.line === line && entry.text ? [entry.text] : [])).join('\n');
+        const link = h('button', { type: 'button', class: 'plain', text: line, title, 'aria-label': `Line ${line}` });
         link.onclick = () => goTo(line);
         return link;
       });
