@@ -3,8 +3,8 @@
 pub mod rows;
 
 use consensus_lab_api::erased::Erased;
-use consensus_lab_engine::lab::{ChainEvent, Explanation};
 use consensus_lab_engine::lab::failure_step::StepsKind;
+use consensus_lab_engine::lab::{ChainEvent, Explanation};
 use consensus_lab_engine::scenario::provenance::counted_steps;
 use consensus_lab_engine::scenario::{Scenario, play_up_to};
 

@@ -47,7 +47,9 @@ fn in_parentheses(text: &str) -> String {
 }
 
 fn details(step: &FailureStep) -> Vec<String> {
-    let change = |it: &StepChange| format!("{}: {} → {}{}", it.title, it.before, it.after, if it.is_violating { " ✗" } else { "" });
+    let change = |it: &StepChange| {
+        format!("{}: {} → {}{}", it.title, it.before, it.after, if it.is_violating { " ✗" } else { "" })
+    };
     let message = |it: &StepMessage| format!("Sends {}{} to {}", it.kind, in_parentheses(&it.text), list_of(&it.to));
     let mut details = vec![Vec::from_iter(step.changes.iter().map(change)).join(" · ")];
     details.extend(step.messages.iter().map(message));
@@ -62,7 +64,8 @@ fn details(step: &FailureStep) -> Vec<String> {
 fn source_lines(step: &FailureStep) -> String {
     let mut parts = Vec::new();
     for kind in ["handler", "write", "save", "send", "reply", "timer", "return", "throw"] {
-        let lines: Vec<String> = step.source.iter().filter(|it| it.kind == kind).map(|it| it.line.to_string()).collect();
+        let lines: Vec<String> =
+            step.source.iter().filter(|it| it.kind == kind).map(|it| it.line.to_string()).collect();
         if !lines.is_empty() {
             parts.push(format!("{kind} {}", lines.join(", ")));
         }
