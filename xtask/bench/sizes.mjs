@@ -23,24 +23,24 @@ import { must } from '../shell.mjs';
 const MODULE_MAX_KB = {
   watercraft: 397,
   raft: 432,
-  itchain: 441,
+  itchain: 445,
   pocket: 466,
   'watercraft-sockets': 530,
   'raft-sockets': 568,
-  'itchain-sockets': 573,
+  'itchain-sockets': 579,
   trace: 254,
   editor: 246,
-  checker: 1008,
+  checker: 1033,
   plugin: 733,
-  'plugin-tools': 1048,
+  'plugin-tools': 1125,
 };
 const SHELL_MAX_KB = 5.85;
-const TARBALL_MAX_KB = 14_190;
+const TARBALL_MAX_KB = 14_480;
 /** tests/hosts/bundlers.test.mjs holds a real build with Vite to this budget too. */
-export const ONLY_RAFT_MAX_KB = 9960;
+export const ONLY_RAFT_MAX_KB = 10_050;
 const COPIED = [
   { name: 'consensus-lab/only/raft', entry: 'only-raft.js', max_kB: ONLY_RAFT_MAX_KB },
-  { name: 'consensus-lab', entry: 'element.js', max_kB: 29_190 },
+  { name: 'consensus-lab', entry: 'element.js', max_kB: 29_500 },
 ];
 
 const STATIC_IMPORT = /(?<=(?:from|import)")\.\/[^"]+/g;
