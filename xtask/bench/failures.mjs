@@ -47,6 +47,7 @@ export async function failureRows(quick) {
   };
   const words = looks.map((look) => look.words).sort((one, other) => one - other)[looks.length >> 1] ?? 0;
   return [
+    share('a mistake is established', 'established', false),
     share('the mistake’s table shows its changed cell or its message', 'mistake', true),
     share('the whole short chain is in view', 'chain', true),
     share('all tables of the failure are in view', 'tables', false),
@@ -97,8 +98,8 @@ export async function lookAtFailure(properties) {
   /** @type {import('../../www/engine/shapes.js').Explanation} */
   const { tables, chain, rules } = await element.lab.explain(element.lab.mainFailure());
   const cards = tables.map(({ frame }) => all(`.moment[data-table="${frame}"]`)[0]);
+  const turn = chain.find(({ instead }) => instead !== '');
   const showsMistake = () => {
-    const turn = chain.find(({ instead }) => instead !== '');
     const card = turn && all(`.moment[data-table="${turn.lastFrame}"]`)[0];
     if (!card || !isInView(card.querySelector('table'))) return false;
     /** @type {import('../../www/engine/messages.js').Frame} */
@@ -114,7 +115,8 @@ export async function lookAtFailure(properties) {
   };
   const lines = all('.causes .chain-text');
   return {
-    mistake: rules.length > 0 ? showsMistake() : null,
+    established: rules.length > 0 ? turn !== undefined : null,
+    mistake: turn ? showsMistake() : null,
     chain: lines.every(isInView),
     tables: cards.every((card) => card && all('table', card).every(isInView)),
     captions: cards.every((card) => isInView(card?.querySelector('.caption'))),
