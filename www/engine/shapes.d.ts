@@ -1480,11 +1480,11 @@ export type FailureTable = {
    */
   since: number;
   /**
-   * Its time, in milliseconds. That of a deadline or of a missing step can be later than its frame.
+   * Its time, in milliseconds. That of a deadline can be later than its frame.
    */
   timeMs: number;
   /**
-   * Its event, without a full stop. It is empty if the chain has no line for this table.
+   * Its event, or at the mistake what is wrong, without a full stop. It is empty if the chain has no line for this table.
    */
   headline: string;
   /**

@@ -11,9 +11,8 @@ use super::checker::{
     Alternative, AlternativeList, Bounds, BranchPoint, Counterexample, Ending, FactRow, FrameTime, Injection,
     KnowledgeTable, Query, Report, Sampling, ScheduleLine, SearchStatus, StartState,
 };
-use super::{Caption, Completion, Diagnostic, Difference, Hit, MarkLabel};
+use super::{Caption, Completion, Diagnostic, Difference, Hit, MarkLabel, failure_step};
 use crate::check::{Coverage, Doubt};
-use crate::explanation::step;
 use crate::scenario::provenance::{CountedSteps, Finding, TitleClause};
 use crate::scenario::syntax::{ParsedScript, ScriptAction, ScriptLine};
 use crate::view::{
@@ -87,16 +86,16 @@ fn written() -> String {
         Caption,
         super::Highlight,
         Explanation,
-        step::StepsKind,
-        step::FailureStep,
-        step::InputKind,
-        step::StepInput,
-        step::StepChange,
-        step::StepMessage,
-        step::SourceLine,
-        step::ColumnRead,
-        step::FieldValue,
-        step::Field,
+        failure_step::StepsKind,
+        failure_step::FailureStep,
+        failure_step::InputKind,
+        failure_step::StepInput,
+        failure_step::StepChange,
+        failure_step::StepMessage,
+        failure_step::SourceLine,
+        failure_step::ColumnRead,
+        failure_step::FieldValue,
+        failure_step::Field,
         ChainEvent,
         FailureTable,
         RequestWitness,
