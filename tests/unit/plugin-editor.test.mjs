@@ -93,18 +93,18 @@ test('the long random runs find a liveness failure, which holds after its fix', 
 const PROTOCOL = { setup: { protocol: { key: 'lock' }, properties: [{ id: 'one_holder' }] } };
 const PASSED = { passed: 50, undecided: 0, reasons: [] };
 const UNREACHED = { passed: 0, undecided: 50, reasons: [['unreached', 50]] };
-const huntOf = (outcomes) => ({ ending: 'none', report: { details: [], sampling: { runs: 50, outcomes } } });
+const checkerOf = (outcomes) => ({ ending: 'none', report: { details: [], sampling: { runs: 50, outcomes } } });
 const swarmOf = (outcomes, gaps = []) => ({ outcomes, gaps, remedies: [] });
 
 test('a search is green only if it has ended, has tested something, and is about the shown code', () => {
-  const clean = { hunt: huntOf(PASSED), swarm: swarmOf(PASSED) };
+  const clean = { checker: checkerOf(PASSED), swarm: swarmOf(PASSED) };
   const result = resultOfSearch(clean, PROTOCOL);
   assert.match(result.text, /100 timed runs\. This is not a proof/);
   for (const change of [
     { isStopped: true },
     { error: 'Out of memory.' },
     { swarm: swarmOf({ ...UNREACHED, reasons: [] }) },
-    { hunt: huntOf(UNREACHED), swarm: swarmOf(UNREACHED, ['no run elects a leader']) },
+    { checker: checkerOf(UNREACHED), swarm: swarmOf(UNREACHED, ['no run elects a leader']) },
   ])
     assert.equal(resultOfSearch({ ...clean, ...change }, PROTOCOL).kind, 'open');
   assert.match(resultOfSearch(clean, { setup: { properties: [{ id: 'plugin_runs' }] } }).text, /no property/);
@@ -122,9 +122,9 @@ test('the time limit ends both searches, but waits for a failure that is being s
       running.set(kind, hear);
       return () => running.delete(kind);
     });
-    running.get('hunt')(huntOf(PASSED));
+    running.get('hunt')(checkerOf(PASSED));
     t.mock.timers.tick(60_000);
-    running.get('hunt')(huntOf(PASSED));
+    running.get('hunt')(checkerOf(PASSED));
     running.get('swarm')({ ...swarmOf(PASSED), script });
     running.get('swarm')?.({ script: 'short', isOver: true });
     assert.deepEqual([results, running.size], [[script ? 'short' : 'holds'], 0]);

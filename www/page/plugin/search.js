@@ -4,9 +4,9 @@ import { startSearch } from '../../engine/checker.js';
 import { withStepCount } from '../../text/counted-script.js';
 import { grouped } from '../../text/format.js';
 
-/** @typedef {import('../../engine/messages.js').HuntKnown} HuntKnown */
+/** @typedef {import('../../engine/messages.js').HuntKnown} CheckerKnown */
 /** @typedef {import('../../engine/checker.js').SwarmKnown} SwarmKnown */
-/** @typedef {{hunt?: HuntKnown, swarm?: SwarmKnown, error?: string, isStopped?: boolean}} Known */
+/** @typedef {{checker?: CheckerKnown, swarm?: SwarmKnown, error?: string, isStopped?: boolean}} Known */
 /** `script` is that of a failure. @typedef {import('./verdict.js').Verdict & {details?: string[], script?: string}} Result */
 /** @typedef {Pick<import('../../engine/messages.js').Lab, 'setup' | 'parseScript' | 'parseAction'>} Protocol */
 
@@ -25,7 +25,7 @@ const hasGap = (tally) => tally?.reasons.some(([reason]) => reason === 'unreache
 
 /**
  * Why a search without a failure is no evidence; empty if it is. A goal is reached if either search got there.
- * @param {HuntKnown} hunt
+ * @param {CheckerKnown} checker
  * @param {SwarmKnown} swarm
  */
 function doubtOf({ ending, summary, report }, swarm) {
@@ -43,26 +43,26 @@ function doubtOf({ ending, summary, report }, swarm) {
 }
 
 /** @param {Known} known */
-function effortOf({ hunt, swarm }) {
-  const random = (hunt?.report.sampling?.runs ?? 0) + runsOf(swarm);
-  const counts = `${grouped(hunt?.states ?? 0)} states, ${grouped(hunt?.moves ?? 0)} random steps`;
-  return `${counts} and ${grouped((hunt?.runs ?? 0) + random)} timed runs`;
+function effortOf({ checker, swarm }) {
+  const random = (checker?.report.sampling?.runs ?? 0) + runsOf(swarm);
+  const counts = `${grouped(checker?.states ?? 0)} states, ${grouped(checker?.moves ?? 0)} random steps`;
+  return `${counts} and ${grouped((checker?.runs ?? 0) + random)} timed runs`;
 }
 
 /** @param {Known} known @param {Protocol} protocol @returns {Result} */
 export function resultOfSearch(known, protocol) {
-  const { hunt, swarm, error, isStopped } = known;
-  const found = hunt?.found;
+  const { checker, swarm, error, isStopped } = known;
+  const found = checker?.found;
   const property = protocol.setup.properties.find(({ id }) => id === found?.property);
   const script = found ? withStepCount(found, property?.title ?? '', protocol) : swarm?.script;
   if (script) return { kind: 'fails', title: 'The search found a failure', text: '', script };
   if (error) return { kind: 'open', title: 'The search did not finish', text: error };
   const text = `Searched ${effortOf(known)}.`;
-  const details = hunt ? [hunt.summary, ...hunt.report.details] : [];
+  const details = checker ? [checker.summary, ...checker.report.details] : [];
   if (swarm) details.push(`Long random runs: ${swarm.outcomes.passed} passed, ${swarm.outcomes.undecided} undecided.`);
-  if (isStopped || !hunt || !swarm) return { kind: 'open', title: 'The search was stopped', text, details };
+  if (isStopped || !checker || !swarm) return { kind: 'open', title: 'The search was stopped', text, details };
   const hasProperty = protocol.setup.properties.some(({ id }) => id !== 'plugin_runs');
-  const doubt = hasProperty ? doubtOf(hunt, swarm) : 'There is no property to test. Declare an invariant.';
+  const doubt = hasProperty ? doubtOf(checker, swarm) : 'There is no property to test. Declare an invariant.';
   if (doubt) return { kind: 'open', title: 'The search is undecided', text: doubt, details };
   return { kind: 'holds', title: 'No failure found', text: `${text} This is not a proof.`, details };
 }
@@ -85,7 +85,7 @@ export function searchPlugin(protocol, { limitMs, mayEndEarly, megabytes, onProg
 
   /** @param {Known} [last] */
   function end(last) {
-    stopHunt();
+    stopChecker();
     stopSwarm?.();
     onEnd(resultOfSearch({ ...known, ...last }, protocol));
   }
@@ -93,20 +93,20 @@ export function searchPlugin(protocol, { limitMs, mayEndEarly, megabytes, onProg
 
   /** @param {Known} report */
   function hear(report) {
-    const { hunt, swarm } = Object.assign(known, report);
+    const { checker, swarm } = Object.assign(known, report);
     beganMs ??= Date.now();
     const spentMs = Date.now() - beganMs;
-    if (hunt?.found || swarm?.script) {
-      if (hunt?.found ? hunt.isOver : swarm?.isOver) return end();
+    if (checker?.found || swarm?.script) {
+      if (checker?.found ? checker.isOver : swarm?.isOver) return end();
       return onProgress('Found a failure; making it shorter.');
     }
-    const isComplete = mayEndEarly && hunt?.isOver && hunt.ending !== 'none up to' && runsOf(swarm) >= SEEDS;
+    const isComplete = mayEndEarly && checker?.isOver && checker.ending !== 'none up to' && runsOf(swarm) >= SEEDS;
     if (isComplete || (spentMs >= limitMs && swarm)) return end();
-    if (hunt?.isOver || spentMs >= HEAD_START_MS)
+    if (checker?.isOver || spentMs >= HEAD_START_MS)
       stopSwarm ??= start('swarm', asked, { hear: (now) => hear({ swarm: now }), fail });
     onProgress(`${Math.floor(spentMs / 1000)} of ${limitMs / 1000} s: ${effortOf(known)}.`);
   }
 
-  const stopHunt = start('hunt', asked, { hear: (now) => hear({ hunt: now }), fail });
+  const stopChecker = start('hunt', asked, { hear: (now) => hear({ checker: now }), fail });
   return () => end({ isStopped: true });
 }
