@@ -18,6 +18,7 @@ import { withStepCount } from '../text/counted-script.js';
 import { h, setText, show } from '../view/dom.js';
 import { renderChainOf } from './checker-chain.js';
 import { createForm } from './checker-form.js';
+import { download } from './download.js';
 
 /** @typedef {import('../engine/messages.js').Setup} Setup */
 /** @typedef {import('../engine/messages.js').HuntAsked} HuntAsked */
@@ -196,7 +197,7 @@ function renderSchedule(found, search, latest) {
       { class: 'checker-buttons' },
       press('Play it', () => play(script), 'main-button'),
       property !== null && rules.length > 0 && press(withRules, () => compare(script, rules, searchFacts(latest()))),
-      press('Save as a scenario', () => save(script)),
+      press('Save as a scenario', () => download(script, 'found.txt', 'text/plain')),
       press('Copy its link', () => share(script)),
       setup.properties.some(({ id }) => id === property) &&
         lines.length > 0 &&
@@ -260,12 +261,4 @@ function press(text, act, kind = '') {
   const button = h('button', { type: 'button', class: kind, text });
   button.addEventListener('click', act);
   return button;
-}
-
-/** @param {string} script */
-function save(script) {
-  const url = URL.createObjectURL(new Blob([script], { type: 'text/plain' }));
-  h('a', { href: url, download: 'found.txt' }).click();
-  // The download has started by then.
-  setTimeout(() => URL.revokeObjectURL(url), 10_000);
 }

@@ -6,8 +6,8 @@
 import { crc32 } from '../engine/crc32.js';
 import { loadEngine } from '../run/open.js';
 import { readPlugin } from '../run/plugin-code.js';
-import { h } from '../view/dom.js';
 import { sendCommand } from '../view/guide.js';
+import { download } from './download.js';
 import { createResults, savedTestOf } from './plugin/results.js';
 import { createSearching } from './plugin/searching.js';
 import { createSession } from './plugin/session.js';
@@ -19,14 +19,6 @@ import { tryOut, warningsOf } from './plugin/trial.js';
 
 /** The source of a shipped plug-in, or else the template. @param {string} [name] */
 const sourceOf = async (name = '') => (await (await loadEngine()).pluginSource?.(name)) ?? '';
-
-/** @param {string} text @param {string} name @param {string} type */
-function download(text, name, type) {
-  const url = URL.createObjectURL(new Blob([text], { type }));
-  h('a', { href: url, download: name }).click();
-  // The download has started by then.
-  setTimeout(() => URL.revokeObjectURL(url), 10_000);
-}
 
 /** @param {import('./plugin/trial.js').Lab} lab @returns {string} what to do with the file */
 function saveTest(lab) {
