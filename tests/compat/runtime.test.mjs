@@ -21,10 +21,24 @@ function node(args) {
   return stdout;
 }
 
+/** Tells whether a column is listed in a release's exceptions, as `PREFIX COLUMN`. */
+const corrected = (release, prefix) => (id) => release.exceptions('runtime').includes(`${prefix} ${id}`);
+
 /** Columns may be added. */
-function assertValues(found, released, what) {
-  const promised = Object.fromEntries(Object.keys(released).map((id) => [id, found[id]]));
-  assert.deepEqual({ [what]: promised }, { [what]: released });
+function assertValues(found, released, isCorrected, what) {
+  const ids = Object.keys(released);
+  for (const id of ids.filter(isCorrected))
+    assert.notDeepEqual(found[id], released[id], `${id} is listed, but has not changed ${what}`);
+  const promised = (values) => Object.fromEntries(ids.filter((id) => !isCorrected(id)).map((id) => [id, values[id]]));
+  assert.deepEqual({ [what]: promised(found) }, { [what]: promised(released) });
+}
+
+async function assertReplays(recording) {
+  const lab = await openLab(recording);
+  await lab.advance({ untilMs: Number.MAX_SAFE_INTEGER, eventsMax: recording.match(/^> /gm).length });
+  assert.deepEqual(lab.status().notices, []);
+  assert.ok(lab.follower.isRecorded());
+  lab.dispose();
 }
 
 function testProgram(release, file) {
@@ -47,27 +61,23 @@ for (const release of releases().filter((one) => one.has('runtime'))) {
       const now = await stepThrough(await protocolOf(key), members, request);
       assert.deepEqual(brokenKeys(step.keys, now.keys), []);
       assert.deepEqual(now.answers, step.answers);
-      const isCorrected = (id) => release.exceptions('runtime').includes(`${key} ${id}`);
-      for (const [id, values] of Object.entries(step.values)) {
-        if (isCorrected(id)) assert.notDeepEqual(now.values[id], values, `${id} is listed, but has not changed`);
-        else assertValues(now.values, { [id]: values }, 'after the request');
-      }
+      assertValues(now.values, step.values, corrected(release, key), 'after the request');
     });
 
     test(`${key} restarts from the records and the stores of ${release.name}`, async () => {
       const protocol = await protocolOf(key);
-      assertValues(restartFromRecords(protocol, members, step.saved), restarted, 'from the save effects');
-      assertValues(restartFromRecords(protocol, members, step.compacted), restarted, 'from disk()');
+      const changed = corrected(release, `${key} restarted`);
+      assertValues(restartFromRecords(protocol, members, step.saved), restarted, changed, 'from the save effects');
+      assertValues(restartFromRecords(protocol, members, step.compacted), restarted, changed, 'from disk()');
       for (const { name, entries, values } of stores)
-        assertValues(await restartFromStore(protocol, members, name, entries), values, `from the store of ${name}`);
+        assertValues(await restartFromStore(protocol, members, name, entries), values, changed, `from ${name}’s store`);
     });
 
-    test(`the recording of ${key} by ${release.name} replays to its end`, async () => {
-      const lab = await openLab(recording);
-      await lab.advance({ untilMs: Number.MAX_SAFE_INTEGER, eventsMax: recording.match(/^> /gm).length });
-      assert.deepEqual(lab.status().notices, []);
-      assert.ok(lab.follower.isRecorded());
-      lab.dispose();
-    });
+    test(`the recording of ${key} by ${release.name} replays to its end`, () => assertReplays(recording));
   }
+}
+
+for (const release of releases().filter((one) => one.has('grown.json'))) {
+  for (const { name, recording } of release.json('grown.json'))
+    test(`the recording of the grown ${name} by ${release.name} replays to its end`, () => assertReplays(recording));
 }

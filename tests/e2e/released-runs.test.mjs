@@ -1,6 +1,7 @@
 // The links and saved runs of every release, in the real page.
 
 import assert from 'node:assert/strict';
+import { joinInTab } from '../../xtask/release/group.mjs';
 import { releases as fixtures } from '../../xtask/release/releases.mjs';
 import { sampled } from '../../xtask/test/tier.mjs';
 import { assertShows, releases, shownBy } from '../fixture/stored-runs.mjs';
@@ -112,25 +113,44 @@ for (const release of fixtures().filter((one) => one.has('store.json'))) {
   });
 }
 
+/** Runs in a page: lays out databases as the released `indexedDbStore` did. */
+async function fillDatabases(stores) {
+  for (const { name, entries } of stores) {
+    const opening = indexedDB.open(name, 1);
+    opening.onupgradeneeded = () => {
+      const list = opening.result.createObjectStore('entries', { autoIncrement: true });
+      for (const entry of entries) list.add(entry);
+    };
+    await new Promise((resolve) => opening.addEventListener('success', resolve));
+    opening.result.close();
+  }
+}
+
 for (const release of fixtures().filter((one) => one.has('runtime'))) {
   eachBrowser(`a cluster continues from what ${release.name} left in IndexedDB`, async ({ open }) => {
     const page = await open('/tests/fixture/blank.html');
-    const value = await page.evaluate(async ({ members, stores }) => {
-      for (const { name, entries } of stores) {
-        // As that release's `indexedDbStore` laid out its database.
-        const opening = indexedDB.open(name, 1);
-        opening.onupgradeneeded = () => {
-          const list = opening.result.createObjectStore('entries', { autoIncrement: true });
-          for (const entry of entries) list.add(entry);
-        };
-        await new Promise((resolve) => opening.addEventListener('success', resolve));
-        opening.result.close();
-      }
+    await page.evaluate(fillDatabases, release.json('runtime/raft.json').stores);
+    const value = await page.evaluate(async ({ members }) => {
       const { indexedDbStore, startCluster } = await import('/pkg/runtime/index.js');
       const { insist } = await import('/tests/fixture/real-time.mjs');
       const cluster = await startCluster({ protocol: 'raft', members, store: indexedDbStore });
       return insist(() => cluster.request('b', 'read x'));
     }, release.json('runtime/raft.json'));
     assert.equal(value, '1');
+  });
+}
+
+for (const release of fixtures().filter((one) => one.has('group.json'))) {
+  eachBrowser.both(`a group continues from what the tabs of ${release.name} left in IndexedDB`, async ({ open }) => {
+    const { id, stores, entries } = release.json('group.json').tabs;
+    const page = await open('/tests/fixture/blank.html');
+    await page.evaluate(fillDatabases, stores);
+    const first = await page.evaluateHandle(joinInTab, id);
+    assert.deepEqual(await first.evaluate((group) => group.entries()), entries);
+    const [[key], ...others] = entries;
+    await first.evaluate((group, changed) => group.set(changed, 'new').then(group.leave), key);
+    await page.reload();
+    const second = await page.evaluateHandle(joinInTab, id);
+    assert.deepEqual(await second.evaluate((group) => group.entries()), [[key, 'new'], ...others]);
   });
 }

@@ -7,17 +7,17 @@ import path from 'node:path';
 import test from 'node:test';
 import { brotliDecompressSync } from 'node:zlib';
 import { brokenKeys, keysOf } from '../../xtask/release/json-keys.mjs';
-import { releases } from '../../xtask/release/releases.mjs';
+import { RELEASED, releases } from '../../xtask/release/releases.mjs';
 import { ENV, check, lab, write } from './student.mjs';
 
 /** Puts a release's failure where that release kept those of this repository. Returns the failure's folder. */
 function restore(release, repository) {
   const root = realpathSync(path.join(repository, 'src', 'raft'));
   const hash = createHash('sha256').update(root).digest('hex').slice(0, 8);
-  const files = readdirSync(path.join(release.folder, 'go')).map((name) => {
-    const bytes = readFileSync(path.join(release.folder, 'go', name));
-    return name.endsWith('.br') ? [name.slice(0, -3), brotliDecompressSync(bytes)] : [name, bytes];
-  });
+  const texts = readdirSync(path.join(release.folder, 'go')).filter((name) => !name.endsWith('.br'));
+  const files = texts.map((name) => [name, release.text(`go/${name}`)]);
+  const { moduleOf = release.name } = release.json('go.json');
+  files.push(['node.wasm', brotliDecompressSync(readFileSync(path.join(RELEASED, moduleOf, 'go', 'node.wasm.br')))]);
   return write(Object.fromEntries(files), path.join(ENV.CONSENSUS_LAB_CACHE, 'go', `raft-${hash}`, 'failure-1'));
 }
 

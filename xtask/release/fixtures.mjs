@@ -14,6 +14,8 @@ import { ITF_SCRIPT, SAMPLES } from './cli-samples.mjs';
 import { SAMPLE_SCRIPTS, coreKeys, loadCore } from './cores.mjs';
 import { elementNames } from './element.mjs';
 import { writeGoFailure } from './go-failure.mjs';
+import { writeGroup } from './group.mjs';
+import { writeGrown } from './grown.mjs';
 import { RELEASED, releases } from './releases.mjs';
 import { writeRuntime } from './runtime.mjs';
 import { apiChecks } from './rust-api.mjs';
@@ -22,6 +24,7 @@ import { rustdocJson } from './rustdoc.mjs';
 import { inScratch } from './scratch.mjs';
 import { currentScripts } from './scripts.mjs';
 import { writeStoredRuns } from './stored-runs.mjs';
+import { writeTestCommand } from './test-command.mjs';
 
 /** @param {import('../main.mjs').Arguments} args */
 export async function main({ positionals: [name = '', ...rest] }) {
@@ -40,9 +43,12 @@ export async function main({ positionals: [name = '', ...rest] }) {
     writeJson(folder, 'answers.json', answerLabels());
     await announced('Recording the package', () => writePackage(folder));
     const recordings = await announced('Recording the step and the runtime', () => writeRuntime(folder));
-    await announced('Recording links and saved runs', () => writeStoredRuns(folder, recordings));
+    const grown = await announced('Recording clusters that grow', () => writeGrown(folder));
+    await announced('Recording groups', () => writeGroup(folder));
+    await announced('Recording links and saved runs', () => writeStoredRuns(folder, { ...recordings, ...grown }));
     await announced('Recording the browser’s store', () => writeBrowserStore(folder));
     await announced('Recording a saved failure of go', () => writeGoFailure(folder));
+    await announced('Recording a saved failure of test', () => writeTestCommand(folder));
     await announced('Recording the command line', () => writeCli(folder));
     await announced('Recording the Rust API', () => writeRust(folder));
     mkdirSync(target);

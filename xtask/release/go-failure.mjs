@@ -1,13 +1,15 @@
 // Records a failure as the command `go` saves it in its cache, with the student's repository that it belongs to.
 
-import { readFileSync, readdirSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { brotliCompressSync } from 'node:zlib';
+import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { commandLine } from '../build/cargo.mjs';
 import { filesUnder } from '../build/files.mjs';
 import { ROOT, Stop, run } from '../shell.mjs';
 import { NO_GO, ensureGo } from '../test/go.mjs';
 import { keysOf } from './json-keys.mjs';
+import { releases } from './releases.mjs';
+import { jsonLines } from './rustc.mjs';
 import { inScratch } from './scratch.mjs';
 
 const TOY = path.join(ROOT, 'tests', 'go', 'toy');
@@ -30,6 +32,26 @@ function write(file, content) {
   writeFileSync(file, content);
 }
 
+/**
+ * A module takes a megabyte, so a release shares an earlier one's while the interface is the same: the failure has the
+ * same version, and that module plays it with the same result.
+ * @param {string} saved - the failure's folder @param {{frame: number, words: string}} failure @param {string} scratch
+ * @returns {Promise<string | undefined>} the name of that release
+ */
+async function releaseWithModule(saved, { frame, words }, scratch) {
+  const { version } = JSON.parse(readFileSync(path.join(saved, 'failure.json'), 'utf8'));
+  for (const release of releases()) {
+    const packed = path.join(release.folder, 'go', 'node.wasm.br');
+    if (!existsSync(packed) || release.json('go/failure.json').version !== version) continue;
+    const module = path.join(scratch, 'node.wasm');
+    write(module, brotliDecompressSync(readFileSync(packed)));
+    const args = ['run', '--json', '--explain', '--plugin', module, 'run.txt'];
+    const { output } = await run(await commandLine(), args, { mode: 'quiet', cwd: saved });
+    if (output.includes(words) && jsonLines(output)[0].explanation?.frame === frame) return release.name;
+  }
+  return undefined;
+}
+
 /** @param {string} folder - of the release; gets `go.json`, and the failure's files in `go/` */
 export async function writeGoFailure(folder) {
   if (!(await ensureGo())) throw new Stop(NO_GO);
@@ -43,13 +65,15 @@ export async function writeGoFailure(folder) {
     if (status !== 1) throw new Stop(`The command go did not find the toy's bug.\n${output}`);
     const report = JSON.parse(output);
     const saved = path.dirname(report.failure.scriptFile);
+    const moduleOf = await releaseWithModule(saved, report.failure, scratch);
     for (const name of readdirSync(saved)) {
+      if (moduleOf && name.endsWith('.wasm')) continue;
       const bytes = readFileSync(path.join(saved, name));
       if (name.endsWith('.wasm')) write(path.join(folder, 'go', `${name}.br`), brotliCompressSync(bytes));
       else write(path.join(folder, 'go', name), bytes);
     }
     const { property, frame, words } = report.failure;
-    const recorded = { repository, property, frame, words, keys: { go: keysOf([report]) } };
+    const recorded = { repository, moduleOf, property, frame, words, keys: { go: keysOf([report]) } };
     write(path.join(folder, 'go.json'), `${JSON.stringify(recorded, null, 1)}\n`);
   });
 }

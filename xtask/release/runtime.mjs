@@ -16,10 +16,10 @@ const OVER_SOCKETS = ['raft', 'watercraft', 'itchain', 'paxos'];
 const SETTLE_MS = 4000;
 
 /** A module that is built, or that belongs to the tests. @param {string} file */
-const load = (file) => import(pathToFileURL(path.join(ROOT, file)).href);
+export const load = (file) => import(pathToFileURL(path.join(ROOT, file)).href);
 
 /** @returns {Promise<typeof import('../../pkg/runtime.js')>} */
-const runtime = () => load('pkg/runtime/index.js');
+export const runtime = () => load('pkg/runtime/index.js');
 
 /** @param {string} key - like `raft` or `raft-sockets` */
 export async function protocolOf(key) {

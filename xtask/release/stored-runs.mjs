@@ -27,6 +27,27 @@ const live = (protocol, lines = '') => `title A live cluster\nprotocol ${protoco
 /** @param {string} id */
 const scenario = (id) => readFileSync(path.join(ROOT, 'tests', 'scenarios', `${id}.txt`), 'utf8');
 
+/** A node joins, one leaves and one restarts, each before a request. @param {string} protocol @param {string} request */
+function churn(protocol, request, lines = '') {
+  return `${live(protocol, lines)}at 2s spawn f through b
+at 4s ${request}
+at 6s leave Aïcha
+at 8s ${request}
+at 10s crash c
+at 11s restart c through d
+at 14s ${request}
+run 20s
+`;
+}
+
+const TWO_NETWORKS = `protocol itchain
+nodes a b c d | e
+at 2s tx mint alice 5 to b
+at 5s dial a at e
+at 8s tx mint bob 5 to e
+run 15s
+`;
+
 /** Two branches from user actions, and a third that replays without the first action. */
 const BRANCHES = ['go 60', 'crash b', 'go 40', 'show 70', 'cut Aïcha - c', 'go 40', 'strike 61', 'go 30', 'show 90'];
 
@@ -36,7 +57,7 @@ const BRANCHES = ['go 60', 'crash b', 'go 40', 'show 70', 'cut Aïcha - c', 'go 
  * @param {Record<string, string>} recordings - of real-time clusters, by protocol
  * @returns {Record<string, [string, string[], string?]>}
  */
-const runs = ({ raft = '', watercraft = '' }) => ({
+const runs = ({ raft = '', watercraft = '', ...recordings }) => ({
   'raft-fig-8': [scenario('raft/fig-8'), ['finish', 'show 144']],
   'raft-branches': [live('raft'), BRANCHES],
   'raft-rules-and-disks': [
@@ -59,6 +80,13 @@ const runs = ({ raft = '', watercraft = '' }) => ({
   'own-plugin': [live('gossip'), ['go 5', 'tell at b', 'go 4', 'tell at c', 'go 4'], PLUGIN],
   'recording-raft': [raft, ['go 60', 'show 40', 'pause c', 'go 20']],
   'recording-watercraft': [watercraft, ['go 120']],
+  'itchain-churn': [churn('itchain', 'tx mint alice 5 to c'), ['finish']],
+  'itchain-two-networks': [TWO_NETWORKS, ['finish']],
+  'pocket-churn': [churn('pocket', 'broadcast hello at c'), ['finish']],
+  'watercraft-sockets-churn': [churn('watercraft', 'set colour red at c', 'transport sockets\n'), ['finish']],
+  'recording-itchain': [recordings['grown-itchain-from-one'] ?? '', ['go 400']],
+  'recording-pocket': [recordings['grown-pocket'] ?? '', ['go 150']],
+  'recording-watercraft-sockets': [recordings['grown-watercraft-sockets'] ?? '', ['go 300']],
 });
 
 /** The runs that also get a link that compares the shown branch with another. @type {Record<string, object>} */
