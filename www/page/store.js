@@ -27,11 +27,10 @@ const OLD_UNWRITTEN = 'consensus-lab.last';
 let opening = null;
 
 /**
- * Runs one transaction, and resolves when it is complete.
- * @template T
+ * Runs one transaction, and resolves with the results of its requests when it is complete.
  * @param {IDBTransactionMode} mode
- * @param {(runs: IDBObjectStore) => T} request - makes all its requests at once
- * @returns {Promise<T>}
+ * @param {(runs: IDBObjectStore) => IDBRequest[]} request - makes all its requests at once
+ * @returns {Promise<any[]>}
  */
 async function transact(mode, request) {
   try {
@@ -44,8 +43,10 @@ async function transact(mode, request) {
       const requests = request(runs);
       // WebKit freezes a page that is left. A transaction that still waits for it would block every later page.
       runs.transaction.commit();
-      await library.promisifyRequest(runs.transaction);
-      return requests;
+      // Chromium delivers a large value after its transaction has completed.
+      const reading = Promise.all(requests.map((one) => library.promisifyRequest(one)));
+      const [results] = await Promise.all([reading, library.promisifyRequest(runs.transaction)]);
+      return results;
     });
   } catch (error) {
     // The next operation opens a new connection.
@@ -59,9 +60,9 @@ export const isUsed = () => setting(STORED) !== null;
 /** All entries by key, the latest first. @returns {Promise<Map<string, Entry>>} */
 export async function load() {
   const unwritten = unwrittenEntries();
-  const reading = transact('readonly', (runs) => ({ keys: runs.getAllKeys(), values: runs.getAll() }));
-  const { keys, values } = await withTimeout(reading);
-  const found = keys.result.map((key, index) => ({ key: String(key), value: values.result[index] }));
+  const reading = transact('readonly', (runs) => [runs.getAllKeys(), runs.getAll()]);
+  const [keys, values] = /** @type {[IDBValidKey[], unknown[]]} */ (await withTimeout(reading));
+  const found = keys.map((key, index) => ({ key: String(key), value: values[index] }));
   const entries = new Map(found.flatMap(({ key, value }) => (value === null ? [] : [[key, entryOf(key, value)]])));
   const newer = unwritten.filter(([key, { savedAt }]) => savedAt >= (entries.get(key)?.savedAt ?? 0));
   for (const [key, entry] of newer) entries.set(key, entry);
@@ -102,14 +103,11 @@ function entryOf(key, value) {
  * Writes several entries atomically.
  * @param {Record<string, Entry | null>} entries - null deletes an entry
  */
-export function put(entries) {
+export async function put(entries) {
   setSetting(STORED, 'yes');
-  return transact('readwrite', (runs) => {
-    for (const [key, entry] of Object.entries(entries)) {
-      if (entry) runs.put(entry, key);
-      else runs.delete(key);
-    }
-  });
+  await transact('readwrite', (runs) =>
+    Object.entries(entries).map(([key, entry]) => (entry ? runs.put(entry, key) : runs.delete(key))),
+  );
 }
 
 /** Writes an entry synchronously, for the next `load`. @param {string} key @param {Entry} entry */
@@ -117,10 +115,10 @@ export function putWhileClosing(key, entry) {
   setSetting(UNWRITTEN + key, JSON.stringify(entry));
 }
 
-export function empty() {
+export async function empty() {
   setSetting(STORED, null);
   for (const [key] of unwrittenEntries()) setSetting(UNWRITTEN + key, null);
-  return transact('readwrite', (runs) => void runs.clear());
+  await transact('readwrite', (runs) => [runs.clear()]);
 }
 
 /** @param {string} name @param {'localStorage' | 'sessionStorage'} [area] */

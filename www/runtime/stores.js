@@ -66,7 +66,12 @@ export function indexedDbStore(database) {
     // WebKit freezes a page that is left with a transaction open, and then blocks the database.
     transaction.commit();
     return new Promise((resolve, reject) => {
-      transaction.oncomplete = () => resolve(request.result);
+      transaction.oncomplete = () => {
+        // Chromium delivers a large value after its transaction has completed.
+        if (request.readyState === 'done') resolve(request.result);
+        else request.onsuccess = () => resolve(request.result);
+      };
+      request.onerror = () => reject(transaction.error ?? request.error);
       transaction.onabort = () => reject(transaction.error ?? new Error('The transaction was aborted.'));
     });
   }
