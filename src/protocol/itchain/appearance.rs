@@ -3,6 +3,8 @@
 use crate::view::{Appearance, CellKind, ColumnStyle, Drawing, MessageShape, MessageStyle, NodeView, SequenceEntry};
 
 use super::ItChain;
+use super::agreement::consensus::tally;
+use super::agreement::membership::{term_number, votes_needed};
 use super::ledger::block::Block;
 use super::message::{Message, Stage};
 
@@ -61,13 +63,14 @@ fn chain(node: &NodeView<'_, ItChain>) -> Drawing {
 
 fn votes(node: &NodeView<'_, ItChain>, stage: Stage) -> Option<Drawing> {
     let round = node.state.consensus.round.as_ref()?;
+    let votes = tally(node.rules, node.params, round, stage);
     let names = |counts: bool| {
-        let votes = round.votes(stage).iter();
+        let votes = votes.iter();
         let votes = votes.filter(|(_, seal)| node.rules.counts_for(**seal, round.block.seal) == counts);
         node.names(votes.map(|(voter, _)| *voter))
     };
     let voters = round.representatives.len();
-    let quorum = node.rules.quorum(voters) as usize;
+    let quorum = votes_needed(node.rules, node.params, node.state, voters);
     Some(Drawing::Tally { granted: names(true), refused: names(false), voters, quorum })
 }
 
@@ -90,5 +93,5 @@ pub fn message_style(message: &Message) -> MessageStyle {
         | Message::RequestHeight
         | Message::RequestBlock(_) => (Request, None),
     };
-    MessageStyle::new(shape, term)
+    MessageStyle::new(shape, term.map(term_number))
 }

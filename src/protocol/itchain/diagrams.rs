@@ -4,7 +4,7 @@ use crate::node::Roster;
 use crate::view::{Diagram, DiagramBlock, DiagramBody, DiagramPhase, NodeView, RunView};
 
 use super::ItChain;
-use super::agreement::membership::with_newcomers;
+use super::agreement::membership::{votes_needed, with_newcomers};
 use super::explain::{describe_block_error, describe_transaction};
 use super::ledger::block::{Block, Height};
 use super::ledger::chain::Chain;
@@ -100,7 +100,7 @@ fn phases(run: &RunView<'_, ItChain>, longest: &Node<'_>) -> Diagram {
     let has_members = longest.rules.agrees_on_members(longest.params);
     let next_voters = if has_members { with_newcomers(longest.state).len() } else { longest.state.peers.table().len() };
     let voters = newest.map_or(next_voters, |round| round.representatives.len());
-    let quorum = longest.rules.quorum(voters);
+    let quorum = votes_needed(longest.rules, longest.params, longest.state, voters);
     let phase_of = |node: &Node<'_>| match &node.state.consensus.round {
         _ if chain_of(node).height() >= height => Some(3),
         Some(round) if round.id.height != height => None,

@@ -5,6 +5,7 @@ mod envelopes;
 
 use crate::node::{NodeId, Roster};
 
+use super::agreement::roll_call;
 use super::ledger::block::BlockError;
 use super::ledger::contracts::ContractError;
 use super::ledger::members::{Change, NETWORK, removed_by};
@@ -86,6 +87,7 @@ pub fn block_error_name(block_error: BlockError) -> &'static str {
 /// A timer's script keyword and display title.
 pub fn timer(timer: Timer, roster: &Roster) -> (String, String) {
     let (word, title) = match timer {
+        roll_call::TIMER => ("roll_call", "roll call"),
         Timer::Redial(node) => {
             let name = roster.name(node);
             return (format!("redial:{name}"), format!("redial of {name}"));

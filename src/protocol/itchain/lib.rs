@@ -55,10 +55,13 @@ use crate::view::{
 };
 use consensus_lab_api::registry::Registration;
 
-use agreement::{consensus, membership, status_poll};
+use agreement::{consensus, membership, roll_call, status_poll};
 use bus::Bus;
 use bus::topic::Topic;
+use ledger::members::Members;
+use ledger::network::Founders;
 use ledger::{blockchain, txpool};
+use peers::meeting::{self, Networks};
 use peers::{election, gateway, peer};
 
 pub use crate::ledger::seal::Seal;
@@ -116,25 +119,24 @@ impl Protocol for ItChain {
             disk.peers.iter().chain(state.gateway.wanted.iter()).copied().filter(|node| known(node)).collect();
         if membership::applies(ctx) && ctx.contact.is_none() && disk.chain.is_empty() && state.members().is_empty() {
             bus.out().save(Write::Wanted(ctx.me));
-            state.ivm.members.nodes = Arc::new([ctx.me].into_iter().collect());
+            state.ivm.members = Members::founded_by(Arc::new([ctx.me].into()));
         }
-        match ctx.contact.filter(known) {
-            Some(contact) => {
-                bus.note(Note::JoinsThrough(contact));
-                bus.publish(Topic::ConnectionDial(contact));
+        let contact = ctx.contact.filter(known);
+        if let Some(contact) = contact {
+            bus.note(Note::JoinsThrough(contact));
+            bus.publish(Topic::ConnectionDial(contact));
+        }
+        if !remembered.is_empty() && ctx.rules.dials_remembered(contact.is_some()) {
+            bus.note(Note::ComesBack(remembered.iter().copied().collect()));
+            remembered.iter().for_each(|node| bus.publish(Topic::ConnectionDial(*node)));
+            if ctx.rules.elects_on_return() {
+                election::begin(ctx, &mut state, &mut bus);
             }
-            None if !remembered.is_empty() => {
-                bus.note(Note::ComesBack(remembered.iter().copied().collect()));
-                remembered.iter().for_each(|node| bus.publish(Topic::ConnectionDial(*node)));
-                if ctx.rules.elects_on_return() {
-                    election::begin(ctx, &mut state, &mut bus);
-                }
-            }
-            None if ctx.rules.leads_at_boot() => {
-                bus.note(Note::Boots);
-                election::follow(ctx, &mut state, Leader { term: ctx.rules.first_term(), node: ctx.me }, &mut bus);
-            }
-            None => bus.note(Note::BootsWithoutLeader),
+        } else if contact.is_none() && ctx.rules.leads_at_boot() {
+            bus.note(Note::Boots);
+            election::follow(ctx, &mut state, Leader { term: ctx.rules.first_term(), node: ctx.me }, &mut bus);
+        } else if contact.is_none() {
+            bus.note(Note::BootsWithoutLeader);
         }
         txpool::leader_updated(ctx, &mut state, &mut bus);
         bus.run(ctx, &mut state);
@@ -143,6 +145,13 @@ impl Protocol for ItChain {
 
     fn on_event(ctx: &Context<Self>, state: &mut State, event: Event<Self>, out: &mut Effects<Self>) {
         let mut bus = Bus::new(out);
+        if !meeting::screen(ctx, state, &event, &mut bus) {
+            return bus.run(ctx, state);
+        }
+        if let Event::Message { from, message, .. } = &event {
+            roll_call::heard(state, *from);
+            election::heard(state, *from, message, &mut bus);
+        }
         #[cfg(test)]
         let (component, before) = (component_of(&event), state.clone());
         match event {
@@ -155,6 +164,7 @@ impl Protocol for ItChain {
             Event::Timer(Timer::Batch) => txpool::batch(ctx, state, &mut bus),
             Event::Timer(Timer::View) => bus.publish(Topic::LeaderSilent),
             Event::Timer(Timer::Sync) => blockchain::handle_timeout(ctx, state, &mut bus),
+            Event::Timer(roll_call::TIMER) => roll_call::call(ctx, state, &mut bus),
             Event::Timer(Timer::Redial(peer)) => gateway::redial(ctx, state, peer, &mut bus),
             Event::Timer(Timer::Gossip) => peer::gossip(ctx, state, &mut bus),
             Event::Timer(Timer::Rotate) => election::rotate(ctx, state, &mut bus),
@@ -215,7 +225,9 @@ fn component_of(event: &Event<ItChain>) -> Component {
         Event::Request(_) => Component::Api,
         Event::Timer(Timer::Election | Timer::ElectionLimit | Timer::Gossip | Timer::Rotate) => Component::Peer,
         Event::Timer(Timer::Batch) => Component::TxPool,
-        Event::Timer(Timer::View | Timer::Standing | Timer::OwnVote(..)) => Component::Consensus,
+        Event::Timer(Timer::View | Timer::Standing | Timer::OwnVote(..)) | &Event::Timer(roll_call::TIMER) => {
+            Component::Consensus
+        }
         Event::Timer(Timer::Sync) => Component::Blockchain,
         Event::Timer(Timer::Redial(_)) => Component::Gateway,
     }
@@ -224,7 +236,7 @@ fn component_of(event: &Event<ItChain>) -> Component {
 /// Restores a node's state from its disk.
 fn from_disk(ctx: &Context<ItChain>, disk: &Durable) -> State {
     let mut state = State {
-        gateway: Gateway::default(),
+        gateway: Gateway { networks: Networks::from_disk(ctx, disk), ..Gateway::default() },
         peers: Peers::new(ctx.me),
         txpool: TxPool { pool: SortedMap::new(), serial: disk.serial, is_batching: false },
         consensus: Consensus::default(),
@@ -235,7 +247,7 @@ fn from_disk(ctx: &Context<ItChain>, disk: &Durable) -> State {
         state.peers.insert(*peer);
     }
     state.gateway.wanted = ctx.rules.wanted_at_start(disk);
-    state.ivm.members.nodes = Arc::new(founders(ctx, disk));
+    state.ivm.members = Members::founded_by(founders(ctx, disk, &state.gateway.networks));
     disk.chain.iter().for_each(|block| _ = state.ivm.execute(block));
     for transaction in ctx.rules.pool_at_start(disk) {
         let pooled = Pooled { transaction: transaction.clone(), sent_to: None, waits: 0 };
@@ -248,13 +260,15 @@ fn from_disk(ctx: &Context<ItChain>, disk: &Durable) -> State {
     state
 }
 
-/// The first members of a node's network; none if it has joined later. A later node that first started without a
+/// The first members of a node's network; none if it is yet to join. A later node that first started without a
 /// contact is the only founder of another network, and has recorded that by wanting itself.
-fn founders(ctx: &Context<ItChain>, disk: &Durable) -> SortedSet<NodeId> {
-    if ctx.cluster.contains(&ctx.me) {
-        return ctx.cluster.iter().copied().collect();
+fn founders(ctx: &Context<ItChain>, disk: &Durable, networks: &Networks) -> Founders {
+    match &networks.joined {
+        Some(joined) => joined.founders.clone(),
+        None if !networks.left.is_empty() => Founders::default(),
+        None if ctx.cluster.contains(&ctx.me) => Arc::new(ctx.cluster.iter().copied().collect()),
+        None => Arc::new(disk.wanted.iter().copied().filter(|node| *node == ctx.me).collect()),
     }
-    disk.wanted.iter().copied().filter(|node| *node == ctx.me).collect()
 }
 
 /// [`ItChain`] for a registry. The type-erased adapter is compiled here, once, and not in each crate that uses it.

@@ -144,7 +144,7 @@ pub enum Message {
     RequestLeader,
     /// The leader that a node knows.
     LeaderDelivery(Leader),
-    /// Requests the receiver's peer table. Sent during gossip by a node with only one peer.
+    /// Requests the receiver's peer table. Sent during gossip by a node with only one peer, and by one that waits for admission.
     PullTable,
     // ---- election ----
     /// A candidate asks for a vote.

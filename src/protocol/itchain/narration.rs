@@ -1,9 +1,10 @@
 //! The importance and the phrase of each it-chain note. [`say`] describes the templates.
 
+use crate::agreement::membership::term_number;
 use crate::explain::{format_transaction_id, stage_name, transaction_error};
 use crate::ledger::block::BlockError;
 use crate::ledger::transaction::TransactionId;
-use crate::message::{LIST_MAX, Stage, TableError};
+use crate::message::{LIST_MAX, Stage, TableError, Term};
 use crate::node::{Importance, Roster};
 use crate::note::Note;
 use crate::state::State;
@@ -18,6 +19,9 @@ pub fn importance(note: &Note) -> Importance {
         | Note::Stores { .. }
         | Note::RefusesToStore { .. }
         | Note::IsTamperedWith { .. }
+        | Note::Yields(_)
+        | Note::RefusesHistory(_)
+        | Note::RefusesGenesis(_)
         | Note::ElectionFails => Importance::Major,
         Note::Follows(_)
         | Note::DeletesPeer(_)
@@ -43,11 +47,17 @@ pub fn importance(note: &Note) -> Importance {
         | Note::ChecksLeader(_)
         | Note::BadTable { .. }
         | Note::BusIsFull => Importance::Key,
-        Note::PushesTable(_) | Note::AsksStanding(_) | Note::WaitsForLeader(_) | Note::DialFails(_) => {
-            Importance::Routine
-        }
+        Note::PushesTable(_)
+        | Note::AsksStanding(_)
+        | Note::WaitsForLeader(_)
+        | Note::DialFails(_)
+        | Note::AwaitsAdmission
+        | Note::MissesMember(_)
+        | Note::ChecksPeer(_) => Importance::Routine,
         Note::Consumed { .. }
         | Note::Dials(_)
+        | Note::SharesFounders(_)
+        | Note::AwaitsFounders(_)
         | Note::KeepsSecond(_)
         | Note::LosesSpare(_)
         | Note::DialsAgainLater(_)
@@ -81,6 +91,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
     let tx = |id: &TransactionId| format_transaction_id(*id, roster);
     let transactions = |count: &u32| count_of((*count).into(), "transaction");
     let votes = |count: &u32| count_of((*count).into(), "vote");
+    let shown = |term: &Term| term_number(*term);
     match note {
         Note::Consumed { topic, by, times } => {
             let mut by: Vec<String> = by.iter().map(|component| component.word().to_owned()).collect();
@@ -144,7 +155,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~start a random election timeout: ~it ~know of no leader", &[]).label("no leader")
         }
         Note::Stands(0) => say("@ ~start an election. ~it ~ask every peer for a vote", &[]).label("election starts"),
-        Note::Stands(term) => say("@ ~start an election for term $0. ~it ~ask every peer for a vote", &[term])
+        Note::Stands(term) => say("@ ~start an election for term $0. ~it ~ask every peer for a vote", &[&shown(term)])
             .label("election, term $0")
             .cumulative(),
         Note::GivesUpRound => say("@ ~wait for another round: ~it ~have too few votes", &[]),
@@ -154,20 +165,24 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::HasLeader { from, leader } => {
             say("@ ~ignore the candidate $0: ~its leader ^be $1", &[from, leader]).label("vote refused")
         }
-        Note::TermIsOver { from, term, own } => {
-            say("@ ~ignore a message from $0 for term $1: ~it already ~know of term $2", &[from, term, own])
-                .label("stale term")
+        Note::TermIsOver { from, term, own } if term < own && shown(term) >= shown(own) => {
+            say("@ ~ignore a message from $0: the members *have changed since its term", &[from]).label("stale term")
         }
+        Note::TermIsOver { from, term, own } => say(
+            "@ ~ignore a message from $0 for term $1: ~it already ~know of term $2",
+            &[from, &shown(term), &shown(own)],
+        )
+        .label("stale term"),
         Note::HasVoted { from, voted_for } => {
             let term = state.map_or(0, |state| state.peers.ballot.term);
             let template = match term {
                 0 => "@ ~refuse to vote for $0: ~it ~have already voted for $1",
                 _ => "@ ~refuse to vote for $0 in term $2: ~it ~have already voted for $1",
             };
-            say(template, &[from, voted_for, &term]).label("vote refused")
+            say(template, &[from, voted_for, &shown(&term)]).label("vote refused")
         }
         Note::VotesFor { candidate, term: 0 } => say("@ ~vote for $0", &[candidate]).cumulative(),
-        Note::VotesFor { candidate, term } => say("@ ~vote for $0 in term $1", &[candidate, term]).cumulative(),
+        Note::VotesFor { candidate, term } => say("@ ~vote for $0 in term $1", &[candidate, &shown(term)]).cumulative(),
         Note::NotStanding(from) => say("@ ~ignore a vote from $0: ~it ~be not running in that election", &[from]),
         Note::CountsVote(from) => say("@ ~receive a vote from $0", &[from]),
         Note::CountsVoteAgain(from) => say("@ ~receive a duplicate vote from $0", &[from]),
@@ -176,7 +191,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::IgnoresWinner { winner } => say("@ ~reject $0 as leader", &[winner]),
         Note::Leads(0) => say("@ ~become leader", &[]).label("@ ~lead"),
-        Note::Leads(term) => say("@ ~become leader of term $0", &[term]).label("@ ~lead"),
+        Note::Leads(term) => say("@ ~become leader of term $0", &[&shown(term)]).label("@ ~lead"),
         Note::Follows(leader) => say("@ ~accept $0 as leader", &[&leader.node]).label("@ ~follow $0"),
         Note::HandsOn(next) => say("@ ~pass leadership to $0", &[next]).label("$0 takes over"),
         Note::StaysInOffice => say("@ ~remain leader: rotation ^be off", &[]),
@@ -240,6 +255,23 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::CannotStand => say("@ ~ask for the leader: only an up-to-date member ^can be a candidate", &[]),
         Note::LacksMembers(from) => say("@ ~do not vote with $0 yet: ~it ~have missed a change of members", &[from]),
+        Note::MissesMember(node) => say("@ ~count the member $0 as absent", &[node]),
+        Note::AwaitsAdmission => say("@ ~ask ~its peers for their tables: ~it ~have not been admitted yet", &[]),
+        Note::ChecksPeer(peer) => say("@ ~dial $0 to check the connection", &[peer]),
+
+        Note::AwaitsFounders(peer) => say("@ ~wait for $0 to name the same founders", &[peer]),
+        Note::SharesFounders(peer) => say("@ ~find that $0 ^belong to no other network", &[peer]),
+        Note::LearnsFounders(peer) => say("@ ~learn the network’s founders from $0", &[peer]),
+        Note::KeepsNetwork(peer) => say("@ ~do not yield to the network of $0", &[peer]),
+        Note::Yields(peer) => {
+            say("@ ~join the network of $0: ~its own ^have no transactions", &[peer]).label("networks merge")
+        }
+        Note::RefusesHistory(peer) => {
+            say("@ ~refuse $0: each network ^have its own transactions", &[peer]).label("network refused")
+        }
+        Note::RefusesGenesis(peer) => say("@ ~refuse $0: the genesis blocks *differ", &[peer]).label("network refused"),
+        Note::RepeatsVotes => say("@ ~repeat ~its votes, in case they were lost", &[]),
+        Note::RemindsLeader(leader) => say("@ ~repeat the hand-over to $0", &[leader]),
 
         Note::TooFew(size) => say("@ ~fail to start consensus with only $0", &[&count_of((*size).into(), "node")]),
         Note::OneAtATime => say("@ ~hold back a block: another one ^be still being agreed on", &[]),
@@ -300,15 +332,22 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
 
         Note::GivesUpOn(None) => say("@ ~time out waiting for a block", &[]).label("view change"),
+        Note::GivesUpOn(_) if state.is_some_and(|state| state.consensus.standing.leads_in.is_some()) => {
+            say("@ ~time out waiting for votes", &[]).label("view change")
+        }
         Note::GivesUpOn(leader) => say("@ ~time out waiting for a block from $0", &[leader]).label("view change"),
-        Note::VotesForNext { next, term } => say("@ ~vote for $0, the next in line, to lead term $1", &[next, term]),
+        Note::VotesForNext { next, term } => {
+            say("@ ~vote for $0, the next in line, to lead term $1", &[next, &shown(term)])
+        }
         Note::VotesForNextAgain { next, term } => {
-            say("@ ~repeat the vote for $0 in term $1: ~it ~have seen no quorum", &[next, term])
+            say("@ ~repeat the vote for $0 in term $1: ~it ~have seen no quorum", &[next, &shown(term)])
         }
         Note::SharesTransactions(count) => {
             say("@ ~share $0 with all peers, so that they expect a block", &[&transactions(count)])
         }
-        Note::HearsGiveUp { from, term } => say("@ ~learn that $0 ^want a new leader for term $1", &[from, term]),
+        Note::HearsGiveUp { from, term } => {
+            say("@ ~learn that $0 ^want a new leader for term $1", &[from, &shown(term)])
+        }
         Note::TakesOverLock(seal) => say("@ ~take over block $0: a peer may already have stored it", &[&seal.short()]),
         Note::WinsViewChange { votes: count } => say("@ ~win the view change with $0", &[&votes(count)]),
         Note::DropsRound => say("@ ~drop a proposal of another leader or term", &[]),
@@ -319,7 +358,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::Forges { to } => say("@ ~send a forged message to $0", &[to]),
 
         Note::TwoLeaders { one, other, term } => {
-            say("$0 and $1 both *lead in term $2", &[one, other, term]).label("two leaders")
+            say("$0 and $1 both *lead in term $2", &[one, other, &shown(term)]).label("two leaders")
         }
         Note::NobodyDecides { leader: None } => say("there ^be no leader, so no block ^can be agreed on", &[]),
         Note::NobodyDecides { leader: Some(leader) } => {

@@ -317,4 +317,18 @@ pub enum Note {
     ChangesMembers(u32),
     CannotStand,
     LacksMembers(NodeId),
+    MissesMember(NodeId),
+    AwaitsAdmission,
+    ChecksPeer(NodeId),
+    // ---- networks ----
+    AwaitsFounders(NodeId),
+    SharesFounders(NodeId),
+    LearnsFounders(NodeId),
+    KeepsNetwork(NodeId),
+    Yields(NodeId),
+    RefusesHistory(NodeId),
+    RefusesGenesis(NodeId),
+    // ---- repetition ----
+    RepeatsVotes,
+    RemindsLeader(NodeId),
 }

@@ -49,7 +49,9 @@ pub fn of(note: &Note) -> &'static [&'static str] {
         | Note::LosesConfirmed { .. } => &["chain", "height"],
         Note::NothingStored { .. } => &["height", "pool"],
         Note::Verifies { .. } | Note::IsTamperedWith { .. } => &["errors", "chain"],
-        Note::ChangesMembers(..) => &["members"],
+        Note::Yields(..) => &["members", "leader"],
+        Note::RefusesHistory(..) | Note::RefusesGenesis(..) => &["chain", "peers"],
+        Note::ChangesMembers(..) | Note::MissesMember(..) | Note::LearnsFounders(..) => &["members"],
         Note::Stages(..) => &["staged"],
         Note::Executes { .. } => &["world"],
         Note::Proposes { .. }

@@ -11,6 +11,7 @@ use super::agreement::membership::is_majority;
 use super::ledger::block::Block;
 use super::ledger::chain::Chain;
 use super::ledger::members::removal_of;
+use super::ledger::network::Founders;
 use super::ledger::transaction::{Call, Transaction, TransactionId};
 use super::message::{Request, Term};
 use super::note::Note;
@@ -112,12 +113,24 @@ impl Acknowledged {
     }
 }
 
+/// A chain that a node had while it belonged to a network.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+struct Sighting {
+    node: NodeId,
+    network: Option<Founders>,
+    chain: Chain,
+}
+
+/// Whether two nodes know that they belong to different networks, whose blocks and terms are unrelated.
+fn are_apart(one: Option<&Founders>, other: Option<&Founders>) -> bool {
+    one.zip(other).is_some_and(|(one, other)| one != other)
+}
+
 /// The history that the properties need.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Observer {
-    /// The longest chain observed so far. `holder` is the node that had it first.
-    longest: Chain,
-    holder: Option<NodeId>,
+    /// The longest chain observed so far in each network.
+    longest: Vec<Sighting>,
     /// Transactions acknowledged to clients but not stored yet, in the order of their ids.
     open: Vec<Acknowledged>,
     /// The highest serial that each node has acknowledged.
@@ -129,13 +142,13 @@ pub struct Observer {
     /// its blocks still count.
     met: SortedSet<(NodeId, NodeId)>,
     /// The last chain of each node, which counts while the node is down too.
-    chains: SortedMap<NodeId, Chain>,
+    chains: SortedMap<NodeId, Sighting>,
     /// The call of the step that is being observed.
     asked: Option<Call>,
     /// The transactions whose answers wait for a disk, oldest first.
     unanswered: Vec<Transaction>,
     /// The nodes that have led in each term. Networks that have never met may each have one.
-    leaders: SortedMap<Term, Vec<NodeId>>,
+    leaders: SortedMap<Term, Vec<(NodeId, Option<Founders>)>>,
     /// The first term that had two leaders in one network, with those.
     rivals: Option<(Term, NodeId, NodeId)>,
 }
@@ -172,10 +185,34 @@ impl Observer {
         let is_reused = id.serial <= *highest;
         *highest = id.serial.max(*highest);
         let mut new = Acknowledged { transaction, is_duplicate: false };
-        new.is_duplicate = is_reused && (self.open.contains(&new) || new.is_in_chain(&self.longest));
+        new.is_duplicate = is_reused && (self.open.contains(&new) || self.is_stored(&new));
         let pooled: usize = self.pools.values().chain(self.resting.values()).map(Vec::len).sum();
-        if self.open.len() < pooled + UNPOOLED_MAX && !new.is_in_chain(&self.longest) {
+        if self.open.len() < pooled + UNPOOLED_MAX && !self.is_stored(&new) {
             self.open.insert(self.open.partition_point(|open| open.transaction.id <= id), new);
+        }
+    }
+
+    fn is_stored(&self, acknowledged: &Acknowledged) -> bool {
+        self.longest.iter().any(|longest| acknowledged.is_in_chain(&longest.chain))
+    }
+
+    fn observe_chain(&mut self, node: NodeId, state: &State) {
+        let (own, network) = (&state.blockchain.chain, state.network());
+        if self.chains.get(&node).is_some_and(|last| last.chain == *own && last.network.as_ref() == network) {
+            return;
+        }
+        let sighting = Sighting { node, network: network.cloned(), chain: own.clone() };
+        self.chains.insert(node, sighting.clone());
+        let known_len = match self.longest.iter_mut().find(|longest| longest.network == sighting.network) {
+            Some(longest) if own.len() <= longest.chain.len() || agree(&longest.chain, own) != Some(true) => return,
+            Some(longest) => std::mem::replace(longest, sighting).chain.len(),
+            None => {
+                self.longest.push(sighting);
+                0
+            }
+        };
+        for block in (known_len..own.len()).filter_map(|height| own.get(height)) {
+            self.open.retain(|open| !open.is_in_block(block));
         }
     }
 
@@ -187,12 +224,16 @@ impl Observer {
         let term = state.term();
         let earlier = self.leaders.get(&term).map_or(&[][..], Vec::as_slice);
         // Every node that starts a network leads in term 1, without an election.
-        if term <= 1 || earlier.contains(&node) {
+        let leader = (node, state.network().cloned());
+        if term <= 1 || earlier.contains(&leader) {
             return;
         }
-        let rival = earlier.iter().find(|other| state.members().contains(*other) || self.have_met(node, **other));
-        self.rivals = self.rivals.or(rival.map(|other| (term, *other, node)));
-        self.leaders.get_or_insert_with(term, Vec::new).push(node);
+        let rival = earlier.iter().find(|(other, network)| {
+            let knows = state.members().contains(other) || self.have_met(node, *other);
+            *other != node && knows && !are_apart(state.network(), network.as_ref())
+        });
+        self.rivals = self.rivals.or(rival.map(|(other, _)| (term, *other, node)));
+        self.leaders.get_or_insert_with(term, Vec::new).push(leader);
     }
 
     fn observe_state(&mut self, node: NodeId, state: &State) {
@@ -207,18 +248,7 @@ impl Observer {
         for peer in state.peers.table().iter().chain(state.gateway.wanted.iter()) {
             self.met.insert((node.min(*peer), node.max(*peer)));
         }
-        let own = &state.blockchain.chain;
-        if self.chains.get(&node) != Some(own) {
-            self.chains.insert(node, own.clone());
-        }
-        let follows = self.longest.is_empty() || agree(&self.longest, own) == Some(true);
-        if follows && own.len() > self.longest.len() {
-            for block in (self.longest.len()..own.len()).filter_map(|height| own.get(height)) {
-                self.open.retain(|open| !open.is_in_block(block));
-            }
-            self.longest = own.clone();
-            self.holder = Some(node);
-        }
+        self.observe_chain(node, state);
         let pool = || state.txpool.pool.values().map(|pooled| &pooled.transaction);
         if state.txpool.pool.is_empty() {
             self.pools.remove(&node);
@@ -263,6 +293,7 @@ fn one_leader(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
     for (place, (one, state)) in leaders.iter().enumerate() {
         let is_rival = |(other, rival): &&(NodeId, &State)| {
             state.term() == rival.term()
+                && !are_apart(state.network(), rival.network())
                 && state.gateway.links.contains_key(other)
                 && rival.gateway.links.contains_key(one)
         };
@@ -317,7 +348,7 @@ fn follows_lost_leader(
 ) -> Option<Note> {
     let leader = state.leader().filter(|leader| cluster.state(*leader).is_none())?;
     let has_quorum = group.len() >= cluster.rules.quorum(state.peers.table().len()) as usize
-        && (!has_members(cluster) || is_majority(state, &|node| group.contains(&node)));
+        && (!has_members(cluster) || is_majority(cluster.rules, state, &|node| group.contains(&node)));
     (!has_quorum).then_some(Note::LeaderOutOfReach { leader, node })
 }
 
@@ -343,8 +374,9 @@ fn available(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
 fn progress(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
     let seen = cluster.seen;
     let waits = |(_, state): &&(NodeId, &State)| seen.open.iter().any(|open| open.is_in_pool(state));
-    let Some((node, _)) = cluster.running.iter().find(waits) else { return Finding::Holds };
-    let why = Note::NothingStored { height: seen.longest.height() };
+    let Some((node, state)) = cluster.running.iter().find(waits) else { return Finding::Holds };
+    let longest = seen.longest.iter().find(|longest| longest.network.as_ref() == state.network());
+    let why = Note::NothingStored { height: longest.map_or(0, |longest| longest.chain.height()) };
     Finding::Broken { why, cells: vec![(*node, "pool")] }
 }
 
@@ -352,19 +384,21 @@ fn same_blocks(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
     let seen = cluster.seen;
     for (node, state) in cluster.running.iter().filter(|(node, _)| needs_check(cluster, *node)) {
         let chain = &state.blockchain.chain;
-        // Networks that have never met need not agree.
-        let conflicts = |other: &NodeId, theirs: &Chain| {
+        // Networks that have never met, or that keep apart, need not agree.
+        let conflicts = |other: &NodeId, network: Option<&Founders>, theirs: &Chain| {
             agree(chain, theirs) == Some(false)
+                && !are_apart(state.network(), network)
                 && (seen.have_met(*node, *other) || (has_members(cluster) && state.members().contains(other)))
         };
-        let differs = |(other, theirs): &&(NodeId, &State)| conflicts(other, &theirs.blockchain.chain);
-        let down = seen.chains.iter().filter(|(other, _)| cluster.state(**other).is_none());
-        let mut recorded = seen.holder.iter().map(|holder| (holder, &seen.longest)).chain(down);
+        let differs =
+            |(other, theirs): &&(NodeId, &State)| conflicts(other, theirs.network(), &theirs.blockchain.chain);
+        let down = seen.chains.values().filter(|last| cluster.state(last.node).is_none());
+        let mut recorded = seen.longest.iter().chain(down);
         let why = if let Some((other, theirs)) = cluster.running.iter().find(differs) {
             let height = chain.height().min(theirs.blockchain.chain.height());
             Note::BlocksDiffer { one: *node, other: *other, height }
-        } else if let Some((_, theirs)) = recorded.find(|(other, theirs)| conflicts(other, theirs)) {
-            Note::LosesConfirmed { node: *node, height: theirs.height().min(chain.height()) }
+        } else if let Some(theirs) = recorded.find(|it| conflicts(&it.node, it.network.as_ref(), &it.chain)) {
+            Note::LosesConfirmed { node: *node, height: theirs.chain.height().min(chain.height()) }
         } else {
             continue;
         };
@@ -402,7 +436,7 @@ fn nothing_lost(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
         };
         let is_kept =
             || cluster.rules.keeps_pool() && seen.resting.values().any(|pool| pool.contains(&open.transaction));
-        let is_stored = || seen.chains.values().any(|chain| open.is_in_chain(chain));
+        let is_stored = || seen.chains.values().any(|last| open.is_in_chain(&last.chain));
         // Its publisher usually has it.
         let mut states =
             cluster.state(open.transaction.id.publisher).into_iter().chain(cluster.running.iter().map(|it| it.1));

@@ -7,13 +7,16 @@ use serde::{Deserialize, Serialize};
 use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Connection, NodeId, fingerprint_of};
 
+use super::agreement::roll_call::RollCall;
 use super::ledger::block::{Block, Height};
 use super::ledger::chain::Chain;
 use super::ledger::contracts::WorldState;
 use super::ledger::disk::{Ballot, Promise};
+use super::ledger::network::Founders;
 use super::ledger::seal::Seal;
 use super::ledger::transaction::{Transaction, TransactionId};
 use super::message::{GivenUp, Leader, Propose, Stage, StateId, Term};
+use super::peers::meeting::Networks;
 
 /// Maximum number of transactions in a pool.
 pub const POOL_MAX: usize = 1_024;
@@ -49,9 +52,15 @@ pub struct Gateway {
     pub unreached: SortedMap<NodeId, u8>,
     /// The nodes to stay connected to: any that this node dialled or was dialled by, until it closes the connection.
     pub wanted: SortedSet<NodeId>,
+    pub(crate) networks: Networks,
 }
 
 impl Gateway {
+    /// Whether this connection with a peer is open.
+    pub(crate) fn is_open(&self, peer: NodeId, over: Connection) -> bool {
+        self.links.get(&peer).is_some_and(|link| link.used == over || link.spare == Some(over))
+    }
+
     /// Whether a dial to this node has failed since the last connection to it.
     pub(crate) fn has_failed_to_reach(&self, node: NodeId) -> bool {
         self.unreached.get(&node).is_some_and(|failed_dials| *failed_dials > 0)
@@ -99,6 +108,8 @@ pub struct Peers {
     pub turn: u32,
     /// The nodes through which this node is joining. Each is asked for its peer list once connected.
     pub joining: SortedSet<NodeId>,
+    /// With rotation: whether the leader has yet to show that it knows of its turn.
+    pub(crate) awaits_leader: bool,
 }
 
 impl Peers {
@@ -116,6 +127,7 @@ impl Peers {
             has_joined: false,
             turn: 0,
             joining: SortedSet::new(),
+            awaits_leader: false,
         };
         peers.insert(me);
         peers
@@ -230,6 +242,12 @@ pub struct FollowerStandings {
     pub unheard: SortedSet<NodeId>,
     /// The number of consecutive unanswered polls.
     pub in_vain: u8,
+    /// The fields from here on belong to every node's [`Consensus`], which is an exhaustive public struct.
+    pub(crate) roll_call: RollCall,
+    /// What will be left of the leader timeout when its timer fires.
+    pub(crate) patience_left_ms: u32,
+    /// How often that timer has fired since the last block, counted up to `SILENT_TIMEOUTS`.
+    pub(crate) timeouts: u8,
 }
 
 /// The status of a peer that was asked for blocks.
@@ -285,6 +303,16 @@ impl State {
         &self.ivm.members.nodes
     }
 
+    /// The founders that tell this node's network from others; `None` if it knows none, or does not compare them.
+    pub(crate) fn network(&self) -> Option<&Founders> {
+        Some(&self.ivm.members.founders).filter(|founders| self.gateway.networks.are_compared && !founders.is_empty())
+    }
+
+    /// Whether a node is in the peer table and has an open connection.
+    pub(crate) fn is_connected(&self, node: NodeId) -> bool {
+        self.peers.table().contains(&node) && self.gateway.links.contains_key(&node)
+    }
+
     /// The term of the leader; 0 without one.
     pub fn term(&self) -> Term {
         self.peers.leader.map_or(0, |leader| leader.term)
@@ -297,6 +325,7 @@ impl State {
             ids(&self.txpool.pool),
             self.blockchain.chain.digest(),
             self.blockchain.chain.block_errors().len(),
+            self.network(),
         ))
     }
 }

@@ -7,6 +7,7 @@ use crate::node::NodeId;
 use crate::view::{Column, Content, FactForm, NodeView, Pair, Relation, RequestForm, SearchStart, Sheet};
 
 use super::ItChain;
+use super::agreement::membership::term_number;
 use super::explain::{block_error_name, failure, format_transaction_id};
 use super::message::Stage;
 use super::state::Phase;
@@ -40,7 +41,11 @@ pub static COLUMNS: &[Column<ItChain>] = &[
         title: "Leader’s term",
         help: "Peer component: the term in which its leader was chosen.",
         is_durable: false,
-        cell: &|node| Content::number(node.state.term()),
+        cell: &|node| {
+            // Stored runs from before that rule have the whole term in their fingerprints.
+            let is_numbered = node.rules.manages_members(node.params);
+            Content::number(if is_numbered { term_number(node.state.term()) } else { node.state.term() })
+        },
     },
     Column {
         id: "peers",
@@ -240,7 +245,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
             let peers = node.names(node.disk.peers.iter().copied());
             let mut values = vec![node.disk.chain.height().to_string()];
             let listed = if peers.is_empty() { "nobody".to_owned() } else { peers.join(" ") };
-            let text = format!("height {} · {listed} · {} in the pool", values[0], node.disk.pool.len());
+            let text = format!("height {} · {listed} · {} in the pool", values[0], node.disk.transactions().count());
             values.extend(peers);
             Content::text(text, values)
         },
@@ -248,7 +253,7 @@ pub static COLUMNS: &[Column<ItChain>] = &[
     Column {
         id: "members",
         title: "Members",
-        help: "Ivm: the nodes that count towards quorums, connected or not. A newcomer learns them from a block.",
+        help: "Ivm: the nodes that count towards quorums, connected or not.",
         is_durable: false,
         cell: &|node| {
             if !node.rules.agrees_on_members(node.params) {

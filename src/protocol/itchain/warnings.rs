@@ -14,8 +14,9 @@ pub fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips) -> Vec<Warni
     let has_quorum = trips.quorum(rules.quorum(nodes) as usize).answer_ms < u64::MAX;
     let election_ms = u64::from(rules.grown(params.election(), u8::MAX).max_ms);
     let members = nodes + trips.departed;
-    let is_made_up_for =
-        rules.counts_absent() && members >= REPRESENTATIVES_MIN && nodes >= rules.quorum(members) as usize;
+    let is_made_up_for = rules.counts_absent()
+        && members >= REPRESENTATIVES_MIN
+        && nodes >= rules.least_quorum(if rules.manages_members(params) { REPRESENTATIVES_MIN } else { members });
     let all = [
         (needs_votes && nodes < REPRESENTATIVES_MIN && !is_made_up_for).then(|| {
             format!("No block can be stored: PBFT needs {REPRESENTATIVES_MIN} nodes, and the cluster has {nodes}.")

@@ -8,6 +8,7 @@ use crate::bus::topic::Topic;
 use crate::collections::SortedMap;
 use crate::ledger::block::Block;
 use crate::ledger::disk::{Promise, Write};
+use crate::ledger::members::{Change, has_transactions};
 use crate::ledger::seal::Seal;
 use crate::message::{Message, Propose, Stage, StateId, TERM_MAX, Timer};
 use crate::node::{Context, Delay, NodeId};
@@ -15,11 +16,12 @@ use crate::note::Note;
 use crate::params::Params;
 use crate::peers::gateway::exists;
 use crate::peers::known::others;
+use crate::peers::meeting;
 use crate::rules::Rules;
 use crate::state::{EARLY_MAX, Early, Round, State};
 use crate::{ItChain, byzantine};
 
-use super::{membership, status_poll, view_change};
+use super::{membership, roll_call, status_poll, view_change};
 
 /// The smallest group that tolerates one faulty node.
 pub const REPRESENTATIVES_MIN: usize = 4;
@@ -42,15 +44,36 @@ pub fn are_enough(rules: &Rules, params: &Params, state: &State, can_vote: &dyn 
     if !rules.agrees_on_members(params) || state.members().is_empty() {
         return is_quorum_of(representatives(rules, state).len());
     }
+    let all = membership::with_newcomers(state).len();
+    let are_enough_in_all = if rules.manages_members(params) { all >= REPRESENTATIVES_MIN } else { is_quorum_of(all) };
     (rules.counts_absent() || table.len() >= REPRESENTATIVES_MIN)
-        && is_quorum_of(membership::with_newcomers(state).len())
-        && membership::is_quorum(rules, state, &|node| table.contains(&node) && can_vote(node))
+        && are_enough_in_all
+        && membership::could_be_quorum(rules, state, &|node| table.contains(&node) && can_vote(node))
+}
+
+/// Whether the nodes in the peer table are enough to change the members, which takes no minimum number of them.
+pub fn can_change_members(ctx: &Context<ItChain>, state: &State) -> bool {
+    ctx.rules.manages_members(&ctx.params)
+        && membership::could_be_quorum(&ctx.rules, state, &|node| state.peers.table().contains(&node))
+}
+
+/// Whether the nodes in the peer table are enough to agree on this block.
+fn has_enough_peers_for(ctx: &Context<ItChain>, state: &State, block: &Block) -> bool {
+    if !ctx.rules.manages_members(&ctx.params) {
+        return has_enough_peers(ctx, state);
+    }
+    let members = Change::in_block(block).map_or(state.members().len(), |change| change.new.len());
+    if has_transactions(block) {
+        members >= REPRESENTATIVES_MIN && has_enough_peers(ctx, state)
+    } else {
+        can_change_members(ctx, state)
+    }
 }
 
 /// Proposes a block created by this node, unless a lock or an earlier vote requires a different one.
 pub fn propose(ctx: &Context<ItChain>, state: &mut State, block: &Arc<Block>, bus: &mut Bus<'_>) {
     let lacks_members = membership::applies(ctx) && state.members().is_empty();
-    if lacks_members || !has_enough_peers(ctx, state) {
+    if lacks_members || !has_enough_peers_for(ctx, state, block) {
         bus.note(Note::TooFew(state.peers.size()));
         return;
     }
@@ -73,7 +96,7 @@ pub fn propose(ctx: &Context<ItChain>, state: &mut State, block: &Arc<Block>, bu
         return;
     }
     let representatives = if membership::applies(ctx) {
-        membership::representatives(state, &block)
+        membership::representatives(ctx, state, &block)
     } else {
         representatives(&ctx.rules, state).into()
     };
@@ -187,6 +210,7 @@ pub fn committed(ctx: &Context<ItChain>, state: &mut State, block: &Block, bus: 
     state.consensus.early_proposals.retain(|_, early| early.id.height > block.height);
     view_change::committed(ctx, state, bus);
     status_poll::committed(ctx, state, block.height, bus);
+    roll_call::committed(ctx, block, bus);
 }
 
 /// Fault injection: makes the node propose different blocks to different peers from now on.
@@ -201,9 +225,17 @@ pub fn set_promise(ctx: &Context<ItChain>, state: &mut State, promise: Promise, 
     bus.save(&ctx.rules, Write::Promise(state.consensus.promise.clone()));
 }
 
-/// The number of `votes` that count for `block`.
-pub fn count(rules: &Rules, votes: &SortedMap<NodeId, Seal>, block: Seal) -> u32 {
-    let votes = votes.values().filter(|seal| rules.counts_for(**seal, block));
+/// The votes of a stage, without those by which newcomers only show that they have caught up.
+pub fn tally(rules: &Rules, params: &Params, round: &Round, stage: Stage) -> SortedMap<NodeId, Seal> {
+    let mut votes = round.votes(stage).clone();
+    votes.retain(|voter, _| !rules.manages_members(params) || round.representatives.contains(voter));
+    votes
+}
+
+/// The number of votes of a stage that count for the round's block.
+fn count(ctx: &Context<ItChain>, round: &Round, stage: Stage) -> u32 {
+    let votes = tally(&ctx.rules, &ctx.params, round, stage);
+    let votes = votes.values().filter(|seal| ctx.rules.counts_for(**seal, round.block.seal));
     u32::try_from(votes.count()).unwrap_or(u32::MAX)
 }
 
@@ -213,21 +245,25 @@ fn is_well_formed(ctx: &Context<ItChain>, state: &State, from: NodeId, proposal:
     // A founder is a member even before it starts.
     let is_member = |node| membership::applies(ctx) && state.members().contains(node);
     let exist = representatives.iter().all(|node| exists(ctx, *node) || is_member(node));
-    let take_part = [from, ctx.me].into_iter().all(|node| takes_part(ctx, state, representatives, node));
+    // A node that is behind may have been removed since.
+    let is_behind = ctx.rules.manages_members(&ctx.params) && id.height > state.blockchain.chain.len();
+    let take_part = is_behind || [from, ctx.me].into_iter().all(|node| takes_part(ctx, state, representatives, node));
     let is_about_block = id.proposer == from && id.height == block.height && id.term <= TERM_MAX;
-    is_ascending && exist && take_part && is_about_block && representatives.len() >= REPRESENTATIVES_MIN
+    let may_be_few = ctx.rules.manages_members(&ctx.params) && Change::in_block(block).is_some();
+    is_ascending && exist && take_part && is_about_block && (may_be_few || representatives.len() >= REPRESENTATIVES_MIN)
 }
 
 /// Whether a node votes in a round. One that has joined since the block was made does too, because the founders may
-/// need its vote: see [`membership::is_quorum`].
+/// need its vote: see [`membership::is_quorum`]. With `manage_members` every newcomer does, to show that it has caught up.
 fn takes_part(ctx: &Context<ItChain>, state: &State, representatives: &[NodeId], node: NodeId) -> bool {
-    representatives.contains(&node) || (state.ivm.members.epoch == 0 && membership::is_outsider(ctx, state, node))
+    let outsiders_vote = state.ivm.members.epoch == 0 || ctx.rules.manages_members(&ctx.params);
+    representatives.contains(&node) || (outsiders_vote && membership::is_outsider(ctx, state, node))
 }
 
 /// Whether the node has voted for another block at this height, in this term or a later one.
 fn has_voted_otherwise(ctx: &Context<ItChain>, state: &State, id: StateId, seal: Seal) -> bool {
     let voted = state.consensus.promise.voted.as_ref().map(|(voted, block)| (*voted, block.seal));
-    voted.is_some_and(|voted| ctx.rules.contradicts(voted, (id, seal)))
+    voted.is_some_and(|voted| ctx.rules.contradicts(voted, (id, seal))) || meeting::has_forgotten_votes(state, id)
 }
 
 /// Handles a proposal from a node other than the known leader. A new leader's proposal may overtake its announcement,
@@ -312,6 +348,25 @@ pub fn count_saved(ctx: &Context<ItChain>, state: &mut State, (stage, id): (Stag
     advance_round(ctx, state, bus);
 }
 
+/// Repeats this node's proposal and votes in the current round.
+pub fn repeat_round(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) {
+    let Some(round) = state.consensus.round.as_ref().filter(|_| !state.consensus.equivocates) else { return };
+    let peers = others(ctx, state, ctx.me);
+    if round.id.proposer == ctx.me {
+        let lock = state.consensus.promise.lock.as_ref().filter(|lock| lock.block.seal == round.block.seal);
+        let proposal = Propose {
+            id: round.id,
+            representatives: round.representatives.clone(),
+            block: round.block.clone(),
+            voted_in: lock.map(|lock| lock.term),
+        };
+        bus.deliver_all(&peers, &Message::Propose(Box::new(proposal)));
+    }
+    for peer in peers {
+        resend_votes(state, peer, bus);
+    }
+}
+
 /// Resends this node's votes to a proposer that repeated its proposal, for example after a restart.
 fn resend_votes(state: &State, to: NodeId, bus: &mut Bus<'_>) {
     let Some(round) = state.consensus.round.as_ref().filter(|round| !round.is_listening) else { return };
@@ -381,7 +436,7 @@ fn has_quorum(ctx: &Context<ItChain>, state: &State, stage: Stage) -> bool {
     }
     // Use the larger membership, so that a leader with a small peer table cannot shrink the quorum.
     let quorum = ctx.rules.quorum(round.representatives.len().max(state.peers.table().len()));
-    count(&ctx.rules, round.votes(stage), round.block.seal) >= quorum
+    count(ctx, round, stage) >= quorum
 }
 
 /// Advances the round: a quorum of Prevotes triggers a PreCommit, and a quorum of PreCommits confirms the block.
@@ -394,7 +449,7 @@ fn advance_round(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
         && let Some(round) = &mut state.consensus.round
     {
         round.is_prepared = true;
-        bus.note(Note::IsPrepared { seal, votes: count(&ctx.rules, &round.prevotes, seal) });
+        bus.note(Note::IsPrepared { seal, votes: count(ctx, round, Stage::Prevote) });
         if let Some(lock) = ctx.rules.lock_on(round) {
             let promise = Promise { lock: Some(lock), ..Promise::clone(&state.consensus.promise) };
             set_promise(ctx, state, promise, bus);
@@ -402,13 +457,15 @@ fn advance_round(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
         vote(ctx, state, Stage::PreCommit, bus);
     }
     let Some(round) = &state.consensus.round else { return };
-    let votes = count(&ctx.rules, &round.precommits, seal);
     if (round.is_prepared || round.is_listening) && has_quorum(ctx, state, Stage::PreCommit) {
         let voters: Vec<NodeId> = round.precommits.keys().copied().collect();
         let height = round.id.height;
-        bus.note(Note::Agrees { seal, votes });
+        let mut silent = others(ctx, state, ctx.me);
+        silent.retain(|node| !round.prevotes.contains_key(node) && !round.precommits.contains_key(node));
+        bus.note(Note::Agrees { seal, votes: count(ctx, round, Stage::PreCommit) });
         bus.publish(Topic::BlockConfirm(round.block.clone()));
         state.consensus.round = None;
         status_poll::agreed(ctx, state, (height, &voters), bus);
+        roll_call::missed(ctx, state, &silent, bus);
     }
 }

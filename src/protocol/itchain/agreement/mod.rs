@@ -2,5 +2,6 @@
 
 pub mod consensus;
 pub mod membership;
+pub mod roll_call;
 pub mod status_poll;
 pub mod view_change;

@@ -10,6 +10,8 @@ use crate::note::Note;
 use crate::peers::known::others;
 use crate::state::State;
 
+use super::roll_call;
+
 /// Maximum number of times that the poll interval doubles, once per unanswered poll.
 const DOUBLINGS_MAX: u8 = 2;
 
@@ -62,7 +64,13 @@ pub fn handle_vote(ctx: &Context<ItChain>, state: &mut State, from: NodeId, id: 
 }
 
 /// Handles a peer's status message.
-pub fn receive(state: &mut State, from: NodeId, (leader, height): (Option<Leader>, Height), bus: &mut Bus<'_>) {
+pub fn receive(
+    ctx: &Context<ItChain>,
+    state: &mut State,
+    from: NodeId,
+    (leader, height): (Option<Leader>, Height),
+    bus: &mut Bus<'_>,
+) {
     if !state.peers.table().contains(&from) {
         bus.note(Note::Stranger(from));
         return;
@@ -72,6 +80,7 @@ pub fn receive(state: &mut State, from: NodeId, (leader, height): (Option<Leader
     if follows && height >= state.blockchain.chain.height() {
         stop_polling(state, from, bus);
     }
+    roll_call::answered(ctx, state, from, bus);
 }
 
 /// Stops polling a peer, because it is up to date or has left.
@@ -90,9 +99,15 @@ pub fn ask(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
         return;
     }
     standing.in_vain = standing.in_vain.saturating_add(1);
-    bus.note(Note::AsksStanding(u32::try_from(unheard.len()).unwrap_or(u32::MAX)));
-    bus.deliver_all(&unheard, &status_message(state, true));
+    poll(ctx, state, &unheard, bus);
     schedule_poll(ctx, state, bus);
+}
+
+/// Asks peers for their status.
+pub fn poll(ctx: &Context<ItChain>, state: &mut State, peers: &[NodeId], bus: &mut Bus<'_>) {
+    bus.note(Note::AsksStanding(u32::try_from(peers.len()).unwrap_or(u32::MAX)));
+    bus.deliver_all(peers, &status_message(state, true));
+    roll_call::missed(ctx, state, peers, bus);
 }
 
 /// This node's status message. `is_asking` requests the receiver's status in return.

@@ -10,14 +10,14 @@ use crate::collections::SortedMap;
 use crate::ledger::disk::{Ballot, Promise};
 use crate::ledger::transaction::Transaction;
 use crate::message::{GivenUp, LIST_MAX, Leader, Lock, Message, StateId, TERM_MAX, Term, Timer};
-use crate::node::{Context, NodeId};
+use crate::node::{Context, Delay, NodeId};
 use crate::note::Note;
 use crate::peers::election;
 use crate::peers::gateway::exists;
 use crate::peers::known::others;
 use crate::state::State;
 
-use super::{consensus, membership};
+use super::{consensus, membership, status_poll};
 
 /// Restarts the leader timeout at the start of a round.
 pub fn wait_for_block(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
@@ -33,6 +33,7 @@ pub fn wait_for_leader(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<
 pub fn committed(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     state.consensus.given_up = SortedMap::new();
     state.consensus.in_vain = 0;
+    state.consensus.standing.timeouts = 0;
     if state.consensus.is_waiting {
         state.consensus.is_waiting = false;
         bus.out().cancel_timer(Timer::View);
@@ -50,10 +51,19 @@ pub fn handle_leader_timeout(ctx: &Context<ItChain>, state: &mut State, bus: &mu
     if !is_waiting_for || !ctx.rules.changes_views() {
         return;
     }
-    if !consensus::has_enough_peers(ctx, state) {
+    state.consensus.standing.timeouts = membership::SILENT_TIMEOUTS.min(state.consensus.standing.timeouts + 1);
+    let has_begun = vote.is_some() || state.consensus.round.is_some();
+    let can_finish =
+        consensus::has_enough_peers(ctx, state) || (has_begun && consensus::can_change_members(ctx, state));
+    if !can_finish {
         bus.note(Note::TooFew(state.peers.size()));
         wait(ctx, state, true, bus);
         return;
+    }
+    let left_ms = state.consensus.standing.patience_left_ms;
+    if left_ms > 0 && (is_first_part(ctx, state) || may_only_be_slow(ctx, state)) {
+        repeat(ctx, state, bus);
+        return set_timer(ctx, state, left_ms, bus);
     }
     bus.note(Note::GivesUpOn(state.leader()));
     share_transactions(ctx, state, bus);
@@ -80,10 +90,8 @@ pub fn handle_leader_timeout(ctx: &Context<ItChain>, state: &mut State, bus: &mu
         // Peer tables may differ or list dead nodes, so after a quorum has voted, rotate among those voters only.
         Some(term) if has_view_change_quorum(ctx, state, term) => {
             let voters = state.consensus.given_up.iter().filter(|(_, vote)| vote.term >= term).map(|(node, _)| *node);
-            let term = election::next_term(ctx, state);
-            let next = round_robin_leader(ctx, state, voters, term);
-            let term = membership::term_for(ctx, state, next, term);
-            vote_for_next(ctx, state, (term, next), bus);
+            let next = next_view(ctx, state, voters);
+            vote_for_next(ctx, state, next, bus);
         }
         _ => vote_in_new_term(ctx, state, bus),
     }
@@ -126,8 +134,7 @@ pub fn receive(ctx: &Context<ItChain>, state: &mut State, from: NodeId, vote: &G
         }
         return;
     }
-    let gave_up = state.consensus.given_up.values().filter(|vote| vote.term >= term).count();
-    let must_join = gave_up > state.peers.table().len() / 3;
+    let must_join = must_join(ctx, state, from, vote);
     if must_join && state.peers.ballot.term < term {
         vote_for_next(ctx, state, (term, vote.next), bus);
     } else if must_join && !state.consensus.given_up.contains_key(&ctx.me) {
@@ -157,6 +164,67 @@ pub fn leader_updated(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'
 pub fn peer_deleted(state: &mut State, peer: NodeId) {
     state.consensus.given_up.remove(&peer);
     state.consensus.early_proposals.remove(&peer);
+}
+
+/// Whether a vote makes this node join the view change, although it has not timed out itself.
+fn must_join(ctx: &Context<ItChain>, state: &State, from: NodeId, vote: &GivenUp) -> bool {
+    let is_managed = ctx.rules.manages_members(&ctx.params);
+    let counts = |node: &NodeId| !is_managed || state.members().contains(node);
+    let gave_up = state.consensus.given_up.iter().filter(|(node, other)| counts(node) && other.term >= vote.term);
+    // A leader whose change of members is stuck has no transactions to share, so nothing else starts this node's timeout.
+    let has_resigned = is_managed
+        && state.leader() == Some(from)
+        && vote.height == state.blockchain.chain.height()
+        && state.txpool.pool.is_empty();
+    has_resigned || gave_up.count() > state.peers.table().iter().filter(|node| counts(node)).count() / 3
+}
+
+/// Whether the part of the leader timeout that has ended was its first, so that nothing has been repeated yet.
+fn is_first_part(ctx: &Context<ItChain>, state: &State) -> bool {
+    let whole_ms = ctx.rules.patience(&ctx.params, state.consensus.in_vain).map_or(0, |patience| patience.min_ms);
+    state.consensus.standing.patience_left_ms == whole_ms - ctx.rules.repeat_interval_ms(&ctx.params, whole_ms)
+}
+
+/// Whether what this node waits for can still succeed, so that it is worth the rest of a long timeout.
+fn may_only_be_slow(ctx: &Context<ItChain>, state: &State) -> bool {
+    let votes = &state.consensus.given_up;
+    if let Some(own) = votes.get(&ctx.me) {
+        let agrees = |node| votes.get(&node).is_some_and(|vote| (vote.term, vote.next) == (own.term, own.next));
+        return agrees(own.next) && membership::is_quorum(&ctx.rules, state, &agrees);
+    }
+    let is_waiting = |node| node == ctx.me || (state.is_connected(node) && !votes.contains_key(&node));
+    state.consensus.round.as_ref().is_some_and(|round| !round.is_listening && is_waiting(round.id.proposer))
+        && membership::is_quorum(&ctx.rules, state, &is_waiting)
+}
+
+/// Repeats the messages whose answers this node waits for, and asks whether the peers have finished without it.
+fn repeat(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) {
+    let peers = others(ctx, state, ctx.me);
+    bus.note(Note::RepeatsVotes);
+    share_transactions(ctx, state, bus);
+    if let Some(own) = state.consensus.given_up.get(&ctx.me) {
+        bus.deliver_all(&peers, &Message::ViewChange(own.clone()));
+        bus.publish(Topic::ConnectionProbe(own.next));
+    } else {
+        consensus::repeat_round(ctx, state, bus);
+        bus.deliver_all(&peers, &status_poll::status_message(state, true));
+    }
+}
+
+/// The next term to vote in, and its leader, which is one of the `candidates`.
+fn next_view(ctx: &Context<ItChain>, state: &State, candidates: impl Iterator<Item = NodeId>) -> (Term, NodeId) {
+    let earliest = election::next_term(ctx, state);
+    let candidates: Vec<NodeId> = candidates.collect();
+    if ctx.rules.takes_turns(&ctx.params) {
+        // Nodes with different candidates skip different terms, but never split the votes of one.
+        let terms = (earliest..=TERM_MAX).take(state.members().len());
+        let mut views = terms.map(|term| (term, round_robin_leader(ctx, state, state.members().iter().copied(), term)));
+        if let Some(view) = views.find(|(_, leader)| candidates.contains(leader)) {
+            return view;
+        }
+    }
+    let next = round_robin_leader(ctx, state, candidates.into_iter(), earliest);
+    (membership::term_for(ctx, state, next, earliest), next)
 }
 
 /// The leader for `term` without an election: round-robin over the members in `among`, in name order.
@@ -199,9 +267,16 @@ fn has_sent(state: &State) -> bool {
 fn wait(ctx: &Context<ItChain>, state: &mut State, should_restart: bool, bus: &mut Bus<'_>) {
     let Some(patience) = ctx.rules.patience(&ctx.params, state.consensus.in_vain) else { return };
     if should_restart || !state.consensus.is_waiting {
-        state.consensus.is_waiting = true;
-        bus.out().set_timer(Timer::View, patience);
+        set_timer(ctx, state, patience.min_ms, bus);
     }
+}
+
+/// Starts the next part of a leader timeout that has `left_ms` to go.
+fn set_timer(ctx: &Context<ItChain>, state: &mut State, left_ms: u32, bus: &mut Bus<'_>) {
+    let part_ms = ctx.rules.repeat_interval_ms(&ctx.params, left_ms);
+    state.consensus.is_waiting = true;
+    state.consensus.standing.patience_left_ms = left_ms - part_ms;
+    bus.out().set_timer(Timer::View, Delay::exactly(part_ms));
 }
 
 /// Whether a quorum has voted for a view change to this term or a later one.
@@ -245,10 +320,8 @@ fn share_transactions(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) 
 }
 
 fn vote_in_new_term(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
-    let term = election::next_term(ctx, state);
-    let next = round_robin_leader(ctx, state, state.peers.table().iter().copied(), term);
-    let term = membership::term_for(ctx, state, next, term);
-    vote_for_next(ctx, state, (term, next), bus);
+    let next = next_view(ctx, state, state.peers.table().iter().copied());
+    vote_for_next(ctx, state, next, bus);
 }
 
 fn vote_for_next(ctx: &Context<ItChain>, state: &mut State, (term, next): (Term, NodeId), bus: &mut Bus<'_>) {

@@ -1,7 +1,7 @@
 //! Subscriptions and dispatch: delivers each queued topic to the components that subscribe to it.
 
 use crate::ItChain;
-use crate::agreement::{consensus, status_poll, view_change};
+use crate::agreement::{consensus, roll_call, status_poll, view_change};
 use crate::ledger::{blockchain, ivm, txpool};
 use crate::message::Message;
 use crate::node::Context;
@@ -31,6 +31,7 @@ impl Bus<'_> {
                 assert_own(*component, &before, state);
             }
         }
+        roll_call::schedule(ctx, state, &mut self);
         if self.is_full {
             self.out.note(Note::BusIsFull);
         }
@@ -56,6 +57,7 @@ impl Topic {
             Self::MessageDeliver { .. }
             | Self::ConnectionDial(_)
             | Self::ConnectionCheck(_)
+            | Self::ConnectionProbe(_)
             | Self::ConnectionClose(_) => &[Gateway],
             Self::MessageReceive { message, .. } => receiver_of(message),
             Self::BlockPropose(_) | Self::BlockConfirm(_) => &[Blockchain],
@@ -90,10 +92,11 @@ fn receiver_of(message: &Message) -> &'static [Component] {
 fn consume(component: Component, ctx: &Context<ItChain>, state: &mut State, topic: &Topic, bus: &mut Bus<'_>) {
     match (component, topic) {
         (Component::Gateway, Topic::MessageDeliver { to, message }) => {
-            gateway::deliver(state, *to, message.clone(), bus);
+            gateway::deliver(ctx, state, *to, message.clone(), bus);
         }
         (Component::Gateway, Topic::ConnectionDial(to)) => gateway::dial(ctx, state, *to, bus),
         (Component::Gateway, Topic::ConnectionCheck(leader)) => gateway::check(ctx, state, *leader, bus),
+        (Component::Gateway, Topic::ConnectionProbe(peer)) => gateway::probe(ctx, state, *peer, bus),
         (Component::Gateway, Topic::ConnectionClose(peer)) => gateway::close(state, *peer, bus),
         (Component::Peer, Topic::ConnectionCreated { peer, over }) => {
             peer::connection_created(ctx, state, *peer, *over, bus);
@@ -118,7 +121,9 @@ fn consume(component: Component, ctx: &Context<ItChain>, state: &mut State, topi
             Message::Propose(propose) => consensus::receive_propose(ctx, state, *from, propose, bus),
             Message::Vote { stage, id, seal } => consensus::receive_vote(ctx, state, *from, (*stage, *id, *seal), bus),
             Message::ViewChange(said) => view_change::receive(ctx, state, *from, said, bus),
-            Message::Standing { leader, height, .. } => status_poll::receive(state, *from, (*leader, *height), bus),
+            Message::Standing { leader, height, .. } => {
+                status_poll::receive(ctx, state, *from, (*leader, *height), bus)
+            }
             _ => {}
         },
         (Component::Consensus, Topic::ConnectionCreated { peer, .. }) => {

@@ -71,6 +71,8 @@ pub enum Topic {
     ConnectionDial(NodeId),
     /// Dial the leader, although a connection to it seems to be open.
     ConnectionCheck(NodeId),
+    /// The same for a peer that has gone silent.
+    ConnectionProbe(NodeId),
     ConnectionClose(NodeId),
     /// Fault injection: replace a stored block.
     FaultTamper {
@@ -188,7 +190,7 @@ impl Topic {
             Self::BlockCommitted(_) => TopicName::BlockCommitted,
             Self::PeerAhead(_) => TopicName::PeerAhead,
             Self::LeaderSilent => TopicName::LeaderSilent,
-            Self::ConnectionDial(_) | Self::ConnectionCheck(_) => TopicName::ConnectionDial,
+            Self::ConnectionDial(_) | Self::ConnectionCheck(_) | Self::ConnectionProbe(_) => TopicName::ConnectionDial,
             Self::ConnectionClose(_) => TopicName::ConnectionClose,
             Self::FaultTamper { .. } => TopicName::FaultTamper,
             Self::FaultEquivocate => TopicName::FaultEquivocate,

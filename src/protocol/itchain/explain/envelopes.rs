@@ -1,8 +1,11 @@
 //! The kind, label and description of each message, for display and for scripts.
 
 use super::format_transaction_id;
+use crate::agreement::membership::term_number;
+use crate::ledger::network::{Greeting, Summary};
 use crate::message::{GivenUp, Leader, Listed, Message, Stage, StateId};
 use crate::node::Roster;
+use crate::view::count_of;
 
 /// The kinds of all messages.
 pub const KINDS: &[&str] = &[
@@ -26,6 +29,7 @@ pub const KINDS: &[&str] = &[
     "Standing",
     "RequestBlock",
     "Block",
+    "Founders",
 ];
 
 /// Maximum number of transactions listed in a description.
@@ -44,6 +48,8 @@ pub fn kind(message: &Message) -> &'static str {
         Message::RequestVote { .. } => "RequestVote",
         Message::VoteLeader { .. } => "VoteLeader",
         Message::UpdateLeader(_) => "UpdateLeader",
+        // The sender's network: its founders, its size, and whether its chain has transactions.
+        Message::Transactions(_) if Greeting::read(message).is_some() => "Founders",
         Message::Transactions(_) => "SendTransactions",
         Message::Propose(_) => "Propose",
         // A vote for the block that was proposed to the sender.
@@ -69,6 +75,7 @@ pub fn label(message: &Message) -> &'static str {
         Message::LeaderDelivery(_) | Message::UpdateLeader(_) => "leader",
         Message::RequestVote { .. } => "vote?",
         Message::VoteLeader { .. } => "✓ yes",
+        Message::Transactions(_) if Greeting::read(message).is_some() => "founders",
         Message::Transactions(_) => "tx",
         Message::Propose(_) => "Propose",
         Message::Vote { stage: Stage::Prevote, .. } => "Prevote",
@@ -84,11 +91,14 @@ pub fn label(message: &Message) -> &'static str {
 
 /// Describes a message's fields.
 pub fn describe(message: &Message, roster: &Roster) -> String {
+    if let Some(greeting) = Greeting::read(message) {
+        return network(&greeting.network, roster);
+    }
     let listed = |list: &[Listed]| {
         let names: Vec<&str> = list.iter().map(|listed| listed.id.map_or("(empty)", |id| roster.name(id))).collect();
         names.join(" ")
     };
-    let leader = |leader: Leader| format!("{} in term {}", roster.name(leader.node), leader.term);
+    let leader = |leader: Leader| format!("{} in term {}", roster.name(leader.node), term_number(leader.term));
     match message {
         Message::Table(table) => match table.leader {
             Some(node) => format!("{} · leader {}", listed(&table.peers), leader(node)),
@@ -97,7 +107,7 @@ pub fn describe(message: &Message, roster: &Roster) -> String {
         Message::Node(node) => listed(std::slice::from_ref(node)),
         Message::PeerList(list) => listed(list),
         Message::LeaderDelivery(node) | Message::UpdateLeader(node) => leader(*node),
-        Message::RequestVote { term } | Message::VoteLeader { term } => format!("term {term}"),
+        Message::RequestVote { term } | Message::VoteLeader { term } => format!("term {}", term_number(*term)),
         Message::Transactions(transactions) => {
             let mut words: Vec<String> = transactions
                 .iter()
@@ -124,7 +134,7 @@ pub fn describe(message: &Message, roster: &Roster) -> String {
             let next = roster.name(*next);
             let lock =
                 lock.as_ref().map_or_else(String::new, |lock| format!(" · locked on {}", lock.block.seal.short()));
-            format!("for {next} in term {term} · height {height}{lock}")
+            format!("for {next} in term {} · height {height}{lock}", term_number(*term))
         }
         Message::Height(height) | Message::RequestBlock(height) => format!("height {height}"),
         Message::Standing { leader: known, height, is_asking } => {
@@ -139,6 +149,15 @@ pub fn describe(message: &Message, roster: &Roster) -> String {
     }
 }
 
+fn network(summary: &Summary, roster: &Roster) -> String {
+    if summary.founders.is_empty() {
+        return "no network yet".to_owned();
+    }
+    let founders = summary.founder_names(roster).join(" ");
+    let chain = if summary.has_transactions { "has transactions" } else { "no transactions" };
+    format!("{founders} · {} · {chain}", count_of(summary.size, "member"))
+}
+
 fn state_id(id: StateId, roster: &Roster) -> String {
-    format!("height {} of {} in term {}", id.height, roster.name(id.proposer), id.term)
+    format!("height {} of {} in term {}", id.height, roster.name(id.proposer), term_number(id.term))
 }

@@ -235,7 +235,9 @@ fn source(
     asked: &SortedMap<NodeId, Source>,
 ) -> Option<NodeId> {
     let among = |may: &dyn Fn(&NodeId) -> bool, behind: NodeId| {
-        let order = ctx.roster.in_order(state.gateway.links.keys().copied().filter(may).collect());
+        let order = ctx.roster.in_order(
+            state.gateway.links.keys().copied().filter(|node| state.is_connected(*node) && may(node)).collect(),
+        );
         let rank = ctx.roster.rank(behind);
         order.iter().find(|node| ctx.roster.rank(**node) > rank).or(order.first()).copied()
     };

@@ -151,6 +151,15 @@ impl Chain {
         self.len += 1;
     }
 
+    /// The chain without the blocks after genesis.
+    pub(crate) fn only_genesis(&self) -> Self {
+        let mut chain = Self::default();
+        if let Some(genesis) = self.get(0) {
+            chain.append(genesis.clone());
+        }
+        chain
+    }
+
     /// Fault injection: replaces the block at `height` and revalidates the chain.
     pub fn replace(&mut self, height: Height, block: Arc<Block>) {
         let Ok(place) = usize::try_from(height) else { return };

@@ -47,7 +47,7 @@ impl WorldState {
     pub fn execute(&mut self, block: &Block) -> usize {
         let mut failed = 0;
         if let Some(change) = Change::in_block(block) {
-            self.members = Members { epoch: self.members.epoch + 1, nodes: Arc::new(change.new) };
+            self.members.apply(change);
         }
         for transaction in block.transactions.iter().filter(|transaction| transaction.id.publisher != NETWORK) {
             if let Err(failure) = self.invoke(&transaction.call) {

@@ -10,6 +10,8 @@ use crate::node::{Disk, NodeId};
 
 use super::block::{Block, Height};
 use super::chain::Chain;
+use super::members::NETWORK;
+use super::network::{Departure, JOINED};
 use super::transaction::{Transaction, TransactionId};
 
 /// A node's most recent vote for a leader, with its term.
@@ -38,7 +40,7 @@ pub struct Durable {
     pub peers: SortedSet<NodeId>,
     /// The nodes to stay connected to, including those that are currently unreachable.
     pub wanted: SortedSet<NodeId>,
-    /// The transactions that are not in a block yet.
+    /// The transactions that are not in a block yet. Entries whose publisher is no node record the node's networks.
     pub pool: SortedMap<TransactionId, Transaction>,
     /// How many transactions the node has published.
     pub serial: u64,
@@ -75,6 +77,22 @@ pub enum Write {
     Promise(Arc<Promise>),
 }
 
+impl Durable {
+    /// The clients' transactions in the pool.
+    pub(crate) fn transactions(&self) -> impl Iterator<Item = &Transaction> {
+        self.pool.values().filter(|transaction| transaction.id.publisher != NETWORK)
+    }
+
+    /// Forgets a network in one write, so that no crash leaves a node with half of it.
+    fn leave_network(&mut self) {
+        self.chain = self.chain.only_genesis();
+        self.peers.clear();
+        self.pool.remove(&JOINED);
+        self.ballot = Ballot::default();
+        self.promise = Arc::default();
+    }
+}
+
 impl Disk for Durable {
     type Write = Write;
 
@@ -90,7 +108,12 @@ impl Disk for Durable {
             Write::NoPeer(node) => _ = self.peers.remove(&node),
             Write::Wanted(node) => _ = self.wanted.insert(node),
             Write::NotWanted(node) => _ = self.wanted.remove(&node),
-            Write::Pool(transaction) => _ = self.pool.insert(transaction.id, transaction),
+            Write::Pool(transaction) => {
+                if Departure::read(&transaction).is_some() {
+                    self.leave_network();
+                }
+                self.pool.insert(transaction.id, transaction);
+            }
             Write::NoPool(id) => _ = self.pool.remove(&id),
             Write::Serial(serial) => self.serial = serial,
             Write::Ballot(ballot) => self.ballot = ballot,

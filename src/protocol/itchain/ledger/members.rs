@@ -12,6 +12,7 @@ use crate::collections::SortedSet;
 use crate::node::NodeId;
 
 use super::block::Block;
+use super::network::Founders;
 use super::transaction::{Call, Transaction, TransactionId};
 
 /// The publisher of every [`Change`]. No node has this id.
@@ -25,8 +26,25 @@ const REMOVE: &str = "remove member";
 pub struct Members {
     /// How many blocks have changed the members.
     pub epoch: u64,
-    /// Empty at a newcomer, which does not know the founders, until it stores a change.
+    /// Empty at a newcomer, until it learns the founders or stores a change.
     pub nodes: Arc<SortedSet<NodeId>>,
+    pub founders: Founders,
+}
+
+impl Members {
+    /// The members before any change.
+    pub fn founded_by(founders: Founders) -> Self {
+        Self { epoch: 0, nodes: founders.clone(), founders }
+    }
+
+    /// Begins the next epoch.
+    pub fn apply(&mut self, change: Change) {
+        if self.epoch == 0 {
+            self.founders = Arc::new(change.old);
+        }
+        self.epoch += 1;
+        self.nodes = Arc::new(change.new);
+    }
 }
 
 impl Hash for Members {
@@ -73,6 +91,11 @@ impl Change {
         let marks: String = (0..=last).map(NodeId).map(mark).collect();
         Transaction { id: TransactionId { publisher: NETWORK, serial: epoch }, call: Call::new(CHANGE, &[&marks]) }
     }
+}
+
+/// Whether a block has a client's transaction, and not only a change of members.
+pub fn has_transactions(block: &Block) -> bool {
+    block.transactions.iter().any(|transaction| transaction.id.publisher != NETWORK)
 }
 
 /// The call that asks for a member's removal.

@@ -7,6 +7,7 @@ pub mod contracts;
 pub mod disk;
 pub mod ivm;
 pub mod members;
+pub mod network;
 pub mod seal;
 pub mod transaction;
 pub mod txpool;

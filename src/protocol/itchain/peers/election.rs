@@ -1,7 +1,7 @@
 //! Leader election with RequestVote, VoteLeader and UpdateLeader, and leader rotation.
 
 use crate::ItChain;
-use crate::agreement::membership;
+use crate::agreement::{membership, status_poll};
 use crate::bus::Bus;
 use crate::bus::topic::Topic;
 use crate::ledger::disk::{Ballot, Write};
@@ -187,7 +187,7 @@ pub fn handle_reported_leader(
 /// Handles the rotation timer by passing leadership to the next node in order.
 pub fn rotate(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     if state.leader() != Some(ctx.me) {
-        return;
+        return remind_leader(ctx, state, bus);
     }
     let is_eligible = |node: &NodeId| *node == ctx.me || !membership::is_outsider(ctx, state, *node);
     let eligible = state.peers.table().iter().copied().filter(is_eligible).collect();
@@ -204,6 +204,36 @@ pub fn rotate(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     let leader = Leader { term: ctx.rules.stamp(term), node: next };
     bus.note(Note::HandsOn(next));
     install(ctx, state, leader, bus);
+}
+
+/// Tells a leader that has not been heard from that it leads, and asks for its status.
+fn remind_leader(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
+    let Some(leader) = state.leader().filter(|_| state.peers.awaits_leader) else { return };
+    bus.note(Note::RemindsLeader(leader));
+    bus.deliver(leader, status_poll::status_message(state, true));
+    bus.publish(Topic::ConnectionCheck(leader));
+    await_leader(ctx, state, bus);
+}
+
+fn await_leader(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
+    let timeout_ms = ctx.rules.hand_over_timeout_ms(&ctx.params);
+    state.peers.awaits_leader = timeout_ms.is_some();
+    if let Some(timeout_ms) = timeout_ms {
+        bus.out().set_timer(Timer::Rotate, Delay::exactly(timeout_ms));
+    }
+}
+
+/// Ends the reminders if a message shows that the leader knows of its turn.
+pub fn heard(state: &mut State, from: NodeId, message: &Message, bus: &mut Bus<'_>) {
+    let claimed = match message {
+        Message::Standing { leader, .. } => *leader,
+        Message::Propose(proposal) => Some(Leader { term: proposal.id.term, node: from }),
+        _ => return,
+    };
+    if state.peers.awaits_leader && state.leader() == Some(from) && claimed == state.peers.leader {
+        state.peers.awaits_leader = false;
+        bus.out().cancel_timer(Timer::Rotate);
+    }
 }
 
 /// Records a view change vote, so that the node votes for no other leader in that term.
@@ -236,6 +266,9 @@ pub fn follow(ctx: &Context<ItChain>, state: &mut State, leader: Leader, bus: &m
         bus.note(if leader.node == ctx.me { Note::Leads(leader.term) } else { Note::Follows(leader) });
         if leader.node == ctx.me {
             rotate_later(ctx, bus);
+        } else if leader.term != 1 {
+            // A network's first leader has chosen itself.
+            await_leader(ctx, state, bus);
         }
     }
     bus.publish(Topic::LeaderUpdated);
@@ -251,9 +284,9 @@ fn save_ballot(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) {
     bus.save(&ctx.rules, Write::Ballot(state.peers.ballot));
 }
 
-/// One more than the highest term that the node has seen, or the first term of its epoch.
+/// One more than the highest term that the node has seen, and at least of its own epoch.
 pub fn next_term(ctx: &Context<ItChain>, state: &State) -> Term {
-    state.peers.ballot.term.max(state.term()).max(membership::term_floor(ctx, state)).saturating_add(1).min(TERM_MAX)
+    membership::carry_over(ctx, state, state.peers.ballot.term.max(state.term())).saturating_add(1).min(TERM_MAX)
 }
 
 /// Restarts the election timeout.
@@ -290,12 +323,16 @@ fn ask_for_leader(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) 
 
 fn win_if_enough(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     let has_voted = |node| node == ctx.me || state.peers.votes.contains(&node);
-    let is_elected =
-        || membership::may_lead(ctx, state, state.peers.ballot.term) && membership::is_majority(state, &has_voted);
+    let is_elected = || {
+        membership::may_lead(ctx, state, state.peers.ballot.term)
+            && membership::is_majority(&ctx.rules, state, &has_voted)
+    };
     if membership::applies(ctx) && !is_elected() {
         return;
     }
-    if state.peers.votes_counted < ctx.rules.votes_needed(state.peers.size()) {
+    // The table may list any number of peers that have left, but a majority of the members is enough.
+    let counts_table = !ctx.rules.manages_members(&ctx.params) || !ctx.rules.elects_by_majority();
+    if counts_table && state.peers.votes_counted < ctx.rules.votes_needed(state.peers.size()) {
         return;
     }
     let leader = Leader { term: state.peers.ballot.term, node: ctx.me };

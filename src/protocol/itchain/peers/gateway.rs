@@ -11,6 +11,8 @@ use crate::params::Params;
 use crate::rules::{REDIAL_DOUBLINGS_MAX, REDIALS_OFTEN};
 use crate::state::{Gateway, Link, State};
 
+use super::meeting;
+
 /// The maximum redial interval.
 pub fn longest_redial_ms(params: &Params) -> u64 {
     u64::from(params.redial_ms) << REDIAL_DOUBLINGS_MAX
@@ -40,7 +42,10 @@ pub fn opened(ctx: &Context<ItChain>, state: &mut State, peer: NodeId, over: Con
         None => {
             gateway.links.insert(peer, Link { used: over, spare: None });
             bus.note(Note::Connected(peer));
-            bus.publish(Topic::ConnectionCreated { peer, over });
+            meeting::opened(ctx, state, (peer, over), bus);
+            if !meeting::has_refused(ctx, state, peer) {
+                bus.publish(Topic::ConnectionCreated { peer, over });
+            }
         }
         Some(link) if link.used == over || link.spare == Some(over) => bus.note(Note::PeerExists(peer)),
         Some(link) if ctx.rules.keeps_crossed_dials() => {
@@ -49,6 +54,7 @@ pub fn opened(ctx: &Context<ItChain>, state: &mut State, peer: NodeId, over: Con
             link.used = over;
             oldest.into_iter().for_each(|over| bus.out().disconnect(peer, over));
             bus.note(Note::KeepsSecond(peer));
+            meeting::opened(ctx, state, (peer, over), bus);
         }
         Some(_) => {
             bus.out().disconnect(peer, over);
@@ -93,8 +99,7 @@ pub fn closed(ctx: &Context<ItChain>, state: &mut State, peer: NodeId, over: Con
 
 /// Publishes an incoming message if it arrived over an open connection.
 pub fn receive(state: &State, (from, over): (NodeId, Option<Connection>), message: Message, bus: &mut Bus<'_>) {
-    let is_open = |link: &Link| over.is_some() && (over == Some(link.used) || over == link.spare);
-    if state.gateway.links.get(&from).is_some_and(is_open) {
+    if over.is_some_and(|over| state.gateway.is_open(from, over)) {
         bus.publish(Topic::MessageReceive { from, message });
     } else {
         bus.note(Note::NotConnected(from));
@@ -102,9 +107,10 @@ pub fn receive(state: &State, (from, over): (NodeId, Option<Connection>), messag
 }
 
 /// Sends a message over the connection to `to`.
-pub fn deliver(state: &State, to: NodeId, message: Message, bus: &mut Bus<'_>) {
+pub fn deliver(ctx: &Context<ItChain>, state: &State, to: NodeId, message: Message, bus: &mut Bus<'_>) {
     match state.gateway.links.get(&to) {
-        Some(link) => bus.out().send_over(to, link.used, message),
+        Some(link) if meeting::may_send(ctx, state, (to, link.used)) => bus.out().send_over(to, link.used, message),
+        Some(_) => bus.note(Note::AwaitsFounders(to)),
         None => bus.note(Note::NotConnected(to)),
     }
 }
@@ -134,15 +140,30 @@ pub fn check(ctx: &Context<ItChain>, state: &mut State, leader: NodeId, bus: &mu
         if gateway.has_failed_to_reach(leader) {
             bus.publish(Topic::LeaderDeleted);
         }
-    } else if gateway.dialling.insert(leader) {
-        gateway.unreached.insert(leader, 0);
-        bus.note(Note::ChecksLeader(leader));
-        bus.out().connect(leader);
-        bus.out().set_timer(Timer::Redial(leader), Delay::exactly(ctx.params.redial_ms));
+    } else {
+        dial_linked(ctx, gateway, leader, Note::ChecksLeader(leader), bus);
     }
 }
 
-fn disconnect(peer: NodeId, link: Link, bus: &mut Bus<'_>) {
+/// Dials a silent peer that still has a link, for the same reason.
+pub fn probe(ctx: &Context<ItChain>, state: &mut State, peer: NodeId, bus: &mut Bus<'_>) {
+    if state.gateway.links.contains_key(&peer) {
+        dial_linked(ctx, &mut state.gateway, peer, Note::ChecksPeer(peer), bus);
+    }
+}
+
+/// If this dial fails, the link is dropped.
+fn dial_linked(ctx: &Context<ItChain>, gateway: &mut Gateway, peer: NodeId, why: Note, bus: &mut Bus<'_>) {
+    if gateway.dialling.insert(peer) {
+        gateway.unreached.insert(peer, 0);
+        bus.note(why);
+        bus.out().connect(peer);
+        bus.out().set_timer(Timer::Redial(peer), Delay::exactly(ctx.params.redial_ms));
+    }
+}
+
+/// Closes a link's connections.
+pub fn disconnect(peer: NodeId, link: Link, bus: &mut Bus<'_>) {
     for over in std::iter::once(link.used).chain(link.spare) {
         bus.out().disconnect(peer, over);
     }
@@ -176,6 +197,7 @@ pub fn redial(ctx: &Context<ItChain>, state: &mut State, peer: NodeId, bus: &mut
     if state.gateway.unreached.contains_key(&peer) {
         bus.publish(Topic::ConnectionDial(peer));
     }
+    meeting::greet_again(ctx, state, peer, bus);
 }
 
 /// Schedules a redial. After repeated failures the node is removed from the peer table and the interval backs off.

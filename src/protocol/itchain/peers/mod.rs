@@ -3,4 +3,5 @@
 pub mod election;
 pub mod gateway;
 pub mod known;
+pub mod meeting;
 pub mod peer;

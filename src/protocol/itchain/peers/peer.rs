@@ -11,9 +11,9 @@ use crate::node::{Connection, Context, Delay, NodeId};
 use crate::note::Note;
 use crate::state::{Phase, State};
 
-use super::election;
 use super::gateway::exists;
 use super::known::{others, table_of};
+use super::{election, meeting};
 
 /// Adds the remote end of a new connection to the peer table.
 pub fn connection_created(
@@ -42,8 +42,8 @@ pub fn connection_created(
     if ctx.rules.announces(was_dialled, state.gateway.dialling.contains(&peer)) {
         bus.deliver_all(&others(ctx, state, peer), &Message::Node(Listed::of(peer)));
     }
-    if state.peers.joining.remove(&peer) {
-        bus.deliver(peer, Message::RequestPeerList);
+    if meeting::is_trusted(ctx, state, (peer, over)) {
+        continue_joining(state, peer, bus);
     }
     if !was_dialled && !state.peers.has_joined {
         state.peers.has_joined = true;
@@ -69,6 +69,13 @@ pub fn connection_closed(ctx: &Context<ItChain>, state: &mut State, peer: NodeId
 pub fn join(state: &mut State, through: NodeId, bus: &mut Bus<'_>) {
     state.peers.joining.insert(through);
     bus.publish(Topic::ConnectionDial(through));
+}
+
+/// Requests the peer list of a node that has turned out to be of this network, if this one joins through it.
+pub fn continue_joining(state: &mut State, peer: NodeId, bus: &mut Bus<'_>) {
+    if state.peers.joining.remove(&peer) {
+        bus.deliver(peer, Message::RequestPeerList);
+    }
 }
 
 /// Handles a message addressed to this component.
@@ -218,7 +225,7 @@ fn dial_unknown(ctx: &Context<ItChain>, state: &State, list: &[Listed], bus: &mu
 
 fn dial_all(ctx: &Context<ItChain>, state: &State, list: &[Listed], bus: &mut Bus<'_>) {
     for node in list.iter().filter_map(|listed| listed.id) {
-        if node != ctx.me && !state.peers.table().contains(&node) {
+        if node != ctx.me && !state.peers.table().contains(&node) && !meeting::has_refused(ctx, state, node) {
             bus.publish(Topic::ConnectionDial(node));
         }
     }

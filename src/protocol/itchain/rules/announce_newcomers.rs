@@ -13,6 +13,11 @@ pub const CARD: RuleInfo = RuleInfo {
 };
 
 impl Rules {
+    /// Whether a node makes up for lost announcements, by looking for the members itself.
+    pub(crate) fn looks_for_members(&self) -> bool {
+        self.announce_newcomers && self.dials_unknown()
+    }
+
     /// Whether a node announces a newly connected peer. It does so only for inbound connections: if it dialled, the
     /// peer has already been announced. If every node announced, n new nodes would cost n³ messages.
     pub fn announces(&self, was_dialled: bool, is_dialling: bool) -> bool {

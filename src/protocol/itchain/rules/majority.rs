@@ -13,6 +13,11 @@ pub const CARD: RuleInfo = RuleInfo {
 };
 
 impl Rules {
+    /// Whether a candidate can win without all votes.
+    pub(crate) fn elects_by_majority(&self) -> bool {
+        self.majority
+    }
+
     /// The number of votes that a candidate needs from other nodes, given the size of its peer table.
     pub fn votes_needed(&self, size: u32) -> u32 {
         if self.majority { size / 2 } else { size.saturating_sub(1) }

@@ -8,6 +8,8 @@ use crate::node::NodeId;
 use crate::view::{Content, NodeView};
 
 use super::ItChain;
+use crate::agreement::consensus::tally;
+use crate::agreement::membership::votes_needed;
 use crate::explain::format_transaction_id;
 use crate::message::Stage;
 use crate::state::Round;
@@ -60,13 +62,13 @@ pub fn votes(node: &Node<'_>, stage: Stage) -> Content {
         let seal = round.votes(stage).get(&other).copied();
         seal.is_some_and(|seal| node.rules.counts_for(seal, round.block.seal))
     };
-    let all = node.roster.in_order(round.votes(stage).keys().copied().collect());
+    let all = node.roster.in_order(tally(node.rules, node.params, round, stage).keys().copied().collect());
     let words = all.iter().map(|other| {
         let mark = if counted(round, *other) { "" } else { "✗" };
         format!("{}{mark}", node.name(*other))
     });
     let text: Vec<String> = words.collect();
-    let quorum = node.rules.quorum(round.representatives.len());
+    let quorum = votes_needed(node.rules, node.params, node.state, round.representatives.len());
     let values: Vec<String> =
         all.iter().filter(|other| counted(round, **other)).map(|other| node.name(*other)).collect();
     let names = if text.is_empty() { "–".to_owned() } else { text.join(" ") };

@@ -11,6 +11,7 @@ use crate::*;
 fn with_newcomers(nodes: u16) -> Bench {
     let mut bench = Bench::leader(nodes, &[]);
     bench.state.ivm.members.nodes = Arc::new((0..4).map(NodeId).collect());
+    bench.state.consensus.standing.unheard.clear();
     bench
 }
 
@@ -63,7 +64,7 @@ fn the_new_members_do_not_elect_in_a_term_of_the_old_ones() {
     let mut bench = leaderless();
     bench.event(Event::Timer(Timer::Election));
     fetch_change(&mut bench);
-    for (term, leader) in [(3, None), (TERMS_PER_EPOCH + 1, Some(NodeId(0)))] {
+    for (term, leader) in [(3, None), (TERMS_PER_EPOCH + 4, Some(NodeId(0)))] {
         for peer in 2..5 {
             bench.receive(peer, Message::VoteLeader { term });
         }
@@ -109,5 +110,15 @@ fn the_observer_remembers_a_leader_that_has_crashed() {
         };
         let one_leader = ItChain::properties().iter().find(|it| it.id == "one_leader").expect("it is a property");
         assert_eq!(matches!((one_leader.check)(&cluster), node::Finding::Holds), node == NodeId(0));
+    }
+}
+
+#[test]
+fn the_least_quorums_share_an_honest_member() {
+    for members in 4..100 {
+        let liars = (members - 1) / 3;
+        let shared = |quorum: usize| (2 * quorum).saturating_sub(members);
+        let quorum = Rules::default().least_quorum(members);
+        assert!(shared(quorum) > liars && shared(quorum - 1) <= liars, "{members}");
     }
 }

@@ -3,6 +3,7 @@
 mod any_input;
 pub mod fixture;
 mod members;
+mod networks;
 mod rounds;
 pub mod samples;
 mod steps;

@@ -263,14 +263,14 @@ fn lone_view_change_keeps_its_term_and_shares_transactions() {
     // Two peers vote the same way, but the candidate does nothing.
     bench.receive(1, gives_up(3, 3, None));
     bench.receive(2, gives_up(3, 3, None));
-    // Node 3 has not voted, so leadership rotates among the three voters.
+    // Term 4 belongs to node 0, whichever peers have voted.
     let effects = bench.event(Event::Timer(Timer::View));
     assert_eq!(
         (view_change_vote(&effects), leader_timeout_ms(&effects)),
-        (Some((4, 1)), Some(6_000)),
+        (Some((4, 0)), Some(6_000)),
         "the next one has more time"
     );
-    assert_eq!(bench.disk.ballot, Ballot { term: 4, voted_for: Some(NodeId(1)) });
+    assert_eq!(bench.disk.ballot, Ballot { term: 4, voted_for: Some(NodeId(0)) });
 }
 
 #[test]
