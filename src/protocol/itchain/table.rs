@@ -388,6 +388,33 @@ pub static OPENINGS: &[SearchStart] = &[
         steps: &[],
         window_ms: 200,
     },
+    SearchStart {
+        id: "networks",
+        title: "two networks that have each grown, and now meet",
+        script: "nodes A | P\nspacing 0ms\nrules +compare_founders\n\
+                 at 1s spawn B through A\nat 1s spawn Q through P\nat 3s dial P at A\nrun 3s",
+        asks: &[],
+        steps: &[],
+        window_ms: 200,
+    },
+    SearchStart {
+        id: "contact",
+        title: "nodes that restart through a leader that is down",
+        script: "nodes A B C D\nspacing 0ms\nrules +dial_remembered\n\
+                 at 1s crash A\nat 1s crash B\nat 1s crash C\nat 1s crash D\n\
+                 at 2s restart B through A\nat 2s restart C through A\nat 2s restart D through A\nrun 2s",
+        asks: &[],
+        steps: &[],
+        window_ms: 200,
+    },
+    SearchStart {
+        id: "rotation",
+        title: "a leader that is about to hand over",
+        script: "nodes A B C D\nspacing 0ms\nrules +rotate_leader +repeat_hand_over\nrun 29.9s",
+        asks: &[],
+        steps: &[],
+        window_ms: 200,
+    },
 ];
 
 /// The facts available for knowledge analysis.
