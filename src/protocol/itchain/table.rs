@@ -389,6 +389,16 @@ pub static OPENINGS: &[SearchStart] = &[
         window_ms: 200,
     },
     SearchStart {
+        id: "stale",
+        title: "a block after a late vote, with no node to spare",
+        script: "nodes A B C D\nspacing 0ms\nnetwork latency=10ms\nrules +drop_stale_votes -view_change\n\
+                 at 1s tx mint alice 100 to A\nat 1s link C -> B latency=50ms\nat 3s crash D\n\
+                 at 3s link A -> B latency=200ms\nat 4s tx mint bob 5 to A\nrun 4s",
+        asks: &[],
+        steps: &[],
+        window_ms: 200,
+    },
+    SearchStart {
         id: "networks",
         title: "two networks that have each grown, and now meet",
         script: "nodes A | P\nspacing 0ms\nrules +compare_founders\n\
@@ -409,8 +419,9 @@ pub static OPENINGS: &[SearchStart] = &[
     },
     SearchStart {
         id: "rotation",
-        title: "a leader that is about to hand over",
-        script: "nodes A B C D\nspacing 0ms\nrules +rotate_leader +repeat_hand_over\nrun 29.9s",
+        title: "a leader that hands over while a link is cut",
+        script: "nodes A B C D\nspacing 0ms\nrules +rotate_leader +repeat_hand_over\n\
+                 at 29s cut A - B\nat 31s merge\nrun 31s",
         asks: &[],
         steps: &[],
         window_ms: 200,
