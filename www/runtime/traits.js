@@ -50,7 +50,7 @@ const BUILT_IN = {
     answersInOrder: true,
     packetFormat: 2,
   },
-  itchain: { peers: { column: 'peers', verb: 'join' }, answersInOrder: true },
+  itchain: { peers: { column: 'peers', verb: 'join' }, answersInOrder: true, packetFormat: 2 },
   pocket: { answersInOrder: true },
 };
 
