@@ -106,3 +106,32 @@ fn no_set_or_deletion_is_undone_under_random_pauses_partitions_and_crashes() {
     (0..30).for_each(|seed| assert_holds(&busy_run(seed)));
     assert!((0..30).any(|seed| check(&format!("{}; at 1s rule version_values off", busy_run(seed))).is_err()));
 }
+
+#[test]
+fn equal_changes_after_equal_restarts_have_different_ids() {
+    for settings in ["transport sockets; rules", "rules -redial"] {
+        let lines = format!(
+            "nodes a b; at 2s cut a - b; at 3s crash b; at 4s restart b; at 8s set x 1 at b; at 9s merge; \
+             at 9s dial a at b; at 25s delete x at a; at 26s cut a - b; at 27s crash b; at 28s restart b; \
+             at 32s set x 1 at b; at 33s merge; at 33s dial a at b; run 50s; {settings}"
+        );
+        assert_holds(&format!("{lines} +count_starts; expect register everyone is x=1"));
+        assert!(check(&format!("{lines} -count_starts")).is_err(), "{settings}");
+    }
+}
+
+#[test]
+fn under_keep_first_the_parts_of_a_network_reunite() {
+    for faults in [
+        "nodes a b c d; at 3s partition a b | c d; at 20s heal b - c; at 45s heal a - c; at 70s heal a - d; \
+         at 95s merge",
+        // The two hosts yield to each other, and one then has to notice that c is gone.
+        "nodes y j c; network latency=4ms; at 23s isolate j; at 53s partition j y | c; at 63s leave c",
+    ] {
+        let lines = format!(
+            "params host=keep-first; {faults}; run 150s; expect property one_host; expect property full_tables"
+        );
+        assert_holds(&lines);
+        assert!(check(&format!("{lines}; rules -reunite_hosts")).is_err(), "{faults}");
+    }
+}

@@ -82,6 +82,7 @@ use peers::{connect, members};
 pub use properties::Met;
 use users::user;
 use versions::client::Boot;
+use versions::starts::Starts;
 use versions::{replication, wire};
 
 /// The WaterCraft protocol.
@@ -108,6 +109,7 @@ impl Protocol for WaterCraft {
         if ctx.rules.has_versions() && !disk.0.is_empty() {
             state.client.boot = Boot::Restarted;
         }
+        state.client.starts = Starts::read(disk);
         out.set_timer(Timer::Tick, ctx.params.step());
         if let Some(contact) = contact {
             address_book::remember(&mut state, contact, out);

@@ -109,7 +109,7 @@ impl Request {
     }
 }
 
-/// The persistent state: the ids in the node's address book.
+/// The persistent state: the ids in the node's address book. Ids that no node can have count its starts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Addresses(pub SortedSet<NodeId>);
 

@@ -123,6 +123,10 @@ pub struct State {
     pub addresses: Digested<Address>,
     /// Ticks since the last round of redialling or, for a newcomer, how often it has repeated its request.
     pub ticks_since_redial: u8,
+    /// For how many ticks a newcomer has waited for its dials.
+    pub(crate) ticks_dialling: u8,
+    /// For how many ticks in a row a member has had addresses that are not in its peer list.
+    pub(crate) ticks_with_former_peers: u32,
     /// The latest user messages, oldest first.
     pub received: Vec<Received>,
     /// This node's copy of the register.
@@ -153,6 +157,8 @@ impl State {
             acknowledged: None,
             addresses: Digested::default(),
             ticks_since_redial: 0,
+            ticks_dialling: 0,
+            ticks_with_former_peers: 0,
             received: Vec::new(),
             register: Held::default(),
             replaced: Replaced::default(),

@@ -174,6 +174,25 @@ pub static OPENINGS: &[SearchStart] = &[
         steps: &[],
         window_ms: 0,
     },
+    SearchStart {
+        id: "new-hosts",
+        title: "two parts whose hosts have never met",
+        script: "nodes a b\nparams host=largest\nrules +members_redial\nat 3s cut a - b\n\
+                 at 8s spawn c through a\nat 8s spawn d through b\nat 9s heal a - b\nrun 9s",
+        asks: &["set a 1"],
+        steps: &[],
+        window_ms: 200,
+    },
+    SearchStart {
+        id: "restarts",
+        title: "a node that repeats a set after its second restart",
+        script: "nodes a b\nrules +count_starts -redial\n\
+                 at 1s crash b\nat 2s restart b\nat 4s set a 1 at b\nat 4s dial a at b\nat 7s delete a at a\n\
+                 at 8s crash b\nat 9s restart b\nat 11s set a 1 at b\nat 11s dial a at b\nrun 11s",
+        asks: &["set a 1"],
+        steps: &[],
+        window_ms: 200,
+    },
 ];
 
 /// Facts for knowledge queries, which ask whether a node can know them.

@@ -3,7 +3,7 @@
 use crate::node::{Connection, Context, Effects, NodeId};
 
 use super::WaterCraft;
-use super::addresses::redial::redial;
+use super::addresses::redial::{redial, redial_former_peers};
 use super::hosts::unreached_host::replace_unreachable_host;
 use super::message::{Message, Timer};
 use super::note::Note;
@@ -29,6 +29,7 @@ pub fn tick(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<Wate
     }
     probe_duplicate_connections(ctx, state, out);
     redial(ctx, state, out);
+    redial_former_peers(ctx, state, out);
 }
 
 /// One of two connections to a peer normally closes quickly. If both remain at a tick, the peer may know only one.
@@ -74,7 +75,12 @@ fn tick_as_newcomer(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effe
         // The request or its reply was lost, so retry.
         out.send_over(peer, over, Message::New);
         out.note(Note::AsksForIntroduction(peer));
-    } else if !state.dialling.is_empty() || !ctx.rules.founds_alone() {
+    } else if !ctx.rules.founds_alone() {
+        out.note(Note::StillNew);
+    } else if !state.dialling.is_empty()
+        && let Some(ticks) = ctx.rules.count_dial_tick(state.ticks_dialling)
+    {
+        state.ticks_dialling = ticks;
         out.note(Note::StillNew);
     } else {
         out.note(Note::StaysAlone);
@@ -113,7 +119,11 @@ fn tick_as_host(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<
         send_over(state, target, Message::Peers(state.list()), out);
     }
     if ctx.rules.pings() {
-        let sent = broadcast(state, &ping(state), None, out);
+        let message = match ctx.rules.host_digest(state.policy, state.listed_digest()) {
+            Some(listed) => Message::Ping { listed, register: state.register.digest() },
+            None => ping(state),
+        };
+        let sent = broadcast(state, &message, None, out);
         out.note(Note::Pings(sent));
     }
 }

@@ -12,6 +12,8 @@ use crate::state::{Phase, Role, State};
 pub const REDIAL_TICKS: u8 = 5;
 /// Maximum number of nodes dialled in one round.
 pub const REDIALS_MAX: usize = 8;
+/// A member leaves a former peer to its host for this many rounds, before its first dial and between two.
+const MEMBER_WAIT_ROUNDS: usize = 3;
 
 /// Every [`REDIAL_TICKS`] ticks, dials disconnected nodes: a host dials any known address, a member only its peers. The
 /// most overdue addresses go first, so none is starved.
@@ -46,6 +48,28 @@ pub fn redial(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<Wa
         }
         dial_all(state, &redialled, out);
         out.note(Note::Redials(redialled));
+    }
+}
+
+/// As a member, dials the addresses that are not in the peer list. They take turns, [`REDIALS_MAX`] in a round.
+pub fn redial_former_peers(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
+    let has_former_peers = state.addresses.len() > state.peers_len();
+    if !has_former_peers || state.role(ctx.me) != Role::Member || !ctx.rules.redials_former_peers() {
+        state.ticks_with_former_peers = 0;
+        return;
+    }
+    state.ticks_with_former_peers = state.ticks_with_former_peers.wrapping_add(1);
+    let round = (state.ticks_with_former_peers / u32::from(REDIAL_TICKS)) as usize;
+    if round < MEMBER_WAIT_ROUNDS || !state.ticks_with_former_peers.is_multiple_of(REDIAL_TICKS.into()) {
+        return;
+    }
+    let former = || state.addresses.iter().map(|(node, _)| node).filter(|node| !state.knows(*node));
+    let turn = round % former().count().div_ceil(REDIALS_MAX).max(MEMBER_WAIT_ROUNDS);
+    let mut due: Vec<NodeId> = former().skip(turn * REDIALS_MAX).take(REDIALS_MAX).collect();
+    due.retain(|node| !state.dialling.contains(node));
+    if !due.is_empty() {
+        dial_all(state, &due, out);
+        out.note(Note::Redials(due));
     }
 }
 

@@ -116,9 +116,11 @@ pub fn drop_unlisted(ctx: &Context<WaterCraft>, state: &mut State, list: &List, 
 }
 
 fn is_of_another_network(ctx: &Context<WaterCraft>, state: &State, from: NodeId, list: &List) -> bool {
+    let is_former_peer = |node: &NodeId| *node != from && state.addresses.contains(*node);
     state.phase == Phase::Settled
         && state.peer(from).is_some_and(|peer| peer.is_stranger)
         && ctx.rules.keeps_apart(state.policy, (ctx.me, from), state.listed(), &list.peers)
+        && !(ctx.rules.recognises_former_peers() && list.peers.iter().any(is_former_peer))
 }
 
 /// Adopts the host that a list names. Under the `keep-first` policy, the host cannot be computed from the ids.

@@ -111,6 +111,10 @@ pub fn set_host(
     let host = state.host;
     if host == ctx.me {
         out.note(Note::BecomesHost { before });
+        // Its next tick will not see that it has been a member, and so will not take over.
+        if state.previously == Previously::Host && ctx.rules.resumes_watching() {
+            state.peers().for_each(|(node, _)| out.set_timer(Timer::Silent(node), ctx.params.ping_timeout()));
+        }
     } else {
         out.note(Note::TakesForHost { host, before });
         watch_host(ctx, state, acquaintance, out);
@@ -129,6 +133,7 @@ pub fn send_list_to_host(ctx: &Context<WaterCraft>, state: &State, out: &mut Eff
 pub fn settle(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
     if state.phase != Phase::Settled {
         state.ticks_since_redial = 0;
+        state.ticks_dialling = 0;
     }
     state.phase = Phase::Settled;
     state.previously = Previously::New;

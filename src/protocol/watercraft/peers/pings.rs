@@ -2,7 +2,7 @@
 
 use crate::node::{Connection, Context, Effects, NodeId};
 
-use super::members::{Acquaintance, dial, ping, reset_ping_timeout, send, send_over, set_host};
+use super::members::{Acquaintance, broadcast, dial, ping, reset_ping_timeout, send, send_over, set_host};
 use crate::WaterCraft;
 use crate::message::Message;
 use crate::note::Note;
@@ -16,11 +16,15 @@ pub fn handle_ping(
     ctx: &Context<WaterCraft>,
     state: &mut State,
     (from, over): (NodeId, Connection),
-    (listed, register): (u64, u64),
+    (mut listed, register): (u64, u64),
     out: &mut Effects<WaterCraft>,
 ) {
     if state.role(ctx.me) == Role::Host {
         yield_to_pinger(ctx, state, from, out);
+        if ctx.rules.host_digest(state.policy, state.listed_digest()) == Some(listed) {
+            listed = state.listed_digest();
+            break_tie(ctx, state, from, out);
+        }
     }
     match state.role(ctx.me) {
         Role::Joining => out.note(Note::IgnoresPing(from)),
@@ -66,6 +70,15 @@ pub fn handle_ping(
             }
             MemberAnswer::Nothing => out.note(Note::IgnoresPing(from)),
         },
+    }
+}
+
+/// Handles the ping of another host with the same peer list. The lower-ranking one yields, and takes its members along.
+fn break_tie(ctx: &Context<WaterCraft>, state: &mut State, rival: NodeId, out: &mut Effects<WaterCraft>) {
+    if state.knows(rival) && state.prefers(&ctx.roster, rival, ctx.me) {
+        out.note(Note::YieldsTo(rival));
+        set_host(ctx, state, rival, Acquaintance::Fresh, out);
+        broadcast(state, &Message::Peers(state.list()), Some(rival), out);
     }
 }
 

@@ -8,6 +8,7 @@ mod answer_pings;
 mod answer_with_list;
 mod await_first_ping;
 mod compare_lists;
+mod count_starts;
 mod drop_unlisted;
 mod found_alone;
 mod greet_with_list;
@@ -18,7 +19,9 @@ mod introduce_newcomers;
 mod keep_one_network;
 mod learn_lists;
 mod leave_silent_contact;
+mod leave_silent_dial;
 mod leave_silent_host;
+mod members_redial;
 mod merge_registers;
 mod notice_closed;
 mod ping_peers;
@@ -27,6 +30,7 @@ mod refresh_pings;
 mod remove_silent;
 mod repair_register;
 mod replace_unreached_host;
+mod reunite_hosts;
 mod settle_crossed_dials;
 mod spread_contacts;
 mod take_over;
@@ -71,5 +75,6 @@ rule_set! {
     use compare_lists;
     use repair_register;
     use notice_closed;
-    use replace_unreached_host + leave_silent_contact + await_first_ping + merge_registers + version_values;
+    use replace_unreached_host + leave_silent_contact + await_first_ping + merge_registers + version_values
+        + count_starts + reunite_hosts + members_redial + leave_silent_dial;
 }

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::history::{Change, ChangeId, Value, ids_of};
+use super::starts::Starts;
 use super::{replication, wire};
 use crate::WaterCraft;
 use crate::explain::{RequestError, Success, success};
@@ -23,7 +24,7 @@ use crate::state::{Role, State};
 use crate::users::limits::{GROUP_BYTES_MAX, GROUP_KEYS_MAX, GROUP_PENDING_MAX};
 use crate::users::pending::{PENDING_MAX, PING_TIMEOUTS_MAX, UNCONFIRMED, ping_timeout_ticks};
 
-/// What tells this start of a node from its earlier ones with the same disk.
+/// What tells this start of a node from its earlier ones with the same disk, without the rule `count_starts`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Boot {
     /// Its address book was empty, so no peer has a change from an earlier start.
@@ -31,7 +32,7 @@ pub enum Boot {
     First,
     /// It is dialling the nodes in its address book.
     Restarted,
-    /// Its first connection or failed dial since the restart. Their numbers do not repeat.
+    /// Its first connection or failed dial since the restart. Over sockets, all unanswered dials are alike.
     Numbered(NodeId, Connection),
 }
 
@@ -64,6 +65,7 @@ struct Waiting {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Client {
     pub boot: Boot,
+    pub starts: Starts,
     latest: ChangeId,
     /// Oldest first.
     waiting: Vec<Waiting>,
@@ -78,6 +80,9 @@ impl Hash for Client {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         if self.boot != Boot::First || self.latest.serial > 0 || self.awaits_copy {
             (self.boot, &self.latest, &self.waiting, self.awaits_copy).hash(hasher);
+        }
+        if self.starts.count > 0 {
+            self.starts.hash(hasher);
         }
     }
 }
@@ -123,7 +128,7 @@ pub fn submit(
     let mut replaces = ids_of(state.register.values_of(key));
     let mut earlier = state.client.waiting.iter().map(|waiting| &waiting.change);
     replaces.extend(earlier.rfind(|change| change.key == key && change.value.is_some()).map(|set| set.id.clone()));
-    choose_writer(ctx, state, request);
+    choose_writer(ctx, state, request, out);
     let change = Change { id: next_id(state), replaces, attempt: 0, key: key.to_owned(), value: value.map(Arc::from) };
     let waiting = Waiting {
         request: Some(request.clone()),
@@ -182,12 +187,15 @@ fn admit(ctx: &Context<WaterCraft>, state: &State, request: &Request, growth: Gr
 
 /// A change that was given up would block all later ones of its writer, so the node then continues as a new writer.
 /// Until a restart has a number, each change has a new writer, so that only equal histories can have equal ids.
-fn choose_writer(ctx: &Context<WaterCraft>, state: &mut State, request: &Request) {
+fn choose_writer(ctx: &Context<WaterCraft>, state: &mut State, request: &Request, out: &mut Effects<WaterCraft>) {
     let Client { boot, latest, waiting, .. } = &state.client;
     let has_given_up = state.register.serial_of(&latest.writer) != latest.serial;
     if latest.serial == 0 || (waiting.is_empty() && (has_given_up || *boot == Boot::Restarted)) {
         let origin = (ctx.disk_generation, boot, latest, request, state.members(), state.register.digest());
-        let writer = format!("{}.{:x}", ctx.name(ctx.me), fingerprint_of(&origin));
+        let mut writer = format!("{}.{:x}", ctx.name(ctx.me), fingerprint_of(&origin));
+        if ctx.rules.counts_starts() && state.client.starts.is_restart {
+            writer += &format!(".{}", state.client.starts.number(out));
+        }
         state.client.latest = ChangeId { writer: writer.into(), serial: 0 };
     }
 }

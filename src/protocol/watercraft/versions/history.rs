@@ -22,7 +22,7 @@ use crate::users::held::Held;
 /// away for longer can bring back the values of the forgotten ones.
 pub const WRITERS_MAX: usize = 4_096;
 
-/// One node between a start and a stop, as `NAME.NUMBER`.
+/// One node between a start and a stop, as `NAME.NUMBER`, or after a restart as `NAME.NUMBER.START`.
 pub type Writer = Arc<str>;
 
 /// The id of a change. A writer numbers its changes from 1, and they are applied in that order.

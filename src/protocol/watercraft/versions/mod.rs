@@ -4,6 +4,7 @@ pub mod client;
 pub mod history;
 mod records;
 pub mod replication;
+pub mod starts;
 pub mod undone;
 pub mod wire;
 

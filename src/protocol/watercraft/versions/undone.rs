@@ -28,10 +28,19 @@ struct Record {
     confirmed: u32,
     /// How many deletions of the key had been confirmed before the first request.
     deletions_before: u32,
+    /// The same number for each running node that has set the value again after further deletions.
+    set_again_at: Vec<(NodeId, u32)>,
     /// Once it is confirmed, the value that its node had at the request.
     replaced: Option<Fingerprint>,
     /// The running nodes that have had this value, and have replaced it themselves or seen it deleted.
     gone_at: Vec<NodeId>,
+}
+
+impl Record {
+    /// How many deletions are too old to explain that a node loses this value.
+    fn deletions_before_at(&self, node: NodeId) -> u32 {
+        self.set_again_at.iter().find(|(other, _)| *other == node).map_or(self.deletions_before, |(_, count)| *count)
+    }
 }
 
 /// A request without an answer.
@@ -40,6 +49,8 @@ struct Open {
     node: NodeId,
     change: Fingerprint,
     replaces: Option<Fingerprint>,
+    /// How many deletions of the key had been confirmed before it.
+    deletions_before: u32,
 }
 
 /// The changes that clients have requested.
@@ -59,18 +70,18 @@ impl Changes {
     pub fn ask(&mut self, node: NodeId, request: &Request, register: Option<&Held>) {
         let Some((key, value)) = request.change() else { return };
         let change = fingerprint(key, value);
+        let deletions_before = self.records.get(&fingerprint(key, None)).map_or(0, |deletions| deletions.confirmed);
         if let Some(record) = self.records.get_mut(&change) {
             record.asked += 1;
         } else if self.records.count() == RECORDS_MAX {
             self.is_incomplete = true;
             return;
         } else {
-            let deletions_before = self.records.get(&fingerprint(key, None)).map_or(0, |deletions| deletions.confirmed);
             let index = self.records.count() as u32;
             self.records.push(change, Record { index, asked: 1, deletions_before, ..Record::default() });
         }
         let replaces = register.and_then(|register| register.get(key)).map(|old| fingerprint(key, Some(old)));
-        self.open.push(Open { node, change, replaces });
+        self.open.push(Open { node, change, replaces, deletions_before });
     }
 
     pub fn answer(&mut self, node: NodeId, request: &Request, answer: &Answer) {
@@ -81,12 +92,16 @@ impl Changes {
         let is_refused = answer.kind() == AnswerKind::Failed;
         let index = if is_refused { self.open.iter().rposition(is_same) } else { self.open.iter().position(is_same) };
         let Some((index, record)) = index.zip(self.records.get_mut(&change)) else { return };
-        let Open { replaces, .. } = self.open.remove(index);
+        let Open { replaces, deletions_before, .. } = self.open.remove(index);
         if is_refused {
             record.asked -= 1;
         } else if answer.kind() == AnswerKind::Done {
             record.confirmed += 1;
             record.replaced = replaces;
+            if value.is_some() && deletions_before > record.deletions_before_at(node) {
+                record.set_again_at.retain(|(other, _)| *other != node);
+                record.set_again_at.push((node, deletions_before));
+            }
             if let Some(old) = replaces {
                 self.has_replaced = true;
                 self.mark_gone(node, old);
@@ -96,6 +111,10 @@ impl Changes {
 
     pub fn end(&mut self, node: NodeId) {
         self.open.retain(|open| open.node != node);
+        self.records.update(
+            |record| record.deletions_before_at(node) > record.deletions_before,
+            |record| record.set_again_at.retain(|(other, _)| *other != node),
+        );
         self.records
             .update(|record| record.gone_at.contains(&node), |record| record.gone_at.retain(|other| *other != node));
     }
@@ -114,7 +133,7 @@ impl Changes {
             } else if let Some(previous) = previous {
                 seen.remove(&key);
                 let deletions = self.records.get(&fingerprint(&key, None)).map_or(0, |deletions| deletions.asked);
-                if deletions > self.records.get(&previous).map_or(0, |record| record.deletions_before) {
+                if deletions > self.records.get(&previous).map_or(0, |record| record.deletions_before_at(node)) {
                     self.mark_gone(node, previous);
                 } else if !self.is_incomplete {
                     lost = lost.or(Some(key));
