@@ -268,8 +268,13 @@ export interface Protocol<State = any, Watched = any, History = any> {
   };
   /** The longest time to converge after the last fault; by default 10,000. */
   convergenceMs?: number;
-  /** A sentence for each setting that prevents progress. The times are round trips with both disk writes. */
-  warnings?(settings: Pick<Settings, 'rules' | 'params'> & { majorityMs: number; allMs: number }): (string | false)[];
+  /**
+   * A sentence for each setting that prevents progress. `majorityMs` and `allMs` are round trips with both disk writes.
+   * Over sockets, `dialsMs` has the duration of each dial to the slowest node. All but the last lose their messages.
+   */
+  warnings?(
+    settings: Pick<Settings, 'rules' | 'params'> & { majorityMs: number; allMs: number; dialsMs: number[] },
+  ): (string | false)[];
   /** With `memory` the state may be any object, and `view` returns the JSON that columns and `watch` get. */
   state?: 'value' | 'memory';
   view?(state: State): any;

@@ -80,7 +80,9 @@ impl Exhibit for Plugged {
         let majority = ms(trips.nodes() / 2 + 1);
         let all = ms(trips.nodes());
         let settings = format!(r#""rules":{},"params":{}"#, rules.json(), params.json());
-        let request = format!(r#"{{"op":"warn",{settings},"majorityMs":{majority},"allMs":{all}}}"#);
+        let dials = Vec::from_iter(trips.dials_ms.iter().map(u64::to_string)).join(",");
+        let times = format!(r#""majorityMs":{majority},"allMs":{all},"dialsMs":[{dials}]"#);
+        let request = format!(r#"{{"op":"warn",{settings},{times}}}"#);
         match plugin.ask::<Warned>(fingerprint_of(&request), || request) {
             Ok(warned) => warned.warnings.iter().map(|text| Warning::Quorum(text.0.clone())).collect(),
             Err(failure) => vec![Warning::Quorum(plugin.fail(failure, "the settings are checked").to_string())],

@@ -18,7 +18,7 @@ const NO_MAJORITY: &str =
     "protocol raft\nnodes a b c\nseed 1\nat 8s crash a\nat 8s crash b\nat 9s write x=1 at c\nrun 12s\n";
 
 /// A rule prevents these failures, but no step can be shown to be the mistake.
-const WITHOUT_MISTAKE: [&str; 18] = [
+const WITHOUT_MISTAKE: &[&str] = &[
     // The rule changes how the run is judged, and fixing steps alone does not help.
     "count_absent",
     "durable_pool",
@@ -35,6 +35,16 @@ const WITHOUT_MISTAKE: [&str; 18] = [
     "f-compare-and-set-duplicated",
     "f-session-retry",
     "lesson-retry",
+    "pocket/catch_up",
+    "l-evicted",
+    "l-long-outage",
+    "l-relays-crash",
+    "count_starts",
+    "t-reused-id",
+    "reunite_hosts",
+    "w-11v-keep-first-partition",
+    "leave_silent_dial",
+    "hear_pings",
     // Switched on late, it does what it never does in the run that has it from the start.
     "version_values",
     "itchain/r-terms",

@@ -11,6 +11,7 @@ mod tier;
 mod trace;
 
 mod captions;
+mod catch_up;
 mod clients;
 mod docs;
 mod drawings;

@@ -22,7 +22,8 @@ fn a_broadcast_that_its_source_has_evicted_is_still_missed() {
         "nodes a b c; at 1s isolate c; at 2s broadcast lost at a; at 2s every 10ms broadcast more at b for 400ms; \
          at 4s crash b; at 5s merge",
     ] {
-        assert_violates(&format!("{POCKET}; {lines}; run 90s"), &["all_hear"]);
+        assert_violates(&format!("{POCKET}; rules -catch_up; {lines}; run 90s"), &["all_hear"]);
+        assert_arrives(&format!("{POCKET}; {lines}; run 90s"));
     }
 }
 
@@ -106,12 +107,23 @@ fn responses_are_compared_beyond_what_an_answer_shows() {
 }
 
 #[test]
-fn random_runs_end_with_a_broadcast_and_check_the_earlier_ones_where_they_are_promised() {
+fn random_runs_end_with_a_broadcast_and_check_the_earlier_ones() {
     let module = registry().modules().find(|module| module.key == "pocket").expect("it is shipped");
     let swarm = Swarm::new(registry(), module, Profile::MIXED).expect("it is registered");
-    let mut scripts = Vec::from_iter((0..100).map(|seed| swarm.script(seed)));
+    let scripts = Vec::from_iter((0..100).map(|seed| swarm.script(seed)));
     assert!(scripts.iter().all(|script| script.contains("broadcast k0")));
-    scripts.retain(|script| script.contains("property all_hear"));
-    assert!(scripts.iter().any(|script| script.contains("partition=")));
-    assert!(scripts.iter().all(|script| !script.contains("force=")));
+    assert!(scripts.iter().all(|script| script.contains("property all_hear")));
+}
+
+#[test]
+fn two_phase_commit_warns_where_the_handshake_makes_it_abort() {
+    for (latency_ms, connect_ms) in [(100, 60), (640, 60), (660, 60), (800, 60), (600, 700), (100, 3_000)] {
+        let script = format!(
+            "protocol 2pc\ntransport sockets\nnodes a b c\nnetwork latency={latency_ms}ms connect={connect_ms}ms\n\
+             at 5s commit at a\nrun 30s\nexpect status everyone is committed"
+        );
+        let scenario = read(&script).expect("it reads");
+        let is_committed = measure(&scenario, 1).expect("it runs").is_as_declared;
+        assert_eq!(scenario.config_warnings().is_empty(), is_committed, "{script}");
+    }
 }

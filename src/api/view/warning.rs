@@ -13,6 +13,12 @@ pub struct RoundTrips {
     /// How many more nodes have left the cluster.
     #[doc(hidden)]
     pub departed: usize,
+    /// The longest time that a dial takes to reach a peer.
+    #[doc(hidden)]
+    pub connect_ms: u64,
+    /// Over sockets, how long each dial to the slowest peer takes. All but the last time out, and lose their messages.
+    #[doc(hidden)]
+    pub dials_ms: Vec<u64>,
 }
 
 impl RoundTrips {
@@ -26,6 +32,8 @@ impl RoundTrips {
             network_ms: sorted(peers.iter().map(|(network_ms, _)| *network_ms).collect()),
             durable_ms: sorted(peers.iter().map(|(ms, disks_ms)| ms.saturating_add(*disks_ms)).collect()),
             departed: 0,
+            connect_ms: 0,
+            dials_ms: Vec::new(),
         }
     }
 

@@ -58,6 +58,8 @@ fn warnings_among<P: Presentation>(world: &World<P>, count: usize, is_meant: fn(
         let (mut quorum, mut link) = (Vec::new(), Vec::new());
         let mut trips = RoundTrips::new(&times);
         trips.departed = count.saturating_sub(nodes.len());
+        let connects_ms = peers.iter().map(|peer| world.network().options_on((me, *peer)).connect_ms);
+        trips.connect_ms = connects_ms.max().unwrap_or(0);
         for warning in P::warnings(world.rules(), &params, &trips).into_iter().filter(is_meant) {
             match warning {
                 Warning::Link(text) | Warning::OtherRequests(text) => link.push(format!("{place}{text}")),

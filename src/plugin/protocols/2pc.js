@@ -166,6 +166,17 @@ function init(ctx, disk) {
   return s;
 }
 
+/** How long a socket takes to open. After a failed dial, the next one waits until the coordinator asks again. */
+function openingMs(dialsMs, timeoutMs) {
+  let elapsedMs = 0;
+  let askedMs = 0;
+  for (const dialMs of dialsMs) {
+    while (askedMs < elapsedMs) askedMs = Math.max(timeoutMs, 2 * askedMs);
+    elapsedMs = askedMs + dialMs;
+  }
+  return elapsedMs;
+}
+
 const FRESH = 'nodes a b c\nspacing 0ms\nnetwork latency=10ms\n';
 
 /** @type {import('consensus-lab/plugin').Protocol} */
@@ -306,10 +317,13 @@ export default {
     },
   },
   convergenceMs: 60_000,
-  warnings({ rules, params, allMs }) {
+  warnings({ rules, params, allMs, dialsMs }) {
     const waitMs = params.timeout * (rules.grow_waits ? STRETCH_MAX : 1);
     const why = `the coordinator waits ${waitMs}ms at most, less than the round trip to the slowest node`;
-    return [waitMs <= allMs && `Every transaction is aborted: ${why}.`];
+    if (waitMs <= allMs) return [`Every transaction is aborted: ${why}.`];
+    const slow = `the coordinator waits ${waitMs}ms at most, less than the handshake and a round trip take`;
+    const isLate = waitMs <= openingMs(dialsMs, params.timeout) + allMs;
+    return [dialsMs.length > 0 && isLate && `A transaction that has to open sockets may be aborted: ${slow}.`];
   },
   roles: { coordinator: 'unique', participant: 'shared' },
   columns: {

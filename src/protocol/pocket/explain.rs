@@ -11,7 +11,9 @@ use super::wire::decoded::{Decoded, header_words};
 use super::wire::domain_message::{BroadcastId, DomainMessage, Payload};
 use super::wire::handshake::HELLO_BYTES;
 use super::wire::{HEADER_BYTES, Header, Wire};
+use crate::catch_up::polled_peer;
 use crate::node::{Answer, Roster};
+use crate::view::count_of;
 
 pub use cells::{
     error_name, error_word, kind_word, read_name, read_words, reply_name, routine_word, tone, write_name, write_words,
@@ -70,6 +72,13 @@ pub fn envelope(wire: &Wire, decoded: &Decoded, carried: Option<String>, roster:
         (Decoded::Credit(upto), _) => format!("up to byte {upto}"),
         (Decoded::End(at), _) => format!("at byte {at}"),
         (Decoded::Hello, _) => format!("{HELLO_BYTES} bytes: a key and a signature"),
+        (Decoded::Summary(summary), _) => {
+            let texts = summary.broadcasts.iter().map(|(id, text)| format!("{}: {text}", broadcast(*id, roster)));
+            let count =
+                summary.inventory.iter().map(|it| format!("has {}", count_of(it.ids.len() as u64, "broadcast")));
+            let ring = summary.members.iter().map(|nodes| format!("knows {}", count_of(nodes.len() as u64, "node")));
+            texts.chain(count).chain(ring).collect::<Vec<_>>().join(" · ")
+        }
         (Decoded::Part(head), Wire::Bytes { at, bytes }) => {
             format!("{} · {} bytes at offset {at}", header(head), bytes.len())
         }
@@ -113,7 +122,10 @@ pub fn timer_word(timer: NetTimer, roster: &Roster) -> String {
         NetTimer::Socket(id, SocketTimer::Idle) => format!("idle:{}", id.0),
         NetTimer::Socket(id, SocketTimer::Flush) => format!("flush:{}", id.0),
         NetTimer::Answer(id, nonce) => format!("answer:{}:{nonce}", id.0),
-        NetTimer::CleanUp(id) => format!("clean_up:{}", broadcast(id, roster)),
+        NetTimer::CleanUp(id) => match polled_peer(id) {
+            None => format!("clean_up:{}", broadcast(id, roster)),
+            Some(peer) => format!("catch_up:{}", roster.name(peer)),
+        },
         NetTimer::Retire(id) => format!("retire:{}", id.0),
         NetTimer::Probe(id) => format!("probe:{}", id.0),
     }
@@ -127,7 +139,10 @@ pub fn timer_title(timer: NetTimer, roster: &Roster) -> String {
         NetTimer::Socket(id, SocketTimer::Idle) => format!("idle timeout of socket {}", id.0),
         NetTimer::Socket(id, SocketTimer::Flush) => format!("flush timeout of socket {}", id.0),
         NetTimer::Answer(id, nonce) => format!("answer to request {nonce} over socket {}", id.0),
-        NetTimer::CleanUp(id) => format!("offer {} to neighbours", broadcast(id, roster)),
+        NetTimer::CleanUp(id) => match polled_peer(id) {
+            Some(peer) => format!("ask {} what it has missed", roster.name(peer)),
+            None => format!("offer {} to neighbours", broadcast(id, roster)),
+        },
         NetTimer::Retire(id) => format!("retirement of socket {}", id.0),
         NetTimer::Probe(id) => format!("probe timeout of socket {}", id.0),
     }

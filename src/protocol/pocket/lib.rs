@@ -16,6 +16,7 @@ mod adapter;
 mod appearance;
 mod bounded;
 mod broadcast;
+mod catch_up;
 #[cfg(any(test, not(clippy)))]
 mod compat;
 mod diagrams;
@@ -111,7 +112,9 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
 
     fn warnings(rules: &RulesOf<P>, params: &ParamsOf<P>, trips: &RoundTrips) -> Vec<Warning> {
         let own = warnings::warnings(&rules.net, &params.net, trips, P::KEY == NullSink::KEY);
-        P::warnings(&rules.inner, &params.inner, trips).into_iter().chain(own).collect()
+        let mut trips = trips.clone();
+        trips.dials_ms = warnings::dials_ms(&rules.net, &params.net, &trips);
+        P::warnings(&rules.inner, &params.inner, &trips).into_iter().chain(own).collect()
     }
 
     fn roles() -> &'static [RoleInfo] {
@@ -195,7 +198,9 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
 
     fn narrate(note: &Note<P>, state: Option<&State<P>>, roster: &Roster) -> Option<Phrase> {
         match note {
-            Note::Net(note) => Some(narration::narrate(note, roster).about(note_columns::of(note))),
+            Note::Net(note) => {
+                Some(narration::narrate_in(note, state.map(|state| &state.net), roster).about(note_columns::of(note)))
+            }
             Note::Inner(note) => P::narrate(note, state.map(|state| &state.inner), roster),
             Note::NoMessage(from) => Some(narration::no_message(*from)),
         }
@@ -405,6 +410,14 @@ impl Exhibit for NullSink {
                 asks: &["broadcast more", "fail decode with b"],
                 steps: &[],
                 window_ms: 2_000,
+            },
+            SearchStart {
+                id: "cut-off",
+                title: "a node that is cut off from both neighbours",
+                script: "nodes a b c d\nspacing 0ms\nrules +catch_up\nat 100ms cut b - c\nat 100ms cut c - d\nrun 100ms",
+                asks: &["broadcast more"],
+                steps: &[],
+                window_ms: 200,
             },
         ]
     }

@@ -1,8 +1,9 @@
 //! The importance and the phrase of each note from the network module and its sockets. [`say`] describes the templates.
 
 use crate::adapter::null_sink::TextNote;
-use crate::error::SocketError;
+use crate::error::{SocketError, StreamError};
 use crate::explain::{broadcast, kind_word, routine_word};
+use crate::net::Net;
 use crate::net::note::{BroadcastNote, NetNote};
 use crate::node::{Importance, NodeId, Roster};
 use crate::socket::note::SocketNote;
@@ -41,6 +42,7 @@ pub fn importance(note: &NetNote) -> Importance {
         | NetNote::HearsAnswer { .. }
         | NetNote::PingEnds { .. }
         | NetNote::IsGone { .. }
+        | NetNote::Broadcast(BroadcastNote::HearsMissed { .. })
         | NetNote::Broadcast(BroadcastNote::Broadcasts { .. } | BroadcastNote::Hears { is_new: true, .. }) => {
             Importance::Major
         }
@@ -51,10 +53,14 @@ pub fn importance(note: &NetNote) -> Importance {
         | NetNote::Retires { .. }
         | NetNote::NotWritten { .. }
         | NetNote::Broadcast(BroadcastNote::FailedToAck { .. }) => Importance::Key,
-        NetNote::Probes { .. } | NetNote::Broadcast(BroadcastNote::Offers { .. }) => Importance::Routine,
+        NetNote::Probes { .. }
+        | NetNote::Broadcast(BroadcastNote::Offers { .. } | BroadcastNote::AsksForSummary { .. }) => {
+            Importance::Routine
+        }
         NetNote::PeerDisconnected { .. }
         | NetNote::Accepts { .. }
         | NetNote::Reuses { .. }
+        | NetNote::Broadcast(BroadcastNote::ComparesSummary { is_up_to_date: true, .. })
         | NetNote::Broadcast(BroadcastNote::IsOffered { wants: false, .. }) => Importance::Trivial,
         _ => Importance::Detail,
     }
@@ -67,6 +73,19 @@ pub fn importance_as_transport(note: &NetNote) -> Importance {
         NetNote::PeerConnected { .. } => Importance::Trivial,
         _ if importance(note) >= Importance::Key => Importance::Detail,
         _ => Importance::Trivial,
+    }
+}
+
+/// Like [`narrate`], given the module after the step. A peer that closes one of two sockets is still connected.
+pub fn narrate_in(note: &NetNote, net: Option<&Net>, roster: &Roster) -> Phrase {
+    let is_connected = |peer| net.is_some_and(|net| net.open_peers().any(|other| other == peer));
+    match note {
+        NetNote::Socket { peer, note: SocketNote::Fails(SocketError::PeerHangUp { inside: false }), .. }
+            if is_connected(*peer) =>
+        {
+            say("@ ~drop a spare socket to $0: the peer ^have closed it", &[peer]).at_most(Importance::Detail)
+        }
+        _ => narrate(note, roster),
     }
 }
 
@@ -188,6 +207,13 @@ fn broadcast_note(note: &BroadcastNote, roster: &Roster) -> Phrase {
             say("@ ~receive a duplicate of $0. it ^come from $1, at level $2 of the tree", &[&name(id), from, level])
                 .at_most(Importance::Routine)
         }
+        BroadcastNote::HearsMissed { id, from } => {
+            say("@ ~catch up on broadcast $0. it ^come from $1", &[&name(id), from]).label("broadcast arrives")
+        }
+        BroadcastNote::AddsToRing { nodes } => say("@ ~add $0 to the ring", &[nodes]),
+        BroadcastNote::AsksForSummary { to } => say("@ ~ask $0 for a summary of nodes and broadcasts", &[to]),
+        BroadcastNote::ComparesSummary { from, is_up_to_date: true } => say("@ ~have no news for $0", &[from]),
+        BroadcastNote::ComparesSummary { from, is_up_to_date: false } => say("@ ~bring $0 up to date", &[from]),
         BroadcastNote::FailedToAck { id, to } => {
             say("@ ~get no valid ACK of $1 from $0", &[to, &name(id)]).label("ACK missing")
         }
@@ -222,6 +248,9 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
         }
         SocketNote::Closes(cause) => say(close_template(*cause), &[peer]).label("socket closed"),
         SocketNote::IsClosedAlready => say("@ ~find the socket to $0 already closed", &[peer]),
+        SocketNote::Fails(SocketError::UnexpectedSocketError(
+            why @ (StreamError::DialRefused | StreamError::DialTimedOut),
+        )) => say("@ ~fail to reach $0: $1", &[peer, &why.to_string()]).at_most(Importance::Key).label("dial fails"),
         SocketNote::Fails(SocketError::UnexpectedSocketError(broken)) => {
             say("@ ~lose the socket to $0: $1", &[peer, &broken.to_string()])
                 .at_most(Importance::Key)

@@ -1,5 +1,7 @@
 //! The records of the sockets' properties. A broadcast stays here until it has arrived, whatever the nodes forget.
 
+use std::sync::Arc;
+
 use serde::{Deserialize, Serialize};
 
 use super::adapter::socketed::{Observer, Request, Socketed};
@@ -19,7 +21,7 @@ pub const AUDIENCES_MAX: usize = 1_024;
 pub struct Audience {
     pub id: BroadcastId,
     text: String,
-    /// Only nodes that were known to the source, and have been running since the broadcast began.
+    /// Only nodes of the source's network that have been running since the broadcast began.
     pub waiting: SortedSet<NodeId>,
     /// Whether the source has lost it in a crash. Nothing is promised then, unless the source gets it back.
     pub is_orphaned: bool,
@@ -40,6 +42,8 @@ pub struct Observed {
     running: SortedMap<NodeId, Counts>,
     /// The nodes in the configured cluster.
     configured: SortedSet<NodeId>,
+    /// If the sockets run alone, the nodes that each running node is configured with, has met or has learned of.
+    known: SortedMap<NodeId, Arc<SortedSet<NodeId>>>,
     /// The incomplete broadcasts, oldest first.
     pub(crate) audiences: Vec<Audience>,
     /// Whether a broadcast found no room among them.
@@ -60,7 +64,39 @@ impl Observed {
                 self.mixed_up = Some((node, *to));
             }
         }
+        if let Some(cluster) = &net.catch_up.cluster {
+            let known = self.known.get_or_insert_with(node, || Arc::new(cluster.iter().copied().collect()));
+            for peer in net.open_peers().chain(net.catch_up.archive.members.iter().copied()) {
+                if !known.contains(&peer) {
+                    Arc::make_mut(known).insert(peer);
+                }
+            }
+        }
         self.follow_broadcasts(node, net);
+    }
+
+    /// The other running nodes that a broadcast of `source` has to reach.
+    fn addressees(&self, source: NodeId, net: &Net) -> SortedSet<NodeId> {
+        if self.known.contains_key(&source) {
+            return self.network_of(source);
+        }
+        let peers: SortedSet<NodeId> = net.open_peers().collect();
+        let is_known = |other: &NodeId| *other != source && (self.configured.contains(other) || peers.contains(other));
+        self.running.keys().copied().filter(is_known).collect()
+    }
+
+    /// The other nodes that are linked to `source` by running nodes. One end of a link has to know the other, so a new
+    /// node counts from its start, whether or not anyone has heard of it.
+    fn network_of(&self, source: NodeId) -> SortedSet<NodeId> {
+        let knows = |one, other| self.known.get(&one).is_some_and(|known| known.contains(&other));
+        let mut left: Vec<NodeId> = self.known.keys().copied().filter(|node| *node != source).collect();
+        let mut network = vec![source];
+        let mut next = 0;
+        while let Some(&node) = network.get(next) {
+            network.extend(left.extract_if(.., |other| knows(node, *other) || knows(*other, node)));
+            next += 1;
+        }
+        network.into_iter().skip(1).collect()
     }
 
     fn follow_broadcasts(&mut self, node: NodeId, net: &Net) {
@@ -90,10 +126,7 @@ impl Observed {
             && let Some(record) = net.broadcasts().iter().rfind(|record| record.id.source == node)
         {
             self.audiences.retain(|audience| audience.id != record.id);
-            let peers: SortedSet<NodeId> = net.open_peers().collect();
-            let is_known =
-                |other: &NodeId| *other != node && (self.configured.contains(other) || peers.contains(other));
-            let waiting = self.running.keys().copied().filter(is_known).collect();
+            let waiting = self.addressees(node, net);
             let audience = Audience { id: record.id, text: record.text.clone(), waiting, is_orphaned: false };
             if self.audiences.len() < AUDIENCES_MAX {
                 self.audiences.push(audience);
@@ -108,6 +141,16 @@ impl Observed {
         for audience in &mut self.audiences {
             audience.waiting.remove(&node);
             audience.is_orphaned |= audience.id.source == node;
+        }
+        self.known.remove(&node);
+        // The node may have been the only one that knew of both of two networks.
+        for &source in self.known.keys() {
+            if self.audiences.iter().any(|audience| audience.id.source == source) {
+                let network = self.network_of(source);
+                for audience in self.audiences.iter_mut().filter(|audience| audience.id.source == source) {
+                    audience.waiting.retain(|node| network.contains(node));
+                }
+            }
         }
     }
 

@@ -46,7 +46,7 @@ fn own<P: Protocol>() -> [Property<Socketed<P>>; 4] {
         Property {
             id: "all_hear",
             title: "Broadcasts reach all nodes",
-            help: "A broadcast arrives at every reachable node that was running and known to the source when it began.",
+            help: "A broadcast arrives at every reachable node of its source’s network that was running when it began.",
             demand: Requirement::Settles(&coverage_ms::<P>),
             check: &all_hear,
         },

@@ -7,6 +7,24 @@ use crate::params::Params;
 use crate::rules::{OPENING_DOUBLINGS_MAX, Rules};
 use crate::view::{RoundTrips, Warning};
 
+/// How long each dial to the slowest peer takes, until the timeouts have grown enough for a socket to open.
+pub fn dials_ms(rules: &Rules, params: &Params, trips: &RoundTrips) -> Vec<u64> {
+    let answer_ms = trips.slowest().answer_ms;
+    let dial_ms = trips.connect_ms.saturating_add(answer_ms / 2);
+    let mut dials_ms = Vec::new();
+    for late in 0..OPENING_DOUBLINGS_MAX {
+        let wait_ms = u64::from(rules.opening_ms(params.handshake_ms, late));
+        if rules.asks_for_hello() && wait_ms <= answer_ms {
+            // The acceptor gives up before the hello arrives, and its close has to travel back.
+            dials_ms.push(dial_ms.saturating_add(wait_ms));
+        } else if wait_ms <= dial_ms {
+            dials_ms.push(wait_ms);
+        }
+    }
+    dials_ms.push(dial_ms);
+    dials_ms
+}
+
 /// `has_requests` is whether the protocol above uses the sockets' requests and responses.
 pub fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips, has_requests: bool) -> Vec<Warning> {
     let hello_ms = u64::from(rules.opening_ms(params.handshake_ms, OPENING_DOUBLINGS_MAX));

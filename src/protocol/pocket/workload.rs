@@ -1,12 +1,10 @@
 //! The workload of random runs. The handbook's chapter has a scenario for each limit that is named here.
 
-use crate::broadcast::BROADCASTS_MAX;
 use crate::view::{Down, Proof, Tolerance, Workload};
 
 pub const TOLERANCE: Tolerance = Tolerance {
     proof: Some(Proof { ask: "broadcast k{n} at {node}", shows: "consensus {others} has {node}:k{n}", nodes_min: 3 }),
     is_reliable: true,
-    promises_all: must_deliver_all,
     ..Tolerance::of(Down::Minority)
 };
 
@@ -29,21 +27,8 @@ pub const WORKLOAD: Workload = Workload {
     ],
     // A stalled sink, a full pool and reordering each keep a node from receiving for as long as they last.
     recovery: &["drain at {node}", "param max_inbound=125", "network reordering=0%"],
-    // It is checked in the runs that `must_deliver_all` accepts.
-    excluded_properties: &["all_hear"],
     robust_properties: &["called_once", "bounded_buffers"],
     // The deadline of `all_hear` on sixteen nodes, rounded up.
     settle_ms: Some(120_000),
     ..Workload::DEFAULT
 };
-
-/// Up to this size, the source's two neighbours are all the other nodes.
-const NODES_WITHOUT_RELAY_MAX: usize = 3;
-
-/// Whether a run is within the limits of the clean-up: no broadcast is evicted, no node crashes that has to pass one
-/// on, and no forced timer uses up the rounds of offers.
-fn must_deliver_all(nodes: usize, verbs: &[&str]) -> bool {
-    let broadcasts = verbs.iter().filter(|verb| **verb == "broadcast").count();
-    let may_lose_relay = nodes > NODES_WITHOUT_RELAY_MAX && (verbs.contains(&"crash") || verbs.contains(&"halfway"));
-    broadcasts <= BROADCASTS_MAX && !may_lose_relay && !verbs.contains(&"force")
-}

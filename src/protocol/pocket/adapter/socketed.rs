@@ -4,12 +4,15 @@
 //! serialized and written to sockets, and packets from the sink become events of `P`. This is transparent to `P`: each
 //! connection that it requests gets a dedicated socket, and datagrams use any available socket.
 
-use std::any::Any;
+use std::any::{Any, TypeId};
 use std::collections::VecDeque;
 use std::marker::PhantomData;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::catch_up::CatchUp;
+use crate::catch_up::archive::{Archive, Entry};
 use crate::collections::{SortedSet, sort_by_key};
 use crate::error::SocketError;
 use crate::explain;
@@ -29,6 +32,7 @@ use crate::socket::note::SocketNote;
 use crate::wire::Wire;
 use crate::wire::domain_message::Text;
 
+use super::null_sink::NullSink;
 use super::static_cache::cached;
 
 /// The protocol `P` running over sockets.
@@ -45,17 +49,20 @@ pub struct State<P: Protocol> {
     pub inner: P::State,
 }
 
-/// The durable state: the node's start count, which keeps broadcast ids unique, and the consensus layer's disk.
+/// The durable state: the node's start count, which keeps broadcast ids unique, the consensus layer's disk, and
+/// the archive.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(bound = "")]
 pub struct Durable<P: Protocol> {
     pub starts: u32,
     pub inner: P::Durable,
+    #[serde(default)]
+    archive: Arc<Archive>,
 }
 
 impl<P: Protocol> Default for Durable<P> {
     fn default() -> Self {
-        Self { starts: 0, inner: P::Durable::default() }
+        Self { starts: 0, inner: P::Durable::default(), archive: Arc::default() }
     }
 }
 
@@ -64,6 +71,7 @@ impl<P: Protocol> Default for Durable<P> {
 pub enum Write<W> {
     Starts(u32),
     Inner(W),
+    Archive(Entry),
 }
 
 impl<P: Protocol> Disk for Durable<P> {
@@ -73,6 +81,7 @@ impl<P: Protocol> Disk for Durable<P> {
         match write {
             Write::Starts(starts) => self.starts = starts,
             Write::Inner(write) => self.inner.apply(write),
+            Write::Archive(entry) => Arc::make_mut(&mut self.archive).add(entry),
         }
     }
 }
@@ -261,6 +270,9 @@ impl<'a, P: Protocol> Step<'a, P> {
 
     /// Executes the network module's actions and feeds deliveries to the consensus layer, until both are quiescent.
     fn settle(&mut self, net: &mut Net, inner: &mut P::State, acts: Acts) {
+        for entry in net.catch_up.unsaved.drain(..) {
+            self.out.save(Write::Archive(entry));
+        }
         let mut left: VecDeque<Act> = acts.into();
         while let Some(act) = left.pop_front() {
             if let Some(event) = self.execute(act) {
@@ -327,7 +339,10 @@ impl<P: Protocol> Protocol for Socketed<P> {
         let start = disk.starts.saturating_add(1);
         out.save(Write::Starts(start));
         let mut acts = Acts::new();
-        let net = Net::start(&env_of(ctx), start, &mut acts);
+        let mut net = Net::start(&env_of(ctx), start, &mut acts);
+        let is_alone = TypeId::of::<P>() == TypeId::of::<NullSink>();
+        net.catch_up = CatchUp::new(Arc::clone(&disk.archive), is_alone.then(|| Arc::clone(&ctx.cluster)));
+        net.join(&env_of(ctx), ctx.contact, &mut acts);
         let mut step = Step::new(ctx, out);
         let mut effects = Effects::new();
         let inner = P::start(&step.inner, &disk.inner, &mut effects);
@@ -451,7 +466,10 @@ impl<P: Protocol> Step<'_, P> {
 fn weight<P: Protocol>(note: &Note<P>) -> u8 {
     match note {
         // Broadcast and ping results and socket failures are more informative than the resulting delivery.
-        Note::Net(NetNote::Broadcast(BroadcastNote::Hears { .. }) | NetNote::PingEnds { .. }) => 0,
+        Note::Net(
+            NetNote::Broadcast(BroadcastNote::Hears { .. } | BroadcastNote::HearsMissed { .. })
+            | NetNote::PingEnds { .. },
+        ) => 0,
         Note::Net(NetNote::Socket { note: SocketNote::Fails(error), .. }) if !is_hang_up(*error) => 0,
         Note::Inner(_) => 1,
         Note::NoMessage(_) => 2,

@@ -3,6 +3,7 @@
 //! Each copy is a request that the receiver acknowledges. The reliability layers are switchable rules:
 //! `resend_unacked` sends an unacknowledged copy to the target's neighbours, `redundancy` sends a second copy to the
 //! first two targets, and `clean_up` makes every receiver offer the broadcast to its left and right neighbours.
+//! Where they fail, `catch_up` takes over.
 
 mod history;
 pub mod raintree;
@@ -35,6 +36,7 @@ impl Net {
         let id = self.broadcasts.next(env.me);
         let ring = self.ring(env);
         let top = levels(ring.len());
+        self.archive(env, id, &text, acts);
         self.keep(Broadcast::new(id, text, top.saturating_add(1)));
         acts.push(Act::from(BroadcastNote::Broadcasts { id, nodes: ring.len() }));
         self.forward(env, id, top.saturating_add(1), acts);
@@ -65,6 +67,7 @@ impl Net {
             &QueuedWrite::domain(&DomainMessage::direct(env.me, from, ack).about(id), None),
             acts,
         );
+        self.archive(env, id, &text, acts);
         let is_new = !self.broadcasts.knows(id);
         if self.broadcasts.find(id).is_none() {
             self.keep(Broadcast::new(id, text.clone(), level));
@@ -84,6 +87,16 @@ impl Net {
         if is_new {
             self.plan_clean_up(env, id, acts);
         }
+    }
+
+    /// Delivers a broadcast from a summary, unless this node has sent or delivered it.
+    pub(super) fn deliver_missed(&mut self, env: &Env<'_>, from: NodeId, id: BroadcastId, text: &str, acts: &mut Acts) {
+        if id.source == env.me || self.broadcasts.knows(id) {
+            return;
+        }
+        self.keep(Broadcast { received: 1, handed: 1, ..Broadcast::new(id, text.to_owned(), 0) });
+        acts.push(Act::from(BroadcastNote::HearsMissed { id, from }));
+        acts.push(Act::HandText { from: id.source, text: text.to_owned() });
     }
 
     /// Handles an acknowledgement, which may name the wrong nodes.
@@ -106,6 +119,7 @@ impl Net {
 
     /// Handles a copy that was not acknowledged in time or could not be sent.
     pub(super) fn unacknowledged(&mut self, env: &Env<'_>, copy: Sending, acts: &mut Acts) {
+        self.may_have_missed(env, copy.to, acts);
         let Some(record) = self.broadcasts.find(copy.id) else { return };
         record.unacked = record.unacked.saturating_add(1);
         acts.push(Act::from(BroadcastNote::FailedToAck { id: copy.id, to: copy.to }));
@@ -145,11 +159,14 @@ impl Net {
 
     /// Handles an unanswered offer by trying the next node in the same direction.
     pub(super) fn offer_beyond(&mut self, env: &Env<'_>, id: BroadcastId, past: Neighbour, acts: &mut Acts) {
+        let rounds = self.broadcasts.find(id).map_or(0, |record| record.rounds);
+        if let Some(peer) = self.neighbour(env, past) {
+            self.offer_fails(env, peer, rounds, acts);
+        }
         let steps = past.steps.saturating_add(1);
         self.offer(env, id, Neighbour { steps, ..past }, acts);
         self.offer_again(env, id, acts);
         // All of the neighbour's responses may be arriving too late, so eventually send the copy unasked.
-        let rounds = self.broadcasts.find(id).map_or(0, |record| record.rounds);
         let silent = self.neighbour(env, past).filter(|_| env.rules.tells_unasked(rounds));
         silent.into_iter().for_each(|to| self.send_to_neighbour(env, id, to, acts));
     }
@@ -207,7 +224,7 @@ impl Net {
         if self.status() != NetStatus::Listening {
             return;
         }
-        let Some(record) = self.broadcasts.find(copy.id) else { return };
+        let Some(record) = self.broadcasts.find(copy.id) else { return self.may_have_missed(env, copy.to, acts) };
         record.sent = record.sent.saturating_add(1);
         let text = Payload::Text(record.text.clone());
         let direct = DomainMessage::direct(copy.id.source, copy.to, text).about(copy.id);
@@ -238,8 +255,8 @@ impl Net {
     }
 
     /// All known nodes in ring order, starting with this one.
-    fn ring(&self, env: &Env<'_>) -> Vec<NodeId> {
-        let nodes = env.cluster.iter().copied().chain(self.open_peers());
+    pub(super) fn ring(&self, env: &Env<'_>) -> Vec<NodeId> {
+        let nodes = env.cluster.iter().chain(&self.catch_up.archive.members).copied().chain(self.open_peers());
         ring(env.me, nodes.collect(), env.roster)
     }
 }

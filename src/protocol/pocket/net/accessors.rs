@@ -8,7 +8,7 @@ use super::{
 use crate::node::{NODES_MAX, NodeId, fingerprint_of};
 
 impl Net {
-    /// Whether this node is in the configured cluster. A node that joined later is known only to its socket peers.
+    /// Whether this node is in the configured cluster. One that joins later is not.
     pub fn is_configured(&self) -> bool {
         self.is_configured
     }
@@ -84,6 +84,7 @@ impl Net {
         ];
         lists.into_iter().all(|(has, most)| has <= most)
             && self.broadcasts.is_within_bounds()
+            && self.catch_up.archive.is_within_bounds()
             && self.sockets().all(Pooled::is_within_bounds)
     }
 

@@ -11,6 +11,7 @@ use super::{
 use crate::bounded::push_bounded;
 use crate::node::{Delay, NodeId};
 use crate::wire::domain_message::{DomainMessage, Payload};
+use crate::wire::summary::Summary;
 
 /// The payloads of a liveness check and its response.
 pub(super) const PING: &[u8] = b"PING";
@@ -87,7 +88,10 @@ impl Net {
         acts: &mut Acts,
     ) {
         let Some(domain) = DomainMessage::from_bytes(&packet.body) else {
-            acts.push(Act::Note(NetNote::BadDomainMessage(from)));
+            match Summary::from_bytes(&packet.body).filter(|_| self.exchanges_summaries(env)) {
+                Some(summary) => self.handle_summary(env, from, &summary, acts),
+                None => acts.push(Act::Note(NetNote::BadDomainMessage(from))),
+            }
             return;
         };
         let sender = (from, id, packet.nonce);
@@ -169,7 +173,7 @@ impl Net {
                 self.reply(order, Reply::Answered(text), acts);
             }
             // A plain write has no response.
-            WriteReason::Write(_) => {}
+            WriteReason::Write(_) | WriteReason::Summary => {}
             WriteReason::Broadcast(sending) => self.answered_copy(env, sending, packet, acts),
             WriteReason::Offer { id, neighbour } => {
                 match DomainMessage::from_bytes(&packet.body).map(|domain| domain.payload) {
@@ -218,6 +222,7 @@ impl Net {
             WriteReason::Write(order) => self.write_fails(order, why, acts),
             WriteReason::Broadcast(sending) => self.unacknowledged(env, sending, acts),
             WriteReason::Offer { id, neighbour } => self.offer_beyond(env, id, neighbour, acts),
+            WriteReason::Summary => {}
         }
     }
 

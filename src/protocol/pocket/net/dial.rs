@@ -212,6 +212,10 @@ impl Net {
     /// Handles a closed connection or a failed dial from the underlying network.
     pub(super) fn disconnected(&mut self, env: &Env<'_>, peer: NodeId, over: Connection, acts: &mut Acts) {
         if let Some(id) = self.socket_over(peer, over) {
+            // An orderly close has ended the stream before this.
+            if self.sockets.get(&id).is_some_and(|pooled| pooled.is_open() && pooled.silence != Silence::None) {
+                self.lose_busy_peer(env, peer, acts);
+            }
             self.with(env, id, acts, |socket, out| socket.link_lost(env, out));
             self.pump(env, id, acts);
         } else if over.dialler == env.me
@@ -266,6 +270,7 @@ impl Net {
                 acts.push(Act::Opened { peer, over });
             }
         }
+        self.meet(env, peer, acts);
         self.feed(env, id, acts);
         self.settle_crossed(env, peer, acts);
     }

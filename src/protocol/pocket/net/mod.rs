@@ -22,6 +22,7 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 
 use super::broadcast::Broadcasts;
+use super::catch_up::{CatchUp, polled_peer};
 use super::error::SocketError;
 use super::request::Order;
 use super::socket::note::SocketNote;
@@ -82,6 +83,7 @@ pub struct Net {
     given_up: SortedMap<NodeId, u32>,
     faults: SortedSet<(NodeId, Fault)>,
     pub(super) broadcasts: Broadcasts,
+    pub(super) catch_up: CatchUp,
     heard: VecDeque<ReceivedPacket>,
     closed: VecDeque<Socket>,
     recent: Recent,
@@ -113,6 +115,7 @@ impl Net {
             given_up: SortedMap::new(),
             faults: SortedSet::new(),
             broadcasts: Broadcasts::new(start),
+            catch_up: CatchUp::default(),
             heard: VecDeque::new(),
             closed: VecDeque::new(),
             recent: Recent::default(),
@@ -131,6 +134,7 @@ impl Net {
     /// Handles an event.
     pub fn on_event(&mut self, env: &Env<'_>, event: NetEvent, acts: &mut Acts) {
         self.discarded = Discarded::default();
+        self.catch_up.unsaved.clear();
         match event {
             NetEvent::Connected { peer, over } => self.connected(env, peer, over, acts),
             NetEvent::Disconnected { peer, over } => self.disconnected(env, peer, over, acts),
@@ -140,6 +144,9 @@ impl Net {
                     self.feed(env, id, acts);
                 }
                 Some(id) => {
+                    if matches!(wire, Wire::Bytes { .. }) && self.sockets.get(&id).is_some_and(Pooled::is_open) {
+                        self.hear_from(from);
+                    }
                     self.with(env, id, acts, |socket, out| socket.receive(wire, env, out));
                     self.pump(env, id, acts);
                     self.feed(env, id, acts);
@@ -238,7 +245,10 @@ impl Net {
                 let Some(answer) = self.owed.remove(&(id, nonce)) else { return };
                 self.respond(env, id, nonce, &answer, acts);
             }
-            NetTimer::CleanUp(broadcast) => self.clean_up(env, broadcast, acts),
+            NetTimer::CleanUp(id) => match polled_peer(id) {
+                Some(peer) => self.poll(env, peer, acts),
+                None => self.clean_up(env, id, acts),
+            },
             NetTimer::Retire(id) => self.retire(env, id, acts),
             NetTimer::Probe(id) => self.probe(env, id, acts),
         }

@@ -170,4 +170,19 @@ pub enum BroadcastNote {
     Untracked {
         limit: usize,
     },
+    AddsToRing {
+        nodes: Vec<NodeId>,
+    },
+    AsksForSummary {
+        to: NodeId,
+    },
+    ComparesSummary {
+        from: NodeId,
+        is_up_to_date: bool,
+    },
+    /// A missed broadcast arrives in a summary.
+    HearsMissed {
+        id: BroadcastId,
+        from: NodeId,
+    },
 }

@@ -94,7 +94,7 @@ pub enum NetTimer {
     Socket(SocketId, SocketTimer),
     /// The delay before responding to a raw request.
     Answer(SocketId, u32),
-    /// The delay before offering a broadcast to the neighbours.
+    /// The delay before offering a broadcast to the neighbours. `catch_up:…` polls a peer for its summary.
     CleanUp(BroadcastId),
     /// The grace period of a socket retired after crossed dials.
     Retire(SocketId),
@@ -217,6 +217,8 @@ pub enum WriteReason {
         id: BroadcastId,
         neighbour: Neighbour,
     },
+    /// It has no response. A timer repeats it until the peer's own summary arrives.
+    Summary,
 }
 
 /// A packet in the sink.
@@ -279,6 +281,11 @@ impl Pooled {
     /// Whether it may be written to.
     pub fn is_open(&self) -> bool {
         self.socket.state() == SocketState::Open
+    }
+
+    /// Whether a summary waits to be written.
+    pub(crate) fn has_queued_summary(&self) -> bool {
+        self.waiting.iter().any(|write| matches!(write.reason, Some(WriteReason::Summary)))
     }
 
     /// Whether the queue has capacity for this write.

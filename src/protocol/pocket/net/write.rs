@@ -114,12 +114,15 @@ impl Net {
                 }
             };
         }
-        let purpose = if write.reason.is_some() { Purpose::Request { within_ms } } else { Purpose::Plain };
+        let is_request = !matches!(write.reason, None | Some(WriteReason::Summary));
+        let purpose = if is_request { Purpose::Request { within_ms } } else { Purpose::Plain };
         let what = write.outgoing(purpose);
         let wrote = self.with(env, id, acts, |socket, out| socket.write(env, &write.body, what, out))?;
         let why = match wrote {
             Ok(nonce) if self.waits_for(id, nonce) => {
-                write.reason.into_iter().for_each(|reason| _ = self.reasons.insert((id, nonce), reason));
+                if is_request && let Some(reason) = write.reason {
+                    self.reasons.insert((id, nonce), reason);
+                }
                 return None;
             }
             // The write itself closed the socket.

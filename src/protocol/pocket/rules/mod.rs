@@ -2,6 +2,7 @@
 //! has one file, and only these files can read its switch.
 
 mod authenticate;
+mod catch_up;
 mod check_acks;
 mod check_at_writer;
 mod clean_up;
@@ -12,6 +13,7 @@ mod enforce_limits;
 mod flush_on_close;
 mod forget_timed_out;
 mod grow_opening;
+mod join_ring;
 mod keep_first_error;
 mod keep_open;
 mod offer_again;
@@ -68,5 +70,5 @@ rule_set! {
     use resend_unacked;
     use redundancy;
     use clean_up;
-    use offer_again;
+    use offer_again + catch_up + join_ring;
 }

@@ -2,6 +2,7 @@
 
 use super::domain_message::{DomainMessage, Payload};
 use super::handshake::HELLO_WIRE_BYTES;
+use super::summary::Summary;
 use super::{HEADER_BYTES, Header, Wire};
 use crate::params::BUFFER_BYTES_MAX;
 
@@ -18,6 +19,8 @@ pub enum Decoded {
         header: Header,
         domain: Option<DomainMessage>,
     },
+    /// A complete chunk with a summary.
+    Summary(Summary),
     /// Starts with a chunk header, but is shorter or longer than that chunk.
     Part(Header),
     /// Bytes that do not start with a header.
@@ -44,6 +47,11 @@ pub fn decode(wire: &Wire) -> Decoded {
                 let is_header = header.length <= BUFFER_BYTES_MAX || body.is_empty();
                 return if is_header { Decoded::Part(header) } else { Decoded::Bytes };
             }
+            if header.is_domain
+                && let Some(summary) = Summary::from_bytes(body)
+            {
+                return Decoded::Summary(summary);
+            }
             let domain = (header.is_domain && !header.has_more).then(|| DomainMessage::from_bytes(body)).flatten();
             Decoded::Chunk { header, domain }
         }
@@ -51,7 +59,7 @@ pub fn decode(wire: &Wire) -> Decoded {
 }
 
 /// The kinds of messages that do not carry a consensus message.
-pub const KINDS: [&str; 16] = [
+pub const KINDS: [&str; 17] = [
     "HELLO",
     "CHUNK",
     "REQUEST",
@@ -68,6 +76,7 @@ pub const KINDS: [&str; 16] = [
     "OFFER",
     "WANT",
     "HAVE",
+    "CATCH_UP",
 ];
 
 /// The kind of a message, or `None` if it carries a consensus message.
@@ -87,6 +96,8 @@ pub fn kind(decoded: &Decoded) -> Option<&'static str> {
         Decoded::Bytes => "BYTES",
         // Bytes that start with a header, but are not exactly one chunk.
         Decoded::Part(_) => "PART",
+        // The nodes and broadcasts that the sender knows, with broadcasts that the receiver has missed.
+        Decoded::Summary(_) => "CATCH_UP",
         Decoded::Chunk { domain: Some(domain), .. } => match domain.payload {
             Payload::Consensus { .. } => return None,
             Payload::Claim => "CLAIM",

@@ -4,6 +4,7 @@ pub mod chunk_reader;
 pub mod decoded;
 pub mod domain_message;
 pub mod handshake;
+pub(crate) mod summary;
 
 use std::sync::Arc;
 
