@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { brokenKeys } from '../../xtask/release/json-keys.mjs';
 import { releases } from '../../xtask/release/releases.mjs';
 import { protocolOf, restartFromRecords, restartFromStore, stepThrough } from '../../xtask/release/runtime.mjs';
+import { shownBy } from '../../xtask/release/stored-runs.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
 import { openLab } from '../fixture/core.mjs';
 
@@ -33,12 +34,20 @@ function assertValues(found, released, isCorrected, what) {
   assert.deepEqual({ [what]: promised(found) }, { [what]: promised(released) });
 }
 
+/** These clusters had the default rules. `startCluster` lists those, but a recording of the page does not. */
 async function assertReplays(recording) {
+  assert.deepEqual(await follow(recording.replace(/^rules .*\n/m, '')), await follow(recording));
+}
+
+/** Returns the rows at the end. */
+async function follow(recording) {
   const lab = await openLab(recording);
   await lab.advance({ untilMs: Number.MAX_SAFE_INTEGER, eventsMax: recording.match(/^> /gm).length });
   assert.deepEqual(lab.status().notices, []);
   assert.ok(lab.follower.isRecorded());
+  const { rows } = shownBy(lab);
   lab.dispose();
+  return rows;
 }
 
 function testProgram(release, file) {

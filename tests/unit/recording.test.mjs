@@ -286,7 +286,7 @@ test('a recorded line replays in the millisecond of the step before it', async (
 test('a recording that is damaged, too new or made with other settings says so', async () => {
   const text = stored('lost-write.txt');
   await assert.rejects(openLab(text.replace(' timer ', ' timer z')), /recording is damaged/);
-  await assert.rejects(openLab(text.replace('> recording 1', '> recording 3')), /has format “3”/);
+  await assert.rejects(openLab(text.replace('> recording 1', '> recording 4')), /has format “4”/);
   await assert.rejects(openLab(`${text}at 1ms crash a`), /before the end of the recording/);
   const other = await replayed(text.replace('spread=600ms', 'spread=900ms'));
   assert.match(other.status().notices.join(), /at step 2, and cannot follow it any further/);

@@ -22,7 +22,7 @@
 /** `holder` is the node whose worker has the message, and null while it is on the bus. @typedef {{from: string, to: string, holder: string | null}} Flight */
 
 /** The first line of a recording. @param {string} version - the lab's */
-export const recordingHead = (version) => `> recording 2 ${version}`;
+export const recordingHead = (version) => `> recording 3 ${version}`;
 
 export class Recorder {
   isClosed = false;

@@ -202,7 +202,7 @@ impl<'a> Draft<'a> {
             recording: None,
             recorded_ms: 0,
         };
-        errors.note(scenario.read_recording(&self.recorded));
+        errors.note(scenario.read_recording(&self.recorded, &vocabulary));
         if errors.found.is_empty() {
             errors.note(self.check_marks(&scenario));
         }

@@ -9,6 +9,8 @@ use super::act::read_line;
 use super::diagnostic::{Diagnostic, quoted};
 use super::parsed_action::TIME_MS_MAX;
 use super::plan::{At, PlannedAction, Scenario};
+use super::stored::rules_after_recording;
+use super::vocabulary::Vocabulary;
 use crate::model::Presentation;
 use crate::network::Cause;
 use crate::node::{Connection, Roster};
@@ -20,8 +22,8 @@ pub(super) const BYTES_MAX: usize = 32 << 20;
 pub(super) const MARK: &str = "> ";
 /// Its first line starts with this, and continues with the format and the lab's version.
 const HEAD: &str = "> recording ";
-/// Each format has all lines of those before it.
-const FORMAT_MAX: u32 = 2;
+/// Each format has all lines of those before it. Its number also stands for the rules and the states of the protocols.
+const FORMAT_MAX: u32 = 3;
 /// The line of the action with which a run begins to follow its recording.
 pub(super) const FOLLOW_LINE: &str = "follow recording";
 
@@ -30,9 +32,14 @@ pub(super) fn is_in(script: &str) -> bool {
     script.lines().any(|line| line.starts_with(HEAD))
 }
 
+/// Whether the hashes of its states can be compared. Another build may lay out the same state differently.
+pub(super) fn has_own_layout(recording: &Recording) -> bool {
+    recording.format == FORMAT_MAX && recording.version == env!("CARGO_PKG_VERSION")
+}
+
 impl Scenario {
     /// Reads the lines of a recording, each with its number. The recording starts the nodes, in place of the `nodes` line.
-    pub(super) fn read_recording(&mut self, lines: &[(u32, &str)]) -> Result<(), Diagnostic> {
+    pub(super) fn read_recording(&mut self, lines: &[(u32, &str)], vocabulary: &Vocabulary) -> Result<(), Diagnostic> {
         let Some(((number, head), lines)) = lines.split_first() else { return Ok(()) };
         let (format, version) = head.strip_prefix(HEAD).and_then(|rest| rest.split_once(' ')).unwrap_or_default();
         let Some(format) = format.parse().ok().filter(|format| (1..=FORMAT_MAX).contains(format)) else {
@@ -40,6 +47,10 @@ impl Scenario {
                 format!("The recording has format {}, but this version reads up to {FORMAT_MAX}.", quoted(format));
             return Err(Diagnostic::at_line(*number, message));
         };
+        if format < FORMAT_MAX {
+            let later = rules_after_recording(format, self.module, vocabulary);
+            self.switches = later.into_iter().map(|rule| (rule, false)).chain(self.switches.iter().copied()).collect();
+        }
         let recording = Recording::new(self.members(), format, version.trim().to_owned());
         for (number, line) in lines {
             let record =

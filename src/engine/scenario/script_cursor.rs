@@ -3,6 +3,7 @@
 
 use super::diagnostic::Diagnostic;
 use super::plan::{At, PlannedAction, Scenario};
+use super::recording::has_own_layout;
 use crate::model::Presentation;
 use crate::schedule::{Upcoming, earliest};
 use crate::timeline::{Line, Timeline};
@@ -94,9 +95,7 @@ impl ScriptCursor {
         let record = world.next_record();
         let action = record.as_ref().and_then(|record| world.recorded_action(record));
         let is_stuck = record.is_some() && action.is_none();
-        // Another version may lay out the same state differently.
-        let differs =
-            following.state_differs_at == Some(frame) && following.recording.version == env!("CARGO_PKG_VERSION");
+        let differs = following.state_differs_at == Some(frame) && has_own_layout(&following.recording);
         if (is_stuck || differs) && self.reported_frame != frame {
             self.offered = Some(Offer::Difference(frame));
             let how =

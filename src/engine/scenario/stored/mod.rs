@@ -16,6 +16,8 @@ use super::expectation::BROKEN_MARK;
 use super::grammar::read_with;
 use super::lexer::without_comment;
 use super::plan::Scenario;
+use super::vocabulary::Vocabulary;
+use crate::module::Module;
 use crate::registry::Registry;
 use settings::{Settings, rule_word};
 
@@ -25,6 +27,19 @@ pub const DEEDS: &str = "deeds";
 
 /// Rules that name what a released protocol always did, so a run that does not list one had it on.
 const FORMERLY_FIXED_RULES: [(&str, &str); 1] = [("vr", "durable_view")];
+
+/// The rules that came after release 0.1.0, each with the first format of recordings that had it. Those that only the
+/// latest format has are not listed.
+const RECORDED_RULES: [(u32, &str, &str); 8] = [
+    (1, "raft", "reuse_read_id"),
+    (1, "watercraft", "leave_silent_contact"),
+    (1, "watercraft", "await_first_ping"),
+    (1, "watercraft", "merge_registers"),
+    (1, "itchain", "check_leader"),
+    (1, "itchain", "count_absent"),
+    (2, "watercraft", "version_values"),
+    (2, "itchain", "agreed_members"),
+];
 
 /// A stored script, prepared for this build.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -79,6 +94,20 @@ pub fn restore_script_with(
     restored.pin(&current, &recorded);
     restored.read_leniently(registry)?;
     Ok(restored)
+}
+
+/// The positions of the built-in rules that are newer than an earlier format of recordings. The script of a recording
+/// may leave rules at their defaults, and has no other record of its settings.
+pub(super) fn rules_after_recording(format: u32, module: &Module, vocabulary: &Vocabulary) -> Vec<usize> {
+    let oldest = Settings::format_1(&[module.protocol, module.transport.word()]).rules;
+    let is_recorded = |id: &str| {
+        lookup(&oldest, id).is_some()
+            || RECORDED_RULES.iter().any(|&(since, key, rule)| since <= format && (key, rule) == (module.protocol, id))
+    };
+    // Of any other protocol, only the transport's rules are known.
+    let is_built_in = !Settings::format_1(&[module.protocol]).rules.is_empty();
+    let first = if is_built_in { 0 } else { vocabulary.own_len };
+    (first..vocabulary.rules.len()).filter(|&rule| !is_recorded(vocabulary.rules[rule].id)).collect()
 }
 
 /// The defaults of release 0.1.0, overridden by what the script itself sets.
