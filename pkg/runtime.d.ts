@@ -139,6 +139,8 @@ export interface RunningNode {
 export interface ClusterOptions extends RunOptions {
   /** To continue from the stores of a cluster that has grown: the names that `add` has given it, in their order. */
   added?: readonly string[];
+  /** To continue without the nodes that have left. They stay down, and their stores are read only by a `restart`. */
+  left?: readonly string[];
   bus?: BusConditions;
   /** Called once for each node. The default is `memoryStore`. Only a store of your own makes a node wait for this thread. */
   store?: (name: string) => Store;

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { memoryStore, runNode, startCluster } from 'consensus-lab/runtime';
 import { MEMBERS, QUICK_RAFT, insist } from '../fixture/real-time.mjs';
 import { rallyWhileBlocked } from '../fixture/rally.mjs';
+import { keptStores, running, serve } from '../fixture/serving.mjs';
 
 const RAFT = { protocol: 'raft', members: MEMBERS, params: QUICK_RAFT };
 
@@ -57,4 +58,28 @@ test('crashes, restarts and a stop take effect in the order of their calls', asy
   await Promise.allSettled([cluster.crash('a'), cluster.restart('a'), cluster.stop()]);
   assert.deepEqual([cluster.isUp('a'), await cluster.cells('a')], [false, null]);
   await assert.rejects(cluster.restart('a'), /has stopped/);
+});
+
+test('a node that has left stays down at the next start, until it is restarted', async (t) => {
+  const { store } = keptStores();
+  const first = await startCluster({ ...RAFT, store });
+  t.after(() => first.stop());
+  await serve(first, 'raft', 'x');
+  await first.stop();
+  const read = t.mock.method(store('a'), 'read');
+  const second = await startCluster({ ...RAFT, store, left: ['a'] });
+  t.after(() => second.stop());
+  await serve(second, 'raft', 'y');
+  assert.deepEqual([second.members, running(second), read.mock.callCount()], [MEMBERS, ['b', 'c'], 0]);
+  assert.equal((await second.request('a', 'read x')).status, 'failed');
+  await second.restart('a');
+  second.bus.partition([['a', 'b']]);
+  assert.equal(await insist(() => second.request('a', 'read y')), '1');
+});
+
+test('the names that have left are checked', async () => {
+  await assert.rejects(startCluster({ ...RAFT, left: 'a' }), /Invalid left/);
+  await assert.rejects(startCluster({ ...RAFT, left: ['z'] }), /one of a, b, c/);
+  await assert.rejects(startCluster({ ...RAFT, left: MEMBERS }), /All nodes have left/);
+  await assert.rejects(startCluster({ ...RAFT, left: ['a'], record: true }), /before any node has left/);
 });

@@ -59,12 +59,13 @@ function recordedChars(record = false) {
   return checkWhole('charsMax', record.charsMax, RECORDING_CHARS_MAX);
 }
 
-/** As in a script, the others join through the first member. @param {Options} options */
-function startsOf({ members, added = [] }) {
+/** As in a script, the others join through the first member that has not left. @param {Options} options */
+function startsOf({ members, added = [], left = [] }) {
   const names = [...members, ...added];
+  const first = names.find((name) => !left.includes(name)) ?? null;
   return names.map((name, index) => ({
     name,
-    contact: index === 0 ? null : (names[0] ?? null),
+    contact: name === first ? null : first,
     configured: index < members.length ? undefined : names.slice(0, index),
   }));
 }
@@ -112,6 +113,7 @@ export class WorkerCluster {
     /** The recording without its steps. */
     this.head = `${script}\n${this.bus.networkLine()}\n${recordingHead(version)}\n`;
     for (const name of [...options.members, ...(options.added ?? [])]) this.#enrol(name);
+    for (const name of options.left ?? []) Object.assign(this.#enrolled(name), { isUp: false, hasLeft: true });
   }
 
   /** Gets a node's store. @param {string} name */
@@ -155,7 +157,7 @@ export class WorkerCluster {
   }
 
   /** @param {import('./protocol.js').Program} program @param {Options} options */
-  async startAll(program, { members, added = [], rules, params, record, onStep }) {
+  async startAll(program, { members, added = [], left = [], rules, params, record, onStep }) {
     const charsMax = recordedChars(record);
     if (charsMax !== null) this.recorder = { lines: [], isClosed: false, nowMs: () => this.#clock?.nowMs() ?? 0 };
     this.#worker = startWorker(
@@ -167,6 +169,7 @@ export class WorkerCluster {
     const starting = this.#hub.call('start', {
       settings: { members: [...members], rules: { ...rules }, params: { ...params } },
       added: [...added],
+      left: [...left],
       starts: this.#starts,
       conditions: this.bus.conditions,
       stores: [...this.#nodes].map(([name, { store }]) => [name, placementOf(store)]),

@@ -25,6 +25,7 @@ import { watchedStore } from './watched-store.js';
  * @property {Settings} settings
  * @property {readonly string[]} added
  * @property {(Entrance & {name: string})[]} starts - the first nodes, which start together
+ * @property {readonly string[]} left - those of them that stay down
  * @property {BusConditions} conditions
  * @property {[name: string, placement: Placement][]} stores
  * @property {number | null} charsMax - of the recording; null for none
@@ -75,7 +76,7 @@ export class Hub {
   }
 
   /** @param {Plan} plan @returns the cluster's time */
-  async start({ settings, added, starts, conditions, stores, charsMax, program, reportsSteps }) {
+  async start({ settings, added, starts, left, conditions, stores, charsMax, program, reportsSteps }) {
     const shared = Object.assign(this.#shared, { settings, added });
     if (program && 'Worker' in globalThis)
       shared.spawn = (onMessage, onFailure) => startWorker(new URL(location.href), { program }, onMessage, onFailure);
@@ -83,7 +84,13 @@ export class Hub {
     this.#bus.configure(conditions);
     this.#watchBus();
     const areEmpty = await Promise.all(
-      stores.map(([name, placement]) => this.#members.prepare(name, this.#hostStore(name, placement))),
+      stores.map(async ([name, placement]) => {
+        const store = this.#hostStore(name, placement);
+        if (!left.includes(name)) return this.#members.prepare(name, store);
+        await this.#members.keepDown(name, store, starts.find((start) => start.name === name)?.configured);
+        // Its store is not read, but has been used.
+        return false;
+      }),
     );
     const [used] = stores[areEmpty.indexOf(false)] ?? [];
     // A used store may have times of an earlier run. The Unix time is later than all of them.
@@ -99,7 +106,8 @@ export class Hub {
         onFull: () => shared.onProblem({ name: '', kind: 'recording-full', message }),
       });
     }
-    await Promise.all(starts.map((start) => this.#members.start(start.name, start, !used)));
+    const staying = starts.filter(({ name }) => !left.includes(name));
+    await Promise.all(staying.map((start) => this.#members.start(start.name, start, !used)));
     return shared.clock.read();
   }
 

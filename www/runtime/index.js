@@ -1,6 +1,6 @@
 /** The entry point `consensus-lab/runtime`. `pkg/runtime.d.ts` documents it. */
 
-import { checkObject, checkTexts } from './checks.js';
+import { checkObject, checkTexts, invalid } from './checks.js';
 import { openCluster } from './cluster.js';
 import { openNode } from './node.js';
 import { loadProtocol } from './step.js';
@@ -21,6 +21,13 @@ async function protocolOf({ protocol }) {
   return /** @type {import('./protocol.js').LoadedProtocol} */ (protocol);
 }
 
+/** @param {readonly string[]} left @param {string[]} names */
+function checkLeft(left, names) {
+  for (const name of checkTexts('left', left))
+    if (!names.includes(name)) throw invalid('name in “left”', `one of ${names.join(', ')}`, name);
+  if (names.every((name) => left.includes(name))) throw new Error('All nodes have left, so none can start.');
+}
+
 /** @type {typeof import('../../pkg/runtime.js').runNode} */
 export async function runNode(options) {
   checkObject('options', options, [...RUN_OPTIONS, 'name', 'transport', 'store', 'joinMs', 'contact']);
@@ -29,9 +36,9 @@ export async function runNode(options) {
 
 /** @type {typeof import('../../pkg/runtime.js').startCluster} */
 export async function startCluster(options) {
-  checkObject('options', options, [...RUN_OPTIONS, 'added', 'bus', 'store', 'record']);
+  checkObject('options', options, [...RUN_OPTIONS, 'added', 'left', 'bus', 'store', 'record']);
   const { program, version, start } = await protocolOf(options);
-  const { members, rules, params, added = [] } = options;
+  const { members, rules, params, added = [], left = [] } = options;
   // This reports an invalid setting before any worker starts.
   const first = { name: members?.[0] ?? '', members, rules, params };
   if (checkTexts('added', added).length > 0 && options.record)
@@ -46,6 +53,8 @@ export async function startCluster(options) {
     'seed 1',
   ];
   node.free();
+  checkLeft(left, [...members, ...added]);
+  if (left.length > 0 && options.record) throw new Error('A recording must begin before any node has left.');
   const validate = (/** @type {object} */ changes) => start({ ...first, ...changes }).node.free();
   return openCluster(
     program,

@@ -44,6 +44,14 @@ export class Members {
     return handle.prepare();
   }
 
+  /** Adds a node that left in an earlier run, and can be restarted. @param {string} name @param {HostedStore} store @param {Entrance['configured']} configured */
+  keepDown(name, store, configured) {
+    const handle = new WorkerHandle(name, store, this.#shared);
+    this.#all.set(name, { store, handle, configured });
+    this.started.push(name);
+    return handle.terminate('leave');
+  }
+
   /** Starts a prepared node. @param {string} name @param {Entrance} entrance */
   async start(name, entrance, startsAtZero = false) {
     this.#member(name).configured = entrance.configured;
