@@ -17,6 +17,7 @@ async function assertContinues(t, { key, members, added = [], left = [], kept, s
     protocol: await protocolOf(key),
     members,
     added,
+    left,
     store: keptStores(stores).store,
     onStep({ name, cells }) {
       started[name] ??= cells;
@@ -24,11 +25,6 @@ async function assertContinues(t, { key, members, added = [], left = [], kept, s
     },
   });
   t.after(() => cluster.stop());
-  for (const name of left) await cluster.leave(name);
-  // Only a node without a contact dials the peers that it remembers.
-  const names = running(cluster);
-  await Promise.all(names.map((name) => cluster.crash(name)));
-  await Promise.all(names.map((name) => cluster.restart(name)));
   await serve(cluster, key, 'upgraded');
   for (const [name, columns] of Object.entries(kept)) {
     for (const [id, values] of Object.entries(columns)) assert.deepEqual(started[name][id].values, values, id);
