@@ -10,6 +10,7 @@ mod reconfiguration;
 mod recovery;
 mod searched;
 mod shrink;
+mod trial;
 mod variation;
 
 use consensus_lab_api::loaded::WorkloadVariant;

@@ -8,7 +8,7 @@ mod play;
 
 use consensus_lab_api::view::{Down, Tolerance};
 
-use super::Swarm;
+use super::{Swarm, trial::with_fewer_moves};
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::timed::script::Judged;
@@ -26,27 +26,14 @@ impl Swarm {
     #[doc(hidden)]
     pub fn recovery(&self, registry: &Registry, seed: u64, should_shrink: bool) -> Result<Judged, Diagnostic> {
         let plan = Plan::draw(self, seed);
-        let mut best = play(self, registry, &plan, &plan.moves)?;
-        if should_shrink && let Some(expected) = failure_of(&best) {
-            let mut attempt = |moves: &[_]| {
-                let played = play(self, registry, &plan, moves).ok();
-                played.filter(|it| failure_of(it).as_ref() == Some(&expected)).map(|it| best = it).is_some()
-            };
-            if !attempt(&[]) {
-                crate::check::shrink(plan.moves.clone(), SHRINK_TRIES_MAX, attempt);
-            }
-        }
-        Ok(best)
+        let play = |moves: &[_]| play(self, registry, &plan, moves);
+        let judged = play(&plan.moves)?;
+        Ok(if should_shrink { with_fewer_moves(judged, &plan.moves, SHRINK_TRIES_MAX, play) } else { judged })
     }
 
     /// What the test may assume. Without a promise no node stays down.
-    fn tolerance(&self) -> Tolerance {
+    pub(super) fn tolerance(&self) -> Tolerance {
         let least = Tolerance { counts_restarted: !self.workload.ends_with_proof, ..Tolerance::of(Down::None) };
         self.info.tolerance.unwrap_or(least)
     }
-}
-
-/// The property that a run violates; empty for the proof, whose request differs from run to run.
-fn failure_of(run: &Judged) -> Option<String> {
-    Some(run.outcome.violation()?.expected.rsplit_once("property ").unwrap_or_default().1.to_owned())
 }
