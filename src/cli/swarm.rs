@@ -10,7 +10,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use consensus_lab_api::loaded::Loaded;
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_engine::lab::Explanation;
-use consensus_lab_engine::lab::swarm::{self, Judged, Profile};
+use consensus_lab_engine::lab::swarm::{self, ChurnPace, Judged, Profile};
 use consensus_lab_engine::scenario::Diagnostic;
 use serde::Serialize;
 
@@ -102,12 +102,18 @@ pub const RECOVERY_HELP: &str = "after partitions, cuts and crashes some nodes s
 enum Faults {
     Profile(Profile),
     Recovery,
+    Churn(ChurnPace),
 }
 
 fn profile() -> impl TypedValueParser<Value = Faults> {
     let profiles = Profile::ALL.map(|profile| PossibleValue::new(profile.name).help(profile.help));
-    PossibleValuesParser::new(profiles.into_iter().chain([PossibleValue::new(RECOVERY).help(RECOVERY_HELP)]))
-        .map(|name| Profile::ALL.into_iter().find(|it| it.name == name).map_or(Faults::Recovery, Faults::Profile))
+    let recovery = PossibleValue::new(RECOVERY).help(RECOVERY_HELP);
+    let paces = ChurnPace::ALL.map(|pace| PossibleValue::new(pace.name()).help(pace.help()));
+    PossibleValuesParser::new(profiles.into_iter().chain([recovery]).chain(paces)).map(|name| {
+        let profile = Profile::ALL.into_iter().find(|it| it.name == name).map(Faults::Profile);
+        let churn = ChurnPace::ALL.into_iter().find(|it| it.name() == name).map(Faults::Churn);
+        profile.or(churn).unwrap_or(Faults::Recovery)
+    })
 }
 
 enum Generator {
@@ -116,6 +122,8 @@ enum Generator {
     Protocol(Box<swarm::Swarm>),
     /// The recovery test alone.
     Recovery(Box<swarm::Swarm>),
+    /// The churn test alone.
+    Churn(Box<swarm::Swarm>, ChurnPace),
 }
 
 struct Source {
@@ -152,6 +160,7 @@ impl Swarm {
         let (profile, name) = match self.profile {
             Faults::Profile(profile) => (profile, profile.name),
             Faults::Recovery => (Profile::MIXED, RECOVERY),
+            Faults::Churn(pace) => (Profile::MIXED, pace.name()),
         };
         let mut sources = Vec::new();
         let modules = cx.select(self.protocol.as_deref(), self.transport)?;
@@ -165,10 +174,16 @@ impl Swarm {
                 generator: match self.profile {
                     Faults::Profile(_) => Generator::Protocol(Box::new(swarm)),
                     Faults::Recovery => Generator::Recovery(Box::new(swarm)),
+                    Faults::Churn(pace) => Generator::Churn(Box::new(swarm), pace),
                 },
                 is_thinned: plugin.is_some() && self.transport.is_none() && module.transport != Transport::Direct,
                 plugin,
             });
+        }
+        // If no protocol has the test, the first run says so.
+        let is_playable = |it: &Source| !matches!(&it.generator, Generator::Churn(swarm, _) if !swarm.has_churn());
+        if sources.iter().any(is_playable) {
+            sources.retain(is_playable);
         }
         Ok(sources)
     }
@@ -178,6 +193,7 @@ impl Swarm {
             Generator::Scenario(script) => swarm::vary(&cx.registry, script, &self.rules, seed),
             Generator::Protocol(swarm) => Ok(swarm.script(seed)),
             Generator::Recovery(swarm) => Ok(swarm.recovery(&cx.registry, seed, false)?.script),
+            Generator::Churn(swarm, pace) => Ok(swarm.churn(&cx.registry, *pace, seed, false)?.script),
         }
     }
 
@@ -259,8 +275,9 @@ impl Swarm {
             plugin.set_sampling(true);
         }
         match &source.generator {
-            Generator::Protocol(swarm) => swarm.judge(&cx.registry, seed, !self.is_unshrunk),
+            Generator::Protocol(swarm) => swarm.judge_with_churn(&cx.registry, seed, !self.is_unshrunk),
             Generator::Recovery(swarm) => swarm.recovery(&cx.registry, seed, !self.is_unshrunk),
+            Generator::Churn(swarm, pace) => swarm.churn(&cx.registry, *pace, seed, !self.is_unshrunk),
             Generator::Scenario(_) => {
                 let judged = swarm::judge_script(&cx.registry, &self.script(cx, source, seed)?)?;
                 Ok(if self.is_unshrunk { judged } else { judged.shrunk(&cx.registry) })

@@ -40,6 +40,7 @@ import { historyRows, responseRows } from './responses.mjs';
 import { homeRows } from './home.mjs';
 import { tableRows } from './tables.mjs';
 import { undecidedRows } from './undecided.mjs';
+import { churnRows } from './churn.mjs';
 import { goRows } from './go.mjs';
 import { groupRows } from './group.mjs';
 import { runtimeRows, soakRows } from './runtime.mjs';
@@ -146,6 +147,7 @@ const GROUPS = {
     isExtra: true,
   },
   undecided: { about: 'the undecided runs of correct code', rows: undecidedRows, isNative: true, isExtra: true },
+  churn: { about: 'stalls and violations while peers come and go', rows: churnRows, isNative: true, isExtra: true },
   bugs: { about: 'how soon planted bugs are found', rows: bugRows, isNative: true, isExtra: true },
   steps: { about: 'whether a failure’s steps show a planted bug', rows: stepRows, isNative: true, isExtra: true },
   go: { about: 'the command go, natively and under npx', rows: goRows, isNative: true, isExtra: true },

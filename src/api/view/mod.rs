@@ -39,7 +39,7 @@ pub use phrase::{Arg, Phrase, ToArg, Voice, count_of, list_of, say};
 pub use role::RoleInfo;
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
 #[doc(hidden)]
-pub use tolerance::{Down, Reconfiguration, Tolerance};
+pub use tolerance::{Churn, Down, Members, Reconfiguration, Tolerance};
 pub use verbs::Tense;
 pub use warning::{RoundTrips, Warning};
 pub use workload::Workload;

@@ -1,4 +1,4 @@
-//! What a protocol promises about crashed nodes. The recovery test holds it to that promise.
+//! What a protocol promises about nodes that crash, join and leave. The recovery test and the churn test hold it to that.
 
 use super::Proof;
 
@@ -47,6 +47,39 @@ pub struct Tolerance {
     pub promises_all: fn(nodes: usize, verbs: &[&str]) -> bool,
     /// How its members change, if they can.
     pub reconfiguration: Option<Reconfiguration>,
+    /// How it goes on while peers come and go, if it does.
+    pub churn: Option<Churn>,
+}
+
+/// A promise to serve requests after peers have joined and left for good.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct Churn {
+    pub members: Members,
+    /// The request that connects `{node}` to the network of `{other}`; `None` if networks cannot be joined.
+    pub meet: Option<&'static str>,
+    /// Whether two networks that have both served requests refuse each other, and each goes on.
+    pub keeps_histories_apart: bool,
+}
+
+/// Who decides which nodes count towards a quorum.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub enum Members {
+    /// There are no quorums.
+    Uncounted,
+    /// The members admit newcomers, and remove absent members as long as `min` remain. Fewer decide by majority.
+    SelfManaged { min: usize },
+    /// An operator asks the leader, `{node}`, to `add` or `remove` the node `{other}`, until `column` lists the
+    /// `{nodes}` that are present.
+    Operated { add: &'static str, remove: &'static str, column: &'static str },
+}
+
+impl Churn {
+    /// The promise of a protocol without quorums, whose networks merge on this request.
+    pub const fn meeting_by(request: &'static str) -> Self {
+        Self { members: Members::Uncounted, meet: Some(request), keeps_histories_apart: false }
+    }
 }
 
 /// The membership changes that some random runs add to their faults, as templates of a workload.
@@ -68,6 +101,7 @@ impl Tolerance {
             proof: None,
             is_reliable: false,
             reconfiguration: None,
+            churn: None,
             promises_all: |_, _| false,
         }
     }

@@ -3,6 +3,7 @@
 //! A [`Workload`] describes the clients, a [`Profile`] the network and the machines, and the faults themselves are
 //! drawn by the script's `chaos` line. The same seed gives the same script on every platform.
 
+mod churn;
 mod crashes;
 mod play;
 mod profile;
@@ -40,6 +41,8 @@ pub use crate::timed::{
     reach::{Gap, Reach, Sample},
     script::Judged,
 };
+#[doc(hidden)]
+pub use churn::ChurnPace;
 #[doc(hidden)]
 pub use play::judge_script;
 pub use play::{Report, run};

@@ -41,6 +41,7 @@ impl<V> Outcome<V> {
 pub enum Reason {
     Incomplete,
     Excused,
+    NoQuorum,
     Unconfirmed,
     NothingChecked,
     GaveUp,
@@ -61,6 +62,7 @@ impl Reason {
         match self {
             Self::Incomplete => "a limit was reached before the end",
             Self::Excused => "the cluster stalled with settings that have a configuration warning",
+            Self::NoQuorum => "the cluster stalled after departures that may have taken away its quorum",
             Self::Unconfirmed => "a property failed, but with faults or settings that may explain it",
             Self::NothingChecked => "nothing was checked that could have failed",
             Self::GaveUp => "a property could not be checked",
@@ -82,6 +84,7 @@ impl Reason {
                 "Use “swarm”, which plays long runs to their end, or let the nodes send fewer messages."
             }
             Self::Excused => "Change the parameters that the warning names; “run” prints it for the run's script.",
+            Self::NoQuorum => "Only the invariants were tested. Play more seeds, or use “--faults churn-10s”.",
             Self::Unconfirmed => "Search for that property alone, with “find --property”, and with the default rules.",
             Self::NothingChecked => "Declare a property or a proof, and do not exclude it in the workload.",
             Self::GaveUp => {

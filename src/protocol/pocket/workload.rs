@@ -1,9 +1,10 @@
 //! The workload of random runs. The handbook's chapter has a scenario for each limit that is named here.
 
-use crate::view::{Down, Proof, Tolerance, Workload};
+use crate::view::{Churn, Down, Proof, Tolerance, Workload};
 
 pub const TOLERANCE: Tolerance = Tolerance {
     proof: Some(Proof { ask: "broadcast k{n} at {node}", shows: "consensus {others} has {node}:k{n}", nodes_min: 3 }),
+    churn: Some(Churn::meeting_by("open {other} at {node}")),
     is_reliable: true,
     ..Tolerance::of(Down::Minority)
 };

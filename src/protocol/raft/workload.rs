@@ -1,8 +1,20 @@
 //! The workload of random runs.
 
-use crate::view::{Down, Reconfiguration, Tolerance, Workload};
+use crate::view::{Churn, Down, Members, Reconfiguration, Tolerance, Workload};
 
-pub const TOLERANCE: Tolerance = Tolerance { reconfiguration: Some(RECONFIGURATION), ..Tolerance::of(Down::Minority) };
+pub const TOLERANCE: Tolerance =
+    Tolerance { reconfiguration: Some(RECONFIGURATION), churn: Some(CHURN), ..Tolerance::of(Down::Minority) };
+
+const CHURN: Churn = Churn {
+    members: Members::Operated {
+        add: "{add {other}|members {nodes}} at {node}",
+        remove: "remove {other} at {node}",
+        column: "members",
+    },
+    // Two clusters have different entries with the same index and term, so only empty nodes may be added.
+    meet: None,
+    keeps_histories_apart: false,
+};
 
 const RECONFIGURATION: Reconfiguration = Reconfiguration {
     changes: &[

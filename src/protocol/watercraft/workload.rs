@@ -1,8 +1,9 @@
 //! The workload of random runs.
 
-use crate::view::{Down, Tolerance, Workload};
+use crate::view::{Churn, Down, Tolerance, Workload};
 
-pub const TOLERANCE: Tolerance = Tolerance::of(Down::AllButOne);
+pub const TOLERANCE: Tolerance =
+    Tolerance { churn: Some(Churn::meeting_by("dial {other} at {node}")), ..Tolerance::of(Down::AllButOne) };
 
 pub const WORKLOAD: Workload = Workload {
     nodes: Some((1, 16)),

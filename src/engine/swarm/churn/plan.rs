@@ -1,0 +1,96 @@
+//! What a seed of the churn test draws: the founders, their network and the moves.
+
+use consensus_lab_api::view::Churn;
+
+use super::ChurnPace;
+use crate::network::SimRng;
+use crate::swarm::Swarm;
+use crate::timed::schedule::{head, line};
+use crate::timed::template::{chance, expand, pick};
+use crate::timed::workload::{node_names, size_values};
+
+/// The numbers of founders. Wild runs also have clusters of which each half could work alone.
+const CALM_SIZES: &[usize] = &[1, 1, 1, 2, 3, 4, 4, 5];
+const WILD_SIZES: &[usize] = &[1, 1, 1, 1, 2, 3, 4, 4, 5, 8, 8, 9];
+const SECOND_SIZES: &[usize] = &[1, 1, 2, 4];
+/// The share of runs with a second network.
+const SECOND_PERCENT: u32 = 25;
+/// The probability that a run uses each optional kind of move (swarm testing).
+const KIND_PERCENT: u32 = 60;
+const MOVES: (u64, u64) = (4, 16);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Act {
+    Join,
+    Leave,
+    /// A peer joins, and leaves again.
+    Visit,
+    Request,
+    /// The second network connects to the first.
+    Meet,
+    RestartAll,
+    Crash,
+    Partition,
+    /// Heals the network, and restarts the crashed nodes.
+    Repair,
+}
+
+/// An act and the wait after it. It has its own seed, so it draws the same when the shrinker removes another.
+#[derive(Clone, Copy, Debug)]
+pub struct Move {
+    pub act: Act,
+    pub seed: u64,
+}
+
+pub struct Plan {
+    pub churn: Churn,
+    pub pace: ChurnPace,
+    /// Whether it has the workload's parameters and requests, besides the proof's request.
+    pub has_workload: bool,
+    /// The header of the script.
+    pub head: String,
+    pub seed: u64,
+    pub founders: Vec<String>,
+    /// The founders of a second network, if there is one.
+    pub second: Vec<String>,
+    pub moves: Vec<Move>,
+}
+
+impl Plan {
+    pub fn draw(swarm: &Swarm, churn: Churn, pace: ChurnPace, seed: u64) -> Self {
+        let rng = &mut SimRng::new(seed.rotate_left(8) ^ pace as u64);
+        let is_wild = pace == ChurnPace::Wild;
+        let size = *pick(rng, if is_wild { WILD_SIZES } else { CALM_SIZES }).expect("the list is not empty");
+        let has_second = chance(rng, SECOND_PERCENT) && churn.meet.is_some() && CALM_SIZES.contains(&size);
+        let second_size = if has_second { *pick(rng, SECOND_SIZES).expect("the list is not empty") } else { 0 };
+        let mut founders = node_names(size + second_size);
+        let second = founders.split_off(size);
+        let nodes = founders.join(" ") + if has_second { " | " } else { "" } + &second.join(" ");
+
+        // A fixed pace is a promise about the default timeouts. A workload that needs lines to recover has faults of its
+        // own, which the census would not know.
+        let has_workload = is_wild && swarm.workload.recovery.is_empty();
+        let params = if has_workload { swarm.workload.params } else { "" };
+        let title = format!("{}, {}, seed {seed}", swarm.module.words(), pace.name());
+        let head = head(&title, &swarm.module, &[("nodes", &nodes), ("spacing", "0ms")])
+            + &line("params", &expand(params, &size_values(size), rng))
+            + &line("rules", &swarm.rules)
+            + &line("network", &expand("latency={1..30}ms {|jitter={1..20}ms}", &[], rng))
+            + &line("seed", &seed.to_string());
+
+        let mut acts = [[Act::Join; 4], [Act::Leave; 4]].concat();
+        let mut optional: Vec<&[Act]> = vec![&[Act::Visit; 3], &[Act::Request; 4], &[Act::RestartAll]];
+        if is_wild {
+            optional.push(&[Act::Crash, Act::Crash, Act::Crash, Act::Repair, Act::Repair]);
+            optional.push(&[Act::Partition, Act::Partition, Act::Partition, Act::Repair, Act::Repair]);
+        }
+        acts.extend(optional.into_iter().filter(|_| chance(rng, KIND_PERCENT)).flatten());
+        let count = rng.between(MOVES.0, MOVES.1);
+        let mut drawn = Vec::from_iter((0..count).filter_map(|_| pick(rng, &acts).copied()));
+        if has_second {
+            drawn.insert(rng.between(0, count) as usize, Act::Meet);
+        }
+        let moves = drawn.into_iter().map(|act| Move { act, seed: rng.between(0, u32::MAX.into()) }).collect();
+        Self { churn, pace, has_workload, head, seed, founders, second, moves }
+    }
+}
