@@ -25,7 +25,6 @@ fn itchain(nodes: u8, profile: Profile, rules: &str) -> Swarm {
     swarm.workload = Workload {
         nodes: Some((nodes, nodes)),
         params: "batch=200ms patience=800ms sync=300ms gossip=2s",
-        excluded_properties: &[],
         recovery: &["network jitter=5ms"],
         ..swarm.workload
     };
@@ -64,7 +63,6 @@ fn nodes_join_during_faults_with_or_without_rotation() {
         let mut swarm = swarm("itchain", Profile::MIXED);
         swarm.rules = rules.to_owned();
         swarm.workload.nodes = Some((nodes, nodes));
-        swarm.workload.excluded_properties = &[];
         swarm.workload.params = "batch=200ms patience=800ms rotation=7s";
         swarm.lines = (1..=4).map(|n| format!("at {}s spawn j{n} through a", 2 * n - 1)).collect();
         assert_holds(&swarm, 8);

@@ -4,6 +4,7 @@
 //! `CONSENSUS_LAB_EVENTS=50000000 cargo native-test --release --test long swarm:: -- --ignored` runs longer.
 
 mod caller;
+mod churn;
 mod driver;
 mod inspect;
 mod itchain;

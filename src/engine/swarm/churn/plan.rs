@@ -25,6 +25,8 @@ pub enum Act {
     Leave,
     /// A peer joins, and leaves again.
     Visit,
+    /// Peers join until the oldest can be spared, and it leaves.
+    Replace,
     Request,
     /// The second network connects to the first.
     Meet,
@@ -61,7 +63,8 @@ impl Plan {
         let rng = &mut SimRng::new(seed.rotate_left(8) ^ pace as u64);
         let is_wild = pace == ChurnPace::Wild;
         let size = *pick(rng, if is_wild { WILD_SIZES } else { CALM_SIZES }).expect("the list is not empty");
-        let has_second = chance(rng, SECOND_PERCENT) && churn.meet.is_some() && CALM_SIZES.contains(&size);
+        let is_large = !CALM_SIZES.contains(&size);
+        let has_second = chance(rng, SECOND_PERCENT) && churn.meet.is_some() && !is_large;
         let second_size = if has_second { *pick(rng, SECOND_SIZES).expect("the list is not empty") } else { 0 };
         let mut founders = node_names(size + second_size);
         let second = founders.split_off(size);
@@ -78,8 +81,9 @@ impl Plan {
             + &line("network", &expand("latency={1..30}ms {|jitter={1..20}ms}", &[], rng))
             + &line("seed", &seed.to_string());
 
-        let mut acts = [[Act::Join; 4], [Act::Leave; 4]].concat();
-        let mut optional: Vec<&[Act]> = vec![&[Act::Visit; 3], &[Act::Request; 4], &[Act::RestartAll]];
+        let mut acts = [Act::Join, Act::Leave].repeat(3);
+        let mut optional: Vec<&[Act]> =
+            vec![&[Act::Visit; 3], &[Act::Replace; 3], &[Act::Request; 4], &[Act::RestartAll]];
         if is_wild {
             optional.push(&[Act::Crash, Act::Crash, Act::Crash, Act::Repair, Act::Repair]);
             optional.push(&[Act::Partition, Act::Partition, Act::Partition, Act::Repair, Act::Repair]);
@@ -89,6 +93,10 @@ impl Plan {
         let mut drawn = Vec::from_iter((0..count).filter_map(|_| pick(rng, &acts).copied()));
         if has_second {
             drawn.insert(rng.between(0, count) as usize, Act::Meet);
+        }
+        // A large cluster is costly, so it is split before departures have made it a small one.
+        if is_large {
+            drawn[0] = Act::Partition;
         }
         let moves = drawn.into_iter().map(|act| Move { act, seed: rng.between(0, u32::MAX.into()) }).collect();
         Self { churn, pace, has_workload, head, seed, founders, second, moves }

@@ -107,6 +107,7 @@ impl Run<'_> {
                 self.pause(rng);
                 self.leave(rng, &visitor);
             }
+            Act::Replace => self.replace_oldest(rng),
             Act::Request if self.plan.has_workload && chance(rng, 50) => self.trial.request(rng, &self.clients_nodes()),
             Act::Request => self.write(rng, &self.census.names()),
             Act::Meet => self.meet(rng)?,
@@ -121,6 +122,7 @@ impl Run<'_> {
         match act {
             // The request is under way during the next change, and does not slow the pace.
             Act::Request if !self.is_wild() => {}
+            Act::Replace => {}
             Act::Meet | Act::RestartAll if !self.is_wild() => self.settle(rng),
             _ => self.pause(rng),
         }
@@ -189,6 +191,14 @@ impl Run<'_> {
         self.introduce_stranded(rng);
     }
 
+    fn replace_oldest(&mut self, rng: &mut SimRng) {
+        let oldest = self.census.names().remove(0);
+        while self.census.names().contains(&oldest) && !self.is_over() {
+            self.leave(rng, &oldest);
+            self.pause(rng);
+        }
+    }
+
     fn crash(&mut self, node: String) {
         if !self.crashed.contains(&node) {
             self.trial.act(&format!("crash {node}"));
@@ -228,7 +238,7 @@ impl Run<'_> {
         if half == 0 {
             return;
         }
-        let count = if chance(rng, 50) { half } else { rng.between(1, half) };
+        let count = if chance(rng, 70) { half } else { rng.between(1, half) };
         let side = (0..count).map(|_| rest.remove(rng.between(0, rest.len() as u64 - 1) as usize)).collect();
         let sides = [side, rest];
         self.sides = Some(sides.clone());
