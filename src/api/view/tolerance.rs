@@ -42,9 +42,6 @@ pub struct Tolerance {
     pub proof: Option<Proof>,
     /// Whether the protocol does the retrying, so that a client's retry would only hide a lost request.
     pub is_reliable: bool,
-    /// Whether even the properties that its workload excludes hold in a random run on this many nodes. `verbs` has the
-    /// first word of each line, and each kind of fault of its `chaos` line.
-    pub promises_all: fn(nodes: usize, verbs: &[&str]) -> bool,
     /// How its members change, if they can.
     pub reconfiguration: Option<Reconfiguration>,
     /// How it goes on while peers come and go, if it does.
@@ -102,7 +99,6 @@ impl Tolerance {
             is_reliable: false,
             reconfiguration: None,
             churn: None,
-            promises_all: |_, _| false,
         }
     }
 }

@@ -158,7 +158,7 @@ impl Swarm {
             Some(_) => (settled_ms + (settled_ms - end_ms) / 2, format!("at {}ms ", settled_ms - 1)),
             None => (settled_ms, String::new()),
         };
-        let expectations = self.expectations(&when, self.promises_all(size, &plan)).chain(proof).collect();
+        let expectations = self.expectations(&when).chain(proof).collect();
         Schedule { header, lines: plan, end_ms: Some(run_ms), expectations, verdict: String::new() }.to_string()
     }
 
@@ -317,24 +317,10 @@ impl Swarm {
         (settled_ms, Some(expand(proof.shows, &values, rng)))
     }
 
-    /// Whether the protocol promises even its excluded properties in this run. A caller's own exclusions stay.
-    fn promises_all(&self, size: usize, plan: &[Line]) -> bool {
-        let mut verbs = Vec::new();
-        for line in plan {
-            match line.words.strip_prefix("chaos ") {
-                Some(settings) => verbs.extend(settings.split(' ').filter_map(|it| it.split('=').next())),
-                None => verbs.extend(line.words.split(' ').next()),
-            }
-        }
-        let is_usual =
-            self.workload == self.info.workload && self.lines.is_empty() && Profile::ALL.contains(&self.profile);
-        is_usual && self.info.tolerance.is_some_and(|it| (it.promises_all)(size, &verbs))
-    }
-
-    fn expectations(&self, when: &str, promises_all: bool) -> impl Iterator<Item = String> {
+    fn expectations(&self, when: &str) -> impl Iterator<Item = String> {
         let is_promised = move |id: &&str| match self.profile.is_beyond_fault_model {
             true => self.workload.robust_properties.contains(id),
-            false => promises_all || !self.workload.excluded_properties.contains(id),
+            false => !self.workload.excluded_properties.contains(id),
         };
         let promised = self.info.properties.iter().filter(move |property| is_promised(&property.id));
         promised.map(move |PropertyInfo { id, kind, .. }| match kind {

@@ -91,7 +91,7 @@ fn it_finds_the_fork_of_eight_nodes() {
 #[test]
 #[ignore = "slow: plays many runs"]
 fn it_finds_a_newcomer_that_hears_no_broadcast() {
-    assert_default_finds("pocket", "POCKETRULE", |it| {
+    assert_default_finds("pocket", "join_ring", |it| {
         it.contains(" spawn ") && [" leave ", " crash ", "|"].iter().all(|word| !it.contains(word))
     });
 }
