@@ -145,8 +145,11 @@ impl Census {
             peer.is_known = true;
         }
         let min = if let Members::SelfManaged { min } = self.members { min } else { 0 };
-        self.departed = self.departed.min(min.saturating_sub(self.peers.len()));
-        self.members_min = self.members_min.max(self.peers.len()).min(min);
+        let may_have_min = self.peers.len() + self.departed >= min;
+        self.departed = if may_have_min { min.saturating_sub(self.peers.len()) } else { 0 };
+        if self.peers.len() >= min {
+            self.members_min = min;
+        }
     }
 
     fn count(&mut self) {
@@ -186,6 +189,7 @@ mod tests {
         for (founders, kept, lost) in [
             (1, "+b +c 3 -a", "+b +c 2 -a"),
             (1, "+b +c 3 -b", "+b 3 -b +c +d 60"),
+            (3, "-c 10 +d 3 -a", "!c -a"),
             (4, "+e -e 10 +f -f", "+e -e 9 +f -f"),
             (4, "-d +e 10 -c", "-d 60 -c"),
             (7, "-a -b", "-a -b -c"),
