@@ -135,6 +135,12 @@ impl Census {
         !after.may_lack_quorum
     }
 
+    pub fn survives_any_fault(&self) -> bool {
+        let mut after = self.clone();
+        after.disturb(&self.names());
+        !after.may_lack_quorum
+    }
+
     fn unsettle(&mut self, ms: u64) {
         self.unsettled_ms = self.unsettled_ms.max(ms);
     }

@@ -22,7 +22,7 @@ const LEAVE_MS: u64 = 10_000;
 const CALM_PEERS_MIN: usize = 4;
 /// The share of departures and crashes that hit the leader, or else the oldest peer.
 const AIM_PERCENT: u32 = 40;
-/// The share of departures in a wild run that do not care about the quorum.
+/// The share of departures and faults in a wild run that do not care about the quorum.
 const RECKLESS_PERCENT: u32 = 8;
 /// A wild run waits for up to one of these after a move.
 const PAUSES_MS_MAX: [u64; 5] = [20, 200, 1_500, 5_000, 15_000];
@@ -91,11 +91,20 @@ impl Run<'_> {
         self.crashed.is_empty() && self.sides.is_none()
     }
 
+    /// Whether a move waits rather than risk the quorum. A run that has lost it tests only the invariants.
+    fn is_careful(&self, rng: &mut SimRng) -> bool {
+        self.is_wild() && !chance(rng, RECKLESS_PERCENT) && !self.census.may_lack_quorum
+    }
+
     fn take(&mut self, Move { act, seed }: Move) -> Result<(), Diagnostic> {
         if self.is_over() {
             return Ok(());
         }
         let rng = &mut SimRng::new(seed);
+        let is_fault = matches!(act, Act::Crash | Act::Partition | Act::RestartAll);
+        if is_fault && !self.census.survives_any_fault() && self.is_careful(rng) {
+            self.settle(rng);
+        }
         match act {
             Act::Join => _ = self.join(rng),
             Act::Leave => {
@@ -176,7 +185,7 @@ impl Run<'_> {
 
     /// Lets a peer leave for good. If the cluster cannot spare it, another one joins instead.
     fn leave(&mut self, rng: &mut SimRng, node: &str) {
-        let is_careful = self.is_wild() && !chance(rng, RECKLESS_PERCENT) && !self.census.may_lack_quorum;
+        let is_careful = self.is_careful(rng);
         if is_careful && !self.census.survives_without(node) {
             self.settle(rng);
         }
