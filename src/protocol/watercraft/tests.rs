@@ -426,7 +426,7 @@ fn event() -> impl Strategy<Value = Event<WaterCraft>> {
     ]
 }
 
-fn context(rules: u32, policy: usize, contact: Option<NodeId>) -> Context<WaterCraft> {
+fn context(rules: u64, policy: usize, contact: Option<NodeId>) -> Context<WaterCraft> {
     let roster = roster_of(&["m", "b", "z", "a", "q"]);
     let mut ctx = Context::<WaterCraft>::from_settings(
         NodeId(0),
@@ -476,7 +476,7 @@ proptest! {
 
     #[test]
     fn no_event_panics_and_every_event_except_a_timer_leaves_a_note(
-        rules: u32,
+        rules: u64,
         policies in proptest::collection::vec(0..4_usize, 2),
         contact in proptest::option::of(node()),
         remembered in proptest::collection::btree_set(node(), 0..4),
