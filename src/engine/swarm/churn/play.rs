@@ -5,7 +5,7 @@ use super::census::{Census, Delays};
 use super::operator::{LOOK_MS, Operator};
 use super::plan::{Act, Move, Plan};
 use crate::network::SimRng;
-use crate::node::write_duration_ms;
+use crate::node::{AnswerKind, write_duration_ms};
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::swarm::Swarm;
@@ -286,8 +286,15 @@ impl Run<'_> {
     }
 
     fn connect(&mut self, rng: &mut SimRng, node: &str, other: &str) {
-        if let Some(meet) = self.plan.churn.meet {
-            self.trial.act(&expand(meet, &[("node", node.to_owned()), ("other", other.to_owned())], rng));
+        let Some(meet) = self.plan.churn.meet else { return };
+        let request = expand(meet, &[("node", node.to_owned()), ("other", other.to_owned())], rng);
+        self.trial.act(&request);
+        // A node may refuse because it is still dialling, and that dial may have begun behind a cut.
+        let mut replies = self.trial.runner.run.step().into_iter().flat_map(|step| &step.replies);
+        if replies.any(|(_, answer)| answer.kind() == AnswerKind::Failed) {
+            self.watch_deadlines();
+            self.trial.wait(self.trial.world().network().options.dial_timeout_ms + 1);
+            self.trial.act(&request);
         }
     }
 
