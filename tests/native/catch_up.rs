@@ -39,7 +39,7 @@ fn one_socket_joins_two_networks_for_good() {
 #[test]
 fn a_restarted_node_gets_only_what_it_has_missed_even_if_all_others_have_restarted() {
     assert_needs(
-        "catch_up",
+        "offer_missed",
         "nodes a b c; at 1s broadcast one at a; at 3s crash c; at 4s broadcast two at a; at 6s crash a; \
          at 6s crash b; at 7s restart a; at 7s restart b; at 20s restart c; run 21s; \
          expect consensus c is a:two; expect consensus a b is nothing",
@@ -50,7 +50,7 @@ fn a_restarted_node_gets_only_what_it_has_missed_even_if_all_others_have_restart
 fn others_take_over_from_neighbours_that_crash() {
     for crashed_ms in (1_500..9_000).step_by(500) {
         assert_needs(
-            "catch_up",
+            "offer_missed",
             &format!(
                 "nodes a b c d e f g h; at 100ms isolate e; at 1s broadcast news at a; at {crashed_ms}ms crash d; \
                  at {crashed_ms}ms crash f; at 300s merge; run 315s; expect consensus e is a:news"
@@ -73,10 +73,10 @@ fn the_latest_256_broadcasts_are_caught_up_on() {
 #[test]
 fn a_silent_node_is_asked_for_an_hour_and_again_when_it_reconnects_or_there_is_news() {
     let outage = "nodes a b; at 100ms cut a - b; at 1s broadcast one at a; expect consensus b has a:one";
-    assert_needs("catch_up", &format!("{outage}; at 3590s merge; run 3604s"));
+    assert_needs("offer_missed", &format!("{outage}; at 3590s merge; run 3604s"));
     assert_ends(&format!("{outage}; at 3700s merge; run 3800s"), false);
     for line in ["open a at b", "broadcast two at a"] {
-        assert_needs("catch_up", &format!("{outage}; at 3700s merge; at 3701s {line}; run 3705s"));
+        assert_needs("offer_missed", &format!("{outage}; at 3700s merge; at 3701s {line}; run 3705s"));
     }
 }
 

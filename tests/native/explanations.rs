@@ -35,7 +35,7 @@ const WITHOUT_MISTAKE: &[&str] = &[
     "f-compare-and-set-duplicated",
     "f-session-retry",
     "lesson-retry",
-    "pocket/catch_up",
+    "pocket/offer_missed",
     "l-evicted",
     "l-long-outage",
     "l-relays-crash",

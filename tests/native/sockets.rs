@@ -22,7 +22,7 @@ fn a_broadcast_that_its_source_has_evicted_is_still_missed() {
         "nodes a b c; at 1s isolate c; at 2s broadcast lost at a; at 2s every 10ms broadcast more at b for 400ms; \
          at 4s crash b; at 5s merge",
     ] {
-        assert_violates(&format!("{POCKET}; rules -catch_up; {lines}; run 90s"), &["all_hear"]);
+        assert_violates(&format!("{POCKET}; rules -offer_missed; {lines}; run 90s"), &["all_hear"]);
         assert_arrives(&format!("{POCKET}; {lines}; run 90s"));
     }
 }

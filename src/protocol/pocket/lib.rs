@@ -414,7 +414,8 @@ impl Exhibit for NullSink {
             SearchStart {
                 id: "cut-off",
                 title: "a node that is cut off from both neighbours",
-                script: "nodes a b c d\nspacing 0ms\nrules +catch_up\nat 100ms cut b - c\nat 100ms cut c - d\nrun 100ms",
+                script: "nodes a b c d\nspacing 0ms\nrules +offer_missed\n\
+                         at 100ms cut b - c\nat 100ms cut c - d\nrun 100ms",
                 asks: &["broadcast more"],
                 steps: &[],
                 window_ms: 200,

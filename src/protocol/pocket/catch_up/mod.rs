@@ -1,4 +1,4 @@
-//! Anti-entropy for the rules `join_ring` and `catch_up`: two nodes exchange summaries until neither lacks anything.
+//! Anti-entropy for the rules `join_ring` and `offer_missed`: two nodes exchange summaries until neither lacks anything.
 //!
 //! Periodic exchanges would keep a healthy cluster busy. So a node asks only the peers that it has a reason to doubt:
 //!

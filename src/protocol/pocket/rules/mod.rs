@@ -2,7 +2,6 @@
 //! has one file, and only these files can read its switch.
 
 mod authenticate;
-mod catch_up;
 mod check_acks;
 mod check_at_writer;
 mod clean_up;
@@ -17,6 +16,7 @@ mod join_ring;
 mod keep_first_error;
 mod keep_open;
 mod offer_again;
+mod offer_missed;
 mod probe_silence;
 mod rain_tree;
 mod redundancy;
@@ -70,5 +70,5 @@ rule_set! {
     use resend_unacked;
     use redundancy;
     use clean_up;
-    use offer_again + catch_up + join_ring;
+    use offer_again + offer_missed + join_ring;
 }

@@ -5,7 +5,7 @@ use crate::node::RuleInfo;
 use super::Rules;
 
 pub const CARD: RuleInfo = RuleInfo {
-    id: "catch_up",
+    id: "offer_missed",
     title: "Send a returning node the broadcasts that it has missed",
     source: "Added: anti-entropy with the peers that have failed to answer",
     breaks_without: "A node misses a broadcast for good if it is away for long, or if its neighbours crash.",
@@ -15,6 +15,6 @@ pub const CARD: RuleInfo = RuleInfo {
 impl Rules {
     /// Whether nodes keep an archive. It takes over where repeated offers fail, so it needs their rules too.
     pub(crate) fn catches_up(&self) -> bool {
-        self.catch_up && self.clean_up && self.offer_again
+        self.offer_missed && self.clean_up && self.offer_again
     }
 }
