@@ -64,7 +64,7 @@ export interface Cluster<History> extends Settings {
   readonly running: string[];
   /** For liveness only: the groups of nodes that reach each other. */
   readonly groups: string[][];
-  /** For liveness only: for each running node, those that it has a two-way link to, itself included. */
+  /** For liveness and health: for each running node, those that it has a two-way link to, itself included. */
   readonly reaches: Record<string, string[]>;
   readonly history: History;
 }
@@ -268,6 +268,15 @@ export interface Protocol<State = any, Watched = any, History = any> {
   };
   /** The longest time to converge after the last fault; by default 10,000. */
   convergenceMs?: number;
+  /** Whether the cluster can serve requests. It gets the whole states of the nodes that are neither down nor paused. */
+  health?(
+    states: State[],
+    cluster: Omit<Cluster<History>, 'groups'> & {
+      /** For each running node, those whose messages reach it, itself included. */
+      readonly hears: Record<string, string[]>;
+      readonly inFlight: { from: string; to: string; kind: string }[];
+    },
+  ): { status: 'working' | 'recovering' | 'unavailable' | 'split'; headline: string; why: string; lost?: string };
   /**
    * A sentence for each setting that prevents progress. `majorityMs` and `allMs` are round trips with both disk writes.
    * Over sockets, `dialsMs` has the duration of each dial to the slowest node. All but the last lose their messages.

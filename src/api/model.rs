@@ -17,7 +17,8 @@ use crate::node::{
 use crate::registry::Registry;
 use crate::system_model::{Part, SystemModel};
 use crate::view::{
-    Content, Diagram, Drawing, Exhibit, MessageStyle, NodeView, Pair, Phrase, RoundTrips, RunView, SheetRows, Warning,
+    Assessment, Content, Diagram, Drawing, Exhibit, InFlight, MessageStyle, NodeView, Pair, Phrase, RoundTrips,
+    RunView, SheetRows, Warning,
 };
 
 pub(crate) mod sealed {
@@ -310,6 +311,8 @@ pub trait Presentation: Model {
     fn pair(node: &NodeView<'_, Self>, relation: usize, other: NodeId) -> Pair;
     /// Adds a node's rows of a sheet.
     fn rows(node: &NodeView<'_, Self>, sheet: usize, rows: &mut SheetRows);
+    #[doc(hidden)]
+    fn health(cluster: ClusterView<'_, Self>, in_flight: InFlight<'_>) -> Option<Assessment>;
     /// See [`Exhibit::warnings`].
     fn warnings(rules: &Self::Rules, params: &Self::Params, trips: &RoundTrips) -> Vec<Warning>;
     /// See [`Exhibit::read_request`].
@@ -351,6 +354,9 @@ impl<P: Exhibit> Presentation for P {
     }
     fn rows(node: &NodeView<'_, P>, sheet: usize, rows: &mut SheetRows) {
         (P::sheets()[sheet].rows)(node, rows);
+    }
+    fn health(cluster: ClusterView<'_, P>, in_flight: InFlight<'_>) -> Option<Assessment> {
+        P::health(&cluster, in_flight)
     }
     fn warnings(rules: &P::Rules, params: &P::Params, trips: &RoundTrips) -> Vec<Warning> {
         P::warnings(rules, params, trips)

@@ -37,12 +37,13 @@ pub fn key_frames(scenario: &Scenario, seed: u64, start_frame: usize, layout: &L
     let (columns, left_out) = layout.choose(&candidates, is_used, name_width(&rows))?;
     let screen = layout.screen();
     let mut text = String::new();
-    for key in &keys.frames {
+    for (key, health) in keys.frames.iter().zip(&emphasis.health) {
         let time = write_duration_ms(key.at_ms);
         let differences: Vec<&Difference> = emphasis.differences.iter().filter(|it| it.frame == key.frame).collect();
         let table = table_with_excerpts(&key.rows, &columns, screen, &differences);
         let place = frame_label(key.frame, start_frame);
-        let _ = writeln!(text, "{place}  {time}  {}\n{}{table}", key.mark, screen.paragraph(&key.sentence));
+        let health = health.as_ref().map(|health| screen.paragraph(health)).unwrap_or_default();
+        let _ = writeln!(text, "{place}  {time}  {}\n{}{health}{table}", key.mark, screen.paragraph(&key.sentence));
         text.extend(key.sheets.iter().map(|sheet| changed_rows(sheet, screen) + "\n"));
     }
     if keys.omitted > 0 {

@@ -73,7 +73,7 @@ parts! {
         timers: Vec<Timer>, requests: Vec<Request>, notes: Vec<String>, properties: Vec<Property>, observes: bool,
         starts: Vec<Start>, workload: Workload, proof: Proof, convergence_ms: Option<u32>, members: Members,
         observes_durable: bool, warns: bool, linearizable: Option<Linearizable>, timing: Option<Timing>,
-        wasi: bool, links: Links, parts: Vec<Part>, #[serde(skip)] model: SystemModel,
+        has_health: bool, wasi: bool, links: Links, parts: Vec<Part>, #[serde(skip)] model: SystemModel,
     }
     Part { id: String, count: Option<u8>, requests: Vec<Text>, excluded_faults: Vec<Text> }
     Linearizable {

@@ -3,9 +3,10 @@
 use std::sync::LazyLock;
 
 use consensus_lab_api::loaded::{Gap, Gaps};
-use consensus_lab_api::node::{Answer, AnswerKind, NodeId, Roster, fingerprint_of};
+use consensus_lab_api::node::{Answer, AnswerKind, ClusterView, NodeId, Roster, fingerprint_of};
 use consensus_lab_api::view::{
-    Column, Content, Drawing, Exhibit, MessageShape, MessageStyle, NodeView, Phrase, RoundTrips, Warning,
+    Assessment, Column, Content, Drawing, Exhibit, InFlight, MessageShape, MessageStyle, NodeView, Phrase, RoundTrips,
+    Warning,
 };
 
 use crate::description::Shape;
@@ -87,6 +88,10 @@ impl Exhibit for Plugged {
             Ok(warned) => warned.warnings.iter().map(|text| Warning::Quorum(text.0.clone())).collect(),
             Err(failure) => vec![Warning::Quorum(plugin.fail(failure, "the settings are checked").to_string())],
         }
+    }
+
+    fn health(cluster: &ClusterView<'_, Self>, in_flight: InFlight<'_>) -> Option<Assessment> {
+        crate::health::assess(cluster, in_flight)
     }
 
     fn columns() -> &'static [Column<Self>] {

@@ -19,6 +19,7 @@ mod description;
 mod exhibit;
 mod failure;
 mod guest;
+mod health;
 mod inspector;
 #[cfg(not(target_arch = "wasm32"))]
 mod interpreter;

@@ -432,6 +432,7 @@
       timing: plugin.timing,
       links: plugin.links,
       parts: list(plugin.parts, 'count', (id, part) => ({ id, ...part })),
+      hasHealth: plugin.health === undefined ? undefined : true,
       warns: plugin.warnings !== undefined,
       starts: list(plugin.starts, 'script', (id, start) => ({ id, ...start })),
     };
@@ -439,7 +440,7 @@
 
   const FIELDS = `name title summary source welcome state view rules params init on shapes termOf timers requests watch
     history observe observesDurable invariants liveness columns roles notes starts workload proof convergenceMs members
-    warnings linearizable timing links parts`.split(/\s+/);
+    warnings linearizable timing links parts health`.split(/\s+/);
 
   /** A cluster in which a fresh state is made to see its fields. */
   function sampleCluster() {
@@ -544,6 +545,15 @@
     return found === true ? '{"holds":true}' : stringify(violation(property, found));
   }
 
+  function health({ ctx, running, states, hears, inFlight, history }) {
+    const linked = (node) => hears[node].filter((other) => hears[other].includes(node));
+    const reaches = Object.fromEntries(running.map((node) => [node, linked(node)]));
+    const cluster = { ...ctx, majority: (ctx.nodes.length >> 1) + 1, running, reaches, hears, inFlight };
+    const found = plugin.health(states, { ...cluster, history: history ?? plugin.history ?? {} });
+    if (typeof found?.status !== 'string') throw new TypeError('health must return { status, headline, why }');
+    return found;
+  }
+
   function violation(property, found) {
     if (found === false) return { holds: false };
     if (typeof found === 'string') return { holds: false, why: found };
@@ -564,6 +574,8 @@
       case 'judge':
       case 'sometimes':
         return judge(request);
+      case 'health':
+        return stringify(health(request));
       case 'sources':
         return stringify(sources(request));
       case 'observe':

@@ -202,6 +202,11 @@ macro_rules! export_core {
                 shown(&self.lab.caption(position(since), position(frame)))
             }
 
+            /// How the cluster is at a frame, if its protocol says so.
+            pub fn health(&self, frame: f64) -> Result<JsValue, JsValue> {
+                shown(&self.lab.health(position(frame)))
+            }
+
             /// The key frames that get their own table.
             pub fn tables(&self) -> Vec<u32> {
                 self.lab.tables().into_iter().map(|frame| frame as u32).collect()

@@ -5,6 +5,7 @@ mod aliases;
 mod authoring;
 mod explanations;
 mod figures;
+mod health;
 mod histories;
 mod inputs;
 mod invariants;

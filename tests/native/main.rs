@@ -17,6 +17,8 @@ mod docs;
 mod drawings;
 mod explanations;
 mod golden;
+mod health;
+mod health_experiment;
 mod histories;
 mod itchain_timers;
 mod mistakes;

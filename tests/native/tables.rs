@@ -1,6 +1,7 @@
 //! The tables of "Over time": they stay put, and carry the labels and columns of their headlines.
 
 use consensus_lab::lab::{Caption, Job, Lab, Limits, Progress};
+use consensus_lab::view::HealthStatus;
 
 use crate::captions::played;
 use crate::runs::{in_parallel, scripts};
@@ -10,24 +11,24 @@ use crate::tier::sampled;
 /// A run is followed for this many steps.
 const STEPS_MAX: usize = 600;
 
-fn captions(lab: &mut dyn Lab) -> Vec<Caption> {
+pub fn captions(lab: &mut dyn Lab) -> Vec<Caption> {
     let tables = lab.tables();
     [0].iter().chain(&tables).zip(&tables).map(|(since, frame)| lab.caption(*since, *frame)).collect()
 }
 
-fn run_until(lab: &mut dyn Lab, until_ms: u64) {
+pub fn run_until(lab: &mut dyn Lab, until_ms: u64) {
     while lab.run(Limits { until_ms, events_max: usize::MAX }).expect("it runs") == Progress::Behind {}
 }
 
 /// A cluster that has run for 20 s, and has no end.
-fn live(protocol: &str) -> Box<dyn Lab> {
+pub fn live(protocol: &str) -> Box<dyn Lab> {
     let script = format!("protocol {protocol}\nnodes a b c d e\nspacing 0ms\nnetwork latency=20ms");
     let mut lab = open(&script, Some("1"), false).expect("the script is valid");
     run_until(&mut *lab, 20_000);
     lab
 }
 
-fn act(lab: &mut dyn Lab, line: &str) {
+pub fn act(lab: &mut dyn Lab, line: &str) {
     lab.enqueue(line, None).expect("the action is possible");
     lab.run(Limits { until_ms: 0, events_max: 0 }).expect("it is taken");
 }
@@ -103,8 +104,7 @@ fn a_crash_heads_its_table_at_once_the_recovery_another_and_an_idle_cluster_adds
 
         let recovered_ms = (crash.frame..=lab.status().frames).find_map(|frame| {
             lab.seek(frame, None).expect("the branch exists");
-            let shown = lab.frame(None);
-            shown.properties.iter().all(|it| it.standing == "holds").then_some(shown.time_ms)
+            (lab.health(frame)?.status == HealthStatus::Working).then(|| lab.status().time_ms)
         });
         assert_eq!(recovery.took_ms, recovered_ms.map(|at_ms| at_ms - crash.time_ms), "{protocol}");
         run_until(&mut *lab, 300_000);
@@ -113,7 +113,7 @@ fn a_crash_heads_its_table_at_once_the_recovery_another_and_an_idle_cluster_adds
 }
 
 #[test]
-fn a_fault_that_no_property_notices_has_no_recovery_and_vain_attempts_are_told_once() {
+fn a_fault_that_stops_nothing_has_no_recovery_and_vain_attempts_are_told_once() {
     let mut lab = live("raft");
     act(&mut *lab, "crash follower");
     act(&mut *lab, "write x=1 to leader");
@@ -154,6 +154,29 @@ fn a_branch_keeps_the_tables_before_its_fork_and_a_replay_gets_its_own() {
     lab.seek(frame, Some(0)).expect("the branch exists");
     lab.complete(Job::Strike { frame }).expect("the frame has a scripted action");
     assert_eq!(captions(&mut *lab), captions(&mut *played(&script(""))));
+}
+
+#[test]
+fn a_table_that_would_look_like_the_last_one_is_left_out() {
+    for protocol in ["raft", "watercraft", "itchain", "pocket"] {
+        let mut lab =
+            played(&format!("protocol {protocol}\nnodes a b c d\nat 1s chaos seed=3 every=3s for 90s\nrun 99s"));
+        for pair in lab.tables().windows(2) {
+            let (since, frame) = (pair[0], pair[1]);
+            let caption = lab.caption(since, frame);
+            let is_action = |kind| ["fault", "repair", "action", "failure", "recovered"].contains(&kind);
+            let has_action =
+                lab.marks(0).iter().any(|it| (since + 1..=frame).contains(&it.frame) && is_action(it.kind));
+            let has_new_status = lab.health(frame).is_some_and(|health| health.since_frame > since);
+            lab.seek(frame, None).expect("the branch exists");
+            let is_changed = lab.frame(Some(since)).changed > 0;
+            assert!(
+                is_changed || has_action || caption.has_answer || has_new_status,
+                "{protocol}: {}",
+                caption.paragraph()
+            );
+        }
+    }
 }
 
 #[test]

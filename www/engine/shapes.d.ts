@@ -1126,6 +1126,10 @@ export type Caption = {
    */
   highlight: Highlight | null;
   /**
+   * Whether one of its steps answers a client.
+   */
+  hasAnswer: boolean;
+  /**
    * The sentence of the text that names the property that the headline violates, or empty.
    */
   violates: string;
@@ -1138,7 +1142,7 @@ export type Highlight = {
   /**
    * Its kind.
    */
-  kind: 'fault' | 'recovery' | 'violation';
+  kind: 'fault' | 'recovery' | 'violation' | 'unavailable' | 'split';
   /**
    * The label, such as `Fault: crash`.
    */
@@ -1147,6 +1151,67 @@ export type Highlight = {
    * How long a recovery took, in milliseconds.
    */
   tookMs: number | null;
+  /**
+   * Whether confirmed data was lost before a recovery.
+   */
+  isDataLost: boolean;
+};
+
+/**
+ * Whether the cluster can serve requests at a frame, and why.
+ */
+export type Health = {
+  /**
+   * What a client can expect.
+   */
+  status: HealthStatus;
+  /**
+   * A few words, without a full stop.
+   */
+  headline: string;
+  /**
+   * The reason, what is lost, and what would help.
+   */
+  text: string;
+  /**
+   * When this status began, in milliseconds.
+   */
+  sinceMs: number;
+  /**
+   * The frame at which it began.
+   */
+  sinceFrame: number;
+  /**
+   * Whether it is recovering only in that it has not begun to work yet.
+   */
+  isStarting: boolean;
+  /**
+   * The first of the repairs that would help.
+   */
+  remedy: Remedy | null;
+};
+
+/**
+ * What a client can expect if no fault is added and none is repaired.
+ */
+export type HealthStatus = 'working' | 'recovering' | 'unavailable' | 'split';
+
+/**
+ * A repair that the user can make.
+ */
+export type Remedy = {
+  /**
+   * Its kind.
+   */
+  kind: 'restart' | 'resume' | 'heal';
+  /**
+   * The name of its node; empty for the network.
+   */
+  node: string;
+  /**
+   * The action in script syntax.
+   */
+  line: string;
 };
 
 /**

@@ -15,7 +15,8 @@ use crate::node::{
 };
 use crate::system_model::Part;
 use crate::view::{
-    Content, Diagram, Drawing, Exhibit, MessageStyle, NodeView, Pair, Phrase, RoundTrips, RunView, SheetRows, Warning,
+    Assessment, Content, Diagram, Drawing, Exhibit, InFlight, MessageStyle, NodeView, Pair, Phrase, RoundTrips,
+    RunView, SheetRows, Warning,
 };
 
 pub(super) struct Adapter<P>(pub PhantomData<fn() -> P>);
@@ -171,6 +172,9 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     }
     fn rows(&self, node: &NodeView<'_, Erased>, sheet: usize, rows: &mut SheetRows) {
         <P as Presentation>::rows(&node_view(node), sheet, rows);
+    }
+    fn health(&self, cluster: ClusterView<'_, Erased>, in_flight: InFlight<'_>) -> Option<Assessment> {
+        P::health(&cluster_view(cluster), in_flight)
     }
     fn warnings(&self, switches: &Rules, params: &Value, trips: &RoundTrips) -> Vec<Warning> {
         P::warnings(rules::<P>(switches), params.get::<P, _>(), trips)

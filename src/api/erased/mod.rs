@@ -22,7 +22,8 @@ use crate::node::{
 use crate::registry::Registry;
 use crate::system_model::{Part, SystemModel};
 use crate::view::{
-    Content, Diagram, Drawing, Exhibit, MessageStyle, NodeView, Pair, Phrase, RoundTrips, RunView, SheetRows, Warning,
+    Assessment, Content, Diagram, Drawing, Exhibit, InFlight, MessageStyle, NodeView, Pair, Phrase, RoundTrips,
+    RunView, SheetRows, Warning,
 };
 
 pub(crate) use convert::write_call;
@@ -81,6 +82,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn diagrams(&self, run: &RunView<'_, Erased>) -> Vec<Diagram>;
     fn pair(&self, node: &NodeView<'_, Erased>, relation: usize, other: NodeId) -> Pair;
     fn rows(&self, node: &NodeView<'_, Erased>, sheet: usize, rows: &mut SheetRows);
+    fn health(&self, cluster: ClusterView<'_, Erased>, in_flight: InFlight<'_>) -> Option<Assessment>;
     fn warnings(&self, rules: &Rules, params: &Value, trips: &RoundTrips) -> Vec<Warning>;
     fn read_request(&self, words: &[&str], roster: &Roster) -> Result<Value, String>;
     fn narrate(&self, note: &Value, state: Option<&Memory>, roster: &Roster) -> Option<Phrase>;
@@ -248,6 +250,9 @@ impl Presentation for Erased {
     }
     fn rows(node: &NodeView<'_, Self>, sheet: usize, rows: &mut SheetRows) {
         node.state.protocol().rows(node, sheet, rows);
+    }
+    fn health(cluster: ClusterView<'_, Self>, in_flight: InFlight<'_>) -> Option<Assessment> {
+        cluster.seen.protocol().health(cluster, in_flight)
     }
     fn warnings(rules: &Rules, params: &Value, trips: &RoundTrips) -> Vec<Warning> {
         params.protocol().warnings(rules, params, trips)

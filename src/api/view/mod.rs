@@ -8,6 +8,7 @@ mod compat;
 mod diagram;
 mod domain;
 mod frame;
+mod health;
 mod phrase;
 mod role;
 mod sheet;
@@ -23,7 +24,7 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use crate::model::Model;
-use crate::node::{NodeId, Protocol, Roster};
+use crate::node::{ClusterView, NodeId, Protocol, Roster};
 
 pub use appearance::{
     Appearance, CellKind, ColumnStyle, Drawing, MessageShape, MessageStyle, RowDrawings, SequenceEntry,
@@ -35,6 +36,8 @@ pub use frame::{
     Frame, Grid, GridNode, GridPair, ItemInfo, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark, MomentCell,
     Outcome, Param, Preset, PropertyStanding, Reason, Row, Rule, Setup, SheetInfo, StoryLine, Timer, VerdictInfo,
 };
+#[doc(hidden)]
+pub use health::{Assessment, HealthStatus, InFlight};
 pub use phrase::{Arg, Phrase, ToArg, Voice, count_of, list_of, say};
 pub use role::RoleInfo;
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
@@ -308,6 +311,13 @@ pub trait Exhibit: Protocol {
             return Vec::new();
         }
         Self::hindrances(rules, params, trips.quorum(trips.nodes() / 2 + 1)).into_iter().map(Warning::Quorum).collect()
+    }
+
+    /// Whether the cluster can serve requests; always `None` if the protocol does not say. It is asked whenever the
+    /// properties are checked, and after each key note.
+    #[doc(hidden)]
+    fn health(_cluster: &ClusterView<'_, Self>, _in_flight: InFlight<'_>) -> Option<Assessment> {
+        None
     }
 
     /// The values of the column `role` that an action can name as its target.

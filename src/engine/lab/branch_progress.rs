@@ -48,11 +48,11 @@ impl<P: Presentation> BranchProgress<P> {
             let previous_ms = timeline.entry(frame - 1).map_or(0, |entry| entry.at_ms);
             let has_ended = scenario.run_ms.is_some_and(|ms| (previous_ms..here.world().now_ms()).contains(&ms));
             if has_ended || self.judge.fails_at(frame - 1) {
-                self.tables.flush();
+                self.tables.flush(timeline);
             }
             self.tables.see(scenario, timeline, here);
             if self.judge.fails_at(frame) {
-                self.tables.flush();
+                self.tables.flush(timeline);
             }
         }
     }
@@ -79,12 +79,13 @@ impl<P: Presentation> BranchProgress<P> {
     }
 
     /// Ends the run and decides all expectations, provided that every frame has been evaluated.
-    pub fn close(&mut self, here: &Cursor<P>, is_end_of_script: bool) {
+    pub fn close(&mut self, timeline: &Timeline<P>, is_end_of_script: bool) {
+        let here = timeline.here();
         if self.judged == here.position().frame {
             self.judge.close(here);
             // A run that is continued after the end of its script is closed again and again.
             if is_end_of_script {
-                self.tables.flush();
+                self.tables.flush(timeline);
             }
         }
     }

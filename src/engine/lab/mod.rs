@@ -12,6 +12,7 @@ mod compat;
 mod difference;
 mod drawings;
 pub mod frame;
+mod health;
 pub mod itf;
 mod job;
 pub(crate) mod key_frames;
@@ -61,6 +62,8 @@ pub use caption::Caption;
 pub use caption::Highlight;
 #[doc(hidden)]
 pub use caption::statement as caption_statement;
+#[doc(hidden)]
+pub use health::{Health, Remedy};
 pub use job::{Difference, Found, Job};
 pub use key_frames::MarkLabel;
 pub use moment::{BareNumber, Moment};
@@ -169,6 +172,12 @@ pub trait Lab {
     /// are only appended.
     fn tables(&self) -> Vec<usize> {
         tables::of_marks(&self.marks(0))
+    }
+
+    /// How the cluster is at a frame of the current branch, if its protocol says so.
+    #[doc(hidden)]
+    fn health(&self, _frame: usize) -> Option<Health> {
+        None
     }
 
     /// The frame of the failure that the current branch is about.

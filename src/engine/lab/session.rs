@@ -228,7 +228,7 @@ impl<P: Presentation> Session<P> {
                     return Ok(Progress::Waiting);
                 }
                 if let Some(run_ms) = self.scenario.run_ms.filter(|run_ms| limits.until_ms >= *run_ms) {
-                    self.progress[end.branch].close(self.timeline.here(), self.timeline.world().now_ms() <= run_ms);
+                    self.progress[end.branch].close(&self.timeline, self.timeline.world().now_ms() <= run_ms);
                 }
                 return Ok(progress);
             }

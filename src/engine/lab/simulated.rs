@@ -11,7 +11,7 @@ use super::listing::{compare, fill_sheet};
 use super::session::{Limits, Progress, Session};
 use super::stored::BareTable;
 use super::words::{explain, mark_word};
-use super::{Caption, Explainer, Found, Job, Lab, MarkLabel, Unit, VERSION, WorkerCommand};
+use super::{Caption, Explainer, Found, Health, Job, Lab, MarkLabel, Unit, VERSION, WorkerCommand};
 use super::{caption, frame, messages, node_id};
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
@@ -408,12 +408,13 @@ impl Lab for SimulatedLab {
                 caption.columns = self.changed_columns(since, frame);
             }
         }
+        caption.has_answer = self.session.progress[branch].tables.has_answer(since, frame);
         // A caption that covers both a fault and the recovery from it is about the recovery.
         let after = lead.filter(|_| caption.highlight.is_some()).map_or(since, |lead| lead.frame);
-        if let Some(took_ms) = self.session.progress[branch].tables.outages.recovery_ms(after, frame)
-            && caption.highlight.as_ref().is_none_or(|it| it.kind == "fault")
+        if let Some(highlight) = self.session.progress[branch].tables.health.highlight(after, frame)
+            && caption.highlight.as_ref().is_none_or(|it| it.kind == "fault" && highlight.kind == "recovery")
         {
-            caption.highlight = Some(caption::Highlight::recovery(took_ms));
+            caption.highlight = Some(highlight.clone());
         }
         self.session.timeline.seek(shown);
         caption
@@ -427,6 +428,10 @@ impl Lab for SimulatedLab {
             }
         }
         frames
+    }
+
+    fn health(&self, frame: usize) -> Option<Health> {
+        self.session.progress[self.session.timeline.position().branch].tables.health.at(frame).cloned()
     }
 
     fn main_failure(&self) -> Option<usize> {

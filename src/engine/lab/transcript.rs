@@ -5,13 +5,14 @@ use super::caption;
 pub use super::difference::Difference;
 use super::difference::differences;
 use super::frame::{Contents, contents, rows};
+use super::health::HealthLog;
 use super::key_frames::{self, failed_assertions};
 use super::listing::{Filled, compare, fill_sheet};
 use super::words::mark_word;
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::scenario::{Diagnostic, Played, Scenario, play};
-use crate::timeline::KeyKind;
+use crate::timeline::{Key, KeyKind, Position, Timeline};
 use crate::view::{Listing, Row};
 
 /// The key frames of a run.
@@ -69,7 +70,7 @@ pub struct NoteLine {
 /// # Errors
 /// The scenario cannot be played.
 pub fn key_frames(scenario: &Scenario, seed: u64, limit: usize) -> Result<KeyFrames, Diagnostic> {
-    key_frames_with_emphasis(scenario, seed, limit).map(|(keys, _)| keys)
+    transcribe(scenario, seed, limit, false).map(|(keys, _)| keys)
 }
 
 /// What a terminal needs to lay out key frames.
@@ -79,9 +80,11 @@ pub struct Emphasis {
     pub differences: Vec<Difference>,
     /// The id of the main column of each headline that declares one.
     pub columns: Vec<&'static str>,
+    /// For each key frame, the cluster's health as a paragraph if it has changed.
+    pub health: Vec<Option<String>>,
 }
 
-/// As [`key_frames`], with what to emphasise.
+/// As [`key_frames`], with what to emphasise, and with each frame at which the status of the health changes.
 ///
 /// # Errors
 /// The scenario cannot be played.
@@ -91,16 +94,27 @@ pub fn key_frames_with_emphasis(
     seed: u64,
     limit: usize,
 ) -> Result<(KeyFrames, Emphasis), Diagnostic> {
+    transcribe(scenario, seed, limit, true)
+}
+
+fn transcribe(
+    scenario: &Scenario,
+    seed: u64,
+    limit: usize,
+    has_health: bool,
+) -> Result<(KeyFrames, Emphasis), Diagnostic> {
     let Played { mut timeline, outcome, .. } = play::<Erased>(scenario, seed)?;
     let failed = failed_assertions("", scenario, &outcome, &timeline);
-    let keys = key_frames::KeyFrames { timeline: &timeline, failed: &failed }.all().into_owned();
+    let mut keys = key_frames::KeyFrames { timeline: &timeline, failed: &failed }.all().into_owned();
+    let health = if has_health { follow_health(scenario, &timeline, &mut keys, limit) } else { HealthLog::default() };
     let (mut was, mut since) = (Contents::default(), 0);
     let mut sheets_were: Vec<_> = scenario.info()?.sheets.iter().map(|sheet| (sheet, Filled::default())).collect();
     let mut frames = Vec::new();
-    let mut emphasis = Emphasis { differences: Vec::new(), columns: Vec::new() };
+    let mut emphasis = Emphasis { differences: Vec::new(), columns: Vec::new(), health: Vec::new() };
     for key in keys.iter().take(limit) {
         let caption = caption::of_run(&mut timeline, &failed, since, key.frame);
         emphasis.columns.extend(caption.columns.first());
+        emphasis.health.push(health_paragraph(&health, since, key.frame));
         let world = timeline.world();
         let mut sheets = Vec::new();
         for (index, (sheet, was)) in sheets_were.iter_mut().enumerate() {
@@ -129,6 +143,30 @@ pub fn key_frames_with_emphasis(
     }
     let columns = scenario.info()?.columns.iter().map(|column| column.title.to_owned()).collect();
     Ok((KeyFrames { columns, omitted: keys.len() - frames.len(), frames }, emphasis))
+}
+
+/// The health of a run for its first `limit` key frames, to which it adds each change of status.
+fn follow_health(scenario: &Scenario, timeline: &Timeline<Erased>, keys: &mut Vec<Key>, limit: usize) -> HealthLog {
+    let mut log = HealthLog::default();
+    let Ok(mut cursor) = timeline.cursor(Position { frame: 0, ..timeline.position() }) else { return log };
+    for frame in 1..=keys.get(limit).map_or(timeline.branch().last(), |key| key.frame) {
+        timeline.move_cursor(&mut cursor, frame);
+        if log.see(scenario, &cursor).is_some()
+            // The actions of one moment share the key frame of the last one.
+            && timeline.entry(frame).is_some_and(|entry| entry.line.is_none())
+            && let Err(place) = keys.binary_search_by_key(&frame, |key| key.frame)
+        {
+            let node = cursor.step().and_then(|step| step.node);
+            keys.insert(place, Key { frame, at_ms: cursor.world().now_ms(), kind: KeyKind::News, node });
+        }
+    }
+    log
+}
+
+fn health_paragraph(log: &HealthLog, since: usize, frame: usize) -> Option<String> {
+    let health = log.at(frame).filter(|now| !now.is_starting && log.at(since) != Some(now))?;
+    let label = log.highlight(since, frame).map_or(health.status.title(), |highlight| &highlight.text);
+    Some(format!("{label}: {}. {}", health.headline, health.text))
 }
 
 /// The first `limit` notes and answers of a scenario.

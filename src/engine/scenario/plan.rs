@@ -234,6 +234,11 @@ impl Scenario {
         roster.len() < self.networks.iter().map(Vec::len).sum()
     }
 
+    /// A time by which the `nodes` line has started all that it starts by itself.
+    pub(crate) fn started_ms(&self) -> u64 {
+        self.spacing_ms.saturating_mul(self.networks.iter().flatten().count() as u64)
+    }
+
     /// The fix that the verdict names, if any.
     pub fn fix(&self) -> Option<&Fix> {
         self.verdict.as_ref().and_then(Verdict::fix)

@@ -166,6 +166,60 @@ function init(ctx, disk) {
   return s;
 }
 
+const judged = (status, headline, why) => ({ status, headline, why });
+const listed = (nodes) => nodes.join(', ').replace(/, (?=[^,]*$)/, ' and ');
+
+/** Those of the waiting nodes that will neither decide by themselves nor hear from a node that does. */
+function blockedAmong(waiting, stateOf, { nodes, running, reaches, hears, rules, params }) {
+  const hasRecovered = (node) => recovers({ rules, params }, stateOf(node));
+  const hasReported = (node, other) =>
+    stateOf(node).recovered[other] || (reaches[node].includes(other) && hasRecovered(other));
+  const announces = (node) =>
+    stateOf(node).phase ||
+    (params.phases === 3 && waiting.includes(node) && !stateOf(node).hasRestarted) ||
+    (hasRecovered(node) && nodes.every((other) => hasReported(node, other)));
+  let blocked = waiting.filter((node) => rules.never_alone && !hears[node].some(announces));
+  // A node that has not voted answers too, by aborting.
+  const answers = (node) => !blocked.includes(node) && (rules.ask_peers || node === nodes[0]);
+  for (const _round of running) blocked = blocked.filter((node) => !reaches[node].some(answers));
+  return blocked;
+}
+
+function health(states, cluster) {
+  const { nodes, running, reaches, inFlight } = cluster;
+  const [coordinator] = nodes;
+  const stateOf = (node) => states[running.indexOf(node)];
+  const gets = (node, kind) => inFlight.some((it) => it.to === node && it.kind === kind);
+  const outcomes = [...new Set(states.filter(isDecided).map((s) => s.status))];
+  if (outcomes.length > 1) return judged('split', 'The nodes disagree', 'Some have committed, and others have aborted');
+  const votesYes = (node) =>
+    isUncertain(stateOf(node)) || (stateOf(node).status === 'working' && gets(node, 'Prepare'));
+  const waiting = running.filter((node) => votesYes(node) && !gets(node, 'Decision'));
+  const blocked = blockedAmong(waiting, stateOf, cluster);
+  if (blocked.length > 0) {
+    const why = `After voting yes, ${listed(blocked)} may not decide alone, and can ask nobody who knows the outcome`;
+    return judged('unavailable', 'The transaction is blocked', why);
+  }
+  const missing = nodes.filter((node) => !reaches[coordinator]?.includes(node));
+  if (waiting.length > 0 && (missing.length > 0 || !stateOf(coordinator).phase))
+    return judged(
+      'recovering',
+      'The outcome is delayed',
+      `${listed(waiting)} will learn it, if need be after a timeout`,
+    );
+  if (outcomes.length > 0 || running.some((node) => gets(node, 'Decision')))
+    return judged('working', `The transaction is ${outcomes[0] ?? 'decided'}`, 'No running node is blocked');
+  if (missing.includes(coordinator))
+    return judged('unavailable', 'The transaction cannot begin', `Its coordinator ${coordinator} is not running`);
+  if (missing.length > 0)
+    return judged(
+      'working',
+      'The transaction can only abort',
+      `${coordinator} cannot get a vote from ${listed(missing)}`,
+    );
+  return judged('working', 'The transaction can be decided', `The coordinator ${coordinator} reaches every node`);
+}
+
 /** How long a socket takes to open. After a failed dial, the next one waits until the coordinator asks again. */
 function openingMs(dialsMs, timeoutMs) {
   let elapsedMs = 0;
@@ -316,6 +370,7 @@ export default {
       },
     },
   },
+  health,
   convergenceMs: 60_000,
   warnings({ rules, params, allMs, dialsMs }) {
     const waitMs = params.timeout * (rules.grow_waits ? STRETCH_MAX : 1);

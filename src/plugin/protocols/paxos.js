@@ -183,6 +183,31 @@ const invariants = {
   },
 };
 
+const judged = (status, headline, why) => ({ status, headline, why });
+const listed = (nodes) => nodes.join(', ').replace(/, (?=[^,]*$)/, ' and ');
+
+function health(states, { running, reaches, majority, inFlight }) {
+  const learners = running.filter((_, index) => states[index].chosen !== null);
+  const values = [...new Set(states.map((s) => s.chosen))].filter((value) => value !== null);
+  if (values.length > 1) return judged('split', 'The nodes disagree', `They have learned ${listed(values)}`);
+  if (values.length > 0) return judged('working', `${values[0]} is chosen`, `It is known to ${listed(learners)}`);
+  if (running.some((node) => reaches[node].length >= majority))
+    return judged('working', 'A value can be chosen', 'A proposer can reach a majority');
+  const senders = (kind, node) => inFlight.filter((it) => it.kind === kind && it.to === node).map((it) => it.from);
+  const willLearn = ({ round }, index) => {
+    const node = running[index];
+    if (senders('Chosen', node).length > 0) return true;
+    if (round?.phase !== 'accept') return false;
+    const asked = reaches[node].filter((other) => senders('Accept', other).includes(node));
+    return new Set([...round.votes, ...senders('Accepted', node), ...asked]).size >= majority;
+  };
+  if (states.some(willLearn))
+    return judged('recovering', 'The last ballot can succeed', 'The messages that it needs are already in flight');
+  const few = `only ${listed(running)} ${running.length === 1 ? 'is' : 'are'} running`;
+  const why = running.length < majority ? few : 'the cut links leave no group that large';
+  return judged('unavailable', 'No ballot can succeed', `A majority is ${majority}, and ${why}`);
+}
+
 // Scripts for the states from which searches start.
 const PROPOSED = 'nodes a b c\nspacing 0ms\nnetwork latency=10ms\nat 0ms propose x at a\n';
 const UNPREPARED = `at 1ms drop Prepare a -> c\nat 15ms delay Promise b -> a by 300ms\nat 99ms propose y at c
@@ -260,6 +285,7 @@ export default {
       },
     },
   },
+  health,
   convergenceMs: 30_000,
   warnings({ rules, params, majorityMs }) {
     const waitMs = (2 * params.retry) << (rules.grow_waits ? DOUBLINGS_MAX : 0);

@@ -387,6 +387,58 @@ const liveness = {
   },
 };
 
+const judged = (status, headline, why) => ({ status, headline, why });
+const listed = (nodes) => nodes.join(', ').replace(/, (?=[^,]*$)/, ' and ');
+
+/** The replicas that will leave the view of a primary: they miss its heartbeats, or hear of a later view. */
+function leaversOf(primary, intact, stateOf, { running, hears }) {
+  const isAhead = (node) => stateOf(node).view > stateOf(primary).view;
+  let leavers = running.filter(
+    (node) =>
+      isAhead(node) || (intact.includes(node) && !hears[node].includes(primary) && stateOf(node).role !== 'primary'),
+  );
+  for (const _round of running) leavers = intact.filter((node) => hears[node].some((it) => leavers.includes(it)));
+  return leavers.includes(primary) ? intact : leavers;
+}
+
+/** Whether a restarted replica gets the answers of a majority with a primary, counting those that are already sent. */
+function willRecover(node, stateOf, { reaches, inFlight, majority }) {
+  const { reports } = stateOf(node);
+  const sent = inFlight.filter(({ to, kind }) => to === node && kind === 'RecoveryResponse').map(({ from }) => from);
+  const coming = [...sent, ...reaches[node].filter((other) => isNormal(stateOf(other)))];
+  const hasLog = reports.some(({ log }) => log) || coming.some((other) => stateOf(other)?.role !== 'backup');
+  return hasLog && new Set([...reports.map(({ from }) => from), ...coming]).size >= majority;
+}
+
+function health(states, cluster) {
+  const { running, reaches, hears, majority } = cluster;
+  const stateOf = (node) => states[running.indexOf(node)];
+  const intact = running.filter((node) => stateOf(node).role !== 'recovering' || willRecover(node, stateOf, cluster));
+  const isMajority = (nodes, among) => nodes.filter((node) => among.includes(node)).length >= majority;
+  const primaries = intact.filter((node) => stateOf(node).role === 'primary');
+  const followersOf = (node) => intact.filter((other) => stateOf(other).view <= stateOf(node).view);
+  const primary = primaries.find((node) => isMajority(reaches[node], followersOf(node)));
+  if (primary) return judged('working', `${primary} is the primary`, `${primary} reaches a majority, so writes commit`);
+  const canChangeView = (nodes) => {
+    const reporters = nodes.filter((node) => isMajority(hears[node], nodes));
+    return nodes.some((node) => isMajority(hears[node], reporters) && isMajority(reaches[node], nodes));
+  };
+  const stopped = (why) => judged('unavailable', 'No write can commit', why);
+  if (canChangeView(intact)) {
+    const holder = primaries.find((node) => !canChangeView(leaversOf(node, intact, stateOf, cluster)));
+    if (holder) return stopped(`${holder} gets too few answers, but its heartbeats prevent a view change`);
+    return judged(
+      'recovering',
+      'A new view is needed',
+      'No primary has a majority, but a majority can change the view',
+    );
+  }
+  if (intact.length >= majority)
+    return stopped(`A majority is ${majority}, and the cut links leave no group that large`);
+  const few = intact.length === 0 ? 'no running replica' : `only ${listed(intact)}`;
+  return stopped(`A majority is ${majority}, even to recover a restarted replica, and ${few} can offer a log`);
+}
+
 /** The script of a start state. Its timers are too long to fire by themselves. */
 const script = (...lines) =>
   ['nodes a b c', 'spacing 0ms', 'network latency=10ms', 'params heartbeat=1min timeout=5min', ...lines].join('\n');
@@ -492,6 +544,7 @@ export default {
   invariants,
   linearizable: { model: 'register', initial: 'nothing' },
   liveness,
+  health,
   convergenceMs: 20_000,
   warnings({ rules, params, majorityMs }) {
     const waitMs = params.timeout << (rules.grow_waits ? DOUBLINGS_MAX : 0);

@@ -23,6 +23,7 @@ mod byzantine;
 mod compat;
 mod diagrams;
 mod explain;
+mod health;
 mod ledger;
 mod message;
 mod narration;
@@ -286,6 +287,10 @@ impl Exhibit for ItChain {
 
     fn patience_ms(params: &Params) -> u64 {
         properties::settle_ms(params)
+    }
+
+    fn health(cluster: &node::ClusterView<'_, Self>, _: view::InFlight<'_>) -> Option<view::Assessment> {
+        Some(health::assess(cluster))
     }
 
     fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {

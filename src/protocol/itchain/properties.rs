@@ -10,7 +10,7 @@ use super::agreement::consensus::are_enough;
 use super::agreement::membership::is_majority;
 use super::ledger::block::Block;
 use super::ledger::chain::Chain;
-use super::ledger::members::removal_of;
+use super::ledger::members::{has_transactions, removal_of};
 use super::ledger::network::Founders;
 use super::ledger::transaction::{Call, Transaction, TransactionId};
 use super::message::{Request, Term};
@@ -177,6 +177,14 @@ impl Observer {
             }
             Observation::Asked { request, .. } => self.asked = call_of(request),
         }
+    }
+
+    /// Whether every node that had the latest block of a chain with transactions has since started without it.
+    pub(crate) fn has_lost_block(&self) -> bool {
+        self.longest.iter().any(|Sighting { chain, .. }| {
+            let has_it = |last: &Sighting| last.chain.len() >= chain.len() && agree(&last.chain, chain) == Some(true);
+            !self.chains.values().any(has_it) && chain.iter().any(|block| has_transactions(block))
+        })
     }
 
     fn acknowledge(&mut self, transaction: Transaction) {

@@ -23,6 +23,7 @@ mod diagrams;
 #[doc(hidden)]
 pub mod error;
 mod explain;
+mod health;
 mod limits;
 mod narration;
 #[doc(hidden)]
@@ -104,6 +105,10 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
 
     fn gaps(params: &ParamsOf<P>) -> Option<consensus_lab_api::loaded::Gaps> {
         P::gaps(&params.inner)
+    }
+
+    fn health(cluster: &node::ClusterView<'_, Self>, in_flight: view::InFlight<'_>) -> Option<view::Assessment> {
+        health::assess(cluster, in_flight)
     }
 
     fn hindrances(rules: &RulesOf<P>, params: &ParamsOf<P>, pace: Pace) -> Vec<String> {

@@ -160,7 +160,7 @@ fn look<P: Protocol>(property: &Property<P>, cluster: &ClusterView<'_, Socketed<
     finding
 }
 
-fn inner_view<'a, P: Protocol>(cluster: &ClusterView<'a, Socketed<P>>) -> ClusterView<'a, P> {
+pub fn inner_view<'a, P: Protocol>(cluster: &ClusterView<'a, Socketed<P>>) -> ClusterView<'a, P> {
     ClusterView {
         running: cluster.running.iter().map(|(node, state)| (*node, &state.inner)).collect(),
         reaches: cluster.reaches,

@@ -53,6 +53,7 @@ mod clients;
 mod compat;
 mod elections;
 mod explain;
+mod health;
 mod members;
 mod message;
 mod narration;
@@ -269,6 +270,10 @@ impl Exhibit for Raft {
 
     fn patience_ms(params: &Params) -> u64 {
         params.convergence_timeout_ms()
+    }
+
+    fn health(cluster: &node::ClusterView<'_, Self>, in_flight: view::InFlight<'_>) -> Option<view::Assessment> {
+        Some(health::assess(cluster, in_flight))
     }
 
     fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {

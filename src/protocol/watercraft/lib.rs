@@ -28,6 +28,7 @@ mod compat;
 mod dispatch;
 mod explain;
 mod group;
+mod health;
 mod hosts;
 mod message;
 mod narration;
@@ -194,6 +195,10 @@ impl Exhibit for WaterCraft {
 
     fn patience_ms(params: &Params) -> u64 {
         properties::settle_ms(params)
+    }
+
+    fn health(cluster: &node::ClusterView<'_, Self>, _: view::InFlight<'_>) -> Option<view::Assessment> {
+        Some(health::assess(cluster))
     }
 
     fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {

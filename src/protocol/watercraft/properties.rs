@@ -16,6 +16,7 @@ use super::params::Params;
 use super::state::{Role, State};
 use super::users::held::Held;
 use super::versions::undone::Changes;
+use super::versions::vanished::Vanished;
 
 /// The number of STEPs to converge after one fault. Measured: losing the host takes up to 5, and healing a partition up
 /// to 7, because redialling runs every 5. For several hosts in a row, see [`size_allowance_ms`].
@@ -112,6 +113,8 @@ pub struct Met {
     /// The first key that a running node lost.
     lost_key: Option<(NodeId, String)>,
     pub(crate) changes: Changes,
+    #[serde(skip)]
+    pub(crate) vanished: Vanished,
 }
 
 impl Met {
@@ -136,7 +139,8 @@ impl Met {
     pub(crate) fn forget_register(&mut self, node: NodeId) {
         self.changes.end(node);
         if let Some(register) = self.registers.get_mut(node.index()) {
-            *register = Held::default();
+            let stopped = std::mem::take(register);
+            self.vanished.add(&stopped, &self.registers, &self.changes);
         }
     }
 
@@ -154,6 +158,7 @@ impl Met {
             self.lost_key = lost.map(|key| (node, key));
         }
         before.digest = register.digest();
+        self.vanished.forget_found(register, &self.changes);
     }
 
     /// The representative of a node's network.

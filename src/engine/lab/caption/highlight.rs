@@ -1,9 +1,10 @@
-//! The label that heads a table with a fault, a recovery or a violation.
+//! The label that heads a table with a fault, a change of health or a violation.
 
 use serde::Serialize;
 
 use super::clock;
 use crate::erased::Erased;
+use crate::view::HealthStatus;
 use crate::world::{Action, Intervention};
 
 /// What sets a table apart from ordinary ones.
@@ -13,30 +14,48 @@ use crate::world::{Action, Intervention};
 #[non_exhaustive]
 pub struct Highlight {
     /// Its kind.
-    #[cfg_attr(feature = "typescript", ts(type = "'fault' | 'recovery' | 'violation'"))]
+    #[cfg_attr(feature = "typescript", ts(type = "'fault' | 'recovery' | 'violation' | 'unavailable' | 'split'"))]
     pub kind: &'static str,
     /// The label, such as `Fault: crash`.
     pub text: String,
     /// How long a recovery took, in milliseconds.
     pub took_ms: Option<f64>,
+    /// Whether confirmed data was lost before a recovery.
+    pub is_data_lost: bool,
 }
 
 impl Highlight {
     pub(super) fn fault(name: &str) -> Self {
-        Self { kind: "fault", text: format!("Fault: {name}"), took_ms: None }
+        Self { kind: "fault", text: format!("Fault: {name}"), took_ms: None, is_data_lost: false }
     }
 
     pub(super) fn violation(text: &str) -> Self {
-        Self { kind: "violation", text: text.to_owned(), took_ms: None }
+        Self { kind: "violation", text: text.to_owned(), took_ms: None, is_data_lost: false }
     }
 
-    pub(crate) fn recovery(took_ms: u64) -> Self {
+    /// `None` unless the status needs a repair.
+    pub(crate) fn of_status(status: HealthStatus) -> Option<Self> {
+        let kind = match status {
+            HealthStatus::Unavailable => "unavailable",
+            HealthStatus::Split => "split",
+            HealthStatus::Working | HealthStatus::Recovering => return None,
+        };
+        Some(Self { kind, text: status.title().to_owned(), took_ms: None, is_data_lost: false })
+    }
+
+    pub(crate) fn recovery(took_ms: u64, is_data_lost: bool) -> Self {
         let time = match took_ms {
             0..1_000 => format!("{took_ms} ms"),
             1_000..60_000 => format!("{}.{} s", (took_ms + 50) / 1_000, (took_ms + 50) % 1_000 / 100),
             _ => clock(took_ms),
         };
-        Self { kind: "recovery", text: format!("Recovered in {time}"), took_ms: Some(took_ms as f64) }
+        let loss = if is_data_lost { ", data lost" } else { "" };
+        Self {
+            kind: "recovery",
+            text: format!("Recovered in {time}{loss}"),
+            took_ms: Some(took_ms as f64),
+            is_data_lost,
+        }
     }
 
     /// `None` if the action is no fault. `disk_ms` is the latency of the disks that have none of their own.

@@ -69,6 +69,9 @@ pub struct Caption {
     /// The label of its table, unless that is an ordinary one.
     #[doc(hidden)]
     pub highlight: Option<Highlight>,
+    /// Whether one of its steps answers a client.
+    #[doc(hidden)]
+    pub has_answer: bool,
     /// The sentence of the text that names the property that the headline violates, or empty.
     #[doc(hidden)]
     pub violates: String,

@@ -4,13 +4,14 @@
 //! for them costs nothing. A fault, a repair or a failure gets a table at once. Other news comes in bursts, such as an
 //! election, and a burst gets one table when the cluster has come to rest. That is read from the messages in flight and
 //! not from a clock, so it holds at any latency, and in a cluster that never takes another step.
+//! A burst that changes no cell gets no table, unless it has an action, an answer or a change of health.
 
 mod news;
-mod outages;
 mod traces;
+mod visible;
 
 use self::news::{News, Tier, is_at_rest};
-use self::outages::Outages;
+use super::health::HealthLog;
 use crate::model::Presentation;
 use crate::scenario::Scenario;
 use crate::timeline::{Cursor, Timeline};
@@ -20,8 +21,8 @@ pub(super) use traces::of_marks;
 /// A cluster that never comes to rest ends its burst after this long without news, or else at this length.
 const PAUSE_MS_MAX: u64 = 1_500;
 const BURST_MS_MAX: u64 = 5_000;
-/// A reader is waiting for the recovery, so its table waits only this long for the rest.
-const AFTER_RECOVERY_MS_MAX: u64 = 1_000;
+/// A reader is waiting for a change of health, so its table waits only this long for the rest.
+const AFTER_LABEL_MS_MAX: u64 = 1_000;
 /// What leads up to a turning point gets its own table if it takes long enough to be watched.
 const LEAD_UP_MS_MIN: u64 = 300;
 /// This many equal bursts get a table each. After that, one does whenever their number has doubled.
@@ -44,6 +45,9 @@ struct Burst {
     is_ordered: bool,
     /// Whether it gets a table even if it repeats an earlier one.
     is_needed: bool,
+    /// Whether any of its news is so.
+    is_labelled: bool,
+    is_evident: bool,
 }
 
 /// How many bursts of one kind there were.
@@ -60,12 +64,14 @@ pub(super) struct Tables {
     pub frames: Vec<usize>,
     /// The last frame that has been seen.
     pub seen: usize,
-    pub outages: Outages,
+    pub health: HealthLog,
+    /// The frames that answer a client, in ascending order.
+    answers: Vec<usize>,
     burst: Option<Burst>,
     /// Since the last fault, repair or action of the user.
     repeats: Vec<Repeats>,
     /// The end of a series of repeats. It gets a table if a fault or the end of the script comes next.
-    withheld: Option<usize>,
+    withheld: Option<Burst>,
     /// Whether the last table is a repair, after which even a node that only catches up is news.
     is_after_repair: bool,
 }
@@ -74,19 +80,32 @@ impl Tables {
     /// The tables of a branch that shares the frames up to `frame` with this one.
     pub fn up_to(&self, frame: usize) -> Self {
         let frames = self.frames[..self.frames.partition_point(|table| *table <= frame)].to_vec();
-        Self { frames, seen: self.seen.min(frame), outages: self.outages.up_to(frame), ..Self::default() }
+        let answers = self.answers[..self.answers.partition_point(|answer| *answer <= frame)].to_vec();
+        Self { frames, answers, seen: self.seen.min(frame), health: self.health.up_to(frame), ..Self::default() }
+    }
+
+    /// Whether a client is answered after frame `since` and by `frame`.
+    pub fn has_answer(&self, since: usize, frame: usize) -> bool {
+        self.answers.get(self.answers.partition_point(|answer| *answer <= since)).is_some_and(|answer| *answer <= frame)
     }
 
     /// Sees the next frame of the timeline's current branch.
     pub fn see<P: Presentation>(&mut self, scenario: &Scenario, timeline: &Timeline<P>, here: &Cursor<P>) {
         let (frame, now_ms) = (here.position().frame, here.world().now_ms());
         self.seen = frame;
-        if self.burst.is_some_and(|it| now_ms - it.last_ms > PAUSE_MS_MAX || now_ms > it.deadline_ms) {
-            self.end_burst();
+        if here.step().is_some_and(|step| !step.replies.is_empty()) {
+            self.answers.push(frame);
         }
-        let has_recovered = self.outages.see(here);
-        if let Some(news) = News::of(scenario, timeline, here, has_recovered) {
-            self.add(news, frame, now_ms);
+        if self.burst.is_some_and(|it| now_ms - it.last_ms > PAUSE_MS_MAX || now_ms > it.deadline_ms) {
+            self.end_burst(timeline);
+        }
+        let change = self.health.see(scenario, here);
+        // A label has to be shown while it is true.
+        if change.is_some() && self.burst.is_some_and(|it| it.is_labelled && it.lead.tier < Tier::Repair) {
+            self.end_burst(timeline);
+        }
+        if let Some(news) = News::of(scenario, timeline, here, change) {
+            self.add(timeline, news, now_ms);
         }
         let Some(burst) = self.burst else { return };
         let line = timeline.entry(frame).and_then(|entry| entry.line.as_ref());
@@ -98,22 +117,23 @@ impl Tables {
             _ => is_at_rest(here.world(), &burst),
         };
         if is_over {
-            self.end_burst();
+            self.end_burst(timeline);
         }
     }
 
     /// Appends the tables that are outstanding, so that any later one is after the last frame seen.
-    pub fn flush(&mut self) {
-        self.end_burst();
-        self.frames.extend(self.withheld.take());
+    pub fn flush<P: Presentation>(&mut self, timeline: &Timeline<P>) {
+        self.end_burst(timeline);
+        self.append_withheld(timeline);
     }
 
-    fn add(&mut self, news: News, frame: usize, now_ms: u64) {
+    fn add<P: Presentation>(&mut self, timeline: &Timeline<P>, news: News, now_ms: u64) {
+        let frame = news.frame;
         if self.burst.is_some_and(|burst| burst.ends_before(&news, now_ms)) {
-            self.end_burst();
+            self.end_burst(timeline);
         }
         if news.tier >= Tier::Repair || news.is_by_hand {
-            self.frames.extend(self.withheld.take());
+            self.append_withheld(timeline);
             self.repeats.clear();
         } else if news.is_ordered {
             self.repeats.retain(|it| !it.is_attempt);
@@ -130,33 +150,57 @@ impl Tables {
             last_ms: now_ms,
             is_ordered: false,
             is_needed: false,
+            is_labelled: false,
+            is_evident: false,
         };
         let burst = self.burst.get_or_insert(new);
         if news.tier > burst.lead.tier {
             burst.lead = news;
         }
-        if news.is_recovery {
-            burst.deadline_ms = now_ms + AFTER_RECOVERY_MS_MAX;
+        if news.is_labelled {
+            burst.deadline_ms = now_ms + AFTER_LABEL_MS_MAX;
         }
         burst.frame = frame;
         burst.last_ms = now_ms;
+        burst.is_labelled |= news.is_labelled;
+        burst.is_evident |= news.is_evident;
         burst.is_ordered |= news.is_ordered;
-        burst.is_needed |= news.is_by_hand || news.is_recovery || news.tier >= Tier::Repair;
+        burst.is_needed |= news.is_by_hand || news.is_labelled || news.tier >= Tier::Repair;
     }
 
-    fn end_burst(&mut self) {
-        let Some(Burst { lead, frame, is_ordered, is_needed, .. }) = self.burst.take() else { return };
+    fn end_burst<P: Presentation>(&mut self, timeline: &Timeline<P>) {
+        let Some(burst @ Burst { lead, is_ordered, is_needed, .. }) = self.burst.take() else { return };
         // A node that keeps trying in vain, such as a candidate without a majority, is news only once.
         let is_attempt = lead.tier <= Tier::Minor && lead.is_declared && !is_ordered;
         let count = self.count(lead.kind, is_attempt);
         let is_new = if is_attempt { count == 1 } else { count <= REPEATS_MAX || count.is_power_of_two() };
-        if is_new || is_needed {
-            self.frames.push(frame);
-            self.withheld = None;
-            self.is_after_repair = lead.tier == Tier::Repair;
+        let status = |frame: usize| self.health.at(frame).map(|health| health.status);
+        let has_new_status = self.frames.last().is_some_and(|last| status(*last) != status(burst.frame));
+        // A cluster whose status changes for ever, without any fault, repeats itself too.
+        if is_new || is_needed || (has_new_status && count <= REPEATS_MAX) {
+            if self.append(timeline, &burst) {
+                self.withheld = None;
+                self.is_after_repair = lead.tier == Tier::Repair;
+            }
         } else if !is_attempt {
-            self.withheld = Some(frame);
+            self.withheld = Some(burst);
         }
+    }
+
+    fn append_withheld<P: Presentation>(&mut self, timeline: &Timeline<P>) {
+        if let Some(burst) = self.withheld.take() {
+            self.append(timeline, &burst);
+        }
+    }
+
+    /// Gives a burst its table, unless that would look like the last one. Returns whether it did.
+    fn append<P: Presentation>(&mut self, timeline: &Timeline<P>, burst: &Burst) -> bool {
+        let differs = |last: &usize| visible::differs(timeline, *last, burst.lead.frame, burst.frame);
+        let is_shown = burst.is_evident || self.frames.last().is_none_or(differs);
+        if is_shown {
+            self.frames.push(burst.frame);
+        }
+        is_shown
     }
 
     /// Counts a burst, and returns how many of its kind there are now.

@@ -1,9 +1,10 @@
 //! What a step means for the choice of tables, and whether more is about to follow from it.
 
 use super::{Burst, PAUSE_MS_MAX};
+use crate::lab::health::StatusChange;
 use crate::model::Presentation;
 use crate::network::{Envelope, Payload};
-use crate::node::Importance;
+use crate::node::{Importance, KeyFields};
 use crate::scenario::Scenario;
 use crate::timeline::{Cursor, KeyKind, Timeline};
 use crate::view::MessageShape;
@@ -32,6 +33,7 @@ pub(super) enum Tier {
 /// A step that is more than routine.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct News {
+    pub frame: usize,
     pub tier: Tier,
     /// Equal for events that differ only in their nodes and values.
     pub kind: &'static str,
@@ -42,7 +44,11 @@ pub(super) struct News {
     pub is_ordered: bool,
     /// Whether it is such an action, and not the script's.
     pub is_by_hand: bool,
-    pub is_recovery: bool,
+    /// Whether the cluster recovers at it, or begins to need a repair.
+    pub is_labelled: bool,
+    /// Whether it is worth a table without a comparison of cells: an action, an answer, a change of health, or of a number
+    /// that only grows.
+    pub is_evident: bool,
 }
 
 impl News {
@@ -50,7 +56,7 @@ impl News {
         scenario: &Scenario,
         timeline: &Timeline<P>,
         here: &Cursor<P>,
-        is_recovery: bool,
+        health: Option<StatusChange>,
     ) -> Option<Self> {
         let (step, world, frame) = (here.step()?, here.world(), here.position().frame);
         let keys = timeline.branch().keys();
@@ -62,7 +68,7 @@ impl News {
         let declared = note.and_then(P::importance);
         let is_told = note.is_some() && declared.is_none_or(|it| it >= Importance::Detail);
         let is_changed = step.key_fields.0 != step.key_fields.1;
-        if key.is_none() && !is_told && !is_changed && !is_recovery && step.replies.is_empty() {
+        if key.is_none() && !is_told && !is_changed && health.is_none() && step.replies.is_empty() {
             return None;
         }
 
@@ -80,21 +86,28 @@ impl News {
             }
             _ if is_ordered && matches!(step.action, Action::Spawn { .. }) => Tier::Repair,
             (_, Some(Importance::Major)) | (Some(KeyKind::Leader | KeyKind::Commit), None) => Tier::Major,
-            _ if key.is_some() || is_recovery => Tier::Minor,
+            _ if key.is_some() || health.is_some() => Tier::Minor,
             _ if importance < declared && !is_changed => return None,
             _ if is_told && is_changed => Tier::Detail,
             _ => Tier::Sequel,
         };
         // A plug-in's notes may all be of one kind, but each verb has its own template.
         let kind = phrase.map_or_else(|| note.map_or("", P::note_kind), |phrase| phrase.parts()[0]);
+        let counters = |fields: Option<KeyFields>| fields.map(|it| (it.term, it.committed));
         Some(Self {
+            frame,
             tier,
             kind,
             term: step.key_fields.1.map_or(0, |fields| fields.term),
             is_declared: declared.is_some(),
             is_ordered,
             is_by_hand: is_ordered && line.is_some_and(|line| scenario.line_of(line, frame).is_none()),
-            is_recovery,
+            is_labelled: health.is_some_and(|change| change.is_labelled),
+            is_evident: line.is_some()
+                || tier >= Tier::Fleeting
+                || health.is_some()
+                || !step.replies.is_empty()
+                || counters(step.key_fields.0) != counters(step.key_fields.1),
         })
     }
 }

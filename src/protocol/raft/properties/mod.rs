@@ -210,6 +210,13 @@ impl Observer {
         }
     }
 
+    /// Whether a node lacks the last entry that any node has applied.
+    pub(crate) fn lacks_committed(&self, state: &State) -> bool {
+        let last = self.committed.last();
+        let digests = state.log.digest_at(last).zip(self.committed.at(last));
+        state.log.last_index() < last || digests.is_some_and(|(own, committed)| own != committed.digest)
+    }
+
     /// Discards the history that no requested property needs. Past leaders and commits would otherwise distinguish
     /// states that behave identically from here on.
     pub fn forget(&mut self, is_asked: &dyn Fn(&str) -> bool) {

@@ -6,6 +6,7 @@ mod records;
 pub mod replication;
 pub mod starts;
 pub mod undone;
+pub mod vanished;
 pub mod wire;
 
 #[cfg(test)]

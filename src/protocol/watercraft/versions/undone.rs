@@ -143,6 +143,19 @@ impl Changes {
         lost
     }
 
+    /// Whether a client was told that this value is set, and none has asked to delete it since.
+    pub fn is_promised(&self, key: &str, value: &str) -> bool {
+        let deletions = self.records.get(&fingerprint(key, None)).map_or(0, |deletions| deletions.asked);
+        let record = self.records.get(&fingerprint(key, Some(value)));
+        record.is_some_and(|record| record.confirmed > 0 && deletions <= record.deletions_before)
+    }
+
+    /// Whether a register has this value of a key, or one that was first requested later.
+    pub fn is_covered(&self, key: &str, value: &str, register: &Held) -> bool {
+        let index = |value| self.records.get(&fingerprint(key, Some(value))).map_or(u32::MAX, |record| record.index);
+        register.get(key).is_some_and(|held| held == value || index(held) > index(value))
+    }
+
     /// Whether the node has left `to` behind, or a chain of confirmed sets leads from `to` to `from`.
     fn is_step_back(&self, node: NodeId, mut from: Option<Fingerprint>, to: Fingerprint) -> bool {
         let set_once = |value: Fingerprint| self.records.get(&value).filter(|record| record.asked == 1);

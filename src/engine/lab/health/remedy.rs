@@ -1,0 +1,82 @@
+//! Finds what would help a cluster, by asking its protocol about the worlds that repairs would lead to. So no protocol
+//! gives advice itself, and a restart that would change nothing is not advised.
+
+use serde::Serialize;
+
+use super::SMALL_NODES_MAX;
+use super::survey::{Repair, assess};
+use crate::lab::frame::on_disk;
+use crate::model::Presentation;
+use crate::node::Roster;
+use crate::timeline::Cursor;
+use crate::view::{HealthStatus, list_of};
+use crate::world::Status;
+
+/// A repair that the user can make.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct Remedy {
+    /// Its kind.
+    #[cfg_attr(feature = "typescript", ts(type = "'restart' | 'resume' | 'heal'"))]
+    pub kind: &'static str,
+    /// The name of its node; empty for the network.
+    pub node: String,
+    /// The action in script syntax.
+    pub line: String,
+}
+
+impl Remedy {
+    pub(super) fn of<P: Presentation>(repair: &Repair<P>, roster: &Roster) -> Self {
+        let (kind, node) = match repair {
+            Repair::Heal => return Self { kind: "heal", node: String::new(), line: "merge".to_owned() },
+            Repair::Resume(node) => ("resume", roster.name(*node)),
+            Repair::Restart(node, _) => ("restart", roster.name(*node)),
+        };
+        Self { kind, node: node.to_owned(), line: format!("{kind} {node}") }
+    }
+}
+
+/// Repairs that together end this status, and of which none can be left out. Empty if none is needed, or none helps.
+pub(super) fn needed_repairs<P: Presentation>(here: &Cursor<P>, status: HealthStatus) -> Vec<Repair<P>> {
+    if !status.needs_repair() || here.world().roster().len() > SMALL_NODES_MAX {
+        return Vec::new();
+    }
+    let world = here.world();
+    let mut repairs = Vec::from_iter(world.network().cuts().next().map(|_| Repair::Heal));
+    for (node, machine) in world.machines() {
+        if machine.status() == Status::Paused {
+            repairs.push(Repair::Resume(node));
+        } else if !machine.is_damaged() {
+            repairs.extend(on_disk(world, node, machine).map(|state| Repair::Restart(node, state)));
+        }
+    }
+    let help = |repairs: &[Repair<P>]| {
+        assess(here, repairs).is_some_and(|it| it.status != status && it.status != HealthStatus::Unavailable)
+    };
+    if !help(&repairs) {
+        return Vec::new();
+    }
+    for index in (0..repairs.len()).rev() {
+        let repair = repairs.remove(index);
+        if !help(&repairs) {
+            repairs.insert(index, repair);
+        }
+    }
+    repairs
+}
+
+/// The repairs as a sentence: `Heal the network and restart b to go on.`
+pub(super) fn advice<P: Presentation>(repairs: &[Repair<P>], status: HealthStatus, roster: &Roster) -> Option<String> {
+    let remedies: Vec<Remedy> = repairs.iter().map(|repair| Remedy::of(repair, roster)).collect();
+    let mut clauses = Vec::new();
+    for (kind, words) in [("heal", "heal the network"), ("resume", "resume "), ("restart", "restart ")] {
+        let nodes: Vec<String> = remedies.iter().filter(|it| it.kind == kind).map(|it| it.node.clone()).collect();
+        if !nodes.is_empty() {
+            clauses.push(format!("{words}{}", list_of(&nodes)));
+        }
+    }
+    let mut sentence = list_of(&clauses);
+    sentence.get_mut(..1)?.make_ascii_uppercase();
+    Some(sentence + if status == HealthStatus::Split { " to reunite them." } else { " to go on." })
+}

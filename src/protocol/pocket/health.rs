@@ -1,0 +1,57 @@
+//! Whether a broadcast reaches every running node. Under a consensus layer, that layer judges instead.
+
+use std::cell::OnceCell;
+
+use crate::adapter::null_sink::NullSink;
+use crate::adapter::socketed::Socketed;
+use crate::net::{Net, NetStatus};
+use crate::node::{ClusterView, NodeId};
+use crate::observer::Audience;
+use crate::properties::inner_view;
+use crate::view::HealthStatus::{Recovering, Split, Unavailable, Working};
+use crate::view::{Assessment, Exhibit, InFlight};
+
+pub fn assess<P: Exhibit>(cluster: &ClusterView<'_, Socketed<P>>, in_flight: InFlight<'_>) -> Option<Assessment> {
+    let deaf: Vec<NodeId> = cluster.active().filter(|(_, state)| is_deaf(&state.net)).map(|(node, _)| node).collect();
+    if P::KEY == NullSink::KEY {
+        return Some(assess_sockets(cluster, &deaf));
+    }
+    let reaches =
+        |from, to| (cluster.reaches)(from, to) && (from == to || !(deaf.contains(&from) || deaf.contains(&to)));
+    P::health(&ClusterView { reaches: &reaches, groups: OnceCell::new(), ..inner_view(cluster) }, in_flight)
+}
+
+fn is_deaf(net: &Net) -> bool {
+    let (_, is_stalled) = net.sink();
+    is_stalled || net.status() != NetStatus::Listening
+}
+
+fn assess_sockets<P: Exhibit>(cluster: &ClusterView<'_, Socketed<P>>, deaf: &[NodeId]) -> Assessment {
+    let active: Vec<NodeId> = cluster.active().map(|(node, _)| node).collect();
+    if active.len() < 2 {
+        return Unavailable.because("There is nobody to send to", format!("Only {} is running", cluster.list(&active)));
+    }
+    if let Some(division) = cluster.division() {
+        return Split.because("The network is divided", format!("{division}, so a broadcast may miss some nodes"));
+    }
+    if !deaf.is_empty() {
+        let why =
+            format!("Nothing is delivered at {}, where the sink is stalled or the module stopped", cluster.list(deaf));
+        return Split.because("Not every node is listening", why);
+    }
+    for Audience { id, waiting, .. } in cluster.seen.net.audiences.iter().filter(|audience| !audience.is_orphaned) {
+        let copies = cluster.active().flat_map(|(_, state)| state.net.broadcasts());
+        let is_hindered =
+            copies.filter(|it| it.id == *id).any(|it| it.unacked > 0 || active.len() < cluster.roster.len());
+        let missing: Vec<NodeId> = active.iter().copied().filter(|node| waiting.contains(node)).collect();
+        if is_hindered && !missing.is_empty() {
+            let why = format!(
+                "The broadcast of {} has yet to reach {}",
+                cluster.roster.name(id.source),
+                cluster.list(&missing)
+            );
+            return Recovering.because("A broadcast is incomplete", why);
+        }
+    }
+    Working.because("Messages get through", format!("{} can reach each other", cluster.list(&active)))
+}

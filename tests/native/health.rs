@@ -1,0 +1,117 @@
+//! What the lab says about a cluster's health, and the tables that show it. `health_experiment` tests whether it is true.
+
+use consensus_lab::lab::{Health, Lab};
+use consensus_lab::view::HealthStatus::{Recovering, Split, Unavailable, Working};
+
+use crate::captions::played;
+use crate::tables::{act, captions, live, run_until};
+
+fn now(lab: &mut dyn Lab) -> Health {
+    let frame = lab.status().frame;
+    lab.health(frame).expect("the protocol assesses its cluster")
+}
+
+fn labels(lab: &mut dyn Lab) -> Vec<String> {
+    captions(lab).into_iter().filter_map(|it| Some(it.highlight?.text)).collect()
+}
+
+fn after(protocol: &str, lines: &[&str]) -> Box<dyn Lab> {
+    let mut lab = live(protocol);
+    lines.iter().for_each(|line| act(&mut *lab, line));
+    run_until(&mut *lab, 40_000);
+    lab
+}
+
+#[test]
+fn a_lost_majority_is_explained_and_a_branch_has_its_own_health() {
+    let mut lab = after("raft", &["crash b", "crash c", "crash e"]);
+    let health = now(&mut *lab);
+    assert_eq!((health.status, &*health.headline), (Unavailable, "No leader can be elected"));
+    assert_eq!(health.text, "A majority is 3, and only a and d are running. Restart b to go on.");
+    assert!(lab.tables().contains(&health.since_frame));
+
+    lab.seek(health.since_frame - 1, None).expect("the branch exists");
+    act(&mut *lab, "restart b");
+    run_until(&mut *lab, 60_000);
+    assert_eq!(now(&mut *lab).status, Working);
+    lab.seek(usize::MAX, Some(0)).expect("the branch exists");
+    assert_eq!(now(&mut *lab), health);
+}
+
+#[test]
+fn following_the_remedies_leads_to_a_recovery() {
+    for protocol in ["raft", "raft\ntransport sockets", "watercraft", "itchain", "pocket", "paxos", "2pc", "vr"] {
+        let faults = ["partition a b | c d | e", "crash a", "pause b", "pause c", "pause d", "crash e"];
+        let mut lab = after(protocol, &faults);
+        assert_eq!(now(&mut *lab).headline, "No node is running", "{protocol}");
+        for _ in faults {
+            let Some(remedy) = now(&mut *lab).remedy else { break };
+            lab.enqueue(&remedy.line, Some(40_000)).expect("the remedy is possible");
+            run_until(&mut *lab, 40_000);
+        }
+        run_until(&mut *lab, 120_000);
+        assert_eq!(now(&mut *lab).status, Working, "{protocol}");
+        let labels = labels(&mut *lab);
+        assert!(labels.last().is_some_and(|it| it.starts_with("Recovered in")), "{protocol}: {labels:?}");
+    }
+}
+
+#[test]
+fn a_restart_that_cannot_help_is_not_advised() {
+    let health = now(&mut *after("vr", &["crash a", "crash b", "crash c"]));
+    assert_eq!((health.status, health.remedy), (Unavailable, None));
+}
+
+#[test]
+fn two_hosts_are_a_split_and_no_recovery() {
+    let mut lab = after("watercraft", &["partition a b | c d e"]);
+    let health = now(&mut *lab);
+    assert_eq!((health.status, &*health.headline), (Split, "a and c each host a group"));
+    assert_eq!(labels(&mut *lab), ["Fault: partition"]);
+    act(&mut *lab, &health.remedy.expect("healing helps").line);
+    assert_eq!(now(&mut *lab).status, Recovering);
+    run_until(&mut *lab, 120_000);
+    assert!(labels(&mut *lab)[1].starts_with("Recovered in"));
+}
+
+#[test]
+fn a_recovery_says_whether_data_was_lost() {
+    for (protocol, request, is_wiped, is_lost) in [
+        ("watercraft", "set x 1", false, true),
+        ("watercraft", "send hello", false, false),
+        ("raft", "write x=1", false, false),
+        ("raft", "write x=1", true, true),
+        ("itchain", "tx mint x 1", false, false),
+        ("itchain", "tx mint x 1", true, true),
+    ] {
+        let each = |action: &str| ["a", "b", "c", "d"].map(|node| format!("at {action} {node}\n")).concat();
+        let restarts = each("32s restart").replace("\n", " through a\n").replace("a through a", "a");
+        let faults = each("30s crash") + &if is_wiped { each("31s wipe") } else { String::new() } + &restarts;
+        let mut lab = played(&format!("protocol {protocol}\nnodes a b c d\nat 20s {request} at a\n{faults}run 90s"));
+        let health = now(&mut *lab);
+        assert_eq!((health.status, health.text.contains("is lost")), (Working, is_lost), "{protocol}: {health:?}");
+        let labels = labels(&mut *lab);
+        let is_unharmed = labels.iter().any(|it| it.starts_with("Recovered") && !it.ends_with("data lost"));
+        assert_eq!(is_unharmed, !is_lost, "{protocol}: {labels:?}");
+    }
+}
+
+#[test]
+fn a_founder_that_never_starts_counts_as_missing() {
+    for (nodes, status) in [("a b (c)", Working), ("a (b) (c)", Unavailable)] {
+        assert_eq!(now(&mut *played(&format!("protocol raft\nnodes {nodes}\nrun 20s"))).status, status);
+    }
+}
+
+#[test]
+fn a_recovery_that_a_missing_rule_prevents_becomes_overdue() {
+    let script = "protocol watercraft\nnodes a b\nrules -redial\nat 5s isolate a\nat 20s merge\nrun 5min";
+    assert_eq!(now(&mut *played(script)).headline, "The recovery is overdue");
+}
+
+#[test]
+fn a_large_cluster_recovers_too() {
+    let names: Vec<String> = (10..50).map(|number| format!("n{number}")).collect();
+    let mut lab = played(&format!("protocol raft\nnodes {}\nat 20s crash leader\nrun 40s", names.join(" ")));
+    assert!(labels(&mut *lab)[1].starts_with("Recovered in"));
+}
