@@ -257,6 +257,7 @@ fn the_claims_of_pocket_hold() {
         protocol: "pocket",
         request: "broadcast WORD",
         success: Success::Spread { column: "consensus", is_broadcast: true },
+        can_grow: true,
         ..USUAL
     });
 }

@@ -39,6 +39,11 @@ fn assess_sockets<P: Exhibit>(cluster: &ClusterView<'_, Socketed<P>>, deaf: &[No
             format!("Nothing is delivered at {}, where the sink is stalled or the module stopped", cluster.list(deaf));
         return Split.because("Not every node is listening", why);
     }
+    let strangers = cluster.seen.net.strangers_among(&active);
+    if !strangers.is_empty() {
+        let why = format!("No running node introduces {} to {}", cluster.list(&strangers), cluster.list(&active[..1]));
+        return Split.because("There are separate networks", why);
+    }
     for Audience { id, waiting, .. } in cluster.seen.net.audiences.iter().filter(|audience| !audience.is_orphaned) {
         let copies = cluster.active().flat_map(|(_, state)| state.net.broadcasts());
         let is_hindered =

@@ -75,6 +75,17 @@ impl Observed {
         self.follow_broadcasts(node, net);
     }
 
+    /// Those of these nodes that the first one cannot learn of through the others.
+    pub(crate) fn strangers_among(&self, nodes: &[NodeId]) -> Vec<NodeId> {
+        let knows = |one, other| self.known.get(&one).is_none_or(|known| known.contains(&other));
+        let mut left: Vec<NodeId> = nodes.iter().skip(1).copied().collect();
+        let mut found = Vec::from_iter(nodes.first().copied());
+        while let Some(node) = found.pop() {
+            found.extend(left.extract_if(.., |other| knows(node, *other) || knows(*other, node)));
+        }
+        left
+    }
+
     /// The other running nodes that a broadcast of `source` has to reach.
     fn addressees(&self, source: NodeId, net: &Net) -> SortedSet<NodeId> {
         if self.known.contains_key(&source) {
