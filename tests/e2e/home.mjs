@@ -15,6 +15,17 @@ export async function untilTable(page, text) {
   );
 }
 
+/** Waits until the live card has this status, and returns its text. @param {Page} page @param {string} status */
+export async function untilHealth(page, status) {
+  const text = await page.waitForFunction(
+    (wanted) =>
+      document.querySelector('#lab')?.shadowRoot?.querySelector(`.live-card[data-health="${wanted}"]`)?.textContent,
+    { polling: 100 },
+    status,
+  );
+  return text.jsonValue();
+}
+
 /** Waits until an action is offered, and returns its selector. @param {Page} page @param {number} index */
 export async function offered(page, index) {
   const selector = `#home-actions > :nth-child(${index + 1})`;

@@ -2,23 +2,50 @@
 
 import assert from 'node:assert/strict';
 import { allHomes } from '../../xtask/build/homes.mjs';
+import { eventually } from '../fixture/real-time.mjs';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
-import { TARGETS_MAX, chooseTab, clickTargets, offered, untilTable } from './home.mjs';
-import { ask, early, pageOverflow, refuseWorkers, reload, startCourse, until, untilHead } from './lab.mjs';
+import { TARGETS_MAX, chooseTab, clickTargets, offered, untilHealth, untilTable } from './home.mjs';
+import {
+  ask,
+  drawn,
+  early,
+  pageOverflow,
+  refuseWorkers,
+  reload,
+  startCourse,
+  textsOf,
+  until,
+  untilHead,
+} from './lab.mjs';
 
 const LAPTOP = { width: 1366, height: 768 };
 
 const textOf = (page, selector) => page.$eval(selector, (part) => part.textContent);
 
-/** Presses the first action by keyboard. On a busy machine the leader may be deposed just then, which refuses it. */
+/** Presses the first action by keyboard, once the cluster works. */
 async function crash(page) {
-  do {
-    await page.evaluate(() => void window.toasts.splice(0));
-    await page.focus(await offered(page, 0));
-    await page.keyboard.press('Enter');
-    await until(page, ({ lab }) => lab.realTime.hasActed || window.toasts.some(Boolean));
-  } while (!(await ask(page, ({ lab }) => lab.realTime.hasActed)));
+  await untilHealth(page, 'working');
+  await page.focus(await offered(page, 0));
+  await page.keyboard.press('Enter');
+  await until(page, ({ lab }) => lab.realTime.hasActed);
 }
+
+/** Clicks an action several times within one task. */
+async function clickAtOnce(page, index, times) {
+  await page.$eval(
+    await offered(page, index),
+    (button, count) => {
+      for (let click = 0; click < count; click += 1) button.click();
+    },
+    times,
+  );
+}
+
+const untilCrashed = (page, count) =>
+  eventually(async () => (await textsOf(page, '.live-card tr.crashed')).length === count);
+
+const boxOf = (page, selector) =>
+  ask(page, ({ shadowRoot }, part) => shadowRoot.querySelector(part).getBoundingClientRect().toJSON(), selector);
 
 function setHidden(page, isHidden) {
   return page.evaluate((value) => {
@@ -36,8 +63,6 @@ eachBrowser.main('the bare address runs Raft on workers, and one key crashes its
   const targets = await clickTargets(page);
   assert.ok(targets.length <= TARGETS_MAX, targets.join(' | '));
 
-  await page.keyboard.press('ArrowLeft');
-  await until(page, ({ paused, status }) => paused && status.frame < status.frames);
   await assertAccessible(page);
   await page.click(await offered(page, 1));
   await page.waitForSelector('#home-actions > :nth-child(2)[aria-disabled="true"]');
@@ -45,6 +70,112 @@ eachBrowser.main('the bare address runs Raft on workers, and one key crashes its
   assert.equal(page.url(), url + PAGE);
   assert.equal(await page.evaluate(() => localStorage.getItem('consensus-lab.stored')), null);
 });
+
+eachBrowser.both('every node can be crashed, the page says why, and its main button leads out', async ({ open }) => {
+  const page = await open(PAGE, LAPTOP);
+  await untilHealth(page, 'working');
+  await clickAtOnce(page, 0, 3);
+  await untilCrashed(page, 3);
+  assert.match(await untilHealth(page, 'unavailable'), /Unavailable for .*majority is 3/);
+  await clickAtOnce(page, 0, 2);
+  await untilCrashed(page, 5);
+  for (const crashed of [4, 3, 2]) {
+    await page.locator('#home-actions > :nth-child(2).is-main').click();
+    await untilCrashed(page, crashed);
+  }
+  await untilHealth(page, 'working');
+  await untilTable(page, 'Recovered in');
+  await page.click('#home-again');
+  await until(page, ({ lab }) => lab?.realTime.hasActed === false);
+});
+
+eachBrowser('the live card moves, stays in view while one goes back, and has the menus', async ({ open }) => {
+  const page = await open(PAGE, LAPTOP);
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.live-card .dart'));
+  const heads = await textsOf(page, '.live-card thead th > :first-child');
+  assert.deepEqual(heads, ['Node', 'Role', 'Term', 'Voted for', 'Votes', 'Timeout', 'Log']);
+  assert.ok((await boxOf(page, '.live-card')).right > LAPTOP.width - 50, 'it fills the free width');
+  await clickAtOnce(page, 0, 5);
+  await untilCrashed(page, 5);
+  const place = await boxOf(page, '.live-card');
+  const firstInView = async () => Number(/\d+/.exec(await textsOf(page, '.table-range')));
+  const first = await firstInView();
+  await page.keyboard.press('ArrowLeft');
+  await eventually(async () => (await firstInView()) === first - 1);
+  assert.ok(Math.abs((await boxOf(page, '.live-card')).left - place.left) < 2);
+
+  await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.live-card .cluster-node').focus());
+  await page.keyboard.press('Enter');
+  await until(page, ({ shadowRoot }) => shadowRoot.activeElement?.matches('.offer'));
+  assert.deepEqual(await textsOf(page, '.offers > .offer > :first-child'), ['Restart']);
+  await page.keyboard.press('Enter');
+  await untilCrashed(page, 4);
+  await eventually(async () => (await firstInView()) > first);
+  // Without a step, the timer of the only node drains.
+  const readings = new Map();
+  await eventually(async () => {
+    const [frame, left] = await ask(page, ({ frame, shadowRoot }) => [
+      frame,
+      shadowRoot.querySelector('.live-card .timer-left').textContent,
+    ]);
+    readings.set(frame, (readings.get(frame) ?? new Set()).add(left));
+    return readings.get(frame).size > 2;
+  });
+});
+
+eachBrowser('all tables have the same columns and places, and the first marks nothing', async ({ open }) => {
+  const page = await open(`${PAGE}#home/pocket`, LAPTOP);
+  const looks = new Set();
+  const look = async () => {
+    await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.strip-track:not(:has([aria-busy])) td'));
+    await drawn(page);
+    const cards = await ask(page, ({ shadowRoot }) =>
+      [...shadowRoot.querySelectorAll('.strip-track thead')].map((head) => {
+        const nodes = [...head.closest('.moment').querySelectorAll('.cluster-nodes > li')];
+        return [head.textContent, head.getBoundingClientRect().top, nodes.map(({ style }) => style.translate)].join();
+      }),
+    );
+    for (const card of cards) looks.add(card);
+  };
+  await untilTable(page, 'a#1');
+  await look();
+  for (const [index, heading] of [
+    [3, 'Fault: corrupt chunk'],
+    [2, 'Fault: partition'],
+  ]) {
+    await page.click(await offered(page, index));
+    await untilTable(page, heading);
+    await look();
+  }
+  assert.equal(looks.size, 1, [...looks].join('\n'));
+  await until(page, ({ shadowRoot }) => {
+    shadowRoot.querySelector('.table-back').click();
+    return shadowRoot.querySelector('[aria-label="Table 1"] td');
+  });
+  assert.deepEqual(await textsOf(page, '[aria-label="Table 1"] .changed'), []);
+});
+
+eachBrowser(
+  'with reduced motion, the live card changes only at a step',
+  async ({ open }) => {
+    const before = (page) => page.emulateMediaFeatures([{ name: 'prefers-reduced-motion', value: 'reduce' }]);
+    const page = await open(PAGE, { ...LAPTOP, before });
+    await untilHealth(page, 'working');
+    const [frames, looks] = await ask(page, async (element) => {
+      const [frames, looks] = [new Set([element.frame]), new Set()];
+      element.addEventListener('lab-framechange', ({ detail }) => frames.add(detail.frame));
+      while (frames.size < 10) {
+        await new Promise(requestAnimationFrame);
+        const rings = element.shadowRoot.querySelectorAll('.live-card :is(.node-ring, .timeout)');
+        looks.add([...rings].map(({ innerHTML }) => innerHTML).join());
+      }
+      return [frames.size, looks.size];
+    });
+    assert.ok(looks > 1 && looks <= frames + 1, `${looks} looks in ${frames} frames`);
+  },
+  // Puppeteer cannot set this preference in Firefox.
+  { browsers: ['chromium'] },
+);
 
 eachBrowser('a tab and one action show each other system fail and recover', async ({ open }) => {
   const page = await open(PAGE, LAPTOP);
@@ -82,7 +213,9 @@ eachBrowser('without workers the home screen is simulated, says so, and fits a p
   await page.click(await offered(page, 0));
   await untilTable(page, 'Fault: crash');
   assert.match(await textOf(page, '#home-lead'), /simulated/);
-  assert.match(await textOf(page, '#home-clock'), /^Simulated/);
+  assert.ok((await boxOf(page, '.table-back')).bottom < 740, 'Back is on the first screen');
+  const { left, right } = await boxOf(page, '.live-card');
+  assert.ok(left >= 0 && right <= 360, 'the live card is the one in view');
   assert.ok(await page.$('#diagnostic[hidden]'));
   assert.equal(await pageOverflow(page), 0);
 });
@@ -95,7 +228,7 @@ eachBrowser(
     const untilReplaced = () => until(page, ({ lab }) => lab !== window.stopped && lab?.realTime.isRunning);
     await stop();
     await untilReplaced();
-    await page.click(await offered(page, 0));
+    await crash(page);
     await until(page, ({ lab }) => lab.frame().rows[1].cells[0].tone === 'leader');
     await setHidden(page, true);
     await until(page, ({ status }) => status.frame < status.frames);

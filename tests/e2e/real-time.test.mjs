@@ -72,13 +72,8 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   await assert.rejects(act(`wipe ${names[1]}`), /Only the simulator can/);
   await press(page, 'button[data-node="2"]');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.offer'));
-  const disabled = await ask(page, ({ shadowRoot }) =>
-    [...shadowRoot.querySelectorAll('.offer:disabled')].map((offer) => [offer.firstChild.textContent, offer.title]),
-  );
-  assert.deepEqual(disabled, [
-    ['Crash, losing writes', 'Only the simulator can damage or slow down a disk.'],
-    ['Crash in a step', 'Only the simulator can stop a node within a step.'],
-  ]);
+  const offers = await textsOf(page, '.offers > .offer > :first-child');
+  assert.deepEqual(offers, ['Crash', 'Pause', 'Leave', 'Isolate', 'Send a request'], 'none needs the simulator');
   await page.keyboard.press('Escape');
 
   await ask(page, (element) => element.step(-1));
@@ -128,6 +123,24 @@ for (const [protocol, lines, properties] of [
     await untilWorkers(page, 0);
   });
 }
+
+eachBrowser(
+  'a real-time strip ends in a live card, which stays current while the reader is in the past',
+  async ({ open }) => {
+    const page = await embed(open, 'protocol watercraft\nnodes a b c', { view: 'over-time' });
+    await untilMode(page, LIVE);
+    await ask(page, (element) => element.act('crash c'));
+    await press(page, '.table-back');
+    await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment[aria-current] tr.crashed'));
+    await ask(page, (element) => element.seek(3));
+    await untilMode(page, 'Real time | Go to the present');
+    assert.match(await textOf(page, '.live-card tbody'), /crashed/);
+    const time = await textOf(page, '.live-time');
+    await eventually(async () => (await textOf(page, '.live-time')) !== time);
+    await ask(page, (element) => element.lab.realTime.stop().then(() => element.seek(4)));
+    await until(page, ({ shadowRoot }) => !shadowRoot.querySelector('.live-card').checkVisibility());
+  },
+);
 
 eachBrowser.slow('a full recording stops the cluster, and the page says so', async ({ open }) => {
   const js = `export default { name: 'sink', init: () => ({}), requests: { 'say {text}'() {} } };`;

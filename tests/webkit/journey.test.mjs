@@ -60,10 +60,8 @@ async function explore(page) {
 
 webkitTest('the home screen shows a crash on real workers, and the recovery', async (page) => {
   await page.open(PAGE);
-  await page.see('#home-clock', 'Real time');
-  await page.until(
-    ({ lab }) => lab.realTime.hasActed || findPart('#home-actions > [aria-disabled="false"]', 'Crash')?.click(),
-  );
+  await page.see('.live-card', 'Working');
+  await page.click('#home-actions > .is-main');
   await page.see('.strip-track', 'Recovered in');
   await page.screenshot('home');
 });

@@ -4,6 +4,7 @@
 
 import { renderCluster } from '../view/cluster.js';
 import { connectionsOf } from '../view/picture/ground.js';
+import { layOutRing } from '../view/picture/layout.js';
 import { edgesOf, layOutTree } from '../view/picture/tree.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -19,10 +20,15 @@ const CLOSED_NODES_MAX = 9;
 /** Where to look for connections that have closed, as shares of the time since the previous table. */
 const LOOKBACKS = [0.5, 0.9];
 
-/** @param {Lab} lab @param {number} frame */
+/** @param {Lab} lab @param {number} [frame] */
 export function treeAt(lab, frame) {
   const diagrams = lab.setup.appearance.hasDiagrams ? lab.diagrams({ frame }) : [];
   return diagrams.flatMap(({ title, body }) => (body.kind === 'tree' ? [{ title, nodes: body.nodes }] : []))[0];
+}
+
+/** A layout in which no node ever moves. @param {Lab['setup']} setup @param {Frame} frame */
+export function ringOf({ cast }, { rows }) {
+  return (/** @type {import('../view/picture/layout.js').Size} */ size) => layOutRing(cast.length, rows.length, size);
 }
 
 /**
@@ -38,7 +44,8 @@ export function cardMessages(lab, { frame, rows, inFlight, mark }) {
 /**
  * @param {HTMLElement} host
  * @param {Lab} lab
- * @param {{setup: Lab['setup'], frame: Frame, caption: string, isInteractive: boolean, isCompact: boolean}} still
+ * @param {{setup: Lab['setup'], frame: Frame, caption: string, isInteractive: boolean, isCompact: boolean,
+ *   arrange?: ReturnType<typeof ringOf> | undefined}} still
  * @param {ReturnType<typeof treeAt>} grown - a later state of the tree, so that the nodes stay in place while it grows
  * @param {import('../view/dom.js').Send} send
  * @returns {boolean} whether the picture is a tree
@@ -53,9 +60,9 @@ export function drawCardPicture(host, lab, still, grown, send) {
   const shape = tree && tree.title !== grown?.title ? tree : grown;
   const lines = shape ? edgesOf(tree?.nodes ?? [], names) : closedConnections(lab, frame, connectionsOf(links, rows));
   /** @type {import('../view/cluster.js').ClusterData['arrange']} */
-  const arrange = shape && ((size) => layOutTree(shape.nodes, names, size));
+  const arrange = still.arrange ?? (shape && ((size) => layOutTree(shape.nodes, names, size)));
   renderCluster(host, { ...still, messages, links, lines, arrange, atMs: timeMs, rate: 0 }, send);
-  return shape !== undefined;
+  return shape !== undefined && !still.arrange;
 }
 
 /**

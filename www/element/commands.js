@@ -28,7 +28,7 @@ export function createCommands(needs) {
   /** @type {Handlers} */
   const handlers = {
     ...seeking({ host, lab, exclusive, shown, layout, walk, drawing }),
-    ...stepping({ lab, exclusive, shown, playback, walk, menus, send }),
+    ...stepping({ lab, exclusive, shown, layout, playback, walk, menus, send }),
     ...playing({ shown, playback, player }),
     ...branching({ host, lab, exclusive, shown, actions }),
     ...viewing({ lab, exclusive, shown, layout }),
@@ -65,8 +65,8 @@ function endsAtTable(command, wasPlaying) {
   return ['tab', 'all-tables', 'replay-with'].includes(command.do);
 }
 
-/** @param {Needs<'lab' | 'exclusive' | 'shown' | 'playback' | 'walk' | 'menus' | 'send'>} needs */
-function stepping({ lab, exclusive, shown, playback, walk, menus, send }) {
+/** @param {Needs<'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'walk' | 'menus' | 'send'>} needs */
+function stepping({ lab, exclusive, shown, layout, playback, walk, menus, send }) {
   const isRealTime = () => lab.realTime?.presentMs(lab.status()) !== undefined;
   const toPresent = () => send({ do: 'real-time', what: 'present' });
   const tables = () => shown.series?.tables.map(({ frame }) => frame) ?? [];
@@ -76,12 +76,14 @@ function stepping({ lab, exclusive, shown, playback, walk, menus, send }) {
     const hasSelection = playback.isPlaying() || shown.series?.clockMs !== undefined;
     return (hasSelection ? tables().findLast((table) => table <= frame) : undefined) ?? frame;
   };
-  /** The last table of a real-time run is its present. Any other unfinished run advances past it. @param {number} by */
+  /** After the last table of a real-time run comes its present. Any other unfinished run advances past it. @param {number} by */
   const toTable = async (by) => {
+    if (shown.home) return loadedPanes()?.scrollTables(layout.panes['over-time'], by);
     const status = await exclusive(() => lab.status());
-    const frame = loadedPanes()?.nextTable(tables(), selected(), by);
+    const from = isRealTime() && playback.isLive() ? Infinity : selected();
+    const frame = loadedPanes()?.nextTable(tables(), from, by);
     if (shown.series?.steps) return walk.seek(frame ?? status.frame);
-    if (by > 0 && isRealTime() && (frame === undefined || frame === tables().at(-1))) return toPresent();
+    if (by > 0 && isRealTime() && frame === undefined) return toPresent();
     if (frame !== undefined) return walk.seek(frame);
     const isOver = shown.recorded.has(status.branch) && !shown.hasActions;
     if (by < 0 || shown.series?.isPending || isOver || stopsOf(shown, status).length > 0) return;

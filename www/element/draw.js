@@ -15,6 +15,7 @@ import { stepOf } from '../run/steps.js';
 import { verdictOf } from '../run/verdict.js';
 import { button, h, icon, keep, setAttribute, setText, show } from '../view/dom.js';
 import { renderCaption } from '../view/caption.js';
+import { needsHelp, renderHealthBadge, renderHealthReason } from '../view/health.js';
 import { renderOutcome } from '../view/outcome.js';
 import { renderStory } from '../view/story.js';
 import { renderViolation } from '../view/violation.js';
@@ -34,22 +35,22 @@ export function drawScene(scene) {
   loadedExplanation()?.drawExplanation(scene, shown.isExplained && !shown.series?.steps ? shown.failure : undefined);
   drawFrame(scene);
   drawNotice(scene);
-  if (!shown.isHome) {
+  if (!shown.home) {
     drawHead(scene);
     drawStory(scene, violation);
   }
   drawTabs(scene);
   shown.drawSource?.(scene);
-  if (shown.series && isInteractive(scene) && !shown.isGuided && !shown.isHome)
+  if (shown.series && isInteractive(scene) && !shown.isGuided && !shown.home)
     shown.series.actions = loadedWorkbench()?.suggestActions(scene);
   ({ state: drawTable, picture: drawPicture, ...loadedPanes()?.PANES })[shown.tab]?.(scene);
   if (isSplit(shown) && !isPictureHeld(scene)) drawPicture(scene);
-  if (!shown.isHome) {
+  if (!shown.home) {
     drawBar(scene);
     loadedPanes()?.drawMode(scene);
   }
   loadedPanes()?.drawColumnMenu(scene);
-  if (shown.controls === 'full' && (!shown.isHome || shown.menuNode !== null)) loadedWorkbench()?.draw(scene);
+  if (shown.controls === 'full' && (!shown.home || shown.menuNode !== null)) loadedWorkbench()?.draw(scene);
   shown.restrict?.(scene);
   shown.onDraw?.();
 }
@@ -146,6 +147,10 @@ function drawStory(scene, violation) {
   // An embed keeps the whole caption, which is that of the static figure it replaces.
   const brief = violation && shown.controls === 'full' ? withoutRepeats(caption, violation) : caption;
   renderCaption(hosts.caption, { caption: brief, names, since: captionLabel(scene) });
+  // A guide may be about to ask whether the cluster still works, and a violation matters more.
+  const health = shown.isGuided || violation ? null : scene.lab.health?.(frame.frame);
+  renderHealthBadge(layout.health, health?.isStarting ? null : health);
+  renderHealthReason(hosts.health, needsHelp(health) ? health : null, names);
   // Where the explanation is beside the table, it says the same.
   const isRepeated = !layout.explanation.hidden && (shown.isWide || shown.controls !== 'full');
   renderViolation(hosts.violation, { violation: isRepeated ? null : violation, names }, send);

@@ -151,8 +151,9 @@ function barOf() {
   const labLook = { class: 'button quiet lab-link', target: '_blank', title: 'Open in the lab', hidden: true };
   const labLink = h('a', labLook, h('span', { text: 'Open in the lab' }), icon('out'));
   const mode = h('p', { class: 'run-mode', hidden: true });
-  const bar = h('footer', { class: 'bar' }, notices, player, timeline, labLink, mode);
-  return { notices, player, timeline, labLink, mode, bar };
+  const health = h('p', { class: 'health-badge', hidden: true });
+  const bar = h('footer', { class: 'bar' }, notices, player, timeline, labLink, health, mode);
+  return { notices, player, timeline, labLink, health, mode, bar };
 }
 
 /** @param {Send} send */

@@ -11,7 +11,8 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
   /** @param {string} node @returns {HTMLElement | null} */
   function nodeButton(node) {
     const pane = layout.panes[shown.tab];
-    return (pane.querySelector('.moment[aria-current]') ?? pane).querySelector(`button[data-node="${node}"]`);
+    const card = pane.querySelector('.live-card') ?? pane.querySelector('.moment[aria-current]');
+    return (card ?? pane).querySelector(`button[data-node="${node}"]`);
   }
 
   /** @param {number} node */

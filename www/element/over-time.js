@@ -2,9 +2,11 @@
  * Feeds the Over time view: the tables of the shown branch.
  */
 
-import { drawCardPicture, treeAt } from './card-picture.js';
+import { drawCardPicture, ringOf, treeAt } from './card-picture.js';
 import { noteUsedColumns } from './columns.js';
 import { loadedSteps, withViolations } from './failures.js';
+import { cardEm, isAction, requestedFault, widthsOf } from './home-tables.js';
+import { drawLiveCard } from './live-card.js';
 import { clockOf, isCounted, isInteractive, showsTrace } from './scene.js';
 import { REQUIRED_COLUMNS, isUnrecorded } from './table-series.js';
 import { violationAt } from './violation.js';
@@ -13,7 +15,9 @@ import { stopsOf } from '../run/stops.js';
 import { grouped } from '../text/format.js';
 import { renderCaption } from '../view/caption.js';
 import { NODES_MAX } from '../view/cluster.js';
+import { h } from '../view/dom.js';
 import { addMistake } from '../view/explanation.js';
+import { needsHelp, renderHealthReason } from '../view/health.js';
 import { closeOverTime, renderOverTime } from '../view/over-time.js';
 import { cardColumns } from '../view/parts/card-columns.js';
 import { renderTable } from '../view/parts-table.js';
@@ -27,13 +31,14 @@ import { renderTable } from '../view/parts-table.js';
 export function drawOverTime(scene) {
   const { lab, layout, model, shown, send } = scene;
   const { status, marks, isPlaying } = model;
-  const { series } = shown;
+  const { series, home } = shown;
   if (isUnrecorded(scene)) send({ do: 'record' });
   if (!series || (shown.isSkimmed && layout.panes['over-time'].firstChild)) return;
   const { tables, told, canTell, isPending, explanation } = series;
   const current = tables.findLastIndex(({ frame }) => frame <= status.frame);
   const isAuthored = stopsOf(shown, status).length > 0;
   const isRealTime = lab.realTime?.presentMs(status) !== undefined;
+  const isAtLiveCard = isRealTime && model.isLive;
   const table = tables[current];
   // The last table stands for the end of the run, where nothing has changed since.
   const isAtEnd = status.frame === status.frames && !isAuthored && !isRealTime && !series.steps;
@@ -41,7 +46,7 @@ export function drawOverTime(scene) {
   if (table && isAtTable && !isPlaying)
     series.clockMs = timeOf(scene, table, lab.frame({ frame: table.frame, isTextOnly: true }));
   if (!isPending) {
-    const isDue = shown.snapFrom === status.frame && !isAtTable && !isPlaying && !shown.isGuided;
+    const isDue = shown.snapFrom === status.frame && !isAtTable && !isPlaying && !shown.isGuided && !home;
     const nearest = table ?? tables[0];
     shown.snapFrom = undefined;
     if (isDue && nearest) send({ do: 'seek', frame: nearest.frame });
@@ -56,7 +61,9 @@ export function drawOverTime(scene) {
   // Below a guide's card, the pictures would push the captions out of sight.
   const hasPictures = shown.canPicture && !shown.isGuided && shown.rowsMax <= NODES_MAX;
   const ownColumns = [...shown.columnChoice, ...shown.computed, ...shown.named];
-  const look = [hasPictures, showsSteps(scene), shown.controls, shown.isHome];
+  const hasLiveCard = isRealTime || Boolean(home);
+  const look = [hasPictures, showsSteps(scene), shown.controls, Boolean(home), hasLiveCard];
+  const edition = [status.branch, explanation?.frame, ...look, ...ownColumns].join();
   const isOpenEnded =
     !showsTrace(lab) &&
     !status.isQuiet &&
@@ -70,16 +77,19 @@ export function drawOverTime(scene) {
       canTell,
       hasSteps: series.hasSteps ?? false,
       current,
-      isSelected: isAtTable || isPlaying,
+      isSelected: (isAtTable || isPlaying) && !isAtLiveCard,
       isWaiting: isPending || isPlaying || isRealTime,
       isLive: isRealTime && isPlaying,
-      edition: [status.branch, explanation?.frame, ...look, ...ownColumns].join(),
+      edition,
+      drawLiveCard: hasLiveCard ? (host) => drawLiveCard(scene, host, edition) : null,
+      leastEm: home ? { card: cardEm(home.tables), live: cardEm(home.live) } : null,
+      lastAction: hasLiveCard ? marks.findLast(isAction)?.frame : undefined,
       canGoOn: isRealTime ? !isPlaying : isOpenEnded,
       hasPictures,
       keepsPictures: shown.isFree && shown.controls === 'full',
       hasOwnColumns: ownColumns.length > 0,
       hasColumnMenu: shown.controls !== 'none' && !shown.isGuided,
-      hasHeadButtons: !shown.isHome,
+      canSelect: !home,
       actions: series.actions ?? null,
       nodes: shown.rowsMax,
       named: explanation?.nodes,
@@ -128,7 +138,7 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   const step = stepOf(table.frame, model.start);
   const stepLabel = step > 0 ? `Step ${grouped(step)}` : 'Start';
   const when = showsSteps(scene) ? stepLabel : clockOf(lab)(timeOf(scene, table, frame));
-  const still = { setup, frame, caption: when, isInteractive: isInteractive(scene), isCompact: true };
+  const still = { setup, frame, caption: when, isInteractive: isInteractive(scene) && !shown.home, isCompact: true };
   /** @type {Scene['send']} */
   const send = (command) => {
     const isMenu = typeof command !== 'string' && command.do === 'node-menu';
@@ -144,11 +154,17 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
     named: shown.named,
     choice: shown.columnChoice,
   });
-  const wishes = { ranks, columns: shown.named, isNamed: shown.named.length > 0 };
+  const wishes = shown.home
+    ? { widths: widthsOf(setup, shown.home.tables), columns: [] }
+    : { ranks, columns: shown.named, isNamed: shown.named.length > 0 };
+  // A table that has none before it would mark every cell.
+  const isFirst = frame.rows.every(({ statusWas }) => statusWas === 'absent');
+  const marked = isFirst ? withViolations(lab, lab.frame({ frame: table.frame, since: table.frame })) : frame;
   /** @type {import('../view/over-time.js').Card['drawTable']} */
-  const drawTable = (nodes) => renderTable(hosts.table, { ...still, ...wishes, nodes }, send);
-  const grownAt = shown.isFree ? table.frame : (explanation?.frame ?? tables.at(-1)?.frame ?? 0);
-  const hasTree = hosts.picture !== null && drawCardPicture(hosts.picture, lab, still, treeAt(lab, grownAt), send);
+  const drawTable = (nodes) => renderTable(hosts.table, { ...still, ...wishes, frame: marked, nodes }, send);
+  const pictured = { ...still, arrange: shown.home ? ringOf(setup, frame) : undefined };
+  const grownAt = shown.isFree || shown.home ? table.frame : (explanation?.frame ?? tables.at(-1)?.frame ?? 0);
+  const hasTree = hosts.picture !== null && drawCardPicture(hosts.picture, lab, pictured, treeAt(lab, grownAt), send);
 
   const names = frame.rows.map(({ name }) => name);
   const { headline = '', text } = table.text === undefined ? caption : table;
@@ -156,6 +172,12 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   hosts.caption.querySelector('.label')?.remove();
   if (headline === '') hosts.caption.querySelector('h3')?.remove();
   if (table.instead) addMistake(hosts.caption, table, names);
+  const health = index < told ? null : lab.health?.(table.frame);
+  if (health && ((needsHelp(health) && health.sinceFrame > table.since) || caption.highlight?.isDataLost)) {
+    const reason = h('div', { class: 'health-reason' });
+    renderHealthReason(reason, health, names);
+    hosts.caption.append(reason);
+  }
   return { when, frame, hasTree, drawTable, ...headingOf(scene, table, frame, caption) };
 }
 
@@ -175,9 +197,12 @@ function headingOf(scene, table, frame, { highlight }) {
     return { kind: 'violation', status: violation.kind === 'assertion' ? 'Assertion fails' : 'Invariant violated' };
   // An explanation's table has a headline of its own, and may span faults that this is not about.
   const isOwn = table.text === undefined || frame.mark === 'fault';
-  if (highlight && isOwn && (highlight.kind !== 'recovery' || !violation))
-    return { kind: highlight.kind, status: highlight.text };
+  const { lab, shown, model } = scene;
+  const fault = shown.home && highlight?.kind !== 'fault' && requestedFault(lab, shown.home, model.marks, table);
+  if (fault) return { kind: 'fault', status: `Fault: ${fault}` };
+  if (highlight && isOwn && (!violation || highlight.kind === 'fault' || highlight.kind === 'violation'))
+    return { kind: highlight.isDataLost ? 'loss' : highlight.kind, status: highlight.text };
   if (violation) return { kind: 'violated', status: 'Still violated' };
-  const isTurn = scene.model.marks.some((mark) => mark.frame === table.frame && mark.isTurningPoint);
+  const isTurn = model.marks.some((mark) => mark.frame === table.frame && mark.isTurningPoint);
   return isTurn ? { kind: 'turn', status: 'Turning point' } : { kind: '', status: '' };
 }

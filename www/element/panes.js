@@ -37,6 +37,7 @@ export { withViolations } from './failures.js';
 export { drawHelp } from './help.js';
 export { drawMode } from './mode.js';
 export { nextTable } from '../run/tables.js';
+export { scrollTables } from '../view/over-time.js';
 export { renderTable } from '../view/parts-table.js';
 
 export const loadPaneStyle = () =>
@@ -45,6 +46,7 @@ export const loadPaneStyle = () =>
       import.meta.url,
       'style/explanation.css',
       'style/over-time.css',
+      'style/live-card.css',
       'style/relations.css',
       'style/lists.css',
       'style/clients.css',

@@ -48,7 +48,7 @@ export function createDrawing(needs) {
 
   function draw() {
     if (signal.aborted) return;
-    shown.isHome = root.host.hasAttribute('data-home');
+    shown.home = JSON.parse(root.host.getAttribute('data-home') || 'null');
     if (shown.tab !== 'over-time') root.host.removeAttribute('data-tall');
     if (!shown.isSpeedChosen) playback.setSpeed(isPictured(shown) && !isStill() ? FOLLOW : 1);
     const isSkimmed = skim.arrive(lab.neighbour(0, 'all'));
@@ -88,8 +88,8 @@ export function createDrawing(needs) {
       // At top speed through recorded frames, every tick reaches a new key frame.
       const isAtTop = playback.speed() === Infinity;
       const isNew = isAtTop && status.frame < status.frames;
-      // The home screen has no clock of ours.
-      if (shown.isHome && momentOf(status) === drawnAt) return;
+      // The live card keeps its own time, so on the home screen only a menu's timers need a tick.
+      if (shown.home && shown.menuNode === null && momentOf(status) === drawnAt) return;
       // In Over time, most steps move only the clock.
       const moment = shown.tab === 'over-time' ? drawnAt : momentOf(status);
       if (throttle.isDue({ moment, isNew, isAtTop })) draw();

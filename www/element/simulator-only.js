@@ -9,7 +9,7 @@ const FORM_REASON = 'Only the simulator can do this. Go back a step to try it.';
 const LINES_MAX = 1000;
 
 /** @param {Follower} follower @param {string} line @returns {string} empty unless only the simulator has the action */
-function whyNotReal(follower, line) {
+export function whyNotReal(follower, line) {
   try {
     const order = follower.order(line);
     return order.kind === 'simulated' ? order.reason : '';

@@ -7,6 +7,7 @@
  */
 
 import { explainedOn, failureAt } from './failures.js';
+import { isNews } from './home-tables.js';
 import { initialSwitches } from './remedy.js';
 import { isChanged, mainFailureOf } from '../run/marks.js';
 import { stepOf } from '../run/steps.js';
@@ -39,6 +40,7 @@ import { hasSteps, lastFrameOf } from '../text/chain.js';
  * @typedef {object} Seen
  * @property {Table[]} usual - all tables
  * @property {string} extent - identifies how much of the run `usual` covers
+ * @property {number} [judged] - the last frame that the home screen has considered for a table
  * @property {Table[]} added - those of steps that the reader or the author has asked for
  * @property {boolean} [isTold] - whether the tables tell the failure; undefined until the first are shown
  * @property {boolean} [hasTimes] - the tables are headed by their times
@@ -64,8 +66,8 @@ export function chooseTables(scene) {
   const stops = stopsOf(shown, model.status).map(({ frame }) => frame);
   if (stops.length > 0) return { ...plain, tables: appended([], stops) };
   extend(scene, seen);
-  if (shown.isHome || (shown.isGuided && !shown.isExplained)) {
-    if (shown.isHome) seen.isTold = false;
+  if (shown.home || (shown.isGuided && !shown.isExplained)) {
+    if (shown.home) seen.isTold = false;
     return { ...plain, tables: seen.usual };
   }
 
@@ -117,7 +119,7 @@ function inherited({ shown: { series, seenTables }, model: { status } }) {
 }
 
 /** Appends the tables of the frames that are new. @param {Scene} scene @param {Seen} seen */
-function extend({ lab, shown, model: { status, isPlaying, isToRun, frame } }, seen) {
+function extend({ lab, shown, model: { status, isPlaying, isToRun, frame, marks } }, seen) {
   const isGrowing = lab.realTime?.presentMs(status) !== undefined || (isPlaying && (shown.isFree || isToRun));
   const extent = `${status.frames} ${status.marks} ${isGrowing}`;
   if (extent === seen.extent) return;
@@ -125,7 +127,14 @@ function extend({ lab, shown, model: { status, isPlaying, isToRun, frame } }, se
   const kept = seen.usual.filter((table) => table.frame <= status.frames);
   const hasJustStarted = kept.length === 0 && frame.rows.length >= lab.setup.cast.length && lab.tables().length === 0;
   const frames = isGrowing && !hasJustStarted ? lab.tables() : tablesToEnd(lab, status, kept.at(-1)?.frame);
-  Object.assign(seen, { extent, usual: appended(kept, frames) });
+  const fresh = frames.filter((at) => at > (seen.judged ?? -1));
+  Object.assign(seen, { extent, usual: shown.home ? kept : appended(kept, fresh) });
+  if (!shown.home) return;
+  for (const at of fresh) {
+    const table = { frame: at, since: kept.at(-1)?.frame ?? 0 };
+    if (isNews(lab, shown.home, marks, table)) kept.push(table);
+    seen.judged = at;
+  }
 }
 
 /**

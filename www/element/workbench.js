@@ -7,6 +7,7 @@ import { drawHistory } from './history.js';
 import { drawPanels } from './panels.js';
 import { linesOf, revealEffect } from './requests.js';
 import { hasTools } from './scene.js';
+import { whyNotReal } from './simulator-only.js';
 import { suggest } from './suggest.js';
 import { isScriptsRun } from '../run/marks.js';
 import { takes } from '../run/request-defaults.js';
@@ -117,6 +118,7 @@ function drawNodeMenu({ layout: { menu }, lab, shown, model, send }) {
   const isCutOff =
     others.length > 0 &&
     others.every((other) => frame.cuts.some((cut) => cut.from === row.name && cut.to === other.name));
+  const follower = lab.realTime?.isAtPresent() && lab.follower;
   menu.dataset['node'] = String(row.node);
   menu.setAttribute('aria-label', row.name);
   renderNodeMenu(
@@ -124,8 +126,9 @@ function drawNodeMenu({ layout: { menu }, lab, shown, model, send }) {
     {
       row,
       isCutOff,
+      isPossible: (line) => !follower || whyNotReal(follower, line) === '',
       hasPeers: others.length > 0,
-      hasRequests: !shown.isHome && lab.setup.requests.some(({ verb }) => takes(lab.setup.parts, row.name, verb)),
+      hasRequests: !shown.home && lab.setup.requests.some(({ verb }) => takes(lab.setup.parts, row.name, verb)),
       aheadMs: model.nowMs - frame.timeMs,
     },
     send,

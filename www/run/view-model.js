@@ -135,7 +135,7 @@ function takeFrames(
     const frame = lab.frame({ since: shown });
     // A caption would replay the run from a checkpoint once more.
     const headline = frame.sentence.replace(/\.$/, '');
-    const empty = { text: '', label: '', steps: 0, columns: [], highlight: null, violates: '' };
+    const empty = { text: '', label: '', steps: 0, columns: [], highlight: null, violates: '', hasAnswer: false };
     return { frame, narrated: frame, caption: { ...empty, headline, sinceMs: frame.timeMs } };
   }
   if (unit === 'all') return compared(Math.max(0, shown - 1));

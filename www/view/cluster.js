@@ -150,7 +150,7 @@ function draw(picture) {
   const sides = sidesOf(names, frame.cuts);
   const hasLegend = !isCompact && size.height >= LEGEND_FROM_HEIGHT;
   const height = size.height - (hasLegend ? LEGEND_HEIGHT : 0);
-  const layoutKey = `${size.width} ${height} ${sides.join('|')}`;
+  const layoutKey = `${size.width} ${height} ${sides.join('|')} ${Boolean(data.arrange)}`;
   const layout =
     data.arrange?.(size) ?? ((layoutKey === picture.layoutKey && picture.layout) || layOut(sides, { ...size, height }));
   Object.assign(picture, { layout, layoutKey });

@@ -39,7 +39,8 @@ const OFFERS = {
 };
 
 /**
- * @typedef {{row: Row, isCutOff: boolean, hasPeers: boolean, hasRequests: boolean, aheadMs: number}} NodeMenuData
+ * @typedef {{row: Row, isCutOff: boolean, hasPeers: boolean, hasRequests: boolean, aheadMs: number,
+ *   isPossible: (line: string) => boolean}} NodeMenuData
  */
 
 /**
@@ -86,7 +87,7 @@ export function renderNodeMenu(host, data, send) {
  * @param {NodeMenuData} data
  * @returns {Offer[]}
  */
-function offersOf({ row, isCutOff, hasPeers, hasRequests }) {
+function offersOf({ row, isCutOff, hasPeers, hasRequests, isPossible }) {
   const offers = OFFERS[row.status].map(([verb, word, help]) => ({
     command: /** @type {Command} */ (verb.includes('{}') ? verb.replace('{}', () => row.name) : `${verb} ${row.name}`),
     word,
@@ -98,5 +99,5 @@ function offersOf({ row, isCutOff, hasPeers, hasRequests }) {
   }
   if (row.status === 'running' && hasRequests)
     offers.push({ command: { do: 'ask', name: row.name }, word: 'Send a request', help: 'opens the Clients tab' });
-  return offers;
+  return offers.filter(({ command }) => typeof command !== 'string' || isPossible(command));
 }

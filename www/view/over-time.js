@@ -4,6 +4,8 @@
  * Only the cards in view exist, so the number of tables does not matter. This view builds their frames; `fill` draws
  * the picture, the table and the caption into them. All cards have the same rows, at the same heights. No caption is
  * cut: `saveHeight` says what gives way where the strip is too short.
+ *
+ * The strip of a running cluster ends in a live card. It is pinned beside the tables if one of them fits there too.
  */
 
 import { button, h, icon, keep, onPress, setAttribute, setText, show } from './dom.js';
@@ -26,7 +28,7 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
  * @property {boolean} canTell - the user can choose between those and all tables
  * @property {boolean} hasSteps - that choice leads to the steps of the failure instead
  * @property {number} current - the index of the last table that is not after the shown frame; -1 before the first
- * @property {boolean} isSelected - false while the run is paused between two tables
+ * @property {boolean} isSelected - false while the run is paused between two tables, or is at its live card
  * @property {boolean} isWaiting - tables will come without the reader's help
  * @property {boolean} isLive - a real-time cluster is being followed, so cards are built in several short tasks
  * @property {string} edition - changes whenever a table of the same frame would look different
@@ -35,7 +37,10 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
  * @property {boolean} keepsPictures - the page grows rather than lose them
  * @property {boolean} hasOwnColumns - the reader or the author has chosen columns, and the cards widen for them
  * @property {boolean} hasColumnMenu
- * @property {boolean} hasHeadButtons - a card's head selects its table
+ * @property {boolean} canSelect - a table can be selected; otherwise Back and Forward only scroll
+ * @property {((host: HTMLElement) => void) | null} drawLiveCard
+ * @property {{card: number, live: number} | null} leastEm - replaces the usual least widths of the cards
+ * @property {number | undefined} lastAction - its frame; a strip that only scrolls returns to its end for a new one
  * @property {import('./story.js').Suggestion[] | null} actions - null where the reader cannot act
  * @property {number} nodes - how many the run has
  * @property {readonly string[] | undefined} [named] - the nodes whose rows are shown in preference to others
@@ -43,9 +48,10 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
  */
 
 /**
+ * `beside` is the number of tables that fit beside a pinned live card, or else 0.
  * @typedef {ReturnType<typeof build> & {data: OverTimeData, send: Send, pitch: number, inset: number, width: number,
  *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean, drawn: string,
- *   redraws: number, labWidth: number, windowHeight: number, nextPart?: number}} Strip
+ *   redraws: number, labWidth: number, windowHeight: number, nextPart?: number, beside: number, isAtEnd: boolean}} Strip
  */
 
 /** How many rows a table has at most where there is room, and where there is none. */
@@ -64,11 +70,16 @@ const SCROLLBAR_PX = 20;
 const SPACE_PX = 14;
 /** The least width of a card, in em: usually, and where that keeps the tables of a failure in view together. */
 const CARD_EM = { usual: 20.5, told: 19.5 };
+/** On a wide screen, the cards grow rather than have more tables than this beside the live one. */
+const BESIDE_MAX = 4;
 
 /** The classes of a card and of its label, and the label's icon. */
 const HEADINGS = /** @type {const} */ ({
   fault: { card: 'is-fault', label: 'fault', sign: null },
   recovery: { card: 'is-recovery', label: 'recovery', sign: 'tick' },
+  loss: { card: 'is-recovery', label: 'recovery', sign: 'alert' },
+  unavailable: { card: 'is-outage', label: 'outage', sign: 'alert' },
+  split: { card: 'is-outage', label: 'outage', sign: 'alert' },
   turn: { card: 'is-mistake', label: 'turn', sign: 'branch' },
   violation: { card: 'is-failing', label: 'bad', sign: 'alert' },
   violated: { card: 'is-violated', label: 'bad', sign: 'alert' },
@@ -103,9 +114,9 @@ export function renderOverTime(host, data, send) {
   let strip = strips.get(host);
   if (!strip) {
     const fitting = { rows: [], fitted: '', rowsMax: ROWS_MAX, hasAllRows: false, drawn: '', redraws: 0 };
-    const geometry = { pitch: 0, inset: 0, width: 0, labWidth: 0, windowHeight: 0 };
+    const geometry = { pitch: 0, inset: 0, width: 0, labWidth: 0, windowHeight: 0, beside: 0, isAtEnd: true };
     const made = { ...build(host, send), ...fitting, ...geometry, data, send, revealed: '' };
-    made.scroller.addEventListener('scroll', () => drawCards(made), { passive: true });
+    made.scroller.addEventListener('scroll', () => onScroll(made), { passive: true });
     const sizes = new ResizeObserver(() =>
       requestAnimationFrame(() => {
         if (strips.get(host) !== made) return sizes.disconnect();
@@ -119,13 +130,31 @@ export function renderOverTime(host, data, send) {
     strips.set(host, made);
     strip = made;
   }
+  if (data.lastAction !== strip.data.lastAction) Object.assign(strip, { isAtEnd: true, revealed: '' });
   Object.assign(strip, { data, send });
   drawActions(strip);
   // Most steps of a running cluster change no table, and then nothing is measured or drawn.
   const drawn = JSON.stringify({ ...data, actions: null });
-  if (drawn === strip.drawn && strip.width > 0) return;
-  strip.drawn = drawn;
-  draw(strip);
+  if (drawn !== strip.drawn || strip.width === 0) {
+    strip.drawn = drawn;
+    draw(strip);
+  }
+  data.drawLiveCard?.(strip.live);
+}
+
+/** Scrolls by a number of cards. @param {HTMLElement} host @param {number} by */
+export function scrollTables(host, by) {
+  const strip = strips.get(host);
+  if (!strip) return;
+  strip.scroller.scrollLeft = (Math.round(strip.scroller.scrollLeft / strip.pitch) + by) * strip.pitch;
+  onScroll(strip);
+}
+
+/** @param {Strip} strip */
+function onScroll(strip) {
+  const { scrollWidth, clientWidth, scrollLeft } = strip.scroller;
+  strip.isAtEnd = scrollWidth - clientWidth - scrollLeft < strip.pitch / 2;
+  drawCards(strip);
 }
 
 /** Frees the host for another view. @param {HTMLElement} host */
@@ -133,7 +162,7 @@ export function closeOverTime(host) {
   const strip = strips.get(host);
   if (!strip) return;
   setTall(strip, false);
-  host.classList.remove('is-told', 'is-terse');
+  host.classList.remove('is-told', 'is-terse', 'has-live-card', 'is-pinned');
   host.replaceChildren();
   strips.delete(host);
 }
@@ -166,10 +195,11 @@ function build(host, send) {
     forward: button(send, { do: 'table', by: 1 }, { class: 'button primary table-forward' }, 'Forward', icon('arrow')),
     ruler: h('i', { class: 'strip-ruler' }),
     track: h('ol', { class: 'strip-track' }),
+    live: h('div', { class: 'strip-live', hidden: true }),
     empty: h('p', { class: 'help strip-empty' }),
   };
-  const { actions, columns, all, back, range, forward, ruler, track, empty } = parts;
-  const scroller = cueScrolling(h('div', { class: 'strip-view' }, ruler, track));
+  const { actions, columns, all, back, range, forward, ruler, track, live, empty } = parts;
+  const scroller = cueScrolling(h('div', { class: 'strip-view' }, ruler, track, live));
   host.replaceChildren(
     h('div', { class: 'strip-nav' }, columns, back, h('div', { class: 'table-choice' }, range, all), forward),
     actions,
@@ -182,14 +212,17 @@ function build(host, send) {
 /** Measures the card geometry. @param {Strip} strip */
 function measure(strip) {
   const { width: pitch } = strip.ruler.getBoundingClientRect();
-  const { clientWidth: width } = strip.scroller;
+  const { clientWidth } = strip.scroller;
+  const width = strip.beside > 0 ? Math.min(clientWidth, strip.beside * pitch + strip.ruler.offsetLeft) : clientWidth;
   if (pitch === strip.pitch && width === strip.width) return;
   Object.assign(strip, { pitch, width, inset: strip.ruler.offsetLeft, revealed: '' });
 }
 
 /** @param {Strip} strip */
 function draw(strip) {
-  const { tables, current, canGoOn, hasPictures, edition, told, canTell } = strip.data;
+  const { tables, current, hasPictures, edition, told, canTell, drawLiveCard } = strip.data;
+  strip.host.classList.toggle('has-live-card', drawLiveCard !== null);
+  show(strip.live, drawLiveCard !== null);
   show(strip.all, canTell);
   setText(strip.all, told > 0 ? 'All tables' : strip.data.hasSteps ? 'Show the steps' : 'Main tables');
   strip.host.classList.toggle('is-told', told > 0);
@@ -197,10 +230,9 @@ function draw(strip) {
   // Not a custom property, which every cell would inherit and be restyled for.
   strip.track.style.width = `calc(${tables.length} * var(--pitch) + 2 * var(--inset) - var(--space))`;
   strip.track.classList.toggle('has-pictures', hasPictures);
-  strip.empty.hidden = tables.length > 0;
+  strip.empty.hidden = tables.length > 0 || drawLiveCard !== null;
   setText(strip.empty, strip.data.isWaiting ? 'Preparing the tables …' : 'Nothing has happened yet. Press Forward.');
-  setAttribute(strip.back, 'aria-disabled', current < (strip.data.isSelected ? 1 : 0));
-  setAttribute(strip.forward, 'aria-disabled', current === tables.length - 1 && !canGoOn);
+  drawButtons(strip);
   measure(strip);
   if (strip.width === 0) return;
   // Not the strip's own width: a scrollbar, or the explanation of a new failure, must not change the cards.
@@ -220,18 +252,31 @@ function draw(strip) {
     strip.fitted = fitted;
     sizeCards(strip, em);
   }
-  const wanted = `${edition}.${current}.${tables[current]?.frame}`;
+  const wanted = `${edition}.${current}.${tables[current]?.frame}.${strip.data.isLive}`;
   if (wanted !== strip.revealed) reveal(strip);
   strip.revealed = wanted;
   drawCards(strip);
 }
 
+/** @param {Strip} strip */
+function drawButtons({ back, forward, scroller, isAtEnd, data }) {
+  const { tables, current, canGoOn, canSelect, isSelected } = data;
+  setAttribute(back, 'aria-disabled', canSelect ? current < (isSelected ? 1 : 0) : scroller.scrollLeft < 1);
+  setAttribute(forward, 'aria-disabled', canSelect ? current === tables.length - 1 && !canGoOn : isAtEnd);
+}
+
 /** Makes a whole number of cards fill the strip. @param {Strip} strip @param {number} em - in pixels */
 function sizeCards(strip, em) {
-  const { host, width, inset, data } = strip;
-  const room = width - 2 * inset + SPACE_PX;
-  const fitting = Math.max(1, Math.floor(room / (em * (data.told > 0 ? CARD_EM.told : CARD_EM.usual) + SPACE_PX)));
-  const across = data.told > 1 ? Math.min(data.told, fitting) : fitting;
+  const { host, scroller, inset, data } = strip;
+  const room = scroller.clientWidth - 2 * inset + SPACE_PX;
+  const least = em * (data.leastEm?.card ?? (data.told > 0 ? CARD_EM.told : CARD_EM.usual)) + SPACE_PX;
+  const live = em * (data.leastEm?.live ?? CARD_EM.usual) + SPACE_PX;
+  const fitting = Math.max(1, Math.floor(room / least));
+  let across = data.told > 1 ? Math.min(data.told, fitting) : fitting;
+  strip.beside = data.drawLiveCard ? Math.max(0, Math.min(BESIDE_MAX, Math.floor((room - live) / least))) : 0;
+  if (data.drawLiveCard) across = strip.beside > 0 ? strip.beside + live / least : 1;
+  host.classList.toggle('is-pinned', strip.beside > 0);
+  strip.live.style.setProperty('--beside', String(strip.beside));
   host.style.setProperty('--least', `${Math.floor(room / across) - SPACE_PX}px`);
   host.style.removeProperty('--needed');
   measure(strip);
@@ -245,6 +290,11 @@ function capacityOf({ width, inset, pitch }) {
 /** Scrolls until the current table is in view, with its neighbours where there is room. @param {Strip} strip */
 function reveal(strip) {
   const { scroller, pitch, data } = strip;
+  if (data.isLive || !data.canSelect) {
+    const isFollowing = data.canSelect ? data.current === data.tables.length - 1 : strip.isAtEnd;
+    if (isFollowing) scroller.scrollLeft = scroller.scrollWidth;
+    if (isFollowing || !data.canSelect) return;
+  }
   const capacity = capacityOf(strip);
   if (data.current < data.told) {
     scroller.scrollLeft = Math.max(0, Math.min(data.current, data.told - capacity)) * pitch;
@@ -275,6 +325,7 @@ function drawCards(strip, parts = strip.data.isLive ? 0 : Infinity) {
   const { tables, current, isSelected } = data;
   if (width === 0) return;
   const left = scroller.scrollLeft;
+  drawButtons(strip);
   const indices = cardsInView({ left, width, pitch }, tables.length);
   track.style.paddingLeft = `calc(${indices[0] ?? 0} * var(--pitch) + var(--inset))`;
   keep(
@@ -285,7 +336,7 @@ function drawCards(strip, parts = strip.data.isLive ? 0 : Infinity) {
     (card, index) => {
       // The table and the picture measure their hosts, so the card is filled once it is in the document.
       if (!card.firstChild && mayBuild()) fillCard(card, index, strip);
-      setAttribute(card, 'aria-current', index === current && isSelected ? 'step' : null);
+      setAttribute(card, 'aria-current', index === current && isSelected && data.canSelect ? 'step' : null);
     },
   );
   // At the end of the strip, the last card is whole and the first may be cut.
@@ -294,7 +345,8 @@ function drawCards(strip, parts = strip.data.isLive ? 0 : Infinity) {
   const last = Math.min(tables.length, first + capacityOf(strip) - 1);
   drawTables(strip, first - 1, last - 1, mayBuild);
   const range = first === last ? `Table ${first}` : `Tables ${first}–${last}`;
-  setText(strip.range, tables.length === 0 ? '' : `${range} of ${tables.length.toLocaleString('en')}`);
+  if (data.drawLiveCard && start >= tables.length) setText(strip.range, 'Now');
+  else setText(strip.range, tables.length === 0 ? '' : `${range} of ${tables.length.toLocaleString('en')}`);
 }
 
 /** The cards that exist, each with its element. @param {Strip} strip */
@@ -384,7 +436,8 @@ function fit(strip) {
   const excess = Math.max(0, ...tables.map((table) => table.offsetWidth - (table.parentElement?.clientWidth ?? 0)));
   const width = track.firstElementChild?.getBoundingClientRect().width ?? 0;
   const heights = alignRows([...track.children]);
-  if (excess > 1 && strip.data.hasOwnColumns) host.style.setProperty('--needed', `${width + excess + 6}px`);
+  if (excess > 1 && strip.data.hasOwnColumns && !strip.data.drawLiveCard)
+    host.style.setProperty('--needed', `${width + excess + 6}px`);
   measure(strip);
   if (strip.revealed === '') redraw(strip);
 
@@ -421,7 +474,7 @@ function saveHeight(strip, rowHeight) {
   const { host, track, scroller } = strip;
   const overflow = () => scroller.scrollHeight - scroller.clientHeight - 1;
   if (overflow() <= 0) return;
-  if (!strip.hasAllRows) {
+  if (!strip.hasAllRows && !strip.data.drawLiveCard) {
     const hasTree = cardsOf(strip).some((card) => card.hasTree);
     const fitting = strip.rows.length - 1 - Math.ceil(overflow() / rowHeight);
     const rowsMax = Math.max(hasTree ? TREE_ROWS_MIN : ROWS_MIN, fitting);
@@ -466,7 +519,7 @@ function fillCard(card, index, strip) {
   };
   const frame = data.tables[index]?.frame ?? 0;
   const look = { class: 'moment-head' };
-  const head = data.hasHeadButtons ? button(send, { do: 'seek', frame }, look) : h('div', look);
+  const head = data.canSelect ? button(send, { do: 'seek', frame }, look) : h('div', look);
   card.className = 'card moment';
   card.dataset['table'] = String(frame);
   const more = h('button', { type: 'button', class: 'more-rows' });

@@ -70,6 +70,9 @@ import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from './parts/seq
 /** @type {WeakMap<Element, Table>} */
 const tables = new WeakMap();
 
+/** The running timer that a cell shows. @type {WeakMap<Element, Row['timers'][number] | undefined>} */
+const timers = new WeakMap();
+
 /** The widths in em that are assumed for a host that is not displayed. */
 const DEFAULT_WIDTH = { compact: 24.8, usual: 48 };
 /** A scrollbar that disappears frees less than this, in em, and must not change the columns. */
@@ -91,6 +94,14 @@ export function renderState(host, data, send) {
   const state = known?.data.setup === data.setup && known.table.parentNode === host ? known : build(host, data, send);
   Object.assign(state, { data, send });
   draw(host, state);
+}
+
+/** Advances the timers to a later time in the same frame. @param {HTMLElement} host @param {number} aheadMs */
+export function moveTimers(host, aheadMs) {
+  for (const td of host.querySelectorAll('td.kind-timer')) {
+    const timer = timers.get(td);
+    if (timer) drawTimeLeft(td, timer, aheadMs);
+  }
 }
 
 /** The indices of the columns that a host's table shows. @param {HTMLElement} host */
@@ -154,7 +165,7 @@ function build(host, data, send) {
     return true;
   };
   // A table with ranks chooses its columns only once, so it cannot wait for its width.
-  if (data.isCompact && !data.ranks) state.survey.scale = lastScale;
+  if (data.isCompact && !data.ranks && !data.widths) state.survey.scale = lastScale;
   else measure();
   const sizes = new ResizeObserver(() => {
     if (measure()) requestAnimationFrame(() => draw(host, state));
@@ -192,10 +203,11 @@ function draw(host, state) {
     Object.assign(state, { layout, slots, labels: chipLabels(survey.names), drawn: new WeakMap() });
     drawColumns(state, nameWidth);
   }
-  if (data.ranks) {
+  if (data.ranks || data.widths) {
     const share = (hostWidth - 0.1) / slots.reduce((sum, { width }) => sum + width, nameWidth);
-    table.style.fontSize = share < 1 && share >= SHRUNK_MIN ? `calc(var(--cell) * ${Math.floor(share * 20) / 20})` : '';
-  }
+    table.style.fontSize =
+      share < 1 && (share >= SHRUNK_MIN || data.widths) ? `calc(var(--cell) * ${Math.floor(share * 20) / 20})` : '';
+  } else table.style.fontSize = '';
   if (data.corner && !data.heading) setText(/** @type {Element} */ (table.querySelector('th > span')), data.corner);
   setText(/** @type {Element} */ (table.caption?.firstChild), data.caption ?? '');
   drawWindows(state);
@@ -365,8 +377,10 @@ function drawCell(td, row, slot, hue, state) {
     if (!state.unfolded.delete(key)) state.unfolded.add(key);
     drawCell(td, row, slot, hue, state);
   };
+  const isFixed = state.data.widths !== undefined;
   const fold = { isUnfolded, onUnfold: isCompact ? null : onUnfold };
-  if (!sequence && !isLost) box.append(...cellContent(kind, cell, { row, isRoomy, labels: state.labels, hue, fold }));
+  if (!sequence && !isLost)
+    box.append(...cellContent(kind, cell, { row, isRoomy, isFixed, labels: state.labels, hue, fold }));
   const remarks = [cell.isFailed && 'violation', isDifferent && 'differs', isLost && 'lost'].filter(Boolean);
   // Keeping the outer box lets the browser lay out its content alone.
   const outer = td.firstElementChild ?? td.appendChild(h('div'));
@@ -389,13 +403,31 @@ function drawTimer(td, row, hue, { data: { isSkimmed, aheadMs = 0 } }) {
   setAttribute(box, 'class', `cell timeout ${hue}`);
   setAttribute(box, 'title', timer?.title);
   show(meter, timer !== undefined);
-  if (!timer) return setText(left, isDown ? '' : '–');
+  timers.set(td, row.status === 'running' ? timer : undefined);
+  if (timer) drawTimeLeft(td, timer, aheadMs);
+  else setText(left, isDown ? '' : '–');
+}
+
+/** @param {Element} td @param {Row['timers'][number]} timer @param {number} aheadMs */
+function drawTimeLeft(td, timer, aheadMs) {
+  const [meter, left] = /** @type {[HTMLElement, HTMLElement]} */ ([...(td.firstElementChild?.children ?? [])]);
   const leftMs = timer.isHeld ? timer.leftMs : Math.max(0, timer.leftMs - aheadMs);
   meter.style.setProperty('--share', Math.min(1, leftMs / (timer.totalMs || 1)).toFixed(2));
   setText(
     left,
     timer.isHeld ? 'held' : `${(leftMs / 1000).toFixed(timer.totalMs < 1000 ? 2 : Number(leftMs < 99_950))} s`,
   );
+}
+
+/** What filled, hollow and struck entries mean. @param {Setup} setup @param {boolean} hasStruck */
+export function entryKey({ appearance: { committedLabel, pendingLabel } }, hasStruck) {
+  const item = (/** @type {string} */ kind, /** @type {string} */ label) =>
+    h('span', {}, h('i', { class: `entry t0 ${kind}` }), label);
+  return [
+    ...(hasStruck ? [item('struck', 'overwritten')] : []),
+    item('committed', committedLabel),
+    item('', pendingLabel),
+  ];
 }
 
 /** The legend of the sequence, buttons that move its window, and the button of the column menu. */
@@ -405,18 +437,11 @@ function drawFoot(/** @type {HTMLElement} */ host, /** @type {Table} */ state) {
   const [window] = state.windows.values();
   show(foot, !data.isCompact && (window !== undefined || Boolean(data.hasColumnMenu)));
   if (foot.hidden) return;
-  const { committedLabel, pendingLabel, indexPrefix } = data.setup.appearance;
+  const { indexPrefix } = data.setup.appearance;
   const hasStruck = table.querySelector('.entry.struck') !== null;
-  once(key, `${window !== undefined} ${hasStruck}`, () => {
-    const item = (/** @type {string} */ kind, /** @type {string} */ label) =>
-      h('span', {}, h('i', { class: `entry t0 ${kind}` }), label);
-    const items = [
-      hasStruck && item('struck', 'overwritten'),
-      item('committed', committedLabel),
-      item('', pendingLabel),
-    ];
-    key.replaceChildren(...(window ? items.flatMap((one) => one || []) : []));
-  });
+  once(key, `${window !== undefined} ${hasStruck}`, () =>
+    key.replaceChildren(...(window ? entryKey(data.setup, hasStruck) : [])),
+  );
   if (data.hasColumnMenu && foot.childElementCount === 2) {
     const look = { class: 'link', 'aria-haspopup': 'dialog', text: 'Columns' };
     foot.append(h('span', { class: 'more-columns' }, button(send, { do: 'column-menu' }, look)));

@@ -27,7 +27,7 @@ import { button, h, icon, keep, onPress, once, setAttribute, setText, show, unfo
  * @param {HTMLElement} host
  * @param {StoryData} data
  * @param {Send} send
- * @returns {{caption: HTMLElement, violation: HTMLElement}} the hosts for the caption and for a violation
+ * @returns {{caption: HTMLElement, health: HTMLElement, violation: HTMLElement}} the hosts for other views
  */
 export function renderStory(host, data, send) {
   const parts = made.get(host) ?? build(host, send);
@@ -51,6 +51,7 @@ function build(host, send) {
   const parts = {
     violation: h('div', { hidden: true }),
     caption: h('div'),
+    health: h('div', { class: 'health-reason', hidden: true }),
     suggestions: h('div', { class: 'suggestions' }),
     strike: h('p', { class: 'strike' }, link('Replay without this action')),
     fold: unfolds(host, 'Details of this step'),
@@ -60,7 +61,7 @@ function build(host, send) {
   };
   const { violation, caption, suggestions, strike, fold, reasons, struck, branched } = parts;
   const tools = h('div', { class: 'story-tools' }, suggestions, strike, fold);
-  host.replaceChildren(caption, violation, tools, reasons, struck, branched);
+  host.replaceChildren(caption, parts.health, violation, tools, reasons, struck, branched);
   return parts;
 }
 

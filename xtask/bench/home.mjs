@@ -2,7 +2,7 @@
 // alternate with those of that checkout's bare address.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { TARGETS_MAX, chooseTab, clickTargets, offered, untilTable } from '../../tests/e2e/home.mjs';
+import { TARGETS_MAX, chooseTab, clickTargets, offered, untilHealth, untilTable } from '../../tests/e2e/home.mjs';
 import { allHomes } from '../build/homes.mjs';
 import { serve } from '../serve.mjs';
 import { launch } from '../test/browsers.mjs';
@@ -12,9 +12,11 @@ import { launch } from '../test/browsers.mjs';
 /** @typedef {import('../test/browsers.mjs').Browser} Browser */
 
 const CLICKS_MAX = 2;
-const FIRST_TABLE_RATIO_MAX = 1.2;
+const FIRST_TABLE_RATIO_MAX = 1.1;
 /** 0.3 times the 370 ms that a real-time run took at best in the workbench of db39946e. */
 const TASK_MS_MAX = 111;
+const IDLE_MS = 15_000;
+const IDLE_RATIOS_MAX = { visible: 4, hidden: 1 };
 const BETWEEN_ACTIONS_MS = 2000;
 
 /** @param {boolean} isQuick @returns {Promise<Row[]>} */
@@ -25,6 +27,7 @@ export async function homeRows(isQuick) {
   try {
     const urls = servers.map(({ url }) => `${url}/pkg/page/`);
     const rows = await firstTableRows(browser, urls, isQuick ? 3 : 9);
+    rows.push(...(await idleRows(browser, urls)));
     const page = await browser.newPage();
     for (const home of allHomes()) {
       await page.goto(urls[0] ?? '');
@@ -73,6 +76,39 @@ async function firstTableRows(browser, urls, count) {
   });
 }
 
+/** The CPU of all the browser's processes. @param {Browser} browser @param {string[]} urls @returns {Promise<Row[]>} */
+async function idleRows(browser, urls) {
+  const session = await browser.target().createCDPSession();
+  const processes = async () => (await session.send('SystemInfo.getProcessInfo')).processInfo;
+  const percentOfCore = async () => {
+    await sleep(IDLE_MS);
+    const before = new Map((await processes()).map(({ id, cpuTime }) => [id, cpuTime]));
+    await sleep(IDLE_MS);
+    const seconds = (await processes()).reduce((sum, { id, cpuTime }) => sum + cpuTime - (before.get(id) ?? 0), 0);
+    return (100_000 * seconds) / IDLE_MS;
+  };
+  /** @type {Record<string, number>[]} */
+  const uses = [];
+  for (const url of urls) {
+    const page = await browser.newPage();
+    await page.goto(url);
+    await page.waitForSelector('#lab[ready]');
+    const visible = await percentOfCore();
+    const cover = await browser.newPage();
+    await page.waitForFunction(() => document.hidden, { polling: 100 });
+    uses.push({ visible, hidden: await percentOfCore() });
+    await page.close();
+    await cover.close();
+  }
+  return Object.entries(IDLE_RATIOS_MAX).map(([state, max]) => {
+    const what = `CPU of an idle home screen, ${state}`;
+    const [ours = 0, theirs] = uses.map((use) => use[state]);
+    if (!theirs) return { what, measured: `${ours.toFixed(1)} % of a core` };
+    const measured = `${(ours / theirs).toFixed(2)} × (${ours.toFixed(1)} and ${theirs.toFixed(1)} % of a core)`;
+    return { what, measured, budget: `${max} ×`, holds: ours / theirs <= max };
+  });
+}
+
 /** @param {Page} page - at the bare address @param {ReturnType<typeof allHomes>[number]} home @returns {Promise<Row[]>} */
 async function tabRows(page, { key, tab, actions }) {
   await page.waitForSelector('#lab[ready]');
@@ -83,12 +119,15 @@ async function tabRows(page, { key, tab, actions }) {
   });
   if (!(await page.$(`[href="#home/${key}"][aria-current]`))) await chooseTab(page, key);
   await page.waitForSelector('#lab[ready]');
+  await untilHealth(page, 'working');
   await page.tracing.start({ categories: ['-*', 'disabled-by-default-devtools.timeline'] });
   await page.click(await offered(page, 0));
   await untilTable(page, 'Recovered in');
   const { count } = await clicks.jsonValue();
   // A partition's second press heals it.
-  const presses = actions.flatMap(({ whileCut }, index) => (whileCut ? [index, index] : [index]));
+  const presses = actions.flatMap(({ choices }, index) =>
+    choices[0]?.lines.includes('{heal}') ? [index, index] : [index],
+  );
   for (const index of presses.slice(1)) {
     await page.click(await offered(page, index));
     await sleep(BETWEEN_ACTIONS_MS);

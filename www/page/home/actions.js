@@ -1,12 +1,14 @@
 /**
- * Fills in the actions that a protocol declares for the home screen, so that they fit the cluster as it is now. An
- * action is offered only if each of its blanks has a value. The side is the largest group of nodes that reach each other.
+ * Fills in the actions that a protocol declares for the home screen, so that they fit the cluster as it is now. A button
+ * takes the first of its choices whose blanks all have a value. None is withheld because it would stop the cluster. The
+ * side is the largest group of running nodes that reach each other.
  *
- *   {leader}          the only leading node of the side
- *   {node}, {other}   the first two of the side that do not lead; {third} is the next
- *   {down}            the first crashed node
+ *   {leader}          a leading node, of the side if it has one
+ *   {node}, {other}   the first two running nodes, where those of the side that do not lead come first; {third} is the next
+ *   {down}, {paused}  the node whose return would help most, or else the first such node
  *   {new}             the first of `newcomers` that has not started; none while a link is cut, since it would bridge that
- *   {few}, {rest}     a partition that puts the leader among the few, and leaves the rest a quorum
+ *   {few}, {rest}     a partition that puts the leader among fewer than half of the nodes
+ *   {heal}            the line that heals the network, while a link is cut
  *   {n}               a number that grows with each action that uses it
  */
 
@@ -17,11 +19,8 @@ import { leadingCell } from '../../run/request-defaults.js';
 /**
  * @typedef {object} Action
  * @property {string} title
- * @property {string} [named] - the title while the action is offered; it may have blanks
- * @property {string[]} lines - of a script
- * @property {string} needs - says why it is not offered
- * @property {boolean} [isCrash] - it is offered only if a quorum would remain
- * @property {{title: string, lines: string[]}} [whileCut] - takes its place while a link is cut
+ * @property {{title?: string, lines: string[]}[]} choices - lines of a script; both they and the title may have blanks
+ * @property {string} needs - says why no choice is possible
  */
 
 /**
@@ -31,7 +30,7 @@ import { leadingCell } from '../../run/request-defaults.js';
  * @property {string} tab
  * @property {string} sentence
  * @property {string[]} script - sets up the cluster
- * @property {number} quorum - the cluster works while more than this share of its nodes reach each other
+ * @property {import('../../element/home-tables.js').HomeCards} cards
  * @property {string[]} [newcomers] - names for added nodes
  * @property {Action[]} actions - the first one shows a failure and the recovery
  * @property {{title: string, about: string, href: string}[]} stories - `href` is a fragment, or a path in the package
@@ -43,39 +42,54 @@ const BLANK = /\{(\w+)\}/g;
  * @param {Home} home
  * @param {Cluster} cluster
  * @param {number} number - for `{n}`
- * @returns {{title: string, lines: string[], needs: string, isNumbered: boolean}[]} without lines if not offered
+ * @param {import('../../engine/messages.js').Health['remedy']} [remedy] - the way out, if the cluster needs help
+ * @returns {{title: string, lines: string[], needs: string, isNumbered: boolean, isMain: boolean}[]} without lines if
+ *   not offered
  */
-export function offersOf(home, cluster, number) {
+export function offersOf(home, cluster, number, remedy) {
+  /** @type {Record<string, string | undefined>} */
+  const values = { ...valuesOf(home, cluster, remedy?.node), n: String(number) };
+  const fill = (/** @type {string} */ text) => text.replace(BLANK, (_, blank) => values[blank] ?? '');
+  const blanksOf = (/** @type {string[]} */ lines) => [...lines.join().matchAll(BLANK)].map(([, blank = '']) => blank);
+  const isRemedy = (/** @type {{lines: string[]}} */ { lines }) => lines.some((line) => fill(line) === remedy?.line);
+  const offers = home.actions.map(({ title, choices, needs }) => {
+    const possible = choices.filter(({ lines }) => blanksOf(lines).every((blank) => values[blank]));
+    const choice = possible.find(isRemedy) ?? possible[0];
+    if (!choice) return { title, lines: [], needs, isNumbered: false };
+    const isNumbered = blanksOf(choice.lines).includes('n');
+    return { title: fill(choice.title ?? title), lines: choice.lines.map(fill), needs: '', isNumbered };
+  });
+  const main = offers.find(isRemedy) ?? offers[0];
+  return offers.map((offer) => ({ ...offer, isMain: offer === main }));
+}
+
+/** @param {Home} home @param {Cluster} cluster @param {string | undefined} needed - the node whose return would help */
+function valuesOf({ newcomers }, cluster, needed) {
   const { rows, cuts } = cluster;
   const side = largestSide(cluster);
-  const leaders = side.filter(leadingCell).map(({ name }) => name);
-  const others = side.map(({ name }) => name).filter((name) => !leaders.includes(name));
+  const others = side.filter((row) => !leadingCell(row));
+  const running = [...new Set([...others, ...side, ...rows.filter(({ status }) => status === 'running')])];
+  const leader = running.find(leadingCell);
   const names = rows.map(({ name }) => name);
-  // A node that has not yet joined the leader could not replace it.
-  const followers = side.filter(({ cells }) => cells.some(({ tone }) => tone === 'follower'));
-  const joined = leaders.length > 0 ? new Set([...leaders, ...followers.map(({ name }) => name)]).size : side.length;
-  const spare = Math.max(0, joined - Math.floor(home.quorum * rows.length) - 1);
-  const few = [...leaders, ...others.toReversed()].slice(0, Math.min(spare, Math.floor(side.length / 2)));
-  /** @type {Record<string, string | undefined>} */
-  const values = {
-    leader: leaders.length === 1 ? leaders[0] : undefined,
-    node: others[0],
-    other: others[1],
-    third: others[2],
-    down: rows.find(({ status }) => status === 'crashed' || status === 'left')?.name,
-    new: cuts.length > 0 ? undefined : home.newcomers?.find((name) => !names.includes(name)),
+  // Neighbours in the picture stay together.
+  const first = rows.findIndex((row) => row === (leader ?? running[0]));
+  const few = [...names, ...names].slice(Math.max(0, first)).slice(0, Math.floor((names.length - 1) / 2));
+  const withStatus = (/** @type {string[]} */ ...statuses) => {
+    const found = rows.filter(({ status }) => statuses.includes(status));
+    return (found.find(({ name }) => name === needed) ?? found[0])?.name;
+  };
+  return {
+    leader: leader?.name,
+    node: running[0]?.name,
+    other: running[1]?.name,
+    third: running[2]?.name,
+    down: withStatus('crashed', 'left'),
+    paused: withStatus('paused'),
+    new: cuts.length > 0 ? undefined : newcomers?.find((name) => !names.includes(name)),
     few: names.filter((name) => few.includes(name)).join(' '),
     rest: names.filter((name) => !few.includes(name)).join(' '),
-    n: String(number),
+    heal: cuts.length > 0 ? 'merge' : undefined,
   };
-  const fill = (/** @type {string} */ text) => text.replace(BLANK, (_, blank) => values[blank] ?? '');
-  return home.actions.map((action) => {
-    const { title, named = title, lines, needs, isCrash } = { ...action, ...(cuts.length > 0 && action.whileCut) };
-    const blanks = [...lines.join().matchAll(BLANK)].map(([, blank = '']) => blank);
-    const isOffered = blanks.every((blank) => values[blank]) && !(isCrash && spare === 0);
-    if (!isOffered) return { title, lines: [], needs, isNumbered: false };
-    return { title: fill(named), lines: lines.map(fill), needs: '', isNumbered: blanks.includes('n') };
-  });
 }
 
 /** @param {Cluster} cluster */

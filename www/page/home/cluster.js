@@ -3,22 +3,21 @@
 import { offersOf } from './actions.js';
 import { untilStepBuilt } from '../../engine/compiling.js';
 import { EngineError } from '../../engine/engine-error.js';
+import { createQueue } from '../../run/queue.js';
 import { sendCommand } from '../../view/guide.js';
 
 /** @typedef {import('../../run/journal.js').JournalledLab} Lab */
 /** @typedef {'real' | 'no-workers' | 'compiling'} Mode */
 
-/** The cluster is stopped here, before its recording is full. That takes Raft about a quarter of an hour. */
+/** The cluster is stopped here, before its recording is full. That takes Raft about half an hour. */
 const FRAMES_MAX = 18_000;
 
 export class HomeCluster {
   /** @type {Mode} */
   mode = 'real';
   #number = 1;
-  #isActing = false;
+  #inTurn = createQueue();
   #isStepBuilt = false;
-  /** Whether it last paused because its tab was hidden, and not because the visitor went back. */
-  #wasHidden = false;
 
   /** @param {import('../../element.js').ConsensusLab} element - has not opened yet @param {import('./actions.js').Home} home */
   constructor(element, home) {
@@ -31,9 +30,6 @@ export class HomeCluster {
     });
     element.realTime = !building;
     element.addEventListener('lab-ready', () => void element.play());
-    element.addEventListener('lab-pause', (event) => {
-      this.#wasHidden = /** @type {CustomEvent} */ (event).detail.cause === 'hidden';
-    });
     element.addEventListener('lab-error', () => element.ready.catch((error) => this.#simulateAfter(error)));
     // This opens the element without waiting for a layout. It reports its own errors.
     element.play().catch(() => {});
@@ -59,9 +55,10 @@ export class HomeCluster {
 
   /** Whether a new cluster should take its place. One that the visitor has changed, or is looking back at, stays. */
   isToReplace() {
-    const { hasActions, status } = this.element;
+    const { hasActions, shadowRoot } = this.element;
     const hasActed = this.#lab?.realTime?.hasActed ?? hasActions;
-    return (this.isOver() || this.#isStepBuilt) && !hasActed && (this.#wasHidden || status?.frame === status?.frames);
+    if (hasActed || !(this.isOver() || this.#isStepBuilt)) return false;
+    return !shadowRoot?.querySelector('.table-forward:not([aria-disabled])');
   }
 
   async stop() {
@@ -69,40 +66,48 @@ export class HomeCluster {
     if (this.#lab?.realTime?.isRunning) await this.#lab.realTime.stop();
   }
 
-  /** The cluster's clock while the present is shown, and else the time of the selected table. */
-  timeMs() {
-    const { status, paused } = this.element;
-    if (!status) return 0;
-    return (paused ? undefined : this.#lab?.realTime?.presentMs(status)) ?? status.timeMs;
+  /** A simulated cluster pauses in a hidden tab and when it has nothing to do, and this screen has no Play button. */
+  resume() {
+    const { element } = this;
+    if (this.mode !== 'real' && element.paused && element.status?.isQuiet === false) element.play().catch(() => {});
   }
 
-  /** The actions for the present, whichever table is selected. */
+  /** The actions for the present. */
   offers() {
     const lab = this.isOver() ? null : this.#lab;
     const present = lab?.frame({ frame: lab.status().frames, isTextOnly: true });
-    const offers = offersOf(this.home, present ?? { rows: [], cuts: [] }, this.#number);
-    return lab ? offers : offers.map((offer) => ({ ...offer, needs: 'The cluster is not running.' }));
+    const remedy = present && lab?.health?.(present.frame)?.remedy;
+    const offers = offersOf(this.home, present ?? { rows: [], cuts: [] }, this.#number, remedy);
+    return lab
+      ? offers
+      : offers.map((offer) => ({
+          ...offer,
+          isMain: offer.isMain && !this.isOver(),
+          needs: 'The cluster is not running.',
+        }));
   }
 
-  /** @param {number} index - of the action @returns {Promise<string>} why it is not offered, or '' */
-  async act(index) {
+  /**
+   * Takes an action after those before it, on the cluster as they have left it.
+   * @param {number} index
+   * @returns {Promise<string>} why it is not possible, or ''
+   */
+  act(index) {
+    // The element says why it has not opened, or has refused a line.
+    return this.#inTurn(() => this.#take(index)).catch(() => '');
+  }
+
+  /** @param {number} index */
+  async #take(index) {
     const { element } = this;
+    await element.ready;
+    if (this.#lab?.realTime) await sendCommand(element, { do: 'real-time', what: 'present' });
     const offer = this.offers()[index];
-    if (!offer || this.#isActing) return '';
-    if (offer.lines.length === 0) return offer.needs;
-    this.#isActing = true;
+    if (!offer?.lines.length) return offer?.needs ?? '';
     if (offer.isNumbered) this.#number += 1;
-    try {
-      if (this.#lab?.realTime) await sendCommand(element, { do: 'real-time', what: 'present' });
-      else if (element.paused) await element.seek(Number.MAX_SAFE_INTEGER);
-      // They are queued together, so that nothing is drawn between them.
-      await Promise.all(offer.lines.map((line) => element.act(line)));
-      await element.play();
-    } catch {
-      // The element says why it has refused a line.
-    } finally {
-      this.#isActing = false;
-    }
+    // They are queued together, so that nothing is drawn between them.
+    await Promise.all(offer.lines.map((line) => element.act(line)));
+    await element.play();
     return '';
   }
 }

@@ -52,6 +52,7 @@ export function createHome(page) {
     const { id, element } = page.shownRun();
     history.replaceState({ run: id, isHome: true }, '');
     for (const name of MARKS) element.setAttribute(name, '');
+    element.setAttribute('data-home', JSON.stringify(home.cards));
     element.setAttribute('view', 'over-time');
     element.setAttribute('speed', '1');
     if (opening) element.append(opening);
@@ -76,6 +77,8 @@ export function createHome(page) {
     timer = window.setTimeout(update, DRAW_EVERY_MS);
     if (!document.hidden && cluster.isToReplace()) return void open(cluster.home.key);
     if (cluster.isOver()) void cluster.stop();
+    if (document.hidden) return;
+    if (!cluster.isOver()) cluster.resume();
     drawCluster(cluster);
   }
 
@@ -96,11 +99,14 @@ export function createHome(page) {
   homePart('tools').addEventListener('click', leave);
   homePart('again').addEventListener('click', () => cluster && void open(cluster.home.key));
   listenToMore(page);
-  document.addEventListener('keydown', ({ key, target, altKey, ctrlKey, metaKey }) => {
+  document.addEventListener('keydown', (event) => {
+    const { key, target, altKey, ctrlKey, metaKey } = event;
     const by = TABLE_KEYS[key];
     const isTaken = altKey || ctrlKey || metaKey || /** @type {Element} */ (target).closest('input, select, dialog');
-    if (by && !isTaken && cluster && !cluster.element.shadowRoot?.querySelector(':popover-open'))
-      void sendCommand(cluster.element, { do: 'table', by });
+    if (!by || isTaken || !cluster || cluster.element.shadowRoot?.querySelector(':popover-open')) return;
+    // The browser would scroll a focused strip as well.
+    event.preventDefault();
+    void sendCommand(cluster.element, { do: 'table', by });
   });
   return {
     open,

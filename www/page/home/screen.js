@@ -1,16 +1,16 @@
-/** Draws what the home screen has around the element: its tabs, sentence, actions, clock and stories. */
+/** Draws what the home screen has around the element: its tabs, sentence, actions and stories. */
 
-import { h, setAttribute, setText, show } from '../../view/dom.js';
+import { h, setAttribute, setText } from '../../view/dom.js';
 
 /** @typedef {import('./actions.js').Home} Home */
 
 const PACKAGE = new URL('../../../pkg/', import.meta.url);
 
 const LEADS = {
-  real: 'Each node is running now, in a Web Worker of its own. Every change adds a table.',
-  'no-workers': 'The Web Workers did not start here, so the nodes are simulated. Every change adds a table.',
-  compiling: 'The nodes are simulated until their real-time module is compiled. Every change adds a table.',
-  over: 'This cluster has stopped. You can still look through its tables, or start again.',
+  real: 'Each node runs in a Web Worker of its own.',
+  'no-workers': 'Web Workers did not start, so the nodes are simulated.',
+  compiling: 'The nodes are simulated until their module is compiled.',
+  over: 'This cluster has stopped. Its tables remain.',
 };
 
 /** @param {string} name */
@@ -43,12 +43,11 @@ export function drawHome(homes, home, onAct) {
 export function drawCluster(cluster) {
   const isOver = cluster.isOver();
   setText(homePart('lead'), LEADS[isOver ? 'over' : cluster.mode]);
-  show(homePart('again'), isOver);
-  const clock = `${cluster.mode === 'real' ? 'Real time' : 'Simulated'} · ${(cluster.timeMs() / 1000).toFixed(1)} s`;
-  setText(homePart('clock'), cluster.element.lab ? clock : '');
-  for (const [index, { title, needs }] of cluster.offers().entries()) {
+  homePart('again').classList.toggle('is-main', isOver);
+  for (const [index, { title, needs, isMain }] of cluster.offers().entries()) {
     const button = /** @type {HTMLElement} */ (homePart('actions').children[index]);
     setText(button, title);
+    button.classList.toggle('is-main', isMain);
     // Unlike `disabled`, this keeps the focus, and a press can say why.
     setAttribute(button, 'aria-disabled', String(needs !== ''));
     setAttribute(button, 'title', needs || false);

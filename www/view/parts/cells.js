@@ -14,6 +14,7 @@ import { valueParts, wasPart } from './was-now.js';
  * @typedef {object} CellContext
  * @property {Row} row
  * @property {boolean} isRoomy
+ * @property {boolean} [isFixed] - the column does not widen for its content, which is set briefly
  * @property {Map<string, string>} labels - the chip label of every node, in order
  * @property {string} hue - the class of the row's term
  * @property {{isUnfolded: boolean, onUnfold: (() => void) | null}} fold
@@ -133,7 +134,7 @@ export function nodeSet(labels, members, removed) {
 }
 
 /** @param {Cell} cell @param {CellContext} context */
-function tally({ drawing, drawingWas }, { row, labels, hue, isRoomy }) {
+function tally({ drawing, drawingWas }, { row, labels, hue, isRoomy, isFixed }) {
   if (drawing?.kind !== 'tally') {
     // Without a label, the winner's cleared votes would look lost.
     const hasWon = row.cells.some(({ tone, isChanged }) => tone === 'leader' && isChanged);
@@ -142,6 +143,7 @@ function tally({ drawing, drawingWas }, { row, labels, hue, isRoomy }) {
   const { granted, refused, voters, quorum } = drawing;
   const count =
     granted.length >= quorum ? [icon('tick'), spoken('quorum reached')] : [`${granted.length} of ${quorum}`];
+  if (isFixed) return [h('span', { title: granted.join(', '), text: `${granted.length} of ${voters}` })];
   if (Math.max(voters, labels.size) > SLOTS_MAX) {
     const meter = h('i', { class: 'meter', title: granted.join(', ') });
     meter.style.setProperty('--share', String(granted.length / voters));
@@ -182,7 +184,7 @@ function bytes({ drawing }, { labels }) {
 }
 
 /** @param {Cell} cell @param {CellContext} context @returns {Content} */
-function text(cell, { labels, fold, isRoomy }) {
+function text(cell, { labels, fold, isRoomy, isFixed }) {
   const peers = byPeer(cell.values, labels);
   const isAbove = !isRoomy && (cell.was?.length ?? 0) + cell.text.length > 4;
   if (!peers)
@@ -196,6 +198,9 @@ function text(cell, { labels, fold, isRoomy }) {
   });
   // A cell that has a value for each of three nodes is not folded, since “+1” would take the third one's place.
   const most = all.length === labels.size && all.length === PEERS_MAX + 1 ? all.length : PEERS_MAX;
+  // A card cannot be unfolded, so it names each value once, after all the nodes that have it.
+  const isBrief = all.length <= SLOTS_MAX && new Set(all.map(({ value }) => value)).size <= PEERS_MAX;
+  if (isFixed || (!fold.onUnfold && all.length > most && isBrief)) return byValue(peers, labels, cell.tone);
   const latest = new Set([...all.filter(({ isNew }) => !isNew), ...all.filter(({ isNew }) => isNew)].slice(-most));
   const shown = fold.isUnfolded ? all : all.filter((one) => latest.has(one));
   const parts = shown.map(({ name, value, was }) =>
@@ -218,6 +223,15 @@ function text(cell, { labels, fold, isRoomy }) {
   });
   toggle.addEventListener('click', fold.onUnfold);
   return [...parts, toggle];
+}
+
+/** @param {[string, string][]} peers @param {Map<string, string>} labels @param {string} tone */
+function byValue(peers, labels, tone) {
+  return [...new Set(peers.map(([, value]) => value))].map((value) => {
+    const names = peers.flatMap(([name, own]) => (own === value ? name : []));
+    const chips = names.sort().map((name) => chip(name, labels));
+    return h('span', { class: `peer tone-${tone}` }, ...chips, h('span', { text: value }));
+  });
 }
 
 /**

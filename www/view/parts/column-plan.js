@@ -39,6 +39,7 @@
  * @property {boolean} [isNamed] - the author named the columns, in this order
  * @property {Map<number, boolean>} [choice] - the columns that the user turned on or off
  * @property {Map<number, number>} [ranks] - the only columns to choose from, ranked as by `rankColumns`
+ * @property {Map<number, number>} [widths] - exactly these columns in this order, each with its least width
  * @property {string[]} [explained] - for a full table: the ids of the columns that an open explanation is about
  * @property {string[]} [preferred] - for a full table: the ids of the columns that a request has changed
  * @property {string} [corner] - the heading of the names, which says when the table is: "After step 6"
@@ -173,6 +174,7 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
   const longestName = Math.min(TEXT_MAX / 2, Math.max(0, ...names.map(textWidth)));
   const widthFor = (/** @type {number} */ text) => text * survey.scale + (isTight ? 1.15 : 1.6);
   let nameWidth = widthFor(Math.max(isCompact ? 0 : STATUS_WIDTH, wishes.corner ? CORNER_WIDTH : 0, longestName));
+  if (wishes.widths) return planFixed(setup, wishes.widths, nameWidth, hostWidth);
   const { ranks, late } = rankColumns(setup, survey, wishes, rows);
   const sized = (/** @type {number} */ index) => sizeOf(setup, survey, index, isTight);
   let free = hostWidth - nameWidth - 0.4;
@@ -236,6 +238,26 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
   }
   const share = Math.min(wishes.spread ?? (isCompact ? 3 : 0), free / slots.length);
   for (const slot of slots) widen(slot, slot.width + share);
+  return { nameWidth, slots };
+}
+
+/**
+ * A plan that no content changes. A sequence gets room for two entries first, and all columns share the rest.
+ * @param {Setup} setup @param {Map<number, number>} widths @param {number} nameWidth @param {number} hostWidth
+ */
+function planFixed({ columns }, widths, nameWidth, hostWidth) {
+  /** @type {Slot[]} */
+  const slots = [...widths].map(([index, width]) => {
+    const { kind, title } = columns[index] ?? { kind: 'timer', title: 'Timeout' };
+    return { index, kind, title, width, isRoomy: false };
+  });
+  const room = hostWidth - nameWidth - 0.4;
+  const total = () => slots.reduce((sum, { width }) => sum + width, 0);
+  const sequence = slots.find(({ kind }) => kind === 'sequence');
+  if (sequence && SEQUENCE.tight - sequence.width <= room - total())
+    sequence.width = Math.max(sequence.width, SEQUENCE.tight);
+  const growth = Math.max(1, room / total());
+  for (const slot of slots) slot.width *= growth;
   return { nameWidth, slots };
 }
 

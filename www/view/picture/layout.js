@@ -26,6 +26,8 @@
 
 const RADIUS_MAX = 3.4;
 const RADIUS_MIN = 0.3;
+const RING_RADIUS_MAX = 1.85;
+const RING_PADDING = 0.6;
 const LABELLED_MAX = 10;
 /** Nodes give up their labels before they get smaller than this. */
 const LABELLED_RADIUS_MIN = 1.15;
@@ -104,6 +106,33 @@ export function layOut(sides, { width, height }, mayLabel = true) {
       for (const [index, member] of area.members.entries()) places[member] = /** @type {Place} */ (spread[at]?.[index]);
     return { width, height, radius, hasLabels, places, regions, isStacked };
   }
+}
+
+/**
+ * One ring without labels, whatever the partition. Nodes that join take the gaps, so that the first ones stay in place.
+ * @param {number} founders - how many nodes the cluster began with
+ * @param {number} count
+ * @param {Size} size
+ * @returns {Layout}
+ */
+export function layOutRing(founders, count, { width, height }) {
+  const radius = Math.min(RING_RADIUS_MAX, height / 7.5, width / 11);
+  const margin = radius + RING_PADDING;
+  // An even number of nodes has a flat top.
+  const first = founders % 2 === 0 ? -0.5 : 0;
+  const angleOf = (/** @type {number} */ node) => {
+    const position = node < founders ? node : 2 * (node - founders) + 1.5;
+    return (2 * Math.PI * (first + position)) / founders;
+  };
+  const levels = Array.from({ length: founders }, (_, node) => -Math.cos(angleOf(node)));
+  const [top, bottom] = [Math.min(...levels), Math.max(...levels)];
+  const reach = Math.min(width / 2 - margin, height * WIDE);
+  const places = Array.from({ length: count }, (_, node) => ({
+    x: width / 2 + reach * Math.sin(angleOf(node)),
+    y: margin + ((height - 2 * margin) * (-Math.cos(angleOf(node)) - top)) / (bottom - top),
+    isLabelAbove: false,
+  }));
+  return { width, height, radius, hasLabels: false, places, regions: [], isStacked: false };
 }
 
 /** @param {number[][]} sides @param {Size} size @param {boolean} isStacked @returns {Region[]} */

@@ -1,0 +1,61 @@
+/** The tables of the page's home screen. All have the same columns, and each differs visibly from the one before. */
+
+import { TIMER } from '../view/parts/column-plan.js';
+
+/** @typedef {import('../engine/messages.js').Lab} Lab */
+/** @typedef {import('../engine/messages.js').Mark} Mark */
+/** @typedef {import('../run/tables.js').Span} Span */
+/** Column ids from left to right, each with its least width in em. `timer` is the timeout. @typedef {Record<string, number>} Columns */
+/**
+ * The value of `data-home`, as JSON.
+ * @typedef {object} HomeCards
+ * @property {Columns} tables
+ * @property {Columns} live
+ * @property {Record<string, string>} [faults] - the requests that inject a fault, by their verb, with its name
+ */
+
+/** What a card needs beside its columns, and the size of a cell's font in a card's. */
+const NAMES_EM = 2.2;
+const CELL_SIZE = 0.85;
+
+/** @param {Pick<Lab['setup'], 'columns'>} setup @param {Columns} wanted @returns {Map<number, number>} by column index */
+export function widthsOf({ columns }, wanted) {
+  const indexOf = (/** @type {string} */ id) => (id === 'timer' ? TIMER : columns.findIndex((one) => one.id === id));
+  return new Map(Object.entries(wanted).map(([id, width]) => [indexOf(id), width]));
+}
+
+/** The least width of a card with these columns, in its own em. @param {Columns} columns */
+export function cardEm(columns) {
+  return CELL_SIZE * Object.values(columns).reduce((sum, width) => sum + width, NAMES_EM);
+}
+
+/** Whether a script or the visitor has caused this step. @param {Mark} mark */
+export const isAction = ({ kind }) => kind === 'fault' || kind === 'repair' || kind === 'action';
+
+/**
+ * Whether a table shows a change, a fault, a repair, an answer or another status.
+ * @param {Lab} lab @param {HomeCards} cards @param {Mark[]} marks @param {Span} span
+ */
+export function isNews(lab, cards, marks, span) {
+  if ((lab.health?.(span.frame)?.sinceFrame ?? 0) > span.since) return true;
+  const columns = [...widthsOf(lab.setup, cards.tables).keys()];
+  const [before, after] = [span.since, span.frame].map((frame) => {
+    const { rows, cuts } = lab.frame({ frame, since: frame });
+    return JSON.stringify([cuts, rows.map(({ status, cells }) => [status, columns.map((index) => cells[index])])]);
+  });
+  if (before !== after) return true;
+  const { highlight, hasAnswer } = lab.caption(span);
+  return Boolean(highlight || hasAnswer || requestedFault(lab, cards, marks, span));
+}
+
+/**
+ * The name of the fault that a request has injected since the previous table, if any.
+ * @param {Lab} lab @param {HomeCards} cards @param {Mark[]} marks @param {Span} span
+ */
+export function requestedFault(lab, { faults }, marks, span) {
+  if (!faults) return undefined;
+  return marks
+    .filter((mark) => isAction(mark) && mark.frame > span.since && mark.frame <= span.frame)
+    .map(({ frame }) => faults[lab.parseAction(lab.frame({ frame, isTextOnly: true }).line).verb])
+    .find(Boolean);
+}
