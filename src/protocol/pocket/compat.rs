@@ -7,7 +7,7 @@ use crate::node::RuleSet;
 
 pub use super::adapter::null_sink::NullSink as Tap;
 pub use super::adapter::socketed::Observer as Witness;
-pub use super::broadcast::{BROADCASTS_MAX, raintree};
+pub use super::broadcast::{history::BROADCASTS_MAX, raintree};
 pub use super::error::SocketError;
 pub use super::limits::{ConfigField, WhenFull};
 pub use super::socket::note;

@@ -5,7 +5,7 @@
 //! first two targets, and `clean_up` makes every receiver offer the broadcast to its left and right neighbours.
 //! Where they fail, `catch_up` takes over.
 
-mod history;
+pub mod history;
 pub mod raintree;
 
 use super::net::note::{BroadcastNote, NetNote};
@@ -15,7 +15,7 @@ use super::wire::domain_message::{BroadcastId, DomainMessage, Payload, TEXT_CHAR
 use crate::node::{Delay, NodeId};
 use raintree::{levels, places, ring};
 
-pub use history::{BROADCASTS_MAX, Broadcast, Broadcasts, Neighbour, Sending};
+pub use history::{Broadcast, Broadcasts, Neighbour, Sending};
 
 /// Maximum distance on the ring that an offer travels past unresponsive neighbours.
 const OFFER_STEPS_MAX: u16 = 8;
