@@ -62,12 +62,18 @@ fn has_enough_peers_for(ctx: &Context<ItChain>, state: &State, block: &Block) ->
     if !ctx.rules.manages_members(&ctx.params) {
         return has_enough_peers(ctx, state);
     }
-    let members = Change::in_block(block).map_or(state.members().len(), |change| change.new.len());
-    if has_transactions(block) {
-        members >= REPRESENTATIVES_MIN && has_enough_peers(ctx, state)
-    } else {
-        can_change_members(ctx, state)
+    if !has_transactions(block) {
+        return can_change_members(ctx, state);
     }
+    let can_decide = match Change::in_block(block) {
+        Some(change) => change.new.len() >= REPRESENTATIVES_MIN,
+        // A round that has to time out first would hold up the removal of the absent members.
+        None => {
+            let is_peer = |node| state.peers.table().contains(&node);
+            state.members().len() >= REPRESENTATIVES_MIN && membership::is_quorum(&ctx.rules, state, &is_peer)
+        }
+    };
+    can_decide && has_enough_peers(ctx, state)
 }
 
 /// Proposes a block created by this node, unless a lock or an earlier vote requires a different one.

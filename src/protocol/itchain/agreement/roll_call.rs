@@ -29,7 +29,7 @@ pub const TIMER: Timer = Timer::Redial(NETWORK);
 const CALLS_PER_TIMEOUT: u32 = 3;
 /// A disconnected member is removed after this many roll calls, which leaves it the time for a restart or a redial.
 const DISCONNECTED_CALLS: u8 = 6;
-/// The same if several are away, and one more would cost the quorum.
+/// The same if several founders are away, and one more would cost the quorum. Later members are then removed at once.
 const URGENT_CALLS: u8 = 2;
 /// The same for a member that is connected but silent. It may only have lost messages, so it is polled first.
 const SILENT_CALLS: u8 = 9;
@@ -112,7 +112,10 @@ pub fn call(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     let absences: SortedMap<NodeId, u8> =
         absent(ctx, state).map(|node| (node, calls_missed(state, node).saturating_add(1))).collect();
     for (node, calls) in &absences {
-        bus.note(Note::MissesMember(*node));
+        // A founder has no name until it starts.
+        if exists(ctx, *node) {
+            bus.note(Note::MissesMember(*node));
+        }
         if *calls >= FIRST_POLLED_CALL && state.gateway.links.contains_key(node) {
             polled.push(*node);
         }
@@ -133,6 +136,13 @@ pub fn answered(ctx: &Context<ItChain>, state: &State, peer: NodeId, bus: &mut B
     }
 }
 
+/// Handles a lost peer, whose removal may be too urgent for the next roll call.
+pub fn peer_deleted(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) {
+    if is_change_in_sight(ctx, state) {
+        propose(ctx, state, bus);
+    }
+}
+
 /// The members that this leader wants after its next block.
 pub fn next_members(ctx: &Context<ItChain>, state: &State) -> SortedSet<NodeId> {
     let mut members = state.members().clone();
@@ -144,7 +154,7 @@ pub fn next_members(ctx: &Context<ItChain>, state: &State) -> SortedSet<NodeId> 
         let calls_max = if state.gateway.links.contains_key(&node) || !state.gateway.wanted.contains(&node) {
             // The second is a founder that may still be starting.
             SILENT_CALLS
-        } else if is_admitting {
+        } else if is_admitting || (is_urgent && state.ivm.members.epoch > 0) {
             0
         } else if is_urgent {
             URGENT_CALLS
@@ -224,5 +234,5 @@ fn newcomers(ctx: &Context<ItChain>, state: &State) -> impl Iterator<Item = Node
 }
 
 fn absent(ctx: &Context<ItChain>, state: &State) -> impl Iterator<Item = NodeId> {
-    state.members().iter().copied().filter(|node| exists(ctx, *node) && !is_present(ctx, state, *node))
+    state.members().iter().copied().filter(|node| !is_present(ctx, state, *node))
 }

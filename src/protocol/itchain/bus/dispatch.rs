@@ -136,6 +136,7 @@ fn consume(component: Component, ctx: &Context<ItChain>, state: &mut State, topi
         (Component::Consensus, Topic::PeerDeleted(peer)) => {
             status_poll::stop_polling(state, *peer, bus);
             view_change::peer_deleted(state, *peer);
+            roll_call::peer_deleted(ctx, state, bus);
         }
         (Component::Consensus, Topic::BlockCommitted(block)) => consensus::committed(ctx, state, block, bus),
         (Component::Consensus, Topic::TransactionsSent) => view_change::wait_for_leader(ctx, state, bus),
