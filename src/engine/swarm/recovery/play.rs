@@ -1,5 +1,7 @@
 //! Plays a plan of the recovery test.
 
+use consensus_lab_api::view::Members;
+
 use super::plan::{Act, Move, Plan};
 use crate::network::SimRng;
 use crate::registry::Registry;
@@ -97,7 +99,8 @@ impl Recovery<'_> {
         for one in moves {
             self.take(*one);
         }
-        self.leave_down(rng);
+        let down = self.down_before_healing();
+        self.leave_down(rng, down);
         // With no node down, no request might meet a fault otherwise.
         if self.plan.down == 0 && !self.swarm.is_one_shot() {
             self.take(Move { act: Act::Links(CUT), seed: self.plan.seed });
@@ -105,7 +108,23 @@ impl Recovery<'_> {
         }
         self.trial.heal(rng);
         self.trial.runner.deadlines = Deadlines::UnlessPaused;
+        self.serve(rng)?;
+        if down == self.plan.down || self.trial.history.stall.is_some() || self.trial.runner.is_stopped() {
+            return Ok(());
+        }
+        self.trial.wait(self.trial.convergence_ms());
+        self.leave_down(rng, self.plan.down);
         self.serve(rng)
+    }
+
+    /// How many nodes go down for good among the other faults. Those can shrink a cluster that removes absent members to
+    /// its smallest size, so the rest crash once it has admitted them again.
+    fn down_before_healing(&self) -> usize {
+        let tolerance = self.swarm.tolerance();
+        match tolerance.churn.map(|churn| churn.members) {
+            Some(Members::SelfManaged { min }) => self.plan.down.min(tolerance.down.of(min)),
+            _ => self.plan.down,
+        }
     }
 
     /// The values of a fault's template, drawn from these nodes. The leader is a likely `{node}`.
@@ -179,14 +198,14 @@ impl Recovery<'_> {
         }
     }
 
-    /// Crashes or restarts nodes until as many are down as the plan says.
-    fn leave_down(&mut self, rng: &mut SimRng) {
+    /// Crashes or restarts nodes until `wanted` are down.
+    fn leave_down(&mut self, rng: &mut SimRng, wanted: usize) {
         let down = self.trial.nodes(false).len();
-        for _ in down..self.plan.down {
+        for _ in down..wanted {
             self.crash(rng);
             self.pause(rng, false);
         }
-        for _ in (self.plan.down..down).filter(|_| self.plan.policy.allows_word("restart")) {
+        for _ in (wanted..down).filter(|_| self.plan.policy.allows_word("restart")) {
             self.restart(rng);
         }
     }
