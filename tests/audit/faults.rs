@@ -23,6 +23,7 @@ pub enum Condition {
     CorruptDisk(NodeId),
     PlannedCrash(NodeId),
     RandomFaults,
+    Loss(u32),
 }
 
 /// Whether the step's action is a fault. A crash in the middle of a step is none: its action is a node's event.
@@ -76,6 +77,7 @@ pub fn in_force(world: &World<Erased>) -> BTreeSet<Condition> {
     all.extend(network.cuts().map(|(from, to)| Condition::Cut(from, to)));
     all.extend(network.own_options().map(|((from, to), _)| Condition::LinkOptions(from, to)));
     all.extend(network.traps().iter().map(|trap| Condition::Trap(trap.kind.word, trap.from, trap.to)));
+    all.extend((network.options.loss > 0).then_some(Condition::Loss(network.options.loss)));
     all.extend(world.chaos().map(|_| Condition::RandomFaults));
     all.extend((world.disk_ms() > 0).then_some(Condition::SlowDisk(None, world.disk_ms())));
     for (node, machine) in world.machines() {

@@ -180,7 +180,8 @@ fn vr_settles_on_a_slow_network() {
 
 #[test]
 fn itchain_replaces_a_leader_that_crashes_during_a_partition() {
-    for request in ["at 10s tx mint alice 5 to D; expect height everyone is 1", "expect height everyone is 0"] {
+    // One block removes the crashed leader.
+    for request in ["at 10s tx mint alice 5 to D; expect height everyone is 2", "expect height everyone is 1"] {
         assert_holds(&format!(
             "protocol itchain; nodes A B C D E; spacing 0ms; network latency=10ms; at 2s partition A B C | D E; \
              at 3s crash A; at 4s merge; run 30s; {request}; expect property same_leader"

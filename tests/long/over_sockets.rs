@@ -156,8 +156,15 @@ const RAFT: &[&str] = &[
     "f-duplicated-write",
 ];
 
-const WATERCRAFT: &[&str] =
-    &["w-06-join", "w-11t-keep-first-alone", "w-22-lost-list", "w-24-split-brain", "w-25-merged-register"];
+const WATERCRAFT: &[&str] = &[
+    "w-06-join",
+    "w-11t-keep-first-alone",
+    "w-22-lost-list",
+    "w-24-split-brain",
+    "w-25-merged-register",
+    // A socket's dial times out.
+    "w-32-paused-contact",
+];
 
 /// Over sockets a cut link is detected in time, so a returning node is informed.
 const IT_CHAIN: &[&str] = &[
@@ -175,6 +182,11 @@ const IT_CHAIN: &[&str] = &[
     "r-announce-newcomers",
     "r-ask-leader",
     "r-ask-standing",
+    // These lose particular messages.
+    "r-leader-in-turn",
+    "r-repeat-hand-over",
+    "r-repeat-votes",
+    "x-newcomer-asks",
 ];
 
 #[test]

@@ -22,6 +22,7 @@ const WITHOUT_MISTAKE: &[&str] = &[
     // The rule changes how the run is judged, and fixing steps alone does not help.
     "count_absent",
     "durable_pool",
+    "manage_members",
     // It wakes a timer, and changes no step.
     "i-40-gossip",
     "i-40d-gossip-mends",

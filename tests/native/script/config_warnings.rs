@@ -36,7 +36,9 @@ fn a_cluster_with_a_warning_does_not_converge() {
             format!("protocol itchain\ntransport sockets\nnetwork latency=300ms\nparams idle_timeout={idle}");
         fares(&settings, "tx mint m 1 to b", "world everyone is m=1")
     };
-    assert_eq!([quiet("610ms"), quiet("590ms")], [(false, true), (true, false)]);
+    assert_eq!([quiet("2s"), quiet("590ms")], [(false, true), (true, false)]);
+    // Just above the round trip, it depends on the seed whether a block is stored.
+    assert!(!quiet("610ms").0);
     let asks = |wait: &str| {
         let settings =
             format!("protocol pocket\nnetwork latency=300ms\nparams request_timeout={wait}\nat 1s open b at a");
