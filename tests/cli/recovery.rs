@@ -72,7 +72,7 @@ fn a_passed_run_replays_with_its_expectations() {
 
 #[test]
 fn it_finds_followers_of_a_leader_that_crashed_behind_a_partition() {
-    let args = "swarm --faults recovery --protocol itchain --transport direct --seed 101 --rules=-check_leader";
+    let args = "swarm --faults recovery --protocol itchain --transport direct --seed 53 --rules=-check_leader";
     let text = assert_status(&call(&words(args)), 1);
     assert!(text.contains("Expected “property same_leader”"), "{text}");
 }
