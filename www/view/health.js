@@ -12,7 +12,7 @@ export function statusOf({ status, isStarting }) {
   return isStarting ? 'Starting' : STATUSES[status];
 }
 
-/** Whether the cluster stays as it is until somebody helps it. @param {Health | null | undefined} health */
+/** Whether the cluster stays as it is until it is repaired. @param {Health | null | undefined} health */
 export function needsHelp(health) {
   return health?.status === 'unavailable' || health?.status === 'split';
 }
