@@ -107,3 +107,12 @@ test('in the picture, a newcomer moves no node and covers none', () => {
     for (const other of places.slice(0, index)) assert.ok(Math.hypot(x - other.x, y - other.y) > 2 * radius);
   }
 });
+
+test('a peer that is added during a partition stays on the side of its contact', async () => {
+  const home = allHomes().find(({ key }) => key === 'watercraft');
+  const lab = await openLab([...home.script, 'at 9s partition a | b c | d', 'run 30s'].join('\n'), { seed: '1' });
+  await lab.finish();
+  const { lines } = offersOf(home, lab.frame(), 1).find(({ title }) => title === 'Add a peer');
+  assert.deepEqual(lines, ['spawn e through b', 'partition a | b c e | d']);
+  lab.dispose();
+});

@@ -6,7 +6,9 @@
  *   {leader}          a leading node, of the side if it has one
  *   {node}, {other}   the first two running nodes, where those of the side that do not lead come first; {third} is the next
  *   {down}, {paused}  the node whose return would help most, or else the first such node
- *   {new}             the first of `newcomers` that has not started; none while a link is cut, since it would bridge that
+ *   {new}             the first of `newcomers` that has not started
+ *   {contact}         {leader}, or else {node}
+ *   {sides}           the present partition, with {new} on the side of {contact}
  *   {few}, {rest}     a partition that puts the leader among fewer than half of the nodes
  *   {heal}            the line that heals the network, while a link is cut
  *   {n}               a number that grows with each action that uses it
@@ -78,6 +80,8 @@ function valuesOf({ newcomers }, cluster, needed) {
     const found = rows.filter(({ status }) => statuses.includes(status));
     return (found.find(({ name }) => name === needed) ?? found[0])?.name;
   };
+  const contact = (leader ?? running[0])?.name;
+  const newcomer = newcomers?.find((name) => !names.includes(name));
   return {
     leader: leader?.name,
     node: running[0]?.name,
@@ -85,18 +89,31 @@ function valuesOf({ newcomers }, cluster, needed) {
     third: running[2]?.name,
     down: withStatus('crashed', 'left'),
     paused: withStatus('paused'),
-    new: cuts.length > 0 ? undefined : newcomers?.find((name) => !names.includes(name)),
+    new: newcomer,
+    contact,
+    sides: partitionOf(cluster)
+      ?.map((group) => (group.some((name) => name === contact) ? [...group, newcomer] : group).join(' '))
+      .join(' | '),
     few: names.filter((name) => few.includes(name)).join(' '),
     rest: names.filter((name) => !few.includes(name)).join(' '),
     heal: cuts.length > 0 ? 'merge' : undefined,
   };
 }
 
+/** @param {Cluster['cuts']} cuts @param {string[]} ends */
+const isCut = (cuts, ...ends) => cuts.some(({ from, to }) => ends.includes(from) && ends.includes(to));
+
+/** The groups of the network, if its cuts are a partition. @param {Cluster} cluster */
+function partitionOf({ rows, cuts }) {
+  const names = rows.map(({ name }) => name);
+  const reached = names.map((one) => names.filter((other) => !isCut(cuts, one, other)));
+  const groups = [...new Map(reached.map((group) => [group.join(), group])).values()];
+  return groups.length > 1 && groups.flat().length === names.length ? groups : undefined;
+}
+
 /** @param {Cluster} cluster */
 function largestSide({ rows, cuts }) {
   const running = rows.filter(({ status }) => status === 'running');
-  const isCut = (/** @type {string[]} */ ...ends) =>
-    cuts.some(({ from, to }) => ends.includes(from) && ends.includes(to));
-  const sides = running.map((one) => running.filter((other) => !isCut(one.name, other.name)));
+  const sides = running.map((one) => running.filter((other) => !isCut(cuts, one.name, other.name)));
   return sides.toSorted((one, other) => other.length - one.length)[0] ?? [];
 }
