@@ -415,7 +415,7 @@ eachBrowser.slow(
 
     await choose(page, 'raft/r-no-op');
     await until(page, (element) => element.lab && !element.querySelector('.guide'));
-    await page.click('#present');
+    await page.keyboard.press('p');
     await page.waitForSelector('#lab[data-present]');
     await reload(page);
     await page.waitForSelector(':root[data-present] #lab[data-present][ready]');

@@ -154,7 +154,7 @@ eachBrowser('Why gives way to another tab until x is pressed, and has the only r
 eachBrowser('a slide has the explanation beside its table and picture', async ({ open }) => {
   const page = await atFailure(open, 'raft/b-11b-two-leaders', 'state', LAPTOP);
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.show-steps'));
-  await page.click('#present');
+  await page.keyboard.press('p');
   await page.waitForSelector('#lab[data-present]');
   await drawn(page);
   const [table, picture, explanation] = await boxesOf(page, ['.table-card', '.pane-picture', '.explanation']);

@@ -113,11 +113,11 @@ eachBrowser.short('one button drives the story: an election, a write, a crash an
     return pane?.checkVisibility() && pane.textContent.includes('Inès becomes leader');
   });
   assert.equal(await ask(page, (element) => element.status?.branches.length), 2);
-  assert.deepEqual((await guide(page)).buttons, ['Back', 'Play with this cluster', 'Contents', 'Next lesson']);
+  assert.deepEqual((await guide(page)).buttons, ['Back', 'Contents', 'Next lesson']);
   // Moving the slider shows the text for that moment.
   await ask(page, (element) => element.show(0, 5));
   await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Watch an election');
-  await page.click('#explore');
+  await page.click('#all-tools');
   assert.equal(await page.$('#lab > [slot="guide"]'), null);
   // The cluster has no leader yet, so it plays on, and a write is suggested once it has one.
   await until(page, (element) => element.isFree && !element.paused);

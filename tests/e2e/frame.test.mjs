@@ -129,7 +129,7 @@ eachBrowser('a tour has at most 14 controls beside the nodes and answers, until 
   assert.ok(controls.length <= 14 && controls.includes('Handbook'), controls.join(' | '));
   assert.deepEqual(await outOfSight(page, [...ROWS, '.story', '.pane-picture', '.tool-tabs']), ['.tool-tabs']);
   assert.equal(await scrolls(page), false);
-  await page.locator('#explore').click();
+  await page.locator('#all-tools').click();
   await explore(page);
   assert.deepEqual(await outOfSight(page, ['.tool-tabs', '.view-tabs', '.history']), []);
 });
@@ -141,7 +141,7 @@ eachBrowser('a phone shows picture, all rows, caption and controls without scrol
     await ask(page, (element, at) => element.seek(at), share);
     // From its question on, the card takes the caption's place.
     const caption = ['0%', '30%'].includes(share) ? ['.story'] : [];
-    assert.deepEqual(await outOfSight(page, [...ROWS, ...caption, '.pane-picture', '.play']), [], share);
+    assert.deepEqual(await outOfSight(page, [...ROWS, ...caption, '.pane-picture', '.rail input']), [], share);
     assert.equal(await scrolls(page), false, share);
   }
   await assertAccessible(page);

@@ -185,7 +185,7 @@ eachBrowser('a tab and one action show each other system fail and recover', asyn
     await crash(page);
     await untilTable(page, 'Recovered in');
   }
-  assert.equal((await page.$$('consensus-lab')).length, 1, 'the earlier clusters are closed');
+  assert.equal((await page.$$('consensus-lab')).length, 3, 'only the untouched cluster is closed');
 });
 
 eachBrowser('the course, a story and the workbench are one click away, and Back returns', async ({ open }) => {
@@ -198,10 +198,10 @@ eachBrowser('the course, a story and the workbench are one click away, and Back 
   assert.equal(await ask(page, ({ shownView }) => shownView.tab), 'state');
   await goBack();
   await page.click('#home-stories a');
-  await page.waitForSelector(':root:not([data-home]) #lab[scenario][ready]');
+  await page.waitForSelector('#lab[data-story][ready]');
   assert.equal(await ask(page, ({ shownView }) => shownView.tab), 'over-time');
   await goBack();
-  await page.click('#home-tools');
+  await page.click('#all-tools');
   await until(page, ({ lab, shadowRoot }) => lab.realTime && shadowRoot.querySelector('.tool-tabs').checkVisibility());
   await reload(page);
   await page.waitForSelector(':root:not([data-home]) #lab[ready]');

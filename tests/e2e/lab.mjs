@@ -254,12 +254,12 @@ export async function view(page, tab) {
   await press(page, `.view-menu [data-view="${tab}"]`);
 }
 
-/** Removes the guide, if one is showing. Unlike *Explore freely*, this keeps the script. @param {Page} page */
+/** Removes the guide, if one is showing. Unlike *All tools*, this keeps the script. @param {Page} page */
 export async function explore(page) {
   await untilHead(page);
   await page.$eval('#lab', (element) => {
     element.querySelector(':scope > [slot="guide"]')?.remove();
-    for (const name of ['data-address', 'data-lesson']) element.removeAttribute(name);
+    for (const name of ['data-address', 'data-lesson', 'data-led']) element.removeAttribute(name);
   });
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-tools]:not([data-guided])'));
 }

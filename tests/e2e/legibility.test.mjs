@@ -156,6 +156,8 @@ eachBrowser.short('the first tour is legible at each of its tables', async ({ op
 
 eachBrowser('a long title leaves room for the header’s controls, and the settings fit their menu', async ({ open }) => {
   const page = await open(`${PAGE}#vr/r-keep-log`, { width: 1440, height: 900 });
+  await page.waitForSelector('#lab[ready]');
+  await page.click('#all-tools');
   await explore(page);
   await showView(page, 'table');
   assert.deepEqual(await illegibleTexts(page), []);

@@ -55,10 +55,10 @@ eachBrowser.short(
       return caption.right <= explanation.left && Math.max(caption.bottom, explanation.bottom) <= bar.top + 1;
     });
 
-    await press(page, '.table-back');
+    await press(page, '.walk:first-child');
     await settle(page);
     assert.match(await textOf(page, '.moment[aria-current] .sentence'), /^c ignores a new connection with d/);
-    await press(page, '.table-forward');
+    await press(page, '.walk:last-child');
     await until(page, (element) => element.lab?.frame().mark === 'failure');
 
     await view(page, 'state');

@@ -28,7 +28,7 @@ eachBrowser('exploring drops the tour’s script, survives a reload, and Back re
     assert.deepEqual(await ask(page, moment), before);
     assert.doesNotMatch(await ask(page, (element) => element.script), /crash|expect/);
   };
-  await page.click('#explore');
+  await page.click('#all-tools');
   await assertFree();
   await page.evaluate(() => history.back());
   await page.waitForSelector('#lab > .guide');
@@ -78,7 +78,7 @@ eachBrowser('keys reach a run that was just picked, and Home leads to the first 
   await choose(page, 'tour raft/4-one-vote-each');
   await page.locator('#lab .guide-skip[aria-disabled="false"]').click();
   await page.waitForSelector('#lab[ready] .guide-head ::-p-text(2 of)');
-  await page.locator('#present').click();
+  await page.keyboard.press('p');
   await page.waitForSelector('#lab[data-present]');
   await page.keyboard.press('Home');
   await page.waitForSelector('#lab[ready][data-present] .guide-head ::-p-text(1 of)');

@@ -6,7 +6,7 @@ import { sampled } from '../../xtask/test/tier.mjs';
 import { PAGE, assertAccessible, eachBrowser } from './harness.mjs';
 import { ask, choose, press, textOf, until, untilHead } from './lab.mjs';
 
-const click = (page, text) => page.locator(`#lab > .story-buttons ::-p-text(${text})`).click();
+const click = (page, text) => page.locator(`#home-top a::-p-text(${text})`).click();
 
 eachBrowser('a story from the library is broken, repaired, and followed by the next', async ({ open }) => {
   const page = await open();
@@ -16,8 +16,7 @@ eachBrowser('a story from the library is broken, repaired, and followed by the n
   await page.locator('[data-shown="stories"] [data-id="raft/story-election"]').click();
   await click(page, 'Break it');
   await until(page, ({ frame, lab }) => lab?.setup.title.startsWith('Broken') && frame === lab.mainFailure());
-  await page.waitForSelector('#lab > .story-buttons');
-  await assertAccessible(page, '#lab > .story-buttons');
+  await assertAccessible(page);
   await click(page, 'Repair it');
   await until(page, ({ outcome }) => outcome?.standing === 'holds');
   await click(page, 'Next story');
@@ -28,6 +27,7 @@ eachBrowser('one key leads through the talk, and no slide lists the rules', asyn
   const { id, chapters } = allTours().find(({ level }) => level === 'talk');
   const page = await open();
   await choose(page, `tour ${id}`);
+  await page.locator('#lab[ready] > .guide ::-p-text(Present)').click();
   await page.waitForSelector('#lab[data-present]');
   for (const title of sampled(chapters, (_, at) => at < 3).flatMap(({ title, result }) => [title, result])) {
     await page.waitForFunction(
@@ -40,11 +40,15 @@ eachBrowser('one key leads through the talk, and no slide lists the rules', asyn
     assert.doesNotMatch(await textOf(page, '.rules-named'), /·/);
     await page.keyboard.press('ArrowRight');
   }
+  await page.waitForSelector('#lab[ready] .guide-back', { visible: true });
+  await page.click('#stop-presenting');
+  await page.waitForSelector('#logo', { visible: true });
 });
 
 eachBrowser('the first tab of the tools adds a node', async ({ open }) => {
   const page = await open(`${PAGE}#watercraft/story-group`);
   await until(page, ({ lab }) => lab);
+  await page.click('#all-tools');
   await ask(page, async (element) => {
     await element.pause();
     await element.seek((await element.lab.finish()).frames);

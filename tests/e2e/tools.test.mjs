@@ -70,7 +70,8 @@ eachBrowser.short('a tour is found in the library, and its button does what it s
   await page.evaluate(() => location.assign('#raft/4-one-vote-each/7'));
   await page.waitForSelector('#lab[ready] .guide-head ::-p-text(7 of 7)');
   await page.locator(`#lab ${go}`).click();
-  await page.locator('#lab .guide button:not([hidden])::-p-text(Play with this cluster)').click();
+  await page.waitForSelector('#lab .guide-go[data-leaves]');
+  await page.click('#all-tools');
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try')?.checkVisibility());
   assert.match(await textOf(page, '.try'), /^Crash /);
 });
@@ -489,7 +490,7 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
 });
 
 eachBrowser(
-  'a wide table is printed in landscape, and a header button starts a presentation',
+  'a wide table is printed in landscape, and the Share menu starts a presentation',
   async ({ open, browserName }) => {
     const page = await open(`${PAGE}#raft/story-first-minute`);
     await standAt(page, 13);
@@ -501,13 +502,14 @@ eachBrowser(
       const [, width, height] = /\/MediaBox \[0 0 ([\d.]+) ([\d.]+)/.exec(pdf) ?? [];
       assert.equal(Number(width) > Number(height), columns !== 'role,term', `${width} × ${height}`);
     }
-    await page.locator('#present').click();
+    await page.locator('#share-more').click();
+    await page.locator('#share-menu ::-p-text(Present)').click();
     await page.waitForSelector('html[data-present]');
     await drawn(page);
     await page.keyboard.press(' ');
     await until(page, (element) => element.frame > 13 && element.hasAttribute('data-present'));
     await page.keyboard.press('Escape');
-    await page.waitForFunction(() => document.activeElement?.id === 'present');
+    await page.waitForFunction(() => document.activeElement?.id === 'share-more');
   },
 );
 

@@ -52,7 +52,7 @@ function heightsOf(_, selector) {
 
 /** Leaves the guide, and waits for the run that replaces the guide's. @param {import('./harness.mjs').Page} page */
 async function explore(page) {
-  await page.click('#explore');
+  await page.click('#all-tools');
   await page.until(() => document.querySelector('#scenario').value.includes('(free'));
   await page.until(isReady);
   await page.ask((element) => element.pause());

@@ -32,7 +32,7 @@ export function chooseFailure(scene, violation) {
   if (shown.followed?.branch !== branch || frame > shown.followed.frame || model.isPlaying) shown.followed = null;
   const isOverTime = shown.tab === 'over-time';
   shown.series = isOverTime ? chooseTables(scene) : null;
-  if (shown.home) return undefined;
+  if (shown.home || shown.isStory) return undefined;
   const failure = shown.series
     ? failureFor(scene, shown.series.tables.findLast((table) => table.frame <= frame)?.frame ?? 0)
     : (shown.followed?.frame ?? violation?.frame ?? mainFailureOf(lab, model.marks));

@@ -49,6 +49,7 @@ export function createDrawing(needs) {
   function draw() {
     if (signal.aborted) return;
     shown.home = JSON.parse(root.host.getAttribute('data-home') || 'null');
+    shown.isStory = root.host.hasAttribute('data-story');
     if (shown.tab !== 'over-time') root.host.removeAttribute('data-tall');
     if (!shown.isSpeedChosen) playback.setSpeed(isPictured(shown) && !isStill() ? FOLLOW : 1);
     const isSkimmed = skim.arrive(lab.neighbour(0, 'all'));

@@ -27,6 +27,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {Map<number, import('./table-series.js').Seen>} seenTables - by branch
  * @property {number | undefined} snapFrom - if the run is at this frame, Over time moves it to a table
  * @property {number | undefined} placedFrame - the frame at which Over time was told to open, until it has a table
+ * @property {boolean} [isStory] - the page shows it as a story, without tools
  * @property {import('./home-tables.js').HomeCards | null} [home] - on the page's home screen, which shows only the
  *   tables and draws its own controls around them
  * @property {(scene: Scene) => void} [restrict] - disables the controls that a real-time cluster lacks
@@ -168,9 +169,9 @@ export function isPictured(shown) {
  * explained there. The steps of a failure explain it by themselves.
  * @param {Shown} shown
  */
-export function hasTools({ controls, isGuided, isToolWanted, tab, failure, isExplained, home, series }) {
+export function hasTools({ controls, isGuided, isToolWanted, tab, failure, isExplained, home, isStory, series }) {
   const hasRoom = isGuided ? isExplained === true : tab !== 'over-time' || failure !== undefined;
-  return controls === 'full' && !home && (isToolWanted || (hasRoom && !series?.steps));
+  return controls === 'full' && !home && !isStory && (isToolWanted || (hasRoom && !series?.steps));
 }
 
 /** @param {Shown} shown */

@@ -118,8 +118,9 @@ function linksOf(scene, { frame, requests }, failed) {
   /** @type {import('../view/steps.js').Link[]} */
   const links = [];
   const remedy = remedyAt(scene, failed, []);
-  if (remedy?.action) links.push({ ...remedy.action, help: `${remedy.label}: ${remedy.words}` });
-  if (requests && controls === 'full')
+  if (remedy?.action && !scene.shown.isStory)
+    links.push({ ...remedy.action, help: `${remedy.label}: ${remedy.words}` });
+  if (requests && controls === 'full' && !scene.shown.isStory)
     links.push({ title: 'Client history', command: { do: 'follow-chain', failure: frame, frame, tab: 'clients' } });
   if (controls !== 'none' && !isGuided)
     links.push({ title: 'Columns', command: { do: 'column-menu' }, look: 'strip-columns' });

@@ -127,7 +127,7 @@ function extend({ lab, shown, model: { status, isPlaying, isToRun, frame, marks 
   const kept = seen.usual.filter((table) => table.frame <= status.frames);
   const hasJustStarted = kept.length === 0 && frame.rows.length >= lab.setup.cast.length && lab.tables().length === 0;
   const frames = isGrowing && !hasJustStarted ? lab.tables() : tablesToEnd(lab, status, kept.at(-1)?.frame);
-  const fresh = frames.filter((at) => at > (seen.judged ?? -1));
+  const fresh = frames.filter((at) => at > Math.max(seen.judged ?? -1, (shown.home && kept.at(-1)?.frame) || -1));
   Object.assign(seen, { extent, usual: shown.home ? kept : appended(kept, fresh) });
   if (!shown.home) return;
   for (const at of fresh) {

@@ -14,7 +14,7 @@ import { labelledAnswer } from '../run/stored-answer.js';
 import { turnOf } from '../run/tour.js';
 import { changesOf, onlyPlays, placeInTour, playsToEnd } from '../run/tour-progress.js';
 import { h, setText, show } from '../view/dom.js';
-import { compareWith, drawGuide, guideCard, handOver, isAtOnce, sendCommand, showColumns } from '../view/guide.js';
+import { compareWith, drawGuide, guideCard, isAtOnce, sendCommand, showColumns } from '../view/guide.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Chapter} Chapter */
@@ -48,8 +48,8 @@ const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
  * @property {(progress: Progress, isStep: boolean) => void} [onProgress] - `isStep`: the card's button has led there
  * @property {string} [contents] - the URL of the courses' contents
  * @property {(at: number) => void} [done] - called when a chapter is completed
- * @property {() => void} [library] - opens the library; without it the card cannot be closed, as it could not be
- *   reopened
+ * @property {() => void} [library] - opens the library
+ * @property {() => void} [present] - shows the tour as slides
  */
 
 /**
@@ -64,15 +64,12 @@ const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
  */
 
 function partsOf() {
-  const card = guideCard('Lesson');
-  card.container.classList.add('has-slides');
-  const go = h('button', { type: 'button', class: 'guide-go' });
-  const more = h('button', { type: 'button', text: 'All lessons' });
-  const own = h('button', { type: 'button', text: 'Play with this cluster' });
+  const card = guideCard();
+  const present = h('button', { type: 'button', text: 'Present' });
   const back = h('button', { type: 'button', class: 'guide-back', text: 'Back' });
   const skip = h('button', { type: 'button', class: 'guide-skip', text: 'Skip' });
-  card.buttons.append(back, skip, own, more, go);
-  return { ...card, go, own, more, back, skip };
+  card.buttons.prepend(present, back, skip);
+  return { ...card, present, back, skip };
 }
 
 /**
@@ -107,9 +104,8 @@ export function createTourCard(element, tour, { at, focus, progress }, owner) {
   card.skip.addEventListener('click', () => turnTo(card, card.at + 1));
   if (isListed(card)) setText(card.more, 'Contents');
   card.more.addEventListener('click', () => (isListed(card) ? card.course.click() : owner.library?.()));
-  card.end.addEventListener('click', () => card.container.remove());
-  card.own.addEventListener('click', () => handOver(element, card.container));
-  show(card.end, owner.library !== undefined);
+  card.present.addEventListener('click', () => owner.present?.());
+  show(card.present, tour.level === 'talk' && owner.present !== undefined);
   Object.assign(card, progress);
   card.answer &&= labelledAnswer(tour, card.answer);
   draw(card);
@@ -130,7 +126,7 @@ export function createTourCard(element, tour, { at, focus, progress }, owner) {
     draw(card);
     /** @type {HTMLElement | null} */
     const question = focus === 'go' ? card.container.querySelector('.guide-question:not([hidden])') : null;
-    if (focus) (question ?? card[focus]).focus({ preventScroll: true });
+    if (focus) (question ?? (card[focus].hidden ? card.go : card[focus])).focus({ preventScroll: true });
     const listening = new AbortController();
     const onMove = (/** @type {Event} */ { type }) => {
       card.hasEnded ||= type === 'lab-ended';
@@ -180,19 +176,22 @@ function noticeChange(card) {
 /** Shows the text that belongs to the lab's frame. @param {Card} card @param {Lab} lab */
 async function follow(card, lab) {
   if (noticeChange(card) || card.isBusy || card.isFollowing) return;
-  const { tour, outcome } = card;
+  const { tour, hasEnded } = card;
   const { branch, frame } = lab.status();
-  const { hasEnded } = card;
+  // An overview's cards describe its original run, and only the last has a result.
+  const outcome = isOverview(card) && branch === 0 ? null : card.outcome;
+  const at = isOverview(card) ? tour.chapters.length - 1 : card.at;
   card.isFollowing = true;
   // A result's text is about all of its branch. The lab may be closed during the search.
   const place = outcome
-    ? { at: card.at, hasSeen: branch === outcome.branch && (branch !== 0 || frame >= outcome.frame) }
+    ? { at, hasSeen: branch === outcome.branch && (branch !== 0 || frame >= outcome.frame) }
     : await placeInTour(lab, tour.chapters, card).catch(() => null);
   card.isFollowing = false;
   if (!place || card.isBusy || card.isChanged || card.element.lab !== lab) return;
   if (place.at !== card.at) {
     card.tried = 0;
     void showColumnsOf(card, place.at);
+    if (card.outcome && !outcome) void sendCommand(card.element, { do: 'tab', tab: 'state' });
   }
   if (place.at !== card.at || place.hasSeen !== card.hasSeen) draw(Object.assign(card, place));
   const now = lab.status();
@@ -230,7 +229,7 @@ function draw(card, isStep = false) {
     { at, hasSeen, tried: card.tried, outcome: card.outcome, hasEnded: card.hasEnded, answer, changes, isChanged },
     isStep,
   );
-  if (tour.course !== '' || tour.level === 'talk') element.dataset['lesson'] = isChanged ? '' : 'brief dense';
+  if (tour.course !== '' || tour.level === 'talk') element.dataset['lesson'] = isChanged ? '' : roomOf(card);
   const changed = isChanged ? CHANGED_CARD : null;
   const isFinished = isLast && isOver(card) && !isChanged;
   const place = `${at + 1} of ${tour.chapters.length}`;
@@ -249,13 +248,34 @@ function draw(card, isStep = false) {
   go.setAttribute('aria-disabled', String(isBusy));
   go.toggleAttribute('data-leaves', isFinished);
   show(go, go.textContent !== '');
-  card.back.setAttribute('aria-disabled', String(isBusy || (at === 0 && !hasSeen)));
+  card.back.setAttribute('aria-disabled', String(isBusy));
   card.skip.setAttribute('aria-disabled', String(isBusy));
-  show(card.back, !isChanged);
-  show(card.skip, !isLast && !isOver(card) && !isChanged);
-  for (const button of [card.own, more]) show(button, isFinished && owner.library !== undefined);
+  show(card.back, !isChanged && (at > 0 || hasSeen));
+  show(card.skip, !isLast && !isOver(card) && !isChanged && !isOverview(card));
+  show(more, isFinished && owner.library !== undefined);
   card.drawQuestion({ chapters: tour.chapters, at, hasSeen, answer, isBusy, isChanged });
   card.drawNotes({ hasClients: chapter.show === 'clients', summary: isFinished ? tour.summary : '', isBusy });
+}
+
+/** Whether a lesson only watches one run of the finished protocol, on the lab's page. @param {Card} card */
+function isOverview(card) {
+  const { chapters } = card.tour;
+  const isOneRun = chapters.slice(0, -1).every((chapter) => chapter.say === '' && onlyPlays(chapter));
+  const switches = chapters.some(({ actions }) => actions.some((action) => ['rule', 'ladder'].includes(action.do)));
+  return isListed(card) && isOneRun && !switches;
+}
+
+/** The value of `data-lesson`. An overview's card needs more room only from its question on. @param {Card} card */
+function roomOf(card) {
+  const { tour, at } = card;
+  if (!isOverview(card)) return 'brief dense';
+  return tour.chapters.slice(0, at + 1).some(({ ask }) => ask !== '') ? 'brief' : '';
+}
+
+/** Fills the timeline up to the next question, whose answer its labels would give away. @param {Card} card @param {Lab} lab */
+async function recordAhead({ element, tour, at }, lab) {
+  const question = tour.chapters.slice(at + 1).find(({ ask }) => ask !== '');
+  await sendCommand(element, { do: 'record', untilMs: (question && stopTimeMs(lab, question.at)) ?? undefined });
 }
 
 /** Names the rules that the button switches. A lesson's own text does that. @param {Card} card @param {Chapter} chapter */
@@ -306,7 +326,7 @@ async function press(card) {
   draw(card);
   try {
     const lab = await card.element.ready;
-    if (card.outcome) {
+    if (card.outcome && !onlyPlays(chapter)) {
       // The change has been made before, and the reader has gone back from it.
       await card.element.show(card.outcome.branch, card.outcome.frame);
       card.hasSeen = true;
@@ -314,6 +334,7 @@ async function press(card) {
     }
     // A change has its described effect only at the chapter's own moment, which the reader may have left.
     if (!onlyPlays(chapter) && card.tried === 0) await goBack(card, lab, chapter);
+    if (isOverview(card)) await recordAhead(card, lab);
     const { branch, frame } = lab.status();
     if (!(await tryIt(card, chapter)) || noticeChange(card)) return;
     if (onlyPlays(chapter)) card.hasEnded ||= playsToEnd(chapter);
@@ -361,12 +382,12 @@ async function tryIt(card, chapter) {
     else if (turn.do === 'replay') await replay(card, turn);
     else if (turn.do === 'view') await sendCommand(element, { do: 'tab', tab: /** @type {Tab} */ (turn.view) });
     else if (turn.do !== 'play') await jump(element, lab, () => toMoment(lab, turn.at, ALIVE));
-    else if (!(await playUntil(element, lab, turn.until))) return false;
+    else if (!(await playUntil(card, lab, turn.until))) return false;
     card.tried += 1;
   }
   if (noticeChange(card)) return false;
   if (seeAtEnd) await jump(element, lab, () => runToCondition(lab, chapter, ALIVE));
-  else if (!(await holdsNow(lab, see))) return playUntil(element, lab, see);
+  else if (!(await holdsNow(lab, see))) return playUntil(card, lab, see);
   return true;
 }
 
@@ -387,11 +408,12 @@ async function jump(element, lab, go) {
 
 /**
  * Plays to a goal, and resolves with whether it was reached.
- * @param {ConsensusLab} element
+ * @param {Card} card
  * @param {Lab} lab
  * @param {string} until
  */
-async function playUntil(element, lab, until) {
+async function playUntil(card, lab, until) {
+  const { element } = card;
   if (isAtOnce(element)) {
     const isMoment = stopTimeMs(lab, until) !== null;
     await jump(element, lab, () =>
@@ -400,9 +422,16 @@ async function playUntil(element, lab, until) {
     return true;
   }
   const isLong = (stopTimeMs(lab, until) ?? 0) - lab.status().timeMs > FOLLOWED_MAX_MS;
-  await sendCommand(element, { do: 'speed', speed: isLong ? FAST : FOLLOW });
+  // An overview's network is slow enough to watch, and only the waits between messages are shortened.
+  const keepPace = () => element.setAttribute('speed', String(lab.frame().inFlight > 0 ? 1 : FAST));
+  if (isOverview(card)) {
+    keepPace();
+    element.addEventListener('lab-framechange', keepPace);
+  } else await sendCommand(element, { do: 'speed', speed: isLong ? FAST : FOLLOW });
   const paused = new Promise((done) => element.addEventListener('lab-pause', done, { once: true }));
   await sendCommand(element, { do: 'play-until', until });
   const { detail } = await paused;
+  element.removeEventListener('lab-framechange', keepPace);
+  if (isOverview(card)) element.removeAttribute('speed');
   return element.lab === lab && ['found', 'ended', 'quiet'].includes(detail.cause);
 }

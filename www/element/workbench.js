@@ -128,7 +128,8 @@ function drawNodeMenu({ layout: { menu }, lab, shown, model, send }) {
       isCutOff,
       isPossible: (line) => !follower || whyNotReal(follower, line) === '',
       hasPeers: others.length > 0,
-      hasRequests: !shown.home && lab.setup.requests.some(({ verb }) => takes(lab.setup.parts, row.name, verb)),
+      hasRequests:
+        !shown.home && !shown.isStory && lab.setup.requests.some(({ verb }) => takes(lab.setup.parts, row.name, verb)),
       aheadMs: model.nowMs - frame.timeMs,
     },
     send,

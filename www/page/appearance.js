@@ -11,13 +11,14 @@ const NARROW = '(max-width: 759px)';
 /**
  * @param {{theme: HTMLSelectElement, size: HTMLSelectElement}} menus
  * @param {() => ConsensusLab} shown
+ * @returns {() => void} applies them to the shown run
  */
 export function createLooks({ theme, size }, shown) {
   function draw() {
     document.documentElement.dataset['theme'] = theme.value;
     if (theme.value === '') shown().removeAttribute('theme');
     else shown().setAttribute('theme', theme.value);
-    shown().toggleAttribute('large', size.value === 'large');
+    shown().toggleAttribute('large', size.value === 'large' || shown().hasAttribute('data-present'));
   }
   theme.value = document.documentElement.dataset['theme'] ?? '';
   theme.addEventListener('change', () => {
@@ -30,6 +31,7 @@ export function createLooks({ theme, size }, shown) {
   });
   size.addEventListener('change', draw);
   draw();
+  return draw;
 }
 
 /**

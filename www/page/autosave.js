@@ -18,7 +18,7 @@ import { SHOWN, cannotContinue, createStoredRuns, newKey } from './stored-runs.j
  * @property {Parameters<typeof createStoredNotice>[0] & {box: HTMLInputElement}} parts - `box` enables saving
  * @property {ReturnType<typeof import('./runs.js').createRuns>} runs
  * @property {(run: Run) => boolean} isFirstScreen
- * @property {(script: string) => void} open - opens a run in front of the shown one
+ * @property {(script: string, isInPlace: boolean) => void} open - opens a run in front of the shown one
  * @property {(about: Entry['about'], isReload: boolean) => void} onRestore - the shown run is a stored one
  * @property {() => void} onList - the list of stored runs has changed
  * @property {(words: string) => void} notify
@@ -27,20 +27,15 @@ import { SHOWN, cannotContinue, createStoredRuns, newKey } from './stored-runs.j
  */
 
 /**
- * `current` is the run that a reload continues: the shown one, or the one before it while that is opening. `isLeaving`:
- * the page is about to reload in order to open its address.
+ * `current` is the run that a reload continues: the shown one, or the one before it while that is opening.
  * @typedef {Options & {writer: ReturnType<typeof createRunWriter>, stored: ReturnType<typeof createStoredRuns>,
- *   current: Run | null, timer: number, isLeaving: boolean}} Autosave
+ *   current: Run | null, timer: number}} Autosave
  */
 
 /** The save interval during playback, and the debounce delay while paused. The URL has been updated by then. */
 const WRITE_AFTER_MS = 1000;
-/** The localStorage key that is "no" if the user has disabled saving. */
-const SWITCH = 'consensus-lab.keep';
 /** Events after which a run may need saving. */
 const CHANGES = ['lab-ready', 'lab-framechange', 'lab-pause', 'lab-branch', 'lab-ruleschange'];
-
-const isOn = () => store.setting(SWITCH) !== 'no';
 
 /** @param {Options} options */
 export function createAutosave(options) {
@@ -55,14 +50,15 @@ export function createAutosave(options) {
     },
   });
   /** @type {Autosave} */
-  const autosave = { ...options, writer, stored, current: null, timer: 0, isLeaving: false };
-  const onOpen = (/** @type {string} */ key) => openStored(autosave, key);
+  const autosave = { ...options, writer, stored, current: null, timer: 0 };
+  const onOpen = (/** @type {string} */ key, isInPlace = false) => openStored(autosave, key, isInPlace);
   const showProblem = createStoredNotice(parts, { onOpen, onDiscard: stored.discard });
   runs.listen({
     onHide: (run) => writer.save(run, run === autosave.current),
     onClose: (run, isDiscarded) => onClose(autosave, run, isDiscarded),
   });
-  for (const name of CHANGES) document.addEventListener(name, () => changed(autosave));
+  for (const name of CHANGES)
+    document.addEventListener(name, ({ target }) => target === runs.shown().element && changed(autosave));
   document.addEventListener('lab-error', ({ target }) => {
     const run = runs.shown();
     if (target === run.element && run !== autosave.current && !run.element.lab) turnTo(autosave, null);
@@ -70,17 +66,17 @@ export function createAutosave(options) {
   window.addEventListener('pagehide', () => onPageHide(autosave));
   window.addEventListener('pageshow', ({ persisted }) => persisted && store.setSetting(SHOWN, null, 'sessionStorage'));
   document.addEventListener('visibilitychange', () => document.hidden && flush(autosave));
-  parts.box.checked = isOn();
+  parts.box.checked = store.isSaving();
   parts.box.addEventListener('change', () => void switched(autosave));
-  window.addEventListener('storage', ({ key }) => key === SWITCH && followSwitch(autosave));
+  window.addEventListener('storage', ({ key }) => key === store.SWITCH && followSwitch(autosave));
   return {
     /** Call it after a change that the element does not announce, such as a switch to another open run. */
     changed: () => changed(autosave),
     /** The stored run that the page opens with; null if there is certainly none. */
-    past: () => (isOn() && store.isUsed() ? firstPast(autosave) : null),
+    past: () => (store.isSaving() && store.isUsed() ? firstPast(autosave) : null),
     /** The stored run that the home screen offers: the last one shown, or else the last one edited. */
     async latest() {
-      if (!isOn() || !store.isUsed()) return undefined;
+      if (!store.isSaving() || !store.isUsed()) return undefined;
       const chosen = await stored.choose().catch((error) => report(options, error));
       return chosen?.run ?? stored.edited()[0];
     },
@@ -88,11 +84,8 @@ export function createAutosave(options) {
     open: onOpen,
     discard: stored.discard,
     /** Looks for the runs of tabs that have closed since. */
-    refresh: () => void (isOn() && store.isUsed() && stored.refresh().catch((error) => report(options, error))),
-    /** Call it before a reload that is to open the address. */
-    leave() {
-      autosave.isLeaving = true;
-    },
+    refresh: () =>
+      void (store.isSaving() && store.isUsed() && stored.refresh().catch((error) => report(options, error))),
   };
 }
 
@@ -102,11 +95,11 @@ export function createAutosave(options) {
  * @returns {Promise<boolean>} whether they were written
  */
 async function write(options, entries) {
-  if (!isOn()) return false;
+  if (!store.isSaving()) return false;
   try {
     await store.put(entries);
     options.retract(options.parts.box.title);
-    Object.assign(options.parts.box, { checked: isOn(), title: '' });
+    Object.assign(options.parts.box, { checked: store.isSaving(), title: '' });
     return true;
   } catch (error) {
     report(options, error);
@@ -129,7 +122,7 @@ function report({ parts: { box }, warn }, error) {
 function changed(autosave) {
   const run = autosave.runs.shown();
   if (run.element.lab) turnTo(autosave, run);
-  if (!isOn() || isHome(run) || (autosave.timer !== 0 && !run.element.paused)) return;
+  if (!store.isSaving() || isHome(run) || (autosave.timer !== 0 && !run.element.paused)) return;
   clearTimeout(autosave.timer);
   autosave.timer = window.setTimeout(() => void settled(autosave), WRITE_AFTER_MS);
 }
@@ -154,22 +147,22 @@ function turnTo(autosave, run) {
 }
 
 /** Saves every run that is not known to be stored as it is. @param {Autosave} autosave */
-function flush({ runs, writer, current, isLeaving }) {
-  if (!isOn()) return;
-  if (current === runs.shown() && !isLeaving) current.address = location.hash;
+function flush({ runs, writer, current }) {
+  if (!store.isSaving()) return;
+  if (current === runs.shown()) current.address = location.hash;
   for (const run of [runs.shown(), ...runs.others()])
     if (run === current || writer.slots.get(run)?.isConfirmed === false) writer.save(run, run === current);
 }
 
 /** @param {Autosave} autosave */
 function onPageHide(autosave) {
-  const { runs, writer, current, isLeaving } = autosave;
-  if (!isOn()) return;
+  const { runs, writer, current } = autosave;
+  if (!store.isSaving()) return;
   flush(autosave);
   for (const { key, entry, isConfirmed } of writer.slots.values())
     if (entry && !isConfirmed) store.putWhileClosing(key, entry);
   // A run that is being opened from its address is opened from it again.
-  if (isLeaving || (current !== runs.shown() && location.hash !== '')) return;
+  if (current !== runs.shown() && location.hash !== '') return;
   // Before the store has been read, the key from the last page still stands.
   if (current) store.setSetting(SHOWN, writer.slots.get(current)?.key ?? '', 'sessionStorage');
 }
@@ -201,11 +194,11 @@ function firstPast(autosave) {
   return past;
 }
 
-/** @param {Autosave} autosave @param {string} key */
-function openStored(autosave, key) {
+/** @param {Autosave} autosave @param {string} key @param {boolean} isInPlace */
+function openStored(autosave, key, isInPlace) {
   const found = autosave.stored.get(key);
   if (!found) return;
-  autosave.open(found.record.script);
+  autosave.open(found.record.script, isInPlace);
   autosave.runs.shown().element.past = take(autosave, found, false);
 }
 
@@ -243,9 +236,9 @@ function take(autosave, { key, entry: { problem: _, ...entry }, record }, isRelo
 /** @param {Autosave} autosave */
 async function switched(autosave) {
   const { parts, stored, notify } = autosave;
-  store.setSetting(SWITCH, parts.box.checked ? null : 'no');
+  store.setSetting(store.SWITCH, parts.box.checked ? null : 'no');
   followSwitch(autosave);
-  if (!isOn()) {
+  if (!store.isSaving()) {
     const deleted = () => notify('Saving is off; the stored runs were deleted.');
     await store.empty().then(deleted, (error) => report(autosave, error));
   } else if (await write(autosave, Object.fromEntries(stored.all()))) notify('Saved. A reload will continue this run.');
@@ -253,7 +246,7 @@ async function switched(autosave) {
 
 /** The switch applies to all tabs, and turning it off empties the store. @param {Autosave} autosave */
 function followSwitch(autosave) {
-  autosave.parts.box.checked = isOn();
+  autosave.parts.box.checked = store.isSaving();
   for (const slot of autosave.writer.slots.values()) slot.isConfirmed = false;
   flush(autosave);
 }

@@ -2,8 +2,7 @@
  * Adds a history entry for each change of branch, so that Back returns to the previous branch where it was left.
  */
 
-/** Identifies this page load. History entries from before a reload have stale branch ids. */
-const VISIT = performance.timeOrigin;
+import { entryOf, screenOf } from './screens.js';
 
 /** @param {() => Pick<import('./runs.js').Run, 'id' | 'element' | 'guide'>} shown */
 export function followBranches(shown) {
@@ -14,28 +13,30 @@ export function followBranches(shown) {
 
   /** @param {Event} event */
   function note({ target }) {
-    const { id, element, guide } = shown();
+    const run = shown();
+    const { element, guide } = run;
     if (target !== element || !element.lab) return;
     const { branch, frame } = element;
     const { branch: before, frames } = seen.get(element.lab) ?? { branch, frames: new Map() };
     seen.set(element.lab, { branch, frames: frames.set(branch, frame) });
+    if (screenOf(run) === 'home') return;
     // A tour has an entry for each chapter instead.
     if (branch === before || returning > 0 || (guide && 'tour' in guide && element.dataset['address'])) return;
-    history.replaceState({ run: id, branch: before, visit: VISIT }, '');
-    history.pushState({ run: id, branch, visit: VISIT }, '');
+    history.replaceState({ ...entryOf(run), branch: before }, '');
+    history.pushState({ ...entryOf(run), branch }, '');
   }
   for (const name of ['lab-ready', 'lab-framechange']) document.addEventListener(name, note);
 
   /**
    * Switches the current run to a history entry's branch.
-   * @param {{branch?: number, visit?: number}} entry
+   * @param {{branch?: number}} entry
    * @returns {boolean} whether the branch still exists
    */
-  return ({ branch, visit }) => {
+  return ({ branch }) => {
     const { element } = shown();
     if (branch === undefined) return true;
     const frame = element.lab ? seen.get(element.lab)?.frames.get(branch) : undefined;
-    if (visit !== VISIT || frame === undefined) return false;
+    if (frame === undefined) return false;
     if (branch === element.branch && returning === 0) return true;
     returning += 1;
     const arrive = () => {

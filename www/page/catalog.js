@@ -12,7 +12,7 @@ import { clock, count } from '../text/format.js';
  * A story's place among its protocol's, its line in the library, and the rules that “Break it” turns off.
  * @typedef {{place: number, summary: string, breaks: string[]}} Story
  */
-/** @typedef {import('../run/open.js').Scenario & {group?: string, story?: Story, nextScene?: string}} Scenario */
+/** @typedef {import('../run/open.js').Scenario & {group?: string, story?: Story}} Scenario */
 
 /**
  * @typedef {object} Catalog
@@ -38,9 +38,6 @@ export const PROTOCOL = 'protocol ';
 export const REAL_TIME = 'real-time ';
 /** The prefix of a stored run's entry. */
 export const STORED = 'stored ';
-/** The first lesson of the course, and its scenario. */
-export const FIRST_STEPS = 'raft/1-first-steps';
-export const STORY = 'raft/story-first-steps';
 /** The contents page of the courses, and its entry in the picker. */
 export const CONTENTS = new URL('../../pkg/page/course.html', import.meta.url).href;
 export const COURSES = 'courses';

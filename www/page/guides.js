@@ -1,27 +1,29 @@
 /**
- * Starts the first steps, a tour or a mission on the lab page, by opening its run with a guide card, and keeps
- * its short address in the address bar.
+ * The page's player of lessons, missions and talks. Each is a run with a card and a short address, and is opened,
+ * resumed, presented and left in the same way.
  */
 
+import { CONTENTS, fetchTours } from './catalog.js';
 import { noteChapter, noteStars } from './guide-progress.js';
-import { createFirstSteps } from './first-steps.js';
-import { CONTENTS, FIRST_STEPS, STORY, fetchTours } from './catalog.js';
-import { hasWork } from './runs.js';
+import { FIRST_LESSON } from './routes.js';
+import { OWN, hasWork } from './runs.js';
+import { entryOf, screenOf } from './screens.js';
 import { STAGING } from '../element/question.js';
+import { isStill } from '../element/scene.js';
 import { chapterIndex, findTour, guideAddress, splitAddress } from '../run/address.js';
+import { freePlayFrom } from '../run/free-play.js';
 import { CATALOGUE_SEED, messageOf, notFound } from '../run/open.js';
+import { awaitedRole } from '../run/request-defaults.js';
+import { placeInTour } from '../run/tour-progress.js';
 
+/** @typedef {import('./runs.js').Run} Run */
+/** @typedef {import('../engine/messages.js').Tour} Tour */
+/** @typedef {import('../engine/messages.js').Mission} Mission */
+/** @typedef {import('../element/tour-card.js').Bookmark} Bookmark */
+/** @typedef {Pick<import('./lab-page.js').Parts, 'runs' | 'navigation' | 'catalog' | 'warn'> & Callbacks} Page */
 /**
- * @typedef {object} Page
- * @property {import('./catalog.js').Catalog} catalog
- * @property {() => import('../element.js').ConsensusLab} shown
- * @property {() => import('./runs.js').Run} shownRun
- * @property {(script: string, options: {scenario: string, seed?: string, startAt: string, isNext?: boolean,
- *   isInPlace?: boolean}) => void} run
- * @property {(run: import('./runs.js').Run) => void} discard - closes a run that is not shown
- * @property {(words: string) => void} warn
- * @property {() => void} playFreely - continues the shown run without its script
- * @property {() => Promise<void>} present - starts a presentation
+ * @typedef {object} Callbacks
+ * @property {() => void} present - starts a presentation
  * @property {() => void} library - opens the library
  * @property {() => void} onDone - refreshes the library's progress indicators
  * @property {() => void} onMove - the shown run's `guide` has changed
@@ -33,176 +35,123 @@ import { CATALOGUE_SEED, messageOf, notFound } from '../run/open.js';
  *   | {mission: import('../engine/messages.js').Mission, isShown: boolean}} Guide
  */
 
-/** @param {import('../engine/messages.js').Tour} tour */
-const linesOf = ({ chapters }) => chapters.flatMap(({ tries }) => tries);
+/** @param {Page} page */
+async function loadGuides({ catalog, onDone }) {
+  if (await fetchTours(catalog)) onDone();
+  return catalog;
+}
 
 /**
  * Gives a run the short address of its guide, which the element then writes in place of a link to the moment.
  * @param {Page} page
- * @param {import('./runs.js').Run} run
+ * @param {Run} run
  * @param {string} address - '' if the run is no longer the one that the guide shows
  * @param {boolean} [isStep] - Back should return to the address before
  */
-function setAddress(page, { id, element }, address, isStep = false) {
+function setAddress({ runs }, run, address, isStep = false) {
+  const { element } = run;
   const isNew = address !== element.dataset['address'];
   if (address === '') return element.removeAttribute('data-address');
   element.dataset['address'] = address;
-  if (!isNew || element !== page.shown()) return;
-  history[isStep ? 'pushState' : 'replaceState']({ run: id }, '', address);
-}
-
-/** The user's own actions lead out of a tour, so their run needs a link to its moment. @param {Page} page */
-export function dropAddressIfChanged(page) {
-  const run = page.shownRun();
-  if (run.guide && 'tour' in run.guide && hasWork(run)) setAddress(page, run, '');
+  if (isNew && run === runs.shown()) history[isStep ? 'pushState' : 'replaceState'](entryOf(run), '', address);
 }
 
 /**
- * Opens the tour or mission that the address bar names, without adding to the browser's history. If there is none, it
- * says so, and shows the nearest thing unless a run is open.
+ * Opens a tour or a mission in the current entry of the browser's history. If there is none, it says so, and shows the
+ * nearest thing unless a run is open.
  * @param {Page} page
+ * @param {string} name - its address without the `#`
  */
-export async function openAddress(page) {
-  const { catalog } = page;
-  const { id, chapter } = splitAddress(location.hash.slice(1));
-  if (await fetchTours(catalog)) page.onDone();
-  const tour = findTour(catalog.tours, id);
-  const mission = catalog.missions.find((one) => one.id === id);
+export async function openGuide(page, name) {
+  const { id, chapter } = splitAddress(name);
+  const { tours, missions } = await loadGuides(page);
+  const tour = findTour(tours, id);
+  const mission = missions.find((one) => one.id === id);
   try {
-    if (tour && chapter === '' && !page.shownRun().guide) return await chooseTour(page, tour.id, true);
     if (tour) return await takeTour(page, tour.id, { at: chapterIndex(tour, chapter), focus: null }, true);
-    if (mission && chapter === '') return await startMission(page, mission, { isInPlace: true });
+    if (mission && chapter === '') return await openMission(page, mission, { isInPlace: true });
     if (mission) throw new Error(`The lesson “${mission.title}” has no chapters.`);
-    if (catalog.tours.length === 0) throw new Error('The lessons could not be loaded. Reload the page to try again.');
-    const ids = [...catalog.tours, ...catalog.missions].map((one) => one.id);
+    if (tours.length === 0) throw new Error('The lessons could not be loaded. Reload the page to try again.');
+    const ids = [...tours, ...missions].map((one) => one.id);
     throw await notFound('tour', id, ids);
   } catch (error) {
     page.warn(messageOf(error));
-    if (page.shown().lab || catalog.tours.length === 0) return;
-    await takeTour(page, tour?.id ?? FIRST_STEPS, undefined, true).catch(() => {});
+    if (page.runs.shown().element.lab || tours.length === 0) return;
+    await takeTour(page, tour?.id ?? FIRST_LESSON.id, undefined, true).catch(() => {});
   }
 }
 
 /** Shows the card of a stored run, which the shown element is opening. @param {Page} page @param {Guide} guide */
 export async function resumeGuide(page, guide) {
-  const run = page.shownRun();
-  const isFirst = 'tour' in guide && guide.tour === FIRST_STEPS;
-  if (isFirst && guide.edition === (await firstTour(page))?.edition) return guideFirstSteps(page);
-  run.element.setAttribute('data-guided', '');
-  if ('mission' in guide) return startMission(page, guide.mission, { run, isShown: guide.isShown });
-  if (await fetchTours(page.catalog)) page.onDone();
-  const tour = page.catalog.tours.find(({ id }) => id === guide.tour);
-  const { at = 0 } = guide.place;
+  const run = page.runs.shown();
+  const { tours } = await loadGuides(page);
+  if ('mission' in guide) return showMissionCard(page, run, guide.mission, guide.isShown);
+  const tour = tours.find(({ id }) => id === guide.tour);
   // A later version may have changed the tour.
-  if (tour?.edition === (guide.edition ?? 1) && tour.chapters[at]?.scenario === run.scenario)
-    await showCard(page, run, tour, { at, focus: null, progress: guide.place });
+  if (tour?.edition !== (guide.edition ?? 1) || tour.chapters[guide.place.at ?? 0]?.scenario !== run.scenario) return;
+  // The element reports its own errors.
+  const progress = guide.place.at === undefined ? await placeOf(run, tour).catch(() => null) : guide.place;
+  if (progress) await showTourCard(page, run, tour, { at: progress.at ?? 0, focus: null, progress });
 }
 
-/** Opens the introductory scenario. @param {Page} page */
-export async function startHere(page, startAt = '0s', isInPlace = false) {
-  const found = (await page.catalog.listing).find((one) => one.id === STORY);
-  if (!found) return;
-  page.run(found.text, { scenario: STORY, startAt, isInPlace });
-  await guideFirstSteps(page);
+/** Earlier versions stored the first lesson without a place. @param {Run} run @param {Tour} tour */
+async function placeOf(run, { chapters }) {
+  const lab = await run.element.ready;
+  const { branch, frame } = lab.status();
+  if (branch === 0 || run.hasWork) return placeInTour(lab, chapters, { at: 0, hasEnded: false });
+  return { at: chapters.length - 1, hasSeen: true, outcome: { branch, frame } };
 }
 
-/** @param {Page} page @returns {Promise<import('../engine/messages.js').Tour | undefined>} */
-async function firstTour(page) {
-  if (await fetchTours(page.catalog)) page.onDone();
-  return findTour(page.catalog.tours, FIRST_STEPS);
-}
-
-/** Adds the first-steps guide to the introductory scenario. @param {Page} page */
-export async function guideFirstSteps(page) {
-  const run = page.shownRun();
-  const { element } = run;
-  // Do not bring back a guide that the user has closed.
-  if (element.hasAttribute('data-guided')) return;
-  element.setAttribute('data-guided', '');
-  const tour = await firstTour(page);
-  if (!tour) return;
-  run.guide = { tour: FIRST_STEPS, edition: tour.edition, lines: linesOf(tour), place: {} };
-  const card = createFirstSteps(element, tour, {
-    onNext: () => void takeTour(page, tour.next, { at: 0, focus: 'go' }),
-    onReturn: (at) => void takeTour(page, tour.id, { at, focus: 'go' }),
-    onMove: (at, isStep) => setAddress(page, run, at === null ? '' : guideAddress(tour.id, at), isStep),
-    onDone: (at) => {
-      noteChapter(tour, at);
-      page.onDone();
-    },
-  });
-  onClosed(card, () => leaveTour(page, run, card));
+/**
+ * Opens a run at a given moment, and adds its card.
+ * @param {Page} page
+ * @param {string} script
+ * @param {{scenario: string, startAt: string, isInPlace: boolean}} options
+ * @param {(run: Run) => Promise<void>} showCard
+ */
+async function openWithCard({ runs, navigation }, script, options, showCard) {
+  const before = runs.shown();
+  const run = navigation.open(script, { ...options, seed: CATALOGUE_SEED, isNext: before.guide !== null });
+  run.element.removeAttribute('autoplay');
+  await showCard(run);
+  // The element reports its own errors.
+  await run.element.ready.catch(() => {});
+  // A card that is left has its address to return to.
+  if (before.guide && before.element.dataset['address'] && !hasWork(before)) runs.discard(before.id);
 }
 
 /**
  * Shows a chapter of a tour.
  * @param {Page} page
  * @param {string} id
- * @param {import('../element/tour-card.js').Bookmark} [place]
+ * @param {Bookmark} [place]
  * @param {boolean} [isInPlace] - the browser's history has its entry already
  */
 export async function takeTour(page, id, place = { at: 0, focus: null }, isInPlace = false) {
-  const { catalog } = page;
-  if (await fetchTours(catalog)) page.onDone();
-  const { tours } = catalog;
+  const [{ tours }, scenarios, { scriptOf }] = await Promise.all([
+    loadGuides(page),
+    page.catalog.listing,
+    import('../run/chapter.js'),
+    import('../element/tour-card.js'),
+  ]);
   const tour = tours.find((one) => one.id === id);
   const chapter = tour?.chapters[place.at];
-  if (!tour || !chapter || id === FIRST_STEPS) return startHere(page, chapter?.at, isInPlace);
-  const found = (await catalog.listing).find((one) => one.id === chapter.scenario);
-  if (!found) throw new Error(`There is no scenario “${chapter.scenario}”.`);
-  const [{ scriptOf }] = await Promise.all([import('../run/chapter.js'), import('../element/tour-card.js')]);
-  const before = page.shownRun();
-  const run = openGuided(page, scriptOf(found.text, chapter, tour.title), found.id, chapter.at, isInPlace);
-  await showCard(page, run, tour, place);
-  // The element reports its own errors.
-  await run.element.ready.catch(() => {});
-  // A chapter that is left has its address to return to.
-  if (before.guide && 'tour' in before.guide && !hasWork(before)) page.discard(before);
+  const found = scenarios.find((one) => one.id === chapter?.scenario);
+  if (!tour || !chapter || !found) return page.warn('The lesson could not be loaded. Reload the page to try again.');
+  const options = { scenario: found.id, startAt: chapter.at, isInPlace };
+  await openWithCard(page, scriptOf(found.text, chapter, tour.title), options, (run) =>
+    showTourCard(page, run, tour, place),
+  );
 }
 
-/**
- * Opens a tour at its start. A talk is presented at once, except on a touch screen, which has no key to turn a slide.
- * @param {Page} page
- * @param {string} id
- */
-export async function chooseTour(page, id, isInPlace = false) {
-  await takeTour(page, id, undefined, isInPlace);
-  const canPresent = !page.shown().hasAttribute('data-present') && !matchMedia('(pointer: coarse)').matches;
-  if (canPresent && findTour(page.catalog.tours, id)?.level === 'talk') await page.present();
-}
-
-/** Calls `then` after one of a card's buttons has closed it. @param {Element} card @param {() => void} then */
-function onClosed(card, then) {
-  card.addEventListener('click', () => card.isConnected || then());
-}
-
-/**
- * The tour stays open behind the free run, so that Back returns to it.
- * @param {Page} page
- * @param {import('./runs.js').Run} run
- * @param {Element} card
- */
-function leaveTour(page, { element }, card) {
-  element.append(card);
-  if (element.lab) page.playFreely();
-  else
-    element.ready.then(
-      () => element === page.shown() && page.playFreely(),
-      () => {},
-    );
-}
-
-/**
- * @param {Page} page
- * @param {import('./runs.js').Run} run
- * @param {import('../engine/messages.js').Tour} tour
- * @param {import('../element/tour-card.js').Bookmark} place
- */
-async function showCard(page, run, tour, place) {
+/** @param {Page} page @param {Run} run @param {Tour} tour @param {Bookmark} place */
+async function showTourCard(page, run, tour, place) {
   const { createTourCard } = await import('../element/tour-card.js');
+  const lines = tour.chapters.flatMap(({ tries }) => tries);
   const card = createTourCard(run.element, tour, place, {
     tours: page.catalog.tours,
     library: page.library,
+    present: page.present,
     contents: CONTENTS,
     turn: async (next, to) => {
       await takeTour(page, next, to);
@@ -215,32 +164,14 @@ async function showCard(page, run, tour, place) {
       page.onDone();
     },
     onProgress: (progress, isStep) => {
-      run.guide = { tour: tour.id, edition: tour.edition, lines: linesOf(tour), place: progress };
+      run.guide = { tour: tour.id, edition: tour.edition, lines, place: progress };
       run.hasWork ||= progress.isChanged;
+      run.element.toggleAttribute('data-led', !progress.isChanged);
       setAddress(page, run, hasWork(run) ? '' : guideAddress(tour.id, progress.at), isStep);
       page.onMove();
     },
   });
-  onClosed(card, () => leaveTour(page, run, card));
   run.element.append(card);
-}
-
-/**
- * Switches a scenario that is about to be presented to its lettered tour, or to its place in a talk.
- * @param {Page} page
- * @param {string} scenario - its id
- */
-export async function takeSlides(page, scenario) {
-  if (page.shown().hasAttribute('data-guided') || page.shown().hasAttribute('data-present')) return;
-  await fetchTours(page.catalog);
-  const tour = page.catalog.tours.find(
-    ({ covers, chapters: [first] }) => scenario !== '' && first?.part && [first.scenario, covers].includes(scenario),
-  );
-  if (tour) return takeTour(page, tour.id);
-  for (const { id, level, chapters } of page.catalog.tours) {
-    const at = chapters.findIndex((chapter) => chapter.scenario === scenario);
-    if (level === 'talk' && at >= 0) return takeTour(page, id, { at, focus: null });
-  }
 }
 
 /**
@@ -249,71 +180,90 @@ export async function takeSlides(page, scenario) {
  * @param {string | import('./missions.js').Find} wanted - a mission id, or a checker result to build a mission from
  */
 export async function takeMission(page, wanted) {
-  const mission =
-    typeof wanted === 'string'
-      ? page.catalog.missions.find(({ id }) => id === wanted)
-      : (await import('./missions.js')).missionFrom(wanted);
-  if (mission) await startMission(page, mission);
+  const [{ missions }, { missionFrom }] = await Promise.all([loadGuides(page), import('./missions.js')]);
+  const mission = typeof wanted === 'string' ? missions.find(({ id }) => id === wanted) : missionFrom(wanted);
+  if (mission) await openMission(page, mission, {});
 }
 
-/**
- * @param {Page} page
- * @param {import('../engine/messages.js').Mission} mission
- * @param {{run?: import('./runs.js').Run, isShown?: boolean, isInPlace?: boolean}} [stored] - the run to continue, or
- *   the entry of the browser's history to use
- */
-async function startMission(page, mission, stored) {
-  const [panels] = await Promise.all([import('./missions.js'), fetchTours(page.catalog)]);
+/** @param {Page} page @param {Mission} mission @param {{isShown?: boolean, isInPlace?: boolean}} how - `isShown`: plays the solution */
+async function openMission(page, mission, { isShown = false, isInPlace = false }) {
+  const { missionScript } = await import('./missions.js');
+  const hasFocus = Boolean(document.activeElement?.closest('.guide'));
+  const options = { scenario: `mission ${mission.id}`, startAt: mission.from, isInPlace };
+  await openWithCard(page, missionScript(mission, isShown), options, (run) =>
+    showMissionCard(page, run, mission, isShown, hasFocus),
+  );
+}
+
+/** @param {Page} page @param {Run} run @param {Mission} mission @param {boolean} isShown */
+async function showMissionCard(page, run, mission, isShown, hasFocus = false) {
+  const { createMissionCard } = await import('./missions.js');
   const { missions } = page.catalog;
-  const { id } = mission;
-  const place = missions.findIndex((one) => one.id === id);
-  let continued = stored?.run;
-  let isInPlace = stored?.isInPlace ?? false;
-  /** @type {import('./missions.js').Page} */
-  const owner = {
-    open: (script, at, isShown) => {
-      const run = continued ?? openGuided(page, script, `mission ${id}`, at, isInPlace);
-      isInPlace = false;
-      continued = undefined;
-      run.guide = { mission, isShown };
-      if (place >= 0) setAddress(page, run, guideAddress(id));
-      return run.element;
+  const place = missions.findIndex(({ id }) => id === mission.id);
+  run.guide = { mission, isShown };
+  if (place >= 0) setAddress(page, run, guideAddress(mission.id));
+  const card = createMissionCard(
+    run.element,
+    { mission, isShown, hasFocus },
+    {
+      restart: (withSolution) => void openMission(page, mission, { isShown: withSolution }),
+      done: (stars) => {
+        if (place >= 0) noteStars(mission.id, stars);
+        page.onDone();
+      },
+      next: () => void takeMission(page, missions[(place + 1) % missions.length]?.id ?? ''),
+      library: page.library,
     },
-    onEnd: () => {
-      page.shownRun().guide = null;
-      setAddress(page, page.shownRun(), '');
-      void page
-        .shown()
-        .toURL()
-        .then(
-          (url) => history.replaceState(history.state, '', url),
-          () => {},
-        );
-      page.onMove();
-    },
-    done: (stars) => {
-      if (place < 0) return;
-      noteStars(id, stars);
-      page.onDone();
-    },
-    next: () => void takeMission(page, missions[(place + 1) % missions.length]?.id ?? ''),
-    library: page.library,
-  };
-  await panels.takeMission(mission, owner, stored?.isShown);
+  );
+  run.element.append(card);
 }
 
 /**
- * Opens a run at a given moment, with space for a guide.
+ * Prepares the shown run for a presentation. A scenario switches to its lettered tour, or to its place in a talk.
  * @param {Page} page
- * @param {string} script
- * @param {string} scenario - its id in the library
- * @param {string} startAt
- * @param {boolean} isInPlace
+ * @param {string} scenario - its id
  */
-function openGuided({ run, shown, shownRun }, script, scenario, startAt, isInPlace) {
-  run(script, { scenario, seed: CATALOGUE_SEED, startAt, isInPlace, isNext: shownRun().guide !== null });
-  const element = shown();
-  element.removeAttribute('autoplay');
-  element.setAttribute('data-guided', '');
-  return shownRun();
+export async function takeSlides(page, scenario) {
+  const run = page.runs.shown();
+  if (run.guide || run.element.hasAttribute('data-present')) return;
+  const { tours } = await loadGuides(page);
+  const tour = tours.find(
+    ({ covers, chapters: [first] }) => scenario !== '' && first?.part && [first.scenario, covers].includes(scenario),
+  );
+  if (tour) return takeTour(page, tour.id);
+  for (const { id, level, chapters } of tours) {
+    const at = chapters.findIndex((chapter) => chapter.scenario === scenario);
+    if (level === 'talk' && at >= 0) return takeTour(page, id, { at, focus: null });
+  }
+  const isStory = screenOf(run) === 'story';
+  page.navigation.showTools();
+  // A story's text is in its tables.
+  if (isStory) run.element.setAttribute('view', 'over-time');
+}
+
+/** Goes to the start of the shown run's tour, or else to the moment at which the run opens. @param {Page} page */
+export function restart(page) {
+  const { guide, element } = page.runs.shown();
+  if (guide && 'tour' in guide) void takeTour(page, guide.tour);
+  else if (element.lab) void element.seek(element.lab.opening());
+}
+
+/** Continues the shown moment as a run without a script. Back returns to the card. @param {Page} page */
+export async function leaveGuide({ runs, navigation }) {
+  const guided = runs.shown().element;
+  if (!guided.lab) await guided.ready.catch(() => {});
+  const { lab, shownView } = guided;
+  if (!lab || !shownView || guided !== runs.shown().element) return;
+  const record = freePlayFrom(/** @type {import('../run/journal.js').JournalledLab} */ (lab), shownView);
+  const refuse = (/** @type {string} */ why) => {
+    throw new Error(`The run cannot be continued without its script: ${why}`);
+  };
+  const past = { record: Promise.resolve(record), refuse };
+  const { element } = navigation.open(record.script, { scenario: OWN, past, isNext: true });
+  const begin = () => {
+    /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.play'))?.focus();
+    // There is little to try until there is a leader.
+    if (element.lab && awaitedRole(element.lab.setup, element.lab.frame()) && !isStill()) void element.play();
+  };
+  element.addEventListener('lab-ready', begin, { once: true });
 }

@@ -2,20 +2,20 @@
  * The card of a mission: it states the goal, counts the user's actions and compares them with par.
  */
 
-import { followMission, missionOf, missionScript, panelFor, starsFor } from '../run/mission.js';
+import { followMission, missionOf, panelFor, starsFor } from '../run/mission.js';
 import { doneWords, foundWords, hintsOf, scoreWords, starWords } from '../text/missions.js';
 import { h, setText, show } from '../view/dom.js';
-import { drawGuide, guideCard } from '../view/guide.js';
+import { drawGuide, guideCard, sendCommand } from '../view/guide.js';
+
+export { missionScript } from '../run/mission.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../engine/messages.js').Mission} Mission */
 
 /**
- * Callbacks from the page. `open` shows a script's run at a moment, `done` records the stars earned, and `next` starts
- * the next mission.
+ * Callbacks from the page. `done` records the stars earned, and `next` starts the next mission.
  * @typedef {object} Page
- * @property {(script: string, at: string, isShown: boolean) => ConsensusLab} open
- * @property {() => void} onEnd - the user has closed the card
+ * @property {(withSolution: boolean) => void} restart
  * @property {(stars: number) => void} done
  * @property {() => void} next
  * @property {() => void} library
@@ -27,17 +27,16 @@ import { drawGuide, guideCard } from '../view/guide.js';
 const CHANGES = ['lab-framechange', 'lab-branch', 'lab-pause', 'lab-ended'];
 
 function partsOf() {
-  const { buttons, ...card } = guideCard('Lesson', 'Give up');
+  const card = guideCard();
   const hint = h('p', { class: 'guide-hint', 'aria-live': 'polite' });
   const ask = h('button', { type: 'button' });
   const look = h('button', { type: 'button', text: 'Show me' });
   const again = h('button', { type: 'button' });
-  const next = h('button', { type: 'button', class: 'guide-go', text: 'Next lesson' });
-  const more = h('button', { type: 'button', text: 'All lessons' });
   card.container.classList.add('mission');
   card.text.after(hint);
-  buttons.append(ask, look, again, more, next);
-  return { ...card, hint, ask, look, again, next, more };
+  card.buttons.prepend(ask, look, again);
+  setText(card.go, 'Next lesson');
+  return { ...card, hint, ask, look, again };
 }
 
 /**
@@ -59,51 +58,46 @@ export function missionFrom({ found, ending, setup, parser, rules }) {
 }
 
 /**
- * Starts a mission.
- * @param {Mission} mission
+ * @param {ConsensusLab} element - the element that opens the mission's run
+ * @param {{mission: Mission, isShown: boolean, hasFocus: boolean}} state - `isShown`: it plays the solution, which earns no stars
  * @param {Page} page
- * @param {boolean} [isShown] - plays the solution, which earns no stars
  */
-export async function takeMission(mission, page, isShown = false) {
-  const wasHere = document.activeElement?.closest('.mission') !== null;
-  const element = page.open(missionScript(mission, isShown), mission.from, isShown);
+export function createMissionCard(element, { mission, isShown, hasFocus }, page) {
   /** @type {Panel} */
   const panel = { element, mission, isShown, hints: 0, ...partsOf() };
-  const life = new AbortController();
-  panel.end.addEventListener('click', () => {
-    life.abort();
-    panel.container.remove();
-    page.onEnd();
-  });
   panel.ask.addEventListener('click', () => {
     panel.hints += 1;
     draw(panel, standing);
     // Move focus off the button that was just hidden.
     if (panel.ask.hidden) panel.look.focus();
   });
-  panel.look.addEventListener('click', () => void takeMission(mission, page, true));
-  panel.again.addEventListener('click', () => void takeMission(mission, page));
-  panel.next.addEventListener('click', page.next);
+  panel.look.addEventListener('click', () => page.restart(true));
+  panel.again.addEventListener('click', () => page.restart(false));
+  panel.go.addEventListener('click', page.next);
   panel.more.addEventListener('click', page.library);
   let standing = { actions: 0, spoiled: '', isDone: false };
   draw(panel, standing);
-  element.append(panel.container);
-  if (wasHere) (isShown ? panel.again : panel.ask).focus();
 
-  const standingNow = followMission(await element.ready, mission);
-  const look = () => {
-    const before = standing;
-    standing = standingNow();
-    draw(panel, standing);
-    if (before.isDone || !standing.isDone || standing.spoiled !== '') return;
-    void element.pause();
-    if (!isShown) page.done(starsFor(mission, standing.actions));
+  /** @param {import('../engine/messages.js').Lab} lab */
+  const begin = async (lab) => {
+    const standingNow = followMission(lab, mission);
+    const look = () => {
+      const before = standing;
+      standing = standingNow();
+      draw(panel, standing);
+      if (before.isDone || !standing.isDone || standing.spoiled !== '') return;
+      void element.pause();
+      if (!isShown) page.done(starsFor(mission, standing.actions));
+    };
+    for (const name of CHANGES) element.addEventListener(name, look);
+    look();
+    await sendCommand(element, { do: 'panel', panel: panelFor(mission) });
+    if (hasFocus) (isShown ? panel.again : panel.ask).focus({ preventScroll: true });
+    if (isShown) await element.play();
   };
-  for (const name of CHANGES) element.addEventListener(name, look, { signal: life.signal });
-  look();
-  const command = /** @type {const} */ ({ do: 'panel', panel: panelFor(mission) });
-  element.dispatchEvent(new CustomEvent('lab-command', { detail: { command } }));
-  if (isShown) await element.play();
+  // The element reports its own load errors.
+  element.ready.then(begin, () => {});
+  return panel.container;
 }
 
 /** @param {Panel} panel @param {import('../run/mission.js').Standing} standing */
@@ -117,12 +111,11 @@ function draw({ element, mission, isShown, hints, ...parts }, { actions, spoiled
     title: isWon ? 'Solved' : mission.title,
     text: isWon ? doneWords(mission, actions) : spoiled === '' ? task : `${spoiled} Go back to before it.`,
   });
-  setText(parts.end, isWon ? 'Explore freely' : 'Give up');
   setText(parts.hint, isWon ? '' : (all[hints - 1] ?? ''));
   setText(parts.ask, hints === 0 ? 'Hint' : `Next hint (${hints + 1} of ${all.length})`);
   show(parts.ask, !isShown && !isWon && hints < all.length);
   show(parts.look, !isShown && !isWon);
   setText(parts.again, isShown ? 'Try it yourself' : 'Start again');
   show(parts.again, isShown || actions > 0);
-  for (const button of [parts.next, parts.more]) show(button, isWon && !isShown);
+  for (const button of [parts.go, parts.more]) show(button, isWon && !isShown);
 }

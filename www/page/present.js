@@ -1,20 +1,13 @@
 /**
- * Presentation mode: the run as slides, in large type and without tools. Page Down and Page Up, which presentation
- * remotes send, step through the tour if one is showing, otherwise through the key moments. A question waits for the
- * presenter, who can mark the class's answer with its number.
+ * Presentation mode: the run as slides, in large type and without tools. A question waits for the presenter,
+ * who can mark the class's answer with its number.
  */
 
 import { controlOf } from '../element/keys.js';
-import { homeInAddress } from './home/address.js';
+import { byId } from './by-id.js';
 import { openNotes } from './notes.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
-
-/** @type {Record<string, 1 | -1>} */
-const STEPS = { PageDown: 1, PageUp: -1 };
-/** In a tour these turn the slide too, so that its text stays with its table. @type {Record<string, 1 | -1>} */
-const TOUR_STEPS = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 };
-const TOUR = ':scope > .guide:not(.mission)';
 
 /** Ends the presentation. @type {(() => void) | null} */
 let end = null;
@@ -70,15 +63,12 @@ export function present(shown, notify, restart) {
     const [field] = event.composedPath();
     const isTyped = field instanceof Element && controlOf(field) === 'text';
     if (isTyped || event.ctrlKey || event.altKey || event.metaKey) return;
-    const guide = shown().querySelector(TOUR);
-    const by = STEPS[event.key] ?? (guide ? TOUR_STEPS[event.key] : undefined);
-    const choice = guide?.querySelector('.guide-question')?.querySelectorAll('button')[Number(event.key) - 1];
+    const choice = shown().querySelector('.guide-question')?.querySelectorAll('button')[Number(event.key) - 1];
     if (event.key === 'Escape') end?.();
     else if (event.key === 'b') document.documentElement.toggleAttribute('data-blank');
     else if (event.key === 'Home') restart();
     else if (event.key === 'n') showNotes();
     else if (choice) choice.click();
-    else if (by !== undefined) void turnSlide(shown(), by);
     else return;
     event.preventDefault();
     event.stopPropagation();
@@ -91,29 +81,14 @@ export function present(shown, notify, restart) {
     else end?.();
   };
   document.addEventListener('fullscreenchange', onScreen, { signal: life.signal });
-  // The browser's Back button can lead to the home screen, which is no slide.
-  window.addEventListener('popstate', () => homeInAddress() !== null && end?.(), { signal: life.signal });
+  byId('stop-presenting').addEventListener('click', () => end?.(), { signal: life.signal });
+  // The browser's Back button can lead to a run that is no slide.
+  const runs = new MutationObserver(() => shown().matches('[data-present]:not([data-home], [data-story])') || end?.());
+  runs.observe(/** @type {Node} */ (shown().parentNode), {
+    childList: true,
+    subtree: true,
+    attributeFilter: ['data-home', 'data-story'],
+  });
+  life.signal.addEventListener('abort', () => runs.disconnect());
   return true;
-}
-
-/** @param {ConsensusLab} element @param {1 | -1} by */
-async function turnSlide(element, by) {
-  const guide = element.querySelector(TOUR);
-  if (guide) {
-    const button = guide.querySelector(by > 0 ? '.guide-go' : '.guide-back');
-    // The last slide stays, instead of opening the next tour.
-    if (button instanceof HTMLElement && !button.hidden && !button.hasAttribute('data-leaves')) button.click();
-    return;
-  }
-  const lab = await element.ready;
-  const { frame } = lab.status();
-  const { endMs } = lab.setup;
-  // A scenario's slides end with its last key moment, although its heartbeats would go on.
-  if (by > 0 && endMs !== null) {
-    await lab.finish();
-    lab.seek(frame);
-    if (!lab.marks(0).some((mark) => mark.frame > frame && mark.timeMs <= endMs)) return;
-  }
-  // Frame 0 has no nodes.
-  if (by > 0 || lab.neighbour(by, 'key') > 0) await element.step(by);
 }

@@ -60,10 +60,11 @@ export function createRunWriter({ write, isFirstScreen, warn }) {
   function capture(run, isCurrent) {
     const { element, address } = run;
     const lab = /** @type {import('../run/journal.js').JournalledLab | null} */ (element.lab);
-    if (!lab || isHome(run)) return;
+    // The home screen keeps its own clusters, but one that has been in the workbench has its entry here too.
+    if (!lab || (isHome(run) && !slots.has(run))) return;
     run.hasWork = hasWork(run);
     // A stranger's code must not run unasked on the next visit.
-    const isShown = isCurrent && ownPlugin(lab.setup)?.from === undefined;
+    const isShown = isCurrent && !isHome(run) && ownPlugin(lab.setup)?.from === undefined;
     if (!run.hasWork && (!isShown || isFirstScreen(run))) {
       if (slots.get(run)?.entry) void put(run, null);
       return;

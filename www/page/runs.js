@@ -3,6 +3,7 @@
  * branches and actions, until it is shown again or discarded.
  */
 
+import { screenOf } from './screens.js';
 import { STAGING } from '../element/question.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
@@ -16,19 +17,35 @@ import { STAGING } from '../element/question.js';
  * @property {string | null} draft - the editor's text when the run was left, if that differed from its script
  * @property {import('./guides.js').Guide | null} guide - the tour or mission that it belongs to
  * @property {boolean} isPresented - it was shown as slides
+ * @property {boolean} isStory - it was shown as a story
  */
 
 /**
  * `hasWork`: it is known to have the user's work. `given`: the number of actions with which it opened. `address`: the
- * URL fragment from when it was last shown.
- * @typedef {Omit<About, 'isPresented'> & {id: number, element: ConsensusLab, hasWork: boolean, given: number | null,
- *   address: string}} Run
+ * URL fragment from when it was last shown. `cluster`: the home screen has started it.
+ * @typedef {Omit<About, 'isPresented' | 'isStory'> & {id: number, element: ConsensusLab, hasWork: boolean, given: number | null,
+ *   address: string, cluster?: import('./home/cluster.js').HomeCluster | null}} Run
  */
 
 /**
  * `onClose` is also called for a run that makes room for a newer one, which the user has not discarded.
  * @typedef {{onHide: (run: Run) => void, onClose: (run: Run, isDiscarded: boolean) => void}} Listener
  */
+
+/**
+ * @typedef {object} Opening
+ * @property {Run['scenario']} scenario
+ * @property {boolean} isEdited
+ * @property {string | null} seed - used unless the script sets one
+ * @property {import('../run/open.js').Past | null} past - a saved run to restore
+ * @property {string} startAt - the moment to pause at, or '' to play from the start
+ * @property {boolean} [isNext] - the shown run stays in view until this one has opened
+ * @property {import('../engine/plugins.js').Plugin} [plugin]
+ */
+/** @typedef {ReturnType<typeof createRuns>} Runs */
+
+/** The `scenario` of a run that is neither a live cluster nor in the library. */
+export const OWN = 'own';
 
 const NEW_RUN = { scenario: null, isEdited: false, draft: null, guide: null, hasWork: false, given: null, address: '' };
 
@@ -40,7 +57,7 @@ const NODES_KEPT_MAX = 8;
 /** Attributes that belong to one run, and are not cloned. */
 const REFLECTED = [
   'data-file',
-  'data-guided',
+  'data-story',
   'data-home',
   'nohotkeys',
   'engine',
@@ -62,14 +79,12 @@ const REFLECTED = [
   'view',
 ];
 
-/**
- * @param {ConsensusLab} first
- * @param {number} id - the first run's id; later ids are higher
- */
-export function createRuns(first, id) {
+/** @param {ConsensusLab} first */
+export function createRuns(first) {
+  // The browser's history may have the ids of earlier page loads.
+  let lastId = Date.now();
   /** @type {Run} */
-  let shown = { ...NEW_RUN, id, element: first };
-  let lastId = id;
+  let shown = { ...NEW_RUN, id: lastId, element: first };
   /** All open runs, oldest first. */
   let all = [shown];
   /** @type {Listener | null} */
@@ -81,9 +96,7 @@ export function createRuns(first, id) {
 
   /**
    * @param {string | null} text - the script, or null to open the run that the URL names
-   * @param {Pick<Run, 'scenario' | 'isEdited'> & {seed: string | null, past: import('../run/open.js').Past | null,
-   *   startAt: string, isNext?: boolean, plugin?: import('../engine/plugins.js').Plugin}} options - `seed`: used unless the script sets one; `past`: a saved run to restore; `startAt`:
-   *     the moment to pause at, or '' to play from the start; `isNext`: the shown run stays in view until this one has opened
+   * @param {Opening} options
    */
   function open(text, { scenario, isEdited, seed, past, startAt, isNext = false, plugin }) {
     const element = /** @type {ConsensusLab} */ (shown.element.cloneNode(false));
@@ -101,38 +114,30 @@ export function createRuns(first, id) {
     shown = { ...NEW_RUN, id: lastId, element, scenario, isEdited };
     all.push(shown);
     for (const run of all) release(run.element);
-    if (last.element.lab && !isHome(last)) {
-      putAside(last.element);
+    if (isWorthKeeping(last)) {
+      putAside(last);
       if (isNext) keepInView(last.element, element);
       // The shown element comes first in the document.
       last.element.before(element);
     } else {
-      // It never opened, or is not worth keeping.
       last.element.replaceWith(element);
       close(last, false);
     }
-    const [oldest] = all;
+    const oldest = all.find((run) => !run.cluster?.isChanged());
     if (all.length > RUNS_MAX && oldest) close(oldest, false);
   }
 
-  /**
-   * Switches to an open run.
-   * @param {number} id
-   * @returns {boolean} false if the run is not open
-   */
-  function show(id) {
-    const wanted = all.find((run) => run.id === id);
-    if (!wanted) return false;
-    if (wanted === shown) return true;
+  /** Switches to an open run. @param {Run} wanted */
+  function show(wanted) {
+    if (wanted === shown) return;
     listener?.onHide(shown);
-    putAside(shown.element);
+    putAside(shown);
     shown.element.before(wanted.element);
     for (const run of all) release(run.element);
     wanted.element.id = 'lab';
     wanted.element.hidden = false;
-    if (isHome(shown)) close(shown, false);
+    if (!isWorthKeeping(shown)) close(shown, false);
     shown = wanted;
-    return true;
   }
 
   /** Closes a hidden run. @param {number} id */
@@ -151,6 +156,7 @@ export function createRuns(first, id) {
   return {
     shown: () => shown,
     others: () => all.filter((run) => run !== shown).toReversed(),
+    find: (/** @type {number} */ id) => all.find((run) => run.id === id),
     open,
     show,
     discard,
@@ -160,9 +166,14 @@ export function createRuns(first, id) {
   };
 }
 
-/** Whether it is the cluster of the home screen. @param {Run} run */
-export function isHome({ element }) {
-  return element.hasAttribute('data-home');
+/** Whether it is on the home screen. @param {Run} run */
+export function isHome(run) {
+  return screenOf(run) === 'home';
+}
+
+/** Whether a run stays open behind the next one. @param {Run} run */
+function isWorthKeeping(run) {
+  return run.element.lab !== null && (!isHome(run) || run.cluster?.isChanged());
 }
 
 /** @param {Run} run */
@@ -188,7 +199,8 @@ export function hasWork(run) {
 
 /** @param {Run} run @returns {About} */
 export function aboutOf({ scenario, isEdited, draft, guide, element }) {
-  return { scenario, isEdited, draft, guide, isPresented: element.hasAttribute('data-present') };
+  const isStory = screenOf({ element }) === 'story';
+  return { scenario, isEdited, draft, guide, isStory, isPresented: element.hasAttribute('data-present') };
 }
 
 /**
@@ -206,11 +218,12 @@ function release(element) {
   element.inert = false;
 }
 
-/** @param {ConsensusLab} element */
-function putAside(element) {
+/** @param {Run} run */
+function putAside({ element, cluster }) {
   const stop = async (/** @type {import('../engine/messages.js').Lab} */ lab) => {
     await element.pause();
-    await /** @type {import('../run/journal.js').JournalledLab} */ (lab).realTime?.stop();
+    if (cluster?.isChanged()) cluster.leave();
+    else await /** @type {import('../run/journal.js').JournalledLab} */ (lab).realTime?.stop();
     // A few large clusters would exhaust the browser's memory for workers. Workers are respawned on demand.
     if (element.hidden && lab.frame().rows.length > NODES_KEPT_MAX) await lab.rest();
   };

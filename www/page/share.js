@@ -125,7 +125,7 @@ async function embed({ shown, scenario, copy }) {
   const element = shown();
   await element.pause();
   const lab = await element.ready;
-  const address = element.dataset['address'];
+  const address = element.hasAttribute('data-story') ? undefined : element.dataset['address'];
   const link = address ? new URL(address, location.href).href : await element.toURL();
   if (address && element.querySelector(':scope > .mission')) return openMissionEmbed(link, copy);
   const source = new URL('../element.js', location.href).href;
@@ -373,13 +373,19 @@ export function fillShare(container, page) {
   );
   container.replaceChildren(
     group(
-      shown().dataset['address'] ? 'Share this card' : 'Share this moment',
+      `Share this ${subjectOf(shown())}`,
       Object.assign(entry('Copy link', page.copyLink), { id: 'share', className: 'main-button' }),
       entry('Embed …', () => embed(page)),
       entry('Present (p)', page.present),
     ),
     exports,
   );
+}
+
+/** What a copied link opens. @param {ConsensusLab} element */
+function subjectOf({ dataset }) {
+  if (!dataset['address']) return 'moment';
+  return 'story' in dataset ? 'story' : 'card';
 }
 
 /**

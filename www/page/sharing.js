@@ -1,5 +1,5 @@
 /**
- * The Share and Present buttons. The share menu and the presenter are loaded on first use.
+ * The Share button and the key that presents. The share menu and the presenter are loaded on first use.
  */
 
 import { controlOf } from '../element/keys.js';
@@ -9,19 +9,20 @@ import { placeSheet } from './appearance.js';
 const PORTRAIT_COLUMNS_MAX = 6;
 
 /**
- * @param {Record<'more' | 'menu' | 'setUp' | 'presenter', HTMLElement>} parts - the menu opens below `more`, or below
+ * @param {Record<'more' | 'menu' | 'setUp', HTMLElement>} parts - the menu opens below `more`, or below
  *   `setUp` where the header has no space for `more`
  * @param {Pick<import('./share.js').Page, 'shown' | 'scenario' | 'notify'> & {openSlides: () => Promise<void>,
  *   restart: () => void}} page
  */
-export function createSharing({ more, menu, setUp, presenter }, { shown, scenario, notify, openSlides, restart }) {
+export function createSharing({ more, menu, setUp }, { shown, scenario, notify, openSlides, restart }) {
   async function copyLink() {
     const guide = shown().dataset['address'];
     const url = guide ? new URL(guide, location.href).href : await shown().toURL();
     const others = guide ? 0 : (shown().status?.branches.length ?? 1) - 1;
     const rest = others === 0 ? '' : ` It contains ${url.includes('#v4.') ? 'all branches' : 'only the shown branch'}.`;
     if (await copy(url)) {
-      notify(guide ? 'Copied the link. It opens with this card.' : `Copied the link to this moment.${rest}`);
+      const opens = shown().hasAttribute('data-story') ? 'this story' : 'with this card';
+      notify(guide ? `Copied the link. It opens ${opens}.` : `Copied the link to this moment.${rest}`);
     } else {
       history.replaceState(history.state, '', url);
       notify(`Not copied: the browser denied access to the clipboard. The link is in the address bar.${rest}`);
@@ -50,7 +51,6 @@ export function createSharing({ more, menu, setUp, presenter }, { shown, scenari
       notify('Page Down advances, Esc exits, b blanks the screen, n opens the notes.');
   }
 
-  presenter.addEventListener('click', () => void presentRun());
   more.addEventListener('click', () => void shareMore());
   document.addEventListener('keydown', (event) => {
     const [target] = event.composedPath();

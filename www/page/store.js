@@ -55,6 +55,9 @@ async function transact(mode, request) {
   }
 }
 
+/** The localStorage key that is "no" if the user has disabled saving. */
+export const SWITCH = 'consensus-lab.keep';
+export const isSaving = () => setting(SWITCH) !== 'no';
 export const isUsed = () => setting(STORED) !== null;
 
 /** All entries by key, the latest first. @returns {Promise<Map<string, Entry>>} */

@@ -38,8 +38,6 @@ export function renderAbout(host, { title, description, claim, rules, measured, 
         button(send, { do: 'finish' }, { class: 'link finish-now', text: 'Skip to the end' }),
       ),
       unfolds(host, 'More'),
-      // The page puts a story's buttons here.
-      h('slot', { name: 'story' }),
     );
   }
   const [words, line] = /** @type {HTMLElement[]} */ ([...host.children]);

@@ -1,5 +1,5 @@
 /**
- * The card that guides the user through a run, shared by the first steps, tours and missions.
+ * The card that guides the user through a run, shared by lessons, talks and missions.
  */
 
 import { h, once, setAttribute, setText, show } from './dom.js';
@@ -8,22 +8,19 @@ import { termClass } from './parts/chip.js';
 /** `**bold**`, and a term's number, which gets the term's colour. */
 const EMPHASIS = /\*\*(.+?)\*\*|\b([Tt]erm (\d+))\b/g;
 
-/**
- * An empty card. The caller fills it with `drawGuide`, adds its buttons, and listens to `end`.
- * @param {string} label - the accessible name of the card
- * @param {string} [endWords] - the label of the button that closes it
- */
-export function guideCard(label, endWords = 'Explore freely') {
+/** An empty card. The caller fills it with `drawGuide`, and puts its own buttons before `more` and `go`. */
+export function guideCard() {
   const course = h('a', { class: 'guide-course', title: 'All lessons', hidden: true });
   const count = h('span');
   const progress = h('span', { class: 'guide-progress', 'aria-hidden': true });
-  const end = h('button', { type: 'button', class: 'plain', text: endWords });
   const title = h('p', { class: 'guide-title' });
   const text = h('p', { class: 'guide-text', 'aria-live': 'polite' });
-  const buttons = h('p', { class: 'guide-buttons' });
-  const head = h('p', { class: 'guide-head' }, course, count, progress, end);
-  const container = h('section', { class: 'guide', slot: 'guide', 'aria-label': label }, head, title, text, buttons);
-  return { container, course, count, progress, end, title, text, buttons };
+  const more = h('button', { type: 'button', text: 'All lessons' });
+  const go = h('button', { type: 'button', class: 'guide-go' });
+  const buttons = h('p', { class: 'guide-buttons' }, more, go);
+  const head = h('p', { class: 'guide-head' }, course, count, progress);
+  const container = h('section', { class: 'guide', slot: 'guide', 'aria-label': 'Lesson' }, head, title, text, buttons);
+  return { container, course, count, progress, title, text, buttons, more, go };
 }
 
 /**
@@ -59,16 +56,6 @@ function emphasised(text) {
     from = index + whole.length;
   }
   return [...parts, text.slice(from)];
-}
-
-/**
- * Removes a card and moves the focus to the element's Play button.
- * @param {HTMLElement} element
- * @param {HTMLElement} card
- */
-export function handOver(element, card) {
-  card.remove();
-  /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.play'))?.focus();
 }
 
 /**

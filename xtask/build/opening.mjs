@@ -6,6 +6,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Stop } from '../shell.mjs';
 import { allHomes } from './homes.mjs';
+import { allScenarios } from './scenarios.mjs';
 import { columnsAt } from '../../www/element/columns.js';
 import { parserOf } from '../../www/engine/script.js';
 
@@ -31,6 +32,7 @@ export async function withOpening(html, folder) {
   /** The markup of each empty part, by the end of its id. @type {Record<string, string[]>} */
   const parts = {
     data: [JSON.stringify(homes).replaceAll('<', '\\u003c')],
+    library: [JSON.stringify(allScenarios().flatMap(({ id, story }) => (story ? id : [])))],
     tabs: homes.map(({ key, tab }) => `<a href="#home/${key}">${escaped(tab)}</a>`),
     sentence: [escaped(home.sentence)],
     actions: home.actions.map(({ title }) => `<button type="button" aria-disabled="true">${escaped(title)}</button>`),

@@ -9,7 +9,7 @@ import { listMissions } from './missions.mjs';
 import { ROOT } from '../shell.mjs';
 import { protocolFolders } from './scenario-folders.mjs';
 import { storiesOf } from './stories.mjs';
-import { allTours, listTours } from './tours.mjs';
+import { listTours } from './tours.mjs';
 
 const SCENARIOS = path.join(ROOT, 'tests', 'scenarios');
 export const LIST = path.join(ROOT, 'pkg', 'scenarios.json');
@@ -46,10 +46,6 @@ export function allScenarios() {
   const folders = existsSync(SCENARIOS) ? readdirSync(SCENARIOS, { withFileTypes: true }) : [];
   const order = protocolFolders();
   const stories = new Map(order.flatMap(storiesOf));
-  const talks = allTours().filter(({ level }) => level === 'talk');
-  const nextScenes = new Map(
-    talks.flatMap(({ chapters }) => chapters.map(({ scenario }, at) => [scenario, chapters[at + 1]?.scenario])),
-  );
   return folders
     .filter((entry) => entry.isDirectory())
     .sort((one, other) => order.indexOf(one.name) - order.indexOf(other.name))
@@ -69,7 +65,6 @@ export function allScenarios() {
               verdict: lineOf(text, 'verdict'),
               text,
               story: stories.get(id),
-              nextScene: nextScenes.get(id),
             };
           })
           .filter(({ protocol }) => protocol === folder),

@@ -7,15 +7,19 @@ import { createQueue } from '../../run/queue.js';
 import { sendCommand } from '../../view/guide.js';
 
 /** @typedef {import('../../run/journal.js').JournalledLab} Lab */
-/** @typedef {'real' | 'no-workers' | 'compiling'} Mode */
+/** @typedef {'real' | 'no-workers' | 'compiling' | 'continued'} Mode */
 
 /** The cluster is stopped here, before its recording is full. That takes Raft about half an hour. */
 const FRAMES_MAX = 18_000;
+/** Behind another run, the workers go on for this long. The cluster then waits, and continues in the simulator. */
+const AWAY_MAX_MS = 5 * 60_000;
 
 export class HomeCluster {
   /** @type {Mode} */
-  mode = 'real';
-  #number = 1;
+  #mode = 'real';
+  #awayTimer = 0;
+  /** The next value of `{n}`. */
+  number = 1;
   #inTurn = createQueue();
   #isStepBuilt = false;
 
@@ -24,18 +28,26 @@ export class HomeCluster {
     this.element = element;
     this.home = home;
     const building = untilStepBuilt(home.key);
-    if (building) this.mode = 'compiling';
+    if (building) this.#mode = 'compiling';
     void building?.then(() => {
       this.#isStepBuilt = true;
     });
     element.realTime = !building;
-    element.addEventListener('lab-ready', () => void element.play());
+    element.setAttribute('speed', '1');
+    // A long run is replayed much sooner without workers.
+    if (element.past) element.engine = 'in-page';
+    element.addEventListener('lab-ready', () => void this.toPresent());
     element.addEventListener('lab-error', () => element.ready.catch((error) => this.#simulateAfter(error)));
     // This opens the element without waiting for a layout. It reports its own errors.
     element.play().catch(() => {});
   }
 
-  get #lab() {
+  /** Real workers cannot take up a run again, so one that was stopped or reloaded is `continued`. @returns {Mode} */
+  get mode() {
+    return this.#mode === 'real' && this.lab && !this.lab.realTime?.isRunning ? 'continued' : this.#mode;
+  }
+
+  get lab() {
     return /** @type {Lab | null} */ (this.element.lab);
   }
 
@@ -43,27 +55,45 @@ export class HomeCluster {
   #simulateAfter(error) {
     // The simulator needs the same core, and the element offers to load that again.
     if (error instanceof EngineError || !this.element.realTime) return;
-    this.mode = 'no-workers';
+    this.#mode = 'no-workers';
     Object.assign(this.element, { realTime: false, engine: 'in-page' });
   }
 
   /** Whether it has stopped for good. */
   isOver() {
-    const lab = this.#lab;
-    return lab !== null && (lab.realTime?.isRunning === false || lab.status().frames >= FRAMES_MAX);
+    return (this.lab?.status().frames ?? 0) >= FRAMES_MAX;
+  }
+
+  /** Whether the visitor has acted on it. */
+  isChanged() {
+    return Boolean(this.lab?.realTime?.hasActed) || this.element.hasActions;
+  }
+
+  /** Another run is shown. */
+  leave() {
+    clearTimeout(this.#awayTimer);
+    this.#awayTimer = window.setTimeout(() => this.element.hidden && void this.stop(), AWAY_MAX_MS);
+  }
+
+  /** Shows the latest step, and plays on from there. */
+  async toPresent() {
+    const { element, lab } = this;
+    if (!lab) return;
+    if (lab.realTime?.isRunning) return sendCommand(element, { do: 'real-time', what: 'present' });
+    await sendCommand(element, { do: 'speed', speed: 1 });
+    await sendCommand(element, { do: 'seek', frame: Number.MAX_SAFE_INTEGER });
+    await sendCommand(element, { do: 'play' });
   }
 
   /** Whether a new cluster should take its place. One that the visitor has changed, or is looking back at, stays. */
   isToReplace() {
-    const { hasActions, shadowRoot } = this.element;
-    const hasActed = this.#lab?.realTime?.hasActed ?? hasActions;
-    if (hasActed || !(this.isOver() || this.#isStepBuilt)) return false;
-    return !shadowRoot?.querySelector('.table-forward:not([aria-disabled])');
+    if (this.isChanged() || !(this.isOver() || this.mode === 'continued' || this.#isStepBuilt)) return false;
+    return !this.element.shadowRoot?.querySelector('.table-forward:not([aria-disabled])');
   }
 
   async stop() {
     if (!this.element.paused) await this.element.pause();
-    if (this.#lab?.realTime?.isRunning) await this.#lab.realTime.stop();
+    if (this.lab?.realTime?.isRunning) await this.lab.realTime.stop();
   }
 
   /** A simulated cluster pauses in a hidden tab and when it has nothing to do, and this screen has no Play button. */
@@ -74,10 +104,10 @@ export class HomeCluster {
 
   /** The actions for the present. */
   offers() {
-    const lab = this.isOver() ? null : this.#lab;
+    const lab = this.isOver() ? null : this.lab;
     const present = lab?.frame({ frame: lab.status().frames, isTextOnly: true });
     const remedy = present && lab?.health?.(present.frame)?.remedy;
-    const offers = offersOf(this.home, present ?? { rows: [], cuts: [] }, this.#number, remedy);
+    const offers = offersOf(this.home, present ?? { rows: [], cuts: [] }, this.number, remedy);
     return lab
       ? offers
       : offers.map((offer) => ({
@@ -101,10 +131,10 @@ export class HomeCluster {
   async #take(index) {
     const { element } = this;
     await element.ready;
-    if (this.#lab?.realTime) await sendCommand(element, { do: 'real-time', what: 'present' });
+    if (this.lab?.realTime) await sendCommand(element, { do: 'real-time', what: 'present' });
     const offer = this.offers()[index];
     if (!offer?.lines.length) return offer?.needs ?? '';
-    if (offer.isNumbered) this.#number += 1;
+    if (offer.isNumbered) this.number += 1;
     // They are queued together, so that nothing is drawn between them.
     await Promise.all(offer.lines.map((line) => element.act(line)));
     await element.play();

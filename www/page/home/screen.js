@@ -1,50 +1,57 @@
-/** Draws what the home screen has around the element: its tabs, sentence, actions and stories. */
+/** Draws what the home screen and a story have around their tables: the heading, the actions and links to stories. */
 
-import { h, setAttribute, setText } from '../../view/dom.js';
+import { byId } from '../by-id.js';
+import { h, once, setAttribute, setText } from '../../view/dom.js';
 
 /** @typedef {import('./actions.js').Home} Home */
 
 const PACKAGE = new URL('../../../pkg/', import.meta.url);
 
-const LEADS = {
-  real: 'Each node runs in a Web Worker of its own.',
-  'no-workers': 'Web Workers did not start, so the nodes are simulated.',
-  compiling: 'The nodes are simulated until their module is compiled.',
-  over: 'This cluster has stopped. Its tables remain.',
-};
-
 /** @param {string} name */
-export const homePart = (name) => /** @type {HTMLElement} */ (document.getElementById(`home-${name}`));
+export const homePart = (name) => byId(`home-${name}`);
 
-/** @param {Home[]} homes @param {Home} home - the shown one @param {(index: number) => void} onAct */
-export function drawHome(homes, home, onAct) {
-  const tabs = homePart('tabs');
-  // The tabs are made once, so that the chosen one keeps the focus.
-  if (tabs.childElementCount === 0)
-    tabs.append(...homes.map(({ key, tab }) => h('a', { href: `#home/${key}`, text: tab })));
-  for (const [index, tab] of [...tabs.children].entries())
-    setAttribute(tab, 'aria-current', homes[index] === home && 'page');
-  setText(homePart('sentence'), home.sentence);
-  const buttons = home.actions.map(({ title }, index) => {
+/** @type {Promise<Home[]> | undefined} */
+let loading;
+
+/** @returns {Promise<Home[]>} none if they could not be loaded */
+export function loadHomes() {
+  // The built page contains them, so that it waits for no request.
+  const inPage = homePart('data').textContent;
+  const load = async () => (inPage ? JSON.parse(inPage) : (await fetch(new URL('home.json', PACKAGE))).json());
+  loading ??= load().catch(() => []);
+  return loading;
+}
+
+/**
+ * @param {Pick<Home, 'actions' | 'stories'> & {screen: 'home' | 'story', title: string, current?: string}} content -
+ *   `current` is the `href` of the shown story
+ * @param {(index: number) => void} onAct
+ */
+export function drawScreen({ screen, title, actions, stories, current }, onAct) {
+  homePart('top').dataset['screen'] = screen;
+  setText(homePart('sentence'), title);
+  const buttons = actions.map(({ title }, index) => {
     const button = h('button', { type: 'button', 'data-title': title, text: title });
     button.addEventListener('click', () => onAct(index));
     return button;
   });
   homePart('actions').replaceChildren(...buttons);
-  const links = home.stories.map(({ title, about, href }) => {
-    const address = href.startsWith('#') ? href : new URL(href, PACKAGE).href;
-    return h('a', { href: address }, h('b', { text: title }), ' ', h('span', { text: about }));
-  });
-  homePart('stories').replaceChildren(...links);
-  document.title = `${home.tab} – Consensus Lab`;
+  const links = homePart('stories');
+  // A link that has been followed keeps the focus.
+  once(links, JSON.stringify(stories), () => links.replaceChildren(...stories.map(linkTo)));
+  for (const link of links.children)
+    setAttribute(link, 'aria-current', link.getAttribute('href') === current && 'page');
 }
 
-/** @param {import('./cluster.js').HomeCluster} cluster */
-export function drawCluster(cluster) {
-  const isOver = cluster.isOver();
-  setText(homePart('lead'), LEADS[isOver ? 'over' : cluster.mode]);
-  homePart('again').classList.toggle('is-main', isOver);
-  for (const [index, { title, needs, isMain }] of cluster.offers().entries()) {
+/** @param {Home['stories'][number]} story */
+function linkTo({ title, about, href }) {
+  const address = href.startsWith('#') ? href : new URL(href, PACKAGE).href;
+  return h('a', { href: address }, h('b', { text: title }), ' ', h('span', { text: about }));
+}
+
+/** @param {{title: string, needs: string, isMain: boolean}[]} offers - one for each action */
+export function drawOffers(offers) {
+  for (const [index, { title, needs, isMain }] of offers.entries()) {
     const button = /** @type {HTMLElement} */ (homePart('actions').children[index]);
     setText(button, title);
     button.classList.toggle('is-main', isMain);
