@@ -14,9 +14,10 @@ use consensus_lab::timeline::Cursor;
 use crate::shipped::{read, registry};
 
 /// No rule or fault violates these, so a unit test of their crate hands each a damaged state.
-const UNIT_TESTED: [(&str, &str); 4] = [
+const UNIT_TESTED: [(&str, &str); 5] = [
     ("raft", "leader_append_only"),
     ("watercraft", "known_host"),
+    ("watercraft", "updates_count_once"),
     ("pocket", "called_once"),
     ("pocket", "bounded_buffers"),
 ];

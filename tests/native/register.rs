@@ -3,8 +3,8 @@
 use consensus_lab::node::fingerprint_of;
 use consensus_lab::scenario::{measure, read};
 
-const PROMISES: &str =
-    "expect from 0s property no_undone_change\nexpect from 0s property no_lost_key\nexpect property same_register";
+const PROMISES: &str = "expect from 0s property no_undone_change\nexpect from 0s property no_lost_key\nexpect property same_register\n\
+     expect from 0s property updates_count_once";
 
 fn check(lines: &str) -> Result<(), String> {
     let script = format!("protocol watercraft\n{}\n{PROMISES}", lines.replace("; ", "\n"));
@@ -95,6 +95,7 @@ fn busy_run(seed: u64) -> String {
             let request = if below(3) == 0 { format!("delete k{key}") } else { format!("set k{key} {at_ms}") };
             if node != victim || fault == "cut" || at_ms > end_ms {
                 script += &format!("; at {at_ms}ms {request} at {}", NODES[node]);
+                script += &format!("; at {at_ms}ms append log{} {at_ms} at {}", at_ms / 4_000, NODES[node]);
             }
         }
     }
@@ -105,6 +106,28 @@ fn busy_run(seed: u64) -> String {
 fn no_set_or_deletion_is_undone_under_random_pauses_partitions_and_crashes() {
     (0..30).for_each(|seed| assert_holds(&busy_run(seed)));
     assert!((0..30).any(|seed| check(&format!("{}; at 1s rule version_values off", busy_run(seed))).is_err()));
+}
+
+#[test]
+fn simultaneous_updates_all_count_while_the_host_leaves_or_returns() {
+    for offset_ms in (0..120).step_by(8) {
+        for (before, fault) in [("seed 1", "crash a"), ("at 4s crash a", "restart a")] {
+            assert_holds(&format!(
+                "nodes a b c d; network latency=10ms; at 2s append k x at a; {before}; at {}ms {fault}; \
+                 at 12060ms append k x at b; at 12060ms append k x at c; at 12060ms append k x at d; run 30s; \
+                 expect register b c d is k=x+x+x+x",
+                12_061 + offset_ms
+            ));
+        }
+    }
+}
+
+#[test]
+fn a_new_host_first_learns_the_updates_that_only_a_member_has() {
+    assert_holds(
+        "nodes a b c d; at 2s append k w at a; at 5s cut a -> b; at 5s cut a -> d; at 5.1s append k x at d; \
+         at 5.3s crash a; at 5.4s append k y at b; run 30s; expect register b c d is k=w+x+y",
+    );
 }
 
 #[test]

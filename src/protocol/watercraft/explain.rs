@@ -23,6 +23,8 @@ pub enum RequestError {
     RegisterIsFull,
     TooManySets,
     NoVersions,
+    UpdateWithoutVersions,
+    Word,
     GroupEntry,
     GroupIsFull,
 }
@@ -55,6 +57,10 @@ pub fn refusal(why: RequestError, me: NodeId, roster: &Roster) -> String {
             format!("{me} has no open connection with {}. Nothing is kept for later.", roster.name(peer))
         }
         RequestError::NoVersions => "Deleting a key needs the rules version_values and merge_registers.".to_owned(),
+        RequestError::UpdateWithoutVersions => {
+            "Appending needs the rules version_values and merge_registers.".to_owned()
+        }
+        RequestError::Word => format!("A word has 1 to {VALUE_CHARS_MAX} characters, and no “+”."),
         RequestError::GroupEntry => {
             format!("A key has at most {GROUP_KEY_BYTES_MAX} bytes, and a value {GROUP_VALUE_BYTES_MAX}.")
         }

@@ -165,6 +165,13 @@ static REQUESTS: &[RequestForm] = &[
         help: "The key and the value are percent-encoded. Without a value, the key is deleted.",
         example: "",
     },
+    RequestForm {
+        verb: "update",
+        line: "update {id} ={key} ={value}",
+        title: "Update a key",
+        help: "As a change, but only of the version that the peer has now.",
+        example: "",
+    },
 ];
 
 impl Exhibit for Group {
@@ -198,7 +205,9 @@ impl Exhibit for Group {
 
     fn read_request(words: &[&str], roster: &Roster) -> Result<Request, String> {
         match words {
-            ["change", rest @ ..] => read_change(rest).ok_or_else(|| "The change is malformed.".to_owned()),
+            [verb @ ("change" | "update"), rest @ ..] => {
+                read_change(verb, rest).ok_or_else(|| "The change is malformed.".to_owned())
+            }
             _ => script::read(words, roster),
         }
     }
@@ -208,13 +217,15 @@ impl Exhibit for Group {
     }
 }
 
-fn read_change(words: &[&str]) -> Option<Request> {
+fn read_change(verb: &str, words: &[&str]) -> Option<Request> {
     let (id, key, value) = match words {
         [id, key] => (id, key, None),
         [id, key, value] => (id, key, Some(decode(value)?)),
         _ => return None,
     };
-    Some(Request::Change { id: id.parse().ok()?, key: decode(key)?, value })
+    let id = id.parse().ok()?;
+    let key = decode(key)?;
+    Some(if verb == "update" { Request::Update { id, key, value } } else { Request::Change { id, key, value } })
 }
 
 fn decode(word: &str) -> Option<String> {

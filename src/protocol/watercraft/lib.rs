@@ -84,7 +84,7 @@ pub use properties::Met;
 use users::user;
 use versions::client::Boot;
 use versions::starts::Starts;
-use versions::{replication, wire};
+use versions::{replication, updates, wire};
 
 /// The WaterCraft protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -142,6 +142,7 @@ impl Protocol for WaterCraft {
             Event::Timer(Timer::Silent(peer)) => tick::handle_ping_timeout(ctx, state, peer, out),
             Event::Request(request) => user::handle_request(ctx, state, request, out),
         }
+        updates::advance(ctx, state, out);
     }
 
     fn importance(note: &Note) -> Option<Importance> {
@@ -163,7 +164,7 @@ impl Protocol for WaterCraft {
             Observation::State { node, state } => seen.look(node, state),
             Observation::Ended { node } => seen.forget_register(node),
             Observation::Asked { node, request } => seen.ask(node, request),
-            Observation::Answered { node, request, answer } => seen.changes.answer(node, request, answer),
+            Observation::Answered { node, request, answer } => seen.answer(node, request, answer),
         }
     }
 

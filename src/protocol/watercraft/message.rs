@@ -95,16 +95,24 @@ pub enum Request {
     /// A set or a deletion by `joinGroup`, which has larger limits and waits for a host.
     #[doc(hidden)]
     Change { id: u64, key: String, value: Option<String> },
+    /// An update in a script: append a word to the value of a key.
+    #[doc(hidden)]
+    Append { key: String, word: String },
+    /// An update by `joinGroup`, computed from the node's present value. If it goes stale, it is repeated with its id.
+    #[doc(hidden)]
+    Update { id: u64, key: String, value: Option<String> },
 }
 
 impl Request {
-    /// The key that it changes, and the value unless it deletes the key.
+    /// The key of a set or a deletion, and the value of a set.
     pub(crate) fn change(&self) -> Option<(&str, Option<&str>)> {
         match self {
             Self::Set { key, value } => Some((key, Some(value))),
             Self::Delete { key } => Some((key, None)),
             Self::Change { key, value, .. } => Some((key, value.as_deref())),
-            Self::Send { .. } | Self::SendTo { .. } | Self::Dial { .. } => None,
+            Self::Send { .. } | Self::SendTo { .. } | Self::Dial { .. } | Self::Append { .. } | Self::Update { .. } => {
+                None
+            }
         }
     }
 }

@@ -156,6 +156,9 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         }
         Note::KeepsValues(from) => say("@ ~find no newer value in the register from $0", &[from]),
         Note::SkipsChange(by) => say("@ ~ignore a repeated or early change from $0", &[by]),
+        Note::HearsUpdate(by) => say("@ ~hear of an update by $0", &[by]),
+        Note::HearsReceipt(peer) => say("@ ~learn that the update has reached $0", &[peer]),
+        Note::SkipsStaleUpdate(by) => say("@ ~ignore an outdated update from $0", &[by]),
         Note::MissesChanges(host) => say("@ ~need the whole register of host $0: their registers *differ", &[host]),
         Note::RegisterIsFull(by) => say("@ ~refuse to set a key for $0: the register ^be full", &[by]),
         Note::IsNoHost(from) => say("@ ~ignore a request from $0: ~it ~be not the host", &[from]),
@@ -198,6 +201,9 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::UnknownHost { node, host } => say("$0 ^accept $1 as host without knowing it", &[node, host]),
         Note::OtherRegister { node, host } => {
             say("$0’s register ^differ from that of its host $1", &[node, host]).label("registers differ")
+        }
+        Note::MiscountedUpdate { node, key } => {
+            say("$0 lost or repeated an update of $1", &[node, key]).label("update miscounted")
         }
         Note::UndoneChange { node, key } => {
             say("$0 lost a confirmed change of $1 to an older value", &[node, key]).label("change undone")

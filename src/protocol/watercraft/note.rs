@@ -218,4 +218,15 @@ pub enum Note {
     },
     /// The properties have no room to record another change.
     TooManyChanges,
+    /// Gets a peer's proposal, or its request for a receipt.
+    HearsUpdate(NodeId),
+    /// Learns that a peer has its update.
+    HearsReceipt(NodeId),
+    /// Ignores an update that was computed from another version.
+    SkipsStaleUpdate(NodeId),
+    /// A violation of `updates_count_once`.
+    MiscountedUpdate {
+        node: NodeId,
+        key: String,
+    },
 }

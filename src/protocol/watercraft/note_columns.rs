@@ -41,6 +41,9 @@ pub fn of(note: &Note) -> &'static [&'static str] {
         | Note::KeepsKey { .. }
         | Note::KeepsValues(..)
         | Note::SkipsChange(..)
+        | Note::HearsUpdate(..)
+        | Note::HearsReceipt(..)
+        | Note::SkipsStaleUpdate(..)
         | Note::MissesChanges(..)
         | Note::GivesUpSet(..)
         | Note::SetsKey { .. }

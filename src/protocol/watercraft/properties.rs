@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::collections::{SortedMap, SortedSet};
-use crate::node::{ClusterView, Connection, Finding, NodeId, Property, Requirement, Sometimes};
+use crate::node::{Answer, ClusterView, Connection, Finding, NodeId, Property, Requirement, Sometimes};
 
 use super::WaterCraft;
 use super::addresses::address::WAIT_ROUNDS_MAX;
@@ -15,6 +15,7 @@ use super::note::Note;
 use super::params::Params;
 use super::state::{Role, State};
 use super::users::held::Held;
+use super::versions::counted::Counted;
 use super::versions::undone::Changes;
 use super::versions::vanished::Vanished;
 
@@ -79,6 +80,14 @@ pub static PROPERTIES: &[Property<WaterCraft>] = &[
         demand: Requirement::Always,
         check: &no_undone_change,
     },
+    Property {
+        id: "updates_count_once",
+        title: "Updates count once",
+        help: "No value has an appended word more often than it was requested. No confirmed word is lost, unless its \
+               key is set or deleted, or a host decides without knowing of another’s decision.",
+        demand: Requirement::Always,
+        check: &updates_count_once,
+    },
 ];
 
 /// What a search must reach to have tested these properties.
@@ -113,6 +122,7 @@ pub struct Met {
     /// The first key that a running node lost.
     lost_key: Option<(NodeId, String)>,
     pub(crate) changes: Changes,
+    counted: Counted,
     #[serde(skip)]
     pub(crate) vanished: Vanished,
 }
@@ -133,11 +143,18 @@ impl Met {
 
     pub(crate) fn ask(&mut self, node: NodeId, request: &Request) {
         self.changes.ask(node, request, self.registers.get(node.index()));
+        self.counted.ask(request);
+    }
+
+    pub(crate) fn answer(&mut self, node: NodeId, request: &Request, answer: &Answer) {
+        self.changes.answer(node, request, answer);
+        self.counted.answer(node, request, answer);
     }
 
     /// Forgets the register of a node that has stopped. It is not on disk, so the node restarts without it.
     pub(crate) fn forget_register(&mut self, node: NodeId) {
         self.changes.end(node);
+        self.counted.end(node);
         if let Some(register) = self.registers.get_mut(node.index()) {
             let stopped = std::mem::take(register);
             self.vanished.add(&stopped, &self.registers, &self.changes);
@@ -158,6 +175,7 @@ impl Met {
             self.lost_key = lost.map(|key| (node, key));
         }
         before.digest = register.digest();
+        self.counted.look(node, register, |key, value| self.changes.was_asked(key, value));
         self.vanished.forget_found(register, &self.changes);
     }
 
@@ -408,6 +426,16 @@ fn no_undone_change(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft
         None if cluster.seen.changes.is_incomplete => Finding::Unchecked { why: Note::TooManyChanges },
         None => Finding::Holds,
         Some((node, key)) => Finding::Broken { why: Note::UndoneChange { node, key }, cells: vec![(node, "register")] },
+    }
+}
+
+fn updates_count_once(cluster: &ClusterView<'_, WaterCraft>) -> Finding<WaterCraft> {
+    match cluster.seen.counted.violation() {
+        None if cluster.seen.changes.is_incomplete => Finding::Unchecked { why: Note::TooManyChanges },
+        None => Finding::Holds,
+        Some((node, key)) => {
+            Finding::Broken { why: Note::MiscountedUpdate { node, key }, cells: vec![(node, "register")] }
+        }
     }
 }
 

@@ -6,8 +6,7 @@ use super::explain::refusal;
 use super::message::Request;
 use super::users::limits;
 
-const EXPECTED: &str =
-    "Write “send <text>”, “send <text> to <node>”, “dial <node>”, “set <key> <value>” or “delete <key>”.";
+const EXPECTED: &str = "Write “send <text>”, “send <text> to <node>”, “dial <node>”, “set <key> <value>”, “append <key> <word>” or “delete <key>”.";
 
 /// Parses a request from the tokens of a line, without the trailing `at <node>`.
 ///
@@ -26,6 +25,7 @@ pub fn read(words: &[&str], roster: &Roster) -> Result<Request, String> {
         ["set", key, value @ ..] if !value.is_empty() => {
             Request::Set { key: (*key).to_owned(), value: value.join(" ") }
         }
+        ["append", key, word] => Request::Append { key: (*key).to_owned(), word: (*word).to_owned() },
         ["delete", key] => Request::Delete { key: (*key).to_owned() },
         _ => return Err(EXPECTED.to_owned()),
     };
@@ -41,6 +41,8 @@ pub fn write(request: &Request, roster: &Roster) -> String {
         Request::Dial { to } => format!("dial {}", roster.name(*to)),
         Request::Set { key, value } => format!("set {key} {value}"),
         Request::Delete { key } => format!("delete {key}"),
+        Request::Append { key, word } => format!("append {key} {word}"),
+        Request::Update { id, .. } => format!("update {id}"),
         Request::Change { id, .. } => format!("change {id}"),
     }
 }

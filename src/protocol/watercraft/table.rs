@@ -243,6 +243,13 @@ pub static REQUESTS: &[RequestForm] = &[
         help: "The node asks its host to delete a key of the shared register.",
         example: "",
     },
+    RequestForm {
+        verb: "append",
+        line: "append {key} {value}",
+        title: "Append to a key",
+        help: "The node adds a word to the value that it has. If its host has a newer one, it tries again.",
+        example: "",
+    },
 ];
 
 fn connection(node: &Node<'_>, other: NodeId) -> Pair {

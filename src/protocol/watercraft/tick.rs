@@ -12,13 +12,14 @@ use super::peers::members::{
 };
 use super::state::{Previously, Role, State};
 use super::users::{pending, register};
-use super::versions::client;
+use super::versions::{client, updates};
 
 /// Handles the tick timer, which fires once per STEP.
 pub fn tick(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<WaterCraft>) {
     out.set_timer(Timer::Tick, ctx.params.step());
     pending::tick(ctx, state, out);
     client::tick(ctx, state, out);
+    updates::tick(ctx, state, out);
     if state.role(ctx.me) == Role::Joining {
         tick_as_newcomer(ctx, state, out);
     }

@@ -13,9 +13,10 @@ pub const WORKLOAD: Workload = Workload {
         (3, "set {key} {n} at {node}"),
         (1, "set {key} {n} at {node}; delete {key} at {node}"),
         (1, "set {key} {n} at {node}; {set {key} {n}b|delete {key}} at {other}"),
+        (1, "append log {n} at {node}; append log {n}b at {other}"),
         (1, "dial {other} at {node}"),
     ],
-    robust_properties: &["known_host", "same_register", "no_lost_key", "no_undone_change"],
+    robust_properties: &["known_host", "same_register", "no_lost_key", "no_undone_change", "updates_count_once"],
     settle_ms: Some(120_000),
     ..Workload::DEFAULT
 };

@@ -9,7 +9,7 @@ use crate::note::Note;
 use crate::rules::{HostAnswer, MemberAnswer};
 use crate::state::{Role, State};
 use crate::users::{pending, register};
-use crate::versions::client;
+use crate::versions::{client, proposals};
 
 /// Handles a ping.
 pub fn handle_ping(
@@ -38,6 +38,7 @@ pub fn handle_ping(
                     out.note(Note::RepeatsList(from));
                 }
                 register::compare(ctx, state, from, register, out);
+                proposals::hear_ping(state, from, listed, register);
                 // A rival host also sends pings, but its peer list differs.
                 if listed == state.listed_digest() {
                     pending::apply_as_host(ctx, state, out);

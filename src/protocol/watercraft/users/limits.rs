@@ -2,6 +2,7 @@
 
 use crate::explain::RequestError;
 use crate::message::{KEY_CHARS_MAX, Request, TEXT_CHARS_MAX, VALUE_CHARS_MAX};
+use crate::versions::counted::SEPARATOR;
 
 /// Maximum number of keys of a group. Scripts have lower limits, because a table shows their whole register.
 pub const GROUP_KEYS_MAX: usize = 2_000;
@@ -30,13 +31,18 @@ pub fn check_group_change(key: &str, value: Option<&str>) -> Result<(), RequestE
 pub fn check(request: &Request) -> Result<(), RequestError> {
     match request {
         Request::Send { text } | Request::SendTo { text, .. } if !fits(text, TEXT_CHARS_MAX) => Err(RequestError::Text),
-        Request::Set { key, .. } | Request::Delete { key }
+        Request::Set { key, .. } | Request::Delete { key } | Request::Append { key, .. }
             if !fits(key, KEY_CHARS_MAX) || key.contains(char::is_whitespace) =>
         {
             Err(RequestError::Key)
         }
         Request::Set { value, .. } if !fits(value, VALUE_CHARS_MAX) => Err(RequestError::Value),
-        Request::Change { key, value, .. } => check_group_change(key, value.as_deref()),
+        Request::Append { word, .. } if !fits(word, VALUE_CHARS_MAX) || word.contains(SEPARATOR) => {
+            Err(RequestError::Word)
+        }
+        Request::Change { key, value, .. } | Request::Update { key, value, .. } => {
+            check_group_change(key, value.as_deref())
+        }
         _ => Ok(()),
     }
 }

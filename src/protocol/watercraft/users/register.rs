@@ -31,6 +31,7 @@ pub fn handle_set(
 ) {
     if check(&Request::Set { key: key.clone(), value: value.clone() }).is_err()
         || wire::read_change(&key, &value).is_some()
+        || wire::read_update(&key, &value).is_some()
     {
         out.note(Note::MakesNoSense(from));
     } else if state.role(ctx.me) == Role::Host {

@@ -10,7 +10,7 @@ use crate::message::{Message, Request, TEXT_CHARS_MAX, User};
 use crate::note::Note;
 use crate::peers::members::{broadcast, dial, send};
 use crate::state::{Role, State};
-use crate::versions::client;
+use crate::versions::{client, updates};
 
 /// Handles a client request.
 pub fn handle_request(ctx: &Context<WaterCraft>, state: &mut State, request: Request, out: &mut Effects<WaterCraft>) {
@@ -19,6 +19,9 @@ pub fn handle_request(ctx: &Context<WaterCraft>, state: &mut State, request: Req
         Request::SendTo { to, text } => send_to_peer(ctx, state, *to, text, out).map(Some),
         Request::Dial { to } => dial_on_request(ctx, state, *to, out).map(Some),
         Request::Set { key, value } if !ctx.rules.has_versions() => request_set(ctx, state, key, value, out),
+        Request::Append { key, .. } | Request::Update { key, .. } => {
+            updates::submit(ctx, state, &request, key, out).map(|()| None)
+        }
         Request::Set { .. } | Request::Delete { .. } | Request::Change { .. } => {
             let change = request.change().filter(|_| ctx.rules.has_versions()).ok_or(RequestError::NoVersions)?;
             client::submit(ctx, state, &request, change, out).map(|()| None)

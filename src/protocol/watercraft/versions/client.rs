@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::history::{Change, ChangeId, Value, ids_of};
 use super::starts::Starts;
+use super::updates::Updates;
 use super::{replication, wire};
 use crate::WaterCraft;
 use crate::explain::{RequestError, Success, success};
@@ -38,7 +39,7 @@ pub enum Boot {
 
 /// What a change adds to the register.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-struct Growth {
+pub struct Growth {
     keys: i64,
     bytes: i64,
 }
@@ -66,6 +67,7 @@ struct Waiting {
 pub struct Client {
     pub boot: Boot,
     pub starts: Starts,
+    pub updates: Updates,
     latest: ChangeId,
     /// Oldest first.
     waiting: Vec<Waiting>,
@@ -83,6 +85,9 @@ impl Hash for Client {
         }
         if self.starts.count > 0 {
             self.starts.hash(hasher);
+        }
+        if self.updates.is_used {
+            self.updates.hash(hasher);
         }
     }
 }
@@ -152,7 +157,7 @@ fn enqueue(ctx: &Context<WaterCraft>, state: &mut State, mut waiting: Waiting, o
     state.client.waiting.push(waiting);
 }
 
-fn growth_of(state: &State, key: &str, value: Option<&str>) -> Growth {
+pub fn growth_of(state: &State, key: &str, value: Option<&str>) -> Growth {
     let before =
         match state.client.waiting.iter().rfind(|waiting| waiting.request.is_some() && waiting.change.key == key) {
             Some(waiting) => waiting.change.value.as_deref(),
@@ -162,14 +167,14 @@ fn growth_of(state: &State, key: &str, value: Option<&str>) -> Growth {
     Growth { keys: i64::from(value.is_some()) - i64::from(before.is_some()), bytes: bytes(value) - bytes(before) }
 }
 
-fn admit(ctx: &Context<WaterCraft>, state: &State, request: &Request, growth: Growth) -> Result<(), RequestError> {
+pub fn admit(ctx: &Context<WaterCraft>, state: &State, request: &Request, growth: Growth) -> Result<(), RequestError> {
     let waiting = &state.client.waiting;
     let exceeds = |now: usize, max: usize, part: fn(Growth) -> i64| {
         let promised: i64 = waiting.iter().map(|waiting| part(waiting.growth)).sum();
         part(growth) > 0 && now as i64 + promised + part(growth) > max as i64
     };
     let exceeds_keys = |max| exceeds(state.register.len(), max, |growth| growth.keys);
-    if matches!(request, Request::Change { .. }) {
+    if matches!(request, Request::Change { .. } | Request::Update { .. }) {
         let exceeds_bytes = exceeds(state.register.history.bytes, GROUP_BYTES_MAX, |growth| growth.bytes);
         if exceeds_bytes || exceeds_keys(GROUP_KEYS_MAX) {
             return Err(RequestError::GroupIsFull);
@@ -192,12 +197,22 @@ fn choose_writer(ctx: &Context<WaterCraft>, state: &mut State, request: &Request
     let has_given_up = state.register.serial_of(&latest.writer) != latest.serial;
     if latest.serial == 0 || (waiting.is_empty() && (has_given_up || *boot == Boot::Restarted)) {
         let origin = (ctx.disk_generation, boot, latest, request, state.members(), state.register.digest());
-        let mut writer = format!("{}.{:x}", ctx.name(ctx.me), fingerprint_of(&origin));
-        if ctx.rules.counts_starts() && state.client.starts.is_restart {
-            writer += &format!(".{}", state.client.starts.number(out));
-        }
-        state.client.latest = ChangeId { writer: writer.into(), serial: 0 };
+        state.client.latest = new_writer(ctx, state, fingerprint_of(&origin), out);
     }
+}
+
+/// The id before the first change of a writer. `origin` tells it from the others of this start.
+pub fn new_writer(
+    ctx: &Context<WaterCraft>,
+    state: &mut State,
+    origin: u64,
+    out: &mut Effects<WaterCraft>,
+) -> ChangeId {
+    let mut writer = format!("{}.{origin:x}", ctx.name(ctx.me));
+    if ctx.rules.counts_starts() && state.client.starts.is_restart {
+        writer += &format!(".{}", state.client.starts.number(out));
+    }
+    ChangeId { writer: writer.into(), serial: 0 }
 }
 
 fn next_id(state: &mut State) -> ChangeId {
@@ -212,6 +227,13 @@ pub fn confirm(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<W
         return;
     }
     let included: Vec<Waiting> = state.client.waiting.drain(..count).collect();
+    // A group's changes can queue for long on a slow link. While they advance, repeating them would only add to that.
+    if state.client.journal.is_some() {
+        for waiting in &mut state.client.waiting {
+            waiting.age = 0;
+            waiting.sent_at = 0;
+        }
+    }
     for mut waiting in included {
         let replaces = leftovers(&waiting, state.register.values_of(&waiting.change.key));
         let is_set = waiting.change.value.is_some();

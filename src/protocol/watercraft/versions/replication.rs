@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use super::client;
 use super::history::Change;
 use super::wire::{self, Update};
+use super::{client, updates};
 use crate::WaterCraft;
 use crate::message::{Message, Register};
 use crate::node::{Context, Effects, NodeId};
@@ -27,6 +27,7 @@ pub fn apply_rule(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effect
         }
     } else {
         client::give_up_all(state, out);
+        updates::give_up_all(state, out);
         if state.register.has_versions() {
             state.register.replace(state.register.entries());
         }
@@ -41,17 +42,24 @@ pub fn handle_set(
     (key, text): (&str, &str),
     out: &mut Effects<WaterCraft>,
 ) {
+    if let Some(message) = wire::read_update(key, text) {
+        return updates::handle_message(state, from, message, out);
+    }
     let is_valid = |change: &Change| check_group_change(key, change.value.as_deref()).is_ok();
     let Some(change) = wire::read_change(key, text).filter(is_valid) else {
         return out.note(Note::MakesNoSense(from));
     };
     if state.role(ctx.me) != Role::Host {
         out.note(Note::IsNoHost(from));
-    } else if change.value.is_some() && state.register.history.bytes >= BYTES_MAX {
+    } else if is_too_full_for(state, &change) {
         out.note(Note::RegisterIsFull(from));
     } else {
         commit(state, from, &change, out);
     }
+}
+
+pub fn is_too_full_for(state: &State, change: &Change) -> bool {
+    change.value.is_some() && state.register.history.bytes >= BYTES_MAX
 }
 
 /// As host, applies and broadcasts a change, unless it is a duplicate or early. Its writer repeats an early one.
@@ -59,6 +67,11 @@ pub fn commit(state: &mut State, by: NodeId, change: &Change, out: &mut Effects<
     if !state.register.is_ready_for(change) {
         return out.note(Note::SkipsChange(by));
     }
+    publish(state, by, change, out);
+}
+
+/// Applies and broadcasts a change that the host has accepted.
+pub fn publish(state: &mut State, by: NodeId, change: &Change, out: &mut Effects<WaterCraft>) {
     let base = state.register.digest();
     let missed = state.register.apply(change);
     let texts = wire::write_applied(base, change, &missed);

@@ -143,6 +143,11 @@ impl Changes {
         lost
     }
 
+    /// Whether a client may have requested this set or deletion.
+    pub fn was_asked(&self, key: &str, value: Option<&str>) -> bool {
+        self.is_incomplete || self.records.get(&fingerprint(key, value)).is_some_and(|record| record.asked > 0)
+    }
+
     /// Whether a client was told that this value is set, and none has asked to delete it since.
     pub fn is_promised(&self, key: &str, value: &str) -> bool {
         let deletions = self.records.get(&fingerprint(key, None)).map_or(0, |deletions| deletions.asked);

@@ -4,6 +4,8 @@
 //! | what | key | text |
 //! |---|---|---|
 //! | a change in `WC_SET` | its key | `ID ATTEMPT IDS =VALUE`, with the values that it replaces, and `-` to delete |
+//! | an update's proposal in `WC_SET` | its key | `if SERIAL IDS`, which are its conditions, and then the change |
+//! | a receipt in `WC_SET` | empty | `has? ID` asks for it, and `has ID` gives it |
 //! | an applied change | empty | `change DIGEST IDS`: the copy before it, and the values that it has missed |
 //! | | `=KEY` | as in `WC_SET` |
 //! | a whole copy | empty | `copy`, then `ID TIME` for each writer |
@@ -16,6 +18,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::history::{Change, ChangeId, Latest, Value};
+use super::proposals::Proposal;
 use crate::message::Register;
 use crate::users::held::Held;
 use crate::users::register::is_valid;
@@ -33,6 +36,14 @@ pub enum Update {
         missed: Vec<ChangeId>,
     },
     Whole(Held),
+}
+
+/// The content of a `WC_SET` that belongs to an update.
+#[derive(Debug, PartialEq, Eq)]
+pub enum UpdateMessage {
+    Propose(Proposal),
+    AskReceipt(ChangeId),
+    Receipt(ChangeId),
 }
 
 impl fmt::Display for ChangeId {
@@ -65,6 +76,33 @@ pub fn read_change(key: &str, text: &str) -> Option<Change> {
         rest => Some(rest.strip_prefix('=')?.into()),
     };
     Some(Change { id, replaces, attempt, key: key.to_owned(), value })
+}
+
+/// The key and the text.
+pub fn write_update(message: &UpdateMessage) -> (String, String) {
+    match message {
+        UpdateMessage::Propose(Proposal { after, seen, change }) => {
+            (change.key.clone(), format!("if {after} {} {}", Ids(seen), write_change(change)))
+        }
+        UpdateMessage::AskReceipt(id) => (String::new(), format!("has? {id}")),
+        UpdateMessage::Receipt(id) => (String::new(), format!("has {id}")),
+    }
+}
+
+pub fn read_update(key: &str, text: &str) -> Option<UpdateMessage> {
+    let mut reader = Reader { rest: text };
+    match reader.word() {
+        "if" => {
+            let after = reader.count()?;
+            let seen = reader.ids()?;
+            let change = read_change(key, reader.rest)?;
+            let is_valid = change.id.serial > after && (change.replaces.is_empty() || change.replaces == seen);
+            is_valid.then_some(UpdateMessage::Propose(Proposal { after, seen, change }))
+        }
+        "has?" if key.is_empty() => reader.id().map(UpdateMessage::AskReceipt),
+        "has" if key.is_empty() => reader.id().map(UpdateMessage::Receipt),
+        _ => None,
+    }
 }
 
 pub fn write_applied(base: u64, change: &Change, missed: &[ChangeId]) -> Arc<Register> {
@@ -130,7 +168,12 @@ fn read_whole(mut head: Reader<'_>, texts: &Register) -> Option<Held> {
 
 /// A `WC_SET` for readers.
 pub fn describe_set(key: &str, text: &str) -> String {
-    read_change(key, text).map_or_else(|| format!("{key}={text}"), describe_change)
+    match read_update(key, text) {
+        Some(UpdateMessage::Propose(proposal)) => describe_change(proposal.change) + " if unchanged",
+        Some(UpdateMessage::AskReceipt(_)) => "update received?".to_owned(),
+        Some(UpdateMessage::Receipt(_)) => "update received".to_owned(),
+        None => read_change(key, text).map_or_else(|| format!("{key}={text}"), describe_change),
+    }
 }
 
 /// A `WC_REGISTER` for readers.
