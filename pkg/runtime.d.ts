@@ -190,8 +190,21 @@ export interface Cluster {
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json | undefined };
 
 export interface GroupOptions {
-  /** The default connects the tabs of this origin, with a worker in each. With another, the peer runs in this thread. */
+  /** The default connects the tabs of this origin. */
   transport?: Transport;
+  /**
+   * Connects devices over WebRTC, in place of a transport: the class `Peer` of the package `peerjs`, and its options.
+   * `host` is the signalling server. Without `config`, no STUN or TURN server is used.
+   */
+  peerjs?: {
+    Peer: new (id: string, options: never) => object;
+    options: { host: string; config?: object; [option: string]: unknown };
+  };
+  /**
+   * A peer is dropped after this much silence, plus three measured round trips. With a transport, a starting peer waits
+   * twice as long for a first answer. From 500 to 20,000; the default is 1,500, and 4,000 with `peerjs`.
+   */
+  timeoutMs?: number;
   /** Only with a transport, which needs it: this peer's name, one of `members`. */
   name?: string;
   /** Only with a transport: the names that peers may have, the same list at each. The default is `a` to `p`. */
@@ -202,18 +215,25 @@ export interface GroupOptions {
   onProblem?: (problem: Problem) => void;
 }
 
-/** Joins or founds the WaterCraft group with this id. Resolves once the peer has a host. `Value` is not checked. */
-export function joinGroup<Value = Json>(id: string, options?: GroupOptions): Promise<Group<Value>>;
+/** Joins or founds the WaterCraft group with this id. Resolves once it has the values of its stores and of the peers that it reaches. The types are not checked. */
+export function joinGroup<Value = Json, Presence = Json>(
+  id: string,
+  options?: GroupOptions,
+): Promise<Group<Value, Presence>>;
 
 /** Its arrays and values are frozen, and stay the same objects until they change. Its methods need no `this`. */
-export interface Group<Value = Json> {
-  /** A tab that returns from the back/forward cache gets another if its own has been taken. */
+export interface Group<Value = Json, Presence = Json> {
+  /** A tab that returns from a freeze or the back/forward cache gets another if its own has been taken. */
   readonly name: string;
   /** Null while such a tab joins again, and after the peer has left. */
   readonly host: string | null;
   readonly isHost: boolean;
   /** Sorted, and with this peer. */
   readonly peers: readonly string[];
+  /** What each of `peers` has published, by its name. */
+  readonly presence: Readonly<Record<string, Presence>>;
+  /** Publishes a value until this peer leaves; `undefined` withdraws it. Throws if it is not JSON or too large. */
+  setPresence(value: Presence | undefined): void;
   get(key: string): Value | undefined;
   /** Sorted by key. */
   entries(): readonly (readonly [key: string, value: Value])[];
@@ -224,7 +244,13 @@ export interface Group<Value = Json> {
   set(key: string, value: Value): Promise<void>;
   /** As `set`. The key need not exist. */
   delete(key: string): Promise<void>;
-  /** Calls the listener after each change of the values, the peers, the host or the name. The result unsubscribes. */
+  /**
+   * Sets a key to the result of `fn`, which runs again if the host has another version than it saw. If it returns
+   * `undefined`, the key stays as it is. Resolves with the key's value right after the update. Rejects as `set` does,
+   * or with what `fn` throws.
+   */
+  update(key: string, fn: (value: Value | undefined) => Value | undefined): Promise<Value | undefined>;
+  /** Calls the listener after each change of the values, the peers, their presence, the host or the name. The result unsubscribes. */
   subscribe(listener: () => void): () => void;
   /** Rejects the unconfirmed changes. The values stay readable. */
   leave(): Promise<void>;

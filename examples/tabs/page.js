@@ -1,47 +1,90 @@
-// A shopping list that all tabs of this page share. Each item is a key.
+// A shopping list that tabs or devices share. Each item is a key, and a peer's presence is what it is typing.
 
-// With a bundler, import this from 'consensus-lab/runtime'.
-import { joinGroup } from '../../runtime/index.js';
+// With a bundler, import these from 'consensus-lab/group'.
+import { indexedDbStore, joinGroup } from '../../runtime/group.js';
+import { peerjs } from './signalling.js';
 
-/** @typedef {import('consensus-lab/runtime').Group<{count: number}>} List */
+/** @typedef {import('consensus-lab/group').Group<{count: number}, string>} List */
 
-const form = /** @type {HTMLFormElement} */ (document.querySelector('form'));
-
-/** @param {string} id @param {(string | Node)[]} content */
-const show = (id, ...content) => document.getElementById(id)?.replaceChildren(...content);
-/** @param {{message: string}} error */
+const byId = (id) => document.getElementById(id);
+const show = (id, ...content) => byId(id).replaceChildren(...content);
 const showError = ({ message }) => show('status', message);
+const report = (change) => change.then(() => show('status'), showError);
+
+/** Whoever knows the id can join, so it is random. It is in the fragment, which no web server sees. */
+function groupId() {
+  const drawn = Array.from(crypto.getRandomValues(new Uint32Array(4)), (part) => part.toString(36)).join('');
+  const id = location.hash.slice(1) || localStorage.getItem('shopping-list') || drawn;
+  localStorage.setItem('shopping-list', id);
+  history.replaceState(null, '', `#${id}`);
+  return id;
+}
+
+function row(text, ...buttons) {
+  const item = document.createElement('li');
+  item.append(Object.assign(document.createElement('span'), { textContent: text }), ...buttons);
+  return item;
+}
+
+function button(textContent, ariaLabel, change) {
+  return Object.assign(document.createElement('button'), { textContent, ariaLabel, onclick: () => report(change()) });
+}
+
+/** With `set`, two simultaneous clicks could count as one. @param {List} group @param {string} item */
+const addOne = (group, item) => group.update(item, (old) => ({ count: (old?.count ?? 0) + 1 }));
+
+/** A row stays while its item does, so that another peer's change takes away neither a click nor the focus. */
+const rows = new Map();
 
 /** @param {List} group */
 function draw(group) {
-  const rows = group.entries().map(([item, { count }]) => {
-    const remove = document.createElement('button');
-    remove.textContent = 'Remove';
-    remove.ariaLabel = `Remove ${item}`;
-    remove.onclick = () => group.delete(item).catch(showError);
-    const row = document.createElement('li');
-    row.append(`${count} × ${item} `, remove);
-    return row;
-  });
-  show('list', ...rows);
+  for (const [item, element] of rows) {
+    if (group.get(item)) continue;
+    element.remove();
+    rows.delete(item);
+  }
+  for (const [index, [item, { count }]] of group.entries().entries()) {
+    if (!rows.has(item)) {
+      const more = button('+1', `+1 ${item}`, () => addOne(group, item));
+      const remove = button('Remove', `Remove ${item}`, () => group.delete(item));
+      rows.set(item, row('', more, remove));
+      byId('list').insertBefore(rows.get(item), byId('list').children[index]);
+    }
+    rows.get(item).firstChild.textContent = `${count} × ${item}`;
+  }
+  const describe = (name) => (group.presence[name] ? `${name} is typing “${group.presence[name]}”` : `${name} is here`);
+  show('peers', ...group.peers.map((name) => row(describe(name))));
   show('name', group.name);
   show('host', group.host ?? '–');
-  show('peers', group.peers.join(', '));
 }
 
 try {
+  const id = groupId();
+  addEventListener('hashchange', () => location.reload());
+  byId('invite').href = location.href;
+  byId('link').value = location.href;
+  byId('link').onfocus = () => byId('link').select();
+  byId(peerjs ? 'for-devices' : 'for-tabs').hidden = false;
+
+  // A store needs HTTPS or localhost.
+  const store = isSecureContext ? (name) => indexedDbStore(`shopping-${id}-${name}`) : undefined;
   /** @type {List} */
-  const group = await joinGroup('shopping', { onProblem: showError });
+  const group = await joinGroup(id, { peerjs, store, onProblem: showError });
   group.subscribe(() => draw(group));
   draw(group);
+
+  const form = document.querySelector('form');
+  const input = form.querySelector('input');
+  input.oninput = () => group.setPresence(input.value);
   form.onsubmit = (event) => {
     event.preventDefault();
-    const item = String(new FormData(form).get('item'));
-    group.set(item, { count: (group.get(item)?.count ?? 0) + 1 }).then(() => show('status'), showError);
+    report(addOne(group, input.value));
     form.reset();
+    group.setPresence(undefined);
   };
-  form.hidden = false;
-  show('status');
+  byId('group').hidden = false;
+  byId('joining').remove();
 } catch (error) {
-  showError(/** @type {Error} */ (error));
+  byId('joining').remove();
+  showError(error);
 }

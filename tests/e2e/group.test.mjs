@@ -66,6 +66,32 @@ eachBrowser.both('stored values outlive all tabs, whichever closes last', async 
   }
 });
 
+eachBrowser.both(
+  'tabs that start together have the stored values, and a last set survives a reload',
+  async ({ open }) => {
+    const first = await open(EMPTY);
+    const tabs = [await openTab(first, true), await openTab(first, true), await openTab(first, true)];
+    for (const tab of tabs.slice(0, 2)) await tab.evaluate(() => window.group.leave());
+    await tabs[2].evaluate(() => window.group.set('draft', 1));
+    for (const tab of tabs) await tab.reload();
+    const atJoin = `(${join})(true).then(() => window.group.get('draft'))`;
+    assert.deepEqual(await Promise.all(tabs.map((tab) => tab.evaluate(atJoin))), [1, 1, 1]);
+    await tabs[2].evaluate(() => addEventListener('visibilitychange', () => void window.group.set('draft', 2)));
+    await tabs[2].reload();
+    await eventually(async () => (await listOf(tabs[0])) === '[["draft",2]]');
+  },
+);
+
+eachBrowser('a tab has the stored values of one that holds its store and does not answer', async ({ open }) => {
+  const first = await open(EMPTY);
+  await first.evaluate(join, true);
+  await first.evaluate(async () => {
+    await window.group.set('draft', 1);
+    BroadcastChannel.prototype.postMessage = () => {};
+  });
+  assert.equal(await listOf(await openTab(first, true)), '[["draft",1]]');
+});
+
 eachBrowser(
   'five tabs keep every confirmed change while they are closed, reloaded, frozen and sent back',
   inCacheablePage(async (first) => {

@@ -29,7 +29,7 @@ const STRANGERS_MAX = 256;
 const codeOf = ({ version }) => version.split('+')[1];
 
 /** @param {Header} own @param {Header} other @returns {string} why they cannot work together, or '' */
-function mismatch(own, other) {
+export function mismatch(own, other) {
   const { from } = other;
   // Each protocol has its own format.
   if (other.protocol !== own.protocol) return `${from} runs ${other.protocol}, but ${own.from} runs ${own.protocol}.`;

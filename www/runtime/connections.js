@@ -20,7 +20,7 @@ export class Connections {
   #post;
   #timers;
 
-  /** @param {(to: string, body: Traffic) => void} post @param {import('./timers.js').Timers} timers */
+  /** @param {(to: string, body: Traffic) => void} post @param {Pick<import('./timers.js').Timers, 'set' | 'cancel'>} timers */
   constructor(post, timers) {
     this.#post = post;
     this.#timers = timers;

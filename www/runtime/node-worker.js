@@ -1,7 +1,6 @@
 /** The script of all workers of a cluster. Its first message says whether it is the hub or a node. */
 
 import { hostNode } from './hosted-node.js';
-import { TabWorker } from './group/tab-worker.js';
 import { Hub } from './hub.js';
 import { importBuiltIn } from './platform.js';
 
@@ -10,7 +9,6 @@ async function listen() {
   const parent = 'postMessage' in globalThis ? globalThis : (await importBuiltIn('node:worker_threads')).parentPort;
   parent.onmessage = (/** @type {{data: import('./start-worker.js').Role}} */ { data: role }) => {
     if (role === 'hub') new Hub(parent);
-    else if (role === 'group') new TabWorker(parent);
     else hostNode(role.program, role.port ?? parent);
   };
   // A message that is posted before this line can be lost.

@@ -27,10 +27,10 @@
  */
 export const PACKET_FORMAT = 1;
 
-const CHARS_MAX = 16 << 20;
+export const CHARS_MAX = 16 << 20;
 const HEADER = ['protocol', 'version', 'members', 'from', 'boot'];
 /** The text fields of each type. */
-const FIELDS = new Map([
+export const FIELDS = new Map([
   ['hello', []],
   ['welcome', ['about']],
   ['refuse', ['about', 'reason']],
@@ -54,13 +54,22 @@ export function packetWriter(header) {
  * @returns {Packet}
  */
 export function readPacket(text, me) {
+  return checkPacket(parsePacket(text), me, FIELDS);
+}
+
+/** @param {unknown} text */
+export function parsePacket(text) {
   if (typeof text !== 'string') throw new Error('It is not a string.');
   if (text.length > CHARS_MAX) throw new Error(`It has more than ${CHARS_MAX} characters.`);
-  const packet = Object(JSON.parse(text));
+  return Object(JSON.parse(text));
+}
+
+/** @param {any} packet @param {string} me @param {typeof FIELDS} types @returns {Packet} */
+export function checkPacket(packet, me, types) {
   packet.format ??= 1;
   if (!Number.isInteger(packet.format)) throw new Error('It has no valid format.');
   const { type, from, connection } = packet;
-  const fields = FIELDS.get(type);
+  const fields = types.get(type);
   if (!fields) throw new Error('It has no known type.');
   const isMissing = (/** @type {string} */ field) => typeof packet[field] !== 'string';
   const missing = HEADER.find(isMissing) ?? fields.find(isMissing);

@@ -4,7 +4,7 @@ import { messageOf } from './checks.js';
 import { SILENCE_MS_MAX, watchdog } from './clock.js';
 import { spawnWorker } from './platform.js';
 
-/** A node gets its code, and a port to the hub unless that is its parent. @typedef {'hub' | 'group' | {program: import('./protocol.js').Program, port?: MessagePort}} Role */
+/** A node gets its code, and a port to the hub unless that is its parent. @typedef {'hub' | {program: import('./protocol.js').Program, port?: MessagePort}} Role */
 
 /**
  * The worker can be used at once: messages wait here until it listens. No callback is called after `terminate`.

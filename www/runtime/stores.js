@@ -9,21 +9,26 @@ import { checkText } from './checks.js';
  * @typedef {{kind: 'page' | 'page-memory' | 'hub-memory'} | {kind: 'database', database: string}} Placement
  */
 
-/** @type {WeakMap<Store, {methods: [string, unknown][], lend: () => Placement}>} */
+/** @type {WeakMap<Store, {methods: [string, unknown][], lend: () => Placement, peek?: Store['read']}>} */
 const builtIn = new WeakMap();
 
-/** @param {() => Placement} lend @param {Store} store */
-function register(lend, store) {
-  builtIn.set(store, { methods: Object.entries(store), lend });
+/** @param {() => Placement} lend @param {Store} store @param {Store['read']} [peek] */
+function register(lend, store, peek) {
+  builtIn.set(store, { methods: Object.entries(store), lend, peek });
   return store;
 }
 
-/** Gives a store to a cluster, until its `close`. @param {Store} store @returns {Placement} */
-export function lendStore(store) {
+/** Its record, unless the program has made or changed it. @param {Store} store */
+function findBuiltIn(store) {
   const found = builtIn.get(store);
-  const isUnchanged = found?.methods.every(([name, method]) => Object(store)[name] === method);
-  return found && isUnchanged ? found.lend() : { kind: 'page' };
+  return found?.methods.every(([name, method]) => Object(store)[name] === method) ? found : undefined;
 }
+
+/** Gives a store to a cluster, until its `close`. @param {Store} store @returns {Placement} */
+export const lendStore = (store) => findBuiltIn(store)?.lend() ?? { kind: 'page' };
+
+/** The function that reads a store while another tab is using it, if it has one. @param {Store} store */
+export const peekerOf = (store) => findBuiltIn(store)?.peek;
 
 /** @returns {Store} */
 export function memoryStore() {
@@ -58,22 +63,15 @@ export function indexedDbStore(database) {
   /** @type {(() => void) | undefined} */
   let unlock;
 
-  /** @template T @param {IDBTransactionMode} mode @param {(entries: IDBObjectStore) => IDBRequest<T>} work @returns {Promise<T>} */
+  /** @template T @param {IDBTransactionMode} mode @param {(entries: IDBObjectStore) => IDBRequest<T>} work */
   async function transact(mode, work) {
     connection ??= await connect(database);
-    const transaction = connection.transaction(ENTRIES, mode, { durability: 'strict' });
-    const request = work(transaction.objectStore(ENTRIES));
-    // WebKit freezes a page that is left with a transaction open, and then blocks the database.
-    transaction.commit();
-    return new Promise((resolve, reject) => {
-      transaction.oncomplete = () => {
-        // Chromium delivers a large value after its transaction has completed.
-        if (request.readyState === 'done') resolve(request.result);
-        else request.onsuccess = () => resolve(request.result);
-      };
-      request.onerror = () => reject(transaction.error ?? request.error);
-      transaction.onabort = () => reject(transaction.error ?? new Error('The transaction was aborted.'));
-    });
+    return transactOn(connection, mode, work);
+  }
+
+  async function peek() {
+    const own = await connect(database);
+    return transactOn(own, 'readonly', (entries) => entries.getAll()).finally(() => own.close());
   }
 
   /** @returns {Placement} */
@@ -85,29 +83,33 @@ export function indexedDbStore(database) {
     return { kind: 'database', database };
   }
 
-  return register(lend, {
-    async read() {
-      unlock ??= await lock(database);
-      // Only a start may reconnect. A node whose database was deleted must fail, and not continue in an empty one.
-      connection?.close();
-      connection = undefined;
-      return transact('readonly', (entries) => entries.getAll());
+  return register(
+    lend,
+    {
+      async read() {
+        unlock ??= await lock(database);
+        // Only a start may reconnect. A node whose database was deleted must fail, and not continue in an empty one.
+        connection?.close();
+        connection = undefined;
+        return transact('readonly', (entries) => entries.getAll());
+      },
+      async append(entry) {
+        await transact('readwrite', (entries) => entries.add(entry));
+      },
+      async replace(entry) {
+        await transact('readwrite', (entries) => {
+          entries.clear();
+          return entries.add(entry);
+        });
+      },
+      close() {
+        connection?.close();
+        unlock?.();
+        unlock = undefined;
+      },
     },
-    async append(entry) {
-      await transact('readwrite', (entries) => entries.add(entry));
-    },
-    async replace(entry) {
-      await transact('readwrite', (entries) => {
-        entries.clear();
-        return entries.add(entry);
-      });
-    },
-    close() {
-      connection?.close();
-      unlock?.();
-      unlock = undefined;
-    },
-  });
+    peek,
+  );
 }
 
 /**
@@ -136,5 +138,22 @@ function connect(database) {
       opening.result.onversionchange = () => opening.result.close();
       resolve(opening.result);
     };
+  });
+}
+
+/** @template T @param {IDBDatabase} connection @param {IDBTransactionMode} mode @param {(entries: IDBObjectStore) => IDBRequest<T>} work @returns {Promise<T>} */
+function transactOn(connection, mode, work) {
+  const transaction = connection.transaction(ENTRIES, mode, { durability: 'strict' });
+  const request = work(transaction.objectStore(ENTRIES));
+  // WebKit freezes a page that is left with a transaction open, and then blocks the database.
+  transaction.commit();
+  return new Promise((resolve, reject) => {
+    transaction.oncomplete = () => {
+      // Chromium delivers a large value after its transaction has completed.
+      if (request.readyState === 'done') resolve(request.result);
+      else request.onsuccess = () => resolve(request.result);
+    };
+    request.onerror = () => reject(transaction.error ?? request.error);
+    transaction.onabort = () => reject(transaction.error ?? new Error('The transaction was aborted.'));
   });
 }

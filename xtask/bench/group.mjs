@@ -18,12 +18,12 @@ const CHANGES = 1000;
 const WAIT_MS_MAX = 60_000;
 
 /** @param {string} what @param {number} value @param {number} max @param {string} unit @returns {Row} */
-function atMost(what, value, max, unit) {
+export function atMost(what, value, max, unit) {
   return { what, measured: `${Number(value.toPrecision(3))} ${unit}`, budget: `${max} ${unit}`, holds: value <= max };
 }
 
 /** @param {() => boolean} isDone */
-async function until(isDone) {
+export async function until(isDone) {
   for (const endMs = Date.now() + WAIT_MS_MAX; !isDone(); await sleep(10))
     if (Date.now() > endMs) throw new Error(`This never happened: ${isDone}`);
 }
@@ -137,7 +137,7 @@ export async function groupRows(quick) {
     await until(() => all.every((group) => group.entries().length === 1000));
     return process.cpuUsage(before).user / 1000;
   });
-  const files = ['index.js', 'node-worker.js', 'watercraft/core_bg.wasm'];
+  const files = ['group.js', 'pulse-worker.js', 'watercraft/core_bg.wasm'];
   const kB = files.reduce((sum, file) => sum + sizeOf(path.join(RUNTIME, file)).gzip, 0) / 1000;
   return [
     atMost('CPU time for 16 peers to share 1,000 keys and 1 MB', fillMs / 1000, 30, 's'),

@@ -42,6 +42,7 @@ import { tableRows } from './tables.mjs';
 import { undecidedRows } from './undecided.mjs';
 import { churnRows } from './churn.mjs';
 import { goRows } from './go.mjs';
+import { groupCostRows } from './group-costs.mjs';
 import { groupRows } from './group.mjs';
 import { runtimeRows, soakRows } from './runtime.mjs';
 import { searchRows } from './proof.mjs';
@@ -121,6 +122,7 @@ const GROUPS = {
   workers: { about: 'the element with workers, against bare echo messages', rows: workerRows },
   runtime: { about: 'a real-time cluster, against a bare relay', rows: runtimeRows },
   group: { about: 'peers that share values with joinGroup', rows: groupRows },
+  'group-costs': { about: 'a group on a slow link, against Yjs, and in a Vite build', rows: groupCostRows },
   search: { about: 'the checker natively', rows: searchRows, isNative: true },
   'search-page': { about: 'the checker in the page', rows: checkerInPage },
   plugins: { about: 'a plug-in’s steps, search and edits in the page', rows: pluginRows },

@@ -1,4 +1,4 @@
-// Bundles `consensus-lab/step`, `consensus-lab/runtime` and the nodes' worker into pkg/runtime, beside the step modules,
+// Bundles `consensus-lab/step`, `/runtime`, `/group` and their workers into pkg/runtime, beside the step modules,
 // and copies the examples that use them.
 
 import { cpSync, readFileSync, rmSync } from 'node:fs';
@@ -9,7 +9,14 @@ import { bundle, bundleInputs } from './bundler.mjs';
 import { PKG, RUNTIME, WWW, filesUnder, isUpToDate, writeIfChanged } from './files.mjs';
 import { factoryOf } from './glue.mjs';
 
-const ENTRIES = ['step.js', 'index.js', 'node-worker.js'];
+/** Each bundle's name and source. */
+const ENTRIES = Object.entries({
+  step: 'step.js',
+  index: 'index.js',
+  group: 'group/index.js',
+  'node-worker': 'node-worker.js',
+  'pulse-worker': 'group/pulse-worker.js',
+});
 const EXAMPLES = ['tabs', 'tcp'];
 
 /** The glue of each step module that this process has built for a built-in protocol. @type {Set<string>} */
@@ -36,12 +43,12 @@ export function writeStepGlue(folder, isShared) {
 export async function buildRuntime() {
   const examples = EXAMPLES.map((name) => path.join(ROOT, 'examples', name));
   const glues = ['glue.js', 'plugin/glue.js'].map((name) => path.join(RUNTIME, name));
-  const outputs = ENTRIES.map((name) => path.join(RUNTIME, name));
+  const outputs = ENTRIES.map(([name]) => path.join(RUNTIME, `${name}.js`));
   if (isUpToDate(outputs, [...bundleInputs(), ...glues, ...examples.flatMap(filesUnder)])) return;
   await ensureNodeModules();
   rmSync(path.join(PKG, 'examples'), { recursive: true, force: true });
   for (const folder of examples) cpSync(folder, path.join(PKG, 'examples', path.basename(folder)), { recursive: true });
-  const entryPoints = ENTRIES.map((name) => path.join(WWW, 'runtime', name));
+  const entryPoints = ENTRIES.map(([out, source]) => ({ out, in: path.join(WWW, 'runtime', source) }));
   // publint overlooks a minified `}export{`, and would take the modules for CommonJS.
   const footer = { js: 'export {};' };
   await bundle({ entryPoints, outdir: RUNTIME, footer, plugins: [urlsInPackage()] });
@@ -54,7 +61,7 @@ function urlsInPackage() {
     setup(plugin) {
       plugin.onLoad({ filter: /[\\/]www[\\/]runtime[\\/]/ }, ({ path: file }) => ({
         contents: readFileSync(file, 'utf8')
-          .replaceAll("new URL('../../pkg/runtime/", "new URL('./")
+          .replaceAll(/new URL\('(?:\.\.\/)+pkg\/runtime\//g, "new URL('./")
           .replaceAll("new URL('../../pkg/", "new URL('../"),
       }));
     },

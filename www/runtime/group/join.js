@@ -1,86 +1,85 @@
 /** `joinGroup`, which `pkg/runtime.d.ts` documents. */
 
-import { checkObject, checkText, checkTexts, invalid } from '../checks.js';
+import { checkObject, checkText, invalid } from '../checks.js';
 import { listenersOf, shielded } from '../listeners.js';
-import { loadProtocol } from '../step.js';
-import { memoryStore } from '../stores.js';
-import { jsonOf } from './json.js';
+import { Changes, errorOf } from './changes.js';
+import { checkSize, jsonOf } from './json.js';
+import { TIMEOUT_MS_MAX } from './links.js';
 import { Mirror } from './mirror.js';
-import { PLACES, startPeer } from './peer.js';
-import { startTab } from './tab.js';
+import { loadProgram } from './program.js';
+import { Pulse } from './pulse.js';
+import { seatingOf } from './seats.js';
+import { Visits } from './visits.js';
 
-/** @import { GroupOptions, Problem } from '../../../pkg/runtime.js' */
-/** @import { Listeners, News } from './peer.js' */
+/** @import { Problem } from '../../../pkg/runtime.js' */
 
-/** @param {string} id @param {GroupOptions} options @param {Listeners} listeners */
-async function start(id, { name, transport, members, store: storeOf }, listeners) {
-  if (storeOf !== undefined && typeof storeOf !== 'function')
-    throw invalid('store', 'a function from a peer’s name to its store', storeOf);
-  const { module } = (await loadProtocol('watercraft')).program;
-  if (transport === undefined) {
-    if (name === undefined && members === undefined) return startTab({ module, id, storeOf }, listeners);
-    throw new TypeError('The options “name” and “members” need a transport: a tab takes a free name by itself.');
-  }
-  const names = checkTexts('members', members ?? PLACES);
-  if (name === undefined || !names.includes(name))
-    throw invalid('name', members ? 'one of the members' : 'a letter from a to p, or the option “members” too', name);
-  return startPeer(
-    { module, id, name },
-    { members: names, transport, store: (storeOf ?? memoryStore)(name) },
-    listeners,
-  );
-}
+/** A wireless link can stall for seconds without notice. */
+const TIMEOUT_MS = { tab: 1500, own: 1500, device: 4000 };
+const TIMEOUT_MS_MIN = 500;
 
 /** @type {typeof import('../../../pkg/runtime.js').joinGroup} */
 export async function joinGroup(id, options = {}) {
   checkText('name of the group', id);
-  checkObject('options', options, ['name', 'transport', 'members', 'store', 'onProblem']);
+  checkObject('options', options, ['name', 'transport', 'members', 'peerjs', 'store', 'timeoutMs', 'onProblem']);
   const report = listenersOf(options).onProblem;
+  const seating = seatingOf(options);
+  const { timeoutMs = TIMEOUT_MS[seating.kind] } = options;
+  if (!(Number.isFinite(timeoutMs) && timeoutMs >= TIMEOUT_MS_MIN && timeoutMs <= TIMEOUT_MS_MAX))
+    throw invalid('timeoutMs', `a number from ${TIMEOUT_MS_MIN} to ${TIMEOUT_MS_MAX}`, timeoutMs);
+  const program = await loadProgram(id);
   const mirror = new Mirror();
   /** @type {Set<(value: undefined) => void>} */
   const subscribers = new Set();
   /** Why the peer has left. */
   let end = '';
-  let onSettled = () => {};
-  /** @type {Promise<void>} */
-  const settled = new Promise((resolve) => {
-    onSettled = resolve;
-  });
 
-  /** @param {News} news */
-  function show(news) {
-    if (news.host !== null || end) onSettled();
-    if (!mirror.take(news)) return;
+  /** @param {boolean} hasChanged */
+  function notify(hasChanged) {
+    if (!hasChanged) return;
     for (const subscriber of [...subscribers]) if (subscribers.has(subscriber)) subscriber(undefined);
   }
 
   /** @param {string} reason */
   async function leave(reason) {
     end ||= reason;
-    show({ name: mirror.name, host: null, peers: [], updates: [] });
-    await (await starting).stop();
+    notify(mirror.takeMembers({ name: mirror.name, host: null, peers: [], presence: [] }));
+    await visits.stop();
+    pulse.close();
   }
 
   /** @param {Problem} problem */
   function onProblem(problem) {
     report(problem);
-    // The cause has been reported, and a failure to stop would only repeat it.
-    if (problem.kind === 'stopped') leave(problem.message).catch(() => {});
+    if (problem.kind === 'stopped') void leave(problem.message);
   }
 
-  /** @param {string} key @param {string | null} json */
-  async function change(key, json) {
+  /** @type {Changes['add']} */
+  function change(key, how) {
     checkText('key', key);
-    const { status, text } = end ? { status: 'failed', text: end } : await peer.change(key, json);
-    if (status === 'done') return;
-    const message = status === 'failed' ? text : `The change may or may not take effect: ${text}.`;
-    throw Object.assign(new Error(message), { status });
+    if (end) throw errorOf({ status: 'failed', text: end });
+    return changes.add(key, how);
   }
 
-  const starting = start(id, options, { onNews: (news) => end || show(news), onProblem });
-  const peer = await starting;
-  await settled;
-  if (end) throw new Error(end);
+  const pulse = new Pulse((reason) => {
+    const message = `The group’s worker has failed, so the others may drop this tab while it is hidden: ${reason}.`;
+    report({ name: mirror.name, kind: 'transport', message });
+  });
+  const visits = new Visits(seating, {
+    id,
+    program,
+    pulse,
+    timeoutMs,
+    onMembers: (members) => notify(!end && mirror.takeMembers(members)),
+    onUpdate: (update) => notify(mirror.takeUpdate(update)),
+    onProblem,
+  });
+  const changes = new Changes(visits);
+  try {
+    await visits.start();
+  } catch (error) {
+    await leave('It could not join.');
+    throw error;
+  }
   return {
     get name() {
       return mirror.name;
@@ -94,10 +93,21 @@ export async function joinGroup(id, options = {}) {
     get peers() {
       return mirror.peers;
     },
+    get presence() {
+      return mirror.presence;
+    },
     get: (key) => mirror.get(key),
     entries: () => mirror.entries(),
-    set: async (key, value) => change(key, jsonOf(value)),
-    delete: (key) => change(key, null),
+    set: async (key, value) => change(key, { json: jsonOf(value) }),
+    delete: async (key) => change(key, { json: null }),
+    async update(key, compute) {
+      if (typeof compute !== 'function') throw invalid('update', 'a function from the value to the next', compute);
+      return change(key, { compute });
+    },
+    setPresence(value) {
+      const json = value === undefined ? '' : checkSize(jsonOf(value));
+      if (!end) visits.setPresence(json);
+    },
     subscribe(listener) {
       const subscriber = shielded('listener', listener);
       subscribers.add(subscriber);

@@ -1,9 +1,11 @@
-/** Writes a group's value. What JSON would change, such as NaN, a Date or a Map, is an error. */
+/** Writes and reads a group's value. What JSON would change, such as NaN, a Date or a Map, is an error. */
 
 import { invalid } from '../checks.js';
 
 /** Every peer has to parse the value, whatever the size of its stack. A cycle ends here too. */
 const DEPTH_MAX = 100;
+/** As in `users/limits.rs`. */
+const BYTES_MAX = 32_000;
 
 /** @param {unknown} value @param {number} depth */
 function check(value, depth) {
@@ -16,11 +18,30 @@ function check(value, depth) {
   const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
   if (kind === 'Undefined' || kind === 'Number') throw invalid('value', 'JSON', value);
   if (kind !== 'Object') throw new TypeError(`Invalid value: expected JSON, which has no ${kind}.`);
+  const { toJSON } = Object(value);
+  if (typeof toJSON === 'function') return check(toJSON.call(value), depth + 1);
   for (const field of Object.values(Object(value))) if (field !== undefined) check(field, depth + 1);
 }
 
 /** @param {unknown} value */
 export function jsonOf(value) {
   check(value, 0);
-  return JSON.stringify(value);
+  const json = JSON.stringify(value);
+  if (json === undefined) throw invalid('value', 'JSON', value);
+  return json;
+}
+
+/** @param {string} json */
+export function checkSize(json) {
+  if (new TextEncoder().encode(json).length <= BYTES_MAX) return json;
+  throw Object.assign(new Error(`A value has at most ${BYTES_MAX} bytes.`), { status: 'failed' });
+}
+
+/** The frozen value. A text that is not JSON counts as missing, so that it cannot hide other keys. @param {string | null} json */
+export function parseValue(json) {
+  try {
+    return json === null ? undefined : JSON.parse(json, (_, part) => Object.freeze(part));
+  } catch {
+    return undefined;
+  }
 }

@@ -1,6 +1,8 @@
 /** The program's view of its peer. What it returns is frozen, and stays the same object until it changes. */
 
-/** @import { News, Update } from './peer.js' */
+import { parseValue } from './json.js';
+
+/** @import { Update } from './replica.js' */
 
 export class Mirror {
   name = '';
@@ -8,6 +10,10 @@ export class Mirror {
   host = null;
   /** @type {readonly string[]} */
   peers = [];
+  /** @type {Readonly<Record<string, any>>} */
+  presence = Object.freeze({});
+  /** @type {Map<string, string>} */
+  #presenceJson = new Map();
   /** @type {Map<string, {json: string, value: any}>} */
   #values = new Map();
   /** @type {readonly (readonly [string, any])[] | null} */
@@ -25,16 +31,34 @@ export class Mirror {
     return this.#entries;
   }
 
-  /** @param {News} news @returns {boolean} whether anything has changed */
-  take({ name, host, peers, updates }) {
-    const countBefore = this.#changeCount;
+  /** @param {import('./peer.js').Members} members @returns {boolean} whether anything has changed */
+  takeMembers({ name, host, peers, presence }) {
     const hasOtherPeers = peers.join() !== this.peers.join();
     const hasOtherSeat = name !== this.name || host !== this.host;
     this.name = name;
     this.host = host;
     if (hasOtherPeers) this.peers = Object.freeze(peers);
-    for (const update of updates) this.#apply(update);
-    return hasOtherPeers || hasOtherSeat || this.#changeCount !== countBefore;
+    return this.#takePresence(presence) || hasOtherPeers || hasOtherSeat;
+  }
+
+  /** @param {[string, string][]} pairs */
+  #takePresence(pairs) {
+    const known = this.#presenceJson;
+    if (pairs.length === known.size && pairs.every(([name, json]) => known.get(name) === json)) return false;
+    const values = pairs.map(([name, json]) => [
+      name,
+      known.get(name) === json ? this.presence[name] : parseValue(json),
+    ]);
+    this.presence = Object.freeze(Object.fromEntries(values.filter(([, value]) => value !== undefined)));
+    this.#presenceJson = new Map(pairs);
+    return true;
+  }
+
+  /** @param {Update} update @returns {boolean} whether anything has changed */
+  takeUpdate(update) {
+    const countBefore = this.#changeCount;
+    this.#apply(update);
+    return this.#changeCount !== countBefore;
   }
 
   /** @param {Update} update */
@@ -48,8 +72,9 @@ export class Mirror {
   /** @param {string} key @param {string | null} json */
   #put(key, json) {
     if (json === (this.#values.get(key)?.json ?? null)) return;
-    if (json === null) this.#values.delete(key);
-    else this.#values.set(key, { json, value: JSON.parse(json, (_, part) => Object.freeze(part)) });
+    const value = parseValue(json);
+    if (json === null || value === undefined) this.#values.delete(key);
+    else this.#values.set(key, { json, value });
     this.#entries = null;
     this.#changeCount += 1;
   }

@@ -1,87 +1,354 @@
-/** Runs one peer of a group in this thread: a node of `src/protocol/watercraft/group.rs`. */
+/**
+ * One peer under one name. It first collects the values of its stores and of all peers that answer, and only then starts
+ * its node. So it is never empty, and the group does not wait for a newcomer that is about to become host.
+ */
 
-import { DELAY_MS_MAX } from '../checks.js';
-import { openNode } from '../node.js';
-import { instantiate } from '../protocol.js';
-import { valuesOf } from '../traits.js';
+import { checkMethods, messageOf } from '../checks.js';
+import { Copies } from './copies.js';
+import { BUSY_CHARS, Links } from './links.js';
+import { Presence } from './presence.js';
+import { PULSE_MS } from './pulse.js';
+import { Replica } from './replica.js';
+import { Wire } from './wire.js';
 
-/** @import { Answer, NodeOptions, Problem, Step } from '../../../pkg/runtime.js' */
-
-/** One key, with null if it was deleted, or all keys. Values are JSON text. @typedef {{one: [string, string | null]} | {all: [string, string][]}} Update */
-/** `host` is null while the peer is in no group. @typedef {{name: string, host: string | null, peers: string[], updates: Update[]}} News */
-/** @typedef {{onNews: (news: News) => void, onProblem: (problem: Problem) => void}} Listeners */
-/** @typedef {{change: (key: string, json: string | null) => Promise<Answer>, stop: () => Promise<void>}} Peer */
-/** `inherited` has the records of other peers' stores, whose values it starts with too. @typedef {{module: WebAssembly.Module, id: string, name: string, inherited?: string[][]}} Seat */
-
-/** The names of a group without a list of members. */
-export const PLACES = [...'abcdefghijklmnop'];
-const PROGRAM = 'watercraft-group';
-/** A closed peer is replaced at the next tick, and a silent one after 1.5 s. */
-const SETTINGS = { rules: { notice_closed: true }, params: { step: '200ms', patience: 75 } };
-
-/** Packets and stores have this name, so those of another group are refused. @param {string} id */
-export const protocolNameOf = (id) => `${PROGRAM} ${id}`;
-
-/** @param {Seat} seat @returns {Promise<import('../protocol.js').LoadedProtocol>} */
-async function protocolOf({ module, id, name, inherited = [] }) {
-  const protocol = await instantiate({ name: PROGRAM, sockets: false, module });
-  const writes = inherited.flatMap((disk) => {
-    const { node } = protocol.start({ name, members: [name], disk });
-    const snapshots = node.disk();
-    node.free();
-    return snapshots.map((record) => JSON.stringify({ write: JSON.parse(record).snapshot }));
-  });
-  // The ids of its changes come from this number.
-  const diskGeneration = Math.floor(Math.random() * 2 ** 32);
-  return {
-    ...protocol,
-    name: protocolNameOf(id),
-    start(options, seat, mode) {
-      const disk = options.disk && [...options.disk, ...writes];
-      return protocol.start({ ...options, disk, diskGeneration }, seat, mode && { ...mode, hasLongRequests: true });
-    },
-  };
-}
+/** @import { Problem, Transport } from '../../../pkg/runtime.js' */
+/** @import { Greeting, Ordered, Packet } from './wire.js' */
 
 /**
- * @param {Seat} seat
- * @param {Pick<NodeOptions, 'members' | 'transport' | 'store' | 'joinMs'>} options
- * @param {Listeners & {onFarewell?: (packet: string) => void}} listeners
- * @returns {Promise<Peer>} once its store has its first values
+ * A name in the group, and what comes with it.
+ * @typedef {object} Seat
+ * @property {string} name
+ * @property {readonly string[]} members
+ * @property {Transport} transport
+ * @property {import('./storage.js').Storage} storage
+ * @property {(links: Links, waitedMs: number) => boolean | Promise<boolean>} expectsMore - whether a starting peer should
+ *   wait for further answers
  */
-export async function startPeer(seat, options, { onNews, onProblem, onFarewell }) {
-  const { name } = seat;
-  let membership = '';
-  let lastId = 0;
+/** `host` is null while the peer is in no group. @typedef {{name: string, host: string | null, peers: string[], presence: [string, string][]}} Members */
+/**
+ * What all of a group's successive peers share.
+ * @typedef {object} Context
+ * @property {string} id
+ * @property {import('./program.js').Program} program
+ * @property {import('./pulse.js').Pulse} pulse
+ * @property {number} timeoutMs
+ * @property {(members: Members) => void} onMembers
+ * @property {(update: import('./replica.js').Update) => void} onUpdate
+ * @property {(problem: Problem) => void} onProblem
+ */
 
-  /** @param {Step} step */
-  function onStep({ effects, cells }) {
-    const updates = effects.flatMap((effect) => (effect.type === 'apply' ? [JSON.parse(effect.value)] : []));
-    const [host = null] = valuesOf(cells, 'host');
-    const peers = [name, ...valuesOf(cells, 'knows')].sort();
-    const before = membership;
-    membership = `${host} ${peers}`;
-    if (updates.length > 0 || membership !== before) onNews({ name, host, peers, updates });
+const PACKET_FORMAT = 2;
+/** A peer that answers greetings is asked for its copy this often. */
+const ASKS_MAX = 20;
+/** How long a closing page's listeners may send changes after its goodbye. */
+const LINGER_MS = 50;
+
+export class Peer {
+  name;
+  presence;
+  /** @type {Replica | undefined} */
+  replica;
+  /** The values while no node runs. */
+  snapshot = '';
+  #seat;
+  #context;
+  #header;
+  #wire;
+  #links;
+  #copies;
+  /** The peers whose values it has collected. @type {Set<string>} */
+  #collected = new Set();
+  /** When each peer that it has no link with began to greet. @type {Map<string, number>} */
+  #greetedMs = new Map();
+  /** @type {Map<string, {boot: string, dueMs: number}>} */
+  #lingering = new Map();
+  #refusal = '';
+  #isListening = false;
+  #hasJoined = false;
+  #stopPulse = () => {};
+  /** @type {Promise<unknown> | undefined} */
+  #reading;
+  /** @type {Error | undefined} */
+  #end;
+  /** @type {Promise<void> | undefined} */
+  #stopping;
+
+  /** @param {Seat} seat @param {Context} context */
+  constructor(seat, context) {
+    const { name, members } = seat;
+    const { program, pulse, timeoutMs } = context;
+    const boot = Math.random().toString(36).slice(2).padEnd(1, '0');
+    this.name = name;
+    this.#seat = seat;
+    this.#context = context;
+    const { name: protocol, version } = program;
+    this.#header = { format: PACKET_FORMAT, protocol, version, members: members.join(' '), from: name, boot };
+    this.#wire = new Wire(this.#header, {
+      pathTo: (to) => this.#links.pathTo(to),
+      onPacket: (packet) => this.#handle(packet),
+      report: this.#report,
+    });
+    this.#links = new Links({
+      name,
+      boot,
+      members,
+      timeoutMs,
+      pulse,
+      send: (to, body, path) => this.#wire.send(to, { ...body, presenceSeen: this.presence.seenOf(to) }, path),
+      onReplaced: (peer, oldBoot) => this.#handleGone(peer, oldBoot),
+    });
+    this.#copies = new Copies({
+      pulse,
+      timeoutMs: () => this.#links.timeoutMs(),
+      snapshot: () => this.replica?.snapshot() ?? this.snapshot,
+      send: (to, body) => this.#wire.send(to, body),
+      deliver: (packet) => this.#deliver(packet),
+    });
+    this.presence = new Presence({
+      name,
+      boot,
+      links: this.#links,
+      send: (to, body) => this.#wire.isExtended(to) && this.#wire.send(to, body),
+      onChange: () => this.#showMembers(),
+    });
   }
 
-  /** A starting peer greets every place, and most are empty. @param {Problem} problem */
-  function report(problem) {
-    if (membership || problem.kind !== 'transport') onProblem(problem);
+  /** @param {string[]} inherited - the snapshot of this page's previous peer */
+  async join(inherited) {
+    const { name, members, transport, storage } = this.#seat;
+    const { program, pulse, onUpdate } = this.#context;
+    const links = this.#links;
+    const endpoint = await transport.open(name, (text) => this.#isListening && this.#wire.receive(text));
+    checkMethods('result of open()', endpoint, ['send', 'close']);
+    if (this.#end) endpoint.close();
+    else this.#wire.endpoint = endpoint;
+    const { disk, snapshots } = await this.#read(() => storage.open());
+    this.snapshot = program.merge([...inherited, ...snapshots]);
+    this.#isListening = true;
+    this.#stopPulse = pulse.listen(() => this.#onPulse());
+    for (const member of members) links.greet(member);
+    await this.#collect();
+    if (this.#refusal && links.names().length === 0) throw new Error(this.#refusal);
+    if (links.running().length === 0) {
+      const more = await this.#read(() => storage.readSilent(this.#collected.size));
+      if (more.length > 0) this.snapshot = program.merge([this.snapshot, ...more]);
+    }
+    this.replica = new Replica(
+      { snapshot: this.snapshot, contact: links.running()[0] ?? null, disk },
+      {
+        program,
+        name,
+        members,
+        pulse,
+        links,
+        send: (to, body) => this.#sendInOrder(to, body),
+        onUpdate,
+        onMembers: () => this.#showMembers(),
+        report: this.#report,
+        onError: (error) => this.#fail(error),
+      },
+    );
+    links.isRunning = true;
+    for (const peer of links.names()) links.greet(peer);
+    while (this.replica.host === null && !this.#end) await pulse.next();
+    await this.#waitFor(() => this.#hasMet(links.names()) && !this.#awaitsAnswer());
+    await this.#read(async () => this.replica?.flushed());
+    this.#hasJoined = true;
+    this.#showMembers();
   }
 
-  const node = await openNode(
-    await protocolOf(seat),
-    { ...options, ...SETTINGS, name, onStep, onProblem: report },
-    // Nothing reads the cells of the last durable step, so a step need not copy all values.
-    { isStoreInstant: true, onFarewell },
-  );
-  return {
-    change(key, json) {
-      lastId += 1;
-      const words = (json === null ? [key] : [key, json]).map((text) => `=${encodeURIComponent(text)}`);
-      // The protocol has its own timeout, which does not count the time for which a tab is frozen.
-      return node.request(`change ${lastId} ${words.join(' ')}`, { timeoutMs: DELAY_MS_MAX });
-    },
-    stop: node.stop,
-  };
+  /** Uses the store, which `stop` then does not close meanwhile. @template T @param {() => Promise<T>} work */
+  async #read(work) {
+    if (this.#end) throw this.#end;
+    const reading = work();
+    this.#reading = reading;
+    const result = await reading;
+    if (this.#end) throw this.#end;
+    return result;
+  }
+
+  async #collect() {
+    const { pulse } = this.#context;
+    const startMs = pulse.nowMs;
+    /** @type {Map<string, {count: number, dueMs: number}>} */
+    const asks = new Map();
+    for (; ; await pulse.next()) {
+      const expectsMore = await this.#seat.expectsMore(this.#links, pulse.nowMs - startMs);
+      if (this.#end) throw this.#end;
+      // A peer without the extension sends its values when it introduces the node.
+      const lacking = this.#links.names().filter((name) => this.#wire.isExtended(name) && !this.#collected.has(name));
+      if (lacking.length === 0 && !expectsMore && !this.#awaitsAnswer()) return;
+      for (const name of lacking) {
+        const { count = 0, dueMs = 0 } = asks.get(name) ?? {};
+        if (pulse.nowMs < dueMs || this.#copies.isFetching(name)) continue;
+        if (count === ASKS_MAX) throw new Error(`${this.name} cannot join: the values of ${name} do not arrive.`);
+        asks.set(name, { count: count + 1, dueMs: pulse.nowMs + this.#links.timeoutMs() / 2 });
+        this.#wire.send(name, { type: 'askCopy' });
+      }
+    }
+  }
+
+  /** Whether a peer has lately begun to greet this one, and has not answered yet. */
+  #awaitsAnswer() {
+    const sinceMs = this.#context.pulse.nowMs - 2 * this.#links.timeoutMs();
+    return [...this.#greetedMs.values()].some((greetedMs) => greetedMs > sinceMs);
+  }
+
+  /** @param {string[]} names */
+  #hasMet(names) {
+    return names.every((name) => this.replica?.peers.includes(name));
+  }
+
+  /** Waits for two timeouts at most. @param {() => boolean} isReady */
+  async #waitFor(isReady) {
+    const { pulse } = this.#context;
+    const startMs = pulse.nowMs;
+    while (!this.#end && !isReady() && pulse.nowMs - startMs < 2 * this.#links.timeoutMs()) await pulse.next();
+  }
+
+  /** Waits while the peer has reason to think that it is on one side of a split, which is about to end. */
+  untilUnited() {
+    const links = this.#links;
+    /** @param {string} name */
+    const isCurrent = (name) => (links.get(name)?.answeredMs ?? 0) > this.#context.pulse.stalledMs() + PULSE_MS;
+    return this.#waitFor(() => this.#hasMet(links.running()) && links.running().every(isCurrent));
+  }
+
+  /** Says goodbye for a page that is closing. The peer can still send changes. */
+  farewell(lingers = true) {
+    if (!this.#isListening) return;
+    this.#isListening = false;
+    this.#stopPulse();
+    for (const name of new Set([...this.#links.names(), ...this.#greetedMs.keys(), ...(this.replica?.peers ?? [])]))
+      if (name !== this.name) this.#wire.send(name, { type: 'gone', lingers });
+    this.#wire.flush();
+  }
+
+  stop() {
+    this.#end ??= new Error(`${this.name} has left the group.`);
+    this.#stopping ??= this.#close();
+    return this.#stopping;
+  }
+
+  async #close() {
+    this.farewell(false);
+    this.#context.pulse.wake();
+    if (this.replica) this.snapshot = await this.replica.stop();
+    await Promise.allSettled([this.#reading]);
+    // The name stays taken until the last write has ended.
+    await this.#seat.storage.close().catch((error) => {
+      this.#report('store', `${this.name} could not close its store: ${messageOf(error)}`);
+    });
+    try {
+      await this.#wire.endpoint?.close();
+    } catch (error) {
+      this.#report('transport', `${this.name} could not close its transport: ${messageOf(error)}`);
+    }
+  }
+
+  /** @param {Error} error */
+  #fail(error) {
+    if (this.#end) return;
+    this.#end = error;
+    void this.stop();
+    if (this.#hasJoined) this.#report('stopped', `${this.name} has stopped. ${error.message}`);
+  }
+
+  /** @type {import('./wire.js').Report} */
+  #report = (kind, message) => this.#context.onProblem({ name: this.name, kind, message });
+
+  #showMembers() {
+    if (!this.#hasJoined || !this.replica || this.#end) return;
+    const { host, peers } = this.replica;
+    this.#context.onMembers({ name: this.name, host, peers, presence: this.presence.of(peers) });
+  }
+
+  /** @param {string} to @param {Ordered} body */
+  #sendInOrder(to, body) {
+    this.#wire.send(to, this.#wire.isExtended(to) ? this.#copies.shorten(body) : body);
+  }
+
+  #onPulse() {
+    for (const [name, { boot, dueMs }] of this.#lingering) if (performance.now() >= dueMs) this.#handleGone(name, boot);
+    this.#links.onPulse();
+    this.#copies.onPulse();
+    this.replica?.onPulse();
+  }
+
+  /** @param {Packet} packet */
+  #handle(packet) {
+    const { from, boot } = packet;
+    if (packet.type === 'refuse' || from === this.name) return this.#handleNameClash(packet);
+    if (!this.#hasJoined) this.#context.pulse.wake();
+    if (this.#copies.isFetching(from)) this.#links.countData(from, BUSY_CHARS);
+    this.presence.checkOwner(packet);
+    switch (packet.type) {
+      case 'hello':
+      case 'welcome':
+        return this.#handleGreeting(packet);
+      case 'presence':
+        return this.presence.receive(packet);
+      case 'askCopy':
+        return this.#sendInOrder(from, { type: 'copy', message: this.replica?.snapshot() ?? this.snapshot });
+      case 'want':
+        return this.#copies.handleWant(from, packet.hashes);
+      case 'piece':
+        return this.#copies.handlePiece(packet.text);
+      case 'gone':
+        if (!packet.lingers) return this.#handleGone(from, boot);
+        return void this.#lingering.set(from, { boot, dueMs: performance.now() + LINGER_MS });
+      default:
+        if (packet.type === 'message') this.#links.countData(from, packet.message.length);
+        return this.#copies.receive(packet);
+    }
+  }
+
+  /** A starting peer greets its own name too. Of two that start together, one keeps it. @param {Packet} packet */
+  #handleNameClash(packet) {
+    const { boot } = this.#header;
+    if (packet.type === 'refuse' && packet.about === boot) {
+      this.#refusal = `${this.name} was refused: ${packet.reason}`;
+      if (packet.from === this.name) this.#fail(new Error(this.#refusal));
+    } else if (packet.type === 'hello' && packet.boot !== boot && (this.replica || boot < packet.boot)) {
+      this.#wire.refuse(packet, `The name ${this.name} is in use.`);
+    }
+  }
+
+  /** @param {Packet & Greeting} packet */
+  #handleGreeting(packet) {
+    const { from, boot } = packet;
+    if (packet.type === 'hello') this.#links.handleHello(packet);
+    else this.#links.handleWelcome(packet);
+    const link = this.#links.get(from);
+    if (link?.boot === boot) {
+      this.#greetedMs.delete(from);
+      this.presence.repair(from, packet.presenceSeen);
+      if (link.isRunning) this.replica?.meet(from);
+    } else if (!this.#greetedMs.has(from)) {
+      this.#greetedMs.set(from, this.#context.pulse.nowMs);
+      this.#links.greet(from);
+    }
+  }
+
+  /** @param {string} from @param {string} boot */
+  #handleGone(from, boot) {
+    this.#lingering.delete(from);
+    this.#greetedMs.delete(from);
+    this.#copies.abandon(from);
+    this.#links.forget(from, boot);
+    this.replica?.receive({ ...this.#header, from, boot, type: 'gone' });
+  }
+
+  /** @param {Packet & Ordered} packet */
+  #deliver(packet) {
+    if (packet.type !== 'copy') return this.replica?.receive(packet);
+    if (this.replica) return;
+    try {
+      if (packet.message !== this.snapshot)
+        this.snapshot = this.#context.program.merge([this.snapshot, packet.message]);
+      this.#collected.add(packet.from);
+    } catch (error) {
+      this.#report('malformed', `${this.name} drops a copy from ${packet.from}. ${messageOf(error)}`);
+    }
+  }
 }

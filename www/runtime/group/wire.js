@@ -1,0 +1,162 @@
+/**
+ * A group's packets. They extend those of ../packet.js, and a peer whose header lacks `extension` gets only those.
+ * All that one turn sends to a peer travels in one bundle, directly or through other peers.
+ */
+
+import { mismatch } from '../admission.js';
+import { messageOf } from '../checks.js';
+import { FIELDS, checkPacket, packetWriter, parsePacket } from '../packet.js';
+
+/** @import { Endpoint, Problem } from '../../../pkg/runtime.js' */
+/** @import { Header, Traffic } from '../packet.js' */
+
+/**
+ * `sentMs` is the time of the hello, which its welcome repeats. `routes` are the sender's paths to other peers. `isBusy`
+ * says that it is working through the receiver's data, and `presenceSeen` which presence of the receiver it has.
+ * @typedef {{type: 'hello' | 'welcome', about?: string, isRunning?: boolean, sentMs?: number, routes?: string[][],
+ *   isRelayed?: boolean, isBusy?: boolean, presenceSeen?: string}} Greeting
+ */
+/**
+ * With `hashes`, the message is empty, and copies.js fetches it. After `lingers`, the sender's last changes may follow.
+ * @typedef {(Traffic | {type: 'copy', message: string}) & {hashes?: string[], lingers?: boolean}} Ordered
+ * @typedef {Greeting | Ordered | {type: 'refuse', about: string, reason: string} | {type: 'askCopy'}
+ *   | {type: 'want', hashes: string[]} | {type: 'piece', text: string}
+ *   | {type: 'presence', serial: number, json: string}} Body
+ * @typedef {Header & {extension?: number} & Body} Packet
+ * @typedef {(kind: Problem['kind'], message: string) => void} Report
+ */
+
+/** A bundle is closed at this size, so that a slow uplink serves all peers in turn. */
+const BUNDLE_CHARS = 16_000;
+/** With more strangers than this, one can be reported again. */
+const STRANGERS_MAX = 256;
+const GROUP_FIELDS = new Map([
+  ...FIELDS,
+  ['bundle', []],
+  ['relay', ['packet']],
+  ['askCopy', []],
+  ['copy', ['message']],
+  ['want', []],
+  ['piece', ['text']],
+  ['presence', ['json']],
+]);
+
+/** @param {unknown} list @param {(item: any) => boolean} isValid */
+const isListOf = (list, isValid) => Array.isArray(list) && list.every(isValid);
+
+export class Wire {
+  /** @type {Endpoint | undefined} */
+  endpoint;
+  #header;
+  #members;
+  #owner;
+  /** @type {(body: any) => string} */
+  #write;
+  /** The peers that understand the extension. @type {Set<string>} */
+  #extended = new Set();
+  /** @type {Set<string>} */
+  #strangers = new Set();
+  /** In the order of sending. @type {{path: string[], bodies: object[], chars: number}[]} */
+  #bundles = [];
+
+  /**
+   * @param {Header} header
+   * @param {{pathTo: (name: string) => string[], onPacket: (packet: Packet) => void, report: Report}} owner
+   */
+  constructor(header, owner) {
+    this.#header = { ...header, extension: 1 };
+    this.#members = header.members.split(' ');
+    this.#owner = owner;
+    this.#write = packetWriter(this.#header);
+  }
+
+  /** @param {string} name */
+  isExtended(name) {
+    return this.#extended.has(name);
+  }
+
+  /** @param {string} to @param {Body} body @param {string[]} [path] - the peers on the way, and then `to` */
+  send(to, body, path = this.#owner.pathTo(to)) {
+    if (this.#bundles.length === 0) queueMicrotask(() => this.flush());
+    const chars = this.isExtended(to) && body.type === 'message' && !body.hashes ? body.message.length : BUNDLE_CHARS;
+    const last = this.#bundles.findLast((bundle) => bundle.path.at(-1) === to);
+    if (last && last.chars + chars < BUNDLE_CHARS) {
+      last.bodies.push(body);
+      last.chars += chars;
+    } else {
+      this.#bundles.push({ path, bodies: [body], chars });
+    }
+  }
+
+  flush() {
+    for (const { path, bodies } of this.#bundles.splice(0))
+      this.#transmit(path, this.#write(bodies.length === 1 ? bodies[0] : { type: 'bundle', bodies }));
+  }
+
+  /** @param {string[]} path @param {string} packet */
+  #transmit([next = '', ...path], packet) {
+    /** Every name is greeted, and most are not in use. @param {unknown} error */
+    const fail = (error) => {
+      if (packet.includes('"type":"hello"')) return;
+      this.#owner.report('transport', `${this.#header.from} could not send a packet to ${next}: ${messageOf(error)}`);
+    };
+    try {
+      const text = path.length === 0 ? packet : this.#write({ type: 'relay', path, packet });
+      const sending = /** @type {unknown} */ (this.endpoint?.send(next, text));
+      if (sending instanceof Promise) sending.catch(fail);
+    } catch (error) {
+      fail(error);
+    }
+  }
+
+  /** @param {unknown} text */
+  receive(text) {
+    let packets;
+    try {
+      const outer = this.#check(parsePacket(text));
+      packets =
+        outer.type === 'bundle' ? Array.from(outer.bodies, (body) => this.#check({ ...outer, ...body })) : [outer];
+    } catch (error) {
+      return this.#owner.report('malformed', `${this.#header.from} drops a malformed packet. ${messageOf(error)}`);
+    }
+    for (const packet of packets) {
+      const { type, from } = packet;
+      const reason = mismatch(this.#header, packet) || (this.#members.includes(from) ? '' : `${from} is not a member.`);
+      if (type === 'refuse') this.#owner.onPacket(reason ? { ...packet, from: '' } : packet);
+      else if (reason) this.refuse(packet, reason);
+      else if (type === 'relay') this.#transmit(packet.path, packet.packet);
+      else if (type !== 'bundle') {
+        if (packet.extension) this.#extended.add(from);
+        else this.#extended.delete(from);
+        this.#owner.onPacket(packet);
+      }
+    }
+  }
+
+  /** Throws if it is malformed. @param {any} packet */
+  #check(packet) {
+    checkPacket(packet, this.#header.from, GROUP_FIELDS);
+    const { type, routes = [], hashes = type === 'want' ? null : [], sentMs = 0 } = packet;
+    /** @param {any} path */
+    const isPath = (path) =>
+      isListOf(path, (name) => typeof name === 'string') && path.length > 0 && new Set(path).size === path.length;
+    const isValid =
+      isListOf(routes, isPath) &&
+      isListOf(hashes, (hash) => typeof hash === 'string') &&
+      Number.isFinite(sentMs) &&
+      (type !== 'bundle' || Array.isArray(packet.bodies)) &&
+      (type !== 'relay' || (isPath(packet.path) && this.#members.includes(packet.path[0]))) &&
+      (type !== 'presence' || Number.isSafeInteger(packet.serial));
+    if (!isValid) throw new Error('It has an invalid field.');
+    return packet;
+  }
+
+  /** @param {Packet} packet @param {string} reason */
+  refuse({ type, from, boot }, reason) {
+    if (type === 'hello') this.send(from, { type: 'refuse', about: boot, reason }, [from]);
+    if (this.#strangers.has(boot)) return;
+    if (this.#strangers.size >= STRANGERS_MAX) this.#strangers.clear();
+    this.#strangers.add(boot);
+    this.#owner.report('refused', `${this.#header.from} refuses a peer: ${reason}`);
+  }
+}
