@@ -269,3 +269,16 @@ test('the bus delays packets in order, and loses them where it is told to', asyn
   assert.equal(passing(), '');
   assert.throws(() => bus.configure({ loss: 5 }), /from 0 to 1/);
 });
+
+test('a forwarded write waits beyond an election timeout for a leader that is still there', async (t) => {
+  const bus = createBus();
+  const params = { ...QUICK_RAFT, no_leader: '2s' };
+  const open = (name, receive) =>
+    bus.open(name, (packet) =>
+      packet.includes('ClientResponse') ? setTimeout(receive, 2500, packet) : receive(packet),
+    );
+  const members = ['a', 'b'];
+  const nodes = await Promise.all(members.map((name) => start(t, { name, members, params, transport: { open } })));
+  const follows = (node) => node.cells().leader.values.some((leader) => leader !== node.name);
+  await insist(async () => (await eventually(() => nodes.find(follows))).request('write x=1', PATIENT));
+});

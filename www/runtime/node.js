@@ -9,6 +9,7 @@ import { DELAY_MS_MAX, checkMethods, checkNumber, messageOf, requestOptionsOf } 
 import { Clock } from './clock.js';
 import { Connections } from './connections.js';
 import { openDisk } from './disk.js';
+import { Forwards } from './forwards.js';
 import { Inbox } from './inbox.js';
 import { listenersOf } from './listeners.js';
 import { Outbox } from './outbox.js';
@@ -110,6 +111,7 @@ class Runner {
   #timers = new Timers((take) => this.#inbox.push(() => this.#fire(take())));
   #connections = new Connections((to, body) => this.#post(to, body), this.#timers);
   #requests;
+  #forwards;
   /** @type {Tracer | undefined} */
   #tracer;
   #retries = new Retries(() => this.#obstacleOf(this.#outbox.latest));
@@ -155,6 +157,7 @@ class Runner {
     this.#traits = traitsOf(protocol.program);
     this.#program = protocol.program;
     this.#requests = new Requests(this.#traits.answersInOrder ?? false);
+    this.#forwards = new Forwards(this.#traits);
     this.#clock = hosting.clock ?? new Clock();
     this.#hosting = hosting;
     this.#listeners = listenersOf(options);
@@ -393,6 +396,10 @@ class Runner {
   /** @param {NodeEvent | null} event */
   #fire(event) {
     if (!event) return;
+    if (event.type === 'timer') {
+      const extraMs = this.#forwards.extraMs(event.timer, () => valuesOf(this.#outbox.latest.cells(), 'leader')[0]);
+      if (extraMs > 0) return this.#timers.set(event.timer, extraMs, () => event);
+    }
     this.#step(event);
     const { recovery } = this.#traits;
     if (!recovery || event.type !== 'timer' || event.timer !== recovery.timer) return;
@@ -467,6 +474,7 @@ class Runner {
       if (one.effect.type === 'save') records.push(one.effect.record);
       this.#updateTimer(one);
     }
+    this.#forwards.watch(effects, call);
     const answers = this.#requests.pair(output, call);
     const hasRefusal = answers.some(([, { status }]) => status === 'failed');
     const obstacle = hasRefusal ? this.#obstacleOf(next) : null;

@@ -14,6 +14,7 @@
  * @property {{column: string, verb: string}} [peers] - for a protocol that does not know its members from the start:
  *   the column of those that it knows, and the request that joins another
  * @property {number} [packetFormat] - in place of `PACKET_FORMAT`, because its messages have changed
+ * @property {RegExp} [forwardTimer] - the timers at which a node gives up on a request that it has sent to its leader
  * @property {boolean} [mayLoseStore]
  * @property {boolean} [answersInOrder] - it answers a request at once, or after all earlier, equal ones
  * @property {boolean} [numbersRequests] - the disk's generation affects only the numbers of its forwarded requests
@@ -29,6 +30,7 @@ const BUILT_IN = {
   raft: {
     obstacle: (cells) => (valuesOf(cells, 'leader').length === 0 ? 'leaderless' : null),
     reads: ['read'],
+    forwardTimer: /^answer:\d+$/,
     numbersRequests: true,
   },
   watercraft: {
@@ -42,13 +44,6 @@ const BUILT_IN = {
     numbersRequests: true,
     packetFormat: 2,
     answersInOrder: true,
-  },
-  'watercraft-group': {
-    obstacle: (cells) => (valuesOf(cells, 'host').length === 0 ? 'joining' : null),
-    peers: { column: 'knows', verb: 'dial' },
-    mayLoseStore: true,
-    answersInOrder: true,
-    packetFormat: 2,
   },
   itchain: { peers: { column: 'peers', verb: 'join' }, answersInOrder: true, packetFormat: 2 },
   pocket: { answersInOrder: true },
