@@ -3,6 +3,7 @@
 //   CONSENSUS_LAB_SECONDS=600 node --test tests/e2e/group.test.mjs
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { serve } from '../../xtask/serve.mjs';
 import { eventually, sleep } from '../fixture/real-time.mjs';
 import { eachBrowser } from './harness.mjs';
@@ -90,6 +91,16 @@ eachBrowser('a tab has the stored values of one that holds its store and does no
     BroadcastChannel.prototype.postMessage = () => {};
   });
   assert.equal(await listOf(await openTab(first, true)), '[["draft",1]]');
+});
+
+eachBrowser('the chapter’s module joins once, however often it runs', async ({ open, url }) => {
+  const chapter = readFileSync(new URL('../../docs/handbook/groups.md', import.meta.url), 'utf8');
+  const recipe = chapter.split(/```(?:js)?/).find((block) => block.includes("from 'react'"));
+  const code = recipe.replace('consensus-lab/group', `${url}/pkg/runtime/group.js`).replace(/import .* 'react';/, '');
+  const page = await open(EMPTY);
+  const run = async (text) =>
+    (await import(URL.createObjectURL(new Blob([text], { type: 'text/javascript' })))).group.peers;
+  for (let save = 0; save < 2; save += 1) assert.deepEqual(await page.evaluate(run, code), ['a']);
 });
 
 eachBrowser(

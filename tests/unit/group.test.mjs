@@ -78,7 +78,9 @@ describe('a group', { concurrency: true }, () => {
     assert.deepEqual([textOf(c), c.isHost, c.peers, a.host], ['{"x":1,"y":2}', true, ['c'], null]);
     await assert.rejects(a.set('x', 2), { status: 'failed', message: /has left/ });
   });
+});
 
+describe('a group’s limits and stores', { concurrency: true }, () => {
   it('refuses what exceeds a limit or is not JSON, and loses nothing', async (context) => {
     const [a] = await joinAll(context, 'a');
     const cycle = [];
@@ -121,7 +123,9 @@ describe('a group', { concurrency: true }, () => {
     await untilEqual(again);
     assert.equal(textOf(again[0]), '{"x":2}');
   });
+});
 
+describe('a group’s updates and presence', { concurrency: true }, () => {
   it('counts every update once while the host leaves and returns, and gives a seat to one peer', async (context) => {
     const network = slowNetwork({ delayMs: 5 });
     const [a, b, c] = await joinThree(context, network);
@@ -184,7 +188,9 @@ describe('a group', { concurrency: true }, () => {
     await b.leave();
     await eventually(() => Object.keys(a.presence).length === 0);
   });
+});
 
+describe('a group’s links and options', { concurrency: true }, () => {
   it('gives a distant newcomer the values before it has joined, in one copy', async (context) => {
     const network = slowNetwork();
     const [a, b] = await joinThree(context, network);

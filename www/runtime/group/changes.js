@@ -128,12 +128,14 @@ export class Changes {
   }
 
   /** @param {Peer} peer @param {string} key @param {UpdateCall[]} calls */
-  async #propose({ replica }, key, calls) {
+  async #propose(peer, key, calls) {
+    const { replica } = peer;
     const id = this.#nextId();
     /** A former host may have applied any of them. */
     const proposals = [];
     let answer = HAS_LEFT;
     while (replica && (proposals.length === 0 || answer.text === STALE)) {
+      if (proposals.length > 0) await peer.untilUnited();
       const { json, outcomes } = computeAll(calls, replica.values.get(key) ?? null);
       proposals.push(outcomes);
       answer = await replica.request('update', id, key, json);

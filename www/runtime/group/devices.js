@@ -125,7 +125,7 @@ class Device {
     if (links.running().length > 0) return links.knowsOfMore() && !isLate;
     const mayBeUsed = (/** @type {string} */ name) => Number.isFinite(this.#remotes.get(this.#prefix + name)?.dueMs);
     const silent = PLACES.filter((name) => mayBeUsed(name) && !links.get(name));
-    if (silent.length > 0 && isLate)
+    if (silent.length > 0 && isLate && this.#hasServer)
       this.#report(
         `${this.name} starts without ${silent.join(', ')}, which it cannot reach. It may need a TURN server.`,
       );
