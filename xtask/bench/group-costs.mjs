@@ -20,10 +20,10 @@ async function copiesForNewcomer() {
   const join = (/** @type {string} */ name) => joinGroup('bench', { name, transport });
   const all = [await join('b'), await join('c')];
   try {
-    for (let key = 0; key < 30; key += 1) await all[1].set(`k${key}`, randomBytes(COPY_BYTES / 60).toString('hex'));
+    for (let key = 0; key < 30; key += 1) await all[1]?.set(`k${key}`, randomBytes(COPY_BYTES / 60).toString('hex'));
     Object.assign(transport, { delayMs: 300, bytesPerSecond: 125_000, sentChars: 0 });
     all.push(await join('a'));
-    await all[1].set('note', 1);
+    await all[1]?.set('note', 1);
     await until(() => all.every((group) => group.peers.length === 3 && group.entries().length === 31));
     return transport.sentChars / COPY_BYTES;
   } finally {

@@ -596,7 +596,7 @@ fn requests_end_with_a_node_and_follow_the_protocol_syntax() {
     check(
         "at 1s send at b",
         expect![[r#"
-        Line 4, column 7: Write “send <text>”, “send <text> to <node>”, “dial <node>”, “set <key> <value>” or “delete <key>”.
+        Line 4, column 7: Write “send <text>”, “send <text> to <node>”, “dial <node>”, “set <key> <value>”, “append <key> <word>” or “delete <key>”.
     "#]],
     );
     check(
