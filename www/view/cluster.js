@@ -20,6 +20,7 @@ export { hasNewLeader } from './picture/nodes.js';
  * @typedef {object} ClusterData
  * @property {Pick<Frame, 'branch' | 'frame' | 'since' | 'timeMs' | 'rows' | 'cuts' | 'inFlight' | 'properties'>} frame
  * @property {import('../engine/messages.js').Message[]} messages - the latest ones, up to the shown frame
+ * @property {ClusterData['messages'] | undefined} [named] - those that a caption is about, which are drawn instead
  * @property {number} atMs - the time at which messages and timeouts are drawn
  * @property {number} rate - a multiple of real time; 0 when nothing moves
  * @property {string} caption - for screen readers: "frame 37 of 112 · 4.12 s"

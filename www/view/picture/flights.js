@@ -12,8 +12,8 @@ import { REGION_TITLE, labelBox } from './layout.js';
 
 /**
  * `start` and `end` are the ends of its path, at the edges of the two nodes. `text` is empty for a dot.
- * @typedef {Point & {message: Message, look: 'under-way' | 'waiting' | 'lost', start: Point, end: Point, text: string}}
- *   Flight
+ * @typedef {Point & {message: Message, look: 'under-way' | 'waiting' | 'lost' | 'named', start: Point, end: Point,
+ *   text: string}} Flight
  */
 
 /** Only the newest messages are drawn. */
@@ -45,11 +45,13 @@ const DODGES = /** @type {const} */ ([
 
 /**
  * The messages in flight, and those lost since the previous table: one per link, or per sender across a partition.
- * @param {{messages: Message[], atMs: number, frame: {frame: number, since: number, rows: {name: string}[]}}} data
+ * Any `named` messages are drawn in their place, halfway.
+ * @param {{messages: Message[], named?: Message[] | undefined, atMs: number,
+ *   frame: {frame: number, since: number, rows: {name: string}[]}}} data
  * @param {Layout} layout
  * @returns {Flight[]}
  */
-export function placeFlights({ messages, atMs, frame }, layout) {
+export function placeFlights({ messages, named = [], atMs, frame }, layout) {
   const { places, radius, hasLabels, regions } = layout;
   const placeOf = new Map(frame.rows.map(({ name }, index) => [name, places[index]]));
   const losses = groupBy(
@@ -59,7 +61,10 @@ export function placeFlights({ messages, atMs, frame }, layout) {
     ({ from, to }) => (regions.length > 0 ? from : `${from}\n${to}`),
   );
   const lostCounts = new Map([...losses.values()].map((group) => [group.at(-1), group.length]));
-  const drawn = messages.filter((one) => lostCounts.has(one) || one.fate === 'in flight' || one.fate === 'waiting');
+  const isNamed = named.length > 0;
+  const drawn = isNamed
+    ? named
+    : messages.filter((one) => lostCounts.has(one) || one.fate === 'in flight' || one.fate === 'waiting');
   const labels = hasLabels ? places.map((place) => labelBox(place, radius)) : [];
   labels.push(...regions.map(({ x, y, width }) => ({ x, y, width, height: REGION_TITLE })));
   /** @type {Box[]} */
@@ -92,13 +97,15 @@ export function placeFlights({ messages, atMs, frame }, layout) {
     const boxesFor = (/** @type {number} */ width) => {
       const first = Math.min(edge + (Math.abs(dx) * width + Math.abs(dy) * HEIGHT) / 2, way / 2);
       return dodges.map(([further, aside]) => {
-        const share = Math.min(1, Math.max(0, shareOf(message, atMs) + further));
+        const share = Math.min(1, Math.max(0, (isNamed ? 0.5 : shareOf(message, atMs)) + further));
         const { x, y } = at(first + share * (way - 2 * first), aside);
         return { x: x - width / 2, y: y - HEIGHT / 2, width, height: HEIGHT };
       });
     };
-    const lost = lostCounts.get(message) ?? 0;
-    const text = lost > 1 ? `${lost} lost` : lost === 1 ? 'lost' : message.shape === 'heartbeat' ? '' : message.label;
+    const lost = isNamed ? Number(message.fate === 'lost') : (lostCounts.get(message) ?? 0);
+    const isDot = message.shape === 'heartbeat' && !isNamed;
+    const loss = named.length === 1 ? `${message.label} lost` : 'lost';
+    const text = lost > 1 ? `${lost} lost` : lost === 1 ? loss : isDot ? '' : message.label;
     const canShow = text !== '' && text.length <= LABEL_CHARACTERS_MAX && !(isCrowded && texts.has(text));
     const labelled = canShow ? boxesFor(widthOf(text)).find(isClear) : undefined;
     const dots = boxesFor(HEIGHT);
@@ -106,7 +113,7 @@ export function placeFlights({ messages, atMs, frame }, layout) {
     taken.push(box);
     if (labelled) texts.add(text);
     /** @type {Flight['look']} */
-    const look = lost > 0 ? 'lost' : message.fate === 'waiting' ? 'waiting' : 'under-way';
+    const look = lost > 0 ? 'lost' : isNamed ? 'named' : message.fate === 'waiting' ? 'waiting' : 'under-way';
     const middle = { x: box.x + box.width / 2, y: box.y + HEIGHT / 2 };
     return [{ message, look, ...middle, start: at(edge), end: at(way - edge), text: labelled ? text : '' }];
   });
@@ -140,13 +147,20 @@ export function shareOf({ fate, sentMs, dueMs }, atMs) {
 /** @param {Flight} flight @param {number} atMs */
 export function describeFlight({ message: { kind, from, to, dueMs, cause, words }, look }, atMs) {
   const arrival = dueMs === null ? 'in flight' : `arrives in ${(Math.max(0, dueMs - atMs) / 1000).toFixed(2)} s`;
-  const fate = { lost: `lost${cause && `, ${cause}`}`, waiting: `waits, ${to} is paused`, 'under-way': arrival }[look];
+  const fate = {
+    lost: `lost${cause && `, ${cause}`}`,
+    waiting: `waits, ${to} is paused`,
+    'under-way': arrival,
+    named: 'sent',
+  }[look];
   return `${kind} ${from} → ${to}: ${fate}${words && ` (${words})`}`;
 }
 
 /** How many messages of each kind are drawn: "4 × RequestVote". @param {Flight[]} flights */
 export function countFlights(flights) {
-  const names = flights.map(({ message: { kind }, look }) => (look === 'under-way' ? kind : `${kind} (${look})`));
+  const names = flights.map(({ message: { kind }, look }) =>
+    ['under-way', 'named'].includes(look) ? kind : `${kind} (${look})`,
+  );
   return [...groupBy(names, (name) => name)].map(([name, { length }]) => `${length}\u00a0×\u00a0${name}`).join(', ');
 }
 
