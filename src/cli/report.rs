@@ -15,6 +15,7 @@ use super::system::shown;
 use super::{Context, NAME, SEED, Status, explanation, tables};
 use consensus_lab_api::erased::Erased;
 use consensus_lab_api::view::Outcome;
+use consensus_lab_engine::lab::written_tables;
 use consensus_lab_engine::lab::{Explanation, swarm};
 use consensus_lab_engine::scenario::{
     Claim, Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play, saved_failure,
@@ -115,6 +116,9 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
             measured = Ok((replay.measured, replay.remarks));
         }
         let (measured, remarks) = measured?;
+        if is_as_written && measured.is_as_declared {
+            written_tables(&scenario, seed)?;
+        }
         let ids: Vec<&str> = scenario.info()?.columns.iter().map(|column| column.id).collect();
         run.layout.named(&ids)?;
         let start_frame = explanation::start_frame(text, &scenario, seed);

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_engine::lab::stored::{DEEDS, view_fingerprints};
 use consensus_lab_engine::lab::{Diagnostic, Job, Lab, Limits, Progress, VERSION};
+use consensus_lab_engine::scenario::is_table_line;
 use consensus_lab_trace::is_trace;
 
 use super::Context;
@@ -291,7 +292,9 @@ fn script_to_the_end(cx: &Context, lab: &mut dyn Lab) -> Result<String, Diagnost
     let scenario = cx.read(&lab.script(), None)?;
     let until_ms = scenario.run_ms.unwrap_or(scenario.last_planned_ms()).max(lab.status().end_ms as u64);
     run(lab, Limits { until_ms, events_max: usize::MAX })?;
-    let script = lab.script();
+    // A saved run has to open even if a later version no longer finds the moment of one of its tables.
+    let is_kept = |line: &&str| !line.split_whitespace().next().is_some_and(is_table_line);
+    let script: String = lab.script().split_inclusive('\n').filter(is_kept).collect();
     if scenario.run_ms == Some(until_ms) {
         return Ok(script);
     }

@@ -212,6 +212,12 @@ macro_rules! export_core {
                 self.lab.tables().into_iter().map(|frame| frame as u32).collect()
             }
 
+            /// The tables that the script writes for its own run.
+            #[wasm_bindgen(js_name = writtenTables)]
+            pub fn written_tables(&self) -> Result<JsValue, JsValue> {
+                shown(&self.lab.written_tables().map_err(|error| script_error($registry, "", &error))?)
+            }
+
             /// The frame of the failure that the current branch is about.
             #[wasm_bindgen(js_name = mainFailure)]
             pub fn main_failure(&self) -> Option<f64> {

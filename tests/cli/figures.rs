@@ -32,6 +32,30 @@ fn a_failed_expectation_has_the_line_of_the_file_that_it_is_in() {
 }
 
 #[test]
+fn a_story_is_its_own_tables_until_a_rule_is_switched() {
+    let docs = include_str!("../../docs/embedding.md").replace('\r', "");
+    let story = docs.split("```").nth(1).and_then(|code| code.strip_prefix("text\n")).expect("the chapter's story");
+    let story = format!("{story}text <b>#1</b>\n");
+    let render = |options: &[&str]| {
+        let output = call_with(&[&["render", "-"], options].concat(), &story);
+        assert_passes(&output);
+        out(&output)
+    };
+    assert_eq!(render(&["--as", "markdown"]).matches("| Node | Role | Host |\n").count(), 2);
+    for form in ["html", "svg"] {
+        let figure = render(&["--as", form]);
+        assert!(figure.contains("Bob is the new host. Ann’s pings") && figure.contains("&lt;b&gt;#1"), "{figure}");
+    }
+    assert!(render(&[]).contains("<consensus-lab seed=\"1\" label=\"Bob takes over\" view=\"over-time\">"));
+    assert!(!render(&["--rules", "-take_over"]).contains("new host"));
+
+    let wrong = story.replace("everyone is Bob", "everyone is Cy");
+    let errors = errors(&render_page("figure-story", &format!("Text\n\n{}", block("", &wrong)), &[]));
+    assert!(errors.contains("page.md:12: The moment of this table never comes"), "{errors}");
+    assert!(out(&call_with(&["run", "-"], &wrong)).contains("Line 9: The moment of this table never comes"));
+}
+
+#[test]
 fn each_block_runs_and_carries_its_own_plugin() {
     let figure = |file, n| block(&format!("plugin={file}"), &format!("{POKE}expect n b is {n}\n"));
     let page = [figure("1.js", 1), figure("2.js", 2), block("", GOOD), figure("1.js", 1)].concat();

@@ -186,7 +186,7 @@ export const WORDS = {
     values:
       "'table' | 'over-time' | 'relations' | 'inside' | 'messages' | 'picture' | 'space-time' | 'clients' | 'logs'",
     words:
-      'The view to show. `table` includes the picture if the element is tall enough. ' +
+      'The view to show: by default `table`, or `over-time` if your script writes its own tables and `controls` is not `full`. `table` includes the picture if the element is tall enough. ' +
       '`inside` requires a protocol with per-node tables, and `clients` one that serves client requests.',
   },
   columns: {

@@ -2,6 +2,7 @@
  * Feeds the picture of a card in Over time: the cluster, or the tree of a broadcast if the protocol draws one.
  */
 
+import { messagesOf } from '../run/written-tables.js';
 import { renderCluster } from '../view/cluster.js';
 import { connectionsOf } from '../view/picture/ground.js';
 import { layOutRing } from '../view/picture/layout.js';
@@ -17,6 +18,8 @@ const MESSAGES = 40;
 const MESSAGE_NODES_MAX = 3;
 /** With more nodes than this, it has no space for closed connections. */
 const CLOSED_NODES_MAX = 9;
+/** So many nodes of a story stand in a ring, which leaves room for labelled messages. */
+const RING_NODES = { least: 3, most: 6 };
 /** Where to look for connections that have closed, as shares of the time since the previous table. */
 const LOOKBACKS = [0.5, 0.9];
 
@@ -45,7 +48,7 @@ export function cardMessages(lab, { frame, rows, inFlight, mark }) {
  * @param {HTMLElement} host
  * @param {Lab} lab
  * @param {{setup: Lab['setup'], frame: Frame, caption: string, isInteractive: boolean, isCompact: boolean,
- *   arrange?: ReturnType<typeof ringOf> | undefined}} still
+ *   arrange?: ReturnType<typeof ringOf> | undefined, named?: import('../engine/messages.js').Message[]}} still
  * @param {ReturnType<typeof treeAt>} grown - a later state of the tree, so that the nodes stay in place while it grows
  * @param {import('../view/dom.js').Send} send
  * @returns {boolean} whether the picture is a tree
@@ -54,7 +57,7 @@ export function drawCardPicture(host, lab, still, grown, send) {
   const { frame, setup } = still;
   const { frame: at, rows, timeMs } = frame;
   const names = rows.map(({ name }) => name);
-  const messages = cardMessages(lab, frame);
+  const messages = still.named?.length ? [] : cardMessages(lab, frame);
   const links = setup.linkRelation ? lab.grid(setup.linkRelation, { frame: at }) : null;
   const tree = grown && treeAt(lab, at);
   const shape = tree && tree.title !== grown?.title ? tree : grown;
@@ -63,6 +66,26 @@ export function drawCardPicture(host, lab, still, grown, send) {
   const arrange = still.arrange ?? (shape && ((size) => layOutTree(shape.nodes, names, size)));
   renderCluster(host, { ...still, messages, links, lines, arrange, atMs: timeMs, rate: 0 }, send);
   return shape !== undefined && !still.arrange;
+}
+
+/**
+ * The picture of a table that the script writes. It has only the author's messages, and a place for each later node.
+ * @param {HTMLElement} host
+ * @param {Pick<import('./scene.js').Scene, 'lab' | 'shown' | 'model'>} scene
+ * @param {Parameters<typeof drawCardPicture>[2]} still
+ * @param {import('../engine/shapes.js').WrittenTable} written
+ * @param {import('../view/dom.js').Send} send
+ */
+export function drawWrittenPicture(host, { lab, shown, model }, still, written, send) {
+  const { frame, setup } = still;
+  const last = Math.min(shown.written.at(-1)?.frame ?? 0, model.status.frames);
+  const total = lab.frame({ frame: last, isTextOnly: true }).rows.length;
+  /** @type {import('../view/cluster.js').ClusterData['arrange']} */
+  const ring = (size) => layOutRing(total, frame.rows.length, size);
+  const arrange = total >= RING_NODES.least && total <= RING_NODES.most ? ring : undefined;
+  const links = setup.linkRelation ? lab.grid(setup.linkRelation, { frame: frame.frame }) : null;
+  const named = messagesOf(lab, written);
+  renderCluster(host, { ...still, messages: [], named, links, arrange, atMs: frame.timeMs, rate: 0 }, send);
 }
 
 /**

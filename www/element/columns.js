@@ -120,11 +120,21 @@ export function namedColumns({ columns }, text) {
 }
 
 /**
+ * The columns that the author has named: with the `columns` attribute, or else for this table of the script.
+ * @param {Pick<Lab['setup'], 'columns'>} setup
+ * @param {Pick<Scene['shown'], 'named'>} shown
+ * @param {{columns: string[]}} [written]
+ */
+export function namedFor(setup, { named }, written) {
+  return named.length > 0 || !written ? named : namedColumns(setup, written.columns.join()).places;
+}
+
+/**
  * The indexes of the visible columns. The user's choice overrides the `columns` attribute, which overrides the default.
  * @param {Pick<Scene, 'lab' | 'shown'> & {model: Pick<Scene['model'], 'frame'>}} scene
  */
-export function shownColumns(scene) {
-  const { named = [], computed, columnChoice } = scene.shown;
+export function shownColumns(scene, named = scene.shown.named ?? []) {
+  const { computed, columnChoice } = scene.shown;
   const places = scene.lab.setup.columns.map((_, index) => index);
   const own = places.length - computed.length;
   const usual = named.length > 0 ? named : usualColumns(scene, own);

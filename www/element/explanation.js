@@ -32,7 +32,9 @@ export function chooseFailure(scene, violation) {
   if (shown.followed?.branch !== branch || frame > shown.followed.frame || model.isPlaying) shown.followed = null;
   const isOverTime = shown.tab === 'over-time';
   shown.series = isOverTime ? chooseTables(scene) : null;
-  if (shown.home || shown.isStory) return undefined;
+  // An embedded story explains its failure itself.
+  const isWritten = shown.controls !== 'full' && branch === 0 && shown.series?.tables.some(({ written }) => written);
+  if (shown.home || shown.isStory || isWritten) return undefined;
   const failure = shown.series
     ? failureFor(scene, shown.series.tables.findLast((table) => table.frame <= frame)?.frame ?? 0)
     : (shown.followed?.frame ?? violation?.frame ?? mainFailureOf(lab, model.marks));
@@ -63,8 +65,8 @@ export function drawExplanation(scene, at) {
   if (!known || !violation) return;
   const { frame, explanation } = known;
   const isOverTime = shown.tab === 'over-time';
-  // An author's frames keep Over time, so the steps cannot be shown there.
-  const offersSteps = hasSteps(explanation) && stopsOf(shown, model.status).length === 0;
+  // An author's frames or tables keep Over time, so the steps cannot be shown there.
+  const offersSteps = hasSteps(explanation) && stopsOf(shown, model.status).length === 0 && shown.written.length === 0;
   /** @param {Explanation['chain'][number]} event */
   const lineOf = (event) => ({
     event,

@@ -12,6 +12,7 @@ import { withTimeout } from '../engine/engine-error.js';
 import { openWanted } from '../run/open.js';
 import { ownPlugin } from '../run/plugin-code.js';
 import { readStops, recordStops } from '../run/stops.js';
+import { readWritten } from '../run/written-tables.js';
 import { plainTitle } from '../text/about.js';
 import { cellsOf } from '../text/tables.js';
 
@@ -61,7 +62,9 @@ export async function openRun(host, given, show, signal) {
         .pop(),
   );
   if (isFull) await loadDiagrams(opened.lab.setup).catch(({ message }) => opened.notices.push(message));
-  const stops = await recordStops(opened.lab, frames, signal, watcher);
+  const written = frames.length > 0 || wanted.rules ? [] : readWritten(opened);
+  const slides = await beginStory(host, wanted, opened, written, signal);
+  const stops = slides.length > 0 && !isFull ? slides : await recordStops(opened.lab, frames, signal, watcher);
   signal.throwIfAborted();
   // A link names its own view, and a history of client requests opens in theirs.
   const isHistory = opened.lab.setup.protocol.key === 'history';
@@ -73,7 +76,28 @@ export async function openRun(host, given, show, signal) {
   });
   if (stops.length < frames.length && !watcher.isCancelled())
     opened.notices.push(`This run ends before step ${frames[stops.length]}.`);
-  return { ...opened, wanted, stops, chapter };
+  return { ...opened, wanted, stops, written, chapter };
+}
+
+/**
+ * Moves to the script's first table, unless another moment was asked for. A built-in scenario, and any script in the
+ * workbench, also serves as a plain run, so it tells its story only in Over time.
+ * @param {HTMLElement} host
+ * @param {import('../run/open.js').Wanted} wanted
+ * @param {import('../run/open.js').Opened} opened
+ * @param {import('../engine/shapes.js').WrittenTable[]} written
+ * @param {AbortSignal} signal
+ * @returns {Promise<import('../run/stops.js').Stop[]>} one for each table, if the story is told
+ */
+async function beginStory(host, { text, src }, opened, written, signal) {
+  const view = host.getAttribute('view');
+  const isPlain = (text === null && !src) || host.getAttribute('controls') === 'full';
+  if (!written[0] || opened.isPlaced || (isPlain && view !== 'over-time')) return [];
+  if (!view) opened.tab = 'over-time';
+  const frames = written.map(({ frame }) => frame);
+  const stops = await recordStops(opened.lab, frames, signal);
+  opened.lab.seek(written[0].frame);
+  return stops.map((stop, index) => ({ ...stop, table: written[index] }));
 }
 
 /**

@@ -2,8 +2,8 @@
  * Feeds the Over time view: the tables of the shown branch.
  */
 
-import { drawCardPicture, ringOf, treeAt } from './card-picture.js';
-import { noteUsedColumns } from './columns.js';
+import { drawCardPicture, drawWrittenPicture, ringOf, treeAt } from './card-picture.js';
+import { namedFor, noteUsedColumns } from './columns.js';
 import { loadedSteps, withViolations } from './failures.js';
 import { cardEm, isAction, requestedFault, widthsOf } from './home-tables.js';
 import { drawLiveCard } from './live-card.js';
@@ -37,6 +37,7 @@ export function drawOverTime(scene) {
   const { tables, told, canTell, isPending, explanation } = series;
   const current = tables.findLastIndex(({ frame }) => frame <= status.frame);
   const isAuthored = stopsOf(shown, status).length > 0;
+  const isWritten = tables.some(({ written }) => written);
   const isRealTime = lab.realTime?.presentMs(status) !== undefined;
   const isAtLiveCard = isRealTime && model.isLive;
   const table = tables[current];
@@ -62,7 +63,7 @@ export function drawOverTime(scene) {
   const hasPictures = shown.canPicture && !shown.isGuided && shown.rowsMax <= NODES_MAX;
   const ownColumns = [...shown.columnChoice, ...shown.computed, ...shown.named];
   const hasLiveCard = isRealTime || Boolean(home);
-  const look = [hasPictures, showsSteps(scene), shown.controls, Boolean(home), hasLiveCard];
+  const look = [hasPictures, isWritten, showsSteps(scene), shown.controls, Boolean(home), hasLiveCard];
   const edition = [status.branch, explanation?.frame, ...look, ...ownColumns].join();
   const isOpenEnded =
     !showsTrace(lab) &&
@@ -87,7 +88,8 @@ export function drawOverTime(scene) {
       canGoOn: isRealTime ? !isPlaying : isOpenEnded,
       hasPictures,
       keepsPictures: shown.isFree && shown.controls === 'full',
-      hasOwnColumns: ownColumns.length > 0,
+      hasOwnColumns: ownColumns.length > 0 || isWritten,
+      isWritten,
       hasColumnMenu: shown.controls !== 'none' && !shown.isGuided,
       canSelect: !home,
       actions: series.actions ?? null,
@@ -148,15 +150,18 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   const own = (table.columns?.length ? table.columns : caption.columns) ?? [];
   // The tables of a failure share the columns of its explanation.
   const shared = (index < told && explanation?.columns) || [];
+  const { written } = table;
+  const columns = namedFor(setup, shown, written);
   const ranks = cardColumns(setup, frame.rows, {
     declared: [...own.slice(0, table.frame === explanation?.frame ? REQUIRED_COLUMNS : 1), ...shared, ...own],
     required: shared.length > 0 ? REQUIRED_COLUMNS : 1,
-    named: shown.named,
+    named: columns,
     choice: shown.columnChoice,
   });
-  const wishes = shown.home
-    ? { widths: widthsOf(setup, shown.home.tables), columns: [] }
-    : { ranks, columns: shown.named, isNamed: shown.named.length > 0 };
+  const wishes =
+    shown.home && !written
+      ? { widths: widthsOf(setup, shown.home.tables), columns: [] }
+      : { ranks, columns, isNamed: columns.length > 0, isWhole: Boolean(written) };
   // A table that has none before it would mark every cell.
   const isFirst = frame.rows.every(({ statusWas }) => statusWas === 'absent');
   const marked = isFirst ? withViolations(lab, lab.frame({ frame: table.frame, since: table.frame })) : frame;
@@ -164,21 +169,39 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   const drawTable = (nodes) => renderTable(hosts.table, { ...still, ...wishes, frame: marked, nodes }, send);
   const pictured = { ...still, arrange: shown.home ? ringOf(setup, frame) : undefined };
   const grownAt = shown.isFree || shown.home ? table.frame : (explanation?.frame ?? tables.at(-1)?.frame ?? 0);
-  const hasTree = hosts.picture !== null && drawCardPicture(hosts.picture, lab, pictured, treeAt(lab, grownAt), send);
+  if (hosts.picture && written) drawWrittenPicture(hosts.picture, scene, still, written, send);
+  const hasTree =
+    hosts.picture !== null && !written && drawCardPicture(hosts.picture, lab, pictured, treeAt(lab, grownAt), send);
 
   const names = frame.rows.map(({ name }) => name);
-  const { headline = '', text } = table.text === undefined ? caption : table;
+  const { headline = '', text } = written ?? (table.text === undefined ? caption : table);
   renderCaption(hosts.caption, { caption: { ...caption, headline, text: text ?? '' }, names, isTitled: true });
   hosts.caption.querySelector('.label')?.remove();
   if (headline === '') hosts.caption.querySelector('h3')?.remove();
   if (table.instead) addMistake(hosts.caption, table, names);
-  const health = index < told ? null : lab.health?.(table.frame);
+  const health = index < told || written ? null : lab.health?.(table.frame);
   if (health && ((needsHelp(health) && health.sinceFrame > table.since) || caption.highlight?.isDataLost)) {
     const reason = h('div', { class: 'health-reason' });
     renderHealthReason(reason, health, names);
     hosts.caption.append(reason);
   }
-  return { when, frame, hasTree, drawTable, ...headingOf(scene, table, frame, caption) };
+  return {
+    when,
+    frame,
+    hasTree,
+    drawTable,
+    ...headingOf(scene, table, frame, isOffTopic(scene, table, caption) ? { ...caption, highlight: null } : caption),
+  };
+}
+
+/**
+ * Whether a label is about the cluster's health in a story that has shown no fault yet. Its text would not explain it.
+ * @param {Scene} scene @param {Table} table @param {import('../engine/messages.js').Caption} caption
+ */
+function isOffTopic({ shown, model }, { written }, { highlight }) {
+  if (!written || highlight?.kind === 'fault' || highlight?.kind === 'violation') return false;
+  const faults = model.marks.filter(({ kind, frame }) => kind === 'fault' && frame <= written.frame);
+  return !faults.some((fault) => shown.written.some(({ frame }) => frame === fault.frame));
 }
 
 /**

@@ -25,6 +25,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {{branch: number, frame: number} | null} followed - the failure whose chain the user is following backwards
  * @property {import('./table-series.js').Series | null} [series] - the tables of Over time, while it is shown
  * @property {Map<number, import('./table-series.js').Seen>} seenTables - by branch
+ * @property {import('../engine/shapes.js').WrittenTable[]} written - the script's own tables
  * @property {number | undefined} snapFrom - if the run is at this frame, Over time moves it to a table
  * @property {number | undefined} placedFrame - the frame at which Over time was told to open, until it has a table
  * @property {boolean} [isStory] - the page shows it as a story, without tools

@@ -86,6 +86,7 @@ export function createStage(host, root, given, opened, signal) {
   );
   const apply = (/** @type {Partial<Look>} */ look) => configure({ host, lab, shown, layout, playback }, look);
   shown.stops = opened.stops;
+  shown.written = opened.written;
   apply({ speed: options.speed, label: options.label, labPage: options.labPage, columns: options.columns });
   const adoptWorkbench = () => {
     const sheet = loadedWorkbench()?.sheet;

@@ -1,7 +1,7 @@
 /**
- * Chooses the tables of Over time: the author's frames, or else the engine's choice. A failure that is known from the
- * start is told by the steps or the tables of its explanation, and a replay with other rules has tables at the same
- * moments.
+ * Chooses the tables of Over time: the author's tables or frames, or else the engine's choice. A failure that is known
+ * from the start is told by the steps or the tables of its explanation, and a replay with other rules has tables at the
+ * same moments.
  *
  * No table is shown until that is settled. From then on tables are only appended, unless the reader asks for others.
  */
@@ -13,6 +13,7 @@ import { isChanged, mainFailureOf } from '../run/marks.js';
 import { stepOf } from '../run/steps.js';
 import { stopsOf } from '../run/stops.js';
 import { appended, tablesToEnd } from '../run/tables.js';
+import { firstActionOf } from '../run/written-tables.js';
 import { hasSteps, lastFrameOf } from '../text/chain.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
@@ -20,7 +21,7 @@ import { hasSteps, lastFrameOf } from '../text/chain.js';
 /**
  * A table without `text` gets the engine's caption. `label` and `number` name it on the timeline.
  * @typedef {Partial<import('../engine/shapes.js').FailureTable> & {frame: number, since: number, label?: string,
- *   number?: number}} Table
+ *   number?: number, written?: import('../engine/shapes.js').WrittenTable}} Table
  */
 /**
  * @typedef {object} Series
@@ -63,6 +64,8 @@ export function chooseTables(scene) {
   shown.seenTables.set(branch, seen);
   const plain = { branch, tables: seen.usual, isPending: false, told: 0, canTell: false };
   if (isUnrecorded(scene)) return { ...plain, isPending: true };
+  const story = storyOf(scene, seen);
+  if (story) return { ...plain, ...story };
   const stops = stopsOf(shown, model.status).map(({ frame }) => frame);
   if (stops.length > 0) return { ...plain, tables: appended([], stops) };
   extend(scene, seen);
@@ -92,6 +95,28 @@ export function chooseTables(scene) {
   const tables = withAdded(scene, seen, told.length > 0 ? appended(told, frames) : seen.usual, explanation);
   const count = tables.findLastIndex((table) => told.includes(table)) + 1;
   return { ...plain, tables, told: count, canTell: chosen.length > 0, explanation: count > 0 ? explanation : null };
+}
+
+/**
+ * The script's own tables, and the engine's from the reader's first action on. The workbench offers all tables too.
+ * @param {Scene} scene @param {Seen} seen @returns {Partial<Series> | null}
+ */
+function storyOf(scene, seen) {
+  const { lab, shown, model } = scene;
+  if (shown.written.length === 0 || model.status.branch !== 0) return null;
+  const acted = shown.hasActions ? firstActionOf(lab, model.marks) : Infinity;
+  const own = shown.written
+    .filter(({ frame }) => frame < acted && frame <= model.status.frames)
+    .map((written) => ({ frame: written.frame, since: written.since, label: written.headline, written }));
+  if (own.length === 0) return null;
+  const canTell = shown.controls === 'full' && !shown.isStory;
+  seen.isTold ??= true;
+  const wantsAll = canTell && !seen.isTold;
+  if (wantsAll || acted < Infinity) extend(scene, seen);
+  if (wantsAll) return { tables: withAdded(scene, seen, seen.usual, null), canTell };
+  const later = seen.usual.map(({ frame }) => frame).filter((frame) => frame >= acted);
+  const tables = withAdded(scene, seen, appended(own, later), null);
+  return { tables, canTell, told: canTell ? tables.findLastIndex(({ written }) => written) + 1 : 0 };
 }
 
 /** @param {Explanation} explanation @param {number} start */

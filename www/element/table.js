@@ -2,9 +2,10 @@
  * Feeds the state table and the protocol's diagrams of the Now view.
  */
 
-import { noteUsedColumns, shownColumns } from './columns.js';
+import { namedFor, noteUsedColumns, shownColumns } from './columns.js';
 import { loadedDiagrams, loadedExplanation, loadedPanes } from './load-parts.js';
 import { clockOf, isInteractive, placeOf, showsTrace, sinceOf } from './scene.js';
+import { stopsOf } from '../run/stops.js';
 import { count } from '../text/format.js';
 import { renderState } from '../view/state.js';
 
@@ -22,13 +23,14 @@ export function drawTable(scene) {
   noteUsedColumns(scene);
   const changes = `${frame.changed === 0 ? 'nothing changed' : count(frame.changed, 'change')} ${sinceOf(scene)}`;
   const samples = samplesOf(scene);
+  const named = namedFor(lab.setup, shown, stopsOf(shown, frame).findLast((stop) => stop.frame <= frame.frame)?.table);
   const data = {
     setup: lab.setup,
     frame: loadedPanes()?.withViolations(lab, frame) ?? frame,
-    columns: shownColumns(scene),
+    columns: shownColumns(scene, named),
     explained: loadedExplanation()?.explainedColumns(scene) ?? [],
     preferred: shown.preferred ?? [],
-    isNamed: shown.named.length > 0,
+    isNamed: named.length > 0,
     choice: shown.columnChoice,
     caption: `${placeOf(scene)} · ${clockOf(lab)(nowMs)} · ${changes}`.trim(),
     samples: () => samples,

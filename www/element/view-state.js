@@ -79,6 +79,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     found: null,
     calls: null,
     stops: [],
+    written: [],
     pauseOn: '',
     pauses: new Set(),
     isWatching: false,

@@ -78,9 +78,23 @@ export function withoutLines(script, keywords) {
   return script.replace(/[^\n]+\n?/g, (line) => (keywords.includes(keywordOf(line)) ? '' : line));
 }
 
+/** The keywords of a script's own tables. */
+export const TABLE_KEYWORDS = ['table', 'when', 'columns', 'show', 'text'];
+
+/** A script's tables describe one run, so a script that plays differently has to drop them. @param {string} script */
+export function withoutTables(script) {
+  const rest = withoutLines(script, TABLE_KEYWORDS);
+  return rest === script ? script : `${rest.trimEnd()}\n`;
+}
+
+/** The headlines and texts of a script's tables. @param {string} script */
+export const tableTextOf = (script) =>
+  [...script.matchAll(/^(?:table|text) +(.*)/gm)].map(([, text]) => text).join(' ');
+
 /** @param {string} script @param {string} word - the transport, or empty for the default */
 export function withTransport(script, word) {
-  return word === '' ? withoutLines(script, ['transport']) : withLine(script, 'transport', word);
+  const kept = (whatRuns(script).transport ?? 'direct') === (word || 'direct') ? script : withoutTables(script);
+  return word === '' ? withoutLines(kept, ['transport']) : withLine(kept, 'transport', word);
 }
 
 /** Replaces a script's leading comment. @param {string} script @param {string} text */
@@ -89,7 +103,7 @@ export const withComment = (script, text) => script.replace(/^(#.*\n)*/, () => `
 /** @param {string} script @param {string[]} ids */
 export function withRulesOff(script, ids) {
   const kept = wordsOf(argumentOf(script, 'rules') ?? 'default').filter((word) => !ids.some((id) => word === `+${id}`));
-  return withLine(script, 'rules', [...kept, ...ids.map((id) => `-${id}`)].join(' '));
+  return withLine(withoutTables(script), 'rules', [...kept, ...ids.map((id) => `-${id}`)].join(' '));
 }
 
 /** @param {string} script */

@@ -313,6 +313,7 @@ function queries(core) {
     caption: ({ since, frame = core.neighbour(0, 'all') } = {}) =>
       captionOf(core, since ?? Math.max(0, frame - 1), frame),
     tables: () => tablesOf(core),
+    writtenTables: () => guarded(() => core.writtenTables?.() ?? []),
     health: (frame) => core.health?.(frame) ?? null,
     grid: (relation, by = {}) => guarded(() => core.grid(relation, by.frame, by.since)),
     sheet: (sheet, by = {}) => guarded(() => core.sheet(sheet, by.node, by.frame, by.since)),

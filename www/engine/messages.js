@@ -87,6 +87,7 @@
  *   or another one of the branch; `since` defaults to the previous frame; `isTextOnly` omits drawings and `isTimeout`
  * @property {(options?: {since?: number, frame?: number}) => Caption} caption - describes what happened after
  *   `since`, up to `frame`; the defaults are those of `frame()`
+ * @property {() => import('./shapes.js').WrittenTable[]} [writtenTables] - the script's own; throws if one never comes
  * @property {(frame: number) => Health | null} [health] - how the cluster is; null if its protocol does not say
  * @property {() => number[]} tables - the frames of the branch that Over time shows as tables; only ever appended to
  * @property {() => number | undefined} mainFailure - the frame of the failure that the branch is about

@@ -2,7 +2,7 @@
  * Scripts as data. The core parses them; these functions look up and select the lines that it returns.
  */
 
-import { OLD_CORE_PARSER } from './fallbacks.js';
+import { OLD_CORE_PARSER, TABLE_KEYWORDS } from './fallbacks.js';
 
 /** @typedef {import('./shapes.js').ParsedScript} ParsedScript */
 /** @typedef {import('./messages.js').Parser} Parser */
@@ -33,8 +33,11 @@ export function parserOf(glue) {
 /** The first line with a keyword. @param {ParsedScript} script @param {string} keyword */
 export const lineOf = ({ lines }, keyword) => lines.find((line) => line.keyword === keyword);
 
-/** @param {ParsedScript} script @param {string[]} keywords */
-export const linesWithout = ({ lines }, keywords) => lines.filter(({ keyword }) => !keywords.includes(keyword));
+/** @param {ParsedScript} script @param {string[]} keywords - `table` stands for all lines of a table */
+export function linesWithout({ lines }, keywords) {
+  const omitted = keywords.includes('table') ? [...keywords, ...TABLE_KEYWORDS] : keywords;
+  return lines.filter(({ keyword }) => !omitted.includes(keyword));
+}
 
 /** The actions of the `at` and `every` lines. @param {ParsedScript} script */
 export const actionsIn = ({ lines }) => lines.flatMap(({ action }) => action ?? []);

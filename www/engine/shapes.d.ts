@@ -1158,6 +1158,36 @@ export type Highlight = {
 };
 
 /**
+ * A table of a script, at its place in the script's own run.
+ */
+export type WrittenTable = {
+  /**
+   * The frame that it shows.
+   */
+  frame: number;
+  /**
+   * The frame of the table before it, or 0.
+   */
+  since: number;
+  /**
+   * The author's headline.
+   */
+  headline: string;
+  /**
+   * The author's text. It may be empty.
+   */
+  text: string;
+  /**
+   * The ids of its columns; empty for the usual ones.
+   */
+  columns: Array<string>;
+  /**
+   * The ids of the messages in its picture.
+   */
+  messages: Array<number>;
+};
+
+/**
  * Whether the cluster can serve requests at a frame, and why.
  */
 export type Health = {

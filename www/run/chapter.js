@@ -2,7 +2,7 @@
  * A chapter of a tour, independent of the DOM: builds its script and runs its actions.
  */
 
-import { isDeclaredBroken, withFix, withLine, withoutLines } from '../engine/fallbacks.js';
+import { isDeclaredBroken, withFix, withLine, withoutLines, withoutTables } from '../engine/fallbacks.js';
 import { holdsNow, stopTimeMs, toMoment, seekUntil } from './moment.js';
 import { replayWith } from './replay.js';
 import { turnOf } from './tour.js';
@@ -22,7 +22,7 @@ const CONDITION_TIMEOUT_MS = 60_000;
  * @param {string} [title] - replaces the scenario's title, which would give away how the run ends
  */
 export function scriptOf(text, { rules, fix }, title) {
-  const titled = title ? withLine(text, 'title', title) : text;
+  const titled = withoutTables(title ? withLine(text, 'title', title) : text);
   if (rules === '' && isDeclaredBroken(text)) return fix ? withFix(titled, fix) : titled;
   const script = withoutLines(titled, ['expect', 'verdict']);
   return rules === '' ? script : withLine(script, 'rules', rules);

@@ -19,7 +19,7 @@ export function freePlayFrom(lab, { tab, unit }) {
   const { frame } = lab.status();
   const script = lab.parseScript(branchScript(lab));
   const title = lab.setup.title + SUFFIX;
-  const header = linesWithout(script, ['title', 'at', 'run', 'expect', 'verdict']);
+  const header = linesWithout(script, ['title', 'at', 'run', 'expect', 'verdict', 'table']);
   return {
     ...lab.lastSeen(),
     title,

@@ -40,7 +40,7 @@ export function missionScript({ title, script, goal, show }, isShown = false) {
  * @returns {Omit<Mission, 'title' | 'text' | 'hints' | 'because'>}
  */
 export function missionOf({ property, lines, script }, ending, { parseScript, parseAction }) {
-  const kept = linesWithout(parseScript(script), ['title', 'expect', 'verdict']);
+  const kept = linesWithout(parseScript(script), ['title', 'expect', 'verdict', 'table']);
   /** @type {typeof kept} */
   const show = [];
   /** @type {Mission['allowed']} */

@@ -2,7 +2,7 @@
  * Opens the run that an element's attributes, a link or a saved run describe, and seeks to the requested frame.
  */
 
-import { lacksRuleSet } from '../engine/fallbacks.js';
+import { lacksRuleSet, withoutTables } from '../engine/fallbacks.js';
 import { runTo, withJournal } from './journal.js';
 import { toMoment } from './moment.js';
 import { loadScenario } from '../engine/catalogue.js';
@@ -178,8 +178,10 @@ async function reopen(engine, wanted, { script, settings, seed, plugin: stored }
 async function openPlain(engine, wanted, signal) {
   /** @type {string[]} */
   const notices = [];
-  const script = await wantedScript(engine, wanted, signal, notices);
+  const text = await wantedScript(engine, wanted, signal, notices);
   const isFromCatalogue = wanted.text === null && !wanted.src && wanted.scenario;
+  // A custom core may play a built-in scenario differently, or be older than its tables.
+  const script = isFromCatalogue && wanted.core ? withoutTables(text) : text;
   const seed = wanted.seed ?? (isFromCatalogue ? CATALOGUE_SEED : null);
   const over = wanted.transport ? { transport: wanted.transport } : {};
   const options = engineOptions({ ...wanted, seed, engine: wanted.isRealTime ? 'in-page' : wanted.engine }, signal);
@@ -192,7 +194,7 @@ async function openPlain(engine, wanted, signal) {
     const opened = { lab, notices, unit: null, tab: '', isPlaced: false, isLinked: false, isFree, traces: null };
     if (!wanted.isRealTime) return { ...opened, isPlaced: await place(lab, wanted, signal) };
     const { openRealTime } = await withTimeout(import('./real-time.js'), 'The lab could not be loaded.');
-    return { ...opened, isFree: true, ...(await openRealTime(lab, (text) => engine.openLab(text, options), signal)) };
+    return { ...opened, isFree: true, ...(await openRealTime(lab, (own) => engine.openLab(own, options), signal)) };
   } catch (error) {
     lab.dispose();
     throw error;

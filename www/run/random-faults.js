@@ -197,7 +197,7 @@ export async function findSeed(open, { record, start }, profile, signal, onProgr
  * @returns {FaultPlan}
  */
 export function extractFaults(lab, { from, failure }) {
-  const lines = linesWithout(lab.parseScript(lab.script()), ['', 'expect', 'verdict', 'title', 'run']);
+  const lines = linesWithout(lab.parseScript(lab.script()), ['', 'expect', 'verdict', 'title', 'run', 'table']);
   const chaosAt = lines.findLastIndex(({ action }) => action?.verb === 'chaos');
   const kept = lines.filter(({ frame }, at) => at < chaosAt || (at > chaosAt && frame === null));
   const head = kept.map(({ text }) => text);

@@ -4,7 +4,7 @@
 
 import { runTo } from './journal.js';
 
-/** @typedef {import('../engine/messages.js').Hit} Stop */
+/** @typedef {import('../engine/messages.js').Hit & {table?: import('../engine/shapes.js').WrittenTable}} Stop */
 
 const STOPS_MAX = 100;
 

@@ -130,6 +130,11 @@ function takeFrames(
   };
   if (chosen?.branch === run.status.branch && chosen.frame === shown) return compared(Math.min(chosen.since, shown));
   const stop = stopsOf({ stops }, run.status).findIndex(({ frame }) => frame === shown);
+  const table = stops[stop]?.table;
+  if (table) {
+    const frames = compared(table.since);
+    return { ...frames, caption: { ...frames.caption, headline: table.headline, text: table.text } };
+  }
   if (stop > 0) return compared(stops[stop - 1]?.frame ?? 0);
   if (isSkimmed) {
     const frame = lab.frame({ since: shown });

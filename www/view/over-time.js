@@ -36,6 +36,7 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
  * @property {boolean} hasPictures
  * @property {boolean} keepsPictures - the page grows rather than lose them
  * @property {boolean} hasOwnColumns - the reader or the author has chosen columns, and the cards widen for them
+ * @property {boolean} isWritten - an author has written the tables, whose texts rely on their pictures
  * @property {boolean} hasColumnMenu
  * @property {boolean} canSelect - a table can be selected; otherwise Back and Forward only scroll
  * @property {((host: HTMLElement) => void) | null} drawLiveCard
@@ -68,8 +69,10 @@ const REDRAWS_MAX = 8;
 const SCROLLBAR_PX = 20;
 /** Between two cards, as in over-time.css. */
 const SPACE_PX = 14;
-/** The least width of a card, in em: usually, and where that keeps the tables of a failure in view together. */
-const CARD_EM = { usual: 20.5, told: 19.5 };
+/** The least width of a card, in em: usually, and where that keeps a failure's tables or a whole story in view. */
+const CARD_EM = { usual: 20.5, told: 19.5, story: 13 };
+/** A story of so few tables has narrow cards if all of them then fit. */
+const SHORT_STORY = 3;
 /** On a wide screen, the cards grow rather than have more tables than this beside the live one. */
 const BESIDE_MAX = 4;
 
@@ -273,6 +276,9 @@ function sizeCards(strip, em) {
   const live = em * (data.leastEm?.live ?? CARD_EM.usual) + SPACE_PX;
   const fitting = Math.max(1, Math.floor(room / least));
   let across = data.told > 1 ? Math.min(data.told, fitting) : fitting;
+  const { length } = data.tables;
+  if (data.isWritten && length <= SHORT_STORY && length * (em * CARD_EM.story + SPACE_PX) <= room)
+    across = Math.max(across, length);
   strip.beside = data.drawLiveCard ? Math.max(0, Math.min(BESIDE_MAX, Math.floor((room - live) / least))) : 0;
   if (data.drawLiveCard) across = strip.beside > 0 ? strip.beside + live / least : 1;
   host.classList.toggle('is-pinned', strip.beside > 0);
@@ -487,8 +493,8 @@ function saveHeight(strip, rowHeight) {
     host.classList.add('is-terse');
     if (overflow() <= 0) return;
     // The table cannot stand in for a tree.
-    const { nodes, told, keepsPictures } = strip.data;
-    if (!hasTree && !keepsPictures && (nodes > PICTURED_NODES || told > 0 || isEmbedded(strip)))
+    const { nodes, told, keepsPictures, isWritten } = strip.data;
+    if (!hasTree && !keepsPictures && !isWritten && (nodes > PICTURED_NODES || told > 0 || isEmbedded(strip)))
       track.classList.add('is-short');
   }
   if (overflow() > 0) setTall(strip, true);

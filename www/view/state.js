@@ -378,7 +378,7 @@ function drawCell(td, row, slot, hue, state) {
     drawCell(td, row, slot, hue, state);
   };
   const isFixed = state.data.widths !== undefined;
-  const fold = { isUnfolded, onUnfold: isCompact ? null : onUnfold };
+  const fold = { isUnfolded: isUnfolded || Boolean(state.data.isWhole), onUnfold: isCompact ? null : onUnfold };
   if (!sequence && !isLost)
     box.append(...cellContent(kind, cell, { row, isRoomy, isFixed, labels: state.labels, hue, fold }));
   const remarks = [cell.isFailed && 'violation', isDifferent && 'differs', isLost && 'lost'].filter(Boolean);

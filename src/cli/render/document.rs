@@ -14,19 +14,25 @@ use super::{FigureOptions, View};
 /// It contains no blank line, so it can be embedded in Markdown. `plugin` is a URL, or empty.
 pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
     let mut out = String::new();
-    let view = options.view();
+    let view = figure.view(options);
     // At a failure, the element finds the same tables by itself.
     let named = &figure.moments[if figure.tells_failure { figure.moments.len() - 1 } else { 0 }..];
     let first = named.first().map_or(0, |capture| capture.frame.frame);
     let seed = escape_html(&figure.setup.seed);
     let title = escape_html(&figure.setup.title);
-    let start = if options.is_real_time { "real-time".to_owned() } else { format!("frame=\"{first}\"") };
-    let mut attributes = format!("{start} seed=\"{seed}\" label=\"{title}\"");
+    // It finds those of the script too, unless it is given a frame.
+    let is_written = !figure.written.is_empty();
+    let start = match (options.is_real_time, is_written) {
+        (true, _) => "real-time ".to_owned(),
+        (false, true) => String::new(),
+        (false, false) => format!("frame=\"{first}\" "),
+    };
+    let view_word = if is_written && view == View::Table { "table" } else { view.word() };
+    let mut attributes = format!("{start}seed=\"{seed}\" label=\"{title}\"");
     let frames: Vec<String> = named.iter().map(|capture| capture.frame.frame.to_string()).collect();
-    let frames = if frames.len() > 1 { frames.join(",") } else { String::new() };
+    let frames = if frames.len() > 1 && !is_written { frames.join(",") } else { String::new() };
     let controls = options.controls.as_deref().unwrap_or_default();
-    for (name, value) in
-        [("frames", frames.as_str()), ("view", view.word()), ("controls", controls), ("plugin", plugin)]
+    for (name, value) in [("frames", frames.as_str()), ("view", view_word), ("controls", controls), ("plugin", plugin)]
     {
         if !value.is_empty() {
             let _ = write!(attributes, " {name}=\"{}\"", escape_html(value));
@@ -86,12 +92,16 @@ pub fn markdown(figure: &Figure) -> String {
 /// One SVG file. Tables, and several moments of any view, are stacked with their sentences. The chain of each failure
 /// follows them.
 pub fn svg(figure: &Figure, view: View) -> String {
-    let mut drawing = match (figure.moments.as_slice(), view) {
-        ([capture], View::Picture | View::SpaceTime) => draw(figure, capture, view),
-        (all, _) => Drawing::stack(all.iter().map(|capture| {
-            (draw(figure, capture, view), capture.caption.headline.as_str(), figure.place(&capture.frame))
-        })),
-    };
+    let is_written = !figure.written.is_empty();
+    let caption_of = |it: &Capture| if is_written { it.caption.paragraph() } else { it.caption.headline.clone() };
+    let captions: Vec<String> = figure.moments.iter().map(caption_of).collect();
+    let mut drawing =
+        match (figure.moments.as_slice(), view) {
+            ([capture], View::Picture | View::SpaceTime) if !is_written => draw(figure, capture, view),
+            (all, _) => Drawing::stack(all.iter().zip(&captions).map(|(capture, caption)| {
+                (draw(figure, capture, view), caption.as_str(), figure.place(&capture.frame))
+            })),
+        };
     let mut label = label(figure, &figure.moments);
     for capture in &figure.moments {
         let Some(explanation) = &capture.explanation else { continue };

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_api::view::{Appearance, Card, ColumnInfo, EnvelopeInfo, Frame, RowDrawings, Setup, StoryLine};
-use consensus_lab_engine::lab::{Caption, Explanation, Lab, Limits, Moment, Progress, Unit};
+use consensus_lab_engine::lab::{Caption, Explanation, Lab, Limits, Moment, Progress, Unit, WrittenTable};
 use consensus_lab_engine::scenario::{Diagnostic, Measured, Scenario, measure_fully};
 use serde::Serialize;
 
 use super::super::explanation::{frame_label, start_frame, with_step};
 use super::super::report::to_json;
-use super::{Context, FigureOptions};
+use super::{Context, FigureOptions, View};
 
 /// The version of the JSON format. Adding a field keeps it; changing or removing one increments it.
 const JSON_VERSION: u32 = 1;
@@ -54,6 +54,8 @@ pub struct Figure {
     pub moments: Vec<Capture>,
     /// Whether the explanation of the last moment has chosen the moments.
     pub tells_failure: bool,
+    /// The script's own tables, if they are the moments.
+    pub written: Vec<WrittenTable>,
     /// The frame after which steps are counted.
     start_frame: usize,
 }
@@ -100,6 +102,15 @@ impl Capture {
             captures.push(Self { explanation, ..Self::at(lab, since, frame)? });
         }
         Ok(captures)
+    }
+
+    fn of_written(lab: &mut dyn Lab, table: &WrittenTable) -> Result<Self, Diagnostic> {
+        // A table that has none before it would mark every cell.
+        let since = if table.since == 0 { table.frame } else { table.since };
+        let mut capture = Self::at(lab, since, table.frame)?;
+        capture.caption.headline.clone_from(&table.headline);
+        capture.caption.text.clone_from(&table.text);
+        Ok(capture)
     }
 
     /// The tables of the latest failure up to `frame`, or else of the main one.
@@ -152,10 +163,17 @@ impl Figure {
         let mut lab = cx.open(text, Some(&seed.to_string()))?;
         let limits = Limits { until_ms: scenario.end_ms(), events_max: FRAMES_MAX };
         while lab.run(limits)? == Progress::Behind {}
-        let frames = options.moments.iter().map(|moment| frame_of(&mut *lab, moment, scenario.end_ms()));
+        let frames = options.moments().iter().map(|moment| frame_of(&mut *lab, moment, scenario.end_ms()));
         let frames = frames.collect::<Result<BTreeSet<usize>, _>>()?;
-        let tells_failure = options.tells_failure();
+        let mut written = lab.written_tables()?;
+        if options.moments.is_some() || options.is_real_time {
+            written.clear();
+        }
+        let tells_failure = written.is_empty() && options.tells_failure();
         let mut moments = match frames.first() {
+            _ if !written.is_empty() => {
+                written.iter().map(|table| Capture::of_written(&mut *lab, table)).collect::<Result<_, _>>()?
+            }
             Some(frame) if tells_failure => Capture::of_failure(&mut *lab, *frame)?,
             _ => Capture::of_frames(&mut *lab, frames)?,
         };
@@ -178,8 +196,14 @@ impl Figure {
             claim,
             moments,
             tells_failure,
+            written,
             start_frame,
         })
+    }
+
+    /// How its moments are drawn.
+    pub fn view(&self, options: &FigureOptions) -> View {
+        if options.view.is_none() && !self.written.is_empty() { View::OverTime } else { options.view() }
     }
 
     /// The explanation that has chosen the moments, if one has. It chooses the columns too.
@@ -192,6 +216,9 @@ impl Figure {
     /// about them, or they show a violation. `www/element/columns.js` makes a similar choice for the element.
     pub fn columns(&self, frame: &Frame) -> Vec<usize> {
         let columns = &self.setup.columns;
+        if let Some(table) = self.written.iter().find(|it| it.frame == frame.frame && !it.columns.is_empty()) {
+            return table.columns.iter().filter_map(|id| columns.iter().position(|column| column.id == *id)).collect();
+        }
         let capture = self.moments.iter().find(|capture| capture.frame.frame == frame.frame);
         let of_headline = capture.and_then(|capture| capture.caption.columns.first().copied());
         if let Some(explanation) = self.told().filter(|it| !it.columns.is_empty()) {

@@ -64,14 +64,14 @@ const CONTROLS: [&str; 3] = ["mini", "full", "none"];
 // The options of a figure, given on the command line or after the fence of a block.
 #[derive(Clone, Debug, clap::Args)]
 struct FigureOptions {
-    /// A frame (37), a time (4s), opening, first-failure or end; of several (3,7,9) each is compared with the previous
+    /// A frame (37), a time (4s), opening, first-failure or end; of several (3,7,9) each is compared with the previous [default: the script's tables, or opening]
     // The full path makes clap parse the list as one value.
-    #[arg(long = "at", visible_alias = "frames", default_value = "opening", value_parser = moments)]
-    moments: std::vec::Vec<Moment>,
+    #[arg(long = "at", visible_alias = "frames", value_parser = moments)]
+    moments: Option<std::vec::Vec<Moment>>,
     /// The output format; html is the page's element with the figure inside
     #[arg(long = "as", value_name = "FORMAT", default_value = "html")]
     form: Format,
-    /// What to draw; over-time is the set-up, the mistake and the failure; markdown has tables only [default: picture in svg, otherwise table]
+    /// What to draw; over-time is the script's tables, or the set-up, the mistake and the failure; markdown has tables only [default: picture in svg, otherwise table]
     #[arg(long)]
     view: Option<View>,
     /// Switch rules after the script's own, as in "+a -b"; the verdict is ignored and all expectations must hold
@@ -112,7 +112,7 @@ fn rules(list: &str) -> Result<String, String> {
 impl Default for FigureOptions {
     fn default() -> Self {
         Self {
-            moments: vec![Moment::Opening],
+            moments: None,
             form: Format::Html,
             view: None,
             rules: None,
@@ -126,20 +126,24 @@ impl Default for FigureOptions {
 }
 
 impl FigureOptions {
+    fn moments(&self) -> &[Moment] {
+        self.moments.as_deref().unwrap_or(&[Moment::Opening])
+    }
+
     fn view(&self) -> View {
         self.view.unwrap_or(if self.form == Format::Svg { View::Picture } else { View::Table })
     }
 
     /// Whether the explanation of a failure chooses the tables. Several moments are the author's own choice.
     fn tells_failure(&self) -> bool {
-        self.view() == View::OverTime && self.moments.len() == 1 && !self.is_real_time
+        self.view() == View::OverTime && self.moments().len() == 1 && !self.is_real_time
     }
 
     /// Sets an option that is written after the fence of a block.
     fn set(&mut self, name: &str, value: &str) -> Result<(), String> {
         let invalid = |why: &str| format!("Invalid value “{value}” for “{name}”: {why}.");
         match name {
-            "at" | "frames" => self.moments = moments(value)?,
+            "at" | "frames" => self.moments = Some(moments(value)?),
             "as" => {
                 self.form =
                     Format::from_str(value, false).map_err(|_| invalid("expected html, markdown, svg or json"))?;
@@ -181,7 +185,7 @@ fn draw(
         let words = format!("Markdown has tables only: the view “{}” needs svg or html.", options.view().word());
         return Err(Diagnostic::plain(words).into());
     }
-    if options.is_real_time && (options.form != Format::Html || options.moments.len() > 1) {
+    if options.is_real_time && (options.form != Format::Html || options.moments().len() > 1) {
         let words = "A real-time figure needs html and at most one moment: its steps differ from run to run.";
         return Err(Diagnostic::plain(words).into());
     }
@@ -202,7 +206,7 @@ fn draw(
             Ok(document::html(&figure, options, &plugin.unwrap_or_default()))
         }
         Format::Markdown => Ok(document::markdown(&figure)),
-        Format::Svg => Ok(document::svg(&figure, options.view())),
+        Format::Svg => Ok(document::svg(&figure, figure.view(options))),
         Format::Json => Ok(format!("{}\n", figure.json())),
     }
 }

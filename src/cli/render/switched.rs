@@ -1,9 +1,10 @@
 //! Rewrites a script for `render --rules`, so that the script embedded in the figure replays with the same rules.
 //!
-//! As with `run --rules`, the script's verdict is then ignored and all its expectations must hold.
+//! As with `run --rules`, the script's verdict is then ignored and all its expectations must hold. Its tables
+//! describe another run, and are left out.
 
 use consensus_lab_api::erased::Erased;
-use consensus_lab_engine::scenario::{Diagnostic, play, without_impossible_actions};
+use consensus_lab_engine::scenario::{Diagnostic, is_table_line, play, without_impossible_actions};
 
 use super::Context;
 
@@ -36,6 +37,7 @@ pub fn script(cx: &Context, text: &str, rules: &str, seed: u64) -> Result<String
                 let (head, claim) = line.split_once("broken").unwrap_or_default();
                 format!("{head}{}", claim.trim_start())
             }
+            (Some(keyword), _) if is_table_line(keyword) => String::new(),
             (Some("verdict"), _) => "verdict    holds".to_owned(),
             _ => line.to_owned(),
         };

@@ -34,6 +34,7 @@ mod trace_lab;
 mod trace_search;
 pub mod transcript;
 pub mod words;
+mod written;
 
 use std::task::Poll;
 
@@ -70,6 +71,8 @@ pub use moment::{BareNumber, Moment};
 pub use query::{HITS_MAX, Hit};
 pub use remote_calls::WorkerCommand;
 pub use session::{Limits, Progress};
+#[doc(hidden)]
+pub use written::{WrittenTable, written_tables};
 
 #[doc(hidden)]
 #[cfg(any(test, not(clippy)))]
@@ -172,6 +175,12 @@ pub trait Lab {
     /// are only appended.
     fn tables(&self) -> Vec<usize> {
         tables::of_marks(&self.marks(0))
+    }
+
+    /// The tables that the script writes for its own run. Each call plays that run.
+    #[doc(hidden)]
+    fn written_tables(&self) -> Result<Vec<WrittenTable>, Diagnostic> {
+        Ok(Vec::new())
     }
 
     /// How the cluster is at a frame of the current branch, if its protocol says so.
@@ -474,6 +483,8 @@ pub fn open_script(
     let given = given.map(|seed| seed.parse::<u64>().map_err(|_| bad_seed(seed))).transpose()?;
     let (seed, seed_was_drawn) = match scenario.seed.or(given) {
         Some(seed) => (seed, false),
+        // The author's text is about one run: that of the command line's default seed.
+        None if !scenario.tables.is_empty() => (1, false),
         None => (draw_seed()?, true),
     };
     simulated::Open { scenario, text, seed, seed_was_drawn, is_remote }.open()

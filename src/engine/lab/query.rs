@@ -70,7 +70,7 @@ impl Query {
 }
 
 /// Normalizes a term if it is a condition, that is, a claim about a column, a property, an answer or a count.
-fn condition(info: &ProtocolInfo, text: &str) -> Option<String> {
+pub(super) fn condition(info: &ProtocolInfo, text: &str) -> Option<String> {
     let spaced = spaced(text);
     let mut words: Vec<&str> = spaced.split_whitespace().collect();
     let first = usize::from(words.first() == Some(&"not"));
@@ -89,7 +89,7 @@ fn condition(info: &ProtocolInfo, text: &str) -> Option<String> {
 }
 
 /// The searchable text of a frame, in lowercase.
-fn searchable<P: Presentation>(here: &Cursor<P>, cells: &mut SortedMap<NodeId, Vec<String>>) -> String {
+pub(super) fn searchable<P: Presentation>(here: &Cursor<P>, cells: &mut SortedMap<NodeId, Vec<String>>) -> String {
     let (Some(step), world) = (here.step(), here.world()) else { return String::new() };
     let (mut searchable, reasons) = explain(step, world);
     searchable.reserve(TEXT_CAPACITY);

@@ -85,6 +85,7 @@ fn written() -> String {
         MarkLabel,
         Caption,
         super::Highlight,
+        super::WrittenTable,
         super::Health,
         crate::view::HealthStatus,
         super::Remedy,

@@ -11,6 +11,7 @@ use super::listing::{compare, fill_sheet};
 use super::session::{Limits, Progress, Session};
 use super::stored::BareTable;
 use super::words::{explain, mark_word};
+use super::written::{WrittenTable, written_tables};
 use super::{Caption, Explainer, Found, Health, Job, Lab, MarkLabel, Unit, VERSION, WorkerCommand};
 use super::{caption, frame, messages, node_id};
 use crate::erased::Erased;
@@ -428,6 +429,10 @@ impl Lab for SimulatedLab {
             }
         }
         frames
+    }
+
+    fn written_tables(&self) -> Result<Vec<WrittenTable>, Diagnostic> {
+        written_tables(&self.session.scenario, self.seed)
     }
 
     fn health(&self, frame: usize) -> Option<Health> {

@@ -11,6 +11,7 @@ use super::lint::lint;
 use super::parsed_action::{Known, VERBS};
 use super::plan::Scenario;
 use super::switches::{is_on, read_switches};
+use super::tables::TABLE_LINES;
 use super::vocabulary::Vocabulary;
 use crate::collections::sort_by_key;
 use crate::module::Transport;
@@ -43,7 +44,7 @@ pub fn complete_with(registry: &Registry, text: &str, line: u32, column: u32) ->
     let mut offers: Vec<Completion> = Vec::new();
     if place.before.trim().is_empty() {
         let is_there = |head: &str| draft.lines().any(|line| line.words[0].text == head);
-        let heads = HEADS.iter().filter(|(head, _)| !is_there(head)).chain(&OTHERS);
+        let heads = HEADS.iter().filter(|(head, _)| !is_there(head)).chain(&OTHERS).chain(&TABLE_LINES);
         heads.for_each(|(head, help)| offer(&mut offers, head, help, head));
     } else {
         let scenario = draft.read(registry, None, &|module| fetch_any(registry, module), &mut ignored);

@@ -224,7 +224,7 @@ impl Known<'_> {
     }
 
     /// Reads one end of a link; `any` is `None`.
-    fn end(self, words: &mut Reader<'_, '_>) -> Result<Option<String>, Diagnostic> {
+    pub(super) fn end(self, words: &mut Reader<'_, '_>) -> Result<Option<String>, Diagnostic> {
         if words.take("any") {
             return Ok(None);
         }

@@ -7,6 +7,7 @@ use super::module_choice::{absent, select_module};
 use super::parsed_action::{Known, ParsedAction, is_verb, nearest_verb, network_setting, settings, time_ms};
 use super::plan::{At, Fix, PlannedAction, Scenario, Verdict};
 use super::switches::{is_on, read_switches};
+use super::tables::{self, TABLE_LINES, is_table_line};
 use super::vocabulary::Vocabulary;
 use super::{LINES_MAX, TEXT_BYTES_MAX, recording};
 use crate::collections::{SortedMap, SortedSet, sort_by_key};
@@ -75,6 +76,7 @@ pub(super) struct Draft<'a> {
     heads: SortedMap<&'static str, Line<'a>>,
     plan: Vec<Line<'a>>,
     expects: Vec<Line<'a>>,
+    tables: Vec<Line<'a>>,
     sentences: Vec<(u32, String)>,
     /// The lines of the recording with their numbers. They have a size limit of their own.
     recorded: Vec<(u32, &'a str)>,
@@ -97,7 +99,8 @@ impl<'a> Draft<'a> {
             return None;
         }
         let (heads, plan, expects, sentences) = (SortedMap::new(), Vec::new(), Vec::new(), Vec::new());
-        let mut draft = Self { heads, plan, expects, sentences, recorded: Vec::new(), last_line: 1 };
+        let mut draft =
+            Self { heads, plan, expects, tables: Vec::new(), sentences, recorded: Vec::new(), last_line: 1 };
         for (number, text) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
             if is_recorded(&text) {
                 draft.recorded.push((number, text));
@@ -108,7 +111,11 @@ impl<'a> Draft<'a> {
                 return None;
             }
             draft.last_line = number;
-            if let Some(line) = Line::cut(Some(number), text) {
+            if let Some(mut line) = Line::cut(Some(number), text) {
+                // In an author's text, “#” starts no comment.
+                if matches!(line.words[0].text, "table" | "text") {
+                    line.text = text.trim();
+                }
                 draft.add(line, errors);
             }
         }
@@ -121,7 +128,7 @@ impl<'a> Draft<'a> {
     /// A misspelled keyword is reported and then treated as the closest valid one, to avoid cascading errors.
     fn add(&mut self, mut line: Line<'a>, errors: &mut Errors) {
         let first = line.words[0];
-        let head_called = |word: &str| HEADS.iter().chain(&OTHERS).map(|(head, _)| *head).find(|head| *head == word);
+        let head_called = |word: &str| keywords().find(|head| *head == word);
         let head = head_called(first.text).or_else(|| {
             let error = unknown(&line, first);
             let meant = error.nearest.as_deref().and_then(head_called);
@@ -132,6 +139,7 @@ impl<'a> Draft<'a> {
         line.words[0].text = head;
         match (head, self.heads.get(head)) {
             ("at" | "every", _) => self.plan.push(line),
+            _ if is_table_line(head) => self.tables.push(line),
             ("expect", _) => {
                 let sentence = errors.note(line.take_sentence()).flatten();
                 self.sentences.extend(line.number.zip(sentence.map(str::to_owned)));
@@ -148,7 +156,7 @@ impl<'a> Draft<'a> {
 
     /// All lines with a recognized keyword.
     pub fn lines(&self) -> impl Iterator<Item = &Line<'a>> {
-        self.heads.values().chain(&self.plan).chain(&self.expects)
+        self.heads.values().chain(&self.plan).chain(&self.expects).chain(&self.tables)
     }
 
     /// Parses all lines, continuing after errors. The result is complete only if there were none.
@@ -187,6 +195,7 @@ impl<'a> Draft<'a> {
             run_ms,
             expectations,
             sentences: self.sentences.clone(),
+            tables: tables::read(known, &self.tables, errors),
             verdict,
             networks: networks
                 .iter()
@@ -524,14 +533,17 @@ fn read_fix(
     Ok(fix)
 }
 
+fn keywords() -> impl Iterator<Item = &'static str> {
+    HEADS.iter().chain(&OTHERS).chain(&TABLE_LINES).map(|(head, _)| *head)
+}
+
 fn unknown(line: &Line<'_>, word: Word<'_>) -> Diagnostic {
-    let all = || HEADS.iter().chain(&OTHERS).map(|(head, _)| *head);
     if is_verb(word.text) {
         let message = format!("{} is an action: say when, like: at 4s {}", quoted(word.text), line.text);
         return line.diagnose(Some(word), message);
     }
-    let list = all().collect::<Vec<_>>().join(", ");
-    line.wrong(word, format!("No line starts with {}: expected {list}.", quoted(word.text)), all())
+    let list = keywords().collect::<Vec<_>>().join(", ");
+    line.wrong(word, format!("No line starts with {}: expected {list}.", quoted(word.text)), keywords())
 }
 
 /// Reads an `at` line, or an `every` line, which takes effect at `started_ms`, when the first nodes have started.

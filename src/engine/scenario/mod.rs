@@ -85,6 +85,7 @@ mod stored;
 mod switches;
 #[doc(hidden)]
 pub mod syntax;
+mod tables;
 mod unmatched;
 mod violations;
 mod vocabulary;
@@ -111,6 +112,7 @@ pub use judge::Judge;
 pub use module_choice::unknown_protocol;
 pub use opening::opening;
 pub use parsed_action::TIME_MS_MAX;
+pub(crate) use parsed_action::is_verb;
 pub use plan::{At, Fix, PlannedAction, Scenario, Verdict};
 pub use redundancy::redundant_lines_with;
 pub use run::{Measured, Played, measure, play, play_up_to};
@@ -119,6 +121,9 @@ pub use run::{Remarks, measure_fully, without_impossible_actions};
 pub(crate) use run::{Run, measure_strictly};
 pub use script_cursor::{Next, ScriptCursor};
 pub use stored::{DEEDS, RestoredScript, restore_script_with, settings_with};
+pub(crate) use tables::PlannedTable;
+#[doc(hidden)]
+pub use tables::is_table_line;
 #[doc(hidden)]
 pub use unmatched::unmatched_values;
 #[doc(hidden)]

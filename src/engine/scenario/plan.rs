@@ -11,6 +11,7 @@ use super::lexer::Line;
 use super::parsed_action::{Known, TIME_MS_MAX};
 use super::roles::Choice;
 use super::switches::read_switches;
+use super::tables::PlannedTable;
 use super::vocabulary::Vocabulary;
 use crate::collections::SortedMap;
 use crate::info::ProtocolInfo;
@@ -43,6 +44,8 @@ pub struct Scenario {
     pub(super) registry: Registry,
     /// What is wrong if an expectation fails, by its line.
     pub(super) sentences: Vec<(u32, String)>,
+    /// The tables that it writes. They describe one run, so a copy that plays differently has none.
+    pub(crate) tables: Vec<PlannedTable>,
     pub(super) networks: Vec<Vec<String>>,
     /// The number of the `nodes` line, which is also the line of the spawns that it implies.
     pub(crate) nodes_line: u32,
@@ -205,6 +208,7 @@ impl Scenario {
         let known = Known { vocabulary: &vocabulary, roster: &Roster::default() };
         let switches = read_switches(known, &mut line.reader())?;
         self.switches.extend(switches);
+        self.tables.clear();
         Ok(())
     }
 
@@ -216,6 +220,11 @@ impl Scenario {
             None => self.framed.iter().find(is_it),
         };
         planned.map(|planned| planned.line)
+    }
+
+    /// Whether one of its actions has these words.
+    pub(crate) fn plans(&self, words: &str) -> bool {
+        self.timed.iter().chain(&self.framed).any(|planned| *planned.words == *words)
     }
 
     /// Whether another action of the script follows `done`, which led to `frame`, before anything else can happen.
@@ -250,6 +259,7 @@ impl Scenario {
         let find = |id| self.info().ok()?.find_rule(id);
         let mut fixed = self.clone();
         fixed.switches.extend(fix.switches().filter_map(|(id, on)| Some((find(id)?, on))));
+        fixed.tables.clear();
         fixed
     }
 
@@ -261,6 +271,7 @@ impl Scenario {
         cut.framed.retain(|planned| planned.frame() <= frame);
         (cut.run_ms, cut.verdict) = (Some(time_ms), None);
         cut.expectations.clear();
+        cut.tables.clear();
         cut
     }
 

@@ -157,6 +157,11 @@ impl<'s, P: Presentation> Run<'s, P> {
         self.timeline.here()
     }
 
+    /// The frames so far.
+    pub fn timeline(&self) -> &Timeline<P> {
+        &self.timeline
+    }
+
     /// The state of the expectations so far.
     pub fn judge(&self) -> &Judge {
         &self.judge

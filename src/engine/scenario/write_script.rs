@@ -22,8 +22,8 @@ use crate::world::Action;
 ///
 /// An action is scheduled by time, or by frame if it followed another event at the same time. A node of the `nodes`
 /// line that did not start in its slot is put in parentheses, so that all nodes keep their configuration. If the branch
-/// has actions that the script lacks, the verdict is dropped, since it was declared for a different run. `plan` is the
-/// branch's position in its script: skipped actions are omitted.
+/// has actions that the script lacks, the verdict and the tables are dropped, since they describe a different run.
+/// `plan` is the branch's position in its script: skipped actions are omitted.
 pub fn write_script<P: Presentation>(
     scenario: &Scenario,
     seed: u64,
@@ -57,6 +57,10 @@ pub fn write_script<P: Presentation>(
         Some(Verdict::Broken(fix)) if !fix.is_empty() => line("verdict", &format!("broken, fixed {}", fix.words())),
         Some(verdict) => line("verdict", verdict.declared_word()),
         None => {}
+    }
+    for table in scenario.tables.iter().filter(|_| transcript.is_as_written) {
+        script.push('\n');
+        script.push_str(&table.source);
     }
     if let Some(recording) = scenario.recording.as_ref().filter(|_| !transcript.starting.is_empty()) {
         let left = timeline.world().following().filter(|following| following.has_left);

@@ -4,7 +4,7 @@ use super::{Profile, play::read};
 use crate::erased::Erased;
 use crate::network::SimRng;
 use crate::registry::Registry;
-use crate::scenario::Diagnostic;
+use crate::scenario::{Diagnostic, is_table_line};
 use crate::timed::FaultPolicy;
 use crate::timed::schedule::{first_word, line};
 use crate::timed::template::{chance, pick};
@@ -52,6 +52,7 @@ pub fn vary(registry: &Registry, script: &str, rules: &str, seed: u64) -> Result
         }
         match keyword {
             "seed" | "verdict" | "rules" => {}
+            _ if is_table_line(keyword) => {}
             "expect" => varied += &line(keyword, rest.trim_start_matches("broken ")),
             _ => varied.extend([text.trim(), "\n"]),
         }

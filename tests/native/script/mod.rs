@@ -11,6 +11,7 @@ mod openings;
 mod redundant_lines;
 mod roles;
 mod round_trips;
+mod tables;
 mod typing;
 mod workloads;
 mod writer;

@@ -23,7 +23,7 @@ export function testOf(lab, failure) {
     return `${title}${textOf(lines).trimEnd()}\nverdict    holds\n`;
   }
   const { property, frame, timeMs } = failure;
-  const lines = linesWithout(lab.parseScript(branchScript(lab)), ['', 'title', 'run', 'expect', 'verdict']);
+  const lines = linesWithout(lab.parseScript(branchScript(lab)), ['', 'title', 'run', 'expect', 'verdict', 'table']);
   const needed = lines.filter(
     (line) => line.keyword !== 'at' || ((line.timeMs ?? 0) <= timeMs && (line.frame ?? 0) <= frame),
   );

@@ -212,7 +212,7 @@ function text(cell, { labels, fold, isRoomy, isFixed }) {
       h('span', { text: value }),
     ),
   );
-  if (all.length <= most) return parts;
+  if (all.length <= most || (fold.isUnfolded && !fold.onUnfold)) return parts;
   const more = fold.isUnfolded ? 'fewer' : `+${all.length - PEERS_MAX}`;
   if (!fold.onUnfold) return [...parts, more];
   const toggle = h('button', {

@@ -44,6 +44,7 @@
  * @property {string[]} [preferred] - for a full table: the ids of the columns that a request has changed
  * @property {string} [corner] - the heading of the names, which says when the table is: "After step 6"
  * @property {number} [spread] - how much of the spare width each column may take
+ * @property {boolean} [isWhole] - an author's text refers to the cells, so they take all room and are not folded
  * @property {boolean} [isCompact]
  * @property {boolean} [isNarrow]
  */
@@ -221,7 +222,7 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
     free -= more;
     for (const slot of group) Object.assign(slot, { width: slot.roomy, isRoomy: true });
   }
-  if (!isCompact) widen(sequence, SEQUENCE.most);
+  if (!isCompact || wishes.isWhole) widen(sequence, SEQUENCE.most);
 
   const slots = inOrder(setup, wishes, chosen);
   for (const slot of late.map(sized)) {
@@ -236,7 +237,7 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
     const wanted = Math.ceil(lineOf(slot) / TEXT_STEP) * TEXT_STEP;
     widen(slot, Math.min(wanted, slot.width + free / (wrapping.length - done)));
   }
-  const share = Math.min(wishes.spread ?? (isCompact ? 3 : 0), free / slots.length);
+  const share = Math.min(wishes.spread ?? (wishes.isWhole ? TEXT_MAX : isCompact ? 3 : 0), free / slots.length);
   for (const slot of slots) widen(slot, slot.width + share);
   return { nameWidth, slots };
 }

@@ -85,7 +85,8 @@ pub struct Caption {
 impl Caption {
     /// The headline and the text as one paragraph.
     pub fn paragraph(&self) -> String {
-        format!("{}. {}", self.headline, self.text).trim_end().to_owned()
+        let stop = if self.headline.ends_with(['.', '?', '!']) { "" } else { "." };
+        format!("{}{stop} {}", self.headline, self.text).trim_end().to_owned()
     }
 
     /// The event of the headline.

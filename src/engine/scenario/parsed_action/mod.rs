@@ -277,6 +277,6 @@ pub(super) fn nearest_verb(word: &str) -> Option<String> {
 }
 
 /// Whether a word is one of the verbs common to all protocols.
-pub(super) fn is_verb(word: &str) -> bool {
+pub(crate) fn is_verb(word: &str) -> bool {
     VERBS.iter().any(|(verb, _)| *verb == word)
 }

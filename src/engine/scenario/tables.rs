@@ -1,0 +1,154 @@
+//! The lines with which a script writes its own tables. They do not affect the run.
+//!
+//! `when`, `columns` and `text` mean what they do in a lesson's chapter. `lab::written` finds each table's frame.
+
+use super::completion::List;
+use super::diagnostic::{Diagnostic, Errors, choices, quoted};
+use super::lexer::{Line, Reader};
+use super::parsed_action::Known;
+use crate::node::read_duration_ms;
+
+/// The keywords, with their help texts. The first begins a table, and the others belong to the one above them.
+pub(super) const TABLE_LINES: [(&str, &str); 5] = [
+    ("table", "Begins a table with this headline"),
+    ("when", "The event or condition that the table shows"),
+    ("columns", "The columns of this table and the following ones"),
+    ("show", "The messages in the table’s picture"),
+    ("text", "The text below the table"),
+];
+/// As many as the element's attribute `frames` takes.
+const TABLES_MAX: usize = 100;
+
+/// A table as its script describes it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct PlannedTable {
+    pub headline: String,
+    pub text: String,
+    /// A query, with single spaces.
+    pub when: String,
+    pub when_line: u32,
+    /// Empty if the script has named none so far.
+    pub columns: Vec<&'static str>,
+    pub shown: Vec<ShownMessages>,
+    /// Its lines as they were written.
+    pub(super) source: String,
+}
+
+/// A `show` line. An end that is `None` is any node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct ShownMessages {
+    pub line: u32,
+    pub kind: &'static str,
+    pub from: Option<String>,
+    pub to: Option<String>,
+}
+
+/// Whether a line with this keyword belongs to a table. A script that plays differently has to drop those.
+pub fn is_table_line(keyword: &str) -> bool {
+    TABLE_LINES.iter().any(|(known, _)| *known == keyword)
+}
+
+/// Reads all tables, and continues after errors.
+pub(super) fn read(known: Known<'_>, lines: &[Line<'_>], errors: &mut Errors) -> Vec<PlannedTable> {
+    let mut tables: Vec<PlannedTable> = Vec::new();
+    for block in lines.chunk_by(|_, next| next.words[0].text != "table") {
+        let refuse = |line: &Line<'_>, message: String| line.diagnose(Some(line.words[0]), message);
+        let first = &block[0];
+        if first.words[0].text != "table" {
+            let keyword = quoted(first.words[0].text);
+            errors.push(refuse(first, format!("{keyword} needs a line above it, like: table The leader crashes")));
+            continue;
+        }
+        if tables.len() == TABLES_MAX {
+            errors.push(refuse(first, format!("A script has at most {TABLES_MAX} tables.")));
+            break;
+        }
+        let columns = tables.last().map(|table| table.columns.clone()).unwrap_or_default();
+        let mut table = PlannedTable { columns, ..PlannedTable::default() };
+        let mut seen = Vec::new();
+        for line in block {
+            let keyword = line.words[0].text;
+            if seen.contains(&keyword) {
+                errors.push(refuse(line, format!("This table already has a line {}.", quoted(keyword))));
+            } else if matches!(keyword, "when" | "columns") {
+                seen.push(keyword);
+            }
+            errors.note(table.read_line(known, line));
+        }
+        if !seen.contains(&"when") {
+            let message = "When is this table? Add a line like: when role some is leader";
+            errors.push(Diagnostic::at_line(first.number.unwrap_or_default(), message));
+        }
+        tables.push(table);
+    }
+    tables
+}
+
+impl PlannedTable {
+    fn read_line(&mut self, known: Known<'_>, line: &Line<'_>) -> Result<(), Diagnostic> {
+        self.source.push_str(line.text);
+        self.source.push('\n');
+        let mut words = line.reader();
+        match words.word("a keyword")?.text {
+            "table" => prose(&mut words, "a headline")?.clone_into(&mut self.headline),
+            "text" => {
+                if !self.text.is_empty() {
+                    self.text.push(' ');
+                }
+                self.text.push_str(prose(&mut words, "a text")?);
+            }
+            "when" => {
+                words.seek(List::Columns);
+                let first = words.clone().word("an event or a condition, like: role some is leader")?;
+                if words.rest().len() == 1 && (first.text == "end" || read_duration_ms(first.text).is_some()) {
+                    let message = "A table is tied to an event or a condition, not to a time: when role some is leader";
+                    return Err(line.diagnose(Some(first), message));
+                }
+                self.when = words.rest().iter().map(|word| word.text).collect::<Vec<_>>().join(" ");
+                self.when_line = line.number.unwrap_or_default();
+            }
+            "columns" => {
+                self.columns.clear();
+                while self.columns.is_empty() || words.peek().is_some() {
+                    words.seek(List::Columns);
+                    let column = one_of(&mut words, "column", &known.vocabulary.columns)?;
+                    if !self.columns.contains(&column) {
+                        self.columns.push(column);
+                    }
+                }
+            }
+            _ => self.shown.push(shown_messages(known, &mut words)?),
+        }
+        Ok(())
+    }
+}
+
+/// All that follows the keyword.
+fn prose<'a>(words: &mut Reader<'_, 'a>, expected: &str) -> Result<&'a str, Diagnostic> {
+    match words.line.text.split_once(char::is_whitespace) {
+        Some((_, rest)) => Ok(rest.trim_start()),
+        None => words.word(expected).map(|word| word.text),
+    }
+}
+
+/// Reads `RequestVote` or `RequestVote a -> any`.
+fn shown_messages(known: Known<'_>, words: &mut Reader<'_, '_>) -> Result<ShownMessages, Diagnostic> {
+    let kind = one_of(words, "message", &known.vocabulary.all_kinds().collect::<Vec<_>>())?;
+    let mut shown = ShownMessages { line: words.line.number.unwrap_or_default(), kind, from: None, to: None };
+    if words.peek().is_some() {
+        shown.from = known.end(words)?;
+        words.must("->")?;
+        shown.to = known.end(words)?;
+    }
+    words.end()?;
+    Ok(shown)
+}
+
+fn one_of(words: &mut Reader<'_, '_>, noun: &str, valid: &[&'static str]) -> Result<&'static str, Diagnostic> {
+    let word = words.word(&format!("a {noun}"))?;
+    let valid = || valid.iter().copied();
+    valid().find(|one| *one == word.text).ok_or_else(|| {
+        let message = format!("There is no {noun} {}: expected {}.", quoted(word.text), choices(valid()));
+        words.line.wrong(word, message, valid())
+    })
+}
