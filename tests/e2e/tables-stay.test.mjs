@@ -83,6 +83,53 @@ eachBrowser('the author’s frames are the tables, and a column that the reader 
   });
 });
 
+const STORY = `protocol watercraft\nnodes a b c\nat 5s crash a
+table Pings\nwhen count WC_PING a -> any is 2\ncolumns knows role\nshow WC_PING\ntext <i>#1</i>
+table Successor\nwhen host everyone is b`;
+
+eachBrowser('a script’s own tables are shown until the reader acts or switches a rule', async ({ open }) => {
+  const page = await embed(open, 1400, { script: STORY, view: '' });
+  const untilHeadlines = (pattern) =>
+    page.waitForFunction(
+      (source) => {
+        const headlines = document.querySelector('consensus-lab').shadowRoot.querySelectorAll('.moment h3');
+        return new RegExp(source).test([...headlines].map(({ textContent }) => textContent).join());
+      },
+      {},
+      pattern.source,
+    );
+  await untilHeadlines(/^Pings,Successor$/);
+  assert.equal(await textOf(page, '.moment[aria-current] .caption p'), '<i>#1</i>');
+  assert.match(await textOf(page, '.moment thead'), /Knows\s*Role$/);
+  assert.match(await textOf(page, '.moment-picture'), /ping/i);
+  await ask(page, (element) => element.act('crash b'));
+  await untilHeadlines(/^Pings,(?!.*Successor).*b crashes/);
+  await ask(page, (element) => element.setAttribute('view', 'over-time'));
+  await ask(page, (element) => element.setAttribute('rules', 'take_over:off'));
+  await untilHeadlines(/^(?!.*(Pings|Successor))./);
+
+  await page.evaluate(
+    (script) => {
+      Object.assign(document.querySelector('consensus-lab'), { rules: '', script });
+    },
+    STORY.replace('everyone is b', 'everyone is c'),
+  );
+  await page.waitForFunction(() =>
+    /Line 11.*never comes/.test(document.querySelector('consensus-lab').shadowRoot.textContent),
+  );
+});
+
+eachBrowser('the README’s story has its pictures, its fault and its recovery within 700 px', async ({ open }) => {
+  const page = await embed(open, 700, { scenario: 'raft/story-crash', controls: 'none' });
+  assert.match((await textsOf(page, '.moment-head .status')).join(), /^Fault: crash,Recovered/);
+  await until(page, (element) => {
+    const { right, bottom } = element.getBoundingClientRect();
+    const parts = [...element.shadowRoot.querySelectorAll('.moment-picture, .moment table, .moment .caption')];
+    const boxes = parts.map((part) => part.getBoundingClientRect());
+    return boxes.length === 9 && boxes.every((box) => box.height > 60 && box.right <= right && box.bottom <= bottom);
+  });
+});
+
 eachBrowser('a fault from a card, a violation and its explanation only append tables', async ({ open }) => {
   const script = 'protocol raft\nnodes a b c\nspacing 0ms\nrules -vote_once\nparams no_leader=10min';
   const page = await embed(open, 1366, { script, controls: 'full', engine: 'in-page', seed: '1', startAt: '1s' });

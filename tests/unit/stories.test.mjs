@@ -25,7 +25,7 @@ async function play(script) {
 for (const { key } of cards) {
   test(`each story of ${key} works until it is broken, or is marked as a failure`, async () => {
     const stories = storiesIn(listed, key);
-    assert.ok(stories.length >= 6 && stories.length <= 12, `${stories.length} stories`);
+    assert.ok(stories.length >= 6 && stories.length <= 14, `${stories.length} stories`);
     for (const scenario of stories) {
       let script = scenario.text;
       if (scenario.story.breaks.length > 0) {
@@ -37,6 +37,38 @@ for (const { key } of cards) {
     }
   });
 }
+
+test('each story of a Rust protocol writes four to eight tables, and none once it is broken', async () => {
+  for (const story of ['raft', 'watercraft', 'itchain', 'pocket'].flatMap((key) => storiesIn(listed, key))) {
+    const lab = await openLab(story.text);
+    const tables = lab.writtenTables();
+    assert.ok(tables.length >= 4 && tables.length <= 8, story.id);
+    assert.ok(
+      tables.every(({ text, columns }) => text !== '' && columns.length > 0),
+      story.id,
+    );
+    assert.doesNotMatch(brokenScript(story, lab.setup), /^(table|when|columns|show|text) /m);
+    lab.dispose();
+  }
+});
+
+test('the script of a link keeps the tables only while the run is the author’s', async () => {
+  const tablesOf = async (script, options) => {
+    const opened = await openLab(script, options);
+    const tables = opened.writtenTables();
+    opened.dispose();
+    return tables;
+  };
+  const { text } = listed.find(({ id }) => id === 'raft/story-crash');
+  const lab = await openLab(text);
+  await lab.finish();
+  assert.equal(lab.writtenTables().length, 3);
+  assert.deepEqual(await tablesOf(lab.script(), { transport: 'direct' }), lab.writtenTables());
+  assert.deepEqual(await tablesOf(text, { transport: 'sockets' }), []);
+  await lab.act('crash Bob');
+  assert.deepEqual(await tablesOf(lab.script()), []);
+  lab.dispose();
+});
 
 test('each of WaterCraft’s fourteen rules is named by a story that fails without it', async () => {
   const rules = `remove_silent ping_peers leave_silent_host hear_pings answer_pings learn_lists drop_unlisted take_over
@@ -69,6 +101,13 @@ test('a search for a topic finds its story first, and once', () => {
     blocks: 'itchain/story-block',
     lifecycle: 'pocket/story-life-cycle',
     'corrupt chunk': 'pocket/story-corrupt-chunk',
+    PLTable: 'itchain/story-peer-tables',
+    VoteLeaderProtocol: 'itchain/story-election',
+    NodeDeletedEvent: 'itchain/story-disconnection',
+    AMQP: 'itchain/story-transaction',
+    WC_PING: 'watercraft/story-group',
+    '11 routines': 'pocket/story-routines',
+    readChunk: 'pocket/story-corrupt-chunk',
     broadcast: 'pocket/story-broadcast',
   };
   const firstHit = (query) => {

@@ -9,8 +9,8 @@ import { clockOf } from '../element/scene.js';
 import { clock, count } from '../text/format.js';
 
 /**
- * A story's place among its protocol's, its line in the library, and the rules that “Break it” turns off.
- * @typedef {{place: number, summary: string, breaks: string[]}} Story
+ * A story's place among its protocol's, its line in the library, the rules that “Break it” turns off, and search terms.
+ * @typedef {{place: number, summary: string, breaks: string[], terms: string}} Story
  */
 /** @typedef {import('../run/open.js').Scenario & {group?: string, story?: Story}} Scenario */
 

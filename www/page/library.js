@@ -2,7 +2,7 @@
  * The picker's entries for tours, missions and scenarios, and the ranked search over them.
  */
 
-import { argumentOf, descriptionOf, fixOf, isDeclaredBroken } from '../engine/fallbacks.js';
+import { argumentOf, descriptionOf, fixOf, isDeclaredBroken, tableTextOf } from '../engine/fallbacks.js';
 import { lessonNumber } from '../text/lessons.js';
 import { starWords } from '../text/missions.js';
 
@@ -161,7 +161,7 @@ export function scenarioEntry({ id, title, verdict, text }, ruleTitles, tours) {
   return {
     id,
     words: `${isDeclaredBroken(text) ? '✗' : '✓'} ${id.includes('/story-') ? '' : `${shortId(id)} · `}${title}`,
-    search: `${descriptionOf(text)} ${verdict} ${rules}`,
+    search: `${descriptionOf(text)} ${tableTextOf(text)} ${verdict} ${rules}`,
     about: descriptionOf(text),
     rules: repairs.join(' '),
     tours: tours
@@ -178,13 +178,13 @@ export function scenarioEntry({ id, title, verdict, text }, ruleTitles, tours) {
  * @returns {Entry}
  */
 export function storyEntry(scenario, ruleTitles, tours) {
-  const { summary = '', breaks = [] } = scenario.story ?? {};
+  const { summary = '', breaks = [], terms = '' } = scenario.story ?? {};
   const entry = scenarioEntry(scenario, ruleTitles, tours);
   return {
     ...entry,
     words: breaks.length > 0 ? scenario.title : `✗ ${scenario.title}`,
-    search: `${entry.search} ${summary} ${breaks.join(' ')}`,
+    search: `${entry.search} ${summary} ${terms} ${breaks.join(' ')}`,
     about: summary,
-    topic: `${scenario.protocol} ${summary}`,
+    topic: `${scenario.protocol} ${summary} ${terms}`,
   };
 }

@@ -90,7 +90,7 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
             _ => say("@ ~become host", &[]),
         }
         .label("@ ~become host"),
-        Note::DoesNotTakeOver => say("@ ~be next in line but ~do not take over", &[]),
+        Note::DoesNotTakeOver => say("@ ~count as host but ~send no pings", &[]),
         Note::PassesOver(peer) => say("@ ~pass over the higher-ranking $0 as host", &[peer]),
         Note::YieldsTo(peer) => say("@ ~yield to the higher-ranking $0", &[peer]).label("@ ~yield"),
         Note::HearsAccusation { from, host } => say("@ ~learn that $0 ^do not list host $1", &[from, host]),
