@@ -43,6 +43,7 @@ eachBrowser.both('a changed cluster survives a story, a tab, the workbench and a
   await reload(page);
   assert.match(await ask(page, ({ script }) => script), /restart a/);
   await page.click('#home-again');
+  await until(page, ({ lab }) => lab?.realTime);
   await reload(page);
   assert.ok(await ask(page, ({ lab }) => lab.realTime.isRunning), 'the kept cluster is forgotten');
 });

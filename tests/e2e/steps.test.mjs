@@ -54,7 +54,7 @@ eachBrowser('the rows of a failure replace its chain, and follow the run in both
   await ask(page, (element) => element.seek(5));
   assert.deepEqual(await textsOf(page, '.step[aria-current]'), []);
   assert.equal(await textOf(page, '.steps-state th'), 'After step 5');
-  await press(page, '.walk:last-child');
+  await press(page, '.table-forward');
   await until(page, (element) => element.frame === 6);
   await press(page, '.play');
   await until(page, (element) => element.paused && element.frame === 8);

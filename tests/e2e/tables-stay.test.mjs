@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from './harness.mjs';
-import { ask, drawn, explore, press, textOf, textsOf, until, view } from './lab.mjs';
+import { ask, choose, drawn, explore, press, textOf, textsOf, until, view } from './lab.mjs';
 
 const untilSelected = (page) => until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment[aria-current]'));
 
@@ -151,13 +151,15 @@ eachBrowser('a fault from a card, a violation and its explanation only append ta
   assert.equal(await textOf(page, '.all-tables'), 'Main tables');
 });
 
-eachBrowser('another scenario opens in the same view, also by its short id', async ({ open }) => {
+eachBrowser('the library opens a scenario in the same view, and an address in its own', async ({ open }) => {
   const page = await open(`${PAGE}#raft/r-vote-once`);
   await explore(page);
   await view(page, 'over-time');
   await untilSelected(page);
-  await page.evaluate(() => location.assign('#w-02'));
+  await choose(page, 'watercraft/w-08-take-over');
   await until(page, ({ lab }) => lab?.setup.protocol.key === 'watercraft');
   await untilSelected(page);
   assert.equal(await textOf(page, '.moment[aria-current] .moment-number'), '1');
+  await page.evaluate(() => location.assign('#w-02'));
+  await until(page, ({ scenario, shownView }) => scenario === 'w-02' && shownView?.tab === 'state');
 });

@@ -66,7 +66,9 @@ export class HomeCluster {
 
   /** Whether the visitor has acted on it. */
   isChanged() {
-    return Boolean(this.lab?.realTime?.hasActed) || this.element.hasActions;
+    const { lab, element } = this;
+    // The element counts any recording as changed.
+    return lab?.realTime ? lab.realTime.hasActed || lab.actions().length > 0 : element.hasActions;
   }
 
   /** Another run is shown. */
