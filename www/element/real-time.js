@@ -6,6 +6,8 @@ import { note } from './view-state.js';
 /** @import { Needs } from './needs.js' */
 
 const TICK_MS = 100;
+/** Each tick of a hidden element seeks to the present and back, and draws for nobody. */
+const HIDDEN_TICK_MS = 3000;
 
 /** @param {Needs<'host' | 'signal' | 'lab' | 'exclusive' | 'shown' | 'playback' | 'player' | 'drawing' | 'showError'>} needs */
 export function createRealTime({ host, signal, lab, exclusive, shown, playback, player, drawing, showError }) {
@@ -23,7 +25,8 @@ export function createRealTime({ host, signal, lab, exclusive, shown, playback, 
   }
 
   function schedule() {
-    setTimeout(() => exclusive(tick).catch(showError), Math.min(TICK_MS, watch?.idleMs() ?? TICK_MS));
+    const tickMs = host.hidden ? HIDDEN_TICK_MS : TICK_MS;
+    setTimeout(() => exclusive(tick).catch(showError), Math.min(tickMs, watch?.idleMs() ?? tickMs));
   }
 
   async function present() {
