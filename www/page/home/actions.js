@@ -9,7 +9,7 @@
  *   {new}             the first of `newcomers` that has not started
  *   {contact}         {leader}, or else {node}
  *   {sides}           the present partition, with {new} on the side of {contact}
- *   {few}, {rest}     a partition that puts the leader among fewer than half of the nodes
+ *   {few}, {rest}     a partition that puts the leader among fewer than half of the nodes, or else alone
  *   {heal}            the line that heals the network, while a link is cut
  *   {n}               a number that grows with each action that uses it
  */
@@ -75,7 +75,7 @@ function valuesOf({ newcomers }, cluster, needed) {
   const names = rows.map(({ name }) => name);
   // Neighbours in the picture stay together.
   const first = rows.findIndex((row) => row === (leader ?? running[0]));
-  const few = [...names, ...names].slice(Math.max(0, first)).slice(0, Math.floor((names.length - 1) / 2));
+  const few = [...names, ...names].slice(Math.max(0, first)).slice(0, Math.max(1, Math.floor((names.length - 1) / 2)));
   const withStatus = (/** @type {string[]} */ ...statuses) => {
     const found = rows.filter(({ status }) => statuses.includes(status));
     return (found.find(({ name }) => name === needed) ?? found[0])?.name;
