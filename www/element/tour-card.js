@@ -65,7 +65,7 @@ const BUTTONS = /** @type {const} */ (['go', 'back', 'skip']);
 
 function partsOf() {
   const card = guideCard();
-  const present = h('button', { type: 'button', text: 'Present' });
+  const present = h('button', { type: 'button', class: 'guide-present', text: 'Present' });
   const back = h('button', { type: 'button', class: 'guide-back', text: 'Back' });
   const skip = h('button', { type: 'button', class: 'guide-skip', text: 'Skip' });
   card.buttons.prepend(present, back, skip);

@@ -250,7 +250,7 @@ export function restart(page) {
 
 /** Continues the shown moment as a run without a script. Back returns to the card. @param {Page} page */
 export async function leaveGuide({ runs, navigation }) {
-  const guided = runs.shown().element;
+  const { element: guided, guide } = runs.shown();
   if (!guided.lab) await guided.ready.catch(() => {});
   const { lab, shownView } = guided;
   if (!lab || !shownView || guided !== runs.shown().element) return;
@@ -262,6 +262,8 @@ export async function leaveGuide({ runs, navigation }) {
   const { element } = navigation.open(record.script, { scenario: OWN, past, isNext: true });
   const begin = () => {
     /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.play'))?.focus();
+    // In a mission's run, every event waits for the reader.
+    if (guide && 'mission' in guide) return;
     // There is little to try until there is a leader.
     if (element.lab && awaitedRole(element.lab.setup, element.lab.frame()) && !isStill()) void element.play();
   };
