@@ -30,6 +30,9 @@ const LINKS = 4;
 const FIRST_VALUE = 7;
 const CHANGED = 'You have changed the story. Its later events still happen.';
 
+/** The frame that each element shows. Its lab is at a later one while it records the story. @type {WeakMap<Element, number>} */
+const drawnFrames = new WeakMap();
+
 /** @param {Scenario} scenario */
 const brokenTitle = ({ title }) => `Broken: ${title}`;
 
@@ -113,7 +116,10 @@ export function createStoryScreen({ runs, catalog, notify }) {
     update();
   }
 
-  document.addEventListener('lab-framechange', ({ target }) => target === shown?.run.element && update());
+  document.addEventListener('lab-framechange', (event) => {
+    drawnFrames.set(/** @type {Element} */ (event.target), /** @type {CustomEvent} */ (event).detail.frame);
+    if (event.target === shown?.run.element) update();
+  });
   return async () => {
     shown = null;
     const homes = await loadHomes();
@@ -127,9 +133,11 @@ export function createStoryScreen({ runs, catalog, notify }) {
 const idOf = ({ scenario }) => scenario?.replace(BROKEN, '') ?? '';
 
 /** @param {Run} run @param {Home | undefined} home */
-function offersAt({ element: { lab } }, home) {
+function offersAt({ element }, home) {
+  const { lab } = element;
   if (!home || !lab) return [];
-  const offers = offersOf(home, lab.frame({ isTextOnly: true }), FIRST_VALUE + changesOf(lab).length);
+  const frame = lab.frame({ frame: Math.min(drawnFrames.get(element) ?? 0, lab.status().frames), isTextOnly: true });
+  const offers = offersOf(home, frame, FIRST_VALUE + changesOf(lab).length);
   return offers.map((offer) => ({ ...offer, isMain: false }));
 }
 
