@@ -3,6 +3,8 @@
 //! Each question comes with a closure that calls the protocol as usual. The inspector repeats those calls in a copy of
 //! the code, so it cannot change a run, and it works through any wrapper, such as the socket layer.
 
+use std::sync::Arc;
+
 /// Looks into a protocol's source. It leaves out whatever it cannot establish.
 pub trait Inspector {
     /// The lines of the step that `take` takes, the handler's first.
@@ -13,6 +15,25 @@ pub trait Inspector {
 
     /// The text of a field of the state that `observe` passes to an observer.
     fn field_text(&mut self, field: &str, observe: &mut dyn FnMut()) -> Option<String>;
+
+    /// The text of a cell that `show` draws, with the keys of its nested objects. `None` if it has no such object.
+    fn keyed_text(&mut self, _column: usize, _show: &mut dyn FnMut()) -> Option<String> {
+        None
+    }
+
+    /// The file in which the author wrote a traced line, and its number there. `None` for a bundler's own code.
+    fn origin(&self, line: u32) -> Option<(Arc<SourceFile>, u32)> {
+        Some((Arc::default(), line))
+    }
+}
+
+/// A file that an author has written.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct SourceFile {
+    /// Its name in a source map; `None` if it is the very file that runs.
+    pub name: Option<String>,
+    /// Empty if it is not known.
+    pub text: String,
 }
 
 /// What a step did at a line of the source.
