@@ -10,6 +10,7 @@
 //! - `checker`: the incremental search and its limits
 //! - `recorded`: checking a whole history
 //! - `monitor`: checking a run while it goes on, for Raft and the plug-ins
+//! - `monitored`: checking a file with the monitor, if it has too many orders for the checker
 //! - `model`: sequential specifications of a register and a key-value store
 //! - `edn`, `jepsen`, `json`, `calls`, `verdict`: a history file, from its syntax to its verdict
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
@@ -26,6 +27,7 @@ mod json;
 mod model;
 #[doc(hidden)]
 pub mod monitor;
+mod monitored;
 mod recorded;
 mod verdict;
 

@@ -281,3 +281,23 @@ fn as_text(operations: &[Op]) -> Option<String> {
     lines.sort_by_key(|(at, _)| *at);
     lines.windows(2).all(|pair| pair[0].0 < pair[1].0).then(|| lines.iter().map(|(_, line)| &**line).collect())
 }
+
+#[test]
+fn the_monitor_agrees_with_the_checker_on_what_a_file_can_hold() {
+    let config = Config { cases: 2_000, failure_persistence: None, ..Config::default() };
+    let mut runner = TestRunner::new_with_rng(config, TestRng::deterministic_rng(RngAlgorithm::ChaCha));
+    let compare = |(history, mutation)| {
+        let mut history = mutated(history, mutation);
+        history.retain(|it| match it.returned {
+            Some((response, _)) => !matches!(response, Response::Differs | Response::Value(None)),
+            None => it.asked != Invocation::Read,
+        });
+        let found = monitored::decide(&history, monitored::Access::of_register).expect("the history is short");
+        prop_assert_eq!(found.judgement, judge(&history));
+        prop_assert!(is_valid(&history, &found.order));
+        let is_whole = responses(&history, &found.order) == history.iter().filter(|it| it.returned.is_some()).count();
+        prop_assert_eq!(is_whole, found.judgement == Judgement::Linearizable);
+        Ok(())
+    };
+    runner.run(&(good_history(), (0..8_usize, 0..4_u8, 0..3_i64)), compare).expect("they agree");
+}

@@ -185,6 +185,16 @@ fn a_long_sequential_history_with_failures_and_timeouts_is_judged() {
 
 /// Jepsen's register tests use five values, so hundreds of timed-out updates allow more orders than can be listed.
 #[test]
+fn many_concurrent_writes_are_judged() {
+    let writes = |kind| String::from_iter((0..100).map(|n| format!("{n} {kind} :write {n}\n")));
+    let read = |value| format!("0 :invoke :read nil\n0 :ok :read {value}\n");
+    let text = writes(":invoke") + &writes(":ok") + &read(1);
+    let Linearization { judgement, order } = History::read(&text).expect("it is valid").linearize();
+    assert_eq!((judgement, &order[99..]), (Linearizable, &[1, 100][..]));
+    assert_eq!(verdict(&(text + &read(2))), Ok(Broken(204)));
+}
+
+#[test]
 fn a_long_history_with_many_timeouts_on_few_values_is_judged() {
     let mut state = 1_u64;
     let mut draw = |bound: u64| {

@@ -11,6 +11,7 @@ use super::calls::{Action, Call, History};
 use super::checker::Limits;
 use super::jepsen::{EntryKind, NIL};
 use super::model::{CasRegister, Invocation, Model, Response, TextInvocation, TextResponse, TextStore};
+use super::monitored::{self, Access};
 use super::recorded::{Judgement, Linearization, OFFLINE, Operation, linearize};
 
 /// A first search keeps only a few candidates, so its cost per response is bounded. It usually finds an order even when
@@ -89,8 +90,8 @@ impl History {
         let mut placed = BTreeMap::new();
         for calls in keys.values() {
             let (of_key, order) = match has_appends {
-                true => check(store_operations(calls, &self.initial)),
-                false => check(register_operations(calls, &self.initial, is_store)),
+                true => check(store_operations(calls, &self.initial), Access::of_store),
+                false => check(register_operations(calls, &self.initial, is_store), Access::of_register),
             };
             judgement = std::cmp::min_by_key(judgement, of_key, rank);
             // Each operation takes effect as early as it can, which merges the keys into one valid order.
@@ -104,11 +105,16 @@ impl History {
     }
 }
 
-fn check<M: Model>(operations: Operations<M>) -> (Judgement, Vec<usize>) {
+/// Tries the searches in the order of their cost, until one decides.
+fn check<M: Model>(operations: Operations<M>, access: fn(&Operation<M>) -> Access) -> (Judgement, Vec<usize>) {
     let (indices, operations): (Vec<_>, Vec<_>) = operations.into_iter().unzip();
     let quick = linearize(&operations, &NARROW);
-    let is_decided = !matches!(quick.judgement, Judgement::Unchecked(_));
-    let Linearization { judgement, order } = if is_decided { quick } else { linearize(&operations, &OFFLINE) };
+    let Linearization { judgement, order } = match quick.judgement {
+        Judgement::Unchecked(_) => {
+            monitored::decide(&operations, access).unwrap_or_else(|| linearize(&operations, &OFFLINE))
+        }
+        _ => quick,
+    };
     let event = |position: usize| position.saturating_sub(2) / 2;
     (map_position(judgement, event), order.into_iter().filter_map(|index| indices[index]).collect())
 }

@@ -107,6 +107,22 @@ impl<O: Sequential, C: Data + Ord> Monitor<O, C> {
 
     /// Records the end of any one of a caller's pending requests for this operation. Without one, it does nothing.
     pub fn end(&mut self, caller: C, operation: &O, ending: Ending<O::Response>) -> Fit {
+        self.end_into(caller, operation, ending, &mut |_| {})
+    }
+
+    /// The operations of the order that are not forgotten yet.
+    pub(crate) fn order(&self) -> impl Iterator<Item = &O> {
+        self.order.calls().map(|call| &call.what.operation)
+    }
+
+    /// Like [`Self::end`], and passes the start of the order to `forgotten` once that is final.
+    pub(crate) fn end_into(
+        &mut self,
+        caller: C,
+        operation: &O,
+        ending: Ending<O::Response>,
+        forgotten: &mut dyn FnMut(&O),
+    ) -> Fit {
         let key = (caller, fingerprint_of(operation));
         let Some(pending) = self.pending.get_mut(&key) else { return Fit::Fits };
         let group = pending.group;
@@ -127,7 +143,7 @@ impl<O: Sequential, C: Data + Ord> Monitor<O, C> {
             }
         };
         self.has_failed |= fit != Fit::Fits;
-        self.forget();
+        self.forget(forgotten);
         fit
     }
 
@@ -142,7 +158,7 @@ impl<O: Sequential, C: Data + Ord> Monitor<O, C> {
             self.unplaced.retain(|call| call.group != pending.group || !call.is_read());
         }
         self.pending.retain(|(other, _), _| other != caller);
-        self.forget();
+        self.forget(&mut |_| {});
     }
 
     fn call(&self, place: Place) -> &Call<O> {
@@ -304,8 +320,9 @@ impl<O: Sequential, C: Data + Ord> Monitor<O, C> {
     }
 
     /// Drops what no later verdict depends on.
-    fn forget(&mut self) {
+    fn forget(&mut self, forgotten: &mut dyn FnMut(&O)) {
         if self.pending.is_empty() && self.is_settled() {
+            self.order().for_each(&mut *forgotten);
             self.order = Order::new(self.order.point(self.order.len()).clone());
             self.unplaced.retain(|call| call.deadline >= self.order.start.time);
             for call in &mut self.unplaced {
@@ -314,6 +331,7 @@ impl<O: Sequential, C: Data + Ord> Monitor<O, C> {
         }
         if self.order.len() + self.unplaced.len() <= CANONICAL_CALLS_MAX {
             while self.starts_with_free_read() {
+                forgotten(&self.order.call(0).what.operation);
                 self.order.splice(0, 1, None);
             }
             self.renumber();
