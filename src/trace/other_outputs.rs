@@ -1,4 +1,4 @@
-//! Recognises what Quint and Apalache write besides ITF, so that the error can name the file to open instead.
+//! Recognises what Quint, Apalache and TLC write besides traces, so that the error can name the file to open instead.
 //! `isTrace` in the page has the same rules.
 
 use super::TraceError;
@@ -9,6 +9,8 @@ const APALACHE: &str = "This is Apalache's counterexample as a TLA+ module. Open
                         written beside it: it has the same name, such as violation1.itf.json.";
 const APALACHE_LOG: &str = "This is Apalache's console output. Open the ITF file in its output folder, such as \
                             violation1.itf.json.";
+const TLC_MODULE: &str = "This is the module that TLC generates to explore a trace. Open TLC's console output instead, \
+                          or run TLC with “-dumpTrace json trace.json” and open that file.";
 
 /// The error for such a text, at the line that shows what it is.
 pub fn recognise(text: &str) -> Option<TraceError> {
@@ -31,6 +33,8 @@ fn advice(line: &str) -> Option<&'static str> {
         Some(QUINT)
     } else if after_number("State").is_some_and(|rest| rest.starts_with(" ==")) {
         Some(APALACHE)
+    } else if line.starts_with("---- MODULE ") && (line.contains("_TTrace") || line.contains("_TETrace")) {
+        Some(TLC_MODULE)
     } else {
         line.starts_with("Check the trace in:").then_some(APALACHE_LOG)
     }

@@ -128,7 +128,7 @@ const TRACE_SIGNS = [
   new RegExp(`(^|(^|[\\r\\n])[ \\t\\ufeff]*(\`\`\`|~~~)[^\\r\\n]*[\\r\\n])${COMMENTS}([{[]|<<)`, 's'),
   /^[^#{\r\n]*\{(?=.*"event":).*"nid":/m,
   /^[ \t\ufeff]*((State )?\d+: +<|(Error: )?(Invariant|Property) .* is violated by the initial state:[ \t]*$)/m,
-  /^[ \t\ufeff]*(\[State \d+\]|State\d+ ==|Check the trace in:)/m,
+  /^[ \t\ufeff]*(\[State \d+\]|State\d+ ==|Check the trace in:|---- MODULE .*_TE?Trace)/m,
 ];
 
 /**

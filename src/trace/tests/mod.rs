@@ -184,9 +184,10 @@ fn raft_invariants_are_checked_on_an_imported_log() {
 }
 
 #[test]
-fn other_outputs_of_quint_and_apalache_name_the_itf_file() {
+fn other_outputs_of_model_checkers_name_the_file_to_open() {
     for (text, line, file) in [
         ("An example execution:\n\n[State 0] { n: 0 }\n\n[violation] Found an issue.\n", 3, "--out-itf"),
+        ("---- MODULE Lock_TTrace_17 ----\nEXTENDS Lock\n====\n", 1, "-dumpTrace json"),
         ("[State 12]\r\n{\r\n  n: 0\r\n}\r\n", 1, "--out-itf"),
         ("---- MODULE counterexample ----\nEXTENDS Door\nState0 ==\n  n = 0\n====\n", 3, "violation1.itf.json"),
         ("State 1: state invariant 0 violated.\nCheck the trace in: out/violation1.tla\n", 2, "violation1.itf.json"),
