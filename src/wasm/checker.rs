@@ -121,6 +121,7 @@ macro_rules! export_explainer {
             lab: Option<Box<dyn Lab>>,
             limits: Limits,
             frame: usize,
+            rows: Vec<usize>,
             work: Option<lab::Explainer>,
         }
 
@@ -132,7 +133,13 @@ macro_rules! export_explainer {
                 install_panic_hook();
                 let lab = lab::open_script($registry, script, Some("1"), false).map_err(|error| diagnostic(&error))?;
                 let limits = Limits { until_ms: whole(until_ms), events_max: 64 };
-                Ok(Self { lab: Some(lab), limits, frame: position(frame), work: None })
+                Ok(Self { lab: Some(lab), limits, frame: position(frame), rows: Vec::new(), work: None })
+            }
+
+            /// Asks for the row of a frame instead of an explanation. Frames are added in ascending order.
+            #[wasm_bindgen(js_name = addRow)]
+            pub fn add_row(&mut self, frame: f64) {
+                self.rows.push(position(frame));
             }
 
             /// As `Core.explained`.
@@ -141,7 +148,9 @@ macro_rules! export_explainer {
                 while let Some(lab) = &mut self.lab {
                     let progress = lab.run(self.limits).map_err(|error| diagnostic(&error))?;
                     if !matches!(progress, Progress::Events | Progress::Behind) {
-                        (self.work, self.lab) = (lab.explainer(self.frame), None);
+                        let rows = ::std::mem::take(&mut self.rows);
+                        self.work = if rows.is_empty() { lab.explainer(self.frame) } else { lab.row_writer(rows) };
+                        self.lab = None;
                     } else if now_ms() - began_ms >= slice_ms {
                         return Ok(JsValue::UNDEFINED);
                     }

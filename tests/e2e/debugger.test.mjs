@@ -57,7 +57,9 @@ eachBrowser('a bug is found, shown at its lines, fixed, saved as a test, and sea
   await untilText(page, '#plugin-difference', /differs at step \d/);
   await page.waitForFunction(() => document.title.startsWith('Replay'));
   assert.doesNotMatch(await textOf(page, '.about'), /violated|promised/);
-  await until(page, ({ shadowRoot }) => !shadowRoot.querySelector('.pane-over-time').textContent.includes('online'));
+  await until(page, ({ shadowRoot }) => /with your edit/.test(shadowRoot.querySelector('.steps-head')?.textContent));
+  assert.equal(await ask(page, ({ shadowRoot }) => shadowRoot.querySelectorAll('.step.is-failure').length), 0);
+  await untilLine(page, 'if (s.given)');
   assert.equal(await page.$('#lab[failed]'), null);
   const saved = await page.evaluate(async () => {
     let url;

@@ -3,6 +3,7 @@
  */
 
 import { addColumn, namedColumns, removeColumn } from './columns.js';
+import { loadSteps } from './failures.js';
 import { loadPanes, loadedPanes, loadedWorkbench, needsPanes } from './load-parts.js';
 import { nameOf } from './scene.js';
 import { note } from './view-state.js';
@@ -157,9 +158,11 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
       await walk.seek(frame);
       reveal(layout.main);
     },
-    'tables-from-here': () => {
+    'show-replay': async ({ rows }) => {
+      if (rows) await loadSteps();
       const { branch, frame } = lab.status();
-      if (frame > 0) shown.seenTables.set(branch, { usual: [{ frame, since: frame - 1 }], extent: '', added: [] });
+      const usual = frame > 0 ? [{ frame, since: frame - 1 }] : [];
+      shown.seenTables.set(branch, { usual, extent: '', added: [], rows });
     },
     'show-steps': async ({ failure }) => {
       const { branch } = lab.status();

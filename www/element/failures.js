@@ -26,7 +26,7 @@ let stepsView;
 /** Draws the steps of an explanation. It has been loaded by the time that `failureAt` gives one with steps. */
 export const loadedSteps = () => stepsView;
 
-async function loadSteps() {
+export async function loadSteps() {
   const { drawSteps, loadStyle } = await import('./steps.js');
   const sheet = await loadStyle();
   stepsView = (scene, explanation) => drawSteps(scene, explanation, sheet);

@@ -26,6 +26,11 @@ const SAMPLES = 4;
 /** With this much more width, a column has room for most changes on one line. */
 const SPREAD_EM = 7;
 
+const FIXED_HEAD = {
+  title: 'The same run with your edit',
+  summary: 'These are the steps of the failure that still happen, and the first that differs.',
+};
+
 export const loadStyle = lazySheet(() => fetchCss(import.meta.url, 'style/steps.css'));
 
 /** @type {WeakMap<Explanation, Prepared>} */
@@ -48,20 +53,21 @@ export function drawSteps(scene, explanation, sheet) {
   const { frame } = known;
   const row = rows.find(({ step }) => step.frame === at);
   const actor = frame.rows.find(({ name }) => name === row?.step.node)?.node;
+  const isFixed = shown.seenTables.get(model.status.branch)?.rows === explanation;
   renderSteps(
     layout.panes['over-time'],
     {
-      ...headOf(scene, explanation, failed),
+      ...(isFixed ? FIXED_HEAD : headOf(scene, explanation, failed)),
       rows,
       names: failed.rows.map(({ name }) => name),
       terms: explanation.reads.map(({ title }) => title),
-      failure: explanation.frame,
+      failure: isFixed ? undefined : explanation.frame,
       isAboutAnswers: explanation.requests !== undefined,
       frame: at,
       caption: row?.sentence ?? frame.sentence,
       aside: row ? lineWords(row.step.lines) : 'This step has no row.',
       actor,
-      links: linksOf(scene, explanation, failed),
+      links: linksOf(scene, explanation, isFixed ? null : failed),
       hasKeys: shown.hasKeys,
       edition,
       drawState(host) {
@@ -112,12 +118,12 @@ function headOf(scene, explanation, failed) {
   };
 }
 
-/** @param {Scene} scene @param {Explanation} explanation @param {Frame} failed */
+/** @param {Scene} scene @param {Explanation} explanation @param {Frame | null} failed */
 function linksOf(scene, { frame, requests }, failed) {
   const { controls, isGuided } = scene.shown;
   /** @type {import('../view/steps.js').Link[]} */
   const links = [];
-  const remedy = remedyAt(scene, failed, []);
+  const remedy = failed && remedyAt(scene, failed, []);
   if (remedy?.action && !scene.shown.isStory)
     links.push({ ...remedy.action, help: `${remedy.label}: ${remedy.words}` });
   if (requests && controls === 'full' && !scene.shown.isStory)

@@ -46,6 +46,7 @@ import { hasSteps, lastFrameOf } from '../text/chain.js';
  * @property {boolean} [isTold] - whether the tables tell the failure; undefined until the first are shown
  * @property {boolean} [hasTimes] - the tables are headed by their times
  * @property {number} [failure] - the frame of the failure to tell
+ * @property {Explanation | null} [rows] - what has become of a failure's steps, now that edited code does not fail
  */
 
 /** A line of an explanation brings in its own column, unless that is among so many of the explanation's. */
@@ -77,7 +78,7 @@ export function chooseTables(scene) {
   chooseFailureToTell(scene, seen);
   const { failure } = seen;
   const replayed = failure === undefined ? replayedBy(scene) : undefined;
-  const explanation = failure === undefined ? replayed : failureAt(scene, failure).explanation;
+  const explanation = failure === undefined ? (replayed ?? seen.rows) : failureAt(scene, failure).explanation;
   if (lab.realTime?.isRunning) seen.isTold ??= false;
   if (failure !== undefined && explanation === undefined && seen.isTold !== false)
     return { ...(shown.series?.branch === branch ? shown.series : { ...plain, tables: [] }), isPending: true };
@@ -175,7 +176,7 @@ function chooseFailureToTell(scene, seen) {
   const isKept = seen.isTold && isFailure(scene, seen.failure);
   const main = isKept ? seen.failure : mainFailureOf(lab, model.marks);
   // The tables of a replay stay if it fails later on.
-  if (asked !== undefined || !seen.isTold || seen.failure !== undefined) seen.failure = asked ?? main;
+  if (asked !== undefined || !seen.isTold || seen.failure !== undefined || seen.rows) seen.failure = asked ?? main;
 }
 
 /** @param {Scene} scene @param {number | undefined} frame */

@@ -17,7 +17,7 @@ const SLICE_MS = 8;
 /**
  * @param {import('./drive.js').Core} core
  * @param {() => Promise<Tools>} [loadTools] - loads the module that computes chains if the core does not
- * @returns {Pick<import('./messages.js').Lab, 'mainFailure' | 'failure' | 'explain' | 'requirements'>}
+ * @returns {Pick<import('./messages.js').Lab, 'mainFailure' | 'failure' | 'explain' | 'rowsAt' | 'requirements'>}
  */
 export function explaining(core, loadTools = loadBuiltIn) {
   /** The core computes one chain at a time. @type {Promise<unknown>} */
@@ -29,9 +29,10 @@ export function explaining(core, loadTools = loadBuiltIn) {
         : core.marks(0).find((/** @type {{kind: string}} */ { kind }) => kind === 'failure')?.frame,
     failure: (frame) => core.explain?.(frame, false) ?? null,
     requirements: () => core.requirements?.() ?? [],
+    rowsAt: (frames) => byReplay(core, frames.at(-1), loadTools, frames),
     async explain(frame) {
       if (!core.explain) return null;
-      if (!core.explains()) return byReplay(core, frame, loadTools);
+      if (!core.explains()) return byReplay(core, core.explain(frame, false)?.frame, loadTools);
       const { branch } = core.status();
       const work = async () => (core.status().branch === branch && core.explain(frame, true) ? inSlices(core) : null);
       const result = queue.then(work, work);
@@ -69,17 +70,18 @@ function loadBuiltIn() {
 /**
  * Plays the current branch again in another module.
  * @param {import('./drive.js').Core} core
- * @param {number} frame
+ * @param {number | undefined} frame - that of the failure, or the last of `rows`
  * @param {() => Promise<Tools>} loadTools
+ * @param {number[]} [rows] - the frames to write rows for, instead of explaining a failure
  */
-async function byReplay(core, frame, loadTools) {
-  const failure = core.explain(frame, false)?.frame;
-  if (failure === undefined) return null;
+async function byReplay(core, frame, loadTools, rows = []) {
+  if (frame === undefined) return null;
   const script = core.script();
-  const untilMs = Math.max(core.setup().endMs ?? 0, core.story(failure, 1)[0].timeMs);
+  const untilMs = Math.max(core.setup().endMs ?? 0, core.story(frame, 1)[0].timeMs);
   const { Explainer } = await loadTools().catch(() => {
     throw new Error('Its code could not be loaded. Check your connection.');
   });
-  const explainer = guarded(() => new Explainer(script, untilMs, failure));
+  const explainer = guarded(() => new Explainer(script, untilMs, frame));
+  for (const row of rows) explainer.addRow(row);
   return inSlices(explainer).finally(() => explainer.free());
 }

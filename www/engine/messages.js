@@ -130,6 +130,8 @@
  *   to the end of the branch and continues the run; resolves at a limit, when no events remain, or at a frame that
  *   matches the watched query
  * @property {(words: string | null) => void} watch - sets a search query at whose next match `advance` stops
+ * @property {(frames: number[]) => Promise<import('./shapes.js').Explanation | null>} [rowsAt] - only the steps at these
+ *   sorted frames, of a plug-in's run that need not fail
  * @property {() => Promise<ClientCall[]>} clients - the branch's client history, with the longest order that explains
  *   the responses
  * @property {(words: string) => Promise<Hit[]>} search - the frames of the branch that match a query: script

@@ -1472,6 +1472,10 @@ export type SourceLine = {
    * The values involved.
    */
   text: string;
+  /**
+   * Its file, if the plug-in is a bundle with a source map.
+   */
+  file?: string;
 };
 
 /**

@@ -60,7 +60,7 @@
  *   | {do: 'dismiss', notice?: number}
  *   | {do: 'redraw'}
  *   | {do: 'source', draw: (scene: any) => void}
- *   | {do: 'tables-from-here'}
+ *   | {do: 'show-replay', rows: import('../engine/shapes.js').Explanation | null}
  *   | {do: 'observe', onDraw: () => void, onTools: () => void}
  *   | {do: 'fullscreen'}
  *   | {do: 'help'}

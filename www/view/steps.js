@@ -19,7 +19,7 @@ import { stepRow } from './parts/step-row.js';
  * @property {import('../text/steps.js').StepRow[]} rows - they are built again only for another array
  * @property {string[]} names - of all nodes
  * @property {string[]} terms - the titles of the columns that the property reads
- * @property {number} failure - its frame
+ * @property {number | undefined} failure - its frame, unless the steps no longer fail
  * @property {boolean} isAboutAnswers - what fails is an answer to a client
  * @property {number} frame - the shown one, which may have no row
  * @property {number | undefined} actor - the node of the selected step
@@ -63,7 +63,7 @@ export function renderSteps(host, data, send) {
   setText(view.title, data.title);
   once(view.summary, data.summary, () => view.summary.replaceChildren(...summaryOf(data)));
   setAttribute(view.back, 'aria-disabled', data.frame <= (data.rows[0]?.step.frame ?? 0));
-  setAttribute(view.forward, 'aria-disabled', data.frame >= data.failure);
+  setAttribute(view.forward, 'aria-disabled', data.frame >= (data.failure ?? data.rows.at(-1)?.step.frame ?? 0));
   const hadFocus = view.body.querySelector('.step-go:focus') !== null;
   const page = pageOf(data);
   if (view.all !== data.rows || view.rows[0] !== data.rows[page.first] || isResized(view)) drawRows(view, page, send);

@@ -9,7 +9,7 @@ use crate::lab::key_frames::{FailedAssertion, KeyFrames};
 use crate::model::{Model, Presentation};
 use crate::node::{Finding, NodeId, Roster};
 use crate::scenario::{Amount, Claim, Expectation, Scenario, When, offending_cells};
-use crate::timeline::{Cursor, KeyKind, Position};
+use crate::timeline::{Cursor, KeyKind, Position, Timeline};
 use crate::view::{CellKind, Content};
 use crate::world::{Step, World};
 
@@ -154,6 +154,24 @@ impl Failure {
             found,
             earlier,
             info: Arc::clone(&info),
+        })
+    }
+
+    /// Stands for the end of some steps that get rows although nothing fails. No variation is tested against it.
+    pub fn none_at(timeline: &Timeline<Erased>, frame: usize) -> Option<Self> {
+        let world = timeline.cursor(Position { frame, ..timeline.position() }).ok()?.world().clone();
+        Some(Self {
+            frame,
+            names: Arc::clone(world.roster()),
+            info: Erased::info(world.rules()),
+            world,
+            test: Test::Safety(0),
+            is_assertion: false,
+            deadline_ms: None,
+            headline: String::new(),
+            requirement: String::new(),
+            found: Found::default(),
+            earlier: None,
         })
     }
 

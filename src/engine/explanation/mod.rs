@@ -230,6 +230,8 @@ pub struct Explainer {
     summary: Explanation,
     /// The work is created by `advance`, so that a module that never calls it does not link the chain's code.
     input: Option<(Scenario, Timeline<Erased>, Failure)>,
+    /// The frames to write rows for, instead of explaining a failure.
+    frames: Option<Vec<usize>>,
     work: Option<Pin<Box<dyn Future<Output = Explanation>>>>,
     fuel: Fuel,
     info: Arc<ProtocolInfo>,
@@ -238,11 +240,19 @@ pub struct Explainer {
 impl Explainer {
     /// Prepares to explain the latest failure at or before `frame`, or else the main one. `None` if nothing fails.
     pub(super) fn begin(scenario: &Scenario, keys: KeyFrames<'_>, frame: usize) -> Option<Self> {
-        let failure = Failure::find(scenario, keys, frame)?;
+        Some(Self::new(scenario, keys.timeline, Failure::find(scenario, keys, frame)?, None))
+    }
+
+    /// Prepares to write only the rows of these frames, which are sorted. `None` if the run does not reach the last.
+    pub(super) fn of_frames(scenario: &Scenario, timeline: &Timeline<Erased>, frames: Vec<usize>) -> Option<Self> {
+        Some(Self::new(scenario, timeline, Failure::none_at(timeline, *frames.last()?)?, Some(frames)))
+    }
+
+    fn new(scenario: &Scenario, timeline: &Timeline<Erased>, failure: Failure, frames: Option<Vec<usize>>) -> Self {
         let info = Arc::clone(&failure.info);
         let summary = failure.summary();
-        let input = Some((scenario.clone(), keys.timeline.clone(), failure));
-        Some(Self { summary, input, work: None, fuel: Fuel::default(), info })
+        let input = Some((scenario.clone(), timeline.clone(), failure));
+        Self { summary, input, frames, work: None, fuel: Fuel::default(), info }
     }
 
     /// What is wrong, without the chain. It needs no simulation.
@@ -281,7 +291,10 @@ impl Explainer {
     /// Simulates at most `steps_max` steps. Returns the result once, when it is complete.
     pub fn advance(&mut self, steps_max: usize) -> Option<Explanation> {
         if let Some((scenario, timeline, failure)) = self.input.take() {
-            self.work = Some(Box::pin(explain(scenario, timeline, failure, self.fuel.clone())));
+            self.work = Some(match self.frames.take() {
+                Some(frames) => Box::pin(write_rows(scenario, timeline, failure, frames, self.fuel.clone())),
+                None => Box::pin(explain(scenario, timeline, failure, self.fuel.clone())),
+            });
         }
         self.fuel.0.set(steps_max);
         let work = self.work.as_mut()?;
@@ -307,6 +320,19 @@ impl Fuel {
             Poll::Ready(())
         })
     }
+}
+
+async fn write_rows(
+    scenario: Scenario,
+    timeline: Timeline<Erased>,
+    end: Failure,
+    frames: Vec<usize>,
+    fuel: Fuel,
+) -> Explanation {
+    let past = record::replay(&scenario, &timeline, &end, &fuel).await;
+    let mut steps = rows::at(&frames, &timeline, &past, &end, &fuel).await;
+    source::annotate(&mut steps, &timeline, &past, &end, &fuel).await;
+    Explanation { steps, frames, ..end.summary() }
 }
 
 async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Failure, fuel: Fuel) -> Explanation {

@@ -111,6 +111,18 @@ fn faults(past: &Past, findings: &Findings) -> Vec<usize> {
     frames.filter_map(|frame| index_of(records, *frame)).filter(is_kept).collect()
 }
 
+/// The rows of these frames, which are sorted.
+pub(super) async fn at(
+    frames: &[usize],
+    timeline: &Timeline<Erased>,
+    past: &Past,
+    failure: &Failure,
+    fuel: &Fuel,
+) -> Vec<FailureStep> {
+    let writer = RowWriter::new(&past.records, failure);
+    taken::replay(timeline, frames, failure, fuel).await.iter().map(|taken| writer.row(taken)).collect()
+}
+
 impl Rows {
     /// `None` unless the rows include every step that the failure needs.
     pub fn needed_frames(&self) -> Option<Vec<usize>> {
@@ -146,7 +158,8 @@ impl Rows {
             for node in &read.nodes {
                 let own = self.steps.iter_mut().rev().filter(|step| step.node == *node);
                 if let Some(change) = own.flat_map(|step| &mut step.changes).find(|it| it.column == read.column) {
-                    change.is_violating = final_cell(read, node, failure).is_none_or(|cell| cell.text == change.after);
+                    let text = change.cell.as_ref().unwrap_or(&change.after);
+                    change.is_violating = final_cell(read, node, failure).is_none_or(|cell| cell.text == *text);
                 }
             }
         }
@@ -245,6 +258,7 @@ impl<'a> RowWriter<'a> {
                 before: change.was.text.clone(),
                 after: change.now.text.clone(),
                 is_violating: false,
+                cell: None,
             }
         });
         let replies = step

@@ -59,7 +59,7 @@ impl Field<'_> {
         let after = self.values.iter().rfind(|it| it.node == step.node).filter(|it| it.frame == step.frame)?;
         let (column, title, after) = (self.id(), self.title(), after.text.clone());
         let is_new = before != after && step.changes.iter().all(|change| change.column != column);
-        is_new.then_some(StepChange { column, title, before, after, is_violating: false })
+        is_new.then_some(StepChange { column, title, before, after, is_violating: false, cell: None })
     }
 }
 
@@ -69,18 +69,24 @@ fn field_text(inspector: &mut dyn Inspector, view: &NodeView<'_, Erased>, field:
     inspector.field_text(field, &mut observe)
 }
 
-/// Adds the changes that leave a cell as it was, given the node before and after a step. A cell writes a nested object in
-/// parentheses and without its keys.
-fn add_key_changes(step: &mut FailureStep, inspector: &mut dyn Inspector, views: [NodeView<'_, Erased>; 2]) {
+/// A cell writes a nested object without its keys. This adds them to a step's changes, and adds the changes that only
+/// they show, given the node before and after the step.
+fn add_keys(step: &mut FailureStep, inspector: &mut dyn Inspector, views: [NodeView<'_, Erased>; 2]) {
     for (index, column) in Erased::info(views[0].rules).columns.iter().enumerate() {
-        if !column.is_detail
-            && step.changes.iter().all(|change| change.column != column.id)
-            && Erased::cell(&views[1], index).text.contains('(')
-            && let [Some(before), Some(after)] = views.each_ref().map(|view| field_text(inspector, view, column.id))
-            && before != after
-        {
+        let change = step.changes.iter_mut().find(|change| change.column == column.id);
+        if change.is_none() && (column.is_detail || !Erased::cell(&views[1], index).text.contains(['(', ':'])) {
+            continue;
+        }
+        let [before, after] =
+            views.each_ref().map(|view| inspector.keyed_text(index, &mut || _ = Erased::cell(view, index)));
+        if let Some(change) = change {
+            if let Some(before) = before {
+                change.before = before;
+            }
+            change.cell = after.map(|after| std::mem::replace(&mut change.after, after));
+        } else if let Some((before, after)) = before.zip(after).filter(|(before, after)| before != after) {
             let (column, title) = (format!("state.{}", column.id), column.title.to_owned());
-            step.changes.push(StepChange { column, title, before, after, is_violating: false });
+            step.changes.push(StepChange { column, title, before, after, is_violating: false, cell: None });
         }
     }
 }
@@ -112,15 +118,16 @@ pub(super) async fn annotate(
             worlds_before[node.index()] = Some(here.world().clone());
         }
         for TracedLine { line, kind, text } in inspector.lines(&mut || timeline.move_cursor(&mut here, step.frame)) {
+            let Some((code, line)) = inspector.origin(line) else { continue };
             if !step.lines.contains(&line) {
                 step.lines.push(line);
             }
-            step.source.push(SourceLine { line, kind, text });
+            step.source.push(SourceLine { line, kind, text, file: code.name.clone(), code });
         }
         let views =
             |node: NodeId| Some([showing(worlds_before[node.index()].as_ref()?, node)?, showing(here.world(), node)?]);
         if let Some(views) = node.and_then(views) {
-            add_key_changes(step, inspector, views);
+            add_keys(step, inspector, views);
         }
         for field in fields.iter_mut().filter(|field| field.is_hidden()) {
             field.add_values(inspector, here.world(), step.frame);

@@ -1,7 +1,9 @@
 //! The rows that show a failure which no rule prevents, as plain data.
 
 use std::fmt;
+use std::sync::Arc;
 
+use consensus_lab_api::inspector::SourceFile;
 use serde::Serialize;
 
 pub use super::fields::Field;
@@ -109,6 +111,9 @@ pub struct StepChange {
     pub after: String,
     /// Whether the new value violates the property.
     pub is_violating: bool,
+    /// The text of its cell after the step, if `after` adds keys to that.
+    #[serde(skip)]
+    pub(super) cell: Option<String>,
 }
 
 /// A message that a step sends to one or more nodes.
@@ -137,6 +142,13 @@ pub struct SourceLine {
     pub kind: &'static str,
     /// The values involved.
     pub text: String,
+    /// Its file, if the plug-in is a bundle with a source map.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "typescript", ts(optional))]
+    pub file: Option<String>,
+    /// That file, or the plug-in's only one, to quote from.
+    #[serde(skip)]
+    pub code: Arc<SourceFile>,
 }
 
 /// A column that the violated property reads.

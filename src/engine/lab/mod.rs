@@ -202,6 +202,12 @@ pub trait Lab {
         None
     }
 
+    /// Starts to write a row for each of these frames, which are sorted. The run need not fail.
+    #[doc(hidden)]
+    fn row_writer(&self, _frames: Vec<usize>) -> Option<Explainer> {
+        None
+    }
+
     /// What each `expect` line of the script requires, as a sentence.
     #[doc(hidden)]
     fn requirements(&self) -> Vec<String> {

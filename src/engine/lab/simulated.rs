@@ -443,6 +443,10 @@ impl Lab for SimulatedLab {
         self.key_frames(&self.failed_assertions()).main_failure()
     }
 
+    fn row_writer(&self, frames: Vec<usize>) -> Option<Explainer> {
+        Explainer::of_frames(&self.session.scenario, &self.session.timeline, frames)
+    }
+
     fn explainer(&self, frame: usize) -> Option<Explainer> {
         Explainer::begin(&self.session.scenario, self.key_frames(&self.failed_assertions()), frame)
     }

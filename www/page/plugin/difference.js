@@ -11,6 +11,8 @@ import { stepOf } from '../../run/steps.js';
 const SLICE_FRAMES = 50;
 /** This many of a step's messages can be named. The fingerprint covers all. */
 const MESSAGES_MAX = 64;
+/** A step of the old run is looked for among this many frames from its time on. */
+const MATCH_FRAMES_MAX = 50;
 
 /** @param {Lab} lab @param {number} frame */
 function frameOf(lab, frame) {
@@ -113,4 +115,33 @@ export async function findDifference(before, after, lastFrame, signal) {
       };
   }
   return hidden ?? { frame: null, text: `Nothing differs up to ${place(lastFrame)}.` };
+}
+
+/**
+ * The frames of the new run at which some steps of the old one still happen, and the frame of the difference.
+ * @param {Lab} before
+ * @param {Lab} after
+ * @param {number[]} frames - in `before`, sorted
+ * @param {Difference} difference
+ * @param {AbortSignal} signal
+ */
+export async function matchingFrames(before, after, frames, difference, signal) {
+  if (frames.length === 0 || difference.frame === null) return frames;
+  const last = after.status().frames;
+  const parting = Math.min(difference.frame, last);
+  const found = [...frames.filter((frame) => frame < parting), parting];
+  let next = parting;
+  for (const frame of frames.filter((one) => one >= parting)) {
+    await nextTask();
+    signal.throwIfAborted();
+    const { line, timeMs } = before.frame({ frame, isTextOnly: true });
+    const first = Math.max(next, timeMs > 0 ? after.frameAt(timeMs - 1, 'all') + 1 : 0);
+    for (let at = first; at <= Math.min(last, first + MATCH_FRAMES_MAX); at += 1) {
+      if (after.frame({ frame: at, isTextOnly: true }).line !== line) continue;
+      found.push(at);
+      next = at + 1;
+      break;
+    }
+  }
+  return [...new Set(found)].filter((frame) => frame > 0);
 }

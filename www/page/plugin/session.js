@@ -44,10 +44,12 @@ async function showRun(page, plugin, { script, record, isSame }) {
   run.isEdited = true;
   Object.assign(run.element, { past, pluginCode: plugin });
   const lab = /** @type {import('./trial.js').Lab} */ (await run.element.ready);
+  const comparison = comparisonOf(lab);
   // A run that no longer fails has opened at the step that differs.
-  if (comparisonOf(lab) && lab.mainFailure() === undefined) await sendCommand(run.element, { do: 'tables-from-here' });
+  if (comparison && lab.mainFailure() === undefined)
+    await sendCommand(run.element, { do: 'show-replay', rows: comparison.rows });
   // The verdict counts the skipped lines. Their numbers in the element's notice would pass for those of the code.
-  if (comparisonOf(lab)?.skipped) await sendCommand(run.element, { do: 'dismiss' });
+  if (comparison?.skipped) await sendCommand(run.element, { do: 'dismiss' });
   // The element reports its own errors.
   if (!paused) await run.element.play().catch(() => {});
 }

@@ -3,22 +3,28 @@
  * run and is compared with it, until the user changes the run itself.
  */
 
+import { explainedOn } from '../../element/failures.js';
 import { whatRuns, withLine } from '../../engine/fallbacks.js';
 import { actionsIn } from '../../engine/script.js';
 import { replay, withJournal } from '../../run/journal.js';
 import { loadEngine } from '../../run/open.js';
-import { findDifference } from './difference.js';
+import { findDifference, matchingFrames } from './difference.js';
 import { testOf } from './saved-test.js';
 import { failureOf } from './verdict.js';
 
 /** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
 /** @typedef {import('../../run/journal.js').JournalledLab} Lab */
 /** @typedef {import('../../run/record.js').Record} Record */
-/** @typedef {{plugin: Plugin, record: Record, failure: import('./verdict.js').Failure, test: string}} Baseline */
+/**
+ * `frames` are those of the failure's rows.
+ * @typedef {{plugin: Plugin, record: Record, failure: import('./verdict.js').Failure, test: string,
+ *   frames: number[]}} Baseline
+ */
 /**
  * @typedef {object} Comparison
  * @property {Baseline} baseline
  * @property {import('./difference.js').Difference} difference
+ * @property {import('../../engine/shapes.js').Explanation | null} rows - the failure's steps, if they no longer fail
  * @property {string} unplayed - says which of the user's actions could not be repeated; empty for none
  * @property {number} skipped - how many more of the script's actions are impossible
  * @property {string} run - the `identityOf` the replay
@@ -89,7 +95,8 @@ function baselineOf(lab) {
   // The user may have played on to a later failure.
   if (earlier && (failure?.timeMs ?? 0) <= Math.max(earlier.failure.timeMs, lab.setup.endMs ?? 0)) return earlier;
   const plugin = /** @type {Plugin} */ (lab.setup.core);
-  return failure && { plugin, record: recordOf(lab), failure, test: testOf(lab, failure) };
+  const frames = explainedOn(lab, lab.status().branch)?.steps?.map(({ frame }) => frame) ?? [];
+  return failure && { plugin, record: recordOf(lab), failure, test: testOf(lab, failure), frames };
 }
 
 /**
@@ -120,17 +127,21 @@ async function replayUntil(lab, record, untilMs, signal) {
 async function compare(lab, baseline, selected, signal) {
   const { plugin, record, failure } = baseline;
   const unplayed = await replayUntil(lab, record, Math.max(failure.timeMs, lab.setup.endMs ?? 0), signal);
-  const { difference, planned } = await withLab(
+  const failing = lab.mainFailure();
+  const { difference, planned, frames } = await withLab(
     { plugin, script: record.script, seed: record.seed, signal },
     async (before) => {
       await replay(before, record, signal);
-      return { planned: actionCount(before), difference: await findDifference(before, lab, failure.frame, signal) };
+      const planned = actionCount(before);
+      const difference = await findDifference(before, lab, failure.frame, signal);
+      const kept = failing === undefined ? baseline.frames : [];
+      return { planned, difference, frames: await matchingFrames(before, lab, kept, difference, signal) };
     },
   );
   const skipped = unplayed ? 0 : Math.max(0, planned - actionCount(lab));
-  const failing = lab.mainFailure();
+  const rows = (await lab.rowsAt?.(frames)) ?? null;
   lab.seek(failing === undefined ? (difference.frame ?? failure.frame) : Math.min(selected ?? failing, failing));
-  return { baseline, difference, unplayed, skipped, run: identityOf(lab) };
+  return { baseline, difference, rows, unplayed, skipped, run: identityOf(lab) };
 }
 
 /** @param {Lab} lab */

@@ -29,7 +29,8 @@ export function changesShown(changes, roomEm) {
 
 /**
  * @param {StepRow} row
- * @param {{lanes: string[], labels: Map<string, string>, failure: number, isAboutAnswers: boolean, roomEm: number}} context
+ * @param {{lanes: string[], labels: Map<string, string>, failure: number | undefined, isAboutAnswers: boolean,
+ *   roomEm: number}} context
  */
 export function stepRow(row, { lanes, labels, failure, isAboutAnswers, roomEm }) {
   const { step, number, time, changes } = row;
