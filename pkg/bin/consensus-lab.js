@@ -13,6 +13,10 @@ try {
   } else if (args[0] === 'compress') {
     const { compressFolder } = await import('./compress.js');
     await compressFolder(args.slice(1), isHelp);
+  } else if (args[0] === '--print-bundle' && args[1]) {
+    // For src/cli/bundler.rs.
+    const { bundle } = await import('./bundle.js');
+    process.stdout.write(await bundle(args[1], { hasMap: true }));
   } else {
     const { runProgram } = await import('./program.js');
     process.exitCode = await runProgram(args[0] === 'serve' ? ['serve', '--help'] : args);

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { bundle, mayNeedBundling } from './bundle.js';
 import { portOf, serveFiles } from './file-server.js';
 import { SOURCES_FILE, readSources } from './sources.js';
 import { UsageError, requireBuilt } from './usage-error.js';
@@ -52,6 +53,22 @@ function ownFile(parameter, file) {
   }
 }
 
+/**
+ * The page edits the code that it runs, so it gets a bundle without a source map.
+ * @param {string} file
+ */
+async function pluginFile(file) {
+  const own = ownFile('plugin', file);
+  if (!mayNeedBundling(file, own.body)) return own;
+  try {
+    return served('plugin', Buffer.from(await bundle(file, { hasMap: false })));
+  } catch (error) {
+    // What looks like an import may be in a comment.
+    process.stderr.write(`${messageOf(error)}\nThe page gets the file as it is.\n`);
+    return own;
+  }
+}
+
 /** The sources beside a plug-in, if it has any. Its run opens without them too. @param {string} plugin */
 function sourcesOf(plugin) {
   const file = path.join(path.dirname(plugin), SOURCES_FILE);
@@ -76,7 +93,8 @@ function openBrowser(url) {
 export async function serveLab(args) {
   const { port: given, open, plugin, src } = readArguments(args);
   const port = portOf(given);
-  const files = Object.entries({ plugin, src }).flatMap(([name, file]) => (file ? [ownFile(name, file)] : []));
+  const files = plugin ? [await pluginFile(plugin)] : [];
+  if (src) files.push(ownFile('src', src));
   if (plugin) files.push(...sourcesOf(plugin));
   requireBuilt(path.join(PACKAGE, HOME, 'index.html'));
   const home =

@@ -5,6 +5,7 @@
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
 
 mod args;
+mod bundler;
 mod context;
 mod counterexamples;
 mod explanation;
@@ -45,6 +46,8 @@ use consensus_lab_api::registry::Registry;
 use consensus_lab_engine::lab::VERSION;
 use consensus_lab_host::{lanes, output, system};
 
+#[doc(hidden)]
+pub use bundler::bundle;
 use consensus_lab_host::CallError;
 use consensus_lab_host::args::DEFAULT_SEED as SEED;
 use context::Context;
@@ -160,7 +163,7 @@ impl Command {
             Self::Swarm(command) => command.execute(cx, out),
             Self::Sweep(command) => command.execute(cx, out),
             Self::Merge(command) => command.execute(out),
-            Self::New(command) => command.execute(plugins, out),
+            Self::New(command) => command.execute(&cx.built_in, plugins, out),
             // The npm package's launcher handles `compress` and `serve` before this program starts.
             Self::Compress { folder } => Err(CallError::Usage(format!(
                 "Only the npm package has this command: npx consensus-lab compress {folder}"

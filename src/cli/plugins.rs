@@ -42,6 +42,12 @@ pub trait Plugins {
         Vec::new()
     }
 
+    /// The code that was registered in the place of a file, if that had to be bundled.
+    #[doc(hidden)]
+    fn bundle_of(&self, _file: &Path) -> Option<String> {
+        None
+    }
+
     /// The source of a working protocol in JavaScript, with this name.
     fn starter(&self, name: &str) -> Option<String>;
 }
@@ -100,11 +106,21 @@ fn name(word: &str) -> Result<String, &'static str> {
 }
 
 impl New {
-    pub fn execute(&self, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
+    pub fn execute(
+        &self,
+        built_in: &Registry,
+        plugins: &dyn Plugins,
+        out: &mut dyn Write,
+    ) -> Result<Status, CallError> {
+        let name = &self.name;
+        if built_in.modules().any(|module| module.key.eq_ignore_ascii_case(name)) {
+            return Err(CallError::Usage(format!(
+                "“{name}” is a built-in protocol. Choose another name, such as my_{name}."
+            )));
+        }
         if self.rust {
             return super::rust_starter::write(&self.name, out);
         }
-        let name = &self.name;
         let file = format!("{}.js", self.name);
         let source = plugins.starter(name).ok_or_else(|| CallError::Usage(UNSUPPORTED.to_owned()))?;
         let created = OpenOptions::new().write(true).create_new(true).open(&file);

@@ -11,6 +11,7 @@ use consensus_lab_api::view::{
 
 use crate::description::Shape;
 use crate::failure::Failure;
+use crate::inspector::calls::{self, Call};
 use crate::limits::{COLUMNS_MAX, DISK_BYTES_MAX};
 use crate::phrase::{phrase, quotation};
 use crate::plugin::Outcome;
@@ -36,12 +37,14 @@ fn show(node: &NodeView<'_, Plugged>, is_role_only: bool) -> Option<Outcome<Show
     let is_partial = is_role_only && plugin.is_script && state.len() > LARGE_STATE_BYTES;
     let only = if is_partial { r#","only":"role""# } else { "" };
     let key = fingerprint_of(&("show", only, me, state, node.disk, node.roster, node.rules, node.params));
-    let shown = plugin.ask::<Shown>(key, || {
+    let request = || {
         let roster = node.params.complete(node.roster);
         let nodes = members(node.params, &roster, roster.ids());
         let ctx = context_field(&format!(r#""me":{},"#, quoted(me)), &nodes, node.rules, node.params);
         format!(r#"{{"op":"show",{ctx}{only},"state":{state},"disk":{}}}"#, node.disk.json())
-    });
+    };
+    calls::record(|| Call::Show(request()));
+    let shown = plugin.ask::<Shown>(key, request);
     let is_complete = |shown: &Shown| shown.cells.len() == plugin.description.columns.len();
     let shown = shown
         .and_then(|it| if is_complete(&it) { Ok(it) } else { Err(Failure::malformed("expected a cell per column")) });

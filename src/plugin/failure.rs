@@ -1,8 +1,10 @@
 //! Why a plug-in could not be loaded, or why one of its calls failed.
 
 use std::fmt;
+use std::sync::Arc;
 
 use crate::limits::{ANSWER_BYTES_MAX, MEMORY_BYTES_MAX};
+use crate::source_map::{SourceMap, place};
 use crate::text::plain;
 
 /// The cause of a [`Failure`].
@@ -41,12 +43,27 @@ pub struct Failure {
     pub line: Option<u32>,
     /// The call that failed, such as `b handles Prepare from a`; empty while the plug-in is loaded.
     pub during: String,
+    /// Whether the source did not load because it has imports.
+    #[doc(hidden)]
+    pub has_imports: bool,
+    /// The lines that have called `line`, the nearest first.
+    pub(crate) callers: Box<[u32]>,
+    /// Turns those lines into the author's when they are shown.
+    pub(crate) map: Option<Arc<SourceMap>>,
 }
 
 impl Failure {
     /// A failure without a line.
     pub fn new(kind: FailureKind, message: impl AsRef<str>) -> Self {
-        Self { kind, message: plain(message.as_ref()), line: None, during: String::new() }
+        Self {
+            kind,
+            message: plain(message.as_ref()),
+            line: None,
+            during: String::new(),
+            has_imports: false,
+            callers: Box::default(),
+            map: None,
+        }
     }
 
     pub(crate) fn invalid(message: impl AsRef<str>) -> Self {
@@ -81,9 +98,12 @@ impl Failure {
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(line) = self.line {
-            write!(f, "line {line}: ")?;
+            write!(f, "{}: ", place(self.map.as_deref(), line))?;
         }
         f.write_str(&self.message)?;
+        for (depth, line) in self.callers.iter().enumerate() {
+            write!(f, ", {}from {}", if depth == 0 { "called " } else { "" }, place(self.map.as_deref(), *line))?;
+        }
         if self.during.is_empty() { Ok(()) } else { write!(f, " (when {})", self.during) }
     }
 }

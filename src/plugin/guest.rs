@@ -8,6 +8,7 @@ use crate::inspector::Inspect;
 use crate::limits::{ANSWER_BYTES_MAX, FUEL_MAX};
 use crate::meter::{self, Linkage};
 use crate::runtime::{Compiled, Instance};
+use crate::source_map::SourceMap;
 use crate::wasi::Host;
 use crate::wire;
 
@@ -22,7 +23,8 @@ pub struct Program {
     /// `None` for JavaScript in the linked engine.
     pub module: Option<Arc<dyn Compiled>>,
     pub source: Option<Box<str>>,
-    /// JavaScript that runs before the prelude; empty except in an inspector.
+    pub map: Option<Arc<SourceMap>>,
+    /// JavaScript that runs before the prelude; empty except in an inspector or a rehearsal.
     pub extension: &'static str,
     pub inspect: Option<Inspect>,
     pub linkage: Arc<Linkage>,

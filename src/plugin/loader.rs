@@ -11,6 +11,8 @@ use crate::limits::{MODULE_BYTES_MAX, SOURCE_BYTES_MAX};
 use crate::meter::{Plain, meter};
 use crate::plugin::Plugin;
 use crate::runtime::{Compiled, Runtime};
+use crate::source_map::{self, ReadMap, SourceMap};
+use crate::text::plain;
 
 /// The npm package whose `quickjs.wasm` is the JavaScript engine.
 pub const QUICKJS_PACKAGE: &str = "quickjs-wasi@3.7.1";
@@ -77,6 +79,24 @@ impl Loader {
     /// # Errors
     /// The code is too large or invalid, fails while it starts, or has an invalid description.
     pub fn load(&self, code: &[u8]) -> Result<Arc<Plugin>, Failure> {
+        self.load_with(code, None)
+    }
+
+    /// Like [`load`](Self::load). If the code names a source map, failures and explanations have the lines of that.
+    #[doc(hidden)]
+    pub fn load_mapped(&self, code: &[u8], read: ReadMap<'_>) -> Result<Arc<Plugin>, Failure> {
+        let source = str::from_utf8(code).ok().filter(|source| !source.starts_with('\0'));
+        let Some((code, address)) = source.and_then(source_map::split) else { return self.load(code) };
+        match SourceMap::read(address, read) {
+            Ok(map) => self.load_with(code.as_bytes(), Some(Arc::new(map))),
+            Err(why) => self.load(code.as_bytes()).inspect(|plugin| {
+                plugin
+                    .warn(plain(&format!("lines are those of the bundle, since its source map cannot be used: {why}")));
+            }),
+        }
+    }
+
+    fn load_with(&self, code: &[u8], map: Option<Arc<SourceMap>>) -> Result<Arc<Plugin>, Failure> {
         let is_wasm = code.starts_with(b"\0asm");
         let recoded = from_utf16(code)?;
         let code = recoded.as_ref().map_or(code, String::as_bytes);
@@ -97,10 +117,16 @@ impl Loader {
             let source = str::from_utf8(code).map_err(|_| Failure::invalid(NOT_CODE))?;
             let compiled = |read| self.engine.get_or_init(|| self.compile_engine(read)).clone();
             let module = self.read_engine.as_ref().map(compiled).transpose()?;
-            Program { module, source: Some(source.into()), inspect: self.inspect, ..Program::default() }
+            Program {
+                module,
+                source: Some(source.into()),
+                map: map.clone(),
+                inspect: self.inspect,
+                ..Program::default()
+            }
         };
         let source = if is_wasm { "" } else { str::from_utf8(code).unwrap_or_default() };
-        Plugin::new(fingerprint_of(code), program).map_err(|failure| with_advice(failure, source))
+        Plugin::new(fingerprint_of(code), program).map_err(|failure| Failure { map, ..with_advice(failure, source) })
     }
 
     pub(crate) fn compile(&self, module: &[u8]) -> Result<Arc<dyn Compiled>, Failure> {
@@ -146,18 +172,20 @@ fn with_advice(failure: Failure, source: &str) -> Failure {
         TYPED_STARTS.iter().any(|start| line.starts_with(start)) || TYPED_PARTS.iter().any(|part| line.contains(part))
     };
     let import = lines().find(|(line, _)| line.starts_with("import ") || line.starts_with("import{"));
+    let has_imports = failure.message.starts_with("ReferenceError: could not load module");
     let is_syntax = failure.message.starts_with("SyntaxError");
-    let (message, line) = match import {
-        _ if is_syntax && lines().any(|(line, _)| is_typed(line)) => {
-            (format!("{}. If this is TypeScript, compile it first", failure.message), failure.line)
-        }
-        Some((_, line)) if !is_syntax => {
-            ("a plug-in cannot import. Bundle it into one file first".to_owned(), Some(line))
-        }
-        _ => return failure,
+    let (cause, line) = if has_imports {
+        ("a plug-in cannot import here. Test it".to_owned(), import.map(|(_, line)| line))
+    } else if is_syntax && lines().any(|(line, _)| is_typed(line)) {
+        (format!("{}. If this is TypeScript, name it NAME.ts and test it", failure.message), failure.line)
+    } else {
+        return failure;
     };
-    let message = format!("{message}: npx esbuild FILE --bundle --format=esm --outfile=plugin.js");
-    Failure { line, ..Failure::new(failure.kind, message) }
+    let message = format!(
+        "{cause} with “npx consensus-lab”, or bundle it first: \
+         npx esbuild FILE --bundle --format=esm --sourcemap=inline --outfile=plugin.js"
+    );
+    Failure { line, has_imports, ..Failure::new(failure.kind, message) }
 }
 
 /// The text of a file that starts with the byte order mark of UTF-16.

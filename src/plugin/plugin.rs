@@ -21,6 +21,7 @@ use crate::failure::{Failure, FailureKind};
 use crate::guest::{Guest, Program};
 use crate::limits::EXHAUSTIONS_MAX;
 use crate::sometimes::{self, Condition};
+use crate::source_map::{SourceMap, place};
 use crate::text::plain;
 use crate::values::Inputs;
 use crate::wasi::Host;
@@ -69,6 +70,7 @@ pub struct Plugin {
     pub(crate) description: &'static Description,
     /// Whether it is JavaScript.
     pub(crate) is_script: bool,
+    map: Option<Arc<SourceMap>>,
     /// For each thread.
     calls: Vec<Mutex<Calls>>,
     conditions: OnceLock<Vec<Condition>>,
@@ -162,6 +164,7 @@ impl Plugin {
             id,
             description,
             is_script,
+            map: program.map.clone(),
             calls,
             conditions: OnceLock::new(),
             first_failure: OnceLock::new(),
@@ -216,9 +219,9 @@ impl Plugin {
         crate::system_model::members_json(self.description, nodes)
     }
 
-    /// What a search has to reach. Only a search asks, so loading does not pay for reading the source.
+    /// What a search has to reach. Only a search asks, so loading does not pay for a rehearsal.
     pub(crate) fn conditions(&self) -> &[Condition] {
-        self.conditions.get_or_init(|| sometimes::conditions(self, self.program().source.as_deref()))
+        self.conditions.get_or_init(|| sometimes::conditions(self))
     }
 
     pub(crate) fn program(&self) -> Arc<Program> {
@@ -232,13 +235,22 @@ impl Plugin {
         }
     }
 
+    /// A warning of the prelude, with the author's place for the `line N: ` that it may start with.
+    pub(crate) fn placed(&self, warning: &str) -> String {
+        let mapped = || {
+            let (line, text) = warning.strip_prefix("line ")?.split_once(": ")?;
+            Some(format!("{}: {text}", place(Some(self.map.as_deref()?), line.parse().ok()?)))
+        };
+        mapped().unwrap_or_else(|| warning.to_owned())
+    }
+
     /// The prelude puts each warning on a line of its own after the answer.
     fn take_warnings(&self, mut answer: String) -> String {
         if self.is_script
             && let Some(end) = answer.find('\n')
         {
             for warning in answer.split_off(end).lines().skip(1) {
-                self.warn(plain(warning));
+                self.warn(plain(&self.placed(warning)));
             }
         }
         answer
@@ -291,6 +303,7 @@ impl Plugin {
 
     /// Records a failure, with the call that caused it.
     pub(crate) fn fail(&self, failure: Failure, during: &str) -> Failure {
+        let failure = Failure { map: self.map.clone(), ..failure };
         let failure = if failure.during.is_empty() { Failure { during: plain(during), ..failure } } else { failure };
         if !self.calls().is_hypothetical {
             self.first_failure.get_or_init(|| failure.clone());

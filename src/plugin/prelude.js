@@ -18,12 +18,22 @@
   const LOGS_MAX = 50;
   const QUOTATIONS_MAX = 1024;
   const WORD_CHARS_MAX = 40;
+  /** How the disk, which is JSON, holds a key that was saved as `undefined`. */
+  const UNDEFINED = { $undefined: true };
+  const MEMORY_ADVICE = "To keep one in the state, add state: 'memory' to the protocol";
 
   /** The module's default export, and its requests in the order of the description. */
   let plugin;
   let forms;
   /** The nodes of a protocol whose state is of the kind `memory`. */
   const slots = [];
+  /** The `ctx` with which each of those has started, and which it may have kept. */
+  const firstContexts = [];
+  /** The invariants and liveness properties by their ids. */
+  let properties;
+  /** The `ctx` of the present call, and the last name that it was asked for in vain. */
+  let current;
+  let missingName;
 
   const forbid = (what, advice) => () => {
     throw new Error(`${what} is not available: ${advice}`);
@@ -34,15 +44,33 @@
   }
   for (const type of [Map, Set, Promise, RegExp]) {
     type.prototype.toJSON = () => {
-      throw new TypeError(`a ${type.name} is not JSON: use an array or a plain object`);
+      throw new TypeError(`a ${type.name} is not JSON: use an array or a plain object. ${MEMORY_ADVICE}`);
     };
   }
+
+  const isObject = (value) => typeof value === 'object' && value !== null;
+
+  /** `copies` has the objects that are copied already, so that shared and circular references stay so. */
+  function clone(value, copies) {
+    if (typeof value === 'function') throw new TypeError('structuredClone cannot copy a function');
+    if (!isObject(value)) return value;
+    if (copies.has(value)) return copies.get(value);
+    if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer) return value.slice();
+    if (value instanceof RegExp) return new RegExp(value);
+    const Type = [Array, Map, Set].find((type) => value instanceof type) ?? Object;
+    const copy = Type === Array ? new Array(value.length) : new Type();
+    copies.set(value, copy);
+    if (Type === Map) for (const [key, item] of value) copy.set(clone(key, copies), clone(item, copies));
+    if (Type === Set) for (const item of value) copy.add(clone(item, copies));
+    for (const key of keys(value)) copy[key] = clone(value[key], copies);
+    return copy;
+  }
+  globalThis.structuredClone = (value) => clone(value, new Map());
 
   /** What to do instead, by the names that other JavaScript hosts define. */
   const ADVICE = {
     'setTimeout setInterval setImmediate': 'use ctx.setTimer(id, ms), with a handler in timers',
     'clearTimeout clearInterval': 'use ctx.cancelTimer(id)',
-    structuredClone: 'use JSON.parse(JSON.stringify(value)). Messages and saved values are copied already',
     'require module exports': 'a plug-in is one ES module: export default { name, init, … }',
     'fetch WebSocket XMLHttpRequest': 'use ctx.send(to, kind, body)',
     'localStorage process window document': 'a node has only ctx, its state and the disk of ctx.save',
@@ -53,7 +81,11 @@
   let logs = [];
   let warnings = [];
 
-  const lineOf = (error) => Number(/plugin:(\d+)/.exec(error?.stack ?? '')?.[1]) || undefined;
+  /** The author's line that has thrown an error, and then those that have called it. */
+  function linesOf(error) {
+    return [...new Set(Array.from(String(error?.stack).matchAll(/plugin:(\d+)/g), ([, line]) => Number(line)))];
+  }
+  const lineOf = (error) => linesOf(error)[0];
 
   function warn(text, line) {
     const warning = `${line ? `line ${line}: ` : ''}${text}`.replaceAll('\n', ' ').toWellFormed();
@@ -115,12 +147,15 @@
 
   /** A replacer that refuses what JSON would silently change. It is slow, so only audits use it. */
   function strictly(key, value) {
-    const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
-    const isInstance = isObject && ![Object.prototype, null, ...UNDECLARED].includes(Object.getPrototypeOf(value));
-    if (isInstance || typeof value === 'function' || (typeof value === 'number' && !Number.isFinite(value))) {
-      throw new TypeError(
-        `“${key}” is ${typeof value === 'number' ? value : 'code or an instance'}, which is not JSON`,
-      );
+    const refuse = (what, advice) => {
+      throw new TypeError(`${key ? `“${key}”` : 'the state or a message'} is ${what}, which is not JSON. ${advice}`);
+    };
+    if (value === Infinity || value === -Infinity) refuse(value, 'Use null, or a large number');
+    if (Number.isNaN(value)) refuse(value, 'Look for arithmetic on undefined or on a text');
+    if (typeof value === 'function') refuse('a function', MEMORY_ADVICE);
+    if (isObject(value) && !Array.isArray(value)) {
+      const isPlain = [Object.prototype, null, ...UNDECLARED].includes(Object.getPrototypeOf(value));
+      if (!isPlain) refuse(`an instance of ${value.constructor?.name || 'a class'}`, MEMORY_ADVICE);
     }
     return value;
   }
@@ -152,8 +187,34 @@
     throw new Error(`there is no handler timers.${name}${advice}`);
   }
 
-  /** What a handler gets as `ctx`. Effects become JSON at once, so a later change of the state does not reach them. */
+  function checkKind(kind) {
+    if (typeof kind !== 'string') throw new TypeError("a message's kind comes before its body, as in 'Vote', { term }");
+    if (!hasOwn(plugin.on ?? {}, kind)) throw new Error(`there is no handler on.${kind}`);
+  }
+
+  /** The simulator counts whole milliseconds, and time has to pass before a timer fires. */
+  function wholeMs(ms) {
+    if (!(Number.isFinite(ms) && ms >= 0)) throw new RangeError(`a timer runs for a number of milliseconds, not ${ms}`);
+    return Math.ceil(ms) || 1;
+  }
+
+  /** Takes the keys that were saved as `undefined` off a disk. */
+  function readDisk(disk) {
+    for (const key in disk) if (disk[key]?.$undefined === true) delete disk[key];
+    return disk;
+  }
+
+  /**
+   * What a handler gets as `ctx`. Effects become JSON at once, so a later change of the state does not reach them. The
+   * methods act on the present step, so they also work when they are taken out of `ctx`, or when a node has kept that.
+   */
   class Context {
+    // These are declared so that assigning them does not reach the proxy below, which is slow.
+    me;
+    nodes;
+    rules;
+    params;
+    diskGeneration;
     #effects;
     #replacer;
     /** The messages that the node has told itself and not handled yet. */
@@ -172,6 +233,7 @@
       this.diskGeneration = fields.diskGeneration;
       this.#effects = effects;
       this.#replacer = replacer;
+      current = this;
     }
     /** A step of a protocol that declares a clock does not reach this: its context has a field of its own. */
     get now() {
@@ -193,7 +255,7 @@
     static handleOwn(ctx, state) {
       if (!ctx.#own) return;
       for (const { kind, json } of ctx.#own) {
-        checkResult(handlerOf(plugin.on[kind])(ctx, state, parse(json), ctx.me), state, kind);
+        checkResult(handlerOf(plugin.on[kind]).call(plugin.on, ctx, state, parse(json), ctx.me), state, kind);
       }
     }
     /** Effects are put together as text, which is faster than stringifying objects. */
@@ -202,7 +264,7 @@
       this.#effects.push(json);
     }
     #post(nodes, kind, body, handlesOwn) {
-      if (!hasOwn(plugin.on ?? {}, kind)) throw new Error(`there is no handler on.${kind}`);
+      checkKind(kind);
       const { label, term = plugin.termOf } = plugin.on[kind];
       const json = stringify(body, this.#replacer);
       const text = label?.(body);
@@ -223,39 +285,40 @@
       }
     }
     send(to, kind, body = {}) {
-      this.#post([to], kind, body, false);
+      current.#post([to], kind, body, false);
     }
     broadcast(kind, body = {}) {
-      this.#post(this.peers, kind, body, false);
+      current.#post(current.peers, kind, body, false);
     }
     tell(to, kind, body = {}) {
-      this.#post([to], kind, body, true);
+      current.#post([to], kind, body, true);
     }
     tellAll(kind, body = {}) {
-      this.#post(this.nodes, kind, body, true);
+      current.#post(current.nodes, kind, body, true);
     }
     setTimer(id, minMs, maxMs = minMs) {
       const word = String(id);
       const isKeyed = !hasOwn(plugin.timers ?? {}, word);
       if (isKeyed) checkTimer(word.split(':', 1)[0]);
-      if (!(Number.isInteger(minMs) && Number.isInteger(maxMs) && minMs > 0 && maxMs > 0)) {
-        throw new RangeError(`a timer runs for a whole number of milliseconds, at least 1, not ${minMs} to ${maxMs}`);
-      }
-      this.#add(`{"setTimer":{"id":${quoted(word)},"minMs":${minMs},"maxMs":${maxMs}}}`);
+      current.#add(`{"setTimer":{"id":${quoted(word)},"minMs":${wholeMs(minMs)},"maxMs":${wholeMs(maxMs)}}}`);
     }
     cancelTimer(id) {
-      this.#add(`{"cancelTimer":{"id":${quoted(id)}}}`);
+      current.#add(`{"cancelTimer":{"id":${quoted(id)}}}`);
     }
     save(values) {
-      const missing =
-        Object.values(values).includes(undefined) && keys(values).find((key) => values[key] === undefined);
-      if (missing) throw new TypeError(`cannot save undefined as “${missing}”: use null`);
-      this.#add(`{"save":${stringify(values, this.#replacer)}}`);
+      if (!isObject(values)) throw new TypeError('ctx.save takes an object, as in ctx.save({ term: s.term })');
+      const saved = Object.values(values).includes(undefined)
+        ? Object.fromEntries(entries(values).map(([key, value = UNDEFINED]) => [key, value]))
+        : values;
+      current.#add(`{"save":${stringify(saved, current.#replacer)}}`);
     }
     reply(request, text = 'ok', status = 'done') {
-      // Without a request, the host reports the missing field.
-      const first = request === undefined ? '' : `"request":${quoted(request)},`;
-      this.#add(`{"reply":{${first}"status":${quoted(status)},"text":${quoted(String(text))}}}`);
+      if (typeof request !== 'string') {
+        throw new TypeError(`cannot reply to ${printed(request)}: expected the fourth argument of a request's handler`);
+      }
+      current.#add(
+        `{"reply":{"request":${quoted(request)},"status":${quoted(status)},"text":${quoted(String(text))}}}`,
+      );
     }
     note(text, options) {
       const { kind, importance, column } = typeof options === 'string' ? { importance: options } : (options ?? {});
@@ -263,11 +326,33 @@
       if (kind !== undefined) json += `,"kind":${stringify(kind)}`;
       if (column !== undefined) json += `,"column":${stringify(column)}`;
       if (importance !== undefined) json += `,"importance":${stringify(importance)}`;
-      this.#add(`${json}}}`);
+      current.#add(`${json}}}`);
     }
   }
 
-  const view = (state) => (plugin.state === 'memory' ? plugin.view(state) : state);
+  const CONTEXT_NAMES = Object.getOwnPropertyNames(Context.prototype).filter((it) => !/constructor|now/.test(it));
+  const noteMissing = (inherited, name) => {
+    if (!(name in inherited)) missingName = String(name);
+    return inherited[name];
+  };
+  Object.setPrototypeOf(Context.prototype, new Proxy({}, { get: noteMissing }));
+
+  /** The public data of any object, with an array for a Set and an object for a Map. */
+  function plainOf(value, outer = []) {
+    if (!isObject(value)) return typeof value === 'bigint' ? String(value) : value;
+    if (outer.includes(value) || value instanceof Context) return undefined;
+    const plain = (item) => plainOf(item, [...outer, value]);
+    if (Array.isArray(value) || value instanceof Set) return Array.from(value, plain);
+    const fields = (value instanceof Map ? [...value] : entries(value)).map(([key, item]) => [key, plain(item)]);
+    return Object.fromEntries(
+      fields.filter(([key, item]) => typeof item !== 'function' && !(value[key] instanceof Context)),
+    );
+  }
+
+  function view(state) {
+    if (plugin.state !== 'memory') return state;
+    return plugin.view ? plugin.view(state) : plainOf(state);
+  }
 
   /** `before` is the JSON of the state before the step, if it is known. */
   function stepped(state, effects, { slot }, replacer, before) {
@@ -284,7 +369,7 @@
   }
 
   function init(ctx, disk) {
-    const state = plugin.init(ctx, disk);
+    const state = plugin.init(ctx, readDisk(disk));
     if (typeof state !== 'object' || state === null) throw new TypeError('init must return the state, an object');
     Context.handleOwn(ctx, state);
     return state;
@@ -351,6 +436,7 @@
 
   function show({ ctx: fields, state, disk, only }) {
     const ctx = new Context(fields);
+    readDisk(disk);
     return columns.map(([id, column]) => (only && id !== only ? { values: [] } : cell(id, column, state, disk, ctx)));
   }
 
@@ -399,10 +485,28 @@
     return keys(sometimes);
   }
 
+  /** A property may be named in words. Scripts need one word. */
+  const idOf = (name) => name.replaceAll(/\W+/g, '_');
+
+  /** A request that names no receiver may go to any node. */
+  function describeProof() {
+    const proof = plugin.proof && full(plugin.proof, 'request');
+    const words = String(proof?.request).split(' ');
+    const isBare = (line) => line.split(' ')[0] === words[0] && line.split(' ').length === words.length;
+    const lacksNode = keys(plugin.requests ?? {}).some(isBare) && !['at', 'to'].includes(words.at(-2));
+    return lacksNode ? { ...proof, request: `${proof.request} at {node}` } : proof;
+  }
+
   function describe() {
-    const { name, title, summary, welcome, state, convergenceMs, workload, proof, notes, members } = plugin;
+    const { name, title, summary, welcome, state, convergenceMs, workload, notes, members } = plugin;
+    const proof = describeProof();
     const list = (table, main, make) => entries(table ?? {}).map(([id, entry]) => make(id, full(entry, main)));
-    const property = (id, { check, ...rest }) => ({ id, title: titled(id), ...rest, sometimes: titlesOf(id, rest) });
+    const property = (id, { check, ...rest }) => ({
+      id: idOf(id),
+      title: titled(id),
+      ...rest,
+      sometimes: titlesOf(id, rest),
+    });
     return {
       ...{ interface: 1, name, title, summary, welcome, state, convergenceMs, workload, proof, notes, members },
       rules: list(plugin.rules, 'title', (id, rule) => ({ id, source: plugin.source, ...rule })),
@@ -442,13 +546,17 @@
     history observe observesDurable invariants liveness columns roles notes starts workload proof convergenceMs members
     warnings linearizable timing links parts health`.split(/\s+/);
 
-  /** A cluster in which a fresh state is made to see its fields. */
-  function sampleCluster() {
-    if (!plugin.parts) return { nodes: ['a', 'b', 'c'] };
+  /** A cluster with the default rules and parameters, in which code can be tried. Parts decide its size themselves. */
+  function sampleSettings(size) {
+    const mapped = (table, make) => Object.fromEntries(entries(table ?? {}).map(([id, entry]) => [id, make(entry)]));
     const names = [...'abcdefghijklmnopqrstuvwxyz'];
-    const parts = {};
-    for (const [id, part] of entries(plugin.parts)) parts[id] = names.splice(0, full(part, 'count').count || 3);
-    return { nodes: Object.values(parts).flat(), parts };
+    const parts = plugin.parts && mapped(plugin.parts, (part) => names.splice(0, full(part, 'count').count || 3));
+    return {
+      parts,
+      nodes: parts ? Object.values(parts).flat() : names.slice(0, size),
+      rules: mapped(plugin.rules, (rule) => rule.default ?? true),
+      params: mapped(plugin.params, (param) => full(param, 'default').default),
+    };
   }
 
   function load(module) {
@@ -457,17 +565,20 @@
       throw new TypeError('expected: export default { name, init, … }');
     }
     const unknown = keys(plugin).find((key) => !FIELDS.includes(key));
-    if (unknown) throw new TypeError(`a protocol has no field “${unknown}”: expected ${FIELDS.join(', ')}`);
+    if (unknown) {
+      const advice = 'Helpers and constants go outside the export';
+      throw new TypeError(`a protocol has no field “${unknown}”: expected ${FIELDS.join(', ')}. ${advice}`);
+    }
     deepFreeze(plugin);
     forms = Object.values(plugin.requests ?? {});
+    const listed = (table, isInvariant) =>
+      entries(table ?? {}).map(([name, entry]) => [idOf(name), { ...full(entry, 'check'), isInvariant }]);
+    properties = new Map([...listed(plugin.invariants, true), ...listed(plugin.liveness, false)]);
     if (plugin.columns) {
       columns = entries(plugin.columns).map(([id, column]) => [id, full(column, 'value')]);
       return;
     }
-    const defaults = (table, make) => Object.fromEntries(entries(table ?? {}).map(([id, entry]) => [id, make(entry)]));
-    const rules = defaults(plugin.rules, (rule) => rule.default ?? true);
-    const params = defaults(plugin.params, (param) => full(param, 'default').default);
-    const { nodes, parts } = sampleCluster();
+    const { nodes, parts, rules, params } = sampleSettings(3);
     // Each part may have a state of its own.
     const fresh = {};
     for (const me of parts ? Object.values(parts).map((names) => names[0]) : ['a']) {
@@ -482,8 +593,14 @@
 
   function fire(ctx, state, id) {
     const colon = id.indexOf(':');
-    if (colon < 0) return handlerOf(plugin.timers[id])(ctx, state);
-    return handlerOf(plugin.timers[id.slice(0, colon)])(ctx, state, id.slice(colon + 1));
+    if (colon < 0) return handlerOf(plugin.timers[id]).call(plugin.timers, ctx, state);
+    return handlerOf(plugin.timers[id.slice(0, colon)]).call(plugin.timers, ctx, state, id.slice(colon + 1));
+  }
+
+  /** Brings a `ctx` that a node may have kept up to date. */
+  function refresh(kept, ctx, now) {
+    for (const key of keys(ctx)) Reflect.set(kept, key, ctx[key]);
+    if (now !== undefined) Reflect.set(kept, 'now', now);
   }
 
   function step(request, state, body, before) {
@@ -491,10 +608,12 @@
     const { event } = request;
     const effects = [];
     const ctx = new Context(request.ctx, effects, replacer, request.now);
+    if (request.slot !== undefined) refresh(firstContexts[request.slot], ctx, request.now);
     let result;
-    if (event.type === 'message') result = handlerOf(plugin.on[event.kind])(ctx, state, body, event.from);
+    if (event.type === 'message')
+      result = handlerOf(plugin.on[event.kind]).call(plugin.on, ctx, state, body, event.from);
     else if (event.type === 'timer') result = fire(ctx, state, event.id);
-    else result = handlerOf(forms[event.form])(ctx, state, { ...event.args }, event.request);
+    else result = handlerOf(forms[event.form]).call(plugin.requests, ctx, state, { ...event.args }, event.request);
     if (result !== undefined) checkResult(result, state, event.kind ?? event.id ?? event.request.split(' ')[0]);
     Context.handleOwn(ctx, state);
     return stepped(state, effects, request, replacer, before);
@@ -519,16 +638,8 @@
     return `{"history":${stringify(history)}}`;
   }
 
-  const propertyOf = (id) => full(plugin.invariants?.[id] ?? plugin.liveness?.[id], 'check');
-
-  /** The source of a property's check, and of the functions that choose what it sees if that is not the whole state. */
-  function sources({ property }) {
-    const filters = plugin.watch ? `${plugin.watch}\n${plugin.observe}\n${stringify(plugin.history)}` : undefined;
-    return { check: String(propertyOf(property).check), filters };
-  }
-
   function judge({ property, condition, ctx, running, states = OMITTED_STATES, groups, reaches, history }) {
-    const entry = propertyOf(property);
+    const entry = properties.get(property);
     const check = condition === undefined ? entry.check : entry.sometimes[condition];
     const majority = (ctx.nodes.length >> 1) + 1;
     const found = check(states, {
@@ -558,7 +669,8 @@
     if (found === false) return { holds: false };
     if (typeof found === 'string') return { holds: false, why: found };
     if (typeof found?.why === 'string') return { holds: false, ...found };
-    throw new TypeError(`${property} must return true, false, an explanation, or { why, nodes }`);
+    const advice = found === undefined || found === null ? '. If it holds, end it with “return true”' : '';
+    throw new TypeError(`${property} must return true, false, an explanation, or { why, nodes }${advice}`);
   }
 
   function answer(request, value) {
@@ -569,6 +681,7 @@
       case 'start': {
         const effects = [];
         const ctx = new Context(request.ctx, effects, replacer, request.now);
+        if (request.slot !== undefined) firstContexts[request.slot] = ctx;
         return stepped(init(ctx, request.disk), effects, request, replacer);
       }
       case 'judge':
@@ -576,8 +689,6 @@
         return judge(request);
       case 'health':
         return stringify(health(request));
-      case 'sources':
-        return stringify(sources(request));
       case 'observe':
         return observe(request);
       case 'apply':
@@ -589,7 +700,7 @@
         return stringify({ warnings: plugin.warnings({ ...request, majorityMs, allMs }).filter(Boolean) });
       }
       case 'deadline': {
-        const ms = plugin.liveness[request.property].withinMs({ nodes: request.nodes, params: request.params });
+        const ms = properties.get(request.property).withinMs({ nodes: request.nodes, params: request.params });
         if (!(Number.isFinite(ms) && ms >= 0)) throw new TypeError(`withinMs must return milliseconds, not ${ms}`);
         return stringify({ withinMs: Math.min(Math.ceil(ms), 2 ** 32 - 1) });
       }
@@ -644,18 +755,34 @@
     return step(request, parse(json), hasBody ? parse(body) : undefined, json);
   }
 
-  function errorOf(error) {
-    let message = String(error).slice(0, 1000);
+  /** What the engine's own message leaves the author to guess; undefined for nothing. */
+  function adviceFor(message, text) {
     const missing = /^ReferenceError: (\w+) is not defined/.exec(message)?.[1];
-    const advice = entries(ADVICE).find(([names]) => names.split(' ').includes(missing));
-    if (advice) message += `: ${advice[1]}`;
+    if (missing) return entries(ADVICE).find(([names]) => names.split(' ').includes(missing))?.[1];
+    if (/^TypeError: .*(is read-only|not extensible)/.test(message)) {
+      return 'only the state may change. Copy the value first, as in [...ctx.nodes].sort()';
+    }
+    if (!/^TypeError: (.*not a function|.*not iterable|cannot read)/.test(message)) return undefined;
+    if (missingName) return `ctx has no “${missingName}”. It has me, nodes, rules, params, ${CONTEXT_NAMES.join(', ')}`;
+    if (plugin?.state === 'memory' && /^{"op":"(judge|sometimes|show|observe)"/.test(text)) {
+      return 'outside the handlers, a state is its view: JSON without methods, where a Set is an array and a Map an object';
+    }
+    return undefined;
+  }
+
+  function errorOf(error, text) {
+    let message = String(error).slice(0, 1000);
+    const advice = adviceFor(message, text);
+    if (advice) message += `: ${advice}`;
     // A step that fails has no effects, so its output would be lost.
     if (logs.length > 0) message += `, after logging “${logs.slice(-3).join('”, “')}”`;
-    return { message: message.toWellFormed(), line: lineOf(error) };
+    const [line, ...callers] = linesOf(error);
+    return { message: message.toWellFormed(), line, callers };
   }
 
   function respond(text, value) {
     if (logs.length + warnings.length > 0) [logs, warnings] = [[], []];
+    missingName = undefined;
     try {
       const request = text[text.length - 2] === '\n' ? undefined : read(text);
       const json = request ? answer(request, value) : stepByLines(text.split('\n'));
@@ -663,13 +790,15 @@
       if (logs.length > 0) warn('console.log shows nothing outside init and the handlers');
       return [json, ...warnings].join('\n');
     } catch (error) {
-      return stringify({ error: errorOf(error) });
+      return stringify({ error: errorOf(error, text) });
     }
   }
 
-  // Only the guests of an explanation have an extension; see inspector/mod.rs.
-  const shared = { respond, stringify, Context, compound, deepFreeze, handlerOf, judge, lineOf, titled };
-  const serve = globalThis.extendPrelude?.({ ...shared, columns: () => columns }) ?? respond;
+  // Only the guests of inspector/mod.rs and rehearsal.rs have an extension.
+  const shared = { respond, stringify, Context, compound, deepFreeze, handlerOf, judge, linesOf, titled };
+  const serve =
+    globalThis.extendPrelude?.({ ...shared, sampleSettings, columns: () => columns, properties: () => properties }) ??
+    respond;
 
   freeze(globalThis);
 

@@ -180,7 +180,7 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
             Effect::Reply { request: plugin.data(request), answer }
         }
         wire::Effect::Log(text) => Effect::Note(log_note(format!("logs “{}”", text.0))),
-        wire::Effect::Warn(text) => Effect::Note(log_note(format!("gets a warning: {}", text.0))),
+        wire::Effect::Warn(text) => Effect::Note(log_note(format!("gets a warning: {}", plugin.placed(&text.0)))),
         wire::Effect::Note { text, kind, importance, column } => {
             let find =
                 |id: &str| description.columns.iter().find(|it| it.id == id).ok_or_else(|| unknown("column", id));

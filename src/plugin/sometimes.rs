@@ -1,23 +1,20 @@
-//! What a search has to reach for a plug-in: the conditions that its properties declare, and those that follow from
-//! their JavaScript. There, reading a misspelled field is no error, and leaves a check that is always true.
+//! What a search has to reach for a plug-in: the conditions that its properties declare, and those that its
+//! [rehearsal](crate::rehearsal) has shown to be needed.
 
 use std::sync::LazyLock;
 
 use consensus_lab_api::info::SometimesInfo;
-use consensus_lab_api::node::{ClusterView, Sometimes, fingerprint_of};
-use serde::Deserialize;
+use consensus_lab_api::node::{ClusterView, Sometimes};
 
 use crate::limits::LIST_LEN_MAX;
 use crate::plugin::Plugin;
 use crate::protocol::{Plugged, ask_check, failure_in};
-use crate::source_scan::{Names, Tokens};
+use crate::rehearsal::{self, Need};
 use crate::text::plain;
 use crate::wire::quoted;
 
 /// All declared conditions, and at least as many inferred ones.
 const CONDITIONS_MAX: usize = 2 * LIST_LEN_MAX;
-/// A check that looks for one of these roles is about the node that has it. Any other may be one that must never occur.
-const LEADING_ROLES: [&str; 2] = ["leader", "primary"];
 
 pub static SLOTS: LazyLock<Vec<Sometimes<Plugged>>> = LazyLock::new(|| {
     let check = |index| Box::leak(Box::new(move |cluster: &ClusterView<'_, Plugged>| is_reached(cluster, index)));
@@ -34,19 +31,9 @@ enum Test {
     Declared(usize, &'static str),
     /// This piece of JSON occurs in what the properties see.
     Occurs(String),
-    /// The same, or no state has it either.
-    NotHidden(String),
 }
 
-/// The answer to `sources`, which only the prelude gives.
-#[derive(Deserialize)]
-struct Sources {
-    check: String,
-    filters: Option<String>,
-}
-
-/// `source` is that of a JavaScript module.
-pub fn conditions(plugin: &Plugin, source: Option<&str>) -> Vec<Condition> {
+pub fn conditions(plugin: &Plugin) -> Vec<Condition> {
     let properties = &plugin.description.properties;
     let mut all = Vec::new();
     for (index, property) in properties.iter().enumerate() {
@@ -55,42 +42,18 @@ pub fn conditions(plugin: &Plugin, source: Option<&str>) -> Vec<Condition> {
             all.push(Condition { info, test: Test::Declared(index, title) });
         }
     }
-    let Some(module) = source.map(Tokens::of) else { return all };
-    let everywhere = module.names();
-    for property in properties {
-        let request = format!(r#"{{"op":"sources","property":"{}"}}"#, property.id);
-        let Ok(sources) = plugin.ask::<Sources>(fingerprint_of(&request), || request) else { continue };
-        for (title, test) in inferred(&module, &everywhere, &sources, property.sometimes.is_empty()) {
-            let info = SometimesInfo { property: &property.id, title: plain(&title), is_declared: false };
-            all.push(Condition { info, test });
-        }
+    for (property, need) in rehearsal::needs(plugin) {
+        let (title, json) = match need {
+            Need::Field(field) => (format!("the field “{field}” exists"), quoted(&field) + ":"),
+            Need::Watched(field) => (format!("watch passes on the field “{field}”"), quoted(&field) + ":"),
+            Need::Value { field, json } => {
+                (format!("some node's {field} is “{}”", json.trim_matches('"')), format!("{}:{json}", quoted(&field)))
+            }
+        };
+        let info = SometimesInfo { property, title: plain(&title), is_declared: false };
+        all.push(Condition { info, test: Test::Occurs(json) });
     }
     all.truncate(CONDITIONS_MAX);
-    all
-}
-
-fn inferred(
-    module: &Tokens<'_>,
-    everywhere: &Names<'_>,
-    sources: &Sources,
-    needs_default: bool,
-) -> Vec<(String, Test)> {
-    let own = Tokens::of(&sources.check).with_helpers(module).names();
-    let filters = sources.filters.as_deref().map(|source| Tokens::of(source).with_helpers(module));
-    let mut all = Vec::new();
-    for field in own.read.iter().filter(|field| !own.written.contains(*field)) {
-        let key = format!("{}:", quoted(field));
-        if !everywhere.written.contains(field) {
-            all.push((format!("the field “{field}” exists"), Test::Occurs(key)));
-        } else if filters.as_ref().is_some_and(|tokens| !tokens.mentions(field)) {
-            all.push((format!("watch passes on the field “{field}”"), Test::NotHidden(key)));
-        }
-    }
-    for role in own.compared_roles.iter() {
-        if !everywhere.values.contains(role) || (needs_default && LEADING_ROLES.contains(role)) {
-            all.push((format!("some node's role is “{role}”"), Test::Occurs(format!(":{}", quoted(role)))));
-        }
-    }
     all
 }
 
@@ -106,6 +69,5 @@ fn is_reached(cluster: &ClusterView<'_, Plugged>, index: usize) -> bool {
             .map_err(|failure| plugin.fail(failure, &format!("“{}” is checked", info.title)))
             .is_ok_and(|judged| judged.holds),
         Test::Occurs(json) => is_seen(json),
-        Test::NotHidden(json) => is_seen(json) || !states().any(|state| state.json.contains(json.as_str())),
     }
 }

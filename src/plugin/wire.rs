@@ -12,6 +12,9 @@ use crate::description::Text;
 use crate::failure::{Failure, FailureKind};
 use crate::plugin::Plugin;
 
+/// How many callers of a line that throws are named.
+const CALLERS_MAX: usize = 3;
+
 /// Parses an answer, or the error that stands in its place.
 pub fn parse<T: DeserializeOwned>(answer: &str) -> Result<T, Failure> {
     #[derive(Deserialize)]
@@ -22,9 +25,15 @@ pub fn parse<T: DeserializeOwned>(answer: &str) -> Result<T, Failure> {
     struct Error {
         message: String,
         line: Option<u32>,
+        #[serde(default)]
+        callers: Vec<u32>,
     }
     serde_json::from_str(answer).map_err(|malformed| match serde_json::from_str(answer) {
-        Ok(Thrown { error }) => Failure { line: error.line, ..Failure::new(FailureKind::Exception, error.message) },
+        Ok(Thrown { error }) => Failure {
+            line: error.line,
+            callers: error.callers.into_iter().take(CALLERS_MAX).collect(),
+            ..Failure::new(FailureKind::Exception, error.message)
+        },
         // The position is one in the answer, and would be mistaken for one in the source.
         Err(_) => Failure::malformed(malformed.to_string().split(" at line ").next().unwrap_or_default()),
     })

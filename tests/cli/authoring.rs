@@ -3,7 +3,7 @@
 use std::process::{Command, Output};
 
 use super::plugins::{POKE, assert_fails_with, assert_passes, toy, with_plugin};
-use super::{errors, folder, out};
+use super::{call, errors, folder, out};
 
 fn run(test: &str, globals: &str, body: &str) -> Output {
     with_plugin(test, toy(globals, body, "rules: { yes: 'Yes' }"), &["run", "--notes", "-"], POKE)
@@ -37,9 +37,93 @@ fn silent_mistakes_get_a_warning() {
 #[test]
 fn errors_give_advice() {
     assert_fails_with(&run("advice", "", "setTimeout(() => {}, 5)"), "use ctx.setTimer");
-    assert_fails_with(&run("advice", "", "structuredClone(s)"), "use JSON.parse");
-    assert_fails_with(&run("advice", "const n: number = 1;", ""), "If this is TypeScript, compile it first");
+    for (body, advice) in [
+        (
+            "s.n = new (class Log {})()",
+            "instance of Log, which is not JSON. To keep one in the state, add state: 'memory'",
+        ),
+        ("ctx.clearTimer('t')", "ctx has no “clearTimer”"),
+        ("ctx.nodes.reverse()", "Copy the value first"),
+        ("ctx.send('a', { type: 'Ping' })", "kind comes before its body"),
+        ("ctx.save('n', 1)", "takes an object"),
+        ("ctx.reply(s.request)", "line 5: TypeError: cannot reply to undefined"),
+    ] {
+        assert_fails_with(&run("advice", "", body), advice);
+    }
+    assert_fails_with(&run("advice", "const n: number = 1;", ""), "If this is TypeScript, name it");
     assert_fails_with(&run("advice", "import fs from 'node:fs';", ""), "line 1: a plug-in cannot import");
+}
+
+#[test]
+fn ordinary_code_runs() {
+    let code = "export default {
+          name: 'toy',
+          init: (ctx, { vote = 'unset' }) => ({ vote, seen: { n: 0 } }),
+          requests: { poke({ broadcast, save }) { save({ vote: 'a' }); save({ vote: undefined }); broadcast('Ping'); } },
+          on: { Ping(ctx) { this.Wait(ctx); }, Wait({ setTimer }) { setTimer('soon', 0, 2.5); } },
+          timers: { soon(ctx, s) { structuredClone(s).seen.n = 9; s.seen.n += structuredClone(new Set([1])).size; } },
+          invariants: { 'stays small': (states) => states.every((s) => s.seen.n < 2) },
+        };";
+    let script = "protocol toy\nnodes a b\nat 1s poke at a\nat 2s crash a\nat 3s restart a\nrun 4s\n\
+                  expect vote a is unset\nexpect seen b is n:1\nexpect property stays_small\nverdict holds";
+    assert_passes(&with_plugin("ordinary", code, &["run", "-"], script));
+}
+
+#[test]
+fn a_class_needs_no_view_and_may_keep_its_context() {
+    let code = "class Node { heard = new Set(); constructor(ctx) { this.ctx = ctx; } }
+        export default {
+          name: 'toy', state: 'memory', timing: { clock: true }, init: (ctx) => new Node(ctx),
+          requests: { poke: (_, node) => node.ctx.broadcast('Ping', node.ctx.now) },
+          on: { Ping: (_, node, at) => node.heard.add(at) },
+        };";
+    assert_passes(&with_plugin("class", code, &["run", "-"], &format!("{POKE}expect heard b is 1000\nverdict holds")));
+}
+
+#[test]
+fn new_refuses_a_name_that_test_would_refuse() {
+    assert_fails_with(&call(&["new", "Raft"]), "such as my_Raft");
+}
+
+/// What `run` prints for a plug-in that fails.
+fn explained(test: &str, code: &str) -> String {
+    let script = format!("{POKE}expect property plugin_runs\nexpect n b is 0\nverdict holds");
+    let output = with_plugin(test, code, &["run", "--tables", "-"], &script);
+    out(&output) + &errors(&output)
+}
+
+#[track_caller]
+fn assert_has(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(text.contains(part), "expected “{part}” in: {text}");
+    }
+}
+
+#[test]
+fn a_throw_has_its_caller_and_its_code() {
+    let text = explained("caller", &toy("const first = (s) => s.log[0];", "first(s)", ""));
+    assert_has(&text, &["called from line 5", "call 5", "throw 1", ">    1 | const first = (s) => s.log[0];"]);
+}
+
+#[test]
+fn a_row_has_the_keys_of_nested_values() {
+    let code = toy("", "s.n = [{ term: 1, by: 'a' }]", "invariants: { zero: (all) => all.every((s) => !s.n) }");
+    assert_has(&explained("keys", &code), &["N: 0 → {term:1,by:a} ✗"]);
+}
+
+#[test]
+fn lines_follow_a_source_map_unless_that_is_damaged() {
+    let code = toy("const first = (s) => s.log[0];", "first(s)", "") + "\n//# sourceMappingURL=toy.js.map\n";
+    let with_mappings = |mappings: &str| {
+        let map =
+            format!(r#"{{"sources":["log.ts","toy.ts"],"sourcesContent":["\nas written"],"mappings":"{mappings}"}}"#);
+        folder("plugin-mapped", &[("toy.js.map", &map)]);
+        explained("mapped", &code)
+    };
+    assert_has(&with_mappings("AACA;;;;ACoBA"), &["log.ts:2: TypeError", "called from toy.ts:22", "2 | as written"]);
+    for damaged in ["AAFA", "AEAA", "g", "ggggggggA", "?"] {
+        assert_has(&with_mappings(damaged), &["line 1: TypeError", "its mappings are invalid"]);
+    }
 }
 
 #[test]

@@ -12,6 +12,7 @@ const LEADS: &str = "'some node leads': (states) => states.some((s) => s.role ==
 const NEVER_WINS: (&str, &str) = ("< ctx.majority", "< 99");
 const NO_TIMER: (&str, &str) = ("if (!disk.vote) ctx.setTimer('election', 500, 1500);", "");
 const NO_REQUEST: (&str, &str) = ("status: (ctx, s, _args, request) => ctx.reply(request, s.role),", "");
+const NO_PROOF: (&str, &str) = ("proof: { request: 'status at {node}' },", "");
 
 const FIND: &str = "find --threads 1 --moves 0 --events 100";
 const SWARM: &str = "swarm --threads 1 --seeds 2 --no-shrink";
@@ -64,7 +65,7 @@ fn the_starter_and_the_register_of_the_handbook_pass() {
 #[test]
 fn a_starter_that_elects_nobody_is_undecided() {
     assert_undecided("mine", &starter(&[NEVER_WINS]), "some node leads (one_leader)");
-    assert_undecided("mine", &starter(&[NO_TIMER, NO_REQUEST]), "some node leads (one_leader)");
+    assert_undecided("mine", &starter(&[NO_TIMER, NO_REQUEST, NO_PROOF]), "some node leads (one_leader)");
 }
 
 #[test]
@@ -72,8 +73,10 @@ fn a_plug_in_without_conditions_gets_defaults() {
     assert_undecided("mine", &starter(&[(LEADS, ""), NEVER_WINS]), "role is “leader”");
     let idle = "export default { name: 'idle', init: () => ({}), invariants: { fine: () => true } };";
     assert_undecided("idle", idle, "a step has changed what the properties see");
-    let refusing =
-        edited(&tutorial("js"), &[("s.waiting.length > 0) return ctx.reply", "s.waiting) return ctx.reply")]);
+    let refusing = edited(
+        &tutorial("js"),
+        &[("s.waiting.length > 0) return ctx.reply", "s.waiting) return ctx.reply"), ("  proof,\n", "")],
+    );
     assert_undecided("mirror", &refusing, "no write succeeded");
 }
 
@@ -85,6 +88,8 @@ fn a_misspelled_field_is_named_and_an_optional_one_is_not() {
     for (edits, why) in [
         (&[(read, "states[index].rol === 'leader'")][..], "the field “rol” exists"),
         (&[(read, "states[index].role === 'Leader'")], "role is “Leader”"),
+        (&[(read, "`${states[index].rloe}` === 'leader'")], "the field “rloe” exists"),
+        (&[(read, "states[index].voters.size > 2")], "the field “size” exists"),
         (&[(read, "leads(states[index])"), helper], "the field “rank” exists"),
         (&[(read, "states[index].voters?.length > 2"), watch], "watch passes on the field “voters”"),
     ] {
@@ -92,6 +97,17 @@ fn a_misspelled_field_is_named_and_an_optional_one_is_not() {
     }
     let flag = ("s.voters.push(from);", "if (s.voters.push(from) > 99) s.isWrong = true;");
     assert_held("mine", &starter(&[(read, "states[index].isWrong"), flag]));
+    assert_held("mine", &starter(&[(read, r"/\.txt$/.test(states[index].role) || states[index].voters[running[0]]")]));
+}
+
+#[test]
+fn an_exclusive_value_is_needed_under_any_name_and_a_forbidden_one_is_not() {
+    let code = starter(&[(LEADS, ""), NEVER_WINS]);
+    let renamed = format!("const TOP = 'boss';\n{}", code.replace("'leader'", "TOP").replace("role", "state"));
+    assert_undecided("mine", &renamed, "state is “boss”");
+    let numbered = code.replace("'follower'", "0").replace("'candidate'", "1").replace("'leader'", "2");
+    assert_undecided("mine", &numbered, "role is “2”");
+    assert_held("mine", &edited(&code, &[("length <= 1", "length === 0")]));
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Plug-ins in the program: reads their files, chooses their engines, and keeps their failures.
 
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
@@ -7,7 +8,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::{env, fs};
 
 use consensus_lab::Registry;
-use consensus_lab::cli::Plugins;
+use consensus_lab::cli::{Plugins, bundle};
 #[cfg(not(any(target_os = "wasi", all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))))]
 use consensus_lab::plugin::Interpreter as Engine;
 use consensus_lab::plugin::limits::MODULE_BYTES_MAX;
@@ -41,6 +42,21 @@ fn read_code(path: &Path) -> io::Result<Vec<u8>> {
     Ok(code)
 }
 
+/// Reads the source map that a plug-in names. A stranger's code may name anything, so it has to be a plain `.map` file.
+fn read_map(plugin: &Path, address: &str) -> Result<Vec<u8>, String> {
+    let path = plugin.with_file_name(address);
+    if address.contains(['/', '\\']) || !address.ends_with(".map") || !path.is_file() {
+        return Err(format!("there is no map {address} beside it"));
+    }
+    read_code(&path).map_err(|error| error.to_string())
+}
+
+/// A failure after the name of its file, unless its place in a source map already starts with that.
+fn described(file: &str, failure: &Failure) -> String {
+    let (start, text) = (format!("{file}:"), failure.to_string());
+    if text.starts_with(&start) { text } else { format!("{start} {text}") }
+}
+
 type Loaded = Result<Arc<Plugin>, Failure>;
 
 /// The plug-ins of this process.
@@ -49,13 +65,36 @@ pub struct Files {
     loader: Arc<OnceLock<Loader>>,
     /// Each with the name of its file.
     loaded: Arc<Mutex<Vec<(String, Loaded)>>>,
+    /// The code of the files that had to be bundled, without its source map.
+    bundles: Arc<Mutex<BTreeMap<PathBuf, String>>>,
 }
 
 impl Files {
-    fn load(&self, file: String, code: &[u8]) -> Loaded {
-        let plugin = self.loader.get_or_init(|| loader(Engine)).load(code);
+    fn load(&self, path: &Path, code: &[u8]) -> Loaded {
+        self.loader.get_or_init(|| loader(Engine)).load_mapped(code, &|address| read_map(path, address))
+    }
+
+    fn keep(&self, file: String, plugin: Loaded) -> Loaded {
         self.loaded.lock().unwrap_or_else(PoisonError::into_inner).push((file, plugin.clone()));
         plugin
+    }
+
+    /// Fails if the file cannot be read, or needs bundling and that fails.
+    fn load_file(&self, path: &Path) -> Result<Loaded, String> {
+        let code = read_code(path).map_err(|error| format!("{} cannot be read: {error}.", path.display()))?;
+        let plain = self.load(path, &code);
+        // TypeScript that loads may still be misread: to JavaScript, `f<T>(x)` is two comparisons.
+        let is_typed = path.extension().is_some_and(|it| ["ts", "mts", "cts"].iter().any(|typed| it == *typed));
+        let needs_bundling = is_typed || plain.as_ref().is_err_and(|failure| failure.has_imports);
+        match needs_bundling.then(|| bundle(path)).flatten() {
+            Some(Ok(bundled)) => {
+                let (code, _map) = bundled.trim_end().rsplit_once('\n').unwrap_or_default();
+                self.bundles.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned(), code.to_owned());
+                Ok(self.load(path, bundled.as_bytes()))
+            }
+            Some(Err(why)) if plain.is_err() => Err(why),
+            _ => Ok(plain),
+        }
     }
 }
 
@@ -63,16 +102,17 @@ impl Plugins for Files {
     fn register(&self, registry: &Registry, files: &[PathBuf]) -> Result<Registry, String> {
         let mut registry = registry.clone().with_advice("If it is a plug-in, add --plugin FILE.");
         for path in files {
-            let file = path.display();
-            let code = read_code(path).map_err(|error| format!("{file} cannot be read: {error}."))?;
-            let registered = self.load(file.to_string(), &code).and_then(|plugin| plugin.register(registry));
-            registry = registered.map_err(|failure| format!("{file}: {failure}"))?;
+            let file = path.display().to_string();
+            let registered =
+                self.keep(file.clone(), self.load_file(path)?).and_then(|plugin| plugin.register(registry));
+            registry = registered.map_err(|failure| described(&file, &failure))?;
         }
         // A file takes the place of the shipped protocol with its name, so that an edited copy runs the same scripts.
         for (name, source) in SHIPPED {
             if registry.keys().all(|key| key != *name) {
                 let files = self.clone();
-                let load = move || files.load(format!("{name}.js"), source.as_bytes()).ok();
+                let load =
+                    move || files.keep(format!("{name}.js"), files.load(Path::new(name), source.as_bytes())).ok();
                 registry = register_deferred(registry, name, load);
             }
         }
@@ -82,7 +122,7 @@ impl Plugins for Files {
     fn failure(&self) -> Option<String> {
         self.loaded.lock().unwrap_or_else(PoisonError::into_inner).iter().find_map(|(file, plugin)| {
             let failure = plugin.as_ref().map_or_else(|failure| Some(failure.clone()), |plugin| plugin.failure())?;
-            Some(format!("{file}: {failure}"))
+            Some(described(file, &failure))
         })
     }
 
@@ -103,6 +143,10 @@ impl Plugins for Files {
             all.extend(plugin.iter().flat_map(|it| it.warnings()).map(|text| format!("{file}: warning: {text}")));
         }
         all
+    }
+
+    fn bundle_of(&self, file: &Path) -> Option<String> {
+        self.bundles.lock().unwrap_or_else(PoisonError::into_inner).get(file).cloned()
     }
 
     fn starter(&self, name: &str) -> Option<String> {

@@ -1,5 +1,6 @@
 //! Writes the explanation of a failure as lines of text.
 
+mod code;
 pub mod rows;
 
 use consensus_lab_api::erased::Erased;
@@ -130,6 +131,9 @@ fn text_within(explanation: &Explanation, prefix: &str, columns: usize) -> Strin
     }
     for event in detailed {
         write(&margin(' ', event), &event.detail);
+    }
+    for line in code::of_failing_step(explanation) {
+        text += &format!("{prefix}{}\n", line.trim_end());
     }
     text
 }

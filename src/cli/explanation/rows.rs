@@ -1,5 +1,6 @@
 //! Writes the rows of a failure that no rule prevents as text, for the terminal and for figures.
 
+use consensus_lab_api::inspector::LINE_KINDS;
 use consensus_lab_api::view::list_of;
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::lab::failure_step::{FailureStep, Field, InputKind, StepChange, StepMessage, StepsKind};
@@ -60,12 +61,21 @@ fn details(step: &FailureStep) -> Vec<String> {
     details
 }
 
-/// "Lines: handler 25 · write 27 · save 28 · send 29". Calls are left to the page and the JSON.
+/// "Lines: handler 25 · write 27 · save 28 · send 29". Calls are left to the page and the JSON, unless the step
+/// throws. In a bundle, a line has its file in front whenever that changes.
 fn source_lines(step: &FailureStep) -> String {
+    let throws = step.source.iter().any(|it| it.kind == "throw");
     let mut parts = Vec::new();
-    for kind in ["handler", "write", "save", "send", "reply", "timer", "return", "throw"] {
-        let lines: Vec<String> =
-            step.source.iter().filter(|it| it.kind == kind).map(|it| it.line.to_string()).collect();
+    let mut last_file = None;
+    for kind in LINE_KINDS.into_iter().filter(|kind| throws || *kind != "call") {
+        let mut lines = Vec::new();
+        for it in step.source.iter().filter(|it| it.kind == kind) {
+            match it.file.as_ref().filter(|file| last_file != Some(*file)) {
+                Some(file) => lines.push(format!("{file}:{}", it.line)),
+                None => lines.push(it.line.to_string()),
+            }
+            last_file = it.file.as_ref();
+        }
         if !lines.is_empty() {
             parts.push(format!("{kind} {}", lines.join(", ")));
         }

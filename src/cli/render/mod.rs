@@ -202,7 +202,8 @@ fn draw(
     claim::check(prose, &figure)?;
     match options.form {
         Format::Html => {
-            let plugin = cx.plugin_file(figure.setup.protocol.key).map(plugin::data_url).transpose()?;
+            let plugin =
+                cx.plugin_file(figure.setup.protocol.key).map(|file| plugin::data_url(plugins, file)).transpose()?;
             Ok(document::html(&figure, options, &plugin.unwrap_or_default()))
         }
         Format::Markdown => Ok(document::markdown(&figure)),

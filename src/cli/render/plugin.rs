@@ -46,7 +46,8 @@ impl<'p> Protocols<'p> {
 }
 
 /// A plug-in's file as the value of the element's `plugin` attribute.
-pub fn data_url(file: &Path) -> Result<String, Diagnostic> {
-    let code = fs::read(file).map_err(|error| Diagnostic::plain(cannot_read(file, &error)))?;
+pub fn data_url(plugins: &dyn Plugins, file: &Path) -> Result<String, Diagnostic> {
+    let code = plugins.bundle_of(file).map_or_else(|| fs::read(file), |bundle| Ok(bundle.into_bytes()));
+    let code = code.map_err(|error| Diagnostic::plain(cannot_read(file, &error)))?;
     Ok(format!("data:application/octet-stream;base64,{}", BASE64_STANDARD.encode(code)))
 }

@@ -14,6 +14,8 @@ pub enum Call {
     Observation { history: Option<Arc<str>>, event: String },
     /// The request to check a property, and the whole states of the running nodes.
     Check { request: String, states: String },
+    /// The request for the cells of a node.
+    Show(String),
 }
 
 thread_local! {

@@ -4,9 +4,10 @@
 //   lines                those lines; null if the step was too long to trace
 //   handler REQUEST      only the line of a step's handler, without taking it
 //   text {field, event}  the text of a field of the event's state
+//   keyed {column, show} the text of a cell with the keys of its nested objects; null if it has none
 
 // biome-ignore lint/complexity/noExcessiveLinesPerFunction: it is the scope that hides these names from the author
-globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze, handlerOf, lineOf }) => {
+globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze, handlerOf, linesOf, columns }) => {
   const { entries, keys, fromEntries } = Object;
   /** The bytes of state that one step, and all steps, may compare. A probe counts as at least `PROBE_BYTES`. */
   const STEP_BYTES_MAX = 8_000_000;
@@ -20,7 +21,7 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
   /**
    * What happens at a line. A write has its field and values, and a send its kind of message and its receiver.
    * @typedef {{line: number, kind: string, text: string, field?: string, before?: unknown, after?: unknown,
-   *   message?: string, to?: string}} Mark
+   *   message?: string, to?: string, isExit?: boolean}} Mark
    */
   /**
    * A running function. It, or its present line, is idle until it has written or had an effect.
@@ -73,7 +74,7 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
   function jsonOf(state) {
     try {
       // Only its view shows what a node keeps in closures or private fields.
-      return stringify(plugin.state === 'memory' ? { ...plugin.view(state), ...dataOf(state) } : state);
+      return stringify(plugin.state === 'memory' ? { ...plugin.view?.(state), ...dataOf(state) } : state);
     } catch {
       return stringify(dataOf(state));
     }
@@ -251,7 +252,7 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
       if (!markWrites()) return;
       const { firstLine, name, isHandler, isIdle, hasReturned } = handler.frames.pop();
       if (name && isIdle && !isHandler && !hasReturned) {
-        step.marks.push({ line: firstLine, kind: 'return', text: `${name} runs` });
+        step.marks.push({ line: firstLine, kind: 'return', text: `${name} runs`, isExit: true });
       }
     },
   };
@@ -301,7 +302,11 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
     try {
       return call();
     } catch (error) {
-      step.marks.push({ line: lineOf(error), kind: 'throw', text: String(error) });
+      // The functions that the error has left have not returned.
+      while (step.marks.at(-1).isExit) step.marks.pop();
+      const [line, ...callers] = linesOf(error);
+      for (const caller of callers.reverse()) step.marks.push({ line: caller, kind: 'call', text: 'this call throws' });
+      step.marks.push({ line, kind: 'throw', text: String(error) });
       throw error;
     } finally {
       handler = undefined;
@@ -313,7 +318,7 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
   function tracedEntry(table, id, entry) {
     const own = handlerOf(entry);
     const run = (ctx, state, ...input) => {
-      const call = () => own(ctx, state, ...input);
+      const call = () => own.call(plugin[table], ctx, state, ...input);
       return step ? handle(id, handlerMark(own, INPUTS[table](...input)), state, call) : call();
     };
     return { ...entry, run };
@@ -371,7 +376,14 @@ globalThis.extendPrelude = ({ respond, stringify, Context, compound, deepFreeze,
     return event.type === 'timer' ? plugin.timers[event.id.split(':')[0]] : Object.values(plugin.requests)[event.form];
   }
 
+  function keyedText({ column, show: { ctx, state, disk } }) {
+    const [id, { value: compute, kind }] = columns()[column];
+    const value = evaluated(() => (compute ? compute(state, new Context(ctx), disk) : state[id]));
+    return holdsRecord(value) && !['tally', 'sequence'].includes(kind) ? textOf(value).toWellFormed() : null;
+  }
+
   return (text, module) => {
+    if (text.startsWith('keyed ')) return stringify(keyedText(JSON.parse(text.slice('keyed '.length))));
     if (text === 'lines') return stringify(lastMarks && merged(lastMarks));
     if (text.startsWith('trace ')) return trace(text.slice('trace '.length));
     if (text.startsWith('handler ')) {

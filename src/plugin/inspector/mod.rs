@@ -6,11 +6,11 @@
 
 pub mod calls;
 mod probes;
-mod tokens;
+pub mod tokens;
 
 use std::sync::Arc;
 
-use consensus_lab_api::inspector::{FieldRead, Inspector, LINE_KINDS, TracedLine};
+use consensus_lab_api::inspector::{FieldRead, Inspector, LINE_KINDS, SourceFile, TracedLine};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
@@ -52,6 +52,7 @@ pub fn inspect(plugin: &Arc<Plugin>) -> Option<Box<dyn Inspector>> {
         probed: extended(probes::insert(&source).as_deref(), LINES, LINES_FUEL_PERCENT),
         unprobed: extended(Some(&source), LINES, LINES_FUEL_PERCENT),
         reader: extended(Some(&source), READS, READS_FUEL_PERCENT),
+        file: Arc::new(SourceFile { name: None, text: source }),
     }))
 }
 
@@ -143,6 +144,8 @@ struct ScriptInspector {
     /// Names the handler of a step that cannot be traced.
     unprobed: Extended,
     reader: Extended,
+    /// The code that runs.
+    file: Arc<SourceFile>,
 }
 
 impl ScriptInspector {
@@ -154,7 +157,7 @@ impl ScriptInspector {
                 let traced = self.probed.prepare(&inputs).and_then(|request| self.probed.trace(&request, &outcome));
                 (traced, format!("{{{}}}", inputs.iter().next()?.fields))
             }
-            Call::Observation { .. } | Call::Check { .. } => return None,
+            Call::Observation { .. } | Call::Check { .. } | Call::Show(_) => return None,
         };
         traced.or_else(|| self.unprobed.ask(&format!("handler {request}")))
     }
@@ -209,5 +212,18 @@ impl Inspector for ScriptInspector {
         let request = format!(r#"text {{"field":{},"event":{event}}}"#, quoted(field));
         let text: Text = self.probed.ask(&request).or_else(|| self.unprobed.ask(&request))?;
         Some(text.0)
+    }
+
+    fn keyed_text(&mut self, column: usize, show: &mut dyn FnMut()) -> Option<String> {
+        let Call::Show(request) = calls::made_by(show).pop()? else { return None };
+        let text: Text = self.unprobed.ask(&format!(r#"keyed {{"column":{column},"show":{request}}}"#))?;
+        Some(text.0)
+    }
+
+    fn origin(&self, line: u32) -> Option<(Arc<SourceFile>, u32)> {
+        match &self.plugin.program().map {
+            Some(map) => map.origin(line),
+            None => Some((Arc::clone(&self.file), line)),
+        }
     }
 }

@@ -1,0 +1,57 @@
+//! Quotes the code that a step of a JavaScript plug-in has run.
+
+use consensus_lab_engine::lab::Explanation;
+use consensus_lab_engine::lab::failure_step::{SourceLine, StepsKind};
+
+use crate::output::one_line;
+
+/// Up to this many lines between two that did something are quoted too. They have the conditions.
+const GAP_LINES_MAX: u32 = 4;
+const CODE_CHARS_MAX: usize = 140;
+
+/// The code of the failing step under a heading; empty if it is not known. A fault or a deadline runs no code, so then
+/// it is that of the last step that does.
+pub fn of_failing_step(explanation: &Explanation) -> Vec<String> {
+    let Some(step) = explanation.steps.iter().rfind(|step| !step.source.is_empty()) else { return Vec::new() };
+    let mut traced = Vec::from_iter(&step.source);
+    traced.sort_by_key(|it| (it.file != step.source[0].file, &it.file, it.line));
+    let mut lines = Vec::from_iter(traced.chunk_by(|one, other| one.file == other.file).flat_map(quote));
+    if !lines.is_empty() {
+        let is_failing = step.frame == explanation.frame && explanation.steps_kind != StepsKind::Liveness;
+        let which = if is_failing { "the failing step" } else { "the last handler" };
+        lines.insert(0, format!("The code of {which} ({}), with > where it acts:", explanation.place_of_step(step)));
+    }
+    lines
+}
+
+/// `traced` are lines of one file, in ascending order.
+fn quote(traced: &[&SourceLine]) -> Vec<String> {
+    let texts = Vec::from_iter(traced[0].code.text.lines());
+    let mut lines = Vec::new();
+    let mut previous = None;
+    for same in traced.chunk_by(|one, other| one.line == other.line) {
+        let line = same[0].line;
+        if !(1..=texts.len()).contains(&(line as usize)) {
+            continue;
+        }
+        let numbered = |sign: char, line: u32| format!("  {sign} {line:>4} | {}", shown(texts[line as usize - 1]));
+        match previous.replace(line) {
+            None => lines.extend(same[0].file.iter().map(|file| format!("  {file}"))),
+            Some(previous) if line - previous > GAP_LINES_MAX + 1 || same[0].kind == "handler" => {
+                lines.push("       …".to_owned())
+            }
+            Some(previous) => lines.extend((previous + 1..line).map(|between| numbered(' ', between))),
+        }
+        lines.push(numbered('>', line));
+    }
+    lines
+}
+
+/// A bounded line without control characters, which keeps its indentation.
+fn shown(code: &str) -> String {
+    let code = code.replace('\t', "  ");
+    let mut chars = code.chars();
+    let mut start = String::from_iter(chars.by_ref().take(CODE_CHARS_MAX));
+    start.extend(chars.next().map(|_| '…'));
+    " ".repeat(start.chars().take_while(|sign| *sign == ' ').count()) + &one_line(start.trim())
+}
