@@ -58,6 +58,8 @@ impl Protocol for Node {
             "timers": [{ "id": "election" }],
             // In a script: at 3s status at a
             "requests": [{ "line": "status", "title": "Status", "example": "status" }],
+            // The request that has to succeed: without faults, and again once they are healed.
+            "proof": { "request": "status at {node}" },
             "columns": [
                 { "id": "role", "title": "Role", "kind": "role" },
                 { "id": "vote", "title": "Vote", "kind": "node", "durable": true },
