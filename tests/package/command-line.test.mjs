@@ -160,6 +160,18 @@ test('the README’s new and test save a failure, which fails until it is fixed'
   assert.deepEqual([passed, saved.length, saved[0].outcome], [true, 1, 'held']);
 });
 
+test('test runs TypeScript with imports through the project’s esbuild', async () => {
+  const cwd = path.join(await publishedProject(), 'typed protocol');
+  const esbuild = path.join('node_modules', 'esbuild');
+  mkdirSync(path.join(cwd, 'node_modules'), { recursive: true });
+  symlinkSync(path.join(ROOT, esbuild), path.join(cwd, esbuild), 'junction');
+  cpSync(path.join(ROOT, 'src', 'plugin', 'starter.js'), path.join(cwd, 'base.js'));
+  writeFiles(cwd, { 'mine.ts': "import base from './base.js';\nexport default base as object;" });
+  const launcher = path.join(cwd, '..', 'node_modules', 'consensus-lab', 'bin', 'consensus-lab.js');
+  const args = ['test', 'mine.ts', '--json', '--threads', '2', '--time-limit', '3s'];
+  assert.equal(JSON.parse(await succeed([process.execPath, launcher, ...args], { cwd })).passed, true);
+});
+
 test('merge accepts the shards of a sweep, which name the build that made them', async () => {
   const cwd = await workplace();
   for (const shard of ['1', '2']) {
