@@ -54,7 +54,8 @@ export function stepsState(lab, { frame: failure, steps, reads, requests }) {
         const change = step.changes.find(({ column }) => column === columns[index]?.id);
         // As in its row, a restart is compared with the state before the crash.
         const isChanged = change !== undefined || (cell.isChanged && row.statusWas !== 'crashed');
-        const was = change?.before ?? cell.was ?? '';
+        // A row adds keys to a nested value, so its text cannot be compared with the cell's.
+        const was = (change?.after === cell.text ? change.before : cell.was) ?? '';
         // A list marks its new items instead of repeating the old ones.
         const wraps = columns[index]?.kind === 'text' && cell.values.length < 2 && was.length > WAS_CHARS_MAX;
         return { ...cell, isFailed, isChanged, was: isChanged && !wraps ? was : null };
