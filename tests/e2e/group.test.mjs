@@ -103,6 +103,23 @@ eachBrowser('the chapter’s module joins once, however often it runs', async ({
   for (let save = 0; save < 2; save += 1) assert.deepEqual(await page.evaluate(run, code), ['a']);
 });
 
+eachBrowser('a joining tab has what the last one stores just before it leaves', async ({ open }) => {
+  const page = await open(EMPTY);
+  const seat = await page.evaluate(async () => {
+    const { indexedDbStore, joinGroup } = await import('/pkg/runtime/group.js');
+    const enter = () => joinGroup('list', { store: (name) => indexedDbStore(`list-${name}`) });
+    const first = await enter();
+    const { postMessage } = BroadcastChannel.prototype;
+    // The newcomer has the first one's copy when it dials.
+    BroadcastChannel.prototype.postMessage = function (packet) {
+      if (JSON.parse(packet).type !== 'dial') postMessage.call(this, packet);
+      else if (first.host) first.set('seat', 'first').then(first.leave, () => {});
+    };
+    return (await enter()).get('seat');
+  });
+  assert.equal(seat, 'first');
+});
+
 eachBrowser(
   'five tabs keep every confirmed change while they are closed, reloaded, frozen and sent back',
   inCacheablePage(async (first) => {

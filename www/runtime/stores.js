@@ -9,26 +9,27 @@ import { checkText } from './checks.js';
  * @typedef {{kind: 'page' | 'page-memory' | 'hub-memory'} | {kind: 'database', database: string}} Placement
  */
 
-/** @type {WeakMap<Store, {methods: [string, unknown][], lend: () => Placement, peek?: Store['read']}>} */
+/** @type {WeakMap<Store, {methods: [string, unknown][], lend: () => Placement}>} */
 const builtIn = new WeakMap();
+/** By a store's `read`, so that a program may wrap its other methods. @type {WeakMap<Store['read'], Store['read']>} */
+const peekers = new WeakMap();
 
 /** @param {() => Placement} lend @param {Store} store @param {Store['read']} [peek] */
 function register(lend, store, peek) {
-  builtIn.set(store, { methods: Object.entries(store), lend, peek });
+  builtIn.set(store, { methods: Object.entries(store), lend });
+  if (peek) peekers.set(store.read, peek);
   return store;
 }
 
-/** Its record, unless the program has made or changed it. @param {Store} store */
-function findBuiltIn(store) {
+/** Gives a store to a cluster, until its `close`. @param {Store} store @returns {Placement} */
+export function lendStore(store) {
   const found = builtIn.get(store);
-  return found?.methods.every(([name, method]) => Object(store)[name] === method) ? found : undefined;
+  const isUnchanged = found?.methods.every(([name, method]) => Object(store)[name] === method);
+  return found && isUnchanged ? found.lend() : { kind: 'page' };
 }
 
-/** Gives a store to a cluster, until its `close`. @param {Store} store @returns {Placement} */
-export const lendStore = (store) => findBuiltIn(store)?.lend() ?? { kind: 'page' };
-
 /** The function that reads a store while another tab is using it, if it has one. @param {Store} store */
-export const peekerOf = (store) => findBuiltIn(store)?.peek;
+export const peekerOf = (store) => peekers.get(store.read);
 
 /** @returns {Store} */
 export function memoryStore() {

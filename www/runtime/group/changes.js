@@ -134,9 +134,16 @@ export class Changes {
     /** A former host may have applied any of them. */
     const proposals = [];
     let answer = HAS_LEFT;
+    let isSplitLasting = false;
     while (replica && (proposals.length === 0 || answer.text === STALE)) {
-      if (proposals.length > 0) await peer.untilUnited();
-      const { json, outcomes } = computeAll(calls, replica.values.get(key) ?? null);
+      const seen = replica.values.get(key);
+      const { json, outcomes } = computeAll(calls, seen ?? null);
+      // The page may have been blocked since the call, even by these functions.
+      if (!isSplitLasting && !peer.isUnited()) {
+        await peer.untilUnited();
+        isSplitLasting = !peer.isUnited();
+        if (replica.values.get(key) !== seen) continue;
+      }
       proposals.push(outcomes);
       answer = await replica.request('update', id, key, json);
     }

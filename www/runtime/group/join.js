@@ -60,7 +60,7 @@ export async function joinGroup(id, options = {}) {
     return changes.add(key, how);
   }
 
-  const pulse = new Pulse((reason) => {
+  const pulse = new Pulse(timeoutMs, (reason) => {
     const message = `The group’s worker has failed, so the others may drop this tab while it is hidden: ${reason}.`;
     report({ name: mirror.name, kind: 'transport', message });
   });

@@ -62,6 +62,8 @@ export class Peer {
   #greetedMs = new Map();
   /** @type {Map<string, {boot: string, dueMs: number}>} */
   #lingering = new Map();
+  /** The names whose owners have said goodbye or were replaced. @type {Set<string>} */
+  #departed = new Set();
   #refusal = '';
   #isListening = false;
   #hasJoined = false;
@@ -113,7 +115,7 @@ export class Peer {
     });
   }
 
-  /** @param {string[]} inherited - the snapshot of this page's previous peer */
+  /** @param {string[]} inherited - the snapshot of this page's previous peer @returns {Promise<boolean>} false if another has to try again */
   async join(inherited) {
     const { name, members, transport, storage } = this.#seat;
     const { program, pulse, onUpdate } = this.#context;
@@ -129,12 +131,13 @@ export class Peer {
     for (const member of members) links.greet(member);
     await this.#collect();
     if (this.#refusal && links.names().length === 0) throw new Error(this.#refusal);
-    if (links.running().length === 0) {
-      const more = await this.#read(() => storage.readSilent(this.#collected.size));
+    const [contact = null] = links.running();
+    if (contact === null) {
+      const more = await this.#read(() => storage.readAgain(this.#collected.size));
       if (more.length > 0) this.snapshot = program.merge([this.snapshot, ...more]);
     }
     this.replica = new Replica(
-      { snapshot: this.snapshot, contact: links.running()[0] ?? null, disk },
+      { snapshot: this.snapshot, contact, disk },
       {
         program,
         name,
@@ -153,8 +156,19 @@ export class Peer {
     while (this.replica.host === null && !this.#end) await pulse.next();
     await this.#waitFor(() => this.#hasMet(links.names()) && !this.#awaitsAnswer());
     await this.#read(async () => this.replica?.flushed());
+    if (await this.#hasMissedValues(contact)) return false;
     this.#hasJoined = true;
     this.#showMembers();
+    return true;
+  }
+
+  /** A tab may have stored a change and left, after it sent its copy and before it met the node. @param {string | null} contact */
+  async #hasMissedValues(contact) {
+    const hasLeft = (/** @type {string} */ name) => this.#departed.has(name) || !this.#links.get(name);
+    if (!(contact === null ? [...this.#collected, ...this.#departed] : [contact]).some(hasLeft)) return false;
+    const stored = await this.#read(() => this.#seat.storage.readAgain(Infinity));
+    const own = this.replica?.snapshot() ?? this.snapshot;
+    return stored.length > 0 && this.#context.program.merge([own, ...stored]) !== own;
   }
 
   /** Uses the store, which `stop` then does not close meanwhile. @template T @param {() => Promise<T>} work */
@@ -206,12 +220,16 @@ export class Peer {
     while (!this.#end && !isReady() && pulse.nowMs - startMs < 2 * this.#links.timeoutMs()) await pulse.next();
   }
 
-  /** Waits while the peer has reason to think that it is on one side of a split, which is about to end. */
   untilUnited() {
+    return this.#waitFor(() => this.isUnited());
+  }
+
+  /** False if the peer has reason to think that it is on one side of a split, which is about to end. */
+  isUnited() {
     const links = this.#links;
     /** @param {string} name */
     const isCurrent = (name) => (links.get(name)?.answeredMs ?? 0) > this.#context.pulse.stalledMs() + PULSE_MS;
-    return this.#waitFor(() => this.#hasMet(links.running()) && links.running().every(isCurrent));
+    return this.#hasMet(links.running()) && links.running().every(isCurrent);
   }
 
   /** Says goodbye for a page that is closing. The peer can still send changes. */
@@ -272,6 +290,7 @@ export class Peer {
     for (const [name, { boot, dueMs }] of this.#lingering) if (performance.now() >= dueMs) this.#handleGone(name, boot);
     this.#links.onPulse();
     this.#copies.onPulse();
+    this.presence.sendDue();
     this.replica?.onPulse();
   }
 
@@ -298,6 +317,7 @@ export class Peer {
         if (!packet.lingers) return this.#handleGone(from, boot);
         return void this.#lingering.set(from, { boot, dueMs: performance.now() + LINGER_MS });
       default:
+        if (packet.type === 'copy' && this.replica) return;
         if (packet.type === 'message') this.#links.countData(from, packet.message.length);
         return this.#copies.receive(packet);
     }
@@ -332,6 +352,7 @@ export class Peer {
 
   /** @param {string} from @param {string} boot */
   #handleGone(from, boot) {
+    this.#departed.add(from);
     this.#lingering.delete(from);
     this.#greetedMs.delete(from);
     this.#copies.abandon(from);

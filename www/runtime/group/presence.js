@@ -10,6 +10,8 @@ export class Presence {
   #byName = new Map();
   /** When each peer was last sent the own value. @type {Map<string, number>} */
   #sentMs = new Map();
+  /** The peers that have not been sent the latest one. @type {Set<string>} */
+  #unsent = new Set();
   #own;
   #owner;
 
@@ -40,12 +42,25 @@ export class Presence {
     if (json === this.#own.json) return;
     this.#own.serial += 1;
     this.#own.json = json;
-    for (const name of this.#owner.links.names()) this.#sendTo(name);
+    this.#unsent = new Set(this.#owner.links.names());
+    this.sendDue();
     this.#owner.onChange();
+  }
+
+  /** A peer gets at most two values in a round trip, so a stream of them cannot fill a slow link. */
+  sendDue() {
+    for (const name of this.#unsent) if (this.#roundTripsSinceSent(name) >= 1 / 2) this.#sendTo(name);
+  }
+
+  /** @param {string} name */
+  #roundTripsSinceSent(name) {
+    const sinceMs = performance.now() - (this.#sentMs.get(name) ?? -Infinity);
+    return sinceMs / (this.#owner.links.get(name)?.roundTripMs || 1);
   }
 
   /** @param {string} name */
   #sendTo(name) {
+    this.#unsent.delete(name);
     this.#sentMs.set(name, performance.now());
     this.#owner.send(name, { type: 'presence', serial: this.#own.serial, json: this.#own.json });
   }
@@ -58,10 +73,8 @@ export class Presence {
 
   /** @param {string} from @param {string | undefined} seen */
   repair(from, seen) {
-    const { name, links } = this.#owner;
-    const sinceMs = performance.now() - (this.#sentMs.get(from) ?? -Infinity);
-    const isOnItsWay = sinceMs < 2 * (links.get(from)?.roundTripMs ?? 0);
-    if (this.#own.serial > 0 && seen !== this.seenOf(name) && !isOnItsWay) this.#sendTo(from);
+    const isOnItsWay = this.#roundTripsSinceSent(from) < 2;
+    if (this.#own.serial > 0 && seen !== this.seenOf(this.#owner.name) && !isOnItsWay) this.#sendTo(from);
   }
 
   /** @param {Packet & {type: 'presence'}} packet */

@@ -7,8 +7,6 @@ import { messageOf } from '../checks.js';
 import { spawnWorker } from '../platform.js';
 
 export const PULSE_MS = 200;
-/** After a longer gap, the other peers may have given this one up. */
-const STALL_MS = 1000;
 
 export class Pulse {
   nowMs = 0;
@@ -22,10 +20,13 @@ export class Pulse {
   #timer;
   #unixMs = Date.now();
   #stalledMs = -Infinity;
+  /** After a longer gap, the other peers may have given this one up. */
+  #gapMsMax;
   #isClosed = false;
 
-  /** @param {(reason: string) => void} onWorkerFailure */
-  constructor(onWorkerFailure) {
+  /** @param {number} timeoutMs @param {(reason: string) => void} onWorkerFailure */
+  constructor(timeoutMs, onWorkerFailure) {
+    this.#gapMsMax = Math.max(2 * PULSE_MS, timeoutMs - 2 * PULSE_MS);
     this.#schedule();
     if (!('document' in globalThis)) return;
     // Vite would turn so small a file into a data URL, which a content security policy may forbid.
@@ -57,7 +58,7 @@ export class Pulse {
 
   /** The time of the latest stall, even if no pulse has followed it yet. */
   stalledMs() {
-    return Date.now() - this.#unixMs > STALL_MS ? this.nowMs : this.#stalledMs;
+    return Date.now() - this.#unixMs > this.#gapMsMax ? this.nowMs : this.#stalledMs;
   }
 
   close() {

@@ -18,8 +18,8 @@ import { PLACES } from './program.js';
 /**
  * @typedef {object} Storage
  * @property {() => Promise<{disk: import('./journal.js').Disk | null, snapshots: string[]}>} open
- * @property {(answerCount: number) => Promise<string[]>} readSilent - reads the stores of other tabs, unless as many
- *   peers have sent their values
+ * @property {(answerCount: number) => Promise<string[]>} readAgain - reads the other stores again. If
+ *   fewer peers have sent their values than other tabs were open, it insists on all of them.
  * @property {() => Promise<void>} close
  */
 
@@ -49,7 +49,7 @@ export function ownStorage(context, storeOf, name, members) {
       store = storeOf(name);
       return load(context, store, name, members);
     },
-    readSilent: async () => [],
+    readAgain: async () => [],
     close: async () => store?.close?.(),
   };
 }
@@ -60,7 +60,8 @@ export function siteStorage(context, storeOf, place) {
   const close = () => own.close().finally(place.release);
   if (!storeOf) return { ...own, close };
   const others = PLACES.filter((name) => name !== place.name);
-  let takenCount = 0;
+  /** @type {Set<string>} */
+  const taken = new Set();
 
   /** @param {string[]} known @param {boolean} insists - on reading a program's own store that another tab is using */
   const readOthers = async (known, insists) => {
@@ -71,7 +72,7 @@ export function siteStorage(context, storeOf, place) {
       const store = storeOf(name);
       const free = await tryPlace(context.id, name);
       const read = free ? null : peekerOf(store);
-      if (!free) takenCount += 1;
+      if (!free) taken.add(name);
       if (!free && !read && !insists) return { disk: null, snapshots: [] };
       if (!read)
         cleanups.push(() =>
@@ -101,7 +102,10 @@ export function siteStorage(context, storeOf, place) {
       const { disk, snapshots } = await own.open();
       return { disk, snapshots: await inTurn(context.id, () => readOthers(snapshots, false)) };
     },
-    readSilent: async (answerCount) => (answerCount < takenCount ? inTurn(context.id, () => readOthers([], true)) : []),
+    async readAgain(answerCount) {
+      if (taken.size === 0 && answerCount === 0) return [];
+      return inTurn(context.id, () => readOthers([], answerCount < taken.size));
+    },
     close,
   };
 }

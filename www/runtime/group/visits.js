@@ -86,8 +86,7 @@ export class Visits {
       if (signal.aborted) break;
       this.#isInterrupted = false;
       try {
-        await this.#visit();
-        if (!this.#isInterrupted) break;
+        if ((await this.#visit()) && !this.#isInterrupted) break;
       } catch (error) {
         if (this.#isInterrupted || signal.aborted) continue;
         if (pulse.nowMs >= endMs) throw error;
@@ -104,7 +103,7 @@ export class Visits {
     const seat = await this.#seating.take(this.#context, last?.name, () => this.#replace());
     this.#peer = new Peer(seat, this.#context);
     this.#peer.presence.publish(this.#presence);
-    await this.#peer.join(this.#inherited);
+    return this.#peer.join(this.#inherited);
   }
 
   /** Calls `work` at once if the page has a peer, and otherwise when it has one again. @template T @param {(peer: Peer) => Promise<T>} work */
