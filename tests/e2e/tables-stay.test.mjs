@@ -115,7 +115,7 @@ eachBrowser('a script’s own tables are shown until the reader acts or switches
     STORY.replace('everyone is b', 'everyone is c'),
   );
   await page.waitForFunction(() =>
-    /Line 11.*never comes/.test(document.querySelector('consensus-lab').shadowRoot.textContent),
+    /Line 10.*never comes/.test(document.querySelector('consensus-lab').shadowRoot.textContent),
   );
 });
 
