@@ -130,7 +130,11 @@ function isInPicture({ fate, sentMs, dueMs }, nowMs) {
 
 /** @param {Card} card @param {number} nowMs */
 function drawHead({ title, time, status, clock, data: { health } }, nowMs) {
-  const seconds = (/** @type {number} */ ms) => `${(ms / 1000).toFixed(clock.isStill ? 0 : 1)} s`;
+  const seconds = (/** @type {number} */ ms) => {
+    const minutes = Math.floor(ms / 60_000);
+    const rest = Math.floor((ms % 60_000) / 100) / 10;
+    return `${minutes > 0 ? `${minutes} min ` : ''}${clock.isStill ? Math.floor(rest) : rest.toFixed(1)} s`;
+  };
   setText(title, clock.isRunning ? 'Now' : 'Last step');
   setText(time, seconds(nowMs));
   const isTimed = health && health.status !== 'working' && !health.isStarting;
