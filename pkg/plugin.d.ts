@@ -275,6 +275,8 @@ export interface Protocol<State = any, Watched = any, History = any> {
       /** For each running node, those whose messages reach it, itself included. */
       readonly hears: Record<string, string[]>;
       readonly inFlight: { from: string; to: string; kind: string }[];
+      /** The node of each running timer, earliest first. */
+      readonly timeouts: string[];
     },
   ): { status: 'working' | 'recovering' | 'unavailable' | 'split'; headline: string; why: string; lost?: string };
   /**

@@ -45,12 +45,14 @@ fn request(cluster: &ClusterView<'_, Plugged>, in_flight: InFlight<'_>) -> Strin
     let name = |node: NodeId| quoted(roster.name(node));
     let senders = |to| joined(ARRAY, nodes().filter(|from| (cluster.reaches)(*from, to)).map(name));
     let message = |(from, to, kind)| format!(r#"{{"from":{},"to":{},"kind":{}}}"#, name(from), name(to), quoted(kind));
+    let scheduled = in_flight();
     format!(
-        r#"{{"op":"health",{ctx},"running":{},"states":{},"hears":{},"inFlight":{},"history":{}}}"#,
+        r#"{{"op":"health",{ctx},"running":{},"states":{},"hears":{},"inFlight":{},"timeouts":{},"history":{}}}"#,
         joined(ARRAY, nodes().map(name)),
         joined(ARRAY, active.iter().map(|(_, state)| state.json.to_string())),
         joined(OBJECT, nodes().map(|node| format!("{}:{}", name(node), senders(node)))),
-        joined(ARRAY, in_flight().into_iter().map(message)),
+        joined(ARRAY, scheduled.messages.into_iter().map(message)),
+        joined(ARRAY, scheduled.timeouts.into_iter().map(name)),
         cluster.seen.history.as_deref().unwrap_or("null"),
     )
 }

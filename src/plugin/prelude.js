@@ -656,10 +656,10 @@
     return found === true ? '{"holds":true}' : stringify(violation(property, found));
   }
 
-  function health({ ctx, running, states, hears, inFlight, history }) {
+  function health({ ctx, running, states, hears, inFlight, timeouts, history }) {
     const linked = (node) => hears[node].filter((other) => hears[other].includes(node));
     const reaches = Object.fromEntries(running.map((node) => [node, linked(node)]));
-    const cluster = { ...ctx, majority: (ctx.nodes.length >> 1) + 1, running, reaches, hears, inFlight };
+    const cluster = { ...ctx, majority: (ctx.nodes.length >> 1) + 1, running, reaches, hears, inFlight, timeouts };
     const found = plugin.health(states, { ...cluster, history: history ?? plugin.history ?? {} });
     if (typeof found?.status !== 'string') throw new TypeError('health must return { status, headline, why }');
     return found;

@@ -115,3 +115,15 @@ fn a_large_cluster_recovers_too() {
     let mut lab = played(&format!("protocol raft\nnodes {}\nat 20s crash leader\nrun 40s", names.join(" ")));
     assert!(labels(&mut *lab)[1].starts_with("Recovered in"));
 }
+
+#[test]
+fn a_stale_leader_and_a_starved_candidate_are_named() {
+    let paper = "raft\nrules -pre_vote -check_quorum -leader_stickiness";
+    let stale = now(&mut *after(paper, &["isolate leader"]));
+    assert!(stale.text.ends_with("still acts as leader, but can commit nothing."), "{}", stale.text);
+
+    let script = format!("protocol {paper}\nnodes a b c d\nspacing 0ms\nat 0ms cut a - c\nat 0ms crash d\nrun 1s\n");
+    let starved = now(&mut *played(&script));
+    assert_eq!((starved.status, &*starved.headline), (Recovering, "The election can take very long"));
+    assert!(starved.text.starts_with("Only b can win"), "{}", starved.text);
+}

@@ -23,6 +23,9 @@ use crate::tier::is_full_tier;
 const FRAMES_PER_RUN: usize = 5;
 const RETRY_MS: u64 = 1_700;
 const PATIENCE_MS: u64 = 120_000;
+/// Under this headline, Raft waits for a lucky draw of its timeouts, and says so. The client then keeps trying.
+const SLOW_HEADLINE: &str = "The election can take very long";
+const SLOW_PATIENCE_MS: u64 = 24 * 3_600_000;
 const NAMES: [&str; 9] = ["a", "b", "c", "d", "e", "f", "g", "h", "i"];
 
 /// How a client uses a protocol, and sees that it has been served.
@@ -37,6 +40,8 @@ struct Subject {
     can_grow: bool,
     /// Whether it decides once, so that faults matter only in the first moments.
     is_one_shot: bool,
+    /// Runs with rare races, which are always tried.
+    hard_seeds: &'static [u64],
 }
 
 enum Success {
@@ -133,13 +138,13 @@ fn answers_probe(here: &Cursor<Erased>) -> bool {
     })
 }
 
-fn is_served(subject: &Subject, mut here: Cursor<Erased>) -> bool {
+fn is_served(subject: &Subject, mut here: Cursor<Erased>, patience_ms: u64) -> bool {
     let mut targets = running(&here);
     if matches!(subject.success, Success::Spread { .. }) {
         targets.truncate(1);
     }
     let start_ms = here.world().now_ms();
-    for at_ms in (start_ms..start_ms + PATIENCE_MS).step_by(RETRY_MS as usize) {
+    for at_ms in (start_ms..start_ms + patience_ms).step_by(RETRY_MS as usize) {
         let mut is_answered = false;
         for node in &targets {
             let line = format!("{} at {}", subject.request.replace("WORD", "probe"), here.world().roster().name(*node));
@@ -163,6 +168,9 @@ fn is_served(subject: &Subject, mut here: Cursor<Erased>) -> bool {
             }
         };
         if has_succeeded {
+            if at_ms - start_ms >= PATIENCE_MS {
+                println!("{}: a slow recovery took {} s", subject.protocol, (at_ms - start_ms) / 1_000);
+            }
             return true;
         }
     }
@@ -173,8 +181,9 @@ fn test_claims(subject: &Subject) {
     let first_seed = std::env::var("CONSENSUS_LAB_HEALTH_SEED").map_or(1, |seed| seed.parse().expect("it is a number"));
     let claims_min = if is_full_tier() { 1_000 } else { 100 };
     let mut tested: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut splits = 0;
     let mut refuted = Vec::new();
-    for seed in (first_seed..).take(claims_min) {
+    for seed in subject.hard_seeds.iter().copied().chain(first_seed..).take(claims_min) {
         let rng = &mut SimRng::new(seed);
         let (script, times) = draw_run(subject, rng);
         let timeline = play::<Erased>(&read(&script).expect("the script is valid"), 7).expect("it plays").timeline;
@@ -186,12 +195,14 @@ fn test_claims(subject: &Subject) {
             let health = lab.health(frame).expect("the protocol assesses its cluster");
             // A split cluster promises nothing.
             if health.status == HealthStatus::Split {
+                splits += 1;
                 continue;
             }
             *tested.entry(health.status.title()).or_default() += 1;
             let here = timeline.cursor(Position { branch: 0, frame }).expect("the frame exists");
             let at_ms = here.world().now_ms();
-            if is_served(subject, here) == (health.status == HealthStatus::Unavailable) {
+            let patience_ms = if health.headline == SLOW_HEADLINE { SLOW_PATIENCE_MS } else { PATIENCE_MS };
+            if is_served(subject, here, patience_ms) == (health.status == HealthStatus::Unavailable) {
                 refuted.push(format!("# Seed {seed}, at {at_ms}ms: {:?}. {}\n{script}", health.status, health.text));
             }
         }
@@ -199,7 +210,7 @@ fn test_claims(subject: &Subject) {
             break;
         }
     }
-    println!("{}: {tested:?}, refuted: {}", subject.protocol, refuted.len());
+    println!("{}: {tested:?}, split: {splits}, refuted: {}", subject.protocol, refuted.len());
     assert!(refuted.is_empty(), "{}", refuted.join("\n"));
     assert!(tested.values().sum::<usize>() >= claims_min && tested.len() > 1, "too little was tested: {tested:?}");
 }
@@ -212,6 +223,7 @@ const USUAL: Subject = Subject {
     success: Success::Answer,
     can_grow: false,
     is_one_shot: false,
+    hard_seeds: &[],
 };
 
 #[test]
@@ -221,6 +233,7 @@ fn the_claims_of_raft_hold() {
         protocol: "raft",
         settings: &["", "rules -pre_vote -check_quorum -leader_stickiness"],
         request: "write WORD=1",
+        hard_seeds: &[2011, 70026, 70103],
         ..USUAL
     });
 }
@@ -231,6 +244,7 @@ fn the_claims_of_watercraft_hold() {
     test_claims(&Subject {
         protocol: "watercraft",
         request: "set WORD 1",
+        hard_seeds: &[70031],
         success: Success::Spread { column: "register", is_broadcast: false },
         can_grow: true,
         ..USUAL
@@ -284,5 +298,5 @@ fn the_claims_of_atomic_commit_hold() {
 #[test]
 #[ignore = "slow: plays many runs"]
 fn the_claims_of_vr_hold() {
-    test_claims(&Subject { protocol: "vr", request: "write WORD", ..USUAL });
+    test_claims(&Subject { protocol: "vr", request: "write WORD", hard_seeds: &[70164], ..USUAL });
 }

@@ -56,8 +56,16 @@ pub struct Assessment {
     pub lost: Option<String>,
 }
 
-/// Lists the sender, the receiver and the kind of each message that is going to arrive.
-pub type InFlight<'a> = &'a dyn Fn() -> Vec<(NodeId, NodeId, &'static str)>;
+/// The events that are already scheduled.
+pub struct Scheduled {
+    /// The sender, the receiver and the kind of each message that is going to arrive.
+    pub messages: Vec<(NodeId, NodeId, &'static str)>,
+    /// The node of each running timer, earliest first.
+    pub timeouts: Vec<NodeId>,
+}
+
+/// Lists the scheduled events. Most assessments do not need them.
+pub type InFlight<'a> = &'a dyn Fn() -> Scheduled;
 
 #[doc(hidden)]
 impl<'a, P: Model> ClusterView<'a, P> {

@@ -37,7 +37,7 @@ pub use frame::{
     Outcome, Param, Preset, PropertyStanding, Reason, Row, Rule, Setup, SheetInfo, StoryLine, Timer, VerdictInfo,
 };
 #[doc(hidden)]
-pub use health::{Assessment, HealthStatus, InFlight};
+pub use health::{Assessment, HealthStatus, InFlight, Scheduled};
 pub use phrase::{Arg, Phrase, ToArg, Voice, count_of, list_of, say};
 pub use role::RoleInfo;
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};

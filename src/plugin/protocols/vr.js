@@ -402,10 +402,15 @@ function leaversOf(primary, intact, stateOf, { running, hears }) {
 }
 
 /** Whether a restarted replica gets the answers of a majority with a primary, counting those that are already sent. */
-function willRecover(node, stateOf, { reaches, inFlight, majority }) {
+function willRecover(node, stateOf, { reaches, hears, inFlight, timeouts, majority }) {
   const { reports } = stateOf(node);
   const sent = inFlight.filter(({ to, kind }) => to === node && kind === 'RecoveryResponse').map(({ from }) => from);
-  const coming = [...sent, ...reaches[node].filter((other) => isNormal(stateOf(other)))];
+  // A backup without a primary answers only until it times out.
+  const isAskedInTime = (other) =>
+    hears[other].some((it) => stateOf(it).role === 'primary') ||
+    inFlight.some(({ from, to, kind }) => to === other && (from === node || ['Prepare', 'Commit'].includes(kind))) ||
+    timeouts.indexOf(node) < timeouts.indexOf(other);
+  const coming = [...sent, ...reaches[node].filter((other) => isNormal(stateOf(other)) && isAskedInTime(other))];
   const hasLog = reports.some(({ log }) => log) || coming.some((other) => stateOf(other)?.role !== 'backup');
   return hasLog && new Set([...reports.map(({ from }) => from), ...coming]).size >= majority;
 }

@@ -23,11 +23,22 @@ pub fn assess(cluster: &Cluster<'_>) -> Assessment {
             Recovering.because("A leader is needed", why)
         }
         0 => Unavailable.because("No transaction can commit", obstacle(cluster)),
-        1 => Working.because(format!("{names} leads"), format!("Enough peers follow {names} to agree on blocks")),
+        1 => Working.because(format!("{names} leads"), why_working(cluster, leaders[0])),
         _ => Split.because("There are separate networks", format!("{names} each lead a chain of their own")),
     };
     let lost = cluster.seen.has_lost_block().then(|| "A stored block is lost".to_owned());
     Assessment { lost, ..assessment }
+}
+
+/// The table may show a further leader, which has not heard of this one.
+fn why_working(cluster: &Cluster<'_>, leader: NodeId) -> String {
+    let mut why = format!("Enough peers follow {} to agree on blocks", cluster.roster.name(leader));
+    why.extend(cluster.division().map(|division| format!(", although {division}")));
+    let stale = cluster.active().find(|(node, state)| *node != leader && state.leader() == Some(*node));
+    why.extend(
+        stale.map(|(node, _)| format!(". {} still acts as leader, but has no quorum", cluster.roster.name(node))),
+    );
+    why
 }
 
 fn serves(cluster: &Cluster<'_>, (node, state): Peer<'_>) -> bool {

@@ -15,12 +15,25 @@ pub fn assess(cluster: &Cluster<'_>, in_flight: InFlight<'_>) -> Assessment {
     let assessment = match leaders.len() {
         0 => without_leader(cluster, in_flight),
         1 if !cluster.rules.commits() => Working.because(format!("{names} leads"), format!("{names} accepts writes")),
-        1 => Working.because(format!("{names} leads"), format!("{names} reaches a majority, so writes commit")),
+        1 => Working.because(format!("{names} leads"), why_working(cluster, leaders[0])),
         _ => Split.because("There is more than one leader", format!("{names} each accept writes")),
     };
     let is_lost = leaders.iter().filter_map(|node| cluster.state(*node)).any(|it| cluster.seen.lacks_committed(it));
     let lost = (is_lost && cluster.rules.commits()).then(|| "A committed entry is lost".to_owned());
     Assessment { lost, ..assessment }
+}
+
+/// The table may show further leaders, which have not heard of this one.
+fn why_working(cluster: &Cluster<'_>, leader: NodeId) -> String {
+    let others = cluster.active().filter(|(node, state)| *node != leader && state.role == Role::Leader);
+    let stale: Vec<NodeId> = others.map(|(node, _)| node).collect();
+    let mut why = format!("{} reaches a majority, so writes commit", cluster.roster.name(leader));
+    why.extend(cluster.division().map(|division| format!(", although {division}")));
+    match stale.len() {
+        0 => why,
+        1 => format!("{why}. {} still acts as leader, but can commit nothing", cluster.list(&stale)),
+        _ => format!("{why}. {} still act as leaders, but can commit nothing", cluster.list(&stale)),
+    }
 }
 
 /// Whether a node leads enough others, none of which is about to depose it with a later term.
@@ -42,7 +55,7 @@ fn reaches_majority(cluster: &Cluster<'_>, node: NodeId, state: &State) -> bool 
 fn without_leader(cluster: &Cluster<'_>, in_flight: InFlight<'_>) -> Assessment {
     let leaders: Vec<(NodeId, &State)> = cluster.active().filter(|(_, state)| state.role == Role::Leader).collect();
     // A leader without a majority still sends its log, and its last entries may arrive after it has crashed.
-    let arrivals = in_flight();
+    let arrivals = in_flight().messages;
     let may_catch_up = |node, state: &State| {
         leaders.iter().any(|leader| leader.0 != node && hears(cluster, (node, state), *leader))
             || arrivals.iter().any(|(from, to, _)| *to == node && state.leader == Some(*from))
@@ -60,7 +73,11 @@ fn without_leader(cluster: &Cluster<'_>, in_flight: InFlight<'_>) -> Assessment 
             );
             Unavailable.because("No write can commit", why)
         }
-        None => election(cluster, &electable),
+        None => leaders
+            .iter()
+            .find_map(|leader| divergence(cluster, &electable, *leader))
+            .or_else(|| starvation(cluster, &electable))
+            .unwrap_or_else(|| election(cluster, &electable)),
     }
 }
 
@@ -92,6 +109,44 @@ fn can_win(cluster: &Cluster<'_>, node: NodeId, state: &State, may_catch_up: boo
     (cluster.rules.has_election_timeout() || state.role != Role::Follower)
         && state.may_campaign(node)
         && (!cluster.rules.asks_for_votes() || state.membership().has_majority(would_vote))
+}
+
+/// A leader without a majority appends writes until it hears of a later term. It then refuses its vote to everyone, and
+/// its followers refuse theirs to the other nodes. If no one can win without those votes, the timing of the clients'
+/// writes decides whether there will ever be a leader.
+fn divergence(cluster: &Cluster<'_>, electable: &[(NodeId, &State)], leader: (NodeId, &State)) -> Option<Assessment> {
+    let follows = |node| cluster.state(node).is_some_and(|state| hears(cluster, (node, state), leader));
+    let still_wins = |(node, state): &(NodeId, &State)| {
+        let keeps_up_with = |voter| voter != leader.0 && (follows(*node) || !follows(voter));
+        *node == leader.0
+            || state.membership().has_majority(|voter| cluster.are_linked(*node, voter) && keeps_up_with(voter))
+    };
+    if cluster.rules.uses_pre_vote() || !cluster.rules.commits() || electable.iter().any(still_wins) {
+        return None;
+    }
+    let name = cluster.roster.name(leader.0);
+    let why = format!(
+        "{name} reaches no majority, and a write that it accepts can leave the others too far behind to be elected"
+    );
+    Some(Split.because("The logs can drift apart", why))
+}
+
+/// Without PreVote, a node that cannot win keeps asking for votes, and each vote resets the voter's timer. If that
+/// reaches all who could win, they stand only after a lucky draw of the timeouts.
+fn starvation(cluster: &Cluster<'_>, electable: &[(NodeId, &State)]) -> Option<Assessment> {
+    let winners: Vec<NodeId> = electable.iter().map(|(node, _)| *node).collect();
+    let is_hopeless =
+        |(node, state): &(NodeId, &State)| state.may_campaign(*node) && !reaches_majority(cluster, *node, state);
+    let is_disturbed =
+        |winner: &NodeId| cluster.active().filter(is_hopeless).any(|(node, _)| (cluster.reaches)(node, *winner));
+    if cluster.rules.uses_pre_vote() || !cluster.rules.resets_timer_on_vote() || !winners.iter().all(is_disturbed) {
+        return None;
+    }
+    let why = format!(
+        "Only {} can win, but voting for nodes that reach no majority keeps resetting the timeout. Healing the network would help",
+        cluster.list(&winners)
+    );
+    Some(Recovering.because("The election can take very long", why))
 }
 
 fn election(cluster: &Cluster<'_>, electable: &[(NodeId, &State)]) -> Assessment {

@@ -21,7 +21,9 @@ fn assess_hosts(cluster: &Cluster<'_>) -> Assessment {
     let are_linked = hosts.iter().all(|host| cluster.active().all(|(node, _)| cluster.are_linked(*host, node)));
     let is_agreed = hosts.len() == 1 && followed.len() == 1;
     let strangers = strangers(cluster);
-    if !(is_agreed && are_linked && strangers.is_none())
+    // A peer that is still joining may outrank the host, and then needs its own links.
+    let is_settled = cluster.active().all(|(_, state)| state.settled_host().is_some());
+    if !(is_agreed && are_linked && is_settled && strangers.is_none())
         && let Some(division) = cluster.division()
     {
         let headline =
@@ -38,6 +40,10 @@ fn assess_hosts(cluster: &Cluster<'_>) -> Assessment {
             Recovering.because("There is no host yet", "A peer that finds no host should become one")
         }
         0 => Recovering.because("The host is gone", "The next peer should take over once it notices"),
+        1 if is_agreed && !is_settled => Working.because(
+            format!("{names} is the host"),
+            format!("The peers that have joined get their values from {names}"),
+        ),
         1 if is_agreed => {
             Working.because(format!("{names} is the host"), format!("Every running peer gets its values from {names}"))
         }

@@ -6,7 +6,7 @@ use crate::model::Presentation;
 use crate::network::{Envelope, Payload};
 use crate::node::{ClusterView, NodeId};
 use crate::timeline::Cursor;
-use crate::view::{Assessment, HealthStatus};
+use crate::view::{Assessment, HealthStatus, Scheduled};
 use crate::world::Status;
 
 /// A loss of 100%, in parts per million. Such a link counts as cut.
@@ -56,7 +56,11 @@ pub fn assess<P: Presentation>(here: &Cursor<P>, repairs: &[Repair<P>]) -> Optio
         groups: OnceCell::new(),
     };
     let why_idle = if cluster.running.is_empty() { "Every node is down" } else { "Every node is paused or down" };
-    let assessment = P::health(cluster, &|| network.envelopes().filter_map(arrival).collect());
+    let scheduled = || Scheduled {
+        messages: network.envelopes().filter_map(arrival).collect(),
+        timeouts: world.timers().map(|(_, _, node, _)| node).filter(|node| is_active(*node)).collect(),
+    };
+    let assessment = P::health(cluster, &scheduled);
     if active.contains(&true) {
         return assessment;
     }
