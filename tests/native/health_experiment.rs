@@ -258,6 +258,7 @@ fn the_claims_of_itchain_hold() {
         protocol: "itchain",
         nodes_min: 4,
         request: "tx mint WORD 1",
+        hard_seeds: &[910184],
         success: Success::Stored("world"),
         can_grow: true,
         ..USUAL

@@ -2,8 +2,9 @@
 
 use crate::ItChain;
 use crate::agreement::consensus::{REPRESENTATIVES_MIN, are_enough};
-use crate::agreement::membership::could_be_quorum;
+use crate::agreement::membership::{could_be_quorum, is_quorum_after};
 use crate::collections::SortedSet;
+use crate::ledger::members::Change;
 use crate::node::{ClusterView, NodeId};
 use crate::params::Engine;
 use crate::state::State;
@@ -26,6 +27,8 @@ pub fn assess(cluster: &Cluster<'_>) -> Assessment {
         1 => Working.because(format!("{names} leads"), why_working(cluster, leaders[0])),
         _ => Split.because("There are separate networks", format!("{names} each lead a chain of their own")),
     };
+    let assessment =
+        if assessment.status.needs_repair() { assessment } else { fatal_change(cluster).unwrap_or(assessment) };
     let lost = cluster.seen.has_lost_block().then(|| "A stored block is lost".to_owned());
     Assessment { lost, ..assessment }
 }
@@ -39,6 +42,26 @@ fn why_working(cluster: &Cluster<'_>, leader: NodeId) -> String {
         stale.map(|(node, _)| format!(". {} still acts as leader, but has no quorum", cluster.roster.name(node))),
     );
     why
+}
+
+/// A block that is being agreed comes before any new transaction, and may name members that have no quorum.
+fn fatal_change(cluster: &Cluster<'_>) -> Option<Assessment> {
+    let peers: Vec<Peer<'_>> = cluster.active().collect();
+    let change = peers.iter().find_map(|&(node, state)| {
+        let round = state.consensus.round.as_ref()?;
+        let change = Change::in_block(&round.block)?;
+        let is_next = peers.iter().all(|(_, it)| it.blockchain.chain.len() <= round.id.height);
+        let will_pass =
+            serves(cluster, (node, state)) || (round.is_prepared && could_lead(cluster, (node, state), &peers));
+        (is_next && will_pass).then_some(change)
+    })?;
+    let is_quorum = |voters: &dyn Fn(NodeId) -> bool| is_quorum_after(cluster.rules, &change, voters);
+    if change.new.iter().any(|leader| can_agree(cluster, *leader, cluster.active(), &is_quorum)) {
+        return None;
+    }
+    let members: Vec<NodeId> = change.new.iter().copied().collect();
+    let why = format!("The next block makes {} the members, and they have no quorum", cluster.list(&members));
+    Some(Unavailable.because("No new transaction can commit", why))
 }
 
 fn serves(cluster: &Cluster<'_>, (node, state): Peer<'_>) -> bool {

@@ -121,6 +121,11 @@ pub fn could_be_quorum(rules: &Rules, state: &State, has_voted: HasVoted<'_>) ->
     is_quorum_of_members(rules, state, QuorumSize::least(rules), has_voted)
 }
 
+/// Whether the voters will be enough after a change of members.
+pub fn is_quorum_after(rules: &Rules, change: &Change, has_voted: HasVoted<'_>) -> bool {
+    is_quorum_of(rules, &change.new, QuorumSize::least(rules), has_voted)
+}
+
 /// Whether a round has enough votes of a stage. A node that is behind, or new, takes the members from the proposal.
 pub fn decides(rules: &Rules, state: &State, round: &Round, stage: Stage) -> bool {
     let votes = round.votes(stage);
