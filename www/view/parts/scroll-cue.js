@@ -19,8 +19,7 @@ export function updateCue(scroller) {
 /** @param {HTMLElement} scroller */
 export function cueScrolling(scroller) {
   const update = () => {
-    const isTaller = scroller.scrollHeight - scroller.clientHeight - scroller.scrollTop > SLACK_PX;
-    const below = isTaller && getComputedStyle(scroller).overflowY !== 'hidden';
+    const below = scroller.scrollHeight - scroller.clientHeight - scroller.scrollTop > SLACK_PX;
     const right = scroller.scrollWidth - scroller.clientWidth - scroller.scrollLeft > SLACK_PX;
     const scrolls = (below || right) && getComputedStyle(scroller).overflowY !== 'visible';
     const cue = scrolls ? `${below ? 'below' : ''} ${right ? 'right' : ''}`.trim() : '';
