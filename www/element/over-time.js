@@ -190,17 +190,24 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
     frame,
     hasTree,
     drawTable,
-    ...headingOf(scene, table, frame, isOffTopic(scene, table, caption) ? { ...caption, highlight: null } : caption),
+    ...headingOf(
+      scene,
+      table,
+      frame,
+      isOffTopic(scene, table, frame, caption) ? { ...caption, highlight: null } : caption,
+    ),
   };
 }
 
 /**
- * Whether a label is about the cluster's health in a story that has shown no fault yet. Its text would not explain it.
- * @param {Scene} scene @param {Table} table @param {import('../engine/messages.js').Caption} caption
+ * Whether a label is about the cluster's health with no fault in the story to explain it.
+ * @param {Scene} scene @param {Table} table @param {Frame} frame
+ * @param {import('../engine/messages.js').Caption} caption
  */
-function isOffTopic({ shown, model }, { written }, { highlight }) {
+function isOffTopic({ shown, model }, { written }, { timeMs }, { highlight }) {
   if (!written || highlight?.kind === 'fault' || highlight?.kind === 'violation') return false;
-  const faults = model.marks.filter(({ kind, frame }) => kind === 'fault' && frame <= written.frame);
+  const beganMs = timeMs - (highlight?.tookMs ?? 0);
+  const faults = model.marks.filter((mark) => mark.kind === 'fault' && mark.timeMs <= beganMs);
   return !faults.some((fault) => shown.written.some(({ frame }) => frame === fault.frame));
 }
 
