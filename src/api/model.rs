@@ -327,6 +327,10 @@ pub trait Presentation: Model {
     /// See [`Exhibit::client_of`].
     fn client_of(request: &Self::Request) -> Option<&str>;
     #[doc(hidden)]
+    fn request_in_words(_request: &Self::Request, _roster: &Roster) -> Option<String> {
+        None
+    }
+    #[doc(hidden)]
     fn fields_json(_message: &Self::Message) -> String {
         String::new()
     }
@@ -372,6 +376,9 @@ impl<P: Exhibit> Presentation for P {
     }
     fn client_of(request: &P::Request) -> Option<&str> {
         P::client_of(request)
+    }
+    fn request_in_words(request: &P::Request, roster: &Roster) -> Option<String> {
+        P::request_in_words(request, roster)
     }
     fn fields_json(message: &P::Message) -> String {
         P::fields_json(message)

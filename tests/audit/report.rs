@@ -49,7 +49,7 @@ pub enum Check {
     CaptionMerge,
     CaptionRepair,
     CaptionCount,
-    CaptionTime,
+    CaptionCause,
     CaptionLost,
     CaptionSummary,
     CaptionCells,

@@ -106,7 +106,7 @@ impl Sample {
         for (index, table) in tables.iter().enumerate().step_by(stride) {
             self.audit_caption(index.checked_sub(1).map_or(0, |before| tables[before]), *table, report);
         }
-        // The caption of a whole run merges and omits the most, and costs the most.
+        // The caption of a whole run omits the most, and costs the most.
         let last = self.run.history.last();
         self.audit_caption(0, if is_full() || main.is_some() { last } else { last.min(OPENING_FRAMES) }, report);
         // Only a caption without news tells of routine and losses, as after the last table or after a fault.

@@ -2,7 +2,7 @@
 //! expects the finding.
 
 use consensus_lab::erased::Erased;
-use consensus_lab::lab::caption_statement::{Event, Fact, Frequency, Source, Statement, Time};
+use consensus_lab::lab::caption_statement::{Event, Fact, Frequency, Source, Statement};
 use consensus_lab::lab::chain_statement::{
     Act, Aspect, Difference, Line, Needs, Remark, StepFacts, Subject, Variation,
 };
@@ -23,6 +23,8 @@ use crate::text::clock;
 use crate::variation::{Failure, replay};
 use crate::{caption, chain};
 
+const ELECTION: &str =
+    "protocol raft\nnodes a b c\nspacing 0ms\nrules -pre_vote\nat 100ms force no_leader at a\nrun 1s";
 const HEALED: &str = include_str!("../scenarios/raft/fig-2-stale.txt");
 const DOUBLE_VOTE: &str = include_str!("../scenarios/raft/r-durable-vote.txt");
 const ONE_WAY: &str = include_str!("../scenarios/raft/f-one-way-turns.txt");
@@ -413,7 +415,7 @@ fn notes_like(run: &Run, event: &Event) -> Vec<Fact> {
 
 #[test]
 fn a_caption_that_merges_commits_across_a_crash() {
-    let checks = [Check::CaptionMerge, Check::CaptionOrder, Check::CaptionTime];
+    let checks = [Check::CaptionMerge, Check::CaptionCause];
     tamper_with_caption(
         VIEW_CHANGE,
         |_| true,
@@ -422,7 +424,7 @@ fn a_caption_that_merges_commits_across_a_crash() {
             let commit = events(caption).find(|event| event.phrase.template.contains("commit"));
             let mut merged = commit.expect("it tells a commit").clone();
             merged.facts = notes_like(run, &merged);
-            merged.time = Time::Span { from_ms: merged.facts[0].at_ms, to_ms: merged.facts[0].at_ms };
+            merged.is_headline = false;
             caption.statements.insert(0, Statement::Event(merged));
         },
     );
@@ -433,8 +435,9 @@ fn a_caption_with_a_crash_and_without_the_restart() {
     let script = "protocol raft\nnodes a b c\nat 100ms crash a\nat 200ms restart a\nrun 1s";
     let is_restart = |frame: &Frame| matches!(frame.step.action, Action::Restart { .. });
     tamper_with_caption(script, is_restart, &[Check::CaptionRepair], |run, caption| {
-        let restart = frames(run, is_restart)[0];
-        caption.statements.retain(|it| !matches!(it, Statement::Event(event) if event.facts[0].frame == restart));
+        let crash = frames(run, is_fault)[0];
+        let headline = events(caption).next().expect("it has a headline");
+        headline.facts[0] = Fact { frame: crash, at_ms: 100, ..headline.facts[0] };
     });
 }
 
@@ -453,42 +456,18 @@ fn a_caption_with_another_node_in_its_label() {
 }
 
 #[test]
-fn a_caption_that_goes_back_in_time_and_on_with_then() {
-    let script = "protocol raft\nnodes a b c\nat 1s cut a - b\nat 1.2s crash c\nat 1.4s heal a - b\n\
-        at 1.6s write x=1 to a\nrun 2s";
-    tamper_with_caption(
-        script,
-        |frame| frame.step.at_ms == 1_600,
-        &[Check::CaptionTime],
-        |_, caption| {
-            caption.text = caption.text.replace("At 1.40 s", "Then at 1.40 s");
-        },
-    );
+fn a_caption_with_an_effect_before_its_cause() {
+    let is_election = |frame: &Frame| has_note(frame, "BecomesLeader");
+    tamper_with_caption(ELECTION, is_election, &[Check::CaptionOrder], |_, caption| caption.statements.swap(1, 2));
 }
 
 #[test]
-fn a_span_that_starts_late() {
-    let script = "protocol raft\nnodes a b c\nrules -pre_vote\nat 1s force no_leader at a\nrun 20s";
-    tamper_with_caption(
-        script,
-        |_| true,
-        &[Check::CaptionTime],
-        |run, caption| {
-            let mut late = events(caption).find(|event| event.is_headline).expect("it has a headline").clone();
-            let last = run
-                .history
-                .all()
-                .iter()
-                .rfind(|it| matches!(it.step.action, Action::Fire { .. }) && it.sent().len() == 2);
-            let last = last.expect("the leader sends heartbeats");
-            late.phrase = Erased::narrate(&last.step.notes[0], None, last.world.roster()).expect("Raft has phrases");
-            late.facts = notes_like(run, &late).split_off(2);
-            let (from_ms, to_ms) = (late.facts[0].at_ms, last.step.at_ms);
-            late.time = Time::Span { from_ms, to_ms };
-            caption.text = format!("From {} to {}, a sent heartbeats.", clock(from_ms), clock(to_ms));
-            caption.statements = vec![Statement::Event(late)];
-        },
-    );
+fn a_caption_with_a_vote_that_came_too_late_to_count() {
+    let is_election = |frame: &Frame| has_note(frame, "BecomesLeader");
+    tamper_with_caption(ELECTION, is_election, &[Check::CaptionCause], |run, caption| {
+        let vote = events(caption).find(|it| it.phrase.template.contains("~vote for")).expect("it tells a vote");
+        vote.facts = notes_like(run, vote);
+    });
 }
 
 #[test]

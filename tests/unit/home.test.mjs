@@ -89,7 +89,7 @@ test('a table is news if one of its own columns has changed, or if it has an ans
   const lab = await openLab(script, { seed: '1' });
   await lab.finish();
   const between = (fromMs, toMs, tables) =>
-    isNews(lab, { tables }, lab.marks(0), { since: lab.frameAt(fromMs, 'all'), frame: lab.frameAt(toMs, 'all') });
+    isNews(lab, { tables }, { since: lab.frameAt(fromMs, 'all'), frame: lab.frameAt(toMs, 'all') });
   assert.equal(between(15_000, 19_000, { log: 1 }), false);
   const stored = (await lab.clients())[0].answeredMs - 1;
   assert.equal(between(19_000, stored, { log: 1 }), true);

@@ -146,7 +146,12 @@ function drawStory(scene, violation) {
   const names = frame.rows.map(({ name }) => name);
   // An embed keeps the whole caption, which is that of the static figure it replaces.
   const brief = violation && shown.controls === 'full' ? withoutRepeats(caption, violation) : caption;
-  renderCaption(hosts.caption, { caption: brief, names, since: captionLabel(scene) });
+  renderCaption(hosts.caption, {
+    caption: brief,
+    names,
+    since: captionLabel(scene),
+    hasEvents: shown.controls !== 'none',
+  });
   // A guide may be about to ask whether the cluster still works, and a violation matters more.
   const health = shown.isGuided || violation ? null : scene.lab.health?.(frame.frame);
   renderHealthBadge(layout.health, health?.isStarting ? null : health);

@@ -11,7 +11,6 @@ import { TIMER } from '../view/parts/column-plan.js';
  * @typedef {object} HomeCards
  * @property {Columns} tables
  * @property {Columns} live
- * @property {Record<string, string>} [faults] - the requests that inject a fault, by their verb, with its name
  */
 
 /** What a card needs beside its columns, and the size of a cell's font in a card's. */
@@ -34,9 +33,9 @@ export const isAction = ({ kind }) => kind === 'fault' || kind === 'repair' || k
 
 /**
  * Whether a table shows a change, a fault, a repair, an answer or another status.
- * @param {Lab} lab @param {HomeCards} cards @param {Mark[]} marks @param {Span} span
+ * @param {Lab} lab @param {HomeCards} cards @param {Span} span
  */
-export function isNews(lab, cards, marks, span) {
+export function isNews(lab, cards, span) {
   if ((lab.health?.(span.frame)?.sinceFrame ?? 0) > span.since) return true;
   const columns = [...widthsOf(lab.setup, cards.tables).keys()];
   const [before, after] = [span.since, span.frame].map((frame) => {
@@ -45,17 +44,5 @@ export function isNews(lab, cards, marks, span) {
   });
   if (before !== after) return true;
   const { highlight, hasAnswer } = lab.caption(span);
-  return Boolean(highlight || hasAnswer || requestedFault(lab, cards, marks, span));
-}
-
-/**
- * The name of the fault that a request has injected since the previous table, if any.
- * @param {Lab} lab @param {HomeCards} cards @param {Mark[]} marks @param {Span} span
- */
-export function requestedFault(lab, { faults }, marks, span) {
-  if (!faults) return undefined;
-  return marks
-    .filter((mark) => isAction(mark) && mark.frame > span.since && mark.frame <= span.frame)
-    .map(({ frame }) => faults[lab.parseAction(lab.frame({ frame, isTextOnly: true }).line).verb])
-    .find(Boolean);
+  return Boolean(highlight || hasAnswer);
 }

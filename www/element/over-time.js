@@ -5,7 +5,7 @@
 import { drawCardPicture, drawWrittenPicture, ringOf, treeAt } from './card-picture.js';
 import { namedFor, noteUsedColumns } from './columns.js';
 import { loadedSteps, withViolations } from './failures.js';
-import { cardEm, isAction, requestedFault, widthsOf } from './home-tables.js';
+import { cardEm, isAction, widthsOf } from './home-tables.js';
 import { drawLiveCard } from './live-card.js';
 import { clockOf, isCounted, isInteractive, showsTrace } from './scene.js';
 import { REQUIRED_COLUMNS, isUnrecorded } from './table-series.js';
@@ -167,7 +167,8 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   const marked = isFirst ? withViolations(lab, lab.frame({ frame: table.frame, since: table.frame })) : frame;
   /** @type {import('../view/over-time.js').Card['drawTable']} */
   const drawTable = (nodes) => renderTable(hosts.table, { ...still, ...wishes, frame: marked, nodes }, send);
-  const pictured = { ...still, arrange: shown.home ? ringOf(setup, frame) : undefined };
+  const named = table.text === undefined ? caption.messages.map(([message, style]) => ({ ...message, ...style })) : [];
+  const pictured = { ...still, named, arrange: shown.home ? ringOf(setup, frame) : undefined };
   const grownAt = shown.isFree || shown.home ? table.frame : (explanation?.frame ?? tables.at(-1)?.frame ?? 0);
   if (hosts.picture && written) drawWrittenPicture(hosts.picture, scene, still, written, send);
   const hasTree =
@@ -175,7 +176,12 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
 
   const names = frame.rows.map(({ name }) => name);
   const { headline = '', text } = written ?? (table.text === undefined ? caption : table);
-  renderCaption(hosts.caption, { caption: { ...caption, headline, text: text ?? '' }, names, isTitled: true });
+  renderCaption(hosts.caption, {
+    caption: { ...caption, headline, text: text ?? '' },
+    names,
+    isTitled: true,
+    hasEvents: table.text === undefined && !written,
+  });
   hosts.caption.querySelector('.label')?.remove();
   if (headline === '') hosts.caption.querySelector('h3')?.remove();
   if (table.instead) addMistake(hosts.caption, table, names);
@@ -227,12 +233,9 @@ function headingOf(scene, table, frame, { highlight }) {
     return { kind: 'violation', status: violation.kind === 'assertion' ? 'Assertion fails' : 'Invariant violated' };
   // An explanation's table has a headline of its own, and may span faults that this is not about.
   const isOwn = table.text === undefined || frame.mark === 'fault';
-  const { lab, shown, model } = scene;
-  const fault = shown.home && highlight?.kind !== 'fault' && requestedFault(lab, shown.home, model.marks, table);
-  if (fault) return { kind: 'fault', status: `Fault: ${fault}` };
   if (highlight && isOwn && (!violation || highlight.kind === 'fault' || highlight.kind === 'violation'))
     return { kind: highlight.isDataLost ? 'loss' : highlight.kind, status: highlight.text };
   if (violation) return { kind: 'violated', status: 'Still violated' };
-  const isTurn = model.marks.some((mark) => mark.frame === table.frame && mark.isTurningPoint);
+  const isTurn = scene.model.marks.some((mark) => mark.frame === table.frame && mark.isTurningPoint);
   return isTurn ? { kind: 'turn', status: 'Turning point' } : { kind: '', status: '' };
 }

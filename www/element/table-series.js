@@ -145,7 +145,7 @@ function inherited({ shown: { series, seenTables }, model: { status } }) {
 }
 
 /** Appends the tables of the frames that are new. @param {Scene} scene @param {Seen} seen */
-function extend({ lab, shown, model: { status, isPlaying, isToRun, frame, marks } }, seen) {
+function extend({ lab, shown, model: { status, isPlaying, isToRun, frame } }, seen) {
   const isGrowing = lab.realTime?.presentMs(status) !== undefined || (isPlaying && (shown.isFree || isToRun));
   const extent = `${status.frames} ${status.marks} ${isGrowing}`;
   if (extent === seen.extent) return;
@@ -158,7 +158,7 @@ function extend({ lab, shown, model: { status, isPlaying, isToRun, frame, marks 
   if (!shown.home) return;
   for (const at of fresh) {
     const table = { frame: at, since: kept.at(-1)?.frame ?? 0 };
-    if (isNews(lab, shown.home, marks, table)) kept.push(table);
+    if (isNews(lab, shown.home, table)) kept.push(table);
     seen.judged = at;
   }
 }

@@ -6,7 +6,7 @@
 
 /** @param {Core} core @param {number} since @param {number} frame @returns {import('./shapes.js').Caption} */
 export function captionOf(core, since, frame) {
-  const plain = { columns: [], highlight: null, violates: '', hasAnswer: false };
+  const plain = { columns: [], highlight: null, violates: '', hasAnswer: false, messages: [], events: [] };
   if (core.caption) return { ...plain, ...core.caption(since, frame) };
   const [before, line] = [since, frame].map((at) => (at > 0 ? core.story(at, 1)[0] : undefined));
   const headline = (line?.sentence ?? 'Nothing has happened yet').replace(/\.$/, '');

@@ -1102,7 +1102,7 @@ export type Caption = {
    */
   headline: string;
   /**
-   * Its cause and the other events, in sentences. It may be empty.
+   * What led to it, in order. It may be empty.
    */
   text: string;
   /**
@@ -1133,6 +1133,14 @@ export type Caption = {
    * The sentence of the text that names the property that the headline violates, or empty.
    */
   violates: string;
+  /**
+   * The messages that the text is about.
+   */
+  messages: Array<[Message, MessageStyle]>;
+  /**
+   * The events between the two frames, each with its time. It is empty if the caption tells them all.
+   */
+  events: Array<string>;
 };
 
 /**

@@ -141,7 +141,7 @@ function takeFrames(
     // A caption would replay the run from a checkpoint once more.
     const headline = frame.sentence.replace(/\.$/, '');
     const empty = { text: '', label: '', steps: 0, columns: [], highlight: null, violates: '', hasAnswer: false };
-    return { frame, narrated: frame, caption: { ...empty, headline, sinceMs: frame.timeMs } };
+    return { frame, narrated: frame, caption: { ...empty, messages: [], events: [], headline, sinceMs: frame.timeMs } };
   }
   if (unit === 'all') return compared(Math.max(0, shown - 1));
   const key = keyBefore(shown + 1);

@@ -191,6 +191,9 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     fn client_of<'a>(&self, request: &'a Value) -> Option<&'a str> {
         P::client_of(request.get::<P, _>())
     }
+    fn request_in_words(&self, request: &Value, roster: &Roster) -> Option<String> {
+        P::request_in_words(request.get::<P, _>(), roster)
+    }
     fn fields_json(&self, message: &Value) -> String {
         P::fields_json(message.get::<P, _>())
     }

@@ -88,6 +88,7 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn narrate(&self, note: &Value, state: Option<&Memory>, roster: &Roster) -> Option<Phrase>;
     fn outranks(&self, later: &Value, first: &Value) -> bool;
     fn client_of<'a>(&self, request: &'a Value) -> Option<&'a str>;
+    fn request_in_words(&self, request: &Value, roster: &Roster) -> Option<String>;
     fn fields_json(&self, message: &Value) -> String;
     value_functions!(declare);
 }
@@ -271,6 +272,9 @@ impl Presentation for Erased {
     }
     fn client_of(request: &Value) -> Option<&str> {
         request.protocol().client_of(request)
+    }
+    fn request_in_words(request: &Value, roster: &Roster) -> Option<String> {
+        request.protocol().request_in_words(request, roster)
     }
     fn fields_json(message: &Value) -> String {
         message.protocol().fields_json(message)

@@ -38,6 +38,8 @@ pub use frame::{
 };
 #[doc(hidden)]
 pub use health::{Assessment, HealthStatus, InFlight, Scheduled};
+#[doc(hidden)]
+pub use phrase::Missed;
 pub use phrase::{Arg, Phrase, ToArg, Voice, count_of, list_of, say};
 pub use role::RoleInfo;
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
@@ -516,6 +518,12 @@ pub trait Exhibit: Protocol {
     /// The sequential specification for the linearizability check: the key's value after `request`, given its previous
     /// value `held` and the `answer` (`None` while pending). Returns `None` if that answer is impossible.
     fn held_after(_request: &Self::Request, _held: Option<&str>, _answer: Option<&str>) -> Option<Option<Arc<str>>> {
+        None
+    }
+
+    /// What a client asks a node to do, as the words after "to". Without them, a caption quotes the request.
+    #[doc(hidden)]
+    fn request_in_words(_request: &Self::Request, _roster: &Roster) -> Option<String> {
         None
     }
 

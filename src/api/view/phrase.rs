@@ -37,6 +37,33 @@ pub struct Phrase {
     /// Whether its table has to show its own step, because the next one may leave no sign of it.
     #[doc(hidden)]
     pub is_fleeting: bool,
+    /// The template for captions, or empty. It has fewer technical details than the sentence of a single step.
+    #[doc(hidden)]
+    pub plain: &'static str,
+    /// The kinds of the node's own notes of which the latest has led to this one. Otherwise the step's input has.
+    #[doc(hidden)]
+    pub follows: &'static [&'static str],
+    /// Whose silence it reacts to.
+    #[doc(hidden)]
+    pub missed: Missed,
+    /// Whether a caption passes over it on the way from an event to its causes.
+    #[doc(hidden)]
+    pub is_aside: bool,
+    /// The name of the fault that it reveals, or empty.
+    #[doc(hidden)]
+    pub fault: &'static str,
+}
+
+/// The nodes that a node has not heard from. A caption says which of them were down or cut off.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Missed {
+    Nobody,
+    /// Its leader before the step.
+    Leader,
+    /// Those of the phrase's first argument.
+    Named,
+    Anyone,
 }
 
 /// An argument of a [`Phrase`]. Each is a list, so that events can be merged.
@@ -119,6 +146,11 @@ pub fn say(template: &'static str, args: &[&dyn ToArg]) -> Phrase {
         columns: Vec::new(),
         importance_max: Importance::Major,
         is_fleeting: false,
+        plain: "",
+        follows: &[],
+        missed: Missed::Nobody,
+        is_aside: false,
+        fault: "",
     }
 }
 
@@ -199,6 +231,56 @@ impl Phrase {
     #[must_use]
     pub fn fleeting(mut self) -> Self {
         self.is_fleeting = true;
+        self
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    #[inline(never)]
+    pub fn plainly(mut self, template: &'static str) -> Self {
+        self.plain = template;
+        self
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    #[inline(never)]
+    pub fn after(mut self, kinds: &'static [&'static str]) -> Self {
+        self.follows = kinds;
+        self
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    #[inline(never)]
+    pub fn missing(mut self, missed: Missed) -> Self {
+        self.missed = missed;
+        self
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    #[inline(never)]
+    pub fn aside(mut self) -> Self {
+        self.is_aside = true;
+        self
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    #[inline(never)]
+    pub fn revealing(mut self, fault: &'static str) -> Self {
+        self.fault = fault;
+        self
+    }
+
+    #[doc(hidden)]
+    #[must_use]
+    #[inline(never)]
+    pub fn for_caption(mut self) -> Self {
+        if !self.plain.is_empty() {
+            self.template = self.plain;
+        }
         self
     }
 

@@ -86,7 +86,12 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             by(node, phrase.label("crash planned"))
         }
         Action::Spare { node } => by(node, say("the planned crash of @ ^be cancelled", &[]).label("crash cancelled")),
-        Action::Restart { node } => by(node, say("@ ~restart", &[]).label("@ ~restart")),
+        Action::Restart { node } => by(
+            node,
+            say("@ ~restart", &[])
+                .plainly("@ ~restart. ~it ~remember only what ^be on ~its disk~s")
+                .label("@ ~restart"),
+        ),
         Action::Start { node, contact, is_truncated } => {
             let template = match (contact.is_some(), is_truncated) {
                 (false, false) => "@ ~restart",
@@ -311,7 +316,8 @@ fn partition(groups: &[Vec<NodeId>], roster: &Roster) -> Phrase {
         [one, other] => say(
             "the network ^be partitioned $0. one side ^have $1, the other $2",
             &[&format!("{} / {}", one.len(), other.len()), &list_of(&names(one)), &list_of(&names(other))],
-        ),
+        )
+        .plainly("the network ^be partitioned $0. one side ^have $1, the other $2. No message ^get across"),
         _ if groups.len() == roster.len() => say("every node ^be cut off from all others", &[]),
         _ => {
             let mut sets = Vec::new();

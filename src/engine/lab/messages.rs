@@ -13,7 +13,7 @@ use crate::world::{Action, World};
 /// The maximum number of frames to replay.
 const FRAMES_BACK_MAX: usize = 4_096;
 
-type Styled = (EnvelopeInfo, MessageStyle);
+pub(super) type Styled = (EnvelopeInfo, MessageStyle);
 
 /// The last `count` messages up to the current frame, oldest first. The timeline's position is restored.
 pub fn messages<P: Presentation>(timeline: &mut Timeline<P>, count: usize) -> Vec<Styled> {
@@ -74,7 +74,7 @@ fn name_all<P: Presentation>(world: &World<P>, cards: &mut [Styled]) {
     }
 }
 
-fn card<P: Presentation>(envelope: &Envelope<P::Message>, roster: &Roster) -> Styled {
+pub(super) fn card<P: Presentation>(envelope: &Envelope<P::Message>, roster: &Roster) -> Styled {
     let style = match &envelope.content {
         Payload::Message(message) => P::message_style(message),
         Payload::Accept | Payload::Refuse => MessageStyle::new(MessageShape::Reply, None),

@@ -284,7 +284,7 @@ impl Lab for SimulatedLab {
                 |frame: usize| self.session.timeline.entry(frame).map(|entry| (entry.at_ms, entry.line.is_some()));
             let is_apart = |since: &usize| entry(*since) != entry(frame).map(|(at_ms, _)| (at_ms, true));
             let since = (before..frame).rev().find(is_apart).unwrap_or(before);
-            let caption = caption::of_run(&mut self.session.timeline, &failed, since, frame);
+            let headline = caption::headline_of(&mut self.session.timeline, &failed, since, frame);
             let now = self.contents(Position { frame, ..shown });
             let timeline = &self.session.timeline;
             let world = timeline.world();
@@ -292,7 +292,7 @@ impl Lab for SimulatedLab {
             moments.push(KeyMoment {
                 frame,
                 time_ms: world.now_ms() as f64,
-                sentence: caption.headline + ".",
+                sentence: headline + ".",
                 mark,
                 cells: frame::changes_in(&self.info, &rows),
             });

@@ -422,6 +422,10 @@ impl Exhibit for ItChain {
         script::read(words, roster)
     }
 
+    fn request_in_words(request: &Request, roster: &Roster) -> Option<String> {
+        Some(narration::request_in_words(request, roster))
+    }
+
     fn write_request(request: &Request, roster: &Roster) -> String {
         script::write(request, roster)
     }

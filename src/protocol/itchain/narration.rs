@@ -1,14 +1,16 @@
 //! The importance and the phrase of each it-chain note. [`say`] describes the templates.
 
+use crate::Request;
 use crate::agreement::membership::term_number;
 use crate::explain::{format_transaction_id, stage_name, transaction_error};
-use crate::ledger::block::BlockError;
+use crate::ledger::block::{Block, BlockError};
+use crate::ledger::members::Change;
 use crate::ledger::transaction::TransactionId;
 use crate::message::{LIST_MAX, Stage, TableError, Term};
-use crate::node::{Importance, Roster};
+use crate::node::{Importance, NodeId, Roster};
 use crate::note::Note;
 use crate::state::State;
-use crate::view::{Phrase, count_of, say};
+use crate::view::{Missed, Phrase, count_of, list_of, say};
 
 /// How much a note matters to a reader.
 pub fn importance(note: &Note) -> Importance {
@@ -107,11 +109,12 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::Boots => say("@ ~start a new network", &[]),
         Note::BootsWithoutLeader => say("@ ~start a new network. it ^have no leader until a peer ^connect", &[]),
         Note::JoinsThrough(contact) => say("@ ~join through $0", &[contact]),
-        Note::ComesBack(peers) => say("@ ~redial $0", &[&count_of(peers.len() as u64, "remembered peer")]),
+        Note::ComesBack(peers) => say("@ ~redial $0", &[&count_of(peers.len() as u64, "remembered peer")])
+            .plainly("@ ~try to reconnect to the peers that ~it ~remember"),
 
         Note::Dials(node) => say("@ ~dial $0", &[node]),
         Note::Connected(peer) => say("@ ~connect to $0", &[peer]),
-        Note::Disconnected(peer) => say("@ ~lose the connection to $0", &[peer]),
+        Note::Disconnected(peer) => say("@ ~lose the connection to $0", &[peer]).missing(Missed::Named),
         Note::Closes(peer) => say("@ ~close the connection to $0", &[peer]),
         Note::EmptyConnection(peer) => say("@ ~ignore a connection to $0: its id ^be empty or wrong", &[peer]),
         Note::PeerExists(peer) => {
@@ -120,27 +123,36 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::KeepsSecond(peer) => say("@ ~keep a second connection to $0", &[peer]),
         Note::ClosesSecond(peer) => say("@ ~close a second connection to $0", &[peer]).source("ErrPeerExists"),
         Note::LosesSpare(peer) => say("@ ~lose one of two connections to $0", &[peer]),
-        Note::DialFails(peer) => say("@ ~fail to reach $0", &[peer]),
+        Note::DialFails(peer) => say("@ ~fail to reach $0", &[peer]).missing(Missed::Named),
         Note::DialsMoreSeldom(peer) => say("@ ~back off from dialling $0", &[peer]).at_most(Importance::Routine),
         Note::DialsAgainLater(peer) => say("@ ~schedule another dial to $0", &[peer]),
-        Note::ChecksLeader(leader) => say("@ ~dial $0 to see whether its leader is still up", &[leader]),
+        Note::ChecksLeader(leader) => say("@ ~dial $0 to see whether its leader is still up", &[leader])
+            .plainly("@ ~check whether leader $0 ^be still there")
+            .missing(Missed::Named),
         Note::IsDoneWith(peer) => say("@ ~have already given up this connection to $0", &[peer]),
         Note::NotConnected(peer) => say("@ ~have no open connection to $0", &[peer]).at_most(Importance::Routine),
 
         Note::SavesPeer(peer) => say("@ ~add $0 to ~its peer table~s", &[peer]),
-        Note::DeletesPeer(peer) => {
-            say("@ ~remove $0 from ~its peer table~s", &[peer]).source("NodeDeleted").label("$0 removed")
-        }
+        Note::DeletesPeer(peer) => say("@ ~remove $0 from ~its peer table~s", &[peer])
+            .plainly("@ ~drop $0 as a peer")
+            .after(&["Disconnected", "DialFails"])
+            .missing(Missed::Named)
+            .aside()
+            .source("NodeDeleted")
+            .label("$0 removed"),
         Note::BadTable { from, why } => {
             say("@ ~reject the peer table from $0: $1", &[from, &table_error(*why, roster)]).label("table rejected")
         }
-        Note::AdoptsLeader { from, leader } => say("@ ~hear from $0 that $1 ^be the leader", &[from, leader]),
+        Note::AdoptsLeader { from, leader } => say("@ ~hear from $0 that $1 ^be the leader", &[from, leader])
+            .plainly("@ ~learn from $0 that $1 ^be the leader"),
         Note::KeepsLeader { from, leader: None } => say("@ ~remain without a leader after a message from $0", &[from]),
         Note::KeepsLeader { from, leader } => say("@ ~keep $1 as leader after a message from $0", &[from, leader]),
         Note::HasLost { from, leader } => {
-            say("@ ~ignore the leader that $0 ^name: $1 ^be not in ~its peer table~s", &[from, leader])
+            say("@ ~ignore the leader that $0 ^name: $1 ^be not in ~its peer table~s", &[from, leader]).aside()
         }
-        Note::UnknownLeader { from, leader } => say("@ ~reject the unknown leader $1, named by $0", &[from, leader]),
+        Note::UnknownLeader { from, leader } => say("@ ~reject the unknown leader $1, named by $0", &[from, leader])
+            .plainly("@ ~hear of the leader $1, but ~be not connected to it yet")
+            .aside(),
         Note::KnowsNoLeader(from) => say("@ ~have no leader to report to $0", &[from]),
         Note::LeadsOnFirstDial => say("@ ~be dialled before ~it ~know a leader", &[]),
         Note::PushesTable(to) => say("@ ~gossip ~its peer table~s. it ^go to $0", &[to]),
@@ -151,27 +163,38 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::PicksSmallest(node) => {
             say("@ ~pick $0, the smallest id, as leader: ~it ~know fewer than four nodes", &[node])
         }
-        Note::BeginsElection => {
-            say("@ ~start a random election timeout: ~it ~know of no leader", &[]).label("no leader")
-        }
-        Note::Stands(0) => say("@ ~start an election. ~it ~ask every peer for a vote", &[]).label("election starts"),
+        Note::BeginsElection => say("@ ~start a random election timeout: ~it ~know of no leader", &[])
+            .plainly("@ ~have no leader. after a short wait, a peer without one ^ask for votes")
+            .missing(Missed::Leader)
+            .label("no leader"),
+        Note::Stands(0) => say("@ ~start an election. ~it ~ask every peer for a vote", &[])
+            .after(&["BeginsElection", "GivesUpRound"])
+            .label("election starts"),
         Note::Stands(term) => say("@ ~start an election for term $0. ~it ~ask every peer for a vote", &[&shown(term)])
+            .after(&["BeginsElection", "GivesUpRound"])
+            .plainly("@ ~start an election. ~it ~ask the others for votes, and ~need a majority")
             .label("election, term $0")
             .cumulative(),
-        Note::GivesUpRound => say("@ ~wait for another round: ~it ~have too few votes", &[]),
-        Note::ElectionFails => {
-            say("@ ~end the election without a leader: its time limit ^have passed", &[]).label("election fails")
-        }
+        Note::GivesUpRound => say("@ ~wait for another round: ~it ~have too few votes", &[])
+            .plainly("@ ~get too few votes in time")
+            .missing(Missed::Anyone),
+        Note::ElectionFails => say("@ ~end the election without a leader: its time limit ^have passed", &[])
+            .plainly("@ ~end the election without a leader: no candidate ^have won a majority in time")
+            .missing(Missed::Anyone)
+            .label("election fails"),
         Note::HasLeader { from, leader } => {
-            say("@ ~ignore the candidate $0: ~its leader ^be $1", &[from, leader]).label("vote refused")
+            say("@ ~ignore the candidate $0: ~its leader ^be $1", &[from, leader]).aside().label("vote refused")
         }
         Note::TermIsOver { from, term, own } if term < own && shown(term) >= shown(own) => {
-            say("@ ~ignore a message from $0: the members *have changed since its term", &[from]).label("stale term")
+            say("@ ~ignore a message from $0: the members *have changed since its term", &[from])
+                .aside()
+                .label("stale term")
         }
         Note::TermIsOver { from, term, own } => say(
             "@ ~ignore a message from $0 for term $1: ~it already ~know of term $2",
             &[from, &shown(term), &shown(own)],
         )
+        .aside()
         .label("stale term"),
         Note::HasVoted { from, voted_for } => {
             let term = state.map_or(0, |state| state.peers.ballot.term);
@@ -182,7 +205,9 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say(template, &[from, voted_for, &shown(&term)]).label("vote refused")
         }
         Note::VotesFor { candidate, term: 0 } => say("@ ~vote for $0", &[candidate]).cumulative(),
-        Note::VotesFor { candidate, term } => say("@ ~vote for $0 in term $1", &[candidate, &shown(term)]).cumulative(),
+        Note::VotesFor { candidate, term } => {
+            say("@ ~vote for $0 in term $1", &[candidate, &shown(term)]).plainly("@ ~vote for $0").cumulative()
+        }
         Note::NotStanding(from) => say("@ ~ignore a vote from $0: ~it ~be not running in that election", &[from]),
         Note::CountsVote(from) => say("@ ~receive a vote from $0", &[from]),
         Note::CountsVoteAgain(from) => say("@ ~receive a duplicate vote from $0", &[from]),
@@ -190,14 +215,23 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~win the election after counting $0 from peers", &[&votes(count)])
         }
         Note::IgnoresWinner { winner } => say("@ ~reject $0 as leader", &[winner]),
-        Note::Leads(0) => say("@ ~become leader", &[]).label("@ ~lead"),
-        Note::Leads(term) => say("@ ~become leader of term $0", &[&shown(term)]).label("@ ~lead"),
-        Note::Follows(leader) => say("@ ~accept $0 as leader", &[&leader.node]).label("@ ~follow $0"),
+        Note::Leads(0) => say("@ ~become leader", &[])
+            .after(&["PicksSmallest", "LeadsOnFirstDial", "Boots", "AdoptsLeader", "WinsViewChange"])
+            .label("@ ~lead"),
+        Note::Leads(term) => say("@ ~become leader of term $0", &[&shown(term)])
+            .after(&["PicksSmallest", "LeadsOnFirstDial", "Boots"])
+            .label("@ ~lead"),
+        Note::Follows(leader) => say("@ ~accept $0 as leader", &[&leader.node])
+            .after(&["AdoptsLeader", "PicksSmallest"])
+            .cumulative()
+            .label("@ ~follow $0"),
         Note::HandsOn(next) => say("@ ~pass leadership to $0", &[next]).label("$0 takes over"),
         Note::StaysInOffice => say("@ ~remain leader: rotation ^be off", &[]),
 
-        Note::Creates(id) => say("@ ~create transaction $0. it ^go into the pool", &[&tx(id)]).label("new transaction"),
-        Note::Pools(id) => say("@ ~add $0 to ~its pool~s", &[&tx(id)]),
+        Note::Creates(id) => say("@ ~create transaction $0. it ^go into the pool", &[&tx(id)])
+            .plainly("@ ~accept a transaction. the transaction ^wait until a leader ^put it into a block")
+            .label("new transaction"),
+        Note::Pools(id) => say("@ ~add $0 to ~its pool~s", &[&tx(id)]).plainly("@ ~queue a transaction").aside(),
         Note::HasTransaction(id) => say("@ already ~have $0", &[&tx(id)]),
         Note::PoolIsFull(id) => say("@ ~reject $0: the pool ^be full", &[&tx(id)]),
         Note::TransactionError { from, why } => {
@@ -205,16 +239,26 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::WaitsForLeader(count) => say("@ ~hold back $0: ~it ~know of no leader", &[&transactions(count)]),
         Note::WaitsForBlock(count) => say("@ ~keep $0 pending a block", &[&transactions(count)]),
-        Note::SendsTransactions { to, count } => say("@ ~send $1 to leader $0", &[to, &transactions(count)]),
+        Note::SendsTransactions { to, count } => say("@ ~send $1 to leader $0", &[to, &transactions(count)])
+            .plainly("@ ~pass $1 on to leader $0")
+            .after(&["Pools"]),
         Note::ProposesBlock(count) => say("@ ~batch $0 for a block", &[&transactions(count)]),
         Note::StrikesCommitted(count) => say("@ ~clear $0 from ~its pool~s after storing", &[&transactions(count)]),
         Note::IdIsTaken(id) => {
             say("@ ~discard $0: another transaction ^be stored under that id", &[&tx(id)]).label("transaction lost")
         }
 
-        Note::CreatesBlock { height, seal } => say("@ ~seal block $0 with the hash $1", &[height, &seal.short()]),
+        Note::CreatesBlock { height, seal } => {
+            say("@ ~seal block $0 with the hash $1", &[height, &seal.short()]).aside()
+        }
         Note::Stores { height, seal } => {
-            say("@ ~store block $0 ($1)", &[height, &seal.short()]).label("block $0 stored").cumulative()
+            let block = state.and_then(|state| state.blockchain.chain.get(*height));
+            let content = block.map(|block| content_of(block, roster)).unwrap_or_default();
+            say("@ ~store block $0 ($1)", &[height, &seal.short(), &content])
+                .plainly(if block.is_some() { "@ ~store block $0. the block $2" } else { "@ ~store block $0" })
+                .after(&["Agrees"])
+                .label("block $0 stored")
+                .cumulative()
         }
         Note::RefusesToStore { height, block_error } => {
             say("@ ~refuse to store block $0: $1", &[height, &defect(*block_error)]).label("block $0 rejected")
@@ -226,10 +270,17 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::AsksHeight(peer) => say("@ ~ask $0 for its chain height", &[peer]),
         Note::Fetches { from, first, last } if first == last => {
-            say("@ ~fetch the missing block $1 from $0", &[from, first]).label("@ ~catch up")
+            say("@ ~fetch the missing block $1 from $0", &[from, first])
+                .at_most(Importance::Detail)
+                .plainly("@ ~ask $0 for the missing block $1")
+                .label("@ ~catch up")
         }
         Note::Fetches { from, first, last } => {
-            say("@ ~fetch the missing blocks $1 to $2 from $0", &[from, first, last]).label("@ ~catch up").cumulative()
+            say("@ ~fetch the missing blocks $1 to $2 from $0", &[from, first, last])
+                .at_most(Importance::Detail)
+                .plainly("@ ~ask $0 for the missing blocks $1 to $2")
+                .label("@ ~catch up")
+                .cumulative()
         }
         Note::FetchFails(from) => say("@ ~receive no usable block from $0", &[from]),
         Note::IsUpToDate { with, height } => {
@@ -247,15 +298,17 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~find $0 in ~its chain~s", &[&count_of((*block_errors).into(), "error")]).label("chain invalid")
         }
         Note::IsTamperedWith { height } => say("block $0 ^be tampered with at @", &[height]).label("block $0 altered"),
-        Note::Executes { count, failed: 0 } => say("@ ~execute $0", &[&transactions(count)]),
-        Note::Executes { count, failed } => say("@ ~execute $0 ($1 failed)", &[&transactions(count), failed]),
+        Note::Executes { count, failed: 0 } => say("@ ~execute $0", &[&transactions(count)]).aside(),
+        Note::Executes { count, failed } => say("@ ~execute $0 ($1 failed)", &[&transactions(count), failed]).aside(),
 
-        Note::ChangesMembers(count) => {
-            say("@ now ~count $0 towards quorums", &[&count_of((*count).into(), "member")]).label("members change")
-        }
+        Note::ChangesMembers(count) => say("@ now ~count $0 towards quorums", &[&count_of((*count).into(), "member")])
+            .aside()
+            .label("members change"),
         Note::CannotStand => say("@ ~ask for the leader: only an up-to-date member ^can be a candidate", &[]),
         Note::LacksMembers(from) => say("@ ~do not vote with $0 yet: ~it ~have missed a change of members", &[from]),
-        Note::MissesMember(node) => say("@ ~count the member $0 as absent", &[node]),
+        Note::MissesMember(node) => say("@ ~count the member $0 as absent", &[node])
+            .plainly("@ ~get no answer from the member $0")
+            .missing(Missed::Named),
         Note::AwaitsAdmission => say("@ ~ask ~its peers for their tables: ~it ~have not been admitted yet", &[]),
         Note::ChecksPeer(peer) => say("@ ~dial $0 to check the connection", &[peer]),
 
@@ -270,13 +323,25 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~refuse $0: each network ^have its own transactions", &[peer]).label("network refused")
         }
         Note::RefusesGenesis(peer) => say("@ ~refuse $0: the genesis blocks *differ", &[peer]).label("network refused"),
-        Note::RepeatsVotes => say("@ ~repeat ~its votes, in case they were lost", &[]),
+        Note::RepeatsVotes => say("@ ~repeat ~its votes, in case they were lost", &[]).aside(),
         Note::RemindsLeader(leader) => say("@ ~repeat the hand-over to $0", &[leader]),
 
         Note::TooFew(size) => say("@ ~fail to start consensus with only $0", &[&count_of((*size).into(), "node")]),
         Note::OneAtATime => say("@ ~hold back a block: another one ^be still being agreed on", &[]),
         Note::Proposes { id, seal } => {
-            say("@ ~propose block $0 ($1)", &[&id.height, &seal.short()]).label("block $0 proposed")
+            let round =
+                state.and_then(|state| state.consensus.round.as_ref()).filter(|round| round.block.seal == *seal);
+            let content = round.map(|round| content_of(&round.block, roster)).unwrap_or_default();
+            let plain = if round.is_some() {
+                "@ ~propose block $0. the block $2, and ^need the members’ votes"
+            } else {
+                "@ ~propose block $0"
+            };
+            let is_for_client = round.is_none_or(|round| transactions_in(&round.block) > 0);
+            say("@ ~propose block $0 ($1)", &[&id.height, &seal.short(), &content])
+                .plainly(plain)
+                .after(if is_for_client { &["Pools"] } else { &["MissesMember"] })
+                .label("block $0 proposed")
         }
         Note::Equivocates { one, other } => {
             say("@ ~propose two different blocks. some peers *get $0, the others $1", &[&one.short(), &other.short()])
@@ -308,9 +373,13 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::Votes { stage: Stage::Prevote, id, seal } => {
             say("@ ~send a Prevote for $0. it ^be proposed as block $1", &[&seal.short(), &id.height])
+                .plainly("@ ~vote for block $1 in the first of two rounds")
+                .aside()
         }
         Note::Votes { stage: Stage::PreCommit, id, seal } => {
             say("@ ~send a PreCommit. ~it ~be ready to store $0 as block $1", &[&seal.short(), &id.height])
+                .plainly("@ ~vote for block $1 in the second round")
+                .aside()
         }
         Note::EmptyHash(from) => say("@ ~reject a vote from $0: its hash ^be empty", &[from]),
         Note::VotedAlready { from, stage } => say("@ ~reject a second $1 from $0", &[from, &stage_name(*stage)]),
@@ -325,32 +394,47 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~drop a $1 from $0: the buffer ^have no room for it", &[from, &stage_name(*stage)])
         }
         Note::IsPrepared { seal, votes } => {
-            say("@ ~reach a quorum of Prevotes. ~it ~count $1 for $0", &[&seal.short(), votes]).label("Prevote quorum")
+            say("@ ~reach a quorum of Prevotes. ~it ~count $1 for $0", &[&seal.short(), votes])
+                .plainly("@ ~see enough votes in the first round. the block ^be stored after a second round of votes")
+                .aside()
+                .label("Prevote quorum")
         }
         Note::Agrees { seal, votes } => {
             say("@ ~reach a quorum of PreCommits. ~it ~count $1 for $0", &[&seal.short(), votes])
+                .plainly("@ ~count enough votes for the block, in two rounds")
         }
 
         Note::GivesUpOn(None) => say("@ ~time out waiting for a block", &[]).label("view change"),
         Note::GivesUpOn(_) if state.is_some_and(|state| state.consensus.standing.leads_in.is_some()) => {
-            say("@ ~time out waiting for votes", &[]).label("view change")
+            say("@ ~time out waiting for votes", &[])
+                .plainly("@ ~get too few votes for ~its block")
+                .missing(Missed::Anyone)
+                .label("view change")
         }
-        Note::GivesUpOn(leader) => say("@ ~time out waiting for a block from $0", &[leader]).label("view change"),
+        Note::GivesUpOn(leader) => say("@ ~time out waiting for a block from $0", &[leader])
+            .plainly("@ ~wait in vain for a new block")
+            .missing(Missed::Named)
+            .label("view change"),
         Note::VotesForNext { next, term } => {
             say("@ ~vote for $0, the next in line, to lead term $1", &[next, &shown(term)])
+                .plainly("@ ~vote for $0 as the next leader")
+                .after(&["GivesUpOn"])
         }
         Note::VotesForNextAgain { next, term } => {
             say("@ ~repeat the vote for $0 in term $1: ~it ~have seen no quorum", &[next, &shown(term)])
+                .plainly("@ ~vote again for $0 as the next leader")
         }
         Note::SharesTransactions(count) => {
-            say("@ ~share $0 with all peers, so that they expect a block", &[&transactions(count)])
+            say("@ ~share $0 with all peers, so that they expect a block", &[&transactions(count)]).aside()
         }
         Note::HearsGiveUp { from, term } => {
             say("@ ~learn that $0 ^want a new leader for term $1", &[from, &shown(term)])
         }
         Note::TakesOverLock(seal) => say("@ ~take over block $0: a peer may already have stored it", &[&seal.short()]),
-        Note::WinsViewChange { votes: count } => say("@ ~win the view change with $0", &[&votes(count)]),
-        Note::DropsRound => say("@ ~drop a proposal of another leader or term", &[]),
+        Note::WinsViewChange { votes: count } => {
+            say("@ ~win the view change with $0", &[&votes(count)]).plainly("@ ~collect $0, enough to take over")
+        }
+        Note::DropsRound => say("@ ~drop a proposal of another leader or term", &[]).aside(),
         Note::AsksStanding(count) => say("@ ~ask $0 for a status", &[&count_of((*count).into(), "silent peer")]),
         Note::HearsStanding { from, leader, height } => {
             say("@ ~learn that $0 ^follow $1 and ^be at height $2", &[from, leader, height])
@@ -386,6 +470,51 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::LosesConfirmed { node, height } => {
             say("$0’s block $1 ^differ from one that was stored before", &[node, height]).label("chain forks")
         }
+    }
+}
+
+/// The number of a block's transactions that come from clients.
+fn transactions_in(block: &Block) -> usize {
+    block.transactions.len() - usize::from(Change::in_block(block).is_some())
+}
+
+/// What a block does, as the words after "the block".
+fn content_of(block: &Block, roster: &Roster) -> String {
+    let Change { old, new } = Change::in_block(block).unwrap_or_default();
+    let name = |node: &NodeId| roster.name(*node).to_owned();
+    let admitted: Vec<String> = new.iter().filter(|node| !old.contains(node)).map(name).collect();
+    let removed: Vec<String> = old.iter().filter(|node| !new.contains(node)).map(name).collect();
+    let mut parts = Vec::new();
+    if !admitted.is_empty() {
+        parts.push(format!("admits {} to the voting members", list_of(&admitted)));
+    }
+    if !removed.is_empty() {
+        let from = if admitted.is_empty() { " from the voting members" } else { "" };
+        parts.push(format!("removes {}{from}", list_of(&removed)));
+    }
+    if transactions_in(block) > 0 || parts.is_empty() {
+        parts.insert(0, format!("holds {}", count_of(transactions_in(block) as u64, "transaction")));
+    }
+    list_of(&parts)
+}
+
+/// What a client asks a node to do.
+pub(crate) fn request_in_words(request: &Request, roster: &Roster) -> String {
+    match request {
+        Request::Invoke(call) => match (&*call.function, &call.arguments[..]) {
+            ("mint", [account, amount]) => format!("credit {amount} to the account “{account}”"),
+            (function, _) => format!("record a “{function}” transaction"),
+        },
+        Request::Query(call) => format!("look up “{}”", call.arguments.first().unwrap_or(&call.function)),
+        Request::Dial(node) => format!("dial {}", roster.name(*node)),
+        Request::Join(node) => format!("join the network of {}", roster.name(*node)),
+        Request::Close(node) => format!("disconnect from {}", roster.name(*node)),
+        Request::Verify => "verify its chain".to_owned(),
+        Request::Prove(id) => format!("prove that {} is stored", format_transaction_id(*id, roster)),
+        Request::Tamper { height, .. } => format!("tamper with block {height}"),
+        Request::Equivocate => "propose conflicting blocks".to_owned(),
+        Request::Forge { to, .. } => format!("forge a message to {}", roster.name(*to)),
+        Request::Remove(node) => format!("remove the member {}", roster.name(*node)),
     }
 }
 

@@ -337,6 +337,13 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
         }
     }
 
+    fn request_in_words(request: &Request<P>, roster: &Roster) -> Option<String> {
+        match request {
+            Request::Net(order) => narration::order_in_words(order, roster),
+            Request::Inner(request) => P::request_in_words(request, roster),
+        }
+    }
+
     fn write_request(request: &Request<P>, roster: &Roster) -> String {
         match request {
             Request::Net(order) => request::write(order, roster),
@@ -489,6 +496,10 @@ impl Exhibit for NullSink {
 
     fn read_request(words: &[&str], roster: &Roster) -> Result<null_sink::Send, String> {
         request::read_send(words, roster).map_err(|error| error.to_string())
+    }
+
+    fn request_in_words(null_sink::Send { to, text }: &null_sink::Send, roster: &Roster) -> Option<String> {
+        Some(format!("send “{text}” to {}", roster.name(*to)))
     }
 
     fn write_request(null_sink::Send { to, text }: &null_sink::Send, roster: &Roster) -> String {

@@ -6,9 +6,10 @@ use crate::explain::{broadcast, kind_word, routine_word};
 use crate::net::Net;
 use crate::net::note::{BroadcastNote, NetNote};
 use crate::node::{Importance, NodeId, Roster};
+use crate::request::Order;
 use crate::socket::note::SocketNote;
 use crate::socket::{CloseCause, Fault};
-use crate::view::{Phrase, count_of, say};
+use crate::view::{Missed, Phrase, ToArg, count_of, say};
 use crate::wire::domain_message::BroadcastId;
 
 const WRITES: &str = "$1 sent";
@@ -83,7 +84,15 @@ pub fn narrate_in(note: &NetNote, net: Option<&Net>, roster: &Roster) -> Phrase 
         NetNote::Socket { peer, note: SocketNote::Fails(SocketError::PeerHangUp { inside: false }), .. }
             if is_connected(*peer) =>
         {
-            say("@ ~drop a spare socket to $0: the peer ^have closed it", &[peer]).at_most(Importance::Detail)
+            say("@ ~drop a spare socket to $0: the peer ^have closed it", &[peer]).aside().at_most(Importance::Detail)
+        }
+        NetNote::Broadcast(BroadcastNote::Broadcasts { id, .. }) => {
+            let mut phrase = narrate(note, roster);
+            let Some(record) = net.and_then(|net| net.broadcasts().iter().find(|record| record.id == *id)) else {
+                return phrase;
+            };
+            phrase.args.push(record.text.to_arg());
+            phrase.plainly("@ ~send out “$2” as broadcast $0")
         }
         _ => narrate(note, roster),
     }
@@ -111,16 +120,16 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
             say("@ ~find $0 alive: it ^have answered PONG", &[peer]).label("$0 is alive")
         }
         NetNote::PingEnds { peer, is_alive: false } => {
-            say("@ ~consider $0 dead: no PONG ^have arrived", &[peer]).label("no PONG")
+            say("@ ~consider $0 dead: no PONG ^have arrived", &[peer]).missing(Missed::Named).label("no PONG")
         }
         NetNote::Dials { peer } => say("@ ~dial $0", &[peer]).label("@ ~dial $0"),
         NetNote::Accepts { peer } => say("@ ~accept a connection from $0", &[peer]),
         NetNote::Floods { to, count } => {
             say("@ ~try to write $1 to $0", &[to, &counted(count, "packet")]).label("$1 for $0")
         }
-        NetNote::PeerConnected { peer, .. } => {
-            say("@ ~open a socket to $0. the handshake ^be complete", &[peer]).label("socket open")
-        }
+        NetNote::PeerConnected { peer, .. } => say("@ ~open a socket to $0. the handshake ^be complete", &[peer]).aside()
+            .plainly("@ ~open a socket to $0. the dial and the handshake *have succeeded")
+            .label("socket open"),
         NetNote::PeerDisconnected { peer, .. } => say("@ ~remove a socket to $0 from the pool", &[peer]),
         NetNote::NotOpened { peer: None, error } => {
             say("@ ~fail to open a socket: $0", &[&clause(error)]).label("open fails")
@@ -130,6 +139,7 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
         }
         NetNote::Reuses { peer, .. } => say("@ ~reuse the socket to $0", &[peer]),
         NetNote::Retires { peer, .. } => say("@ ~retire ~its own socket to $0: their dials *have crossed", &[peer])
+            .aside()
             .at_most(Importance::Detail)
             .label("dials cross"),
         NetNote::Evicts { peer, kind, .. } => {
@@ -140,13 +150,14 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
                 .label("pool is full")
         }
         NetNote::Probes { peer, .. } => say("@ ~probe whether $0 ^be still there", &[peer]),
-        NetNote::IsGone { peer, .. } => {
-            say("@ ~give up the socket to $0: the probe ^be unanswered", &[peer]).label("peer is gone")
-        }
+        NetNote::IsGone { peer, .. } => say("@ ~give up the socket to $0: the probe ^be unanswered", &[peer])
+            .plainly("@ ~give up the socket to $0: $0 did not answer a check for signs of life. a new socket ^be dialled when one ^be needed")
+            .missing(Missed::Named)
+            .label("peer is gone"),
         NetNote::IsNotListening(peer) => say("@ ~turn $0 away: ~it ~be not listening", &[peer]),
         NetNote::NoSocket(peer) => say("@ ~ignore bytes from $0: there ^be no such socket", &[peer]),
         NetNote::NotWritten { to, why: None } => {
-            say("@ ~send nothing to $0: there ^be no usable socket", &[to]).label("nothing sent")
+            say("@ ~send nothing to $0: there ^be no usable socket", &[to]).missing(Missed::Named).label("nothing sent")
         }
         NetNote::NotWritten { to, why: Some(error) } => {
             say("@ ~fail to write to $0: $1", &[to, &clause(error)]).label("write fails")
@@ -175,11 +186,31 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
 pub fn text_note(note: &TextNote) -> Phrase {
     match note {
         TextNote::Heard(from) => {
-            say("@ ~pass the text up to the consensus layer. it ^be from $0", &[from]).label("text delivered")
+            say("@ ~pass the text up to the consensus layer. it ^be from $0", &[from]).aside().label("text delivered")
         }
         TextNote::TooLong(peer) => say("@ ~drop a text to or from $0: it ^be too long", &[peer]).label("text too long"),
         TextNote::Sends(to) => say("@ ~send a text to $0", &[to]).label("text sent"),
     }
+}
+
+/// What a client asks a node to do. `None` for an order that only a test would give.
+pub(crate) fn order_in_words(order: &Order, roster: &Roster) -> Option<String> {
+    let peer = order.peer().map_or("nobody", |peer| roster.name(peer));
+    Some(match order {
+        Order::Open { .. } => format!("open a socket to {peer}"),
+        Order::HangUp { .. } => format!("hang up on {peer}"),
+        Order::Cancel { .. } => format!("cancel the socket to {peer}"),
+        Order::Stop => "stop".to_owned(),
+        Order::Transmit { text, .. } => format!("send “{text}” to {peer}"),
+        Order::Fill { bytes, .. } => format!("send {} to {peer}", counted(bytes, "byte")),
+        Order::Flood { count, .. } => format!("send {} to {peer}", counted(count, "packet")),
+        Order::Ask { text, .. } => format!("send {peer} the request “{text}”"),
+        Order::Ping { .. } => format!("ping {peer}"),
+        Order::Broadcast { text } => format!("broadcast “{text}”"),
+        Order::Raw { bytes, .. } => format!("send {} to {peer}", count_of(bytes.len() as u64, "raw byte")),
+        Order::EndStream { .. } => format!("end the stream to {peer}"),
+        Order::Fail { .. } | Order::Stall | Order::Drain => return None,
+    })
 }
 
 /// The phrase for bytes that the protocol above the sockets cannot decode.
@@ -201,6 +232,7 @@ fn broadcast_note(note: &BroadcastNote, roster: &Roster) -> Phrase {
         }
         BroadcastNote::Hears { id, from, level, is_new: true } => {
             say("@ ~receive broadcast $0. it ^come from $1, at level $2 of the tree", &[&name(id), from, level])
+                .plainly("@ ~receive broadcast $0. each node that ^get it ^pass it on")
                 .label("broadcast arrives")
         }
         BroadcastNote::Hears { id, from, level, is_new: false } => {
@@ -208,22 +240,32 @@ fn broadcast_note(note: &BroadcastNote, roster: &Roster) -> Phrase {
                 .at_most(Importance::Routine)
         }
         BroadcastNote::HearsMissed { id, from } => {
-            say("@ ~catch up on broadcast $0. it ^come from $1", &[&name(id), from]).label("broadcast arrives")
+            say("@ ~catch up on broadcast $0. it ^come from $1", &[&name(id), from])
+                .plainly("@ ~catch up on broadcast $0")
+                .label("broadcast arrives")
         }
         BroadcastNote::AddsToRing { nodes } => say("@ ~add $0 to the ring", &[nodes]),
-        BroadcastNote::AsksForSummary { to } => say("@ ~ask $0 for a summary of nodes and broadcasts", &[to]),
-        BroadcastNote::ComparesSummary { from, is_up_to_date: true } => say("@ ~have no news for $0", &[from]),
-        BroadcastNote::ComparesSummary { from, is_up_to_date: false } => say("@ ~bring $0 up to date", &[from]),
-        BroadcastNote::FailedToAck { id, to } => {
-            say("@ ~get no valid ACK of $1 from $0", &[to, &name(id)]).label("ACK missing")
+        BroadcastNote::AsksForSummary { to } => {
+            say("@ ~ask $0 for a summary of nodes and broadcasts", &[to]).plainly("@ ~ask $0 for news")
         }
+        BroadcastNote::ComparesSummary { from, is_up_to_date: true } => say("@ ~have no news for $0", &[from]),
+        BroadcastNote::ComparesSummary { from, is_up_to_date: false } => {
+            say("@ ~bring $0 up to date", &[from]).plainly("@ ~send $0 what was missing")
+        }
+        BroadcastNote::FailedToAck { id, to } => say("@ ~get no valid ACK of $1 from $0", &[to, &name(id)])
+            .plainly("@ ~get no receipt for broadcast $1 from $0")
+            .missing(Missed::Named)
+            .label("ACK missing"),
         BroadcastNote::UnrecognisedAck { from, acker } => {
             say("@ ~do not recognise an ACK from $0. it ^name $1 as its sender", &[from, acker])
         }
-        BroadcastNote::SendsInstead { id, to } => say("@ ~send $1 to $0 instead", &[to, &name(id)]),
-        BroadcastNote::Offers { id, to } => say("@ ~offer $0 to neighbours. this offer ^go to $1", &[&name(id), to]),
+        BroadcastNote::SendsInstead { id, to } => {
+            say("@ ~send $1 to $0 instead", &[to, &name(id)]).after(&["FailedToAck"])
+        }
+        BroadcastNote::Offers { id, to } => say("@ ~offer $0 to neighbours. this offer ^go to $1", &[&name(id), to])
+            .plainly("@ ~offer broadcast $0 to ~its neighbours"),
         BroadcastNote::IsOffered { id, from, wants: true } => {
-            say("@ ~request $1 from $0: ~it ~have not received it", &[from, &name(id)])
+            say("@ ~request $1 from $0: ~it ~have not received it", &[from, &name(id)]).plainly("@ ~ask $0 for a copy")
         }
         BroadcastNote::IsOffered { id, from, wants: false } => {
             say("@ ~decline $1 from $0: ~it already ~have it", &[from, &name(id)])
@@ -244,23 +286,51 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
         SocketNote::Knows(id) => say("@ ~authenticate $0 by its key $1", &[peer, &id.short()]),
         SocketNote::SkipsHello => say("@ ~trust $0 without a handshake", &[peer]),
         SocketNote::Closes(cause @ CloseCause::Error) => {
-            say(close_template(*cause), &[peer]).label("socket closed").at_most(Importance::Detail)
+            say(close_template(*cause), &[peer]).aside().label("socket closed").at_most(Importance::Detail)
         }
+        SocketNote::Closes(cause @ CloseCause::Crossed) => say(close_template(*cause), &[peer])
+            .plainly("@ ~close a spare socket to $0: both *have dialled at once")
+            .aside()
+            .label("socket closed"),
         SocketNote::Closes(cause) => say(close_template(*cause), &[peer]).label("socket closed"),
         SocketNote::IsClosedAlready => say("@ ~find the socket to $0 already closed", &[peer]),
         SocketNote::Fails(SocketError::UnexpectedSocketError(
             why @ (StreamError::DialRefused | StreamError::DialTimedOut),
-        )) => say("@ ~fail to reach $0: $1", &[peer, &why.to_string()]).at_most(Importance::Key).label("dial fails"),
+        )) => say("@ ~fail to reach $0: $1", &[peer, &why.to_string()])
+            .aside()
+            .plainly("an attempt by @ to connect to $0 ^fail")
+            .missing(Missed::Named)
+            .at_most(Importance::Key)
+            .label("dial fails"),
         SocketNote::Fails(SocketError::UnexpectedSocketError(broken)) => {
             say("@ ~lose the socket to $0: $1", &[peer, &broken.to_string()])
+                .missing(Missed::Named)
                 .at_most(Importance::Key)
                 .label("socket fails")
         }
-        SocketNote::Fails(error) => {
-            say("@ ~lose the socket to $0: $1", &[peer, &clause(error)]).at_most(Importance::Key).label("socket fails")
+        SocketNote::Fails(error @ SocketError::PeerHangUp { inside: false }) => {
+            say("@ ~lose the socket to $0: $1", &[peer, &clause(error)])
+                .plainly("@ ~lose the socket to $0: the other end ^have closed")
+                .missing(Missed::Named)
+                .at_most(Importance::Key)
+                .label("socket fails")
         }
+        SocketNote::Fails(error) => say("@ ~lose the socket to $0: $1", &[peer, &clause(error)])
+            .missing(Missed::Named)
+            .at_most(Importance::Key)
+            .label("socket fails"),
         SocketNote::RejectsChunk(error) => {
-            say("@ ~reject a chunk from $0: $1", &[peer, &clause(error)]).label("chunk rejected").fleeting()
+            let is_garbled = matches!(error, SocketError::InvalidFlags(_));
+            let is_too_big = matches!(error, SocketError::PayloadTooBig { .. });
+            say("@ ~reject a chunk from $0: $1", &[peer, &clause(error)])
+                .plainly(if is_garbled {
+                    "@ ~reject a chunk from $0: the header of this chunk of bytes ^be corrupt"
+                } else {
+                    ""
+                })
+                .revealing(if is_too_big { "oversized chunk" } else { "corrupt chunk" })
+                .label("chunk rejected")
+                .fleeting()
         }
         SocketNote::IgnoresEmptyChunk => say("@ ~ignore an empty chunk from $0", &[peer]),
         SocketNote::DropsPiece { bytes } => say("@ ~discard $1 from $0 as no longer needed", &[peer, &size(bytes)]),
@@ -300,10 +370,15 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
             .label("@ ~ask $0"),
         SocketNote::HasAnswer { nonce } => say("@ ~match a packet from $0 to request $1", &[peer, nonce]),
         SocketNote::TimesOut { nonce } => say("@ ~time out waiting for $0’s response to request $1", &[peer, nonce])
+            .aside()
+            .plainly("@ ~get no reply from $0 in time")
+            .missing(Missed::Named)
             .at_most(Importance::Key)
             .label("request times out"),
         SocketNote::DropsLateAnswer { nonce } => {
-            say("@ ~drop $0’s response to request $1: nobody ^be waiting for it", &[peer, nonce]).label("late response")
+            say("@ ~drop $0’s response to request $1: nobody ^be waiting for it", &[peer, nonce])
+                .aside()
+                .label("late response")
         }
     }
 }

@@ -486,6 +486,10 @@ impl Exhibit for Raft {
         properties::held_after(request, held, answer)
     }
 
+    fn request_in_words(request: &Request, roster: &Roster) -> Option<String> {
+        Some(narration::request_in_words(request, roster))
+    }
+
     fn write_request(request: &Request, roster: &Roster) -> String {
         script::write(request, roster)
     }

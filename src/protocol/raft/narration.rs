@@ -1,5 +1,6 @@
 //! Narration of Raft's notes: the importance and phrase of each. See [`say`] for the template syntax.
 
+use crate::Request;
 use crate::members::membership::Membership;
 use crate::node::{Importance, NodeId, Roster};
 use crate::note::Note;
@@ -7,7 +8,7 @@ use crate::numbers::Index;
 use crate::script::{format_command, format_entry, write};
 use crate::state::{Role, State};
 use crate::storage::entry::Command;
-use crate::view::{Phrase, count_of, say};
+use crate::view::{Missed, Phrase, count_of, say};
 
 /// More voters than this are counted, not named.
 const VOTERS_NAMED_MAX: usize = 5;
@@ -67,6 +68,8 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Some(if entry.expected().is_some() { format_entry(entry) } else { command(&entry.command) })
     };
     let entry = |index: Index| name_at(index).unwrap_or_else(|| "the entry".to_owned());
+    let voters = state.map(State::membership).filter(|it| !it.is_joint()).map_or(0, |it| it.voters.len());
+    let is_noop = |index| state.and_then(|state| state.log.get(index)).is_some_and(|it| it.command == Command::Noop);
     let role = state.map(|state| state.role);
     // The granted PreVote that starts an election is not among that election's votes.
     let is_pre_vote = |voter| {
@@ -80,19 +83,29 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
     };
     match note {
         Note::Starts { term, entries: 0 } => say("@ ~start in term $0 with an empty log", &[term]),
-        Note::Starts { term, entries } => say("@ ~start in term $0 with a log up to index $1", &[term, entries]),
+        Note::Starts { term, entries } => say("@ ~start in term $0 with a log up to index $1", &[term, entries])
+            .plainly("@ ~read ~its term and ~its log back from disk"),
         Note::WaitsToBeAdded => say("@ ~wait to be added to the cluster", &[]),
 
         Note::AdoptsTerm { was, now } => say("@ ~move from term $0 to term $1", &[was, now]).source("§5.1"),
-        Note::BecomesFollower { leader: Some(leader) } => {
-            say("@ ~step down to follow $0", &[leader]).label("@ ~step down")
-        }
+        Note::BecomesFollower { leader: Some(leader) } => say("@ ~step down to follow $0", &[leader])
+            .plainly("@ ~accept $0 as leader. $0 ^have won the latest election")
+            .label("@ ~follow $0"),
         Note::BecomesFollower { leader: None } => match state {
-            Some(state) => say("@ ~step down in term $0", &[&state.current_term]),
-            None => say("@ ~step down", &[]),
-        }
-        .label("@ ~step down"),
-        Note::HearsNoLeader => say("@ ~time out waiting for a leader", &[]).trigger(),
+            Some(State { leader: Some(leader), current_term, .. }) => {
+                say("@ ~step down in term $1", &[leader, current_term])
+                    .plainly("@ ~accept $0 as leader. $0 ^have won the latest election")
+                    .label("@ ~follow $0")
+            }
+            Some(state) => say("@ ~step down in term $0", &[&state.current_term])
+                .plainly("@ ~become follower~s: ~it ~have learned of the newer term $0")
+                .label("now a follower"),
+            None => say("@ ~step down", &[]).plainly("@ ~become follower~s").label("now a follower"),
+        },
+        Note::HearsNoLeader => say("@ ~time out waiting for a leader", &[])
+            .plainly("@ ~hear no heartbeat")
+            .missing(Missed::Leader)
+            .trigger(),
         Note::MayNotStand => say("@ ~do not start an election: only voting members may", &[]),
         Note::VouchesForLeader => {
             say("@ ~postpone the election: the last leader may still hold a lease", &[]).source("thesis §6.4.1")
@@ -101,9 +114,13 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::AsksWhetherElected => {
             say("@ ~start a PreVote. ~it ~ask for support before raising the term", &[]).label("@ ~start PreVote")
         }
-        Note::StandsAgain => say("@ ~time out without a majority", &[]).trigger(),
+        Note::StandsAgain => say("@ ~time out without a majority", &[])
+            .plainly("@ ~get too few votes in time")
+            .missing(Missed::Anyone)
+            .trigger(),
         Note::BecomesCandidate { term } => {
             say("@ ~start an election for term $0. ~it ~vote for ~itself and ~ask the others for votes", &[term])
+                .plainly("@ ~start an election for term $0. ~it ~ask the others for votes, and ~need a majority")
                 .source("§5.2")
                 .label("election, term $0")
                 .cumulative()
@@ -111,6 +128,10 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::BecomesLeader { term, votes } => match votes.len() {
             0 => say("@ ~become leader of term $0", &[term]),
             1 => say("@ ~become leader of term $0: ~it ~need no other vote", &[term]),
+            2..=VOTERS_NAMED_MAX if voters >= votes.len() => {
+                say("@ ~become leader of term $0: ~it ~have the votes of $1", &[term, votes, &votes.len(), &voters])
+                    .plainly("@ ~become leader of term $0. with ~its own vote, @ ~have $2 of $3")
+            }
             2..=VOTERS_NAMED_MAX => say("@ ~become leader of term $0: ~it ~have the votes of $1", &[term, votes]),
             count => say("@ ~become leader of term $0: ~it ~have $1 votes", &[term, &count]),
         }
@@ -129,7 +150,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
                 .label("PreVote refused")
         }
         Note::VotesFor(candidate) => match state.map(|state| state.current_term) {
-            Some(term @ 1..) => say("@ ~vote for $0 in term $1", &[candidate, &term]),
+            Some(term @ 1..) => say("@ ~vote for $0 in term $1", &[candidate, &term]).plainly("@ ~vote for $0"),
             _ => say("@ ~vote for $0", &[candidate]),
         }
         .cumulative(),
@@ -138,9 +159,10 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
                 .source("§5.2")
         }
         // A leader that was not elected has cast no vote.
-        Note::VotedForItself { candidate } => {
-            refusal(say("@ ~refuse to vote for $0$1: ~it ~keep ~its vote~s for ~itself", &[candidate, &in_term()]))
-        }
+        Note::VotedForItself { candidate } => refusal(
+            say("@ ~refuse to vote for $0$1: ~it ~keep ~its vote~s for ~itself", &[candidate, &in_term()])
+                .plainly("@ ~refuse to vote for $0$1: each node ^have one vote, and @ ~keep it for ~itself"),
+        ),
         Note::AlreadyVoted { candidate, voted_for: None } | Note::StaleCandidate { candidate, own: 0, .. } => {
             refusal(say("@ ~refuse to vote for $0$1", &[candidate, &in_term()]))
         }
@@ -177,6 +199,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~ignore a vote response from $0: it ^be for term $1", &[voter, term])
         }
         Note::LosesQuorum => say("@ ~give up leadership: ~it ~have lost contact with a majority", &[])
+            .missing(Missed::Anyone)
             .source("CheckQuorum")
             .label("@ ~step down"),
         Note::HandsOver(to) => say("@ ~start to transfer leadership to $0", &[to]).label("transfer to $0"),
@@ -190,16 +213,20 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::WaitsForTransfer(to) => say("@ ~accept no writes: ~it ~be transferring leadership to $0", &[to]),
 
         Note::Replicates(0) => say("@ ~have nobody to send heartbeats to", &[]),
-        Note::Replicates(_) => say("@ ~send heartbeats", &[]),
+        Note::Replicates(_) => say("@ ~send heartbeats", &[]).plainly("@ ~send heartbeats"),
         Note::HasEntries(leader) => say("@ already ~have the entries from $0", &[leader]),
         Note::HearsLeader { leader, entries: 0, .. } => say("@ ~receive a heartbeat from $0", &[leader]),
         Note::HearsLeader { leader, entries, last } => {
             let count = *entries as u64;
             let indexes = (0..count).rev().map(|back| last.saturating_sub(back));
             let names = (count <= ENTRIES_NAMED_MAX).then(|| indexes.map(name_at).collect::<Option<Vec<String>>>());
-            match names.flatten() {
-                Some(names) => say("@ ~store $0 from $1", &[&names, leader]),
-                None => say("@ ~store entries up to index $0 from $1", &[last, leader]).cumulative(),
+            match names.flatten().filter(|names| (1..names.len()).all(|at| !names[..at].contains(&names[at]))) {
+                Some(names) if names.len() == 1 && is_noop(*last) => say("@ ~store $0 from $1", &[&names, leader])
+                    .plainly("@ ~copy the no-op from $1. a no-op ^be the empty entry with which a leader ^begin its term"),
+                Some(names) => say("@ ~store $0 from $1", &[&names, leader]).plainly("@ ~copy $0 from $1"),
+                None => say("@ ~store entries up to index $0 from $1", &[last, leader])
+                    .plainly("@ ~copy the missing entries from $1")
+                    .cumulative(),
             }
         }
         Note::IgnoresLeader { leader, term, own } if term < own => {
@@ -211,17 +238,20 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::DoesNotFit { leader, prev, last } if prev > last => {
             say("@ ~reject entries from $0: ~its log~s ~end at index $2, short of index $1", &[leader, prev, last])
+                .plainly("@ ~tell $0 that ~its log~s ~be behind")
                 .source("§5.3")
                 .cumulative()
         }
         Note::DoesNotFit { leader, prev, .. } => {
             say("@ ~reject entries from $0: the logs *conflict at index $1", &[leader, prev])
+                .plainly("@ ~tell $0 that their logs *differ")
                 .source("§5.3")
                 .cumulative()
         }
         Note::BadEntries(from) => say("@ ~ignore invalid entries from $0", &[from]),
         Note::Overwrites { index, old, new } => {
             say("@ ~overwrite $0 with $1 at index $2", &[&command(old), &command(new), index])
+                .plainly("@ ~overwrite $0 with $1 at index $2. where its log ^differ from the leader’s, a follower ^take the leader’s entry")
                 .label("index $2 overwritten")
         }
         Note::Removes { count, behind, is_conflict } => {
@@ -237,15 +267,20 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~restart replication to $0: $0 ^have lost entries. it had the log up to index $1", &[follower, had])
                 .label("$0 lost entries")
         }
-        Note::IsRefused { by, next } => say("@ ~set the next index for $0 to $1 after a rejection", &[by, next]),
+        Note::IsRefused { by, next } => say("@ ~set the next index for $0 to $1 after a rejection", &[by, next])
+            .plainly("@ ~send $0 earlier entries"),
         Note::AnswerIsLate(from) => say("@ ~ignore a reply from $0 as late", &[from]),
         Note::BadAnswer(from) => say("@ ~ignore a reply from $0: it ^match no request", &[from]),
         Note::Commits(index) => {
+            let plain = match is_noop(*index) {
+                true => "@ ~commit ~its log up to index $1. a majority now ^have these entries",
+                false => "@ ~commit $0 at index $1. a majority now ^have this entry",
+            };
             // A new leader's no-op is a part of its election.
-            let is_noop = state.and_then(|state| state.log.get(*index)).is_some_and(|it| it.command == Command::Noop);
             say("@ ~commit $0 at index $1: a majority ^have acknowledged it", &[&entry(*index), index])
+                .plainly(plain)
                 .label("index $1 committed")
-                .at_most(if is_noop { Importance::Detail } else { Importance::Major })
+                .at_most(if is_noop(*index) { Importance::Detail } else { Importance::Major })
                 .cumulative()
         }
         Note::LearnsCommit(index) => say("@ ~learn that index $0 ^be committed", &[index]).cumulative(),
@@ -295,6 +330,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::Appends { index, term } => {
             let name = name_at(*index).unwrap_or_else(|| "an entry".to_owned());
             say("@ ~append $0 at index $1. the entry ^be from term $2 and not yet committed", &[&name, index, term])
+                .plainly("@ ~append $0 to ~its log. an entry ^be committed only once a majority ^have it")
                 .label("index $1 appended")
         }
         Note::WriteVanishes => say("@ ~lose the write: ~it ~keep no log", &[]).label("write lost"),
@@ -302,8 +338,10 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::DropsRequest { leader: Some(leader) } => say("@ ~drop the request: ~it ~follow $0", &[leader]),
         Note::DropsRequest { leader: None } => say("@ ~drop the request: ~it ~know of no leader", &[]),
         Note::BringsAnswer { leader } => say("@ ~pass $0’s reply on to the client", &[leader]),
-        Note::GetsNoAnswer => say("@ ~time out waiting for the leader’s reply to a request", &[]),
-        Note::GivesUpPending => say("@ ~tell ~its waiting clients that the outcome ^be unknown", &[]),
+        Note::GetsNoAnswer => {
+            say("@ ~time out waiting for the leader’s reply to a request", &[]).missing(Missed::Leader)
+        }
+        Note::GivesUpPending => say("@ ~tell ~its waiting clients that the outcome ^be unknown", &[]).aside(),
         Note::CountsOldAck(from) => say(
             "@ ~count an old acknowledgement from $0. it ^count for a duplicated read and all earlier ones",
             &[from],
@@ -360,6 +398,18 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::TooManyOrders { key } | Note::TooManyKeys { key, .. } => {
             say("too many requests for $0 were open at once to check every order", &[key])
         }
+    }
+}
+
+/// What a client asks a node to do.
+pub(crate) fn request_in_words(request: &Request, roster: &Roster) -> String {
+    match request {
+        Request::Write { command: entry @ Command::Write { .. }, .. } => format!("write {}", command(entry)),
+        Request::Write { command: entry, .. } => format!("apply {}", command(entry)),
+        Request::Read { key, .. } => format!("read {key}"),
+        Request::Transfer { to } => format!("hand over to {}", roster.name(*to)),
+        Request::Compact { .. } => "take a snapshot".to_owned(),
+        _ => write(request, roster),
     }
 }
 

@@ -1,11 +1,15 @@
 //! Narration of WaterCraft's notes: the importance and phrase of each. See [`say`] for the template syntax.
 
-use crate::node::Importance;
+use crate::Request;
+use crate::node::{Importance, Roster};
 use crate::note::Note;
 use crate::params::HostPolicy;
 use crate::state::State;
 use crate::versions::undone::RECORDS_MAX;
-use crate::view::{Phrase, count_of, say};
+use crate::view::{Missed, Phrase, count_of, say};
+
+/// The notes after which a peer takes another host.
+const HOST_LOST: &[&str] = &["LeavesSilentHost", "ReplacesHost", "StaysAlone", "YieldsTo"];
 
 /// How much a note matters to a reader.
 pub fn importance(note: &Note) -> Importance {
@@ -48,15 +52,22 @@ pub fn importance(note: &Note) -> Importance {
 /// The phrase for a note. With the node's state after the step, it says why the node has become host.
 pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
     let peers = |count: &u32| count_of((*count).into(), "peer");
+    let is_by_rank = state.is_some_and(|state| state.policy != HostPolicy::KeepFirst);
     match note {
-        Note::Founds => say("@ ~start a network", &[]),
-        Note::JoinsThrough(contact) => say("@ ~dial $0 to join", &[contact]),
-        Note::ComesBack(nodes) => say("@ ~redial $0 from ~its address book~s", &[nodes]),
-        Note::LeavesSilentContact(peer) => say("@ ~give up on $0 as silent", &[peer]),
-        Note::StaysAlone => say("@ ~find no peer to join", &[]).label("@ alone"),
+        Note::Founds => say("@ ~start a network", &[]).plainly("@ ~start a new group"),
+        Note::JoinsThrough(contact) => say("@ ~dial $0 to join", &[contact]).plainly("@ ~contact $0 to join the group"),
+        Note::ComesBack(nodes) => {
+            say("@ ~redial $0 from ~its address book~s", &[nodes]).plainly("@ ~try to reconnect to $0")
+        }
+        Note::LeavesSilentContact(peer) => {
+            say("@ ~give up on $0 as silent", &[peer]).plainly("@ ~get no answer from $0").missing(Missed::Named)
+        }
+        Note::StaysAlone => say("@ ~find no peer to join", &[]).missing(Missed::Anyone).label("@ alone"),
         Note::StillNew => say("@ ~wait to be introduced", &[]),
         Note::AsksForIntroduction(peer) => say("@ ~ask $0 for an introduction", &[peer]),
-        Note::Introduces(peer) => say("@ ~introduce $0 to the group", &[peer]).at_most(Importance::Routine),
+        Note::Introduces(peer) => say("@ ~introduce $0 to the group", &[peer])
+            .plainly("@ ~send $0 ~its list of peers")
+            .at_most(Importance::Routine),
         Note::IsIntroduced { by } => say("@ ~be introduced by $0", &[by]),
         Note::WasIntroduced(by) => say("@ ~ignore a second introduction from $0", &[by]),
 
@@ -69,11 +80,17 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
             say("@ ~resolve a crossed dial with $0. the connection that $1 dialled ^be kept", &[peer, dialler])
                 .at_most(Importance::Routine)
         }
-        Note::Renews(peer) => say("@ ~switch to a newer connection to $0", &[peer]),
-        Note::Follows(peer) => say("@ ~switch to the connection that $0 ^be using", &[peer]),
-        Note::IsClosed(peer) => say("@ ~lose the connection to $0. that alone ^remove no peer", &[peer]),
-        Note::NoticesClosed(peer) => say("@ ~mark $0 as silent: the connection ^be closed", &[peer]),
-        Note::DialFails(peer) => say("@ ~fail to reach $0", &[peer]).at_most(Importance::Routine),
+        Note::Renews(peer) => say("@ ~switch to a newer connection to $0", &[peer]).aside(),
+        Note::Follows(peer) => say("@ ~switch to the connection that $0 ^be using", &[peer]).aside(),
+        Note::IsClosed(peer) => {
+            say("@ ~lose the connection to $0. that alone ^remove no peer", &[peer]).missing(Missed::Named)
+        }
+        Note::NoticesClosed(peer) => {
+            say("@ ~mark $0 as silent: the connection ^be closed", &[peer]).missing(Missed::Named)
+        }
+        Note::DialFails(peer) => {
+            say("@ ~fail to reach $0", &[peer]).missing(Missed::Named).at_most(Importance::Routine)
+        }
         Note::Unheard(peer) => say("@ ~miss a message from $0: ~it ~be not listening on that connection", &[peer]),
         Note::UnheardStranger(peer) => say("@ ~ignore a peer list from $0: the sender ^be unknown", &[peer]),
         Note::MakesNoSense(peer) => say("@ ~ignore invalid input from $0", &[peer]),
@@ -82,16 +99,25 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::FallsBack(peer) => say("@ ~fall back on a second connection to $0", &[peer]),
         Note::IsDoneWith(peer) => say("@ ~have already given up this connection to $0", &[peer]),
 
-        Note::TakesForHost { host, .. } => say("@ ~accept $0 as host", &[host]).label("@ ~accept $0").cumulative(),
-        Note::BecomesHost { .. } => match state {
-            Some(state) if state.policy != HostPolicy::KeepFirst => {
-                say("@ ~become host: no known peer ^rank higher", &[])
-            }
-            _ => say("@ ~become host", &[]),
+        Note::TakesForHost { host, .. } => say("@ ~accept $0 as host", &[host])
+            .plainly(if is_by_rank {
+                "@ ~accept $0 as host. of the peers in reach, $0 ^be first in line to host"
+            } else {
+                ""
+            })
+            .after(HOST_LOST)
+            .label("@ ~accept $0")
+            .cumulative(),
+        Note::BecomesHost { .. } => match is_by_rank {
+            true => say("@ ~become host: no known peer ^rank higher", &[]).plainly(
+                "@ ~become host. of the peers that @ ~can reach, ~it ~be first in line, so no vote ^be needed",
+            ),
+            false => say("@ ~become host", &[]),
         }
+        .after(HOST_LOST)
         .label("@ ~become host"),
         Note::DoesNotTakeOver => say("@ ~count as host but ~send no pings", &[]),
-        Note::PassesOver(peer) => say("@ ~pass over the higher-ranking $0 as host", &[peer]),
+        Note::PassesOver(peer) => say("@ ~pass over the higher-ranking $0 as host", &[peer]).aside(),
         Note::YieldsTo(peer) => say("@ ~yield to the higher-ranking $0", &[peer]).label("@ ~yield"),
         Note::HearsAccusation { from, host } => say("@ ~learn that $0 ^do not list host $1", &[from, host]),
         Note::ReplacesHost { host, missed_by } => {
@@ -105,32 +131,39 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::HearsPing(peer) => say("@ ~receive a ping from $0", &[peer]),
         Note::AnswersHost(host) => say("@ ~answer a ping from host $0", &[host]),
         Note::AnswersWithList { to, host } => {
-            say("@ ~answer a ping from $0 with a peer list: ~its host ^be $1", &[to, host])
+            say("@ ~answer a ping from $0 with a peer list: ~its host ^be $1", &[to, host]).aside()
         }
         Note::IgnoresPing(peer) => say("@ ~ignore a ping from $0", &[peer]),
         Note::DialsUnknownPinger(peer) => say("@ ~dial $0 after a ping from that unknown node", &[peer]),
-        Note::FallsSilent(peer) => say("@ ~time out waiting to hear from $0", &[peer]),
-        Note::RemovesSilent(silent) => say("@ ~remove $0 from the group as silent", &[silent]).label("@ ~remove $0"),
-        Note::LeavesSilentHost(host) => say("@ ~give up on host $0 as silent", &[host]).label("@ ~drop $0"),
+        Note::FallsSilent(peer) => say("@ ~time out waiting to hear from $0", &[peer]).missing(Missed::Named),
+        Note::RemovesSilent(silent) => say("@ ~remove $0 from the group as silent", &[silent])
+            .plainly("@ ~remove $0 from the group: ~its pings *get no answer")
+            .missing(Missed::Named)
+            .label("@ ~remove $0"),
+        Note::LeavesSilentHost(host) => say("@ ~give up on host $0 as silent", &[host])
+            .plainly("@ ~stop hearing from host $0")
+            .missing(Missed::Named)
+            .label("@ ~drop $0"),
 
         Note::SpreadsList(0) => say("@ ~have nobody to send ~its peer list to", &[]),
         Note::SpreadsList(count) => say("@ ~send ~its peer list to $0", &[&peers(count)]),
         Note::Learns { from, unknown } => {
-            say("@ ~learn of $0 from $1", &[unknown, from]).at_most(Importance::Detail).label("@ ~discover $0")
+            say("@ ~learn of $0 from $1", &[unknown, from]).aside().at_most(Importance::Detail).label("@ ~discover $0")
         }
-        Note::LearnsAsHost { from, unknown } => say("@ ~dial $0, listed by $1", &[unknown, from]),
+        Note::LearnsAsHost { from, unknown } => say("@ ~dial $0, listed by $1", &[unknown, from]).aside(),
         Note::RepeatsList(to) => say("@ ~resend ~its peer list to $0: their lists *differ", &[to]),
-        Note::AnswersList(from) => say("@ ~send ~its peer list back to $0: their lists *differ", &[from]),
+        Note::AnswersList(from) => say("@ ~send ~its peer list back to $0: their lists *differ", &[from]).aside(),
         Note::IgnoresList(from) => say("@ ~ignore the peer list from $0", &[from]),
         Note::KnowsList(from) => say("@ already ~know every peer that $0 ^list", &[from]),
         Note::Drops { host, unlisted } => say("@ ~drop $0: the list from host $1 ^omit $0", &[unlisted, host])
+            .aside()
             .at_most(Importance::Detail)
             .label("@ ~drop $0"),
         Note::KeepsNetwork { host, dropped } => {
             say("@ ~drop $0, from another network, and ~keep host $1", &[dropped, host]).label("@ ~drop $0")
         }
 
-        Note::Redials(nodes) => say("@ ~redial $0", &[nodes]),
+        Note::Redials(nodes) => say("@ ~redial $0", &[nodes]).plainly("@ ~try to reconnect to $0"),
         Note::DialsLessOften(node) => {
             say("@ ~back off from dialling $0: there ^be no answer", &[node]).at_most(Importance::Routine)
         }
@@ -139,10 +172,13 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::Says(count) => say("@ ~send a message to $0", &[&peers(count)]),
         Note::Hears(author) => say("@ ~receive a message from $0", &[author]).label("message delivered"),
         Note::Relays { author, to } => say("@ ~relay the message from $0 to $1", &[author, &peers(to)]),
-        Note::AsksToSet(host) => say("@ ~ask host $0 to set a key", &[host]),
+        Note::AsksToSet(host) => {
+            say("@ ~ask host $0 to set a key", &[host]).plainly("@ ~pass the change on to host $0")
+        }
         Note::GivesUpSet(key) => say("@ ~stop waiting for a host to set $0. the outcome ^be unknown", &[key]),
         Note::SetsKey { key, by } => match state.and_then(|state| state.register.get(key)) {
-            Some(value) => say("@ ~set $0 to $2. the change from $1 ^go to every connected peer", &[key, by, value]),
+            Some(value) => say("@ ~set $0 to $2. the change from $1 ^go to every connected peer", &[key, by, value])
+                .plainly("@ ~set $0 to $2. as the host, @ ~send the new value to every peer in ~its group"),
             None => say("@ ~set $0. the change from $1 ^go to every connected peer", &[key, by]),
         }
         .label("$0 set"),
@@ -162,11 +198,18 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::MissesChanges(host) => say("@ ~need the whole register of host $0: their registers *differ", &[host]),
         Note::RegisterIsFull(by) => say("@ ~refuse to set a key for $0: the register ^be full", &[by]),
         Note::IsNoHost(from) => say("@ ~ignore a request from $0: ~it ~be not the host", &[from]),
-        Note::TakesRegister(host) => say("@ ~copy the register of host $0", &[host]).cumulative(),
-        Note::RepeatsRegister(to) => say("@ ~resend ~its register to $0: their registers *differ", &[to]),
+        Note::TakesRegister(host) => say("@ ~copy the register of host $0", &[host])
+            .plainly("@ ~copy the shared values from host $0")
+            .cumulative(),
+        Note::RepeatsRegister(to) => say("@ ~resend ~its register to $0: their registers *differ", &[to])
+            .plainly("@ ~notice that $0 had other values"),
         Note::IgnoresRegister(from) => say("@ ~ignore the register from $0: only the host’s ^count", &[from]),
-        Note::ReturnsKeys(host) => say("@ ~send the missing changes to host $0", &[host]),
-        Note::RecoversKeys(from) => say("@ ~recover missing changes from $0", &[from]),
+        Note::ReturnsKeys(host) => {
+            say("@ ~send the missing changes to host $0", &[host]).plainly("@ ~send host $0 the values that it ^lack")
+        }
+        Note::RecoversKeys(from) => {
+            say("@ ~recover missing changes from $0", &[from]).plainly("@ ~take over newer values from $0")
+        }
         Note::Refuses => say("@ ~refuse a request", &[]),
 
         Note::TwoHosts { one, one_host, other, other_host } => {
@@ -209,5 +252,20 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
             say("$0 lost a confirmed change of $1 to an older value", &[node, key]).label("change undone")
         }
         Note::LostKey { node, key } => say("$0 lost the key $1 from its register", &[node, key]).label("key lost"),
+    }
+}
+
+/// What a client asks a peer to do.
+pub(crate) fn request_in_words(request: &Request, roster: &Roster) -> String {
+    match request {
+        Request::Send { text } => format!("send “{text}” to the group"),
+        Request::SendTo { to, text } => format!("send “{text}” to {}", roster.name(*to)),
+        Request::Dial { to } => format!("dial {}", roster.name(*to)),
+        Request::Set { key, value } | Request::Change { key, value: Some(value), .. } => {
+            format!("set {key} to {value}")
+        }
+        Request::Delete { key } | Request::Change { key, value: None, .. } => format!("delete {key}"),
+        Request::Append { key, word } => format!("append {word} to {key}"),
+        Request::Update { key, .. } => format!("update {key}"),
     }
 }

@@ -1,9 +1,9 @@
-//! Checks where the events of a caption stand in the run: their order, what they merge, their times, and that no
+//! Checks where the events of a caption stand in the run: their order, what they merge, and that no
 //! repair is omitted after its fault.
 
 use std::collections::BTreeSet;
 
-use consensus_lab::lab::caption_statement::{Event, Source, Statement, Time};
+use consensus_lab::lab::caption_statement::{Event, Source};
 use consensus_lab::world::Action;
 
 use super::facts::violates;
@@ -15,7 +15,7 @@ use crate::report::{Check, Report, Verdict};
 pub fn check(interval: &Interval, report: &mut Report) {
     let text = &interval.text;
     let events: Vec<&Event> = interval.events().collect();
-    for pair in events.windows(2) {
+    for pair in events.windows(2).take(interval.causes().count()) {
         report.add(Check::CaptionOrder, text, order(pair[0], pair[1]));
     }
     for event in events {
@@ -29,29 +29,15 @@ pub fn check(interval: &Interval, report: &mut Report) {
             }
         }
     }
-    for event in interval.clauses() {
+    for event in interval.events() {
         report.add(Check::CaptionFact, text, subjects(interval, event));
-        if event.time != Time::Unstated {
-            report.add(Check::CaptionTime, text, time(interval, event));
-        }
-    }
-    for statement in &interval.caption.statements {
-        if let Statement::Routine(Event { time: time @ (Time::Span { .. } | Time::By(_) | Time::JustBefore), .. }) =
-            statement
-        {
-            report.add(Check::CaptionTime, text, Err(format!("routine traffic has the time {time:?}")));
-        }
     }
 }
 
+/// The steps of several nodes may overlap, but no effect begins before its cause.
 fn order(one: &Event, next: &Event) -> Verdict {
-    let frames = |event: &Event| event.facts.iter().map(|fact| fact.frame).collect::<BTreeSet<_>>();
-    ensure!(
-        last_frame(one) <= first_frame(next) || frames(one) == frames(next),
-        "the frames {:?} are told before {:?}",
-        frames(one),
-        frames(next)
-    );
+    let (first, second) = (first_frame(one), first_frame(next));
+    ensure!(first <= second, "frame {first} is told before {second}");
     Ok(())
 }
 
@@ -100,21 +86,5 @@ fn subjects(interval: &Interval, event: &Event) -> Verdict {
         let is_true = property.is_some_and(|index| frames.any(|frame| violates(interval.run, frame, index)));
         ensure!(is_true, "no step of “{template}” violates {}", event.violates);
     }
-    Ok(())
-}
-
-fn time(interval: &Interval, event: &Event) -> Verdict {
-    let time_ms = |frame| interval.history.time_ms(frame);
-    let headline = interval.headline()?;
-    let is_true = match event.time {
-        Time::Unstated => true,
-        Time::Span { from_ms, to_ms } => (from_ms, to_ms) == (time_ms(first_frame(event)), time_ms(last_frame(event))),
-        Time::By(to_ms) => to_ms == time_ms(last_frame(event)),
-        Time::JustBefore => {
-            event.facts.iter().all(|it| has_frame(headline, it.frame) || it.at_ms == time_ms(first_frame(headline)))
-        }
-        Time::UntilHeadline => last_frame(event) <= last_frame(headline),
-    };
-    ensure!(is_true, "“{}” does not happen at {:?}: {:?}", event.phrase.template, event.time, event.facts);
     Ok(())
 }

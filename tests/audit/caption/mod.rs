@@ -1,5 +1,6 @@
-//! Checks a caption: its events, their order, what it sums up, and its words.
+//! Checks a caption: its events, their order and causality, what it says beside them, and its words.
 
+mod causes;
 mod events;
 mod facts;
 mod phrases;
@@ -31,14 +32,15 @@ pub fn check(run: &Run, since: usize, until: usize, caption: &Caption, report: &
     let interval = Interval { run, history: &run.history, caption, since, until, text };
     report.add(Check::Caption, &interval.text, whole(&interval));
     let mut are_facts_true = true;
-    for event in interval.clauses() {
+    for event in interval.events() {
         for fact in &event.facts {
-            let verdict = facts::verify(&interval, fact);
+            let verdict = facts::verify(&interval, fact, interval.causes().any(|cause| cause == event));
             are_facts_true &= verdict.is_ok();
             report.add(Check::CaptionFact, &interval.text, verdict);
         }
     }
     if are_facts_true {
+        causes::check(&interval, report);
         events::check(&interval, report);
         phrases::check(&interval, report);
         summary::check(&interval, report);
@@ -50,11 +52,11 @@ fn whole(interval: &Interval) -> Verdict {
     let caption = interval.caption;
     ensure!(caption.steps == interval.frames().len(), "it counts {} steps", caption.steps);
     ensure!(caption.since_ms as u64 == interval.history.time_ms(interval.since), "it begins at another time");
-    let headlines = interval.clauses().filter(|event| event.is_headline).count();
+    let headlines = interval.events().filter(|event| event.is_headline).count();
     ensure!(headlines == 1, "it has {headlines} headlines");
     let is_event = |statement: &Statement| matches!(statement, Statement::Event(_));
     ensure!(caption.statements.is_sorted_by_key(|it| !is_event(it)), "its statements do not begin with the events");
-    let facts: Vec<_> = interval.clauses().flat_map(|event| &event.facts).collect();
+    let facts: Vec<_> = interval.events().flat_map(|event| &event.facts).collect();
     for (index, fact) in facts.iter().enumerate() {
         ensure!(!facts[..index].contains(fact), "{fact:?} is told twice");
     }
@@ -91,15 +93,11 @@ impl<'a> Interval<'a> {
         })
     }
 
-    /// The events and the routine traffic.
-    fn clauses(&self) -> impl Iterator<Item = &'a Event> + use<'a> {
-        self.caption.statements.iter().filter_map(|statement| match statement {
-            Statement::Event(event) | Statement::Routine(event) => Some(event),
-            _ => None,
-        })
+    fn causes(&self) -> impl Iterator<Item = &'a Event> + use<'a> {
+        self.events().take_while(|event| !event.is_headline)
     }
 
     fn headline(&self) -> Result<&'a Event, String> {
-        self.clauses().find(|event| event.is_headline).ok_or_else(|| "it has no headline".to_owned())
+        self.events().find(|event| event.is_headline).ok_or_else(|| "it has no headline".to_owned())
     }
 }

@@ -7,13 +7,13 @@ use std::collections::BTreeSet;
 use std::mem::discriminant;
 
 use consensus_lab::erased::Erased;
-use consensus_lab::lab::caption_statement::{Event, Fact, Frequency, Source, Time};
+use consensus_lab::lab::caption_statement::{Event, Fact, Frequency, Source};
 use consensus_lab::model::Presentation;
 use consensus_lab::node::NodeId;
 use consensus_lab::view::{Arg, Phrase};
 use consensus_lab::world::Action;
 
-use super::{Interval, first_frame, has_frame};
+use super::{Interval, has_frame};
 use crate::faults::{is_fault, is_repair};
 use crate::history::{Frame, kind_of};
 use crate::report::{Check, Report, Verdict};
@@ -34,7 +34,7 @@ struct Occurrence {
 }
 
 pub fn check(interval: &Interval, report: &mut Report) {
-    for event in interval.clauses() {
+    for event in interval.events() {
         let named = |why| format!("“{}”: {why}", event.phrase.template);
         let occurrences = told(interval, event);
         let verdict = match &occurrences {
@@ -42,11 +42,6 @@ pub fn check(interval: &Interval, report: &mut Report) {
             None => event.facts.iter().try_for_each(|fact| other_fact(interval, event, fact)),
         };
         report.add(Check::CaptionPhrase, &interval.text, verdict.map_err(named));
-        if let (Time::Span { from_ms, to_ms }, Some(Ok(occurrences))) = (event.time, &occurrences)
-            && from_ms < to_ms
-        {
-            report.add(Check::CaptionTime, &interval.text, begins_then(interval, event, occurrences).map_err(named));
-        }
         if event.frequency != Frequency::Unstated {
             let verdict =
                 if occurrences.is_some() { note_count(interval, event) } else { other_count(interval, event) };
@@ -73,7 +68,7 @@ fn values(event: &Event, phrase: &Phrase) -> Vec<Vec<Item>> {
 /// The protocol's phrase for a note. Without a replay, there is no state to narrate it with.
 fn narration(frame: &Frame, index: usize, has_state: bool) -> Option<Phrase> {
     let state = frame.step.node.and_then(|node| frame.world.machine(node)?.state()).filter(|_| has_state);
-    Erased::narrate(&frame.step.notes[index], state, frame.world.roster())
+    Erased::narrate(&frame.step.notes[index], state, frame.world.roster()).map(Phrase::for_caption)
 }
 
 /// Whether the clause has the phrase's template, apart from a cause or remark that it leaves out.
@@ -126,24 +121,6 @@ fn arguments(event: &Event, occurrences: &[Occurrence]) -> Verdict {
         };
         let corresponds = varying.windows(2).all(|pair| places(pair[0]) == places(pair[1]));
         ensure!(corresponds, "{:?} do not correspond in the lists {listed:?}", occurrence.values);
-    }
-    Ok(())
-}
-
-/// "From 2 s to 5 s" says when it began, so the same does not happen earlier unless the caption tells that too.
-fn begins_then(interval: &Interval, event: &Event, occurrences: &[Occurrence]) -> Verdict {
-    let earlier = interval.history.between(interval.since, first_frame(event) - 1).iter();
-    for frame in earlier.filter(|it| it.step.node.is_some_and(|node| event.subjects.contains(&node))) {
-        let is_like = |phrase: Phrase| {
-            has_template(event, &phrase)
-                && occurrences.iter().any(|it| it.node == frame.step.node && it.values == values(event, &phrase))
-        };
-        let is_repeat = (0..frame.step.notes.len()).filter_map(|index| narration(frame, index, true)).any(is_like);
-        ensure!(
-            !is_repeat || interval.events().any(|it| has_frame(it, frame.number)),
-            "it begins at frame {}",
-            frame.number
-        );
     }
     Ok(())
 }
@@ -218,6 +195,9 @@ fn has_same_input(one: &Frame, other: &Frame) -> bool {
 fn other_fact(interval: &Interval, event: &Event, fact: &Fact) -> Verdict {
     let frame = interval.frame(fact.frame);
     let texts: Vec<&String> = event.phrase.args.iter().flat_map(texts_of).collect();
+    let roster = frame.world.roster();
+    let words_of =
+        |request| Erased::request_in_words(request, roster).unwrap_or_else(|| Erased::write_request(request, roster));
     // A long text is cut, and its first letter may change case.
     let quotes = |whole: &str| {
         let start = whole.chars().take(20).collect::<String>().to_lowercase();
@@ -230,12 +210,12 @@ fn other_fact(interval: &Interval, event: &Event, fact: &Fact) -> Verdict {
             ensure!(texts.iter().any(|it| !it.is_empty() && is_part(it)), "frame {} says “{sentence}”", fact.frame);
         }
         Source::Reply(index) => {
-            let request = Erased::write_request(&frame.step.replies[index].0, frame.world.roster());
+            let request = words_of(&frame.step.replies[index].0);
             ensure!(quotes(&request), "frame {} answers “{request}”", fact.frame);
         }
         Source::Action => {
             if let Action::Request { request, .. } = &frame.step.action {
-                let request = Erased::write_request(request, frame.world.roster());
+                let request = words_of(request);
                 ensure!(quotes(&request), "frame {} has the request “{request}”", fact.frame);
             }
             let words = verbs_of(&frame.step.action);

@@ -1,27 +1,25 @@
-//! Checks what a caption says of its whole interval: lost messages, what it omits, and the cells that changed.
+//! Checks what a caption says beside its events: absent nodes, lost messages, and the cells that changed.
 
 use consensus_lab::erased::Erased;
-use consensus_lab::lab::caption_statement::{Change, Source, Statement, Time};
+use consensus_lab::lab::caption_statement::{Absence, Change, Statement};
 use consensus_lab::lab::frame::contents;
 use consensus_lab::model::Model;
-use consensus_lab::network::Cause;
 use consensus_lab::node::{Importance, NodeId};
-use consensus_lab::world::Action;
+use consensus_lab::world::Status;
 
 use super::facts::is_external;
-use super::{Interval, last_frame};
-use crate::faults::{is_fault, is_repair};
-use crate::history::{Frame, plain};
+use super::{Interval, has_frame};
+use crate::history::plain;
 use crate::report::{Check, Report, Verdict};
 
 pub fn check(interval: &Interval, report: &mut Report) {
     for statement in &interval.caption.statements {
         let (check, verdict) = match *statement {
-            Statement::Event(_) | Statement::Routine(_) => continue,
-            Statement::Lost { count, is_lower_bound, cause, time } => {
-                (Check::CaptionLost, lost(interval, count, is_lower_bound, cause, time))
+            Statement::Event(_) => continue,
+            Statement::Lost(ref nodes) => (Check::CaptionLost, lost(interval, nodes)),
+            Statement::Absent { ref nodes, ref peers, why } => {
+                (Check::CaptionSummary, absent(interval, nodes, peers, why))
             }
-            Statement::Omitted { has_faults } => (Check::CaptionSummary, omitted(interval, has_faults)),
             Statement::OnlyRoutine => (Check::CaptionSummary, only_routine(interval)),
             Statement::StillFollow { ref nodes, leader } => {
                 (Check::CaptionCells, still_follow(interval, nodes, leader))
@@ -33,58 +31,32 @@ pub fn check(interval: &Interval, report: &mut Report) {
     }
 }
 
-fn lost(interval: &Interval, count: usize, is_lower_bound: bool, cause: Option<Cause>, time: Time) -> Verdict {
-    let until = match time {
-        Time::Unstated => interval.until,
-        Time::UntilHeadline => last_frame(interval.headline()?),
-        _ => return Err("losses have no such time".to_owned()),
-    };
-    let (mut all, mut fitting) = (0, 0);
-    for frame in interval.frames() {
-        for (_, own) in frame.step.lost.iter().filter(|(_, cause)| *cause != Cause::ByHand) {
-            all += 1;
-            fitting += usize::from(frame.number <= until && cause.is_none_or(|cause| cause == *own));
-        }
+fn lost(interval: &Interval, nodes: &[NodeId]) -> Verdict {
+    let headline = interval.headline()?;
+    for node in nodes {
+        let mut lost = interval.frames().iter().flat_map(|frame| &frame.step.lost);
+        ensure!(
+            lost.any(|(it, _)| it.to == *node && has_frame(headline, it.sent_frame as usize)),
+            "{node:?} misses none"
+        );
     }
-    let is_true = if is_lower_bound { fitting >= count } else { all == count && fitting == count };
-    ensure!(is_true && count > 0, "{all} are lost, {fitting} of them with this cause and time");
     Ok(())
 }
 
-fn omitted(interval: &Interval, has_faults: bool) -> Verdict {
-    let is_told = |frame: &Frame, source: Source| {
-        interval.clauses().flat_map(|event| &event.facts).any(|it| it.frame == frame.number && it.source == source)
-    };
-    let hides_fault = |frame: &Frame| {
-        ((is_fault(frame) || is_repair(frame)) && !is_told(frame, Source::Action))
-            || (frame.step.is_cut_short && !is_told(frame, Source::CutShort))
-    };
-    let hides_note = |frame: &Frame| {
-        frame.step.notes.iter().enumerate().any(|(index, note)| {
-            let is_key_note = frame.step.main_note() == Some(index) && is_told(frame, Source::KeyNote);
-            // A note without an importance is as important as the change that it tells.
-            let changes_key_fields = frame.step.key_fields.0 != frame.step.key_fields.1;
-            let is_key = Erased::importance(note).map_or(changes_key_fields, |it| it >= Importance::Key);
-            is_key && !is_key_note && !is_told(frame, Source::Note(index))
-        })
-    };
-    let hides_verdict = |frame: &Frame| {
-        (0..frame.properties.len()).any(|index| {
-            let is_violated = interval.history.is_violated(frame.number, index);
-            let source = if is_violated { Source::Violation(index) } else { Source::Recovery(index) };
-            is_violated != interval.history.is_violated(frame.number - 1, index) && !is_told(frame, source)
-        })
-    };
-    let hides_action = |frame: &Frame| {
-        let is_skipped_request = matches!(frame.step.action, Action::Skip { .. });
-        (is_external(interval.run, frame) || is_skipped_request) && !is_told(frame, Source::Action)
-    };
-    let frames = interval.frames();
-    ensure!(
-        frames.iter().any(hides_fault)
-            || (!has_faults && frames.iter().any(|it| hides_action(it) || hides_note(it) || hides_verdict(it))),
-        "nothing like that is omitted"
-    );
+fn absent(interval: &Interval, nodes: &[NodeId], peers: &[NodeId], why: Absence) -> Verdict {
+    let first = interval.events().next().ok_or("it has no event")?;
+    ensure!(!nodes.is_empty() && !peers.is_empty(), "it names nobody");
+    for (node, peer) in nodes.iter().flat_map(|node| peers.iter().map(move |peer| (*node, *peer))) {
+        let is_true = first.facts.iter().filter(|fact| fact.node == Some(node)).any(|fact| {
+            let world = interval.history.world(fact.frame);
+            world.machine(peer).is_some_and(|machine| match why {
+                Absence::Down => machine.state().is_none(),
+                Absence::Paused => machine.status() == Status::Paused,
+                Absence::CutOff => !world.network().is_up(peer, node),
+            })
+        });
+        ensure!(is_true, "{node:?} can hear {peer:?}");
+    }
     Ok(())
 }
 

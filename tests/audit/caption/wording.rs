@@ -1,12 +1,12 @@
-//! Ties the English of a caption to its statements: each clause is in the text, in its order and with its nodes, count
-//! and time, and the text has no count without a statement.
+//! Ties the English of a caption to its statements: each clause is in the text, in its order and with its nodes and
+//! count, and the text has no count without a statement.
 
-use consensus_lab::lab::caption_statement::{Event, Frequency, Statement, Time};
+use consensus_lab::lab::caption_statement::{Event, Frequency, Statement};
 use consensus_lab::view::{Arg, Tense, Voice};
 
 use super::Interval;
 use crate::report::{Check, Report, Verdict};
-use crate::text::{clock, has_count, has_no_placeholder, has_word, names_all, repeat_counts, tokens};
+use crate::text::{has_count, has_no_placeholder, has_word, names_all, repeat_counts, tokens};
 
 pub fn check(interval: &Interval, report: &mut Report) {
     let paragraph = interval.caption.paragraph();
@@ -18,7 +18,6 @@ pub fn check(interval: &Interval, report: &mut Report) {
         return;
     }
     report.add(Check::CaptionWording, &interval.text, order(interval));
-    report.add(Check::CaptionTime, &interval.text, times(interval));
     report.add(Check::CaptionWording, &interval.text, label(interval));
     for one in &interval.caption.statements {
         report.add(Check::CaptionWording, &interval.text, statement(interval, one, &paragraph));
@@ -35,20 +34,11 @@ fn predicate(interval: &Interval, event: &Event, tense: Tense) -> String {
     event.phrase.fill(&template[..end.unwrap_or(template.len())], voice).trim().to_lowercase()
 }
 
-/// Finds a clause in a text. It may leave out the words that it begins with if the clause before it has them too:
-/// "reached a quorum of Prevotes and PreCommits".
+/// Finds a clause in a text.
 fn find(interval: &Interval, event: &Event, text: &str) -> Option<usize> {
     // A plug-in's words are never put into another tense.
     let tenses = [Tense::Present].into_iter().chain(interval.run.info().loaded.is_none().then_some(Tense::Past));
-    let places = tenses.filter_map(|tense| {
-        let own = predicate(interval, event, tense);
-        text.find(&own).or_else(|| {
-            let before = interval.events().take_while(|other| *other != event).last()?;
-            let before = predicate(interval, before, tense);
-            let shared = own.split(' ').zip(before.split(' ')).take_while(|(own, theirs)| own == theirs).count();
-            text.find(own.splitn(shared + 1, ' ').last()?)
-        })
-    });
+    let places = tenses.filter_map(|tense| text.find(&predicate(interval, event, tense)));
     // A later clause may have the same words in the other tense.
     places.min()
 }
@@ -60,31 +50,6 @@ fn order(interval: &Interval) -> Verdict {
         let found = find(interval, event, rest);
         let lacks = || format!("“{}” is not at its place in the text", predicate(interval, event, Tense::Past));
         rest = &rest[found.ok_or_else(lacks)?..];
-    }
-    Ok(())
-}
-
-/// The text gives the times of the events in their order. Once it has gone back to before the headline, it does not go
-/// on from the headline without a time.
-fn times(interval: &Interval) -> Verdict {
-    let text = interval.caption.text.to_lowercase();
-    let mut rest = text.as_str();
-    for event in interval.events() {
-        let words = match event.time {
-            Time::Span { from_ms, to_ms } if clock(from_ms) == clock(to_ms) => format!("at {}, ", clock(to_ms)),
-            Time::Span { from_ms, to_ms } => format!("from {} to {}, ", clock(from_ms), clock(to_ms)),
-            Time::By(to_ms) => format!("by {}, ", clock(to_ms)),
-            Time::JustBefore => "just before, ".to_owned(),
-            Time::Unstated | Time::UntilHeadline => continue,
-        };
-        rest = &rest[rest.find(&words).ok_or_else(|| format!("“{words}” is not at its place in the text"))?..];
-    }
-    if let Some(next) = interval.events().skip(1).skip_while(|event| !event.is_headline).nth(1) {
-        let is_relative = [". then", ". in the same step"].iter().any(|words| text.contains(words));
-        ensure!(
-            next.time != Time::Unstated && !is_relative,
-            "what follows the headline seems to follow an earlier event"
-        );
     }
     Ok(())
 }
@@ -116,11 +81,7 @@ fn label(interval: &Interval) -> Verdict {
 
 fn statement(interval: &Interval, statement: &Statement, text: &str) -> Verdict {
     match statement {
-        Statement::Event(event) | Statement::Routine(event) => clause(interval, event, text)?,
-        Statement::Lost { count, is_lower_bound, .. } => {
-            has_count(text, *count, "message")?;
-            ensure!(!is_lower_bound || text.to_lowercase().contains("at least"), "the text gives a bound as exact");
-        }
+        Statement::Event(event) => clause(interval, event, text)?,
         Statement::MoreChanged(count) => has_count(text, *count, "other cell")?,
         Statement::Changed(change) => {
             names_all(text, &change.rows.iter().map(String::as_str).collect::<Vec<_>>())?;
@@ -128,10 +89,10 @@ fn statement(interval: &Interval, statement: &Statement, text: &str) -> Verdict 
                 ensure!(text.contains(quoted), "the text does not quote “{quoted}”");
             }
         }
-        Statement::StillFollow { nodes, .. } => {
+        Statement::StillFollow { nodes, .. } | Statement::Absent { peers: nodes, .. } | Statement::Lost(nodes) => {
             names_all(text, &nodes.iter().map(|node| interval.history.name(*node)).collect::<Vec<_>>())?;
         }
-        Statement::Omitted { .. } | Statement::OnlyRoutine => {}
+        Statement::OnlyRoutine => {}
     }
     Ok(())
 }
@@ -160,7 +121,7 @@ fn clause(interval: &Interval, event: &Event, text: &str) -> Verdict {
 fn counts(interval: &Interval, text: &str) -> Verdict {
     let roster = interval.history.world(interval.until).roster();
     let mut stated = Vec::new();
-    for event in interval.clauses() {
+    for event in interval.events() {
         if let Frequency::Times(count) = event.frequency {
             stated.push(count);
         }

@@ -46,7 +46,7 @@ const SCENARIO_MINIMUMS: &[(Check, usize)] = &[
     (Check::CaptionMerge, 2_500),
     (Check::CaptionRepair, 700),
     (Check::CaptionCount, 150),
-    (Check::CaptionTime, 4_000),
+    (Check::CaptionCause, 4_000),
     (Check::CaptionLost, 200),
     (Check::CaptionSummary, 400),
     (Check::CaptionCells, 3),

@@ -3,32 +3,42 @@
 use super::super::actions::{CONTENT_CHARS_MAX, Description, describe_action, describe_step, request_text};
 use super::super::key_frames::FailedAssertion;
 use super::super::words::beginning;
-use super::statement::{Fact, Source};
-use super::{Highlight, Item, Origin, QUOTED, QUOTED_OF_NODE, STEPS_MAX, Topic, phrase_of};
+use super::clause::classify;
+use super::statement::{Absence, Fact, Source};
+use super::{Highlight, Item, Origin, QUOTED, QUOTED_OF_NODE, STEPS_MAX, Topic, outdated, phrase_of};
 use crate::erased::{Erased, Value};
 use crate::model::{Model, Presentation};
-use crate::network::{Cause, Payload};
+use crate::network::{Envelope, Payload};
 use crate::node::{Answer, AnswerKind, Finding, Importance, NodeId, Roster};
 use crate::scenario::offending_cells;
 use crate::timeline::{Key, KeyKind, Timeline};
-use crate::view::{MessageShape, Phrase, say};
-use crate::world::{Action, Intervention, Machine, Step, World};
+use crate::view::{Arg, MessageShape, Missed, Phrase, say};
+use crate::world::{Action, Intervention, Machine, Status, Step, World};
 
 /// The maximum number of key frames to report from the range that is not replayed. The latest ones are used.
 const EARLY_KEYS_MAX: usize = 200;
 
-/// Choosing takes quadratic time, and one step may have many notes. So only this many of the last notes and answers count.
+/// Grouping takes quadratic time, and one step may have many notes. So only this many of the last notes and answers count.
 const ITEMS_MAX: usize = 1_000;
+
+/// A step that was replayed.
+pub(super) struct Replayed {
+    pub step: Step<Erased>,
+    /// The messages that it put in flight.
+    pub sent: Vec<Envelope<Value>>,
+    /// The links that it healed.
+    pub healed: Vec<(NodeId, NodeId)>,
+}
 
 /// The raw material of a caption.
 #[derive(Default)]
 pub(super) struct Found {
     /// In the order in which they happened.
     pub items: Vec<Item>,
-    /// Why each lost message was lost.
-    pub lost: Vec<Cause>,
-    /// The frame of the last of these losses.
-    pub last_loss_frame: usize,
+    /// Consecutive steps, up to the last one.
+    pub steps: Vec<Replayed>,
+    /// The frame before the interval.
+    pub since: usize,
     /// Whether every step was replayed, so that counts are exact.
     pub is_complete: bool,
     /// Whether the protocol had a phrase for any note.
@@ -47,8 +57,9 @@ pub(super) fn collect(
     frame: usize,
 ) -> Found {
     let start = since.max(frame.saturating_sub(STEPS_MAX));
-    let mut found = Found { is_complete: start == since, ..Found::default() };
+    let mut found = Found { since, is_complete: start == since, ..Found::default() };
     timeline.seek(start);
+    let before = timeline.world().clone();
     let keys = timeline.branch().keys();
     let after = |frame: usize| keys.partition_point(|key| key.frame <= frame);
     for key in &keys[after(since).max(after(start).saturating_sub(EARLY_KEYS_MAX))..after(start)] {
@@ -64,21 +75,25 @@ pub(super) fn collect(
     }
     for at in start + 1..=frame {
         let was_broken: Vec<bool> = timeline.standings().iter().map(|standing| standing.is_broken).collect();
+        let may_heal = timeline
+            .entry(at)
+            .is_some_and(|it| matches!(it.action, Action::Heal { .. } | Action::Merge | Action::Befall));
+        let mut healed: Vec<_> = if may_heal { timeline.world().network().cuts().collect() } else { Vec::new() };
         timeline.seek(at);
         let Some(step) = timeline.step() else { continue };
         found.frame = at;
         found.at_ms = step.at_ms;
         found.add_step(timeline, step, at == frame);
         found.add_verdicts(timeline, &was_broken, failed.iter().find(|assertion| assertion.frame == at));
-        if step.node.is_some() || frame - since > 1 {
-            for (_, cause) in step.lost.iter().filter(|(_, cause)| *cause != Cause::ByHand) {
-                found.lost.push(*cause);
-                found.last_loss_frame = at;
-            }
-        }
+        let network = timeline.world().network();
+        healed.retain(|(from, to)| network.is_up(*from, *to));
+        let sent = step.posted.iter().filter_map(|id| network.envelope(*id)).cloned().collect();
+        found.steps.push(Replayed { step: step.clone(), sent, healed });
     }
     found.trim();
     found.mark_closing(frame);
+    classify(&mut found.items);
+    outdated::mark(&mut found, &before, timeline.world());
     found
 }
 
@@ -124,7 +139,8 @@ fn in_place_of_request(step: &Step<Erased>, roster: &Roster) -> Option<(usize, P
     let index = step.main_note().filter(|_| matches!(step.action, Action::Request { .. }))?;
     let note =
         Some(&step.notes[index]).filter(|note| Erased::importance(note).is_some_and(|it| it < Importance::Key))?;
-    Some((index, phrase_of(note, step.node?, None, roster))).filter(|(_, phrase)| !phrase.label.is_empty())
+    Some((index, phrase_of(note, step.node?, None, roster).for_caption()))
+        .filter(|(_, phrase)| !phrase.label.is_empty())
 }
 
 /// The arrival of a payload that its receiver has no note about, such as a part of a longer message.
@@ -149,6 +165,47 @@ pub(crate) fn reply_phrase(request: &Value, answer: &Answer, is_acknowledged: bo
     Some(say(template, &[&format!("“{asked}”"), &text]))
 }
 
+/// As [`reply_phrase`], but in the protocol's words for the request if it has any.
+fn plain_reply(request: &Value, answer: &Answer, is_acknowledged: bool, roster: &Roster) -> Option<Phrase> {
+    let mut phrase = reply_phrase(request, answer, is_acknowledged, roster)?;
+    if let Some(words) = Erased::request_in_words(request, roster) {
+        phrase.args[0] = Arg::Texts(vec![words]);
+        phrase.template = match answer.kind() {
+            AnswerKind::Failed if is_acknowledged => "@ ~refuse, with the answer “$1”",
+            AnswerKind::Failed => "@ ~refuse to $0. the answer ^be “$1”",
+            AnswerKind::Unknown => {
+                "@ ~give up on the request to $0. no confirmation ^have come, so the outcome ^be unknown"
+            }
+            AnswerKind::Done if Erased::is_read(request) => "@ ~answer the request to $0 with “$1”",
+            AnswerKind::Done => "@ ~confirm the request to $0",
+        };
+        phrase.plain = phrase.template;
+    }
+    Some(phrase)
+}
+
+/// A request in the protocol's words, if it has any.
+fn plain_request(action: &Action<Erased>, is_heard: bool, roster: &Roster) -> Option<Description> {
+    let Action::Request { node, request } = action else { return None };
+    let words = beginning(&Erased::request_in_words(request, roster)?, CONTENT_CHARS_MAX);
+    let template = if is_heard { "a client ^ask $1 to $0" } else { "a client ^ask $1 in vain to $0: $1 ^be down" };
+    Some((None, say(template, &[&words, node]).label("request to $1")))
+}
+
+/// Those of the nodes that `node` misses which it cannot hear.
+fn absent(world: &World<Erased>, node: NodeId, is_missed: &dyn Fn(NodeId) -> bool) -> Vec<(NodeId, Absence)> {
+    let mut absent = Vec::new();
+    for (peer, machine) in world.machines().filter(|(peer, _)| *peer != node && is_missed(*peer)) {
+        match machine.status() {
+            Status::Running if world.network().is_up(peer, node) => {}
+            Status::Running => absent.push((peer, Absence::CutOff)),
+            Status::Paused => absent.push((peer, Absence::Paused)),
+            _ => absent.push((peer, Absence::Down)),
+        }
+    }
+    absent
+}
+
 fn add_columns(phrase: &mut Phrase, columns: impl Iterator<Item = &'static str>) {
     for column in columns {
         if !phrase.columns.contains(&column) {
@@ -158,6 +215,22 @@ fn add_columns(phrase: &mut Phrase, columns: impl Iterator<Item = &'static str>)
 }
 
 impl Found {
+    pub fn step(&self, frame: usize) -> Option<&Replayed> {
+        self.steps.get(frame.checked_sub(self.steps.first()?.step.frame as usize)?)
+    }
+
+    /// The indices of a step's items.
+    pub fn items_at(&self, frame: usize) -> std::ops::Range<usize> {
+        let before = |frame: usize| self.items.partition_point(|item| item.fact.frame < frame);
+        before(frame)..before(frame + 1)
+    }
+
+    pub fn is_only_routine(&self) -> bool {
+        let is_routine =
+            |item: &Item| item.importance <= Importance::Routine && item.importance < item.phrase.importance_max;
+        self.steps.len() > 1 && self.is_complete && self.items.iter().all(is_routine)
+    }
+
     pub fn add(&mut self, (node, phrase): Description, source: Source, importance: Importance) -> &mut Item {
         let origin = match source {
             Source::Reply(_) => Origin::Reply,
@@ -174,6 +247,7 @@ impl Found {
         let highlight = match source {
             Source::CutShort => Some(Highlight::fault("crash")),
             Source::Violation(_) => Some(Highlight::violation("Invariant violated")),
+            _ if !phrase.fault.is_empty() => Some(Highlight::fault(phrase.fault)),
             _ => None,
         };
         let index = self.items.len();
@@ -184,6 +258,9 @@ impl Found {
             phrase,
             highlight,
             is_closing: false,
+            is_outdated: false,
+            cell: None,
+            absent: Vec::new(),
             origin,
             note_kind: "",
             topic,
@@ -222,7 +299,7 @@ impl Found {
         description: Description,
         importance: Importance,
     ) {
-        let item = self.add(description, Source::Action, importance);
+        let item = self.add((description.0, description.1.for_caption()), Source::Action, importance);
         item.topic = topic_of(action);
         item.highlight = Highlight::of_action(action, world.disk_ms());
         item.can_list_texts = matches!(action, Action::Request { .. });
@@ -240,7 +317,9 @@ impl Found {
         self.frame = key.frame;
         self.at_ms = key.at_ms;
         if let Some(importance) = importance_of(action) {
-            self.add_action(action, world, describe_action(action, world, roster), importance);
+            let description =
+                plain_request(action, true, roster).unwrap_or_else(|| describe_action(action, world, roster));
+            self.add_action(action, world, description, importance);
         } else if *action == Action::Befall {
             let phrase = match key.kind {
                 KeyKind::Fault => say("a random fault ^happen", &[]).label("random fault"),
@@ -254,7 +333,7 @@ impl Found {
         }
         if let Some((note, node)) = timeline.branch().key_note(key.frame).zip(key.node) {
             let importance = Erased::importance(note).unwrap_or(Importance::Key);
-            let description = (Some(node), phrase_of(note, node, None, roster));
+            let description = (Some(node), phrase_of(note, node, None, roster).for_caption());
             self.add(description, Source::KeyNote, importance).note_kind = Erased::note_kind(note);
         }
         let title = |index| Erased::properties(world.rules()).nth(index).map_or("?", |property| property.title);
@@ -284,12 +363,15 @@ impl Found {
             item.note_kind = Erased::note_kind(&step.notes[index]);
             told = Some(index);
         } else if let Some(importance) = importance_of(&step.action) {
-            self.add_action(&step.action, world, describe_step(step, world), importance);
+            let request = plain_request(&step.action, step.node.is_some(), roster);
+            self.add_action(&step.action, world, request.unwrap_or_else(|| describe_step(step, world)), importance);
             // The cells that a fault changes need no description.
             self.has_phrases |= step.node.is_none();
         } else if let Some(arrival) = silent_payload(step) {
             self.add((step.node, arrival), Source::Input, Importance::Detail);
-        } else if is_last {
+        } else if let (Action::Fire { timer, .. }, Some(node)) = (&step.action, step.node) {
+            self.add_timer(timeline, node, timer);
+        } else if is_last || step.node.is_some() {
             self.add(describe_step(step, world), Source::Input, Importance::Trivial);
         }
         let keys = timeline.branch().keys();
@@ -298,8 +380,13 @@ impl Found {
             self.add_notes(timeline, (step, node), told, key.is_some(), is_last);
             for (index, (request, answer)) in step.replies.iter().enumerate() {
                 let is_acknowledged = matches!(step.action, Action::Request { .. }) && !step.notes.is_empty();
-                if let Some(phrase) = reply_phrase(request, answer, is_acknowledged, roster) {
-                    self.add((Some(node), phrase), Source::Reply(index), Importance::Detail);
+                if let Some(phrase) = plain_reply(request, answer, is_acknowledged, roster) {
+                    let is_news = answer.kind() != AnswerKind::Done || Erased::is_read(request);
+                    self.add(
+                        (Some(node), phrase),
+                        Source::Reply(index),
+                        if is_news { Importance::Key } else { Importance::Detail },
+                    );
                 }
             }
             if step.is_cut_short {
@@ -312,6 +399,25 @@ impl Found {
             && let Some(main) = self.items[before..].iter_mut().rev().max_by_key(|item| (item.importance, item.origin))
         {
             main.importance = main.importance.max(Importance::Key.min(main.phrase.importance_max));
+        }
+    }
+
+    /// Adds a timer that fires. If it is a timeout, the node misses the one that it has last heard from.
+    fn add_timer(&mut self, timeline: &Timeline<Erased>, node: NodeId, timer: &<Erased as Model>::Timer) {
+        let is_forced = timeline.entry(self.frame).is_some_and(|entry| entry.line.is_some());
+        let template = match (is_forced, Erased::is_timeout(timer)) {
+            (true, true) => "@ ~be made to time out",
+            (true, false) => "the timer “$0” ^be made to fire at @",
+            (false, true) => "@ ~time out",
+            (false, false) => "the timer “$0” ^fire at @",
+        };
+        let mut phrase = say(template, &[&Erased::timer_title(timer, timeline.world().roster())]).label("timer fires");
+        phrase.is_trigger = is_forced;
+        let mut own = self.steps.iter().rev().filter(|it| it.step.node == Some(node));
+        let sender = own.find_map(|it| it.step.envelope.as_ref()).map(|envelope| envelope.from);
+        let item = self.add((Some(node), phrase), Source::Input, Importance::Trivial);
+        if Erased::is_timeout(timer) && !is_forced {
+            item.absent = absent(timeline.world(), node, &|peer| Some(peer) == sender);
         }
     }
 
@@ -332,11 +438,27 @@ impl Found {
             let declared = Erased::importance(note);
             let importance = declared.unwrap_or(fallback);
             self.has_phrases |= declared.is_some();
-            if (importance > Importance::Trivial || is_last) && told != Some(index) {
-                let phrase = phrase_of(note, node, state, world.roster());
+            if told != Some(index) {
+                let phrase = phrase_of(note, node, state, world.roster()).for_caption();
                 self.has_phrases |= ![QUOTED, QUOTED_OF_NODE].contains(&phrase.template);
+                if importance == Importance::Trivial && !is_last && phrase.plain.is_empty() {
+                    continue;
+                }
                 let is_trigger = phrase.is_trigger;
-                self.add((Some(node), phrase), Source::Note(index), importance).note_kind = Erased::note_kind(note);
+                let item = self.add((Some(node), phrase), Source::Note(index), importance);
+                item.note_kind = Erased::note_kind(note);
+                item.absent = absent(world, node, &|peer| match (item.phrase.missed, item.phrase.args.first()) {
+                    (Missed::Leader, _) => step.key_fields.0.is_some_and(|before| before.leader == Some(peer)),
+                    (Missed::Named, Some(Arg::Nodes(named))) => named.contains(&peer),
+                    (missed, _) => missed == Missed::Anyone,
+                });
+                // With a majority in reach, the few who are missing are not the reason.
+                if item.phrase.missed == Missed::Anyone && 2 * item.absent.len() < world.roster().len() {
+                    item.absent.clear();
+                }
+                if item.importance >= Importance::Key && !is_last {
+                    item.cell = outdated::main_cell(world, item);
+                }
                 if is_trigger && let Some(trigger) = self.items.pop() {
                     self.items.insert(start, trigger);
                 }
@@ -345,6 +467,7 @@ impl Found {
         // A caption that ends with a request says what the node did about it, even if that is only bookkeeping.
         if matches!(step.action, Action::Request { .. })
             && told.is_none()
+            && step.replies.iter().all(|(_, answer)| answer.kind() == AnswerKind::Done)
             && self.items[start..].iter().all(|item| item.importance == Importance::Trivial)
             && let Some(first) = self.items.get_mut(start)
         {

@@ -1,18 +1,17 @@
 //! Writes statements in English. Each of them is written, and nothing else.
 //!
-//! The headline is in the present tense, followed by its cause. The text then runs forward in time, in the past tense if
-//! the protocol has marked its verbs.
+//! The headline is in the present tense. The text leads up to it, in the past tense if the protocol has marked its verbs,
+//! and ends with the headline's own reason.
 
 use super::QUOTED_OF_NODE;
-use super::merge::is_same_set;
-use super::statement::{Change, Event, Frequency, Source, Statement, Time};
-use crate::network::Cause;
+use super::clause::is_same_set;
+use super::statement::{Absence, Change, Event, Frequency, Statement};
 use crate::node::{NodeId, Roster};
 use crate::view::{Arg, Phrase, Tense, Voice, count_of, list_of, say};
 
 /// How a clause begins.
 #[derive(Clone, Copy, PartialEq)]
-enum Start {
+pub(super) enum Start {
     Sentence,
     /// After other words of the sentence.
     Clause,
@@ -33,54 +32,99 @@ pub(super) struct Writer<'a> {
 impl Writer<'_> {
     /// Writes the text of a caption, and returns its headline.
     pub fn caption(&mut self, statements: &[Statement], lead: &Event) -> String {
-        let (mut events, mut tallies, mut is_until_then) = (Vec::new(), Vec::new(), false);
-        let (mut opening, mut admission) = ("In all", "");
+        let (mut events, mut absences) = (Vec::new(), Vec::new());
+        let mut named: &[NodeId] = &[];
         for statement in statements {
             match statement {
                 Statement::Event(event) => events.push(event),
-                Statement::Routine(event) => {
-                    let times = frequency(event).map(|times| format!(" {times}")).unwrap_or_default();
-                    tallies.push(self.event(event, self.tense, Start::Clause) + &times);
-                    is_until_then = event.time == Time::UntilHeadline;
-                    opening = "Along the way";
+                Statement::Absent { nodes, peers, why } => {
+                    let (template, subjects) = match why {
+                        Absence::Down => ("@ ~be down", peers),
+                        Absence::Paused => ("@ ~be paused", peers),
+                        Absence::CutOff => ("@ ~be cut off from $0", nodes),
+                    };
+                    absences.push(self.state(template, subjects, peers, self.tense));
+                    named = subjects;
                 }
-                Statement::Lost { count, is_lower_bound, cause, time } => {
-                    tallies.push(losses(*count, *is_lower_bound, *cause));
-                    is_until_then = *time == Time::UntilHeadline;
-                }
-                Statement::Omitted { has_faults: false } => admission = "Other events are left out.",
-                Statement::Omitted { has_faults: true } => admission = "Some faults or repairs are left out.",
-                Statement::OnlyRoutine => admission = "Only routine messages were exchanged.",
-                Statement::StillFollow { nodes, leader } => {
-                    let phrase = say("@ still ~follow $0.", &[leader]);
-                    let voice = Voice { subjects: nodes, tense: Tense::Present, roster: self.roster };
-                    self.sentences.push(phrase.fill(phrase.template, voice));
-                }
-                Statement::Changed(_) | Statement::MoreChanged(_) => {}
+                _ => {}
             }
         }
-        self.explain(lead);
-        self.story(&events, lead);
-        let opening = if is_until_then { "Until then" } else { opening };
-        match &tallies[..] {
-            [] => {}
-            [only] => self.sentences.push(format!("{opening}, {only}.")),
-            [others @ .., last] => self.sentences.push(format!("{opening}, {}, and {last}.", others.join(", "))),
+        let (causes, rest) = events.split_at(events.iter().take_while(|event| !event.is_headline).count());
+        let named = self.causes(absences.join(", and "), named, causes);
+        self.explain(lead, !self.sentences.is_empty() && !is_same_set(named, &lead.subjects));
+        for event in &rest[1..] {
+            let is_named =
+                self.sentences.is_empty() && lead.phrase.template.starts_with('@') && event.subjects == lead.subjects;
+            let start = if is_named { Start::Pronoun } else { Start::Sentence };
+            self.sentences.push(self.clause(event, Tense::Present, start) + ".");
         }
-        if !admission.is_empty() {
-            self.sentences.push(admission.to_owned());
+        for statement in statements {
+            let (template, subjects, objects) = match statement {
+                Statement::Lost(nodes) if lead.subjects.is_empty() => ("nothing ^reach @.", &nodes[..], &[][..]),
+                Statement::Lost(nodes) => ("$0’s messages *do not reach @.", &nodes[..], &lead.subjects[..]),
+                Statement::StillFollow { nodes, leader } => {
+                    ("@ ~have not noticed yet, and still ~follow $0.", &nodes[..], std::slice::from_ref(leader))
+                }
+                Statement::OnlyRoutine => ("only routine messages were exchanged.", &[][..], &[][..]),
+                _ => continue,
+            };
+            self.sentences.push(self.state(template, subjects, objects, Tense::Present));
         }
         self.sentences.append(&mut changes(statements, self.roster.len()));
         self.event(lead, Tense::Present, Start::Sentence)
     }
 
-    /// The sentences that follow the headline: its cause, its remark, the property that it violates and its count.
-    fn explain(&mut self, lead: &Event) {
-        let (phrase, voice) = (phrase_of(lead), self.voice(lead, Tense::Present));
-        for part in &phrase.parts()[1..] {
-            if !part.is_empty() {
-                self.sentences.push(phrase.start(part, voice) + ".");
+    fn state(&self, template: &'static str, subjects: &[NodeId], objects: &[NodeId], tense: Tense) -> String {
+        say(template, &[&objects.to_vec()]).start(template, Voice { subjects, tense, roster: self.roster })
+    }
+
+    /// Writes the causes, at most two to a sentence. `open` is a clause about `named` that explains the first, or empty.
+    /// Returns the nodes that a pronoun would then stand for.
+    fn causes<'e>(&mut self, mut open: String, mut named: &'e [NodeId], causes: &[&'e Event]) -> &'e [NodeId] {
+        for (place, event) in causes.iter().enumerate() {
+            let has_subject = event.phrase.template.starts_with("@ ");
+            let is_named = has_subject && is_same_set(named, &event.subjects);
+            let is_result = place == 0 || causes[place - 1].phrase.is_trigger || !event.phrase.follows.is_empty();
+            let (joint, start) = match (is_named, is_result) {
+                (true, true) if named.len() == 1 => (", so it ", Start::Verb),
+                (true, true) => (", so they ", Start::Verb),
+                (true, false) => (", and ", Start::Verb),
+                (false, _) => (", so ", Start::Clause),
+            };
+            if !open.is_empty() && (is_named || place == 0) {
+                open = open + joint + &self.clause(event, self.tense, start);
+                self.close(&mut open);
+            } else {
+                self.close(&mut open);
+                open = self.clause(event, self.tense, if is_named { Start::Pronoun } else { Start::Sentence });
             }
+            if !event.phrase.parts()[1].is_empty() {
+                self.close(&mut open);
+            }
+            named = if has_subject { &event.subjects } else { &[] };
+        }
+        self.close(&mut open);
+        named
+    }
+
+    fn close(&mut self, sentence: &mut String) {
+        if !sentence.is_empty() {
+            self.sentences.push(std::mem::take(sentence) + ".");
+        }
+    }
+
+    /// The headline's own reason, its remark, the property that it violates and its count. It `needs_name` if a pronoun
+    /// would stand for other nodes.
+    fn explain(&mut self, lead: &Event, mut needs_name: bool) {
+        let (phrase, voice) = (phrase_of(lead), self.voice(lead, Tense::Present));
+        for part in phrase.parts()[1..].iter().filter(|part| !part.is_empty()) {
+            let template = match part.split_once(' ') {
+                Some(("~it", rest)) if needs_name => ["@ ", rest].concat(),
+                Some(("~its", rest)) if needs_name => ["@’s ", rest].concat(),
+                _ => (*part).to_owned(),
+            };
+            needs_name = false;
+            self.sentences.push(phrase.start(&template, voice) + ".");
         }
         self.sentences.extend(violation(lead.violates));
         if let Some(times) = frequency(lead) {
@@ -88,69 +132,8 @@ impl Writer<'_> {
         }
     }
 
-    /// The events before and after the headline.
-    fn story(&mut self, events: &[&Event], lead: &Event) {
-        let (earlier, rest) = events.split_at(events.iter().take_while(|event| !event.is_headline).count());
-        let mut later = &rest[1..];
-        let is_failure = matches!(lead.facts[0].source, Source::Violation(_) | Source::Assertion);
-        if !earlier.is_empty() {
-            return self.narrate(&[earlier, later].concat(), self.tense, Some(""));
-        }
-        if !is_failure {
-            let is_along = |event: &&&Event| event.has_same_steps(lead) && event.subjects == lead.subjects;
-            let along;
-            (along, later) = later.split_at(later.iter().take_while(is_along).count());
-            self.narrate(along, Tense::Present, None);
-        }
-        let is_simultaneous = is_failure && later.first().is_some_and(|first| first.has_same_steps(lead));
-        self.narrate(later, self.tense, Some(if is_simultaneous { "In the same step, " } else { "Then " }));
-    }
-
-    /// Narrates events in order. Two consecutive events with the same subjects can share a sentence. Without an
-    /// `opening`, the events continue the headline.
-    pub fn narrate(&mut self, events: &[&Event], tense: Tense, opening: Option<&str>) {
-        let mut rest = events;
-        let mut time = Time::Unstated;
-        let mut named: &[NodeId] = &[];
-        while let [event, others @ ..] = rest {
-            let mut prefix = if rest.len() == events.len() { opening.unwrap_or("") } else { "" }.to_owned();
-            if event.time != time {
-                prefix = date(event.time, prefix);
-            }
-            let is_named = named.len() > usize::from(tense == Tense::Past) && is_same_set(named, &event.subjects);
-            let start = match opening {
-                _ if !prefix.is_empty() => Start::Clause,
-                Some(_) if !is_named => Start::Sentence,
-                _ => Start::Pronoun,
-            };
-            let mut text = prefix + &self.clause(event, tense, start);
-            rest = others;
-            named = &event.subjects;
-            time = event.time;
-            if let [next, others @ ..] = rest
-                && (next.time == event.time || next.time == Time::Unstated)
-                && is_same_set(&next.subjects, &event.subjects)
-                && [event.phrase.template, next.phrase.template].iter().all(|template| template.starts_with("@ "))
-                && event.phrase.parts()[1].is_empty()
-                // A second verb would read as a part of the first one's list, aside or negation.
-                && let predicate = self.event(event, tense, Start::Verb)
-                && ![" and ", ", ", " not "].iter().any(|mark| predicate.contains(*mark))
-            {
-                let second = self.clause(next, tense, Start::Verb);
-                // Words that only repeat the first clause are left out: "reached a quorum of Prevotes and PreCommits".
-                let first = self.clause(event, tense, Start::Verb);
-                let shared = first.rsplit_once(' ').zip(second.rsplit_once(' '));
-                let last = shared.filter(|((one, _), (other, _))| other.contains(' ') && one == other);
-                let and = if next.time == event.time { "and" } else { "and then" };
-                text = format!("{text} {and} {}", last.map_or(&*second, |(_, (_, word))| word));
-                rest = others;
-            }
-            self.sentences.push(text + ".");
-        }
-    }
-
     /// What happened, how often, and why.
-    fn clause(&self, event: &Event, tense: Tense, start: Start) -> String {
+    pub fn clause(&self, event: &Event, tense: Tense, start: Start) -> String {
         let mut text = self.event(event, tense, start);
         match frequency(event) {
             Some(times) if event.frequency == Frequency::Repeatedly => text = format!("{text} {times}"),
@@ -166,7 +149,7 @@ impl Writer<'_> {
     }
 
     /// What happened, without its cause.
-    fn event(&self, event: &Event, tense: Tense, start: Start) -> String {
+    pub fn event(&self, event: &Event, tense: Tense, start: Start) -> String {
         let (phrase, voice) = (phrase_of(event), self.voice(event, tense));
         let template = phrase.parts()[0];
         if template == QUOTED_OF_NODE && event.subjects.len() > 1 && !phrase.fill("$0", voice).starts_with(':') {
@@ -217,21 +200,6 @@ fn frequency(event: &Event) -> Option<String> {
     }
 }
 
-fn losses(count: usize, is_lower_bound: bool, cause: Option<Cause>) -> String {
-    let place = match cause {
-        Some(Cause::Cut) if count == 1 => " on a cut link",
-        Some(Cause::Closed) if count == 1 => " on a closed connection",
-        Some(Cause::Cut) => " on cut links",
-        Some(Cause::Closed) => " on closed connections",
-        Some(Cause::ReceiverDown) => " because the receiver was down",
-        Some(Cause::Chance) => " at random",
-        _ => "",
-    };
-    let least = if is_lower_bound { "at least " } else { "" };
-    let verb = if count == 1 { "was" } else { "were" };
-    format!("{least}{} {verb} lost{place}", count_of(count as u64, "message"))
-}
-
 /// The sentences about the changed cells of a table with `rows` rows: "At a and b, Term changed from 0 to 1."
 pub(super) fn changes(statements: &[Statement], rows: usize) -> Vec<String> {
     let (mut sentences, mut clauses) = (Vec::new(), Vec::new());
@@ -261,21 +229,6 @@ fn changed(Change { column, was, now, .. }: &Change) -> String {
         (Some(was), Some(now)) => format!("{column} changed from {was} to {now}"),
         (None, Some(now)) => format!("{column} became {now}"),
     }
-}
-
-/// The words that start a sentence: `opening`, if there is one, and the time.
-fn date(time: Time, opening: String) -> String {
-    let mut text = match time {
-        Time::Span { from_ms, to_ms } if clock(from_ms) == clock(to_ms) => format!("At {}, ", clock(from_ms)),
-        Time::Span { from_ms, to_ms } => format!("From {} to {}, ", clock(from_ms), clock(to_ms)),
-        Time::By(to_ms) => format!("By {}, ", clock(to_ms)),
-        Time::JustBefore => "Just before, ".to_owned(),
-        Time::Unstated | Time::UntilHeadline => return opening,
-    };
-    if !opening.is_empty() {
-        text[..1].make_ascii_lowercase();
-    }
-    opening + &text
 }
 
 /// A time as the page's clock shows it: "4.12 s", "2 min 03.5 s".

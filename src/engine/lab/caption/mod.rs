@@ -1,45 +1,51 @@
 //! Captions: what happened between two frames, in a headline and a few sentences.
 //!
-//! Facts come first and words last. `collect` turns the steps into items, `choose` picks those that fit, `merge` joins
-//! neighbours into clauses, and `compose` adds times, counts and totals. The result is a list of [`statement`]s, which
-//! `english` writes down. A recording has no notes, so `recorded` works from its sentences and cells. The work and the
-//! length are bounded regardless of the number of frames.
+//! Facts come first and words last. `collect` turns steps into items, `headline` picks the main one, and `causes` follows
+//! it back through the messages and steps that led to it. The result is a list of [`statement`]s, which `english` writes
+//! down and `picture` finds the messages of. All other events are only listed. A trace has no notes, so `recorded` works
+//! from its sentences and cells. The work and the length are bounded regardless of the number of frames.
 
+mod causes;
 mod changes;
-mod choose;
+mod clause;
 mod collect;
-mod compose;
 mod english;
+mod headline;
 mod highlight;
-mod merge;
+mod outdated;
+mod picture;
 mod recorded;
+mod sequence;
 pub mod statement;
 #[cfg(test)]
 mod tests;
 
 use serde::Serialize;
 
-use self::english::Writer;
-use self::statement::{Event, Fact, Source, Statement};
-use super::actions::Description;
+use self::collect::Found;
+use self::english::{Start, Writer};
+use self::statement::{Absence, Event, Fact, Source, Statement};
 use super::key_frames::FailedAssertion;
 use super::words::beginning;
 use crate::erased::{Erased, Memory, Value};
 use crate::model::{Model, Presentation};
 use crate::node::{Importance, NodeId, Roster};
 use crate::timeline::Timeline;
-use crate::view::{Arg, Phrase, Tense, Voice, say};
+use crate::view::{Arg, EnvelopeInfo, MessageStyle, Phrase, Tense, Voice, say};
 
 pub(crate) use collect::reply_phrase;
 pub(crate) use english::clock;
 pub use highlight::Highlight;
 pub(crate) use recorded::of_recording;
+pub(crate) use sequence::sentences_of;
 
 /// The maximum number of steps to replay, counted from the end. Earlier steps contribute only their key frames.
 const STEPS_MAX: usize = 300;
 /// The last guards against a protocol's very long sentences. The number of clauses keeps other captions far below them.
 const HEADLINE_CHARS_MAX: usize = 140;
 const TEXT_CHARS_MAX: usize = 600;
+/// The number of lines in the list of all events.
+const EVENTS_MAX: usize = 40;
 const LABEL_WORDS_MAX: usize = 4;
 const LABEL_CHARS_MAX: usize = 32;
 
@@ -55,7 +61,7 @@ pub(crate) const QUOTED: &str = "$0$1";
 pub struct Caption {
     /// The most important event, without a full stop.
     pub headline: String,
-    /// Its cause and the other events, in sentences. It may be empty.
+    /// What led to it, in order. It may be empty.
     pub text: String,
     /// Two to four words for the timeline.
     pub label: String,
@@ -75,6 +81,12 @@ pub struct Caption {
     /// The sentence of the text that names the property that the headline violates, or empty.
     #[doc(hidden)]
     pub violates: String,
+    /// The messages that the text is about.
+    #[doc(hidden)]
+    pub messages: Vec<(EnvelopeInfo, MessageStyle)>,
+    /// The events between the two frames, each with its time. It is empty if the caption tells them all.
+    #[doc(hidden)]
+    pub events: Vec<String>,
     /// What the headline and the text claim. It is empty for a recording, whose sentences are quoted.
     #[doc(hidden)]
     #[serde(skip)]
@@ -107,7 +119,7 @@ impl Caption {
     }
 }
 
-/// A fact with what is needed to choose, merge and tell it.
+/// A fact with what is needed to rank and tell it.
 #[derive(Clone, Debug)]
 struct Item {
     fact: Fact,
@@ -124,6 +136,12 @@ struct Item {
     highlight: Option<Highlight>,
     /// Whether it is one of the faults or repairs with which the interval ends.
     is_closing: bool,
+    /// Whether the table at the end of the interval no longer shows what it says.
+    is_outdated: bool,
+    /// The values of its node's main cell after its step, if it is a key event that names a column.
+    cell: Option<Vec<String>>,
+    /// The nodes whose silence it reacts to, as far as a fault explains that.
+    absent: Vec<(NodeId, Absence)>,
     /// Whether a text in its first argument is a value that can be listed with others, and not a title or a sentence.
     can_list_texts: bool,
     /// The index of the first item that differs from this one at most in its node and its arguments.
@@ -177,29 +195,94 @@ pub(crate) fn of_run(
     let frame = frame.min(timeline.branch().last());
     let since = since.min(frame.saturating_sub(1));
     let since_ms = timeline.entry(since).map_or(0, |entry| entry.at_ms) as f64;
-    let mut found = collect::collect(timeline, failed, since, frame);
-    let nodes = timeline.world().roster().len();
-    let mut statements = compose::compose(&mut found, frame - since, nodes);
+    let found = collect::collect(timeline, failed, since, frame);
+    let Some(mut lead) = headline::choose(&found, timeline.world().roster().len()) else {
+        return Caption::new("Nothing has happened yet", &[], "Initial state".to_owned(), since_ms, frame - since);
+    };
+    let item = &found.items[lead.members[0]];
+    let past = causes::trace(timeline, &found, &lead);
+    timeline.seek(frame);
+    let followers = left_behind(&lead.event, timeline);
+    let mut companions = headline::companions(&found, &lead);
+    let has_sequel = followers.is_some()
+        || companions
+            .iter()
+            .any(|it| it.subjects == lead.event.subjects && matches!(it.facts[0].source, Source::Note(_)));
+    // Only a remark that is written for captions can be understood after other sentences.
+    if has_sequel || (!past.causes.is_empty() && item.phrase.plain.is_empty() && item.origin != Origin::Failure) {
+        lead.event.phrase.template = clause::without_remark(&lead.event.phrase);
+    }
+    let lost = picture::lost(&found, &lead);
+    let messages = picture::messages(&found, &lead, &past.messages, &lost, timeline.world().roster());
+    let mut events = past.causes;
+    events.push(lead.event.clone());
+    events.append(&mut companions);
+    let is_told = |item: &Item| events.iter().any(|event| event.facts.contains(&item.fact));
+    let has_more = found.items.iter().any(|item| item.importance >= Importance::Detail && !is_told(item));
+
+    let mut statements: Vec<Statement> = events.into_iter().map(Statement::Event).collect();
+    statements.extend(past.absences);
+    statements.extend(followers);
+    if !lost.is_empty() {
+        statements.push(Statement::Lost(lost.iter().map(|(envelope, _)| envelope.to).collect()));
+    }
+    if found.is_only_routine() {
+        statements.push(Statement::OnlyRoutine);
+    }
     if !found.has_phrases {
         statements.append(&mut changes::between(timeline, since, frame));
     }
-    statements.extend(lead_of(&statements).and_then(|lead| left_behind(lead, timeline)));
-    let Some(lead) = lead_of(&statements) else {
-        return Caption::new("Nothing has happened yet", &[], "Initial state".to_owned(), since_ms, frame - since);
-    };
     // A plug-in's notes are free text, which keeps its tense.
     let tense = if Erased::info(timeline.world().rules()).loaded.is_some() { Tense::Present } else { Tense::Past };
     let mut writer = Writer { roster: timeline.world().roster(), tense, sentences: Vec::new() };
-    let headline = writer.caption(&statements, lead);
-    let label = label_of(&english::phrase_of(lead), &lead.subjects, writer.roster);
-    let item = found.items.iter().find(|item| item.fact == lead.facts[0]);
+    let headline = writer.caption(&statements, &lead.event);
+    let label = label_of(&english::phrase_of(&lead.event), &lead.event.subjects, writer.roster);
     Caption {
-        columns: lead.phrase.columns.clone(),
-        highlight: item.and_then(|item| item.highlight.clone()),
-        violates: english::violation(lead.violates).unwrap_or_default(),
+        columns: item.phrase.columns.clone(),
+        highlight: item.highlight.clone(),
+        violates: english::violation(item.violates).unwrap_or_default(),
+        messages,
+        events: if has_more { list_events(&found, &writer) } else { Vec::new() },
         statements,
         ..Caption::new(&headline, &writer.sentences, label, since_ms, frame - since)
     }
+}
+
+/// The headline of [`of_run`], without the replay that finds its causes.
+pub(crate) fn headline_of(
+    timeline: &mut Timeline<Erased>,
+    failed: &[FailedAssertion],
+    since: usize,
+    frame: usize,
+) -> String {
+    let found = collect::collect(timeline, failed, since, frame);
+    let writer = Writer { roster: timeline.world().roster(), tense: Tense::Present, sentences: Vec::new() };
+    let Some(lead) = headline::choose(&found, writer.roster.len()) else { return String::new() };
+    beginning(writer.event(&lead.event, Tense::Present, Start::Sentence).trim_end_matches('.'), HEADLINE_CHARS_MAX)
+}
+
+/// A line for each event that is more than routine. If they are too many, the latest key events come first.
+fn list_events(found: &Found, writer: &Writer<'_>) -> Vec<String> {
+    let items = &found.items;
+    let mut listed: Vec<usize> = (0..items.len()).collect();
+    listed.retain(|index| items[*index].importance >= Importance::Detail);
+    let total = listed.len();
+    for least in [Importance::Key, Importance::Major] {
+        while listed.len() > EVENTS_MAX
+            && let Some(place) = listed.iter().position(|it| items[*it].importance < least)
+        {
+            listed.remove(place);
+        }
+    }
+    let mut lines = Vec::new();
+    for index in &listed[listed.len().saturating_sub(EVENTS_MAX)..] {
+        let text = writer.clause(&clause::around(items, *index, &[]).event, Tense::Present, Start::Sentence);
+        lines.push(format!("{}: {}.", clock(items[*index].fact.at_ms), beginning(&text, TEXT_CHARS_MAX)));
+    }
+    if total > EVENTS_MAX || !found.is_complete {
+        lines.push("Other events are left out.".to_owned());
+    }
+    lines
 }
 
 fn lead_of(statements: &[Statement]) -> Option<&Event> {
@@ -220,34 +303,6 @@ fn left_behind(lead: &Event, timeline: &Timeline<Erased>) -> Option<Statement> {
     let nodes: Vec<NodeId> =
         world.machines().filter(|(_, it)| it.state().is_some_and(follows)).map(|(node, _)| node).collect();
     (!nodes.is_empty()).then_some(Statement::StillFollow { nodes, leader })
-}
-
-/// Phrases of one moment as sentences in the present tense, after `opening`. All are told, in their order, and
-/// neighbours of one kind share a clause.
-pub(crate) fn sentences_of(described: Vec<Description>, opening: &str, roster: &Roster) -> String {
-    let mut found = collect::Found::default();
-    for description in described {
-        let item = found.add(description, Source::Input, Importance::Key);
-        item.can_list_texts &= item.fact.node.is_some();
-    }
-    merge::classify(&mut found.items);
-    let (items, mut clauses) = (&found.items, Vec::new());
-    let all: Vec<usize> = (0..items.len()).collect();
-    for clause in merge::arrange(items, &all, usize::MAX) {
-        if clause.is_even {
-            clauses.push(clause);
-            continue;
-        }
-        // No single count is true of this clause.
-        let identity = |index: &usize| (items[*index].value, items[*index].fact.node);
-        for equal in clause.members.chunk_by(|one, next| identity(one) == identity(next)) {
-            clauses.push(merge::merge_first(items, equal));
-        }
-    }
-    let events: Vec<&Event> = clauses.iter().map(|clause| &clause.event).collect();
-    let mut writer = Writer { roster, tense: Tense::Present, sentences: Vec::new() };
-    writer.narrate(&events, Tense::Present, Some(opening));
-    writer.sentences.join(" ")
 }
 
 /// The protocol's phrase for a note, or else its sentence as a quotation.

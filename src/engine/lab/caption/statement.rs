@@ -1,13 +1,10 @@
 //! What a caption claims, as plain data. The text is written from these statements, and tests check them against the run.
 //!
 //! A caption covers the steps after its earlier frame, up to and including its own frame: the *interval*. A step is
-//! named by the frame that it leads to. A caption's statements begin with its [`Statement::Event`]s, in the order in
-//! which it claims that they happened, wherever the text puts the headline. For two consecutive events, either no step
-//! of the first is later than any step of the second, or both have exactly the same steps ("b and c timed out and
-//! started an election"). No order is claimed within one step. The other statements follow, and are about the whole
-//! interval.
+//! named by the frame that it leads to. A caption's statements begin with its [`Statement::Event`]s: the causes of the
+//! headline in the order of their first steps, the headline, and what came with it. Only a cause may lie before the
+//! interval. The other statements follow.
 
-use crate::network::Cause;
 use crate::node::NodeId;
 use crate::view::Phrase;
 
@@ -20,25 +17,17 @@ pub enum Statement {
     /// later action of the interval that undoes that fault is an event too: the restart after a crash, the heal after a
     /// cut.
     Event(Event),
-    /// Routine traffic, such as heartbeats, summed up across faults and events. Its time is [`Time::Unstated`] or
-    /// [`Time::UntilHeadline`].
-    Routine(Event),
-    /// Messages were lost in the interval. Those that were dropped by hand ([`Cause::ByHand`]) do not count.
-    Lost {
-        /// The number of entries of `Step::lost`.
-        count: usize,
-        /// Whether the text says "at least", so that `count` is a lower bound. Otherwise it is exact.
-        is_lower_bound: bool,
-        /// The cause of each of the counted losses, if they have the same.
-        cause: Option<Cause>,
-        /// [`Time::Unstated`], or [`Time::UntilHeadline`] for all counted losses.
-        time: Time,
+    /// Why the first event's nodes did not hear from others, when each took its step.
+    Absent {
+        /// Those of its nodes of which this is true.
+        nodes: Vec<NodeId>,
+        /// The others.
+        peers: Vec<NodeId>,
+        /// What kept them silent.
+        why: Absence,
     },
-    /// The interval has an action, a violation, a recovery or a note of a key frame that no event tells.
-    Omitted {
-        /// Whether the text says that a fault or a repair is among them.
-        has_faults: bool,
-    },
+    /// A message that a step of the headline sent to each of these nodes was lost in the interval.
+    Lost(Vec<NodeId>),
     /// The interval has no external action, and no note that is more important than routine traffic.
     OnlyRoutine,
     /// At the end of the interval, a node that is down is still the leader according to others.
@@ -52,6 +41,17 @@ pub enum Statement {
     Changed(Change),
     /// Exactly this many other cells differ, not counting detail columns and rows whose status changed.
     MoreChanged(usize),
+}
+
+/// Why a node cannot be heard.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Absence {
+    /// It has crashed or left.
+    Down,
+    /// It is paused.
+    Paused,
+    /// It runs, but the link from it is cut.
+    CutOff,
 }
 
 /// One clause: what one or several nodes did, or what was done to the cluster.
@@ -76,18 +76,8 @@ pub struct Event {
     pub is_mutual: bool,
     /// How often the text says that it happened.
     pub frequency: Frequency,
-    /// When the text says that it happened.
-    pub time: Time,
     /// The title of the property that the text says it violates, or empty.
     pub violates: &'static str,
-}
-
-impl Event {
-    pub(super) fn has_same_steps(&self, other: &Self) -> bool {
-        let covers =
-            |one: &Self, other: &Self| other.facts.iter().all(|it| one.facts.iter().any(|own| own.frame == it.frame));
-        covers(self, other) && covers(other, self)
-    }
 }
 
 /// One thing that one step did.
@@ -135,26 +125,6 @@ pub enum Frequency {
     Repeatedly,
     /// Exactly this often in the whole interval, and the facts are all of these occurrences.
     Times(usize),
-}
-
-/// When something happened. The text rounds times as the page's clock does.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Time {
-    /// The text gives no time.
-    Unstated,
-    /// "By 3.26 s": the time of the last fact. The same may have happened before the first one.
-    By(u64),
-    /// "At 1.20 s", or "From 1.20 s to 3.26 s". Before such a period, no subject does the same without being told.
-    Span {
-        /// The time of the first fact.
-        from_ms: u64,
-        /// The time of the last fact.
-        to_ms: u64,
-    },
-    /// "Just before": each step is one of the headline's, or has exactly the time of the headline's first step.
-    JustBefore,
-    /// "Until then": no step is later than the headline's last step.
-    UntilHeadline,
 }
 
 /// The same change in one or several rows of a column.

@@ -1,19 +1,16 @@
-//! Merges the items that a caption lists into clauses: across subjects ("b and c voted for a"), across values ("a dialled
-//! b and c") and mutually ("b and c dialled each other").
-//!
-//! A merge must not change the story. So only neighbours are merged: no fault, repair or other listed step lies between
-//! them. And a clause must be true for each of its subjects with each of its values.
+//! Tells items of one kind in one clause: across subjects ("b and c voted for a"), across values ("a dialled b and c")
+//! or mutually ("b and c dialled each other"). A clause is true for each of its subjects with each of its values.
 
-use super::statement::{Event, Frequency, Time};
+use super::statement::{Event, Frequency};
 use super::{Item, Origin};
-use crate::node::{Importance, NodeId};
+use crate::node::NodeId;
 use crate::view::{Arg, Phrase};
 
 /// Items that are told as one event.
 pub(super) struct Clause {
     /// The indices of the items, in order.
     pub members: Vec<usize>,
-    /// Its frequency counts the members only, and it has no time yet.
+    /// Its frequency counts the members only.
     pub event: Event,
     /// Whether each subject did it equally often, with each value.
     pub is_even: bool,
@@ -63,79 +60,33 @@ pub(super) fn has_same_args(one: &Item, other: &Item, template: &str) -> bool {
     (0..args.len()).all(|arg| args.get(arg) == other.phrase.args.get(arg) || uses(template, arg) == 0)
 }
 
-/// The clauses for the `listed` items, in the order of the run. It stops when it has more than `clauses_max`.
-pub(super) fn arrange(items: &[Item], listed: &[usize], clauses_max: usize) -> Vec<Clause> {
-    let mut clauses = Vec::new();
-    let mut rest = listed;
-    while let Some(&first) = rest.first()
-        && clauses.len() <= clauses_max
-    {
-        let is_interrupted = |pair: &[usize]| items[pair[0] + 1..pair[1]].iter().any(|item| item.topic.is_some());
-        let stretch = &rest[..rest.windows(2).position(is_interrupted).map_or(rest.len(), |last| last + 1)];
-        let next = merge_steps(items, stretch).unwrap_or_else(|| {
-            let length = stretch.iter().take_while(|index| items[**index].kind == items[first].kind).count();
-            vec![merge_first(items, &stretch[..length])]
-        });
-        for clause in next {
-            rest = &rest[clause.members.len()..];
-            clauses.push(clause);
-        }
-    }
-    clauses
-}
-
-/// Whether `other` only tells a minor clause from the other side: "b and c connected to a. a connected to b and c."
-pub(super) fn is_mirror(items: &[Item], one: &Clause, other: &Clause) -> bool {
-    let acts_on = |one: &Event, other: &Event| matches!(&one.phrase.args[..], [Arg::Nodes(objects)] if is_same_set(objects, &other.subjects));
-    other.members.iter().all(|index| items[*index].importance <= Importance::Detail)
-        && items[one.members[0]].kind == items[other.members[0]].kind
-        && acts_on(&one.event, &other.event)
-        && acts_on(&other.event, &one.event)
-}
-
 pub(super) fn is_same_set(one: &[NodeId], other: &[NodeId]) -> bool {
     one.len() == other.len() && one.iter().all(|node| other.contains(node))
 }
 
-/// If the first steps all do the same several things, a clause for each: "b and c timed out and started an election".
-fn merge_steps(items: &[Item], listed: &[usize]) -> Option<Vec<Clause>> {
-    let mut steps = listed.chunk_by(|one, next| items[*one].fact.frame == items[*next].fact.frame);
-    let first = steps.next().filter(|step| step.iter().any(|index| items[*index].kind != items[step[0]].kind))?;
-    let mut columns: Vec<Vec<usize>> = first.iter().map(|index| vec![*index]).collect();
-    for step in steps {
-        let starts_alike = step.len() >= first.len()
-            && step.iter().zip(first).all(|(one, other)| items[*one].kind == items[*other].kind);
-        if starts_alike {
-            for (column, index) in columns.iter_mut().zip(step) {
-                column.push(*index);
-            }
+/// The clause for the item `main`, with as many of `alike` as can join it. These are of its kind and in order.
+pub(super) fn around(items: &[Item], main: usize, alike: &[usize]) -> Clause {
+    let start = items[..main].iter().rposition(|it| it.topic.is_some() && it.kind != items[main].kind).unwrap_or(0);
+    let end = main + items[main..].iter().take_while(|it| it.topic.is_none() || it.kind == items[main].kind).count();
+    let mut best = merge(items, &[main]).expect("a single item is a clause");
+    for (needs_value, needs_node) in [(false, false), (true, false), (false, true)] {
+        let mut members = alike.to_vec();
+        members.retain(|index| {
+            (start..end).contains(index)
+                && (!needs_value || items[*index].value == items[main].value)
+                && (!needs_node || items[*index].fact.node == items[main].fact.node)
+        });
+        if members.len() > best.members.len()
+            && let Some(clause) = merge(items, &members)
+        {
+            best = clause;
         }
-        // What else a step does lies between it and the next one.
-        if !starts_alike || step.len() > first.len() {
-            break;
-        }
     }
-    if columns[0].len() == 1 {
-        return None;
-    }
-    let mut clauses = Vec::new();
-    for column in &columns {
-        clauses.push(merge(items, column)?);
-    }
-    Some(clauses)
-}
-
-/// A clause for the first of some items of one kind, and for as many of the following as can join it.
-pub(super) fn merge_first(items: &[Item], run: &[usize]) -> Clause {
-    let first = &items[run[0]];
-    let same_value = run.iter().take_while(|index| items[**index].value == first.value).count();
-    let same_node = run.iter().take_while(|index| items[**index].fact.node == first.fact.node).count();
-    let lengths = [run.len(), same_value.max(same_node), same_value.min(same_node), 1];
-    lengths.iter().find_map(|length| merge(items, &run[..*length])).expect("a single item is a clause")
+    best
 }
 
 /// The clause for items of one kind, unless it would claim more than they say.
-fn merge(items: &[Item], members: &[usize]) -> Option<Clause> {
+pub(super) fn merge(items: &[Item], members: &[usize]) -> Option<Clause> {
     let first = &items[members[0]];
     if first.origin == Origin::Failure && members.len() > 1 {
         return None;
@@ -163,7 +114,7 @@ fn merge(items: &[Item], members: &[usize]) -> Option<Clause> {
         }
     }
     let mut phrase = list_values(items, first, &values)?;
-    if members.iter().any(|index| items[*index].phrase.args != first.phrase.args) {
+    if members.iter().any(|index| !has_same_args(&items[*index], first, first.phrase.parts()[2])) {
         phrase.template = without_remark(&phrase);
     }
     let is_mutual = different != subjects.len().max(1) * values.len();
@@ -193,7 +144,7 @@ fn merge(items: &[Item], members: &[usize]) -> Option<Clause> {
         is_all_nodes: false,
         is_mutual,
         frequency,
-        time: Time::Unstated,
+
         violates: first.violates,
     };
     Some(Clause { members: members.to_vec(), event, is_even })
