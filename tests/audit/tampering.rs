@@ -19,7 +19,6 @@ use crate::report::{Check, Report};
 use crate::run::Run;
 use crate::sample::Sample;
 use crate::shipped::registry;
-use crate::text::clock;
 use crate::variation::{Failure, replay};
 use crate::{caption, chain};
 

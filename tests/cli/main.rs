@@ -180,7 +180,7 @@ fn tables_show_old_and_new_values() {
     let folder = folder("tables", &[("good.txt", GOOD)]);
     let output = call(&["run", "--tables", &folder.join("good.txt").to_string_lossy()]);
     let out = out(&output);
-    assert!(out.starts_with("Two nodes\n\nframe 1  0s  action\nb comes online. It starts a network.\n"), "{out}");
+    assert!(out.starts_with("Two nodes\n\nframe 1  0s  action\nb comes online. It starts a new group.\n"), "{out}");
     assert!(out.contains("  b  joining → host"), "{out}");
 }
 

@@ -1,9 +1,10 @@
 //! Captions, key frames and tables, on the scenarios of all protocols.
 
-use consensus_lab::lab::{Found, Job, Lab, Limits, Progress, Unit};
+use consensus_lab::lab::{Caption, Found, Job, Lab, Limits, Progress, Unit};
 
 use crate::runs::{in_parallel, scripts};
 use crate::shipped::{open, read};
+use crate::tables::captions;
 
 const FIGURE_8: &str = include_str!("../scenarios/raft/fig-8.txt");
 const CROSSED_DIALS: &str = include_str!("../scenarios/watercraft/w-03-crossed-dials.txt");
@@ -22,6 +23,13 @@ fn headlines(lab: &mut dyn Lab) -> Vec<(usize, String)> {
     lab.over_time(0, usize::MAX).into_iter().map(|moment| (moment.frame, moment.sentence)).collect()
 }
 
+/// The caption of the last table whose headline ends with these words.
+fn table(lab: &mut dyn Lab, ending: &str) -> Caption {
+    let all = captions(lab);
+    let found = all.iter().rfind(|caption| caption.headline.ends_with(ending)).cloned();
+    found.unwrap_or_else(|| panic!("{ending}: {:#?}", all.iter().map(Caption::paragraph).collect::<Vec<_>>()))
+}
+
 fn search(lab: &mut dyn Lab, words: &str) -> Vec<usize> {
     match lab.complete(Job::Search { words: words.to_owned() }) {
         Ok(Found::Frames(hits)) => hits.iter().map(|hit| hit.frame).collect(),
@@ -30,16 +38,20 @@ fn search(lab: &mut dyn Lab, words: &str) -> Vec<usize> {
 }
 
 #[test]
-fn a_caption_leads_with_the_main_event_gives_its_cause_and_merges_the_rest() {
+fn a_caption_gives_the_causes_of_its_headline_in_order_and_their_messages() {
     let mut lab = played(&format!("{ELECTION}run 1s"));
     let elected = search(&mut *lab, "role a is leader")[0];
     let caption = lab.caption(3, elected);
     assert_eq!((&*caption.headline, &*caption.label), ("a becomes leader of term 1", "a leads"));
     assert_eq!(
         caption.text,
-        "It has the votes of a and b. At 0.10 s, a timed out waiting for a leader and started an election for term 1. \
-         b and c voted for a in term 1."
+        "a was made to time out, so it started an election for term 1. b voted for a. With its own vote, a has 2 of 3, \
+         and logs an empty first entry (no-op)."
     );
+    let drawn: Vec<_> = caption.messages.iter().map(|(it, _)| (&*it.kind, &*it.from, &*it.to)).collect();
+    assert_eq!(drawn, [("RequestVoteResponse", "b", "a")]);
+    assert!(caption.events.contains(&"0.11 s: c votes for a.".to_owned()), "{:?}", caption.events);
+    assert_eq!(lab.caption(elected - 1, elected).text, caption.text, "a cause may precede the previous table");
     assert_eq!((caption.since_ms, caption.steps), (0.0, elected - 3));
     assert_eq!(lab.status().frame, lab.status().frames, "the shown frame stays");
 }
@@ -58,21 +70,63 @@ fn routine_traffic_is_told_only_without_news_and_a_long_gap_keeps_its_key_events
     let long = lab.caption(0, usize::MAX);
     assert!(long.steps > 3_000, "{}", long.steps);
     assert_eq!(long.headline, "c crashes");
-    assert!(long.text.contains("became leader of term 1") && !long.text.contains("heartbeats"), "{}", long.text);
+    let events = long.events.join(" ");
+    assert!(events.contains("becomes leader of term 1") && !events.contains("heartbeats"), "{events}");
 }
 
 #[test]
-fn equal_steps_are_not_merged_across_a_fault_and_a_merged_clause_gives_its_span() {
+fn a_plug_in_has_causes_without_declaring_any() {
+    let mut lab = played("protocol vr\nnodes a b c\nspacing 0ms\nnetwork latency=10ms\nat 1s write x at a\nrun 2s");
+    assert_eq!(table(&mut *lab, "a commits x").text, "A client sends “write x” to a. b appends x.");
+}
+
+#[test]
+fn a_timeout_is_put_down_to_the_fault_behind_it_on_any_transport_and_disk() {
+    for setup in ["", "transport sockets\n", "at 50ms disk latency=20ms\n"] {
+        for (fault, reason) in [
+            ("crash a", "a was down, so "),
+            ("pause a", "a was paused, so "),
+            ("isolate a", " was cut off from a, so it "),
+        ] {
+            let script = ELECTION.replace("at 100ms", &format!("{setup}at 100ms"));
+            let mut lab = played(&format!("{script}at 2s {fault}\nrun 40s"));
+            let text = table(&mut *lab, "becomes leader of term 2").text;
+            let places = [reason, "heard no heartbeat", "started an election", "voted for"].map(|part| text.find(part));
+            assert!(places[0].is_some() && places.is_sorted(), "{setup}{fault}: {text}");
+        }
+    }
+}
+
+#[test]
+fn a_reunion_is_not_headed_by_what_it_has_undone() {
     let mut lab = played(
-        "protocol vr\nnodes a b c\nspacing 0ms\nnetwork latency=10ms\n\
-         at 1s write x at a\nat 1.1s write y at a\nat 1.2s crash a\nat 5s write z at b\nrun 8s",
+        "protocol watercraft\nnodes a b c d\nspacing 0ms\nnetwork latency=300ms\nat 8s partition a | b c d\nat 25s merge\nrun 27s",
     );
-    let caption = lab.caption(3, usize::MAX);
-    assert_eq!(caption.headline, "b commits y and z");
-    let text = caption.text;
-    let parts = ["From 1.02 s to 1.12 s, a commits x and y.", "At 1.20 s, a crashes.", "view 1"];
-    let places = parts.map(|part| text.find(part));
-    assert!(places[0].is_some() && places.is_sorted(), "{text}");
+    let caption = table(&mut *lab, "b, c and d accept a as host");
+    assert!(caption.text.starts_with("The network healed. a tried to reconnect"), "{}", caption.text);
+    let since = lab.frame_at(8_000, Unit::All);
+    assert_eq!(lab.caption(since, usize::MAX).headline, "The network heals");
+}
+
+#[test]
+fn a_block_says_whom_it_admits_or_removes_and_a_request_is_told_in_words() {
+    let mut lab = played(
+        "protocol itchain\nnodes a b c d\nspacing 0ms\nat 2s spawn e through a\nat 10s tx mint ann 1 to b\nat 15s leave d\nrun 120s",
+    );
+    let all = captions(&mut *lab).iter().map(Caption::paragraph).collect::<Vec<_>>().join("\n");
+    for part in ["admits e to the voting members", "removes d from the voting members", "credit 1 to the account “ann”"]
+    {
+        assert!(all.contains(part), "{part}: {all}");
+    }
+}
+
+#[test]
+fn a_corrupt_chunk_is_headed_as_a_fault() {
+    let mut lab = played(
+        "protocol pocket\nnodes a b\nspacing 0ms\nat 100ms open b at a\nat 1s raw e00000000000000002ffff to b at a\nrun 2s",
+    );
+    let highlight = table(&mut *lab, "b rejects a chunk from a").highlight;
+    assert_eq!(highlight.expect("it has one").text, "Fault: corrupt chunk");
 }
 
 #[test]
@@ -82,14 +136,15 @@ fn the_last_of_many_interleaved_events_does_not_split_the_headline() {
 }
 
 #[test]
-fn a_fault_is_not_told_without_its_repair() {
+fn unrelated_faults_and_repairs_are_only_listed() {
     let mut lab = played(&format!(
         "{ELECTION}at 1s partition a b | c\nat 1.5s heal a - c\nat 2s write x=1 to a\nat 3s network loss=0%\n\
          at 4s network jitter=1ms\nat 5s network latency=5ms\nat 6s network duplication=1%\nat 7s write x=2 to a\nrun 8s"
     ));
     let since = lab.frame_at(900, Unit::All);
-    let text = lab.caption(since, usize::MAX).text;
-    assert!(text.contains("was partitioned") && text.contains("a was reconnected to c"), "{text}");
+    let Caption { text, events, .. } = lab.caption(since, usize::MAX);
+    assert!(text.starts_with("A client asked a to write x=") && !text.contains("partition"), "{text}");
+    assert_eq!(events[..2], ["1.00 s: The network is partitioned.", "1.50 s: a is reconnected to c."]);
 }
 
 #[test]
@@ -139,7 +194,7 @@ fn an_assertion_that_fails_by_time_alone_is_an_explained_key_frame() {
     let caption = lab.caption(16, 23);
     assert_eq!(caption.headline, "c and d do not use the same connection");
     assert!(caption.text.contains("This violates “No deaf pair”."), "{}", caption.text);
-    assert!(caption.text.contains("c and d ignored a new connection with each other"), "{}", caption.text);
+    assert!(caption.text.contains("They ignored a new connection with each other"), "{}", caption.text);
     assert!(lab.tables().contains(&23));
     lab.seek(22, None).expect("the branch exists");
     assert_eq!(lab.neighbour(1, Unit::Key), 23);
@@ -166,16 +221,12 @@ fn an_assertion_is_not_a_key_frame_once_the_user_has_changed_the_run() {
 }
 
 #[test]
-fn the_caption_of_a_fault_begins_with_it_and_adds_only_key_events() {
+fn the_caption_of_a_fault_has_no_earlier_events() {
     let mut lab =
         played(&format!("{}at 1s write x=1 to a\nat 2s crash d\nrun 3s", ELECTION.replace("a b c", "a b c d")));
     let [appended, committed, crashed] = [1_000, 1_020, 2_000].map(|time_ms| lab.frame_at(time_ms, Unit::Key));
     assert_eq!(lab.caption(committed, crashed).paragraph(), "d crashes. Whatever it has not written to disk is lost.");
-    assert_eq!(
-        lab.caption(appended, crashed).paragraph(),
-        "d crashes. Whatever it has not written to disk is lost. \
-         At 1.02 s, a committed x=1 at index 2 because a majority had acknowledged it."
-    );
+    assert_eq!(lab.caption(appended, crashed).paragraph(), "d crashes. Whatever it has not written to disk is lost.");
     assert_eq!(lab.caption(0, 4).headline, "All nodes come online");
 
     let mut lab = played(include_str!("../scenarios/itchain/i-32-tamper.txt"));
@@ -197,10 +248,8 @@ fn a_failed_assertion_says_what_was_found_instead() {
 fn raw_bytes_are_told_as_what_the_nodes_write_and_receive() {
     let mut lab = played(include_str!("../scenarios/pocket/p-08-pieces.txt"));
     let [since, frame] = [700, 800].map(|time_ms| lab.frame_at(time_ms, Unit::All));
-    assert_eq!(
-        lab.caption(since, frame).paragraph(),
-        "a writes a payload of 6 bytes to b. At 0.71 s, b received 5 bytes from a."
-    );
+    assert_eq!(lab.caption(since, frame).paragraph(), "a writes a payload of 6 bytes to b.");
+    assert_eq!(lab.caption(since, frame).events[0], "0.71 s: b receives 5 bytes from a.");
     let labels: Vec<String> = lab.mark_labels(0).into_iter().map(|it| it.label).collect();
     assert!(labels.iter().any(|label| label == "3 bytes sent"), "{labels:?}");
     assert!(!labels.iter().any(|label| label.starts_with("Request")), "{labels:?}");

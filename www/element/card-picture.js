@@ -62,7 +62,9 @@ export function drawCardPicture(host, lab, still, grown, send) {
   const tree = grown && treeAt(lab, at);
   const shape = tree && tree.title !== grown?.title ? tree : grown;
   const isUp = (/** @type {number} */ row) => ['running', 'paused'].includes(rows[row]?.status ?? '');
-const lines = shape ? edgesOf(tree?.nodes ?? [], names).filter(({ a, b }) => isUp(a) && isUp(b)) : closedConnections(lab, frame, connectionsOf(links, rows));
+  const lines = shape
+    ? edgesOf(tree?.nodes ?? [], names).filter(({ a, b }) => isUp(a) && isUp(b))
+    : closedConnections(lab, frame, connectionsOf(links, rows));
   /** @type {import('../view/cluster.js').ClusterData['arrange']} */
   const arrange = still.arrange ?? (shape && ((size) => layOutTree(shape.nodes, names, size)));
   renderCluster(host, { ...still, messages, links, lines, arrange, atMs: timeMs, rate: 0 }, send);

@@ -73,8 +73,18 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             let request = format!("“{}”", request_text::<P>(request, roster));
             (None, say("a client ^send $0 to $1", &[&request, node]).label("request to $1"))
         }
-        Action::Pause { node } => by(node, say("@ ~pause. ~it ~keep ~its memory", &[]).label("@ paused")),
-        Action::Resume { node } => by(node, say("@ ~resume where ~it stopped", &[]).label("@ ~resume")),
+        Action::Pause { node } => by(
+            node,
+            say("@ ~pause. ~it ~keep ~its memory", &[])
+                .plainly("@ ~pause. ~it ~handle no message or timer until ~it ~resume, but ~keep ~its memory")
+                .label("@ paused"),
+        ),
+        Action::Resume { node } => by(
+            node,
+            say("@ ~resume where ~it stopped", &[])
+                .plainly("@ ~resume where ~it stopped. the messages that have waited *arrive now")
+                .label("@ ~resume"),
+        ),
         Action::Crash { node, cause } => by(node, crash(*cause).label("@ ~crash")),
         Action::CrashAfter { node, envelopes } => {
             let phrase = match envelopes {
@@ -124,10 +134,17 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
         ),
         Action::Wipe { node } => by(node, say("@ ~lose everything, even ~its disk~s", &[]).label("@ wiped")),
         Action::Spawn { name, .. } => (roster.find(name), say("@ ~come online", &[]).label("@ ~start")),
-        Action::Leave { node } => by(node, say("@ ~leave without notice", &[]).label("@ ~leave")),
+        Action::Leave { node } => by(
+            node,
+            say("@ ~leave without notice", &[])
+                .plainly("@ ~leave without notice. to the others, this ^look like a crash")
+                .label("@ ~leave"),
+        ),
         Action::Cut { links } => {
             let (node, phrase) =
                 link_change(links, roster, "@ ~be cut off from $0", ["the link $0 ^be cut", "the links $0 *be cut"]);
+            let phrase =
+                phrase.plainly(if node.is_some() { "@ ~be cut off from $0. no message ^get across" } else { "" });
             (node, phrase.label(if node.is_some() { "@ cut off" } else { "link cut" }))
         }
         Action::Heal { links } => {
@@ -317,7 +334,7 @@ fn partition(groups: &[Vec<NodeId>], roster: &Roster) -> Phrase {
             "the network ^be partitioned $0. one side ^have $1, the other $2",
             &[&format!("{} / {}", one.len(), other.len()), &list_of(&names(one)), &list_of(&names(other))],
         )
-        .plainly("the network ^be partitioned $0. one side ^have $1, the other $2. No message ^get across"),
+        .plainly("the network ^be partitioned. one side ^have $1, the other $2. No message ^get across"),
         _ if groups.len() == roster.len() => say("every node ^be cut off from all others", &[]),
         _ => {
             let mut sets = Vec::new();

@@ -12,6 +12,9 @@ use crate::note::Note;
 use crate::state::State;
 use crate::view::{Missed, Phrase, count_of, list_of, say};
 
+/// The notes after which a node leads without an election.
+const WAYS_TO_LEAD: &[&str] = &["PicksSmallest", "LeadsOnFirstDial", "Boots", "AdoptsLeader", "WinsViewChange"];
+
 /// How much a note matters to a reader.
 pub fn importance(note: &Note) -> Importance {
     match note {
@@ -164,7 +167,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~pick $0, the smallest id, as leader: ~it ~know fewer than four nodes", &[node])
         }
         Note::BeginsElection => say("@ ~start a random election timeout: ~it ~know of no leader", &[])
-            .plainly("@ ~have no leader. after a short wait, a peer without one ^ask for votes")
+            .plainly("@ ~have no leader. ~it ~can reach none, so the peers *have to hold an election")
             .missing(Missed::Leader)
             .label("no leader"),
         Note::Stands(0) => say("@ ~start an election. ~it ~ask every peer for a vote", &[])
@@ -215,12 +218,8 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~win the election after counting $0 from peers", &[&votes(count)])
         }
         Note::IgnoresWinner { winner } => say("@ ~reject $0 as leader", &[winner]),
-        Note::Leads(0) => say("@ ~become leader", &[])
-            .after(&["PicksSmallest", "LeadsOnFirstDial", "Boots", "AdoptsLeader", "WinsViewChange"])
-            .label("@ ~lead"),
-        Note::Leads(term) => say("@ ~become leader of term $0", &[&shown(term)])
-            .after(&["PicksSmallest", "LeadsOnFirstDial", "Boots"])
-            .label("@ ~lead"),
+        Note::Leads(0) => say("@ ~become leader", &[]).after(WAYS_TO_LEAD).label("@ ~lead"),
+        Note::Leads(term) => say("@ ~become leader of term $0", &[&shown(term)]).after(WAYS_TO_LEAD).label("@ ~lead"),
         Note::Follows(leader) => say("@ ~accept $0 as leader", &[&leader.node])
             .after(&["AdoptsLeader", "PicksSmallest"])
             .cumulative()

@@ -128,7 +128,7 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
             say("@ ~try to write $1 to $0", &[to, &counted(count, "packet")]).label("$1 for $0")
         }
         NetNote::PeerConnected { peer, .. } => say("@ ~open a socket to $0. the handshake ^be complete", &[peer]).aside()
-            .plainly("@ ~open a socket to $0. the dial and the handshake *have succeeded")
+            .plainly("@ ~open a socket to $0. two nodes *open a socket when one ^have something to send")
             .label("socket open"),
         NetNote::PeerDisconnected { peer, .. } => say("@ ~remove a socket to $0 from the pool", &[peer]),
         NetNote::NotOpened { peer: None, error } => {
@@ -289,7 +289,9 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
             say(close_template(*cause), &[peer]).aside().label("socket closed").at_most(Importance::Detail)
         }
         SocketNote::Closes(cause @ CloseCause::Crossed) => say(close_template(*cause), &[peer])
-            .plainly("@ ~close a spare socket to $0: both *have dialled at once")
+            .plainly(
+                "@ ~close a spare socket to $0: the two dialled each other at the same time, and one socket ^be enough",
+            )
             .aside()
             .label("socket closed"),
         SocketNote::Closes(cause) => say(close_template(*cause), &[peer]).label("socket closed"),
@@ -324,7 +326,7 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
             let is_too_big = matches!(error, SocketError::PayloadTooBig { .. });
             say("@ ~reject a chunk from $0: $1", &[peer, &clause(error)])
                 .plainly(if is_garbled {
-                    "@ ~reject a chunk from $0: the header of this chunk of bytes ^be corrupt"
+                    "@ ~reject a chunk from $0: the header of these bytes ^be corrupt, so @ ~drop them"
                 } else {
                     ""
                 })

@@ -130,7 +130,10 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             1 => say("@ ~become leader of term $0: ~it ~need no other vote", &[term]),
             2..=VOTERS_NAMED_MAX if voters >= votes.len() => {
                 say("@ ~become leader of term $0: ~it ~have the votes of $1", &[term, votes, &votes.len(), &voters])
-                    .plainly("@ ~become leader of term $0. with ~its own vote, @ ~have $2 of $3")
+                    .plainly(match state.and_then(|state| state.log.get(state.log.last_index())) {
+Some(last) if last.command == Command::Noop && last.term == *term => "@ ~become leader of term $0. with ~its own vote, @ ~have $2 of $3, and ~log an empty first entry (no-op)",
+_ => "@ ~become leader of term $0. with ~its own vote, @ ~have $2 of $3",
+})
             }
             2..=VOTERS_NAMED_MAX => say("@ ~become leader of term $0: ~it ~have the votes of $1", &[term, votes]),
             count => say("@ ~become leader of term $0: ~it ~have $1 votes", &[term, &count]),
@@ -155,12 +158,12 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         .cumulative(),
         Note::AlreadyVoted { candidate, voted_for: Some(other) } => {
-            refusal(say("@ ~refuse to vote for $0$2: ~it ~have already voted for $1", &[candidate, other, &in_term()]))
+            refusal(say("@ ~refuse to vote for $0$2: ~it ~have already voted for $1", &[candidate, other, &in_term()]).aside())
                 .source("§5.2")
         }
         // A leader that was not elected has cast no vote.
         Note::VotedForItself { candidate } => refusal(
-            say("@ ~refuse to vote for $0$1: ~it ~keep ~its vote~s for ~itself", &[candidate, &in_term()])
+            say("@ ~refuse to vote for $0$1: ~it ~keep ~its vote~s for ~itself", &[candidate, &in_term()]).aside()
                 .plainly("@ ~refuse to vote for $0$1: each node ^have one vote, and @ ~keep it for ~itself"),
         ),
         Note::AlreadyVoted { candidate, voted_for: None } | Note::StaleCandidate { candidate, own: 0, .. } => {
@@ -409,7 +412,8 @@ pub(crate) fn request_in_words(request: &Request, roster: &Roster) -> String {
         Request::Read { key, .. } => format!("read {key}"),
         Request::Transfer { to } => format!("hand over to {}", roster.name(*to)),
         Request::Compact { .. } => "take a snapshot".to_owned(),
-        _ => write(request, roster),
+        Request::CompareAndSet { key, .. } => format!("compare and set {key}"),
+        Request::Change(_) => "change the members".to_owned(),
     }
 }
 

@@ -65,9 +65,7 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::StaysAlone => say("@ ~find no peer to join", &[]).missing(Missed::Anyone).label("@ alone"),
         Note::StillNew => say("@ ~wait to be introduced", &[]),
         Note::AsksForIntroduction(peer) => say("@ ~ask $0 for an introduction", &[peer]),
-        Note::Introduces(peer) => say("@ ~introduce $0 to the group", &[peer])
-            .plainly("@ ~send $0 ~its list of peers")
-            .at_most(Importance::Routine),
+        Note::Introduces(peer) => say("@ ~introduce $0 to the group", &[peer]).at_most(Importance::Routine),
         Note::IsIntroduced { by } => say("@ ~be introduced by $0", &[by]),
         Note::WasIntroduced(by) => say("@ ~ignore a second introduction from $0", &[by]),
 
@@ -101,7 +99,7 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
 
         Note::TakesForHost { host, .. } => say("@ ~accept $0 as host", &[host])
             .plainly(if is_by_rank {
-                "@ ~accept $0 as host. of the peers in reach, $0 ^be first in line to host"
+                "@ ~accept $0 as host. $0 ^be first in line, so it ^host without a vote"
             } else {
                 ""
             })
@@ -109,9 +107,8 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
             .label("@ ~accept $0")
             .cumulative(),
         Note::BecomesHost { .. } => match is_by_rank {
-            true => say("@ ~become host: no known peer ^rank higher", &[]).plainly(
-                "@ ~become host. of the peers that @ ~can reach, ~it ~be first in line, so no vote ^be needed",
-            ),
+            true => say("@ ~become host: no known peer ^rank higher", &[])
+                .plainly("@ ~become host. @ ~be now first in line, so ~it ~host without a vote"),
             false => say("@ ~become host", &[]),
         }
         .after(HOST_LOST)
@@ -141,7 +138,7 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
             .missing(Missed::Named)
             .label("@ ~remove $0"),
         Note::LeavesSilentHost(host) => say("@ ~give up on host $0 as silent", &[host])
-            .plainly("@ ~stop hearing from host $0")
+            .plainly("@ ~hear no more pings from ~its host")
             .missing(Missed::Named)
             .label("@ ~drop $0"),
 

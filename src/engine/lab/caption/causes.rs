@@ -10,7 +10,7 @@ use super::outdated::may_undo;
 use super::statement::{Absence, Event, Frequency, Source, Statement};
 use super::{Item, Origin};
 use crate::erased::{Erased, Value};
-use crate::network::Envelope;
+use crate::network::{Envelope, Payload};
 use crate::node::Importance;
 use crate::timeline::Timeline;
 use crate::view::Missed;
@@ -72,7 +72,9 @@ fn culprit(found: &Found, failure: usize) -> Option<Clause> {
     };
     let mut involved: Vec<usize> = (0..failure).collect();
     involved.retain(|index| is_involved(&items[*index]));
-    let main = *involved.iter().max_by_key(|index| (items[**index].fact.frame, items[**index].importance))?;
+    let main = *involved
+        .iter()
+        .max_by_key(|index| (items[**index].fact.frame, items[**index].origin, items[**index].importance))?;
     involved.retain(|index| items[*index].kind == items[main].kind && (*index == main || !items[*index].is_outdated));
     Some(around(items, main, &involved))
 }
@@ -190,14 +192,14 @@ impl Chain<'_> {
         for (place, Clause { event, .. }) in self.told.iter().enumerate() {
             let cause = self.told.get(place + 1).map_or(&[][..], |cause| &cause.event.facts);
             let mut inputs = Vec::new();
-            for step in self.found.steps.iter().map(|it| &it.step) {
+            for step in self.found.steps.iter().rev().map(|it| &it.step) {
                 let Some(envelope) =
                     step.envelope.as_ref().filter(|it| step.node.is_some() && event.subjects.contains(&it.to))
                 else {
                     continue;
                 };
                 let sender = sender_of(self.found, envelope);
-                if cause.iter().any(|fact| fact.frame == sender) {
+                if matches!(envelope.content, Payload::Message(_)) && cause.iter().any(|fact| fact.frame == sender) {
                     messages.push(envelope.clone());
                 } else if place == 0 && event.facts.iter().any(|fact| fact.frame as u64 == step.frame) {
                     inputs.push(envelope.clone());
@@ -298,7 +300,7 @@ fn with_peers(found: &Found, cause: usize, effects: &[usize]) -> Clause {
             found.steps.iter().filter(|it| it.step.node == effect.node && it.step.frame <= effect.frame as u64);
         item.value == items[cause].value
             && items[cause].fact.node != effect.node
-            && asked(&items[cause]).is_some_and(|first| asked(item) >= Some(first))
+            && asked(&items[cause]).map_or(item.importance == Importance::Detail, |first| asked(item) >= Some(first))
             && own.any(|it| it.step.envelope.as_ref().is_some_and(|it| sender_of(found, it) == item.fact.frame))
     };
     let mut peers: Vec<usize> = (0..items.len()).collect();

@@ -111,6 +111,7 @@ pub(super) fn companions(found: &Found, lead: &Clause) -> Vec<Event> {
         rest.retain(|index| !members.contains(index));
         event.phrase.template = without_remark(&event.phrase);
         event.frequency = Frequency::Unstated;
+        event.is_all_nodes = lead.event.is_all_nodes && event.subjects.len() == lead.event.subjects.len();
         events.push(event);
     }
     events

@@ -213,7 +213,7 @@ pub(crate) fn of_run(
         lead.event.phrase.template = clause::without_remark(&lead.event.phrase);
     }
     let lost = picture::lost(&found, &lead);
-    let messages = picture::messages(&found, &lead, &past.messages, &lost, timeline.world().roster());
+    let messages = picture::messages(&found, &lead, &past.messages, &lost, timeline.world());
     let mut events = past.causes;
     events.push(lead.event.clone());
     events.append(&mut companions);

@@ -6,7 +6,8 @@ use super::clause::Clause;
 use super::collect::Found;
 use crate::erased::{Erased, Value};
 use crate::network::{Cause, Envelope, Payload};
-use crate::node::{Importance, Roster};
+use crate::node::Importance;
+use crate::world::{Machine, World};
 
 /// More arrows would hide the nodes of a small picture.
 const MESSAGES_MAX: usize = 6;
@@ -49,7 +50,7 @@ pub(super) fn messages(
     lead: &Clause,
     causes: &[Envelope<Value>],
     lost: &[&Loss],
-    roster: &Roster,
+    world: &World<Erased>,
 ) -> Vec<Styled> {
     let mut all: Vec<(&Envelope<Value>, Option<Cause>)> = Vec::new();
     for (envelope, cause) in lost {
@@ -58,7 +59,10 @@ pub(super) fn messages(
     let item = &found.items[lead.members[0]];
     if let Some(own) = found.step(item.fact.frame) {
         if is_attempt(found, lead) && item.importance > Importance::Trivial {
-            all.extend(own.sent.iter().map(|envelope| (envelope, None)));
+            let can_arrive = |it: &&Envelope<Value>| {
+                world.network().is_up(it.from, it.to) && world.machine(it.to).and_then(Machine::state).is_some()
+            };
+            all.extend(own.sent.iter().filter(can_arrive).map(|envelope| (envelope, None)));
         } else if item.origin == Origin::Input && own.step.node.is_some() {
             all.extend(own.step.envelope.iter().map(|envelope| (envelope, None)));
         }
@@ -72,10 +76,12 @@ pub(super) fn messages(
             continue;
         }
         pairs.push(pair);
-        let (mut info, style) = card::<Erased>(envelope, roster);
+        let (mut info, style) = card::<Erased>(envelope, world.roster());
         info.due_ms = None;
-        info.fate = if cause.is_some() { "lost" } else { "in flight" };
-        info.cause = cause.map(|cause| cause.to_string()).unwrap_or_default();
+        if let Some(cause) = cause {
+            info.fate = "lost";
+            info.cause = cause.to_string();
+        }
         drawn.push((info, style));
     }
     drawn
