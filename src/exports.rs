@@ -7,7 +7,7 @@ pub mod wasm_plugin {
     consensus_lab_wasm::export_plugin_loader!(cfg!(feature = "plugin-wasi"));
     consensus_lab_wasm::export_wasm!(registry);
     consensus_lab_wasm::export_explainer!(&registry());
-    consensus_lab_wasm::export_swarm!(&registry());
+    consensus_lab_wasm::export_session!(&registry());
 }
 
 #[cfg(all(feature = "plugin-core", not(any(feature = "plugin-host", feature = "runs"))))]

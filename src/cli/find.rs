@@ -9,16 +9,18 @@ use consensus_lab_engine::lab::checker::{
     Bounds, Ending, Injection, Report, Sampling, Search, SearchConfig, StartState, outcome_of, scope, search,
 };
 use consensus_lab_engine::lab::swarm::{Outcome, Tally};
-use consensus_lab_engine::scenario::{CheckLines, Diagnostic, Shortest};
+use consensus_lab_engine::scenario::{CheckLines, Diagnostic, Shortest, provenance::FOUND_MARK};
+use consensus_lab_engine::session::{Session, Verdict};
 use serde::Serialize;
 
 use super::files::{find_files, read_only_script, read_script};
 use super::output_file::OutputOption;
 use super::report::{JSON_VERSION, label, to_json, total_json};
 use super::search_options::{SearchOptions, TuningOptions};
+use super::stall::Warning;
 use super::supervisor::{Stop, Supervisor};
 use super::system::shown;
-use super::{CallError, Context, SEED, Status, args, explanation, lanes};
+use super::{CallError, Context, Plugins, SEED, Status, args, explanation, lanes};
 
 /// The width at which the text of a report is wrapped.
 const COLUMNS: usize = 116;
@@ -33,7 +35,7 @@ pub struct Find {
     pub script: Option<PathBuf>,
     /// Print the result as a JSON object
     #[arg(long = "json")]
-    is_json: bool,
+    pub is_json: bool,
     #[command(flatten)]
     pub output: OutputOption,
     /// The seed of the random timed runs and the wide walks
@@ -62,8 +64,8 @@ pub struct Check {
 }
 
 impl Find {
-    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Status, CallError> {
-        find(cx, self, out)
+    pub fn execute(&self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
+        find(cx, self, plugins, out)
     }
 }
 
@@ -74,7 +76,7 @@ impl Check {
 }
 
 /// Runs the search and prints the result as a scenario or a JSON object.
-fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallError> {
+fn find(cx: &Context, find: &Find, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
     let mut config = find.options.config();
     match &find.script {
         Some(path) => config.script = read_only_script(path)?,
@@ -84,25 +86,23 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
         None => {}
     }
     let supervisor = Supervisor::new(find.options.time_limit_ms)?;
-    let start = || {
-        let mut search = Search::with(&cx.registry, &config)?;
-        search.set_seed(find.seed);
-        if find.options.time_limit_ms.is_some() {
-            search.use_all_time();
-        }
-        Ok::<_, Diagnostic>(search)
-    };
-    let mut search = start().map_err(|error| CallError::Usage(error.to_string()))?;
-    let stopped = with_lanes(&mut search, find.options.tuning.get(), &start, |search, advance| {
-        supervisor.finish_search("Searching", search, advance)
+    let start = || Session::find(&cx.registry, &config, find.seed, find.options.time_limit_ms);
+    let mut session = start().map_err(|error| CallError::Usage(error.to_string()))?;
+    let stopped = with_lanes(&mut session, find.options.tuning.get(), &start, |session, merge_lanes| {
+        supervisor.finish_search("Searching", &mut session.search, |search| {
+            merge_lanes(search);
+            search.advance()
+        })
     });
-    let known = search.known();
-    let mut report = search.report();
+    let known = session.search.known();
+    let mut report = session.search.report();
     // A process runs one command, and freeing each of the search's values would only delay its exit.
-    std::mem::forget(search);
+    std::mem::forget(session);
     report.details.extend(stopped.map(Stop::describe));
     let words = report.to_line();
     let found = known.found.as_ref();
+    let warning = report.warning.as_ref().map(|stall| Warning::new(cx, stall));
+    plugins.prefer_next_failure();
     let explained = found.and_then(|found| explanation::of_script(cx, &found.script));
     if find.is_json {
         let lines = found.map(|found| found.lines.iter().map(|line| line.words.as_str()).collect());
@@ -128,45 +128,50 @@ fn find(cx: &Context, find: &Find, out: &mut dyn Write) -> Result<Status, CallEr
             lines,
             script: found.map(|found| found.script.as_str()),
             explanation: explained.as_ref(),
+            warning,
             start: &report.start,
             basis: Basis::new(&report, stopped),
         };
         writeln!(out, "{}", to_json(&line))?;
     } else {
+        warning.iter().for_each(|warning| warning.print(known.protocol));
         for text in [&report.summary].into_iter().chain(&report.details) {
             write_wrapped(out, "# ", text)?;
         }
         write!(out, "{}", found.map_or("", |found| found.script.as_str()))?;
+        if found.is_some_and(|it| it.property.is_some()) && cx.plugin_file(known.protocol).is_some() {
+            writeln!(out, "{FOUND_MARK}")?;
+        }
         write!(out, "{}", explained.map(|it| explanation::text(&it, "# ")).unwrap_or_default())?;
     }
     Ok(if found.is_some() { Status::Passed } else { Status::Failed })
 }
 
-/// Calls `main` while copies of a search, which `start` makes, run on other cores. `main` gets the search, and a
-/// function that advances it with what they have found.
+/// Calls `main` while copies of a search, which `start` makes, run on other cores. `main` gets the session, and a
+/// function that hands its search what they have found.
 pub fn with_lanes<T>(
-    search: &mut Search,
+    session: &mut Session,
     mut tuning: Tuning,
-    start: &(dyn Fn() -> Result<Search, Diagnostic> + Sync),
-    main: impl FnOnce(&mut Search, &dyn Fn(&mut Search) -> bool) -> T,
+    start: &(dyn Fn() -> Result<Session, Diagnostic> + Sync),
+    main: impl FnOnce(&mut Session, &dyn Fn(&mut Search)) -> T,
 ) -> T {
+    let search = &mut session.search;
     let count = if search.has_lanes() { std::mem::replace(&mut tuning.threads, 1).min(lanes::LANES_MAX) } else { 1 };
     search.tune(tuning);
     let help = |lane, send: &dyn Fn(String) -> bool| {
-        let Ok(mut search) = start() else { return };
+        let Ok(Session { mut search, .. }) = start() else { return };
         search.set_lane(lane);
         while !search.advance() && send(to_json(&search.lane_report())) {}
         send(to_json(&search.lane_report()));
         std::mem::forget(search);
     };
     lanes::run(count, &help, |receive| {
-        main(search, &|search| {
+        main(session, &|search| {
             for lane in 1..count {
                 while let Some(report) = receive(lane, false).and_then(|text| serde_json::from_str(&text).ok()) {
                     search.merge_lane(lane, report);
                 }
             }
-            search.advance()
         })
     })
 }
@@ -202,11 +207,11 @@ fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Status,
             (Outcome::Violated(()), report, None)
         });
         let is_passed = matches!(outcome, Outcome::Held(_));
-        done = done.max(if is_passed { Status::Passed } else { Status::Failed });
+        done = done.max(outcome.verdict().into());
         tally.count(&outcome);
         if check.is_json {
             let words = report.to_line().trim_end().to_owned();
-            let basis = Basis { outcome: outcome.word(), ..Basis::new(&report, stopped) };
+            let basis = Basis { outcome: outcome.verdict(), ..Basis::new(&report, stopped) };
             let line = CheckLine { version: JSON_VERSION, kind: "check", file, passed: is_passed, words, basis };
             writeln!(out, "{}", to_json(&line))?;
         } else {
@@ -257,7 +262,7 @@ fn check_one(
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Basis<'r> {
-    outcome: &'static str,
+    outcome: Verdict,
     other_rules: &'r [String],
     bounds: Option<&'r Bounds>,
     injection: Option<&'r Injection>,
@@ -320,6 +325,8 @@ struct FindLine<'f> {
     lines: Option<Vec<&'f str>>,
     script: Option<&'f str>,
     explanation: Option<&'f Explanation>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warning: Option<Warning>,
     start: &'f StartState,
     #[serde(flatten)]
     basis: Basis<'f>,

@@ -26,13 +26,13 @@ mod rust_starter;
 mod saved_run;
 mod search_options;
 mod shard;
+mod stall;
 mod status;
 mod supervisor;
 mod swarm;
 mod sweep;
 mod table_layout;
 mod tables;
-mod tally;
 mod test;
 mod trace;
 mod wildcards;
@@ -155,12 +155,12 @@ impl Command {
             Self::Lint(command) => command.execute(cx, out),
             Self::Linearizability(command) => command.execute(out),
             Self::Trace(command) => command.execute(cx, out),
-            Self::Find(command) => command.execute(cx, out),
+            Self::Find(command) => command.execute(cx, plugins, out),
             Self::Check(command) => command.execute(cx, out),
             Self::Counterexamples(command) => command.execute(cx, out),
             Self::Render(command) => command.execute(cx, plugins, out),
             Self::Mdbook(command) => command.execute(cx, plugins, out),
-            Self::Swarm(command) => command.execute(cx, out),
+            Self::Swarm(command) => command.execute(cx, plugins, out),
             Self::Sweep(command) => command.execute(cx, out),
             Self::Merge(command) => command.execute(out),
             Self::New(command) => command.execute(&cx.built_in, plugins, out),
@@ -201,6 +201,7 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
     let done = plugins.register(registry, &files).map_err(CallError::Usage).and_then(|loaded| {
         command.expand_wildcards()?;
         let file = command.output_file(&files)?;
+        let keeps_old = matches!(&command, Command::Find(find) if !find.is_json);
         let execute = |out: &mut dyn Write| {
             let done = command.execute(&Context::new(registry).with_plugins(loaded, &files), plugins, out);
             if has_own_plugin {
@@ -212,7 +213,7 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
             plugins.failure().map_or(done, |failure| Err(CallError::Usage(failure)))
         };
         match file {
-            Some(file) => output_file::redirect(&file, out, execute),
+            Some(file) => output_file::redirect(&file, keeps_old, out, execute),
             None => execute(out),
         }
     });

@@ -6,7 +6,7 @@ use std::fs::{self, OpenOptions};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
-use super::output::Escaping;
+use super::output::{Escaping, print_error};
 use super::system::{cannot_write, ignore_terminal, is_same_file, portable, shown};
 use super::{CallError, Status};
 
@@ -32,9 +32,11 @@ pub fn protect_inputs(file: &Path, inputs: &[PathBuf]) -> Result<(), CallError> 
     Ok(())
 }
 
-/// Runs a command, and writes its output into `file`. What does not get there goes to `out`.
+/// Runs a command, and writes its output into `file`. What does not get there goes to `out`. If `keeps_old`,
+/// a command that fails has no result, and does not replace an earlier one.
 pub fn redirect(
     file: &Path,
+    keeps_old: bool,
     out: &mut dyn Write,
     command: impl FnOnce(&mut dyn Write) -> Result<Status, CallError>,
 ) -> Result<Status, CallError> {
@@ -43,6 +45,14 @@ pub fn redirect(
     ignore_terminal();
     let mut bytes = Vec::new();
     let done = command(&mut Escaping(&mut bytes));
+    if keeps_old
+        && matches!(done, Ok(Status::Failed))
+        && fs::metadata(file).is_ok_and(|it| it.is_file() && it.len() > 0)
+    {
+        out.write_all(&bytes)?;
+        print_error(&format!("Nothing was found, so {} stays as it was.", shown(file)));
+        return done;
+    }
     let done = done.and_then(|status| fs::write(file, &bytes).map(|()| status).map_err(unwritable));
     if done.is_err() {
         out.write_all(&bytes)?;

@@ -25,6 +25,10 @@ pub trait Plugins {
     /// The first failure of a plug-in so far.
     fn failure(&self) -> Option<String>;
 
+    /// Called before the run that is printed is played, so that `failure` is that run's and not the search's first.
+    #[doc(hidden)]
+    fn prefer_next_failure(&self) {}
+
     /// The number of failures so far, which tells `run` in which of its files a plug-in fails.
     #[doc(hidden)]
     fn failure_count(&self) -> usize {

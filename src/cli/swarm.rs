@@ -11,7 +11,8 @@ use consensus_lab_api::loaded::Loaded;
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::lab::swarm::{self, ChurnPace, Judged, Profile};
-use consensus_lab_engine::scenario::Diagnostic;
+use consensus_lab_engine::scenario::{Diagnostic, provenance::FOUND_MARK};
+use consensus_lab_engine::session::{Batch, SEEDS};
 use serde::Serialize;
 
 use super::files::read_only_script;
@@ -19,10 +20,8 @@ use super::output_file::OutputOption;
 use super::report::{JSON_VERSION, to_json, total_json};
 use super::shard::Shard;
 use super::system::{Interrupt, cannot_write, portable, write_with_folders};
-use super::tally::{Runs, Totals, Variants};
-use super::{CallError, Context, Status, args, explanation, lanes};
+use super::{CallError, Context, Plugins, Status, args, explanation, lanes, stall};
 
-pub const SEEDS: u64 = 50;
 /// Unless a transport is named, a plug-in runs over sockets with this many seeds, and then with one in this many. Those
 /// runs take twice the events, and mostly test the sockets.
 const SOCKETS_PERIOD: usize = 10;
@@ -132,6 +131,8 @@ struct Source {
     /// See [`SOCKETS_PERIOD`].
     is_thinned: bool,
     plugin: Option<Arc<dyn Loaded>>,
+    /// The module, if it is from a file of the user's.
+    own: Option<&'static Module>,
 }
 
 /// Names the lines of these modules' workloads that no run can play.
@@ -155,7 +156,7 @@ impl Swarm {
         if let Some(file) = &self.file {
             let generator = Generator::Scenario(read_only_script(file)?);
             let name = portable(file).file_stem().unwrap_or_default().to_string_lossy().into_owned();
-            return Ok(vec![Source { name, generator, is_thinned: false, plugin: None }]);
+            return Ok(vec![Source { name, generator, is_thinned: false, plugin: None, own: None }]);
         }
         let (profile, name) = match self.profile {
             Faults::Profile(profile) => (profile, profile.name),
@@ -178,6 +179,7 @@ impl Swarm {
                 },
                 is_thinned: plugin.is_some() && self.transport.is_none() && module.transport != Transport::Direct,
                 plugin,
+                own: cx.plugin_file(module.protocol).map(|_| module),
             });
         }
         // If no protocol has the test, the first run says so.
@@ -197,7 +199,7 @@ impl Swarm {
         }
     }
 
-    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Status, CallError> {
+    pub fn execute(&self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         let shard = Shard::read(self.shard.as_deref(), |name| std::env::var(name).ok()).map_err(CallError::Usage)?;
         let count = self.seeds.unwrap_or(if self.time_limit_ms.is_some() { u64::MAX } else { SEEDS });
         let (first, count) = self.seed.map_or((self.from, count), |seed| (seed, 1));
@@ -234,8 +236,9 @@ impl Swarm {
                 }
             }
         };
-        let mut rows = vec![(Runs::default(), 0); sources.len()];
-        let mut variants = Variants::default();
+        let mut events = vec![0; sources.len()];
+        let mut batch = self.batch(cx, &sources);
+        let mut first_failure = None;
         lanes::run(threads, &help, |receive| {
             for (nth, seed) in wanted {
                 for (index, source) in due(nth) {
@@ -243,31 +246,48 @@ impl Swarm {
                     let lane = lane_of(nth);
                     let text = if lane > 0 { receive(lane, true) } else { None };
                     let sent = text.and_then(|text| serde_json::from_str(&text).ok());
-                    let judged: Judged = sent.map_or_else(|| self.play(cx, source, seed), Ok).map_err(invalid)?;
-                    let (runs, events) = &mut rows[index];
-                    *events += judged.events;
-                    runs.count(&judged.outcome, &judged.sample);
-                    if let Generator::Protocol(swarm) | Generator::Recovery(swarm) = &source.generator {
-                        variants.count(&source.name, swarm.variant_number(seed), &judged.outcome);
+                    let mut judged: Judged = sent.map_or_else(|| self.play(cx, source, seed), Ok).map_err(invalid)?;
+                    if let Some(module) = source.own {
+                        judged = batch.complete(module, seed, judged);
                     }
+                    events[index] += judged.events;
+                    let variant = match &source.generator {
+                        Generator::Protocol(swarm) | Generator::Recovery(swarm) => swarm.variant_number(seed),
+                        _ => 0,
+                    };
+                    batch.count(&source.name, "", variant, &judged.outcome, &judged.sample);
                     if let Some(violation) = judged.outcome.violation() {
+                        first_failure.get_or_insert_with(|| judged.script.clone());
                         self.print_failure(cx, source, seed, format!("# {violation}\n{}", judged.script), out)?;
                     }
                 }
             }
             Ok::<_, CallError>(())
         })?;
-        let mut totals = Totals::default();
-        for (Source { name, .. }, (runs, events)) in sources.iter().zip(rows) {
-            // There may be more shards than seeds.
-            let gaps = totals.add(name, &runs, shard.is_whole() || runs.tally.runs() > 0);
-            if !self.is_json {
-                writeln!(out, "# {name:<32} {}, {events} events", runs.judge(&gaps).describe())?;
+        if let Some(script) = first_failure.filter(|_| plugins.failure().is_some()) {
+            plugins.prefer_next_failure();
+            swarm::judge_script(&cx.registry, &script).map_err(invalid)?;
+        }
+        stall::print_warnings(cx, &batch);
+        // There may be more shards than seeds.
+        let (totals, rows) = batch.conclude(shard.is_whole() || batch.sum().tally.runs() > 0);
+        for ((name, _, tally), events) in rows.iter().zip(events).filter(|_| !self.is_json) {
+            writeln!(out, "# {name:<32} {}, {events} events", tally.describe())?;
+        }
+        writeln!(out, "{}", if self.is_json { total_json(&totals) } else { totals.text("# ") })?;
+        Ok(totals.verdict().into())
+    }
+
+    fn batch(&self, cx: &Context, sources: &[Source]) -> Batch {
+        let is_default = matches!(self.profile, Faults::Profile(it) if it == Profile::MIXED) && self.rules.is_empty();
+        let mut batch = Batch::default();
+        for source in sources {
+            batch.row(&source.name, "");
+            if let Some(module) = source.own.filter(|_| is_default) {
+                batch.test_progress(&cx.registry, module);
             }
         }
-        totals.add_variants(&variants);
-        writeln!(out, "{}", if self.is_json { total_json(&totals) } else { totals.text("# ") })?;
-        Ok(totals.status())
+        batch
     }
 
     fn play(&self, cx: &Context, source: &Source, seed: u64) -> Result<Judged, Diagnostic> {
@@ -297,6 +317,9 @@ impl Swarm {
             && let Some(note) = swarm::timing_note(&cx.registry, &script)
         {
             script.insert_str(script.find('\n').unwrap_or_default(), &format!("\n# {note}"));
+        }
+        if source.own.is_some() {
+            script.extend([FOUND_MARK, "\n"]);
         }
         let explained = explanation::of_script(cx, &script);
         if self.is_json {

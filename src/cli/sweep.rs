@@ -11,13 +11,13 @@ use super::output_file::OutputOption;
 use super::report::{JSON_VERSION, to_json};
 use super::shard::Shard;
 use super::swarm::{RECOVERY, RECOVERY_HELP};
-use super::tally::{Runs, Totals, Variants};
 use super::{CallError, Context, Status, args};
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::fingerprint_of;
 use consensus_lab_engine::lab::VERSION;
 use consensus_lab_engine::lab::swarm::{Evidence, Judged, Outcome, Profile, Reason, Sample, Swarm};
 use consensus_lab_engine::scenario::{Diagnostic, NetworkFault, Trial};
+use consensus_lab_engine::session::{Batch, Totals};
 
 /// Run each protocol over each transport with many seeds, under message loss, partitions, latency and crashes
 ///
@@ -114,12 +114,21 @@ impl Sweep {
             }
         }
         let mut counts = Counts::default();
+        for module in modules.iter().filter(|module| self.faults.is_none() && cx.plugin_file(module.protocol).is_some())
+        {
+            counts.batch.test_progress(&cx.registry, module);
+        }
         for seed in self.seeds().filter(|seed| shard.has(*seed)) {
             for &module in &modules {
                 for profile in profiles.clone() {
                     let line = match profile {
                         Faults::Network(weather) => {
-                            Line::new(module, profile, seed, Trial { module, weather, seed }.judge_with(&cx.registry))
+                            let mut judged = Trial { module, weather, seed }.judge_with(&cx.registry);
+                            // A seed has one run of the progress test, which counts with its first profile.
+                            if weather == NetworkFault::ALL[0] {
+                                judged = counts.batch.complete(module, seed, judged);
+                            }
+                            Line::new(module, profile, seed, judged)
                         }
                         Faults::Recovery if self.faults.is_none() && !is_promised(module) => continue,
                         Faults::Recovery => {
@@ -131,6 +140,7 @@ impl Sweep {
                 }
             }
         }
+        crate::stall::print_warnings(cx, &counts.batch);
         let total = Total {
             version: JSON_VERSION,
             kind: "total".to_owned(),
@@ -259,16 +269,8 @@ impl Line {
 /// A tally for each protocol over a transport and each fault profile, in the order of their first runs.
 #[derive(Default)]
 pub struct Counts {
-    rows: Vec<Row>,
-    variants: Variants,
+    batch: Batch,
     vacuous: u64,
-}
-
-struct Row {
-    /// The protocol, and its transport unless that is the direct one.
-    module: String,
-    profile: String,
-    runs: Runs,
 }
 
 impl Counts {
@@ -277,13 +279,7 @@ impl Counts {
             Some(Transport::Direct) => line.protocol.clone(),
             _ => format!("{} over {}", line.protocol, line.transport),
         };
-        self.variants.count(&module, line.variant.unwrap_or(0), &line.outcome());
-        let known = self.rows.iter().position(|row| row.module == module && row.profile == line.weather);
-        let index = known.unwrap_or(self.rows.len());
-        if known.is_none() {
-            self.rows.push(Row { module, profile: line.weather.clone(), runs: Runs::default() });
-        }
-        self.rows[index].runs.count(&line.outcome(), &line.goals);
+        self.batch.count(&module, &line.weather, line.variant.unwrap_or(0), &line.outcome(), &line.goals);
         self.vacuous += u64::from(line.flags.contains_key("vacuous"));
     }
 
@@ -295,19 +291,11 @@ impl Counts {
         is_json: bool,
         out: &mut dyn Write,
     ) -> Result<Status, CallError> {
-        let mut totals = Totals::default();
-        for rows in self.rows.chunk_by(|one, other| one.module == other.module) {
-            let mut sum = Runs::default();
-            rows.iter().for_each(|row| sum.add(&row.runs));
-            let gaps = totals.add(&rows[0].module, &sum, is_whole);
-            for Row { module, profile, runs } in rows.iter().filter(|_| !is_json) {
-                writeln!(out, "{module:<24} {profile:<9} {}", runs.judge(&gaps).describe())?;
-            }
+        let (totals, rows) = self.batch.conclude(is_whole);
+        for (module, profile, tally) in rows.iter().filter(|_| !is_json) {
+            writeln!(out, "{module:<24} {profile:<9} {}", tally.describe())?;
         }
-        if is_whole {
-            totals.add_variants(&self.variants);
-        }
-        let status = totals.status();
+        let status = totals.verdict().into();
         let last = if is_json { to_json(&Total { totals, vacuous: self.vacuous, ..total }) } else { totals.text("") };
         writeln!(out, "{last}")?;
         Ok(status)

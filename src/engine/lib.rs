@@ -17,6 +17,8 @@ mod explanation;
 mod figure;
 pub mod lab;
 pub mod scenario;
+#[doc(hidden)]
+pub mod session;
 mod swarm;
 #[cfg(test)]
 mod testing;

@@ -74,7 +74,9 @@ pub struct Plugin {
     /// For each thread.
     calls: Vec<Mutex<Calls>>,
     conditions: OnceLock<Vec<Condition>>,
-    first_failure: OnceLock<Failure>,
+    first_failure: Mutex<Option<Failure>>,
+    /// Whether the next failure replaces it.
+    prefers_next_failure: AtomicBool,
     failure_count: AtomicUsize,
     serves_program: AtomicBool,
     warnings: Mutex<Vec<String>>,
@@ -167,7 +169,8 @@ impl Plugin {
             map: program.map.clone(),
             calls,
             conditions: OnceLock::new(),
-            first_failure: OnceLock::new(),
+            first_failure: Mutex::default(),
+            prefers_next_failure: AtomicBool::new(false),
             failure_count: AtomicUsize::new(0),
             serves_program: AtomicBool::new(false),
             warnings: Mutex::default(),
@@ -198,7 +201,13 @@ impl Plugin {
 
     /// The first failure in any run or search so far. A search's result proves nothing once there is one.
     pub fn failure(&self) -> Option<Failure> {
-        self.first_failure.get().cloned()
+        self.first_failure.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// Lets the next failure, if there is one, count as the first.
+    #[doc(hidden)]
+    pub fn prefer_next_failure(&self) {
+        self.prefers_next_failure.store(true, Ordering::Relaxed);
     }
 
     /// The number of failed calls so far, including repeated ones.
@@ -306,7 +315,10 @@ impl Plugin {
         let failure = Failure { map: self.map.clone(), ..failure };
         let failure = if failure.during.is_empty() { Failure { during: plain(during), ..failure } } else { failure };
         if !self.calls().is_hypothetical {
-            self.first_failure.get_or_init(|| failure.clone());
+            let mut first = self.first_failure.lock().unwrap_or_else(PoisonError::into_inner);
+            if self.prefers_next_failure.swap(false, Ordering::Relaxed) || first.is_none() {
+                *first = Some(failure.clone());
+            }
             self.failure_count.fetch_add(1, Ordering::Relaxed);
         }
         if matches!(failure.kind, FailureKind::Fuel | FailureKind::Memory) {

@@ -16,13 +16,14 @@ mod node;
 mod object;
 mod plugin;
 mod run;
+mod session;
 #[doc(hidden)]
 pub mod step;
-mod swarm;
 
 /// The names that the macro expansions use.
 #[doc(hidden)]
 pub mod support {
+    pub use consensus_lab_engine::session::Session;
     pub use std::task::Poll;
 
     pub use consensus_lab_engine::lab::checker::{Alternatives, KnowledgeSearch, Search, search_knowledge_with};

@@ -16,6 +16,7 @@ mod outcomes;
 mod output_file;
 mod planted;
 mod plugins;
+mod progress;
 mod random_histories;
 mod reach;
 mod recovery;

@@ -59,3 +59,12 @@ fn an_input_is_never_overwritten() {
         assert_eq!(fs::read(root.join(file)).unwrap(), before);
     }
 }
+
+#[test]
+fn a_search_that_finds_nothing_keeps_an_earlier_counterexample() {
+    let root = folder("output-kept", &[("old", GOOD)]);
+    let output = call_in(&root, "find --protocol raft --timers 1 --events 0 --output old");
+    assert_eq!(output.status.code(), Some(1));
+    assert!(out(&output).contains("Bounds:") && errors(&output).contains("old stays as it was"));
+    assert_eq!(fs::read_to_string(root.join("old")).unwrap(), GOOD);
+}

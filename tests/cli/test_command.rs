@@ -34,7 +34,7 @@ fn voting_twice() -> String {
 }
 
 /// A fresh folder with `mine.js`, and perhaps a saved failure.
-fn project(name: &str, code: &str, saved: Option<&str>) -> PathBuf {
+pub fn project(name: &str, code: &str, saved: Option<&str>) -> PathBuf {
     let name = format!("test {name}");
     fs::remove_dir_all(folder(&name, &[])).unwrap();
     let root = folder(&name, &[("mine.js", code)]);
@@ -50,7 +50,7 @@ fn search(root: &Path) -> Output {
 }
 
 #[track_caller]
-fn assert_ends(output: &Output, status: i32, texts: &[&str]) {
+pub fn assert_ends(output: &Output, status: i32, texts: &[&str]) {
     let all = out(output) + &errors(output);
     assert_eq!(output.status.code(), Some(status), "{all}");
     for text in texts {
@@ -70,7 +70,7 @@ fn a_failure_is_saved_and_fails_until_it_is_fixed() {
     fs::write(root.join("other.js"), STARTER).unwrap();
     assert!(!out(&call_in(&root, &BRIEFLY.replace("mine", "other"))).contains("one_leader-1"));
     fs::write(root.join("mine.js"), STARTER).unwrap();
-    assert_ends(&call_in(&root, BRIEFLY), 0, &["Skipped", "No Vote is in flight", "passed  mine.js: one_leader held"]);
+    assert_ends(&call_in(&root, BRIEFLY), 0, &["Skipped", "No Vote is in flight", "one_leader held"]);
     assert_ends(&call_in(&root, "run --plugin mine.js mine.failures"), 0, &["Skipped", "No Vote is in flight"]);
 }
 

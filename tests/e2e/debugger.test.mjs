@@ -69,16 +69,21 @@ eachBrowser('a bug is found, shown at its lines, fixed, saved as a test, and sea
     document.getElementById('plugin-save').click();
     return (await fetch(url)).text();
   });
-  assert.match(saved, /expect +property one_holder\nverdict +holds\n$/);
+  assert.match(saved, /expect +property one_holder\nverdict +holds\n# origin: search\n$/);
   await untilText(page, '#plugin-status', /one_holder-\w+\.txt.* lock\.failures/);
 
   await page.locator('#plugin-search').click();
   await untilText(page, '#plugin-result', /of 60 s.* [1-9][\d,]{2,} timed runs|No failure found/);
-  // Skips the rest of the search's time.
-  await page.evaluate(() => {
-    const { now } = Date;
-    Date.now = () => now() + 60_000;
-  });
+  // Skips the rest of the search's time. A worker may have ended meanwhile.
+  for (const worker of page.workers().filter((one) => one.url().includes('checker-worker'))) {
+    const skip = () => {
+      for (const clock of [Date, performance]) {
+        const now = clock.now.bind(clock);
+        clock.now = () => now() + 60_000;
+      }
+    };
+    worker.evaluate(skip).catch(() => {});
+  }
   await untilText(page, '#plugin-result', /^✓ No failure found.*not a proof/);
   await edit(page, GENEROUS);
   await untilVerdict(page, /This run still fails/);

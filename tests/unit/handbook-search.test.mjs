@@ -29,7 +29,7 @@ for (const [question, address] of [
   ['What CSP do I need?', 'element.html#content-security-policy-csp'],
   ['Why are votes split?', 'raft-elections.html#split-votes'],
   ['Who becomes primary after a view change?', 'handbook/vr.html'],
-  ['What does undecided mean?', 'command-line.html#outcomes'],
+  ['What does undecided mean?', 'verdicts.html#undecided'],
   ['Does it work in Safari?', 'troubleshooting.html'],
   ['How do I write a plugin in Rust?', 'plugins.html#a-protocol-in-rust'],
 ]) {

@@ -1,10 +1,11 @@
 // What the editor of plug-ins says after an edit and after a search, and the tests that it saves.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { customGlueFor } from '../../www/engine/lab.js';
 import { qualified, savedTestOf } from '../../www/page/plugin/results.js';
-import { resultOfSearch, searchPlugin } from '../../www/page/plugin/search.js';
+import { resultOfSearch } from '../../www/page/plugin/search.js';
 import { comparisonOf, tryOut } from '../../www/page/plugin/trial.js';
 import { failureOf, judge } from '../../www/page/plugin/verdict.js';
 import { replay, withJournal } from '../../www/run/journal.js';
@@ -77,10 +78,15 @@ const GOSSIP = `export default {
   liveness: { agree: { withinMs: 2000, check: (all) => all.every((s) => s.knows === all[0].knows) } },
 };`;
 
-test('the long random runs find a liveness failure, which holds after its fix', async () => {
-  const swarm = new (await customGlueFor('protocol gossip', { js: GOSSIP })).Swarm();
-  for (let turns = 0; !swarm.advance(); turns += 1) assert.ok(turns < 50);
-  const lab = await played(GOSSIP, swarm.known().script);
+/** The last report of the page's search. */
+async function searched(protocol, js, limitMs) {
+  const session = new (await customGlueFor(`protocol ${protocol}`, { js })).TestSession({ protocol }, limitMs);
+  while (!session.advance());
+  return session.known();
+}
+
+test('the search finds a liveness failure, which holds after its fix', async () => {
+  const lab = await played(GOSSIP, resultOfSearch(await searched('gossip', GOSSIP, 600_000)).script);
   assert.equal(savedTestOf(lab).name, 'agree');
   assert.match(verdictOf(await edited(lab, `${GOSSIP}\n`)), /still fails/);
   const fixed = GOSSIP.replaceAll('s.knows = true;', "if (!s.knows) ctx.setTimer('again', 500); $&");
@@ -90,43 +96,25 @@ test('the long random runs find a liveness failure, which holds after its fix', 
   assert.match(verdictOf(await edited(slow, fixed)), /now recovers/);
 });
 
-const PROTOCOL = { setup: { protocol: { key: 'lock' }, properties: [{ id: 'one_holder' }] } };
-const PASSED = { passed: 50, undecided: 0, reasons: [] };
-const UNREACHED = { passed: 0, undecided: 50, reasons: [['unreached', 50]] };
-const checkerOf = (outcomes) => ({ ending: 'none', report: { details: [], sampling: { runs: 50, outcomes } } });
-const swarmOf = (outcomes, gaps = []) => ({ outcomes, gaps, remedies: [] });
+const planted = (file) => readFileSync(new URL(`../planted/progress/${file}`, import.meta.url), 'utf8');
 
-test('a search is green only if it has ended, has tested something, and is about the shown code', () => {
-  const clean = { checker: checkerOf(PASSED), swarm: swarmOf(PASSED) };
-  const result = resultOfSearch(clean, PROTOCOL);
-  assert.match(result.text, /100 timed runs\. This is not a proof/);
-  for (const change of [
-    { isStopped: true },
-    { error: 'Out of memory.' },
-    { swarm: swarmOf({ ...UNREACHED, reasons: [] }) },
-    { checker: checkerOf(UNREACHED), swarm: swarmOf(UNREACHED, ['no run elects a leader']) },
-  ])
-    assert.equal(resultOfSearch({ ...clean, ...change }, PROTOCOL).kind, 'open');
-  assert.match(resultOfSearch(clean, { setup: { properties: [{ id: 'plugin_runs' }] } }).text, /no property/);
-  const kindFor = (text, isFailing) => qualified({ js: 'a', result }, text, isFailing).kind;
-  assert.deepEqual([kindFor('a', false), kindFor('b', false), kindFor('a', true)], ['holds', 'open', 'open']);
+test('the search has the verdicts of the command line', async () => {
+  for (const { name, edits, verdict, warns } of JSON.parse(planted('verdicts.json'))) {
+    const js = edits.reduce((code, [old, edited]) => code.replace(old, edited), planted(`${name}.js`));
+    const { conclusion } = await searched(name, js, verdict === 'violated' ? 600_000 : 1);
+    assert.deepEqual([conclusion.verdict, Boolean(conclusion.warning)], [verdict, Boolean(warns)], conclusion.summary);
+  }
 });
 
-test('the time limit ends both searches, but waits for a failure that is being shrunk', (t) => {
-  t.mock.timers.enable({ apis: ['Date'] });
-  for (const script of [null, 'long']) {
-    const running = new Map();
-    const results = [];
-    const options = { limitMs: 60_000, onProgress() {}, onEnd: (result) => results.push(result.script ?? result.kind) };
-    searchPlugin(PROTOCOL, options, (kind, _asked, { hear }) => {
-      running.set(kind, hear);
-      return () => running.delete(kind);
-    });
-    running.get('hunt')(checkerOf(PASSED));
-    t.mock.timers.tick(60_000);
-    running.get('hunt')(checkerOf(PASSED));
-    running.get('swarm')({ ...swarmOf(PASSED), script });
-    running.get('swarm')?.({ script: 'short', isOver: true });
-    assert.deepEqual([results, running.size], [[script ? 'short' : 'holds'], 0]);
-  }
+test('a search is green only if it has ended, has tested something, and is about the shown code', async () => {
+  const clean = await searched('queue', planted('queue.js'), 1);
+  const result = resultOfSearch(clean);
+  assert.match(result.text, /timed runs?\. This is not a proof/);
+  assert.equal(resultOfSearch({ ...clean, isOver: false }).kind, 'open');
+  assert.equal(resultOfSearch(clean, 'Out of memory.').kind, 'open');
+  const idle = resultOfSearch(await searched('queue', planted('queue.js').replace('invariants:', '//'), 1));
+  assert.match(`${idle.kind} ${idle.text}`, /^open There is no property/);
+  assert.match(resultOfSearch(await searched('shelf', planted('shelf.js'), 1)).warning.summary, /never answers/);
+  const kindFor = (text, isFailing) => qualified({ js: 'a', result }, text, isFailing).kind;
+  assert.deepEqual([kindFor('a', false), kindFor('b', false), kindFor('a', true)], ['holds', 'open', 'open']);
 });

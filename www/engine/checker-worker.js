@@ -44,16 +44,18 @@ async function load({ module, core, ...others }) {
 /** The latest report of each lane, until it is merged. @type {Map<number, unknown>} */
 const laneReports = new Map();
 
-/** @param {Source & {kind: string, asked: HuntAsked, lane?: number}} question */
-async function search({ kind, asked, lane, ...source }) {
-  const { Checker } = await load(source);
-  const checker = new Checker(kind, asked);
-  if (lane) checker.setLane(lane);
+/** @param {Source & {kind: string, asked: HuntAsked & {limitMs?: number}, lane?: number}} question */
+async function search({ kind, asked: { limitMs, ...asked }, lane, ...source }) {
+  const glue = /** @type {import('./plugin-host.js').Tools} */ (/** @type {unknown} */ (await load(source)));
+  // The lanes of a test are ordinary searches.
+  const helper = lane ? new glue.Checker('hunt', asked) : null;
+  if (lane) helper?.setLane(lane);
+  const checker = helper ?? (kind === 'test' ? new glue.TestSession(asked, limitMs) : new glue.Checker(kind, asked));
   // A custom core of an earlier release has no lanes.
   const hasLanes = !lane && checker.hasLanes?.();
   if (hasLanes) post({ type: 'wants-lanes' });
   const report = () =>
-    post(lane ? { type: 'lane', report: checker.laneReport() } : { type: 'known', known: checker.known() });
+    post(helper ? { type: 'lane', report: helper.laneReport() } : { type: 'known', known: checker.known() });
   let reportedAt = -Infinity;
   while (!checker.advance()) {
     if (performance.now() - reportedAt < REPORT_EVERY_MS) continue;
@@ -67,17 +69,6 @@ async function search({ kind, asked, lane, ...source }) {
   report();
 }
 
-/** Reports after each seed, since shrinking a failure may take long. @param {Source} source - of a plug-in */
-async function swarm(source) {
-  const tools = /** @type {import('./plugin-host.js').Tools} */ (/** @type {unknown} */ (await load(source)));
-  const runs = new tools.Swarm();
-  let isOver = false;
-  while (!isOver) {
-    isOver = runs.advance();
-    post({ type: 'known', known: runs.known() });
-  }
-}
-
 /** @param {Source & {script: string, frames: number}} run */
 async function write({ script, frames, ...source }) {
   const { toItf } = await load(source);
@@ -86,8 +77,7 @@ async function write({ script, frames, ...source }) {
 
 self.onmessage = ({ data }) => {
   if ('report' in data) return void laneReports.set(data.lane, data.report);
-  const find = data.kind === 'swarm' ? swarm : search;
-  ('script' in data ? write(data) : find(data)).catch((error) => {
+  ('script' in data ? write(data) : search(data)).catch((error) => {
     // Running out of memory causes a trap. Earlier reports remain valid.
     const isTrap = error instanceof WebAssembly.RuntimeError;
     const message = typeof error?.message === 'string' ? error.message : String(error);

@@ -10,10 +10,8 @@ import { pluginFiles } from './plugin-files.js';
 /** @typedef {import('./messages.js').HuntAsked} HuntAsked */
 
 /**
- * The random runs of a plug-in so far. `script` is one that fails, and is shrunk once the search is over. `gaps` are
- * clauses about what no run has reached, and `remedies` are sentences about the undecided runs.
- * @typedef {{isOver: boolean, script: string | null, outcomes: import('./shapes.js').Tally, gaps: string[],
- *   remedies: string[]}} SwarmKnown
+ * A plug-in's test so far. `effort` is a clause that says how much it has searched.
+ * @typedef {{isOver: boolean, effort: string, conclusion: import('./shapes.js').SearchConclusion}} TestKnown
  */
 
 /**
@@ -22,7 +20,7 @@ import { pluginFiles } from './plugin-files.js';
  * @property {import('./messages.js').HuntKnown} hunt
  * @property {import('./messages.js').RoadMap} roads
  * @property {import('./messages.js').KnowledgeTable} knowledge
- * @property {SwarmKnown} swarm
+ * @property {TestKnown} test
  */
 
 /**
@@ -59,7 +57,7 @@ function browserWorker() {
  * Starts a search.
  * @template {keyof Answers} K
  * @param {K} kind
- * @param {HuntAsked & {core?: Custom}} question - `core` is the run's `setup.core`
+ * @param {HuntAsked & {core?: Custom, limitMs?: number}} question - `core` is the run's `setup.core`; only a test has a limit
  * @param {Listener<Answers[K]>} listener
  * @param {() => Worker} [makeWorker] - lets tests supply a fake worker
  * @returns {() => void} cancels the search; no callback is called afterwards

@@ -2281,7 +2281,11 @@ export type HuntReport = {
   /**
    * `held` within the bounds, `violated` or `undecided`.
    */
-  outcome: string;
+  outcome: SearchVerdict;
+  /**
+   * A stall that is no violation.
+   */
+  warning?: StallWarning;
   /**
    * The other fields as text, each as `Label: sentence`.
    */
@@ -2419,6 +2423,57 @@ export type Tally = {
    * The undecided ones by their reason.
    */
   reasons: Array<[string, number]>;
+};
+
+/**
+ * What a run or a search has shown.
+ */
+export type SearchVerdict = 'held' | 'violated' | 'undecided';
+
+/**
+ * A stall that breaks no promise.
+ */
+export type StallWarning = {
+  /**
+   * What has happened.
+   */
+  summary: string;
+  /**
+   * What to declare.
+   */
+  advice: string;
+  /**
+   * The run, with an expectation that fails.
+   */
+  script: string;
+};
+
+/**
+ * A failing run.
+ */
+export type SearchFailure = {
+  /**
+   * The id of the violated property, or `proof` if a request is not served.
+   */
+  property: string;
+  /**
+   * The run as a regression test, which holds once the code is fixed.
+   */
+  script: string;
+};
+
+export type SearchConclusion = {
+  verdict: SearchVerdict;
+  /**
+   * What is violated, what has held, or why nothing is decided.
+   */
+  summary: string;
+  /**
+   * What was searched and what was not, or what the failure depends on.
+   */
+  details: Array<string>;
+  failure: SearchFailure | null;
+  warning: StallWarning | null;
 };
 
 /**

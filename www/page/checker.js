@@ -19,6 +19,7 @@ import { h, setText, show } from '../view/dom.js';
 import { renderChainOf } from './checker-chain.js';
 import { createForm } from './checker-form.js';
 import { download } from './download.js';
+import { createSearchResult } from './search-result.js';
 
 /** @typedef {import('../engine/messages.js').Setup} Setup */
 /** @typedef {import('../engine/messages.js').HuntAsked} HuntAsked */
@@ -28,6 +29,7 @@ import { download } from './download.js';
 
 /** After this long, partial results are shown while the search continues. */
 const PARTIAL_RESULT_MS = 6_000;
+const KINDS = /** @type {const} */ ({ '✕': 'fails', '✓': 'holds', '…': 'open' });
 const OLDER = 'This result is for older code. Search again to check the current code.';
 
 /**
@@ -137,7 +139,8 @@ export function createChecker(options) {
  * @returns {(known: HuntKnown) => void}
  */
 function createResult(host, search) {
-  const [head, proof, schedule, othersText] = [h('h2', {}), h('p', {}), h('div', {}), h('span', {})];
+  const view = createSearchResult(h('h2'), search.play, { openSign: '… ', isUnfolded: true });
+  const [schedule, othersText] = [h('div', {}), h('span', {})];
   const titleOf = (/** @type {string | null} */ id) =>
     search.setup.properties.find((one) => one.id === id)?.title ?? id ?? '';
   const cards = search.setup.rules.filter((rule) => search.rules.includes(rule.id));
@@ -152,14 +155,11 @@ function createResult(host, search) {
   );
   /** Updated separately, because the same schedule may be proved minimal later. @type {HuntKnown} */
   let latest;
-  const effort = h('p', { class: 'checker-effort' });
-  host.replaceChildren(head, schedule, proof, effort, purpose, others);
+  host.replaceChildren(view.heading, schedule, view.body, purpose, others);
   return (known) => {
     latest = known;
     const { sign, title, words } = endingWords(known, titleOf);
-    setText(head, `${sign} ${title}`);
-    setText(proof, words);
-    setText(effort, effortWords(known));
+    view.show({ kind: KINDS[sign], title, text: words, details: [effortWords(known)], warning: known.report.warning });
     show(purpose, !known.found && cards.length > 0);
     if (known.found && known.found.script !== drawn) {
       const script = withStepCount(known.found, titleOf(known.found.property), search.parser);

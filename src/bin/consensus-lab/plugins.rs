@@ -126,6 +126,11 @@ impl Plugins for Files {
         })
     }
 
+    fn prefer_next_failure(&self) {
+        let loaded = self.loaded.lock().unwrap_or_else(PoisonError::into_inner);
+        loaded.iter().flat_map(|(_, plugin)| plugin).for_each(|plugin| plugin.prefer_next_failure());
+    }
+
     fn failure_count(&self) -> usize {
         let loaded = self.loaded.lock().unwrap_or_else(PoisonError::into_inner);
         loaded.iter().flat_map(|(_, plugin)| plugin).map(|plugin| plugin.failure_count()).sum()

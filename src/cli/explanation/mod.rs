@@ -97,7 +97,7 @@ fn text_within(explanation: &Explanation, prefix: &str, columns: usize) -> Strin
         write("", &explanation.steps_summary);
         // The heading of a timed counterexample counts only the lines of its script.
         if explanation.start_frame == 0 && explanation.time_ms > 0.0 {
-            write("", "Step numbers count all events of the run, scripted or not.");
+            write("", &format!("The run has {} steps, and those shown keep their numbers.", explanation.frame));
         }
     }
     write("", "How it happened:");

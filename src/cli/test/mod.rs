@@ -9,13 +9,14 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::slice;
 
+use consensus_lab_engine::session::Verdict;
 use consensus_lab_host::{lanes, page, to_json};
 
 use crate::output::print_error;
+use crate::stall::Warning;
 use crate::system::{portable, shown};
 use crate::{CallError, Context, Plugins, SEED, Status, args};
-use report::{Failure, Report, Verdict};
-use search::Conclusion;
+use report::{Failure, Report};
 
 /// Test your protocol: replay its saved failures, search for a new one, and save that
 ///
@@ -44,7 +45,7 @@ pub struct Test {
 impl Test {
     pub fn execute(&self, cx: &Context, plugins: &dyn Plugins, out: &mut dyn Write) -> Result<Status, CallError> {
         let mut report = Report::new(shown(&self.file));
-        let error = match self.check(cx, plugins, &mut report) {
+        let error = match self.check(cx, plugins, &mut report, out) {
             Ok(()) => None,
             Err(CallError::Usage(message)) => Some(message),
             Err(error) => return Err(error),
@@ -69,7 +70,13 @@ impl Test {
         Ok(report.status())
     }
 
-    fn check(&self, cx: &Context, plugins: &dyn Plugins, report: &mut Report) -> Result<(), CallError> {
+    fn check(
+        &self,
+        cx: &Context,
+        plugins: &dyn Plugins,
+        report: &mut Report,
+        out: &mut dyn Write,
+    ) -> Result<(), CallError> {
         if self.file.extension().is_some_and(|it| it.eq_ignore_ascii_case("txt")) {
             let message = format!("Expected a protocol, such as mine.js. “run” plays a scenario like {}.", report.file);
             return Err(CallError::Usage(message));
@@ -92,15 +99,23 @@ impl Test {
             lanes::assign(&true);
         }
 
-        let conclusion = search::run(self, cx, module, &mut report.details);
-        match conclusion.map_err(|error| CallError::Usage(format!("{}: {error}", report.file)))? {
-            Conclusion::Held(words) => report.conclude(Verdict::Held, words),
-            Conclusion::Undecided(words) => report.conclude(Verdict::Undecided, words),
-            Conclusion::Violated(found) => {
-                report.set_failure(cx, saved::save(cx, &folder, &found));
-                report.conclude(Verdict::Violated, found.summary);
+        let mut written = Ok(());
+        let conclusion = search::run(self, cx, module.protocol, &mut |stall| {
+            let warning = report.warning.insert(Warning::new(cx, stall));
+            if !self.is_json {
+                written = writeln!(out, "{}", warning.text(&report.file)).and_then(|()| out.flush());
             }
+        });
+        written?;
+        let conclusion = conclusion.map_err(|error| CallError::Usage(format!("{}: {error}", report.file)))?;
+        match conclusion.failure {
+            Some(found) => {
+                plugins.prefer_next_failure();
+                report.set_failure(cx, saved::save(cx, &folder, found));
+            }
+            None => report.details = conclusion.details,
         }
+        report.conclude(conclusion.verdict, conclusion.summary);
         Ok(())
     }
 }

@@ -5,21 +5,14 @@ use std::io::{self, Write};
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::lab::swarm::timing_note;
 use consensus_lab_engine::scenario::Diagnostic;
+use consensus_lab_engine::session::Verdict;
 use consensus_lab_host::page;
 use serde::Serialize;
 
 use crate::output::{fitted, one_line};
 use crate::report::JSON_VERSION;
+use crate::stall::Warning;
 use crate::{Context, Status, explanation};
-
-#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub enum Verdict {
-    Held,
-    Violated,
-    #[default]
-    Undecided,
-}
 
 /// The replay of a saved failure.
 #[derive(Serialize)]
@@ -58,6 +51,8 @@ pub struct Report {
     /// What the search has covered, or what the failure assumes of timers.
     pub details: Vec<String>,
     pub failure: Option<Failure>,
+    /// As text, it is printed when it is found.
+    pub warning: Option<Warning>,
     pub error: Option<Error>,
 }
 
@@ -88,8 +83,7 @@ impl Report {
     pub fn status(&self) -> Status {
         match self.error {
             Some(_) => Status::Invalid,
-            None if self.passed => Status::Passed,
-            None => Status::Failed,
+            None => self.outcome.into(),
         }
     }
 

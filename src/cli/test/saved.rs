@@ -6,14 +6,14 @@ use std::path::{Path, PathBuf};
 
 use consensus_lab_api::view::count_of;
 use consensus_lab_engine::lab::Explanation;
-use consensus_lab_engine::scenario::Diagnostic;
 use consensus_lab_engine::scenario::saved_failure::{self, Replay};
 use consensus_lab_engine::scenario::syntax::parse_script;
+use consensus_lab_engine::scenario::{Diagnostic, TEXT_BYTES_MAX};
+use consensus_lab_engine::session::{Found, Verdict};
 
-use super::report::{Failure, Report, Saved, Verdict};
-use super::search::Found;
+use super::report::{Failure, Report, Saved};
 use crate::files::{FILES_MAX, find_files, read_script};
-use crate::output::{one_line, print_error};
+use crate::output::print_error;
 use crate::system::{cannot_write, portable, shown};
 use crate::{CallError, Context, SEED, explanation};
 
@@ -36,7 +36,13 @@ pub fn replay_all(cx: &Context, protocol: &str, folder: &Path, report: &mut Repo
         });
         let saved = match played {
             Ok((replay, script)) => {
-                let (outcome, words) = judge(&replay);
+                let (outcome, mut words) = judge(&replay);
+                if outcome != Verdict::Held
+                    && let Some(why) =
+                        saved_failure::excluded_fault(&replay.scenario, replay.scenario.seed.unwrap_or(SEED))
+                {
+                    words += &format!(" {why} If the exclusion is meant, delete this file.");
+                }
                 if outcome == Verdict::Violated && report.failure.is_none() {
                     let explanation = explain(&script, &replay);
                     report.set_failure(cx, Failure { file: Some(file.clone()), script, explanation });
@@ -67,7 +73,9 @@ pub fn replay_all(cx: &Context, protocol: &str, folder: &Path, report: &mut Repo
 
 /// After a copy of a shipped protocol is renamed, its scripts would play the original, and pass.
 fn check_protocol(script: &str, protocol: &str) -> Result<(), Diagnostic> {
-    match parse_script(script).lines.iter().find(|line| line.keyword == "protocol") {
+    // The reader refuses a longer script, and taking one apart could exhaust the memory.
+    let start: String = script.chars().take(TEXT_BYTES_MAX).collect();
+    match parse_script(&start).lines.iter().find(|line| line.keyword == "protocol") {
         Some(line) if line.args != [protocol] => {
             Err(Diagnostic::at_line(line.number, format!("Expected “protocol {protocol}”, the name of this plug-in.")))
         }
@@ -84,7 +92,7 @@ fn replay(cx: &Context, script: &str) -> Result<Replay, Diagnostic> {
 }
 
 /// A fix must not trade one invariant for another, so those that the script does not expect count too.
-fn judge(Replay { scenario, measured, remarks, .. }: &Replay) -> (Verdict, String) {
+fn judge(Replay { scenario, measured, remarks, skipped, .. }: &Replay) -> (Verdict, String) {
     let is_promised = |id| scenario.info().is_ok_and(|info| !info.workload.excluded_properties.contains(&id));
     if let Some(violated) = remarks.violated.iter().find(|it| it.is_safety && is_promised(it.property)) {
         return (Verdict::Violated, format!("{} is violated.", violated.property));
@@ -93,6 +101,10 @@ fn judge(Replay { scenario, measured, remarks, .. }: &Replay) -> (Verdict, Strin
         Some(unmet) => {
             let outcome = if remarks.is_undecided { Verdict::Undecided } else { Verdict::Violated };
             (outcome, format!("Expected “{}”: {}", unmet.text, unmet.words))
+        }
+        None if !skipped.is_empty() => {
+            let lines = count_of(skipped.len() as u64, "line");
+            (Verdict::Held, format!("The run holds, without {lines} that can no longer be played."))
         }
         None => (Verdict::Held, "The run holds.".to_owned()),
     }
@@ -104,10 +116,8 @@ fn explain(script: &str, Replay { scenario, .. }: &Replay) -> Option<Explanation
 }
 
 /// Saves and explains a new failure. A folder that cannot be written gives only a warning.
-pub fn save(cx: &Context, folder: &Path, found: &Found) -> Failure {
-    let comments = [&found.summary].into_iter().chain(&found.details).map(|text| format!("# {}\n", one_line(text)));
-    let script = comments.collect::<String>() + &saved_failure::as_test(&found.script, found.property);
-    let written = write_new(folder, found.property, &script);
+pub fn save(cx: &Context, folder: &Path, Found { property, script, .. }: Found) -> Failure {
+    let written = write_new(folder, property, &script);
     if let Err(error) = &written {
         print_error(&format!("warning: {} Name another folder with --failures.", cannot_write(folder, error)));
     }

@@ -3,12 +3,13 @@
 
 use std::ops::RangeInclusive;
 
+use super::config::{Counterexample, ScheduleLine};
 use super::explorer::Found;
 use super::start_point::StartPoint;
 use crate::timed::control::{Control, Failure, PROOF};
 use crate::timed::reach::{Gap, Reach, SIZE_RUNS_MIN};
 use crate::timed::sizes::UNDECLARED_NODES_MAX;
-use crate::timed::{Coverage, Schedule, runner::Violation, shrink::remove_lines};
+use crate::timed::{Coverage, Line, Schedule, runner::Violation, shrink::remove_lines};
 
 const SHRINK_TRIES_MAX: usize = 200;
 
@@ -46,8 +47,13 @@ impl Controls {
         let misses = if coverage.is_cut_short { 0 } else { SIZE_RUNS_MIN };
         self.reach.add_goals(&coverage.sample(), SIZE_RUNS_MIN, misses);
 
-        let Failure { property, violation: why, schedule } =
-            failure.filter(|it| it.property != PROOF || self.is_proof_asked)?;
+        let failure = failure.filter(|it| it.property != PROOF || self.is_proof_asked)?;
+        self.adopt(first, failure)
+    }
+
+    /// The counterexample for the failure of a control run, or of a run of the progress test.
+    pub fn adopt(&mut self, first: &StartPoint, failure: Failure) -> Option<Found> {
+        let Failure { property, violation: why, schedule } = failure;
         let point = first.at_end_of(&format!("{}run 0ms", schedule.header), None)?;
         let violation = Violation { property, end_ms: schedule.end_ms };
         if property != PROOF {
@@ -55,10 +61,19 @@ impl Controls {
             return Some(Found::new(&point, point.generated(), lines, violation));
         }
         self.summary = Some(why.message);
-        let mut found = Found::new(&point, point.generated(), schedule.lines.clone(), violation);
-        found.counterexample.script = Schedule { verdict: "broken".to_owned(), ..schedule }.to_string();
-        found.counterexample.lines.iter_mut().for_each(|line| line.without.clear());
-        Some(found)
+        let lines = schedule.lines.clone();
+        let describe = |(line, sentence): (&Line, Option<String>)| ScheduleLine {
+            words: line.words.clone(),
+            sentence: sentence.unwrap_or_default(),
+            without: String::new(),
+            before: None,
+        };
+        let counterexample = Counterexample {
+            property: Some(property),
+            lines: lines.iter().zip(point.sentences(&lines, None)).map(describe).collect(),
+            script: Schedule { verdict: "broken".to_owned(), ..schedule }.to_string(),
+        };
+        Some(Found { counterexample, start: point.generated(), altered: None, lines, violation })
     }
 
     /// The sizes with which neither a control run nor any of `all` runs reaches what control runs reach with others.

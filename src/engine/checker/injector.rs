@@ -1,4 +1,7 @@
 //! Systematic fault injection: the clock runs, and every combination of a few faults is tried, fewest first.
+//!
+//! A plug-in's liveness property need not hold while a node is paused or cut off. So a run that violates one is healed
+//! and played on, unless a comparison with the fix shows that its faults can be tolerated.
 
 use std::rc::Rc;
 
@@ -11,7 +14,8 @@ use crate::info::PropertyKind;
 use crate::model::Presentation;
 use crate::scenario::{Diagnostic, Scenario};
 use crate::system_model::FaultSet;
-use crate::timed::runner::Violation;
+use crate::timed::{Line, runner::Violation};
+use crate::world::Status;
 
 /// A search that injects faults and requests into a timed run.
 pub trait FaultInjector {
@@ -108,11 +112,66 @@ impl FaultInjector for Injector {
 impl Injector {
     /// Shrinks and keeps a failure if the fix prevents it.
     fn keep(&mut self, Failure { property, interventions, end_ms }: Failure<Erased>) {
-        let violation = Violation { property, end_ms: Some(end_ms) };
-        let lines = self.point.words(interventions.into_iter().map(|injected| (injected.at_ms, injected.action)));
-        if let Some(lines) = lines.filter(|lines| self.point.blames_rules(lines, violation, &mut self.finds)) {
-            self.finds.found =
-                Some(self.point.counterexample(&self.point.shrink_steps(lines, violation, &|_| true), violation));
+        let mut violation = Violation { property, end_ms: Some(end_ms) };
+        let actions = interventions.into_iter().map(|injected| (injected.at_ms, injected.action));
+        let Some(mut lines) = self.point.words(actions) else { return };
+        let must_heal = self.must_heal(&lines, violation);
+        if must_heal && !self.repairs(&lines).is_empty() {
+            let Some(later) = self.heal(&mut lines, property, end_ms) else { return };
+            violation = later;
         }
+        if self.point.blames_rules(&lines, violation, &mut self.finds) {
+            let lines =
+                self.point.shrink_steps(lines, violation, &|lines| !must_heal || self.repairs(lines).is_empty());
+            self.finds.found = Some(self.point.counterexample(&lines, violation));
+        }
+    }
+
+    fn must_heal(&self, lines: &[Line], violation: Violation) -> bool {
+        let info = Erased::info(self.point.timeline.world().rules());
+        info.loaded.is_some()
+            && info.properties.iter().any(|it| it.id == violation.property && it.kind != PropertyKind::Safety)
+            && (self.point.fix.is_empty() || !self.point.holds_with_fix(lines, violation))
+    }
+
+    /// The actions that undo the faults of these lines. Nodes may stay down as far as the protocol promises that, or,
+    /// if none ever restarts, as long as they are a minority.
+    fn repairs(&self, lines: &[Line]) -> Vec<String> {
+        let start = self.point.timeline.world();
+        let end = self.point.end_of(self.point.timeline.here(), lines, None);
+        let world = end.world();
+        let size = world.roster().len();
+        let unpromised = if self.point.policy.allows_word("restart") { 0 } else { size.saturating_sub(1) / 2 };
+        let down_max = Erased::info(world.rules()).tolerance.map_or(unpromised, |it| it.down.of(size));
+        let down = world.machines().filter(|(_, machine)| machine.state().is_none()).count();
+        let mut repairs = Vec::new();
+        if world.network().cuts().any(|cut| start.network().cuts().all(|old| old != cut)) {
+            repairs.push("merge".to_owned());
+        }
+        for (node, machine) in world.machines() {
+            let name = world.roster().name(node);
+            match machine.status() {
+                status if start.machine(node).is_some_and(|old| old.status() == status) => {}
+                Status::Paused => repairs.push(format!("resume {name}")),
+                Status::Crashed | Status::Left if down > down_max => repairs.push(format!("restart {name}")),
+                _ => {}
+            }
+        }
+        repairs
+    }
+
+    /// Adds the repairs, well before the deadline at `end_ms`. Returns the violation if the property fails all the same.
+    fn heal(&self, lines: &mut Vec<Line>, property: &'static str, end_ms: u64) -> Option<Violation> {
+        let at_ms = lines.last()?.at_ms.midpoint(end_ms);
+        let repairs = self.repairs(lines);
+        lines.extend(repairs.into_iter().map(|words| Line::new(at_ms, words)));
+        if !self.repairs(lines).is_empty() {
+            return None;
+        }
+        let mut run = self.point.end_of(self.point.timeline.here(), lines, None);
+        let index = run.properties().position(|(it, _)| it.id == property)?;
+        let until_ms = at_ms + 2 * run.world().deadline_ms(index);
+        while !run.standings()[index].is_broken && run.advance(until_ms) {}
+        run.standings()[index].is_broken.then(|| Violation { property, end_ms: Some(run.world().now_ms()) })
     }
 }

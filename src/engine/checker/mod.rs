@@ -21,6 +21,7 @@ mod requests;
 mod search;
 mod searcher;
 mod shares;
+mod stalls;
 mod start_point;
 mod start_search;
 mod status;

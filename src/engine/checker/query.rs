@@ -196,7 +196,7 @@ impl Query {
         }
     }
 
-    fn module(&self, registry: &Registry) -> Result<&'static Module, Diagnostic> {
+    pub(crate) fn module(&self, registry: &Registry) -> Result<&'static Module, Diagnostic> {
         let transport = match self.transport.as_str() {
             "" => Transport::default(),
             word => {

@@ -9,7 +9,7 @@ use crate::check::{STEPS_MAX, Scope};
 use crate::node::write_duration_ms;
 use crate::scenario::Fix;
 use crate::system_model::{FaultKind, FaultSet};
-use crate::timed::Tally;
+use crate::timed::{Tally, Verdict, progress::StallWarning};
 
 /// The singular and plural name of each budget, in the order of `Budget::ALL`.
 const BUDGET_NAMES: [(&str, &str); 6] = [
@@ -31,7 +31,12 @@ pub struct Report {
     pub summary: String,
     /// `held` within the bounds, `violated` or `undecided`.
     #[doc(hidden)]
-    pub outcome: &'static str,
+    pub outcome: Verdict,
+    /// A stall that is no violation.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "typescript", ts(optional))]
+    pub warning: Option<StallWarning>,
     /// The other fields as text, each as `Label: sentence`.
     pub details: Vec<String>,
     /// The state from which steps are counted.
@@ -150,6 +155,8 @@ pub(super) struct Caveats<'a> {
     pub missed: Vec<String>,
     pub tried: FaultSet,
     pub excluded: FaultSet,
+    /// Whether the counterexample is explained by rows that number all events of a timed run as steps.
+    pub has_timed_rows: bool,
 }
 
 /// What random timed runs have covered.
@@ -180,6 +187,7 @@ impl Report {
             missed: searcher.sample().missed,
             tried: searcher.tried(),
             excluded: searcher.excluded(),
+            has_timed_rows: false,
         };
         let report = Self { bounds: searcher.bounds(), ..Self::default() };
         report.describe(&SearchStatus::of(searcher, scope), &Fix::default(), &caveats)
@@ -244,12 +252,12 @@ impl Report {
             Some(why) if matches!(known.ending, Ending::None | Ending::NothingToSee) => {
                 format!("No counterexample found, but nothing is proved: {why}.")
             }
-            _ => summary(known, is_reach, self.bounds.as_ref().map(|bounds| bounds.nodes)),
+            _ => summary(known, is_reach, self.bounds.as_ref().map(|bounds| bounds.nodes), caveats.has_timed_rows),
         };
         self.outcome = match known.ending {
-            _ if known.found.is_some() || known.others > 0 => "violated",
-            Ending::None if caveats.vacuity.is_none() => "held",
-            _ => "undecided",
+            _ if known.found.is_some() || known.others > 0 => Verdict::Violated,
+            Ending::None if caveats.vacuity.is_none() => Verdict::Held,
+            _ => Verdict::Undecided,
         };
         match known.ending {
             Ending::NoneUpTo if self.bounds.is_some() => {
@@ -360,7 +368,7 @@ impl Sampling {
 impl SearchStatus {
     /// The result with its scope, requests and start state, as one line. A [`Report`] says more.
     pub fn summary(&self) -> String {
-        let mut line = format!("{} Bounds: {}.", summary(self, false, None), self.scope);
+        let mut line = format!("{} Bounds: {}.", summary(self, false, None, false), self.scope);
         if !self.requests.is_empty() {
             line += &format!(" Requests: only {}.", quoted(&self.requests, ", "));
         }
@@ -380,17 +388,19 @@ fn describe_untried(untried: FaultSet, excluded: FaultSet) -> Vec<String> {
 }
 
 /// `nodes` is the size of the cluster that the exhaustive search had.
-fn summary(known: &SearchStatus, is_reach: bool, nodes: Option<usize>) -> String {
+fn summary(known: &SearchStatus, is_reach: bool, nodes: Option<usize>, has_timed_rows: bool) -> String {
     let length = known.found.as_ref().map_or(0, |found| found.lines.len() as u64);
     let (what, noun) = match known.found.as_ref().and_then(|found| found.property) {
         Some(property) => (format!("{property} is violated"), "counterexample"),
         None => ("The condition is reached".to_owned(), "run"),
     };
-    let found = format!("{what} after {}.", steps(length));
+    let extent = if has_timed_rows { count(length, "fault or request", "faults and requests") } else { steps(length) };
+    let found = format!("{what} after {extent}.");
     let none = if is_reach { "No run reaches the condition" } else { "No invariant is violated" };
     match known.ending {
         Ending::Fewest if length == 0 => format!("{what} with no further fault or request."),
         Ending::Shortest => format!("{found} This is the shortest {noun} within the bounds."),
+        Ending::Fewest if has_timed_rows => format!("{found} No counterexample has fewer."),
         Ending::Fewest => format!("{found} No counterexample has fewer injected steps."),
         Ending::Short => format!("{found} A shorter {noun} may exist."),
         Ending::None => match nodes {

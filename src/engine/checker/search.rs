@@ -17,6 +17,7 @@ use super::lanes::{Claim, LaneReport};
 use super::query::{Query, Relevance, Start};
 use super::report::{Caveats, Report, describe_limits};
 use super::shares::{Shares, Strategy};
+use super::stalls::Stalls;
 use super::start_point::StartPoint;
 use super::start_search::{Effort, StartSearch, merges_states, narrow, step_cost};
 use super::status::{Ending, SearchStatus};
@@ -28,6 +29,7 @@ use crate::info::{PropertyKind, ProtocolInfo};
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultSet;
+use crate::timed::progress::{ProgressTest, StallWarning};
 use crate::timed::reach::{Gap, Reach};
 use crate::timed::workload_warnings::workload_warnings;
 use crate::timed::{Reason, coverage::goal_of};
@@ -83,6 +85,9 @@ pub struct Search {
     searches: Vec<StartSearch>,
     explorer: Option<Explorer>,
     controls: Option<Controls>,
+    stalls: Option<Stalls>,
+    /// Whether the progress test begins at once, instead of with the control runs.
+    is_progress_first: bool,
     /// The index of the search whose turn it is, and the slices left in that turn.
     turn: (usize, u32),
     effort: Effort,
@@ -180,6 +185,8 @@ impl Search {
         let has_controls = query.is_start_free() && searches[0].point.fix.is_empty() && cost <= CONTROLS_STEP_COST_MAX;
         let controls = (explorer.as_ref().filter(|_| has_controls))
             .and_then(|explorer| Controls::new(&searches[0].point, &explorer.properties, query.properties.is_empty()));
+        let has_stalls = controls.is_some() && query.properties.is_empty() && query.requests.is_empty();
+        let stalls = has_stalls.then(|| ProgressTest::new(registry, first.scenario.module)).flatten().map(Stalls::new);
         let protocol = first.scenario.module.protocol;
         let turn = (0, FIRST_TURN);
         let query = query.clone();
@@ -188,6 +195,8 @@ impl Search {
             searches,
             explorer,
             controls,
+            stalls,
+            is_progress_first: false,
             turn,
             effort,
             wide,
@@ -279,7 +288,10 @@ impl Search {
     pub fn advance(&mut self) -> bool {
         let has_waited =
             self.explorer.as_ref().is_some_and(|it| it.tally.runs() >= CONTROLS_DELAY_RUNS || it.is_over());
-        if has_waited && self.needs_controls() {
+        let is_due = |it: &Stalls| it.is_due(self.spent_us) || (self.needs_stalls() && !self.has_any_work());
+        if (has_waited || self.is_progress_first) && self.open_stalls().is_some_and(is_due) {
+            self.advance_stalls();
+        } else if has_waited && self.needs_controls() {
             self.advance_controls();
         } else if let Some(shares) = &self.shares {
             if let Some(strategy) = shares.next(|strategy| self.has_work(strategy)) {
@@ -294,6 +306,43 @@ impl Search {
             }
         }
         self.is_over()
+    }
+
+    /// Begins with the runs without faults, and does not end before the progress test has had its early runs.
+    pub(crate) fn put_progress_first(&mut self) {
+        self.is_progress_first = true;
+    }
+
+    /// The first stall that is no violation.
+    #[doc(hidden)]
+    pub fn warning(&self) -> Option<&StallWarning> {
+        self.stalls.as_ref()?.test.warning.as_ref()
+    }
+
+    pub(crate) fn describe_progress(&self) -> Option<String> {
+        self.stalls.as_ref().map(|stalls| stalls.test.describe())
+    }
+
+    pub(crate) fn has_calm_runs(&self) -> bool {
+        self.open_stalls().is_some_and(Stalls::has_calm_runs)
+    }
+
+    /// The progress test, unless this is a lane or there is a counterexample.
+    fn open_stalls(&self) -> Option<&Stalls> {
+        self.stalls.as_ref().filter(|_| self.controls.is_some() && self.sampled().is_none())
+    }
+
+    fn needs_stalls(&self) -> bool {
+        self.has_calm_runs() || (self.is_progress_first && self.open_stalls().is_some_and(Stalls::has_early_runs))
+    }
+
+    fn advance_stalls(&mut self) {
+        let plugin = self.info().loaded.clone().expect("only a plug-in has a progress test");
+        if let (Some(stalls), Some(controls)) = (&mut self.stalls, &mut self.controls)
+            && let Some(failure) = stalls.advance(self.seed, &|| plugin.work_us())
+        {
+            self.adopted = controls.adopt(&self.searches[0].point, failure);
+        }
     }
 
     fn needs_controls(&self) -> bool {
@@ -426,7 +475,7 @@ impl Search {
         slices
     }
 
-    fn info(&self) -> &ProtocolInfo {
+    pub(crate) fn info(&self) -> &ProtocolInfo {
         self.searches[0].point.scenario.info().expect("the scenario was played")
     }
 
@@ -479,7 +528,7 @@ impl Search {
     pub fn report(&self) -> Report {
         let known = self.known();
         let search = &self.searches[0];
-        let mut report = Report { start: search.start.clone(), ..Report::default() };
+        let mut report = Report { start: search.start.clone(), warning: self.warning().cloned(), ..Report::default() };
         let is_found = known.found.is_some();
         let is_timed = !search.has_schedule() && search.has_run();
         // A counterexample depends only on the strategy that found it.
@@ -514,19 +563,24 @@ impl Search {
             missed: search.searcher.as_ref().map(|searcher| searcher.sample().missed).unwrap_or_default(),
             tried: self.tried(),
             excluded: self.info().system_model().excluded,
+            has_timed_rows: (is_timed || is_walk == Some(false))
+                && self.info().loaded.is_some()
+                && search.point.fix.is_empty(),
         };
         let mut report = report.describe(&known, &search.point.fix, &caveats);
         if let Some(summary) = self.controls.as_ref().and_then(|controls| controls.summary.clone()) {
             report.summary = summary;
         }
         report.details.extend(gaps.iter().map(|gap| format!("Not tested: {}.", gap.clause())));
+        report.details.extend(self.describe_progress().filter(|_| !is_found));
         report.details.extend(self.sizes_left_out().filter(|_| !is_found));
         if !is_found && self.explorer.is_some() {
             report.details.extend(workload_warnings(self.info()));
         }
         report.details.extend(match &known.found {
             Some(found) => found.property.and_then(|_| {
-                timing_note::of_steps(self.info(), &found.lines.iter().map(|line| &*line.words).collect::<Vec<_>>())
+                let steps = Vec::from_iter(found.lines.iter().map(|line| &*line.words));
+                timing_note::of_steps(search.point.scenario.registry(), self.info(), &found.script, &steps)
             }),
             None => self.limits_reached(),
         });
@@ -569,10 +623,11 @@ impl Search {
         }
     }
 
+    fn has_any_work(&self) -> bool {
+        [Strategy::Systematic, Strategy::Wide, Strategy::Timed].into_iter().any(|strategy| self.has_work(strategy))
+    }
+
     fn is_over(&self) -> bool {
-        !self.needs_controls()
-            && ![Strategy::Systematic, Strategy::Wide, Strategy::Timed]
-                .into_iter()
-                .any(|strategy| self.has_work(strategy))
+        !self.needs_controls() && !self.needs_stalls() && !self.has_any_work()
     }
 }

@@ -222,7 +222,7 @@ impl StartPoint {
     }
 
     /// Plays steps from a frame, skipping impossible ones, and returns the end.
-    fn end_of(&self, start: &Cursor<Erased>, lines: &[Line], end_ms: Option<u64>) -> Cursor<Erased> {
+    pub fn end_of(&self, start: &Cursor<Erased>, lines: &[Line], end_ms: Option<u64>) -> Cursor<Erased> {
         let mut run = start.clone();
         for line in lines {
             self.take(&mut run, line);
@@ -241,7 +241,7 @@ impl StartPoint {
     }
 
     /// Whether the property holds after the same steps with the fix applied.
-    fn holds_with_fix(&self, lines: &[Line], violation: Violation) -> bool {
+    pub fn holds_with_fix(&self, lines: &[Line], violation: Violation) -> bool {
         self.fixed.as_ref().is_none_or(|fixed| !fails(&self.end_of(fixed, lines, violation.end_ms), violation.property))
     }
 

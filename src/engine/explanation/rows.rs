@@ -23,6 +23,8 @@ use crate::world::Action;
 
 /// A longer value does not fit into the summary.
 const VALUE_CHARS_MAX: usize = 24;
+/// Deadlines are stated for round trips of up to twice this.
+const FAST_LATENCY_MS_MAX: u64 = 50;
 
 #[derive(Default)]
 pub(super) struct Rows {
@@ -146,6 +148,10 @@ impl Rows {
             explanation.frames.dedup();
         }
         explanation.steps_summary = self.summary(&reads, failure);
+        let latency_ms = failure.world.network().options.latency_ms;
+        if self.kind == StepsKind::Liveness && latency_ms > FAST_LATENCY_MS_MAX {
+            explanation.steps_summary += &format!(" The network is slow: its latency is {latency_ms} ms.");
+        }
         explanation.steps = self.steps;
         explanation.steps_kind = self.kind;
         explanation.statements.pinned = self.pinned;

@@ -1,7 +1,7 @@
 //! Chooses the rows of a failure that is a missed deadline. No step causes it, so they are the last things that happened,
 //! and one round of the exchange that has gone on since.
 
-use super::failure::Failure;
+use super::failure::{Failure, Test};
 use super::record::{Kind, Past, Record, index_of};
 use crate::collections::{SortedMap, SortedSet};
 use crate::erased::Erased;
@@ -9,7 +9,7 @@ use crate::info::ProtocolInfo;
 use crate::model::Presentation;
 use crate::module::Transport;
 use crate::node::{NodeId, fingerprint_of};
-use crate::scenario::Scenario;
+use crate::scenario::{Claim, Expectation, Scenario};
 use crate::world::Action;
 
 /// A step repeats if it happens at least this often after the last fault or repair.
@@ -18,6 +18,8 @@ const OCCURRENCES_MIN: usize = 3;
 const LAST_STEPS: usize = 8;
 const LAST_LOSSES: usize = 4;
 const LAST_CHANGES: usize = 6;
+/// The most rows for a request that is not served: two round trips among three nodes.
+const REQUEST_STEPS: usize = 10;
 /// Of an exchange with more steps than this, only the part of one node is shown.
 const EXCHANGE_MAX: usize = 16;
 
@@ -43,6 +45,14 @@ pub(super) fn find(scenario: &Scenario, past: &Past, failure: &Failure) -> (Sort
         );
         it.node().is_some() || it.kind == Kind::Request || changes_links
     };
+    let of_request = awaited_request(records, failure);
+    // A client's other tries would crowd out the steps that have led to the stall.
+    let is_idle_try = |it: &Record| it.kind == Kind::Request && it.sent.is_empty() && it.changes().is_empty();
+    let is_news =
+        |it: &&Record| is_news(it) && of_request.first().is_none_or(|first| it.frame < *first && !is_idle_try(it));
+    for frame in &of_request {
+        rows.insert(*frame, 0);
+    }
     for record in records.iter().rev().filter(is_event).filter(is_news).take(LAST_STEPS) {
         rows.insert(record.frame, 0);
     }
@@ -80,6 +90,30 @@ pub(super) fn find(scenario: &Scenario, past: &Past, failure: &Failure) -> (Sort
         rows.insert(record.frame, count - 1);
     }
     (rows, exchange_of)
+}
+
+/// If a plug-in owes an answer: the frame of that request, and of the first steps that its messages have caused.
+fn awaited_request(records: &[Record], failure: &Failure) -> Vec<usize> {
+    let Test::Assertion(Expectation { claim: Claim::Answer { request: words, .. }, .. }) = &failure.test else {
+        return Vec::new();
+    };
+    let is_it = |record: &Record| {
+        let Action::Request { node, request } = &record.step.action else { return false };
+        failure.found.nodes.iter().all(|it| it == node) && Erased::write_request(request, &failure.names) == *words
+    };
+    let Some(first) = records.iter().rposition(is_it).filter(|_| failure.info.loaded.is_some()) else {
+        return Vec::new();
+    };
+    let mut frames = vec![records[first].frame];
+    for record in &records[first..] {
+        if frames.len() < REQUEST_STEPS
+            && record.step.node.is_some()
+            && record.sender_frame().is_some_and(|it| frames.contains(&it))
+        {
+            frames.push(record.frame);
+        }
+    }
+    frames
 }
 
 /// The description of a plug-in alone, if it runs over sockets.

@@ -218,7 +218,9 @@ impl Known<'_> {
         let request = request.map_err(|message| line.diagnose(first, message))?;
         words.word("at")?;
         let name = words.word("a node's name")?;
-        self.node_called(line, name)?;
+        if name.text != "any" {
+            self.node_called(line, name)?;
+        }
         let (relation, values) = compared(words)?;
         Ok(Claim::Answer { request, node: name.text.to_owned(), relation, values })
     }

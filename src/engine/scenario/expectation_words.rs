@@ -105,6 +105,7 @@ impl Expectation {
                 format!("“{}” should {not}hold", info.properties.get(*index).map_or("?", |property| property.title))
             }
             Claim::Answer { request, node, relation, values } => {
+                let node = super::request_status::answerer(node);
                 format!("The answer of {node} to “{request}” should {}", predicate(*relation, values, !self.is_negated))
             }
             Claim::Count { amount, .. } | Claim::Notes { amount, .. } => {
@@ -143,8 +144,9 @@ impl Expectation {
                 format!("At {}, “{title}” is {first}{rest}", list_of(&names))
             }
             Claim::Answer { request, node, relation, values } => {
+                let node = super::request_status::answerer(node);
                 let wanted = predicate(*relation, values, !self.is_negated);
-                match found.strip_prefix(node.as_str()).unwrap_or(found) {
+                match found.strip_prefix(node).unwrap_or(found) {
                     " has not answered yet" => format!("{node} never answers “{request}”"),
                     rest => rest.strip_prefix(" answered ").map_or_else(
                         || found.to_owned(),

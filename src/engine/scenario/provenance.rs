@@ -86,11 +86,26 @@ fn stated_steps(comment: &str) -> Option<usize> {
     number_between(comment, " is violated after ", " step")
 }
 
+/// The line by which a search marks a script as its own.
+pub const FOUND_MARK: &str = "# origin: search";
+
 /// Whether a search wrote the script, so that each of its lines was once possible.
 pub fn is_found(script: &str) -> bool {
-    let title = lines_of(script).into_iter().find(|line| line.keyword == "title").unwrap_or_default();
-    finding(&title_clauses(&title.args.join(" ")), "").is_some()
-        || comments_above(script).any(|line| stated_steps(line).is_some() || line.starts_with("Expected “"))
+    script.lines().any(|line| line.trim() == FOUND_MARK) || is_found_without_mark(script)
+}
+
+/// Earlier releases wrote no mark. Their titles and comments count only if they name what the script expects.
+fn is_found_without_mark(script: &str) -> bool {
+    let lines = lines_of(script);
+    let expectations = || lines.iter().filter(|line| line.keyword == "expect").map(|line| line.args.join(" "));
+    let is_expected = |id: &str| {
+        ["proof", "assertion"].contains(&id) || expectations().any(|it| it.ends_with(&format!("property {id}")))
+    };
+    let title = lines.iter().find(|line| line.keyword == "title").map(|line| line.args.join(" ")).unwrap_or_default();
+    let title = title_clauses(&title);
+    let is_quoted = |comment: &str| expectations().any(|it| comment.starts_with(&format!("Expected “{it}”: ")));
+    (finding(&title, "").is_some() && title.last().and_then(|it| it.property.as_deref()).is_none_or(is_expected))
+        || comments_above(script).any(|line| stated_steps(line).is_some() || is_quoted(line))
 }
 
 /// The steps of a counterexample; `None` unless the script is the checker's, and time stands still in it.

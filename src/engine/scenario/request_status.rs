@@ -19,6 +19,11 @@ pub(super) enum RequestStatus {
     Answered(Answer),
 }
 
+/// How a sentence names the node of an `expect answer` line.
+pub(super) fn answerer(node: &str) -> &str {
+    if node == "any" { "the cluster" } else { node }
+}
+
 impl RequestStatus {
     /// Updates the status if this frame sends `request` to `node` or answers it.
     pub fn update<P: Presentation>(&mut self, here: &Cursor<P>, request: &str, node: &str) {
@@ -29,7 +34,8 @@ impl RequestStatus {
 
     /// Like `update`, for a single step.
     pub fn see<P: Presentation>(&mut self, step: &Step<P>, roster: &Roster, request: &str, node: &str) {
-        if step.node.is_none_or(|asked| roster.name(asked) != node) {
+        let is_any = node == "any" && roster.find(node).is_none();
+        if step.node.is_none_or(|asked| !is_any && roster.name(asked) != node) {
             return;
         }
         let is_it = |other: &P::Request| P::write_request(other, roster) == request;
@@ -47,6 +53,7 @@ impl RequestStatus {
             (Operator::Is, [only]) => only.as_str(),
             _ => "",
         };
+        let node = answerer(node);
         let answer = match self {
             RequestStatus::NotSent => return (None, format!("{node} was never asked “{request}”.")),
             RequestStatus::Pending => {

@@ -6,9 +6,11 @@
 use super::diagnostic::{Diagnostic, quoted};
 use super::expectation::BROKEN_MARK;
 use super::plan::Scenario;
-use super::provenance::is_found;
-use super::run::{Measured, Remarks, measure_fully, without_impossible_actions};
+use super::provenance::{FOUND_MARK, is_found};
+use super::run::{Measured, Remarks, measure_fully, play_up_to, without_impossible_actions};
 use super::syntax::{lines_of, parse_action};
+use crate::erased::Erased;
+use crate::system_model::FaultKind;
 
 /// The script of a counterexample with a title that names `property`, and with the claim that it holds.
 pub fn as_test(script: &str, property: &str) -> String {
@@ -22,7 +24,7 @@ pub fn as_test(script: &str, property: &str) -> String {
             _ => test.extend([&line.text, "\n"]),
         }
     }
-    test + "verdict    holds\n"
+    format!("{test}verdict    holds\n{FOUND_MARK}\n")
 }
 
 /// The run of a script with code that may have changed since the script was written.
@@ -63,6 +65,30 @@ pub fn replay(script: &str, scenario: Scenario, seed: u64) -> Result<Replay, Dia
         ..why
     };
     Ok(Replay { scenario: rest, measured, remarks, skipped: impossible.into_iter().map(warning).collect() })
+}
+
+/// The first line that injects a fault which the protocol excludes, or a network that does. A script may do that, but
+/// its failure then says nothing about the protocol.
+pub fn excluded_fault(scenario: &Scenario, seed: u64) -> Option<Diagnostic> {
+    let (mut timeline, _) = play_up_to::<Erased>(scenario, seed, usize::MAX).ok()?;
+    for frame in 1..=timeline.branch().last() {
+        let entry = timeline.entry(frame)?;
+        let Some(line) = entry.line.as_ref().and_then(|line| scenario.line_of(line, frame)) else { continue };
+        let action = entry.action.clone();
+        timeline.seek(frame - 1);
+        let world = timeline.world();
+        if let Some(kind) = world.faults_of(&action).iter().last().filter(|_| !world.tolerates(&action)) {
+            return Some(Diagnostic::at_line(
+                line,
+                format!("The protocol excludes {}, but this run has them.", kind.plural()),
+            ));
+        }
+    }
+    let network = scenario.beginning::<Erased>(seed).ok()?.network;
+    let rates = [(FaultKind::Drop, network.loss), (FaultKind::Duplicate, network.duplication)];
+    let excluded = timeline.world().system_model().excluded;
+    let (kind, _) = rates.into_iter().find(|(kind, rate)| *rate > 0 && excluded.contains(*kind))?;
+    Some(Diagnostic::plain(format!("The protocol excludes {}, but this run's network has them.", kind.plural())))
 }
 
 /// The parser knows the names of messages and requests, but not those of timers. Renaming one fixes nothing.

@@ -6,7 +6,7 @@ use super::{Profile, Swarm};
 use crate::registry::Registry;
 use crate::scenario::{Diagnostic, Scenario, read_with};
 use crate::timed::script::{Judged, Violation, coverage, judge};
-use crate::timed::{Outcome, Reason, workload::progress_verb};
+use crate::timed::{Outcome, Reason, reach::RECOVERS, workload::progress_verb};
 
 /// The result of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -83,6 +83,10 @@ impl Swarm {
         let scenario = read(registry, &script)?;
         let mut coverage = coverage(&scenario, progress)?;
         coverage.clear(waived.as_slice());
+        // The control run checks a plug-in's proof even if that expects nothing but an answer.
+        if self.info.loaded.is_some() && !progress.is_empty() {
+            coverage.clear(&[Reason::NothingChecked]);
+        }
         let play = || judge(&script, &scenario, &mut coverage, true)?.controlled(&scenario, coverage);
         let mut judged = catching_panics(&script, &scenario, play)?;
         if judged.outcome.violation().is_none()
@@ -94,10 +98,13 @@ impl Swarm {
             judged = Judged { script: searched.script, outcome, ..judged };
         }
         if judged.outcome.violation().is_none() && self.profile == Profile::MIXED && self.info.tolerance.is_some() {
-            let recovery = self.recovery(registry, seed, should_shrink)?;
+            let recovery = self.usual_recovery(registry, seed, should_shrink)?;
             if recovery.outcome.violation().is_some() || judged.outcome.reason() == Some(Reason::NothingChecked) {
                 return Ok(Judged { events: judged.events, ..recovery });
             }
+            judged.sample.reached.extend(recovery.sample.reached.into_iter().filter(|goal| goal == RECOVERS));
+            judged.sample.missed.extend(recovery.sample.missed.into_iter().filter(|goal| goal == RECOVERS));
+            judged.note = recovery.note;
         }
         Ok(if should_shrink { judged.shrunk(registry) } else { judged })
     }

@@ -3,7 +3,7 @@
 
 use std::cell::Cell;
 
-use super::{READY_MS, Swarm};
+use super::Swarm;
 use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::model::Presentation;
@@ -13,6 +13,7 @@ use crate::registry::Registry;
 use crate::scenario::{Diagnostic, Scenario, play_up_to, read_line, read_with, stepper::why_fails};
 use crate::timed::coverage::UNJUDGED_HISTORY;
 use crate::timed::script::{ENDS, Judged, Violation};
+use crate::timed::settle::convergence_ms;
 use crate::timed::template::expand;
 use crate::timed::workload::{draw_nodes, draw_request, receivers};
 use crate::timed::{Coverage, FaultPolicy, Outcome, Reason, Runner, Schedule, runner::Deadlines};
@@ -35,24 +36,20 @@ pub fn start(head: &str, registry: &Registry, seed: u64) -> Result<(Scenario, Ti
 
 /// The run with the fewest of its moves that fails in the same way, of at most `tries_max` others that are played.
 pub fn with_fewer_moves<M: Clone>(
+    registry: &Registry,
     mut best: Judged,
     moves: &[M],
     tries_max: usize,
     play: impl Fn(&[M]) -> Result<Judged, Diagnostic>,
 ) -> Judged {
-    let Some(expected) = failure_of(&best) else { return best };
+    let Some(expected) = best.violated(registry) else { return best };
     let mut attempt = |moves: &[M]| {
-        play(moves).ok().filter(|it| failure_of(it).as_ref() == Some(&expected)).map(|it| best = it).is_some()
+        play(moves).ok().filter(|it| it.violated(registry) == Some(expected)).map(|it| best = it).is_some()
     };
     if !attempt(&[]) {
         crate::check::shrink(moves.to_vec(), tries_max, attempt);
     }
     best
-}
-
-/// The property that a run violates; empty for the proof, whose request differs from run to run.
-fn failure_of(run: &Judged) -> Option<String> {
-    Some(run.outcome.violation()?.expected.rsplit_once("property ").unwrap_or_default().1.to_owned())
 }
 
 #[derive(Default)]
@@ -134,10 +131,7 @@ impl<'a> Trial<'a> {
 
     /// The time in which the cluster should converge with its settings.
     pub fn convergence_ms(&self) -> u64 {
-        let world = self.world();
-        let declared_ms = self.swarm.info.patience_ms.max(self.swarm.workload.settle_ms.unwrap_or(0) / 2).max(READY_MS);
-        let deadlines_ms = (0..self.swarm.info.properties.len()).map(|index| world.deadline_ms(index));
-        deadlines_ms.fold(declared_ms + world.slowness_ms(), u64::max)
+        convergence_ms(&self.swarm.info, &self.swarm.workload, self.world())
     }
 
     /// The node that has the protocol's unique role, if there is exactly one.
@@ -188,14 +182,22 @@ impl<'a> Trial<'a> {
         let convergence_ms = self.convergence_ms();
         let begin_ms = self.history.now_ms;
         let mut retry_ms = (RETRY_ROUND_TRIPS * self.round_trip_ms()).max(RETRY_MS_MIN);
-        let mut is_served = self.proof.shows.is_empty();
+        // Without an expectation the answer has to show it, and a node may refuse in favour of another.
+        let is_bare = self.proof.shows.is_empty() && !self.proof.ask.is_empty() && self.swarm.info.loaded.is_some();
+        let mut is_served = self.proof.shows.is_empty() && !is_bare;
         self.runner.tries.clear();
         while self.history.now_ms - begin_ms < limit_ms {
             if !is_served && (self.runner.tries.is_empty() || !self.swarm.tolerance().is_reliable) {
                 // A node that forwards requests may give up on each answer. Its client then turns to the leader.
-                let has_effect = self.runner.tries.iter().any(|it| self.runner.unmet(&it[..1]).is_none());
+                let has_effect = self.runner.tries.iter().any(|it| self.runner.unmet(&it[..it.len().min(1)]).is_none());
                 let leader = self.leader().filter(|leader| has_effect && names.contains(leader));
                 self.ask(rng, names, leader.as_ref().unwrap_or(&node))?;
+                for other in candidates.iter().filter(|other| is_bare && **other != node) {
+                    self.wait(retry_ms / LOOKS_PER_TRY);
+                    if self.runner.tries.iter().all(|it| self.runner.unmet(it).is_some()) {
+                        self.ask(rng, names, other)?;
+                    }
+                }
             }
             for _ in 0..LOOKS_PER_TRY {
                 self.wait(retry_ms / LOOKS_PER_TRY);
@@ -232,14 +234,21 @@ impl<'a> Trial<'a> {
         if self.running(names) != self.nodes(true) {
             shows = shows.replacen(" everyone ", &format!(" {} ", self.running(names).join(" ")), 1);
         }
-        let mut texts = vec![shows];
-        let request = expand(self.proof.ask, &values, rng);
+        let mut texts = Vec::from_iter(Some(shows).filter(|shows| !shows.is_empty()));
+        let mut request = expand(self.proof.ask, &values, rng);
+        if texts.is_empty() && read_line(self.world(), &request).is_err() {
+            // No node has the role that it names.
+            request = format!("{} {node}", request.rsplit_once(' ').unwrap_or_default().0);
+        }
         // A log may show a request that is never committed. But where the first request decides, a refusal can be right.
-        if !self.swarm.is_one_shot()
-            && let Ok(Action::Request { node, request }) = read_line(self.world(), &request)
-        {
+        if let Ok(Action::Request { node, request }) = read_line(self.world(), &request) {
             let roster = self.world().roster();
-            texts.push(format!("answer {} at {} is done", Erased::write_request(&request, roster), roster.name(node)));
+            let answer = format!("answer {} at {}", Erased::write_request(&request, roster), roster.name(node));
+            if !self.swarm.is_one_shot() {
+                texts.push(format!("{answer} is done"));
+            } else if texts.is_empty() {
+                texts.push(format!("not {answer} is pending"));
+            }
         }
         self.runner.watch_try(texts)?;
         if request.is_empty() {

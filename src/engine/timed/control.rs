@@ -7,9 +7,10 @@
 use super::runner::Deadlines;
 use super::schedule::{first_word, head, line};
 use super::script::{Judged, Violation};
+use super::settle::{READY_MS, convergence_ms};
 use super::template::expand;
 use super::workload::{actions_of, node_names, redirected, request_values};
-use super::{Coverage, FaultPolicy, Outcome, Reason, Runner, Schedule, settle::READY_MS};
+use super::{Coverage, FaultPolicy, Outcome, Reason, Runner, Schedule};
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::model::Presentation;
@@ -76,7 +77,7 @@ impl Judged {
             None if is_too_slow => (self.script, Outcome::Undecided(Reason::NoProgress)),
             None => (self.script, coverage.conclude(self.events)),
         };
-        Ok(Self { script, outcome, events: self.events, sample: coverage.sample(), is_minimal })
+        Ok(Self { script, outcome, events: self.events, sample: coverage.sample(), is_minimal, note: None })
     }
 }
 
@@ -126,11 +127,9 @@ impl<'a> Control<'a> {
         coverage.open.clear();
         coverage.see_conditions(start.here());
         runner.coverage = Some(std::mem::take(coverage));
-        let declared_ms = info.patience_ms.max(info.workload.settle_ms.unwrap_or(0) / 2).max(READY_MS);
-        let deadlines_ms = (0..info.properties.len()).map(|index| start.world().deadline_ms(index));
         let mut client = Client {
             names: roster.ids().map(|node| roster.name(node).to_owned()).collect(),
-            timeout_ms: deadlines_ms.fold(declared_ms + start.world().slowness_ms(), u64::max),
+            timeout_ms: convergence_ms(info, &info.workload, start.world()),
             rng: SimRng::new(seed),
             now_ms: 0,
             runner,

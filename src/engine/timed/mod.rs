@@ -7,6 +7,7 @@ pub mod fault_kinds;
 pub mod generators;
 pub mod outcome;
 mod policy;
+pub mod progress;
 pub mod reach;
 pub mod runner;
 pub mod schedule;
@@ -19,7 +20,7 @@ pub mod workload;
 pub mod workload_warnings;
 
 pub use coverage::Coverage;
-pub use outcome::{Outcome, Reason, Tally};
+pub use outcome::{Outcome, Reason, Tally, Verdict};
 pub use policy::FaultPolicy;
 pub use runner::Runner;
 pub use schedule::{Line, Schedule};

@@ -15,7 +15,27 @@ pub enum Outcome<V = ()> {
     Undecided(Reason),
 }
 
+/// What a run or a search has shown.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "SearchVerdict"))]
+#[doc(hidden)]
+pub enum Verdict {
+    Held,
+    Violated,
+    #[default]
+    Undecided,
+}
+
 impl<V> Outcome<V> {
+    pub fn verdict(&self) -> Verdict {
+        match self {
+            Self::Held(_) => Verdict::Held,
+            Self::Violated(_) => Verdict::Violated,
+            Self::Undecided(_) => Verdict::Undecided,
+        }
+    }
+
     /// Its name in JSON.
     pub fn word(&self) -> &'static str {
         match self {

@@ -12,6 +12,9 @@ const CHANCE_MAX: f64 = 0.001;
 /// If only control runs serve requests in a search this long, its faults have met no working cluster.
 const UNSERVED_RUNS_MIN: u64 = 30;
 
+/// The goal of a plug-in's recovery test. A warning that excuses every stall would void its promise.
+pub const RECOVERS: &str = "the cluster recovers while nodes stay down (proof.down)";
+
 /// The goals of one run, together with its control run.
 #[doc(hidden)]
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -60,7 +63,8 @@ impl Gap {
             [one] => format!(" with a cluster of {one}"),
             [most @ .., last] => format!(" with a cluster of {} or {last}", most.join(", ")),
         };
-        format!("no run{with} reached a state in which {}", self.goal)
+        let why = if self.goal == RECOVERS { "; a configuration warning excused each stall" } else { "" };
+        format!("no run{with} reached a state in which {}{why}", self.goal)
     }
 }
 
@@ -70,6 +74,9 @@ impl Reach {
         let is_held = matches!(outcome, Outcome::Held(_));
         let is_whole = is_held || outcome.reason().is_some_and(Reason::is_about_requests);
         self.add_goals(sample, 1, is_whole.into());
+        if !is_whole && sample.missed.iter().any(|goal| goal == RECOVERS) {
+            self.row(RECOVERS, sample.nodes).misses += 1;
+        }
         if is_held {
             self.add_held(sample.nodes, 1);
             self.unserved += u64::from(sample.is_unserved);

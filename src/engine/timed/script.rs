@@ -4,8 +4,10 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Coverage, Outcome, Reason, reach::Sample};
-use crate::scenario::{Claim, Diagnostic, Measured, Run, Scenario};
+use super::{Coverage, Outcome, Reason, control::PROOF, reach::Sample};
+use crate::network::Options;
+use crate::registry::Registry;
+use crate::scenario::{Claim, Diagnostic, Measured, Run, Scenario, read_with};
 
 /// The number of events between checks of the expectations.
 const SLICE_EVENTS: u64 = 500;
@@ -39,12 +41,38 @@ pub struct Judged {
     pub sample: Sample,
     /// Whether its script must not be shrunk: it expects an answer, and would fail without the request too.
     pub(crate) is_minimal: bool,
+    /// A sentence on a slower network, on which the run has stalled.
+    pub(crate) note: Option<String>,
 }
 
 impl Judged {
     pub(crate) fn new(script: String, outcome: Outcome<Violation>, events: u64) -> Self {
-        Self { script, outcome, events, sample: Sample::default(), is_minimal: false }
+        Self { script, outcome, events, sample: Sample::default(), is_minimal: false, note: None }
     }
+
+    /// If it has failed: the property that the failed expectation claims, or else [`PROOF`].
+    pub(crate) fn violated(&self, registry: &Registry) -> Option<&'static str> {
+        let expected = &self.outcome.violation()?.expected;
+        let property = read_with(registry, &self.script, None).ok().and_then(|scenario| {
+            let failed = scenario.expectations.iter().find(|it| it.text == *expected)?;
+            let Claim::Property(index) = failed.claim else { return None };
+            Some(scenario.info().ok()?.properties[index].id)
+        });
+        Some(property.unwrap_or(PROOF))
+    }
+
+    /// Adds to its violation that the same run holds on the default network.
+    pub(crate) fn blame_latency(&mut self, slow_ms: u64) {
+        if let Outcome::Violated(violation) = &mut self.outcome {
+            violation.message += &format!(" {}", slow_network(slow_ms));
+        }
+    }
+}
+
+/// What to say about a stall that needs this latency.
+pub fn slow_network(slow_ms: u64) -> String {
+    let usual_ms = Options::default().latency_ms;
+    format!("The network is slow: the run stalls with a latency of {slow_ms} ms, and not with {usual_ms} ms.")
 }
 
 /// The evidence that a pass of a script needs. `progress` is as for [`Coverage::new`].

@@ -2,11 +2,22 @@
 
 use super::runner::{Violation, Watched};
 use super::{Line, Reason, Runner};
+use crate::erased::Erased;
+use crate::info::ProtocolInfo;
 use crate::node::Finding;
 use crate::scenario::{Condition, Diagnostic};
+use crate::view::Workload;
+use crate::world::World;
 
 /// All nodes of a generated cluster have started by then.
 pub const READY_MS: u64 = 1_000;
+
+/// The time in which a cluster should converge with its settings.
+pub fn convergence_ms(info: &ProtocolInfo, workload: &Workload, world: &World<Erased>) -> u64 {
+    let declared_ms = info.patience_ms.max(workload.settle_ms.unwrap_or(0) / 2).max(READY_MS);
+    let deadlines_ms = (0..info.properties.len()).map(|index| world.deadline_ms(index));
+    deadlines_ms.fold(declared_ms + world.slowness_ms(), u64::max)
+}
 
 impl Runner<'_> {
     /// Whether any of the protocol's properties is false now, however briefly.

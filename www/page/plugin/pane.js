@@ -1,6 +1,7 @@
 /** The pane beside the run: the verdict and the search above the code, and messages and further buttons below it. */
 
 import { h, setAttribute, setText, show } from '../../view/dom.js';
+import { SIGNS, createSearchResult } from '../search-result.js';
 
 /** @typedef {import('./verdict.js').Verdict} Verdict */
 /** @typedef {import('../../engine/shapes.js').SourceLine} SourceLine */
@@ -8,7 +9,6 @@ import { h, setAttribute, setText, show } from '../../view/dom.js';
 
 /** A step whose lines are further apart gets links to them, since some may be out of view. */
 const NEARBY_LINES = 12;
-const SIGNS = { fails: '✕ ', holds: '✓ ', open: '' };
 
 /** @param {string} id @param {string} text */
 const button = (id, text, look = 'plain') => h('button', { type: 'button', id: `plugin-${id}`, class: look, text });
@@ -36,9 +36,9 @@ function createParts() {
   const verdict = h('strong', { id: 'plugin-verdict', role: 'status' });
   const hint = h('span', { class: 'hint', text: 'Each edit replays it.' });
   const difference = h('p', { id: 'plugin-difference', role: 'status' });
-  const search = { title: h('strong', { role: 'status' }), text: h('span'), details: h('p') };
-  const more = h('details', {}, h('summary', { text: 'What was searched' }), search.details);
-  const result = h('div', { id: 'plugin-result' }, search.title, ' ', search.text, ' ', buttons.longer, more);
+  const stalls = { play(/** @type {string} */ _script) {} };
+  const search = createSearchResult(h('strong', { role: 'status' }), (script) => stalls.play(script));
+  const result = h('div', { id: 'plugin-result' }, search.heading, ' ', search.body, buttons.longer);
   const field = h('textarea', {
     id: 'plugin-source',
     spellcheck: 'false',
@@ -78,7 +78,7 @@ function createParts() {
     hint,
     difference,
     search,
-    more,
+    stalls,
     result,
     field,
     host,
@@ -126,6 +126,8 @@ export function createPane(createScriptField, onInput) {
     buttons,
     source,
     label: parts.label,
+    /** Its `play` opens the run of a search's warning. */
+    stalls: parts.stalls,
     /** @param {string} words @param {{message: string, line?: number | null} | null} [error] */
     report(words, error = null) {
       status.textContent = error ? `${error.message.replace(/\.$/, '')}. ${words}` : words;
@@ -149,11 +151,7 @@ export function createPane(createScriptField, onInput) {
     /** @param {import('./search.js').Result | null} result */
     showSearch(result) {
       show(parts.result, result !== null);
-      if (!result) return;
-      showTitle(search.title, result);
-      setText(search.text, result.text);
-      setText(search.details, result.details?.join('\n') ?? '');
-      show(parts.more, Boolean(result.details?.length));
+      if (result) search.show(result);
     },
     /** @param {SourceLine[]} entries */
     showStep(entries) {

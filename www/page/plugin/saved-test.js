@@ -3,6 +3,10 @@
 import { linesWithout, textOf } from '../../engine/script.js';
 import { branchScript } from '../../run/capture-link.js';
 
+/** Only with this mark does the command skip the lines that a fix makes impossible. */
+const MARK = '# origin: search';
+const END = `verdict    holds\n${MARK}\n`;
+
 /**
  * @param {import('../../run/journal.js').JournalledLab} lab
  * @param {import('./verdict.js').Failure | null} failure - null for a counterexample that no longer fails
@@ -18,15 +22,14 @@ export function testOf(lab, failure) {
         text: keyword === 'expect' && args[0] === 'broken' ? `expect     ${args.slice(1).join(' ')}` : text,
       }),
     );
-    // Only under such a title does the command skip the lines that a fix makes impossible.
     const title = parsed.finding ? '' : 'title      assertion breaks\n';
-    return `${title}${textOf(lines).trimEnd()}\nverdict    holds\n`;
+    return `${title}${textOf(lines.filter(({ text }) => text !== MARK)).trimEnd()}\n${END}`;
   }
   const { property, frame, timeMs } = failure;
   const lines = linesWithout(lab.parseScript(branchScript(lab)), ['', 'title', 'run', 'expect', 'verdict', 'table']);
   const needed = lines.filter(
     (line) => line.keyword !== 'at' || ((line.timeMs ?? 0) <= timeMs && (line.frame ?? 0) <= frame),
   );
-  const end = `run        ${timeMs}ms\nexpect     property ${property}\nverdict    holds\n`;
+  const end = `run        ${timeMs}ms\nexpect     property ${property}\n${END}`;
   return `title      ${property} breaks\n${textOf(needed)}\n${end}`;
 }

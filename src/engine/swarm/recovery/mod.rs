@@ -8,15 +8,21 @@ mod play;
 
 use consensus_lab_api::view::{Down, Tolerance};
 
-use super::{Swarm, trial::with_fewer_moves};
+use super::Swarm;
+use super::trial::{start, with_fewer_moves};
+use crate::erased::Erased;
+use crate::info::PropertyKind;
+use crate::network::Options;
 use crate::registry::Registry;
-use crate::scenario::Diagnostic;
-use crate::timed::script::Judged;
+use crate::scenario::{Diagnostic, excuses_stall, read_with};
+use crate::timed::{Outcome, Reason, script::Judged};
 use plan::Plan;
 use play::play;
 
 /// How many shorter plans the shrinker may play. Each that fails runs to its deadline.
 const SHRINK_TRIES_MAX: usize = 30;
+/// A plug-in that has no warning about this latency has none about any.
+const HOPELESS_LATENCY_MS: u64 = 60_000;
 
 impl Swarm {
     /// Plays the recovery test with a seed. A failure is reduced to the faults that it needs if `should_shrink` is set.
@@ -25,10 +31,62 @@ impl Swarm {
     /// The rules, or a line of the protocol's workload or proof, are invalid.
     #[doc(hidden)]
     pub fn recovery(&self, registry: &Registry, seed: u64, should_shrink: bool) -> Result<Judged, Diagnostic> {
-        let plan = Plan::draw(self, seed);
-        let play = |moves: &[_]| play(self, registry, &plan, moves);
-        let judged = play(&plan.moves)?;
-        Ok(if should_shrink { with_fewer_moves(judged, &plan.moves, SHRINK_TRIES_MAX, play) } else { judged })
+        self.play_recovery(registry, Plan::draw(self, seed), should_shrink)
+    }
+
+    /// The same as a part of the default profile. No protocol with fixed timeouts works on every network. So unless a
+    /// plug-in's warnings say which are too slow, a stall there is only noted, and the plan is judged on a fast one.
+    pub(super) fn usual_recovery(
+        &self,
+        registry: &Registry,
+        seed: u64,
+        should_shrink: bool,
+    ) -> Result<Judged, Diagnostic> {
+        let mut plan = Plan::draw(self, seed);
+        if self.info.loaded.is_none()
+            || plan.latency_ms(registry)? <= Options::default().latency_ms
+            || excuses_stall(start(&plan.with_latency(registry, HOPELESS_LATENCY_MS)?.head, registry, seed)?.1.world())
+        {
+            return self.play_recovery(registry, plan, should_shrink);
+        }
+        plan.is_excused = true;
+        let slow = play(self, registry, &plan, &plan.moves)?;
+        if slow.outcome.violation().is_some() {
+            return self.play_recovery(registry, plan, should_shrink);
+        }
+        if slow.outcome.reason() != Some(Reason::Excused) {
+            return Ok(slow);
+        }
+        let fast = Plan { is_excused: false, ..plan.with_latency(registry, Options::default().latency_ms)? };
+        let mut judged = self.play_recovery(registry, fast, should_shrink)?;
+        if matches!(judged.outcome, Outcome::Held(_)) {
+            judged.note = Some(format!(
+                "Not required: recovery on a slow network. A run with a latency of {} ms was given up, and recovered with \
+                 {} ms. Declare “warnings” to say which networks are too slow.",
+                plan.latency_ms(registry)?,
+                Options::default().latency_ms
+            ));
+        }
+        Ok(judged)
+    }
+
+    fn play_recovery(&self, registry: &Registry, plan: Plan, should_shrink: bool) -> Result<Judged, Diagnostic> {
+        let play_moves = |moves: &[_]| play(self, registry, &plan, moves);
+        let mut judged = play_moves(&plan.moves)?;
+        let Some(violated) = judged.violated(registry) else { return Ok(judged) };
+        if should_shrink {
+            judged = with_fewer_moves(registry, judged, &plan.moves, SHRINK_TRIES_MAX, play_moves);
+        }
+        let is_stall = self.info.properties.iter().all(|it| it.id != violated || it.kind != PropertyKind::Safety);
+        if is_stall && start(&plan.head, registry, plan.seed)?.1.world().slowness_ms() > 0 {
+            let fast = plan.with_latency(registry, Options::default().latency_ms)?;
+            if matches!(play(self, registry, &fast, &plan.moves)?.outcome, Outcome::Held(_)) {
+                judged.blame_latency(
+                    read_with(registry, &judged.script, None)?.beginning::<Erased>(0)?.network.latency_ms,
+                );
+            }
+        }
+        Ok(judged)
     }
 
     /// What the test may assume. Without a promise no node stays down.

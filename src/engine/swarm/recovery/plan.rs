@@ -1,6 +1,9 @@
 //! What a seed of the recovery test draws: the cluster, its network and the faults, within the protocol's fault model.
 
+use crate::erased::Erased;
 use crate::network::SimRng;
+use crate::registry::Registry;
+use crate::scenario::{Diagnostic, read_with};
 use crate::swarm::Swarm;
 use crate::system_model::{FaultKind, Part};
 use crate::timed::sizes::{UNDECLARED_NODES_MAX, USUAL_NODES_MAX, draw_size};
@@ -44,6 +47,7 @@ pub struct Move {
     pub seed: u64,
 }
 
+#[derive(Clone)]
 pub struct Plan {
     /// The header of the script.
     pub head: String,
@@ -59,6 +63,8 @@ pub struct Plan {
     /// How many different nodes may crash.
     pub crashing_max: usize,
     pub policy: FaultPolicy,
+    /// Whether its latency excuses a stall even without a warning.
+    pub is_excused: bool,
 }
 
 impl Plan {
@@ -117,6 +123,15 @@ impl Plan {
         {
             moves.insert(0, Move { act: *act, seed: !choices_seed });
         }
-        Self { head, seed, choices_seed, names, crashable, moves, down, crashing_max, policy }
+        Self { head, seed, choices_seed, names, crashable, moves, down, crashing_max, policy, is_excused: false }
+    }
+
+    pub fn latency_ms(&self, registry: &Registry) -> Result<u64, Diagnostic> {
+        Ok(read_with(registry, &self.head, None)?.beginning::<Erased>(0)?.network.latency_ms)
+    }
+
+    pub fn with_latency(&self, registry: &Registry, latency_ms: u64) -> Result<Self, Diagnostic> {
+        let drawn = format!(" latency={}ms", self.latency_ms(registry)?);
+        Ok(Self { head: self.head.replace(&drawn, &format!(" latency={latency_ms}ms")), ..self.clone() })
     }
 }

@@ -11,7 +11,7 @@ use crate::swarm::{READY_MS, Swarm};
 use crate::timed::script::Judged;
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::draw_nodes;
-use crate::timed::{Reason, fault_kinds::CUT, runner::Deadlines};
+use crate::timed::{Outcome, Reason, fault_kinds::CUT, reach::RECOVERS, runner::Deadlines};
 
 /// The share of faults that aim at the leader.
 const AIM_PERCENT: u32 = 60;
@@ -35,7 +35,7 @@ pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> 
     let slow_ms = slow.world().network().options.latency_ms;
     let mut latency_ms = slow_ms / 2;
     while latency_ms > 0 {
-        let head = plan.head.replace(&format!(" latency={slow_ms}ms"), &format!(" latency={latency_ms}ms"));
+        let head = plan.with_latency(registry, latency_ms)?.head;
         if !excuses_stall(start(&head, registry, plan.seed)?.1.world()) {
             return play_after(&head, swarm, registry, plan, moves);
         }
@@ -56,13 +56,21 @@ fn play_after(
     properties.retain(|id| !swarm.workload.excluded_properties.contains(id));
     let events = 0.into();
     let mut trial = Trial::new(swarm, (&scenario, &plan.policy, start.here().clone()), properties, &events);
-    if excuses_stall(trial.world()) {
+    if plan.is_excused || excuses_stall(trial.world()) {
         trial.excuse = Some(Reason::Excused);
         trial.runner.limit_events(WARNED_EVENTS_MAX);
     }
     let mut run = Recovery { swarm, plan, trial, crashed: Vec::new() };
     run.play(moves)?;
-    run.trial.judge(head).controlled(&scenario, run.trial.runner.coverage.unwrap_or_default())
+    let mut judged = run.trial.judge(head).controlled(&scenario, run.trial.runner.coverage.unwrap_or_default())?;
+    if swarm.info.loaded.is_some() && plan.down > 0 {
+        match judged.outcome {
+            Outcome::Held(_) => judged.sample.reached.push(RECOVERS.to_owned()),
+            Outcome::Undecided(Reason::Excused) => judged.sample.missed.push(RECOVERS.to_owned()),
+            _ => {}
+        }
+    }
+    Ok(judged)
 }
 
 struct Recovery<'a> {
@@ -93,7 +101,8 @@ impl Recovery<'_> {
         if self.trial.history.stall.is_some() {
             return Ok(());
         }
-        if self.swarm.info.tolerance.is_none() {
+        // A plug-in's liveness is judged only after the healing.
+        if self.swarm.info.tolerance.is_none() || self.swarm.info.loaded.is_some() {
             self.trial.runner.deadlines = Deadlines::Never;
         }
         for one in moves {

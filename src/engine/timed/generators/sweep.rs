@@ -135,7 +135,20 @@ impl Trial {
             if !proof.shows.is_empty() {
                 coverage.clear(&UNJUDGED_HISTORY);
             }
-            judge(&script, &scenario, &mut coverage, false)?.controlled(&scenario, coverage)
+            let mut judged = judge(&script, &scenario, &mut coverage, false)?;
+            let slow_ms = scenario.beginning::<crate::erased::Erased>(0)?.network.latency_ms;
+            let usual_ms = crate::network::Options::default().latency_ms;
+            let info = scenario.info()?;
+            let is_invariant =
+                |id| info.properties.iter().any(|it| it.id == id && it.kind == crate::info::PropertyKind::Safety);
+            if slow_ms > usual_ms && judged.violated(registry).is_some_and(|id| !is_invariant(id)) {
+                let fast = script.replace(&format!(" latency={slow_ms}ms"), &format!(" latency={usual_ms}ms"));
+                let fast = judge(&fast, &read_with(registry, &fast, None)?, &mut coverage.clone(), true)?;
+                if fast.outcome.violation().is_none() {
+                    judged.blame_latency(slow_ms);
+                }
+            }
+            judged.controlled(&scenario, coverage)
         });
         judged.unwrap_or_else(|error| {
             let violation = Violation { expected: "a valid script".to_owned(), message: error.to_string(), time_ms: 0 };

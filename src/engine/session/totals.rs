@@ -1,12 +1,12 @@
-//! The totals of `swarm`, `sweep` and `merge`. A protocol or a variant of which nothing is decided does not pass,
+//! The totals of a batch of runs. A protocol or a variant of which nothing is decided does not pass,
 //! and neither does a search with a gap.
 
 use std::collections::BTreeMap;
 
-use consensus_lab_engine::lab::swarm::{Gap, Outcome, Reach, Sample, Tally};
 use serde::{Deserialize, Serialize};
 
-use super::Status;
+use crate::timed::reach::{Gap, Reach, Sample};
+use crate::timed::{Outcome, Tally, Verdict};
 
 /// Fewer runs of a variant may all be undecided by chance.
 pub const VARIANT_RUNS_MIN: u64 = 10;
@@ -57,20 +57,18 @@ pub struct Totals {
 }
 
 impl Totals {
-    /// Adds the runs of one protocol, and returns their gaps. `is_whole` says that no others could still test it.
-    pub fn add(&mut self, name: &str, runs: &Runs, is_whole: bool) -> Vec<Gap> {
-        let gaps = if is_whole { runs.reach.gaps() } else { Vec::new() };
-        self.tally.add(&runs.judge(&gaps));
+    /// Adds the runs of one protocol. `is_whole` says that no others could still test it.
+    pub(super) fn add(&mut self, name: &str, runs: &Runs, gaps: &[Gap], is_whole: bool) {
+        self.tally.add(&runs.judge(gaps));
         self.remedies = self.tally.remedies();
         match runs.tally.untested(name).filter(|_| is_whole) {
             Some(sentence) => self.untested.push(sentence),
             None => self.untested.extend(gaps.iter().map(|gap| format!("{name} was not tested: {}.", gap.clause()))),
         }
-        gaps
     }
 
     /// Names each untested variant of a protocol that is otherwise tested.
-    pub fn add_variants(&mut self, variants: &Variants) {
+    pub(super) fn add_variants(&mut self, variants: &Variants) {
         for (name, all) in variants.0.iter().filter(|(_, all)| all.values().any(|tally| tally.passed() > 0)) {
             for (number, tally) in all.iter().filter(|(_, tally)| tally.runs() >= VARIANT_RUNS_MIN) {
                 let name = if *number == 0 {
@@ -83,8 +81,12 @@ impl Totals {
         }
     }
 
-    pub fn status(&self) -> Status {
-        if self.tally.failed() == 0 && self.untested.is_empty() { Status::Passed } else { Status::Failed }
+    pub fn verdict(&self) -> Verdict {
+        match self.tally.failed() {
+            0 if self.untested.is_empty() => Verdict::Held,
+            0 => Verdict::Undecided,
+            _ => Verdict::Violated,
+        }
     }
 
     /// The last lines of a report, each with a prefix.

@@ -1,0 +1,38 @@
+//! A stall that is no failure, as text and as JSON.
+
+use consensus_lab_engine::lab::Explanation;
+use consensus_lab_engine::session::{Batch, StallWarning};
+use serde::Serialize;
+
+use crate::output::{fitted, one_line, print_error};
+use crate::{Context, explanation};
+
+#[derive(Serialize)]
+pub struct Warning {
+    #[serde(flatten)]
+    stall: StallWarning,
+    explanation: Option<Explanation>,
+}
+
+impl Warning {
+    pub fn new(cx: &Context, stall: &StallWarning) -> Self {
+        Self { stall: stall.clone(), explanation: explanation::of_script(cx, &stall.script) }
+    }
+
+    /// Its rows, and then what it means. `name` is that of the protocol or of its file.
+    pub fn text(&self, name: &str) -> String {
+        let rows = self.explanation.as_ref().map(|it| explanation::text(it, "")).unwrap_or_default();
+        let summary = fitted(&format!("WARNING  {}: {}\n", one_line(name), one_line(&self.stall.summary)));
+        format!("{rows}\n{summary}{}", fitted(&format!("{}\n", one_line(&self.stall.advice))))
+    }
+
+    /// For a command whose standard output is a script or JSON.
+    pub fn print(&self, name: &str) {
+        self.text(name).lines().for_each(print_error);
+    }
+}
+
+pub fn print_warnings(cx: &Context, batch: &Batch) {
+    batch.warnings().for_each(|(name, stall)| Warning::new(cx, stall).print(name));
+    batch.note.iter().for_each(|note| print_error(note));
+}

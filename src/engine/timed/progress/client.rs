@@ -1,0 +1,255 @@
+//! A client that does all it can to be served, so that a stall is the protocol's doing.
+//!
+//! It asks each node, retries with growing waits, and accepts a refusal if another node serves it. A request may block
+//! until another one comes, as `acquire` waits for `release`, so between its tries it sends all other kinds.
+
+use super::calls::{Call, Calls};
+use super::plan::{Plan, requests_by_action};
+use crate::info::ProtocolInfo;
+use crate::network::SimRng;
+use crate::scenario::Diagnostic;
+use crate::timed::schedule::first_word;
+use crate::timed::template::{expand, pick};
+use crate::timed::workload::{receivers, request_values};
+
+/// The client waits this long for an answer before it turns to the next node.
+const ANSWER_MS_MAX: u64 = 1_000;
+/// The time for a few messages.
+const PAUSE_MS: u64 = 100;
+/// The wait after the first round, and its growth up to the convergence timeout.
+const FIRST_WAIT_MS: u64 = 250;
+const WAIT_FACTOR: u64 = 4;
+/// It gives up after this many convergence timeouts without a success, which is as long as a run of `swarm` waits.
+const TIMEOUTS_MAX: u64 = 3;
+/// After this many rounds without a success it asks the nodes that have served it again, as a barrier needs.
+const ALL_AGAIN_ROUND: u32 = 3;
+/// A bound for a cluster that keeps serving old requests, and never the new ones.
+const ROUNDS_MAX: u32 = 60;
+
+/// A part of a run in which each node is asked.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Phase {
+    /// The cluster may still be forming, so an unanswered request is sent again.
+    First,
+    /// It has served before, and has no excuse for losing a request.
+    Again,
+    /// The same with all nodes asked at once.
+    Together,
+    /// After faults. A request may be lost while the cluster recovers, so only the last one has to be answered.
+    Healed,
+}
+
+/// What keeps a phase from ending. The numbers are indices of calls.
+#[derive(Clone, Copy)]
+pub enum Lack {
+    Answer(usize),
+    /// This call's node refuses, although it has served before and others still do.
+    SuccessAt(usize),
+    Success,
+    /// What the proof expects.
+    Effect,
+}
+
+pub struct Client<'a> {
+    pub calls: Calls<'a>,
+    pub info: &'a ProtocolInfo,
+    pub plan: &'a Plan,
+    pub rng: SimRng,
+    pub convergence_ms: u64,
+    pub phase: Phase,
+    /// The index of the phase's first call.
+    pub first_call: usize,
+    /// The nodes that it asks, each with its calls of this phase. A request with a fixed target has only one entry.
+    targets: Vec<(&'a str, Vec<usize>)>,
+    pub is_shown: bool,
+    /// Whether each node has served it in the phase before.
+    is_symmetric: bool,
+}
+
+impl<'a> Client<'a> {
+    pub fn new(calls: Calls<'a>, info: &'a ProtocolInfo, plan: &'a Plan, convergence_ms: u64) -> Self {
+        let targets = targets_of(info, plan, &plan.ask.request).into_iter().map(|node| (node, Vec::new())).collect();
+        Self {
+            calls,
+            info,
+            plan,
+            rng: SimRng::new(plan.seed),
+            convergence_ms,
+            phase: Phase::First,
+            first_call: 0,
+            targets,
+            is_shown: false,
+            is_symmetric: false,
+        }
+    }
+
+    pub fn is_one_shot(&self) -> bool {
+        self.info.loaded.as_ref().is_some_and(|plugin| plugin.is_one_shot())
+    }
+
+    /// Asks until nothing is lacking, or it gives up. If `is_brief`, that is after one round.
+    pub fn serve(&mut self, phase: Phase, is_brief: bool) -> Result<Option<Lack>, Diagnostic> {
+        self.is_symmetric = !self.is_one_shot() && self.targets.iter().all(|(_, tries)| self.has_success(tries));
+        self.phase = phase;
+        self.first_call = self.calls.all.len();
+        self.targets.iter_mut().for_each(|(_, tries)| tries.clear());
+        self.is_shown = self.plan.ask.shows.is_empty();
+        self.calls.runner.tries.clear();
+        let mut idle_rounds = 0;
+        let mut idle_since_ms = self.calls.now_ms;
+        for round in 0..ROUNDS_MAX {
+            let score = self.score();
+            if round > 0 {
+                self.unblock();
+            }
+            self.ask_round(phase == Phase::Together && round == 0, idle_rounds == ALL_AGAIN_ROUND)?;
+            let wait_ms = FIRST_WAIT_MS.saturating_mul(WAIT_FACTOR.saturating_pow(idle_rounds));
+            self.wait(if is_brief { self.convergence_ms } else { wait_ms.min(self.convergence_ms) });
+            idle_rounds += 1;
+            if self.score() > score {
+                idle_rounds = 0;
+                idle_since_ms = self.calls.now_ms;
+            }
+            let is_late = self.calls.now_ms - idle_since_ms >= TIMEOUTS_MAX * self.convergence_ms;
+            let gives_up = is_brief || (is_late && idle_rounds > ALL_AGAIN_ROUND);
+            if gives_up || self.lack().is_none() || self.calls.runner.is_stopped() {
+                break;
+            }
+        }
+        Ok(self.lack())
+    }
+
+    /// Grows when one more node has served it, or a request that was queued before has succeeded.
+    fn score(&self) -> usize {
+        let earlier = self.calls.all[..self.first_call].iter().filter(|call| call.is_done()).count();
+        earlier + self.targets.iter().filter(|(_, tries)| self.has_success(tries)).count()
+    }
+
+    fn has_success(&self, tries: &[usize]) -> bool {
+        tries.iter().any(|index| self.calls.all[*index].is_done())
+    }
+
+    /// The try that a node owes an answer to.
+    fn owed(&self, tries: &[usize]) -> Option<usize> {
+        let from = if self.phase == Phase::Healed { tries.len().saturating_sub(1) } else { 0 };
+        tries[from..].iter().copied().find(|index| self.calls.all[*index].is_open())
+    }
+
+    fn lack(&self) -> Option<Lack> {
+        let effect = (!self.is_shown).then_some(Lack::Effect);
+        // Where the first request decides, a fault or a rival may rightly make it fail.
+        let may_refuse = self.is_one_shot() && self.phase != Phase::First;
+        if self.plan.ask.request.is_empty() || (may_refuse && !self.plan.ask.shows.is_empty()) {
+            return effect;
+        }
+        let unserved = Vec::from_iter(self.targets.iter().map(|it| &it.1).filter(|tries| !self.has_success(tries)));
+        if let Some(call) = unserved.iter().find_map(|tries| self.owed(tries)) {
+            return Some(Lack::Answer(call));
+        }
+        if unserved.len() == self.targets.len() && !may_refuse {
+            return Some(Lack::Success);
+        }
+        let refused = unserved.iter().find_map(|tries| tries.last()).filter(|_| self.is_symmetric);
+        refused.map(|call| Lack::SuccessAt(*call)).or(effect)
+    }
+
+    fn ask_round(&mut self, is_together: bool, asks_all: bool) -> Result<(), Diagnostic> {
+        let lacks_effect = matches!(self.lack(), Some(Lack::Effect));
+        for index in 0..self.targets.len() {
+            let (node, tries) = &self.targets[index];
+            let is_due = match self.has_success(tries) {
+                true => asks_all || lacks_effect,
+                false => matches!(self.phase, Phase::First | Phase::Healed) || self.owed(tries).is_none(),
+            };
+            if !is_due {
+                continue;
+            }
+            let Some(call) = self.ask(node)? else { continue };
+            self.targets[index].1.push(call);
+            if !is_together {
+                self.await_answer(call);
+                self.look();
+            }
+        }
+        Ok(())
+    }
+
+    /// One try at a node, unless the request has a fixed target.
+    pub fn ask(&mut self, node: &str) -> Result<Option<usize>, Diagnostic> {
+        let ask = &self.plan.ask;
+        let number = self.calls.runner.fresh_value;
+        if !self.is_shown {
+            let shows = self.fill(ask.shows, node, number);
+            self.calls.runner.watch_try(vec![shows])?;
+        }
+        Ok(self.send(&ask.request, node, number))
+    }
+
+    pub fn fill(&mut self, template: &str, node: &str, number: u64) -> String {
+        let names = &self.plan.names;
+        let others = Vec::from_iter(names.iter().map(String::as_str).filter(|name| *name != node));
+        let other = pick(&mut self.rng, &others).unwrap_or(&node);
+        let mut values = request_values(number);
+        values.extend([("node", node.to_owned()), ("other", (*other).to_owned())]);
+        values.extend([("nodes", names.join(" ")), ("others", others.join(" "))]);
+        expand(template, &values, &mut self.rng)
+    }
+
+    pub fn send(&mut self, template: &str, node: &str, number: u64) -> Option<usize> {
+        let line = self.fill(template, node, number);
+        self.calls.send(&line, number)
+    }
+
+    fn await_answer(&mut self, call: usize) {
+        self.calls.wait_until(ANSWER_MS_MAX, &|calls| !calls.all[call].is_open());
+        self.calls.wait(PAUSE_MS);
+    }
+
+    /// Sends each other kind of request to each node that has answered the last one.
+    pub fn unblock(&mut self) {
+        let own_verb = self.plan.ask.verb();
+        let mut sent = Vec::new();
+        for steps in requests_by_action(self.info) {
+            for step in &steps {
+                let verb = first_word(step).0;
+                if verb == own_verb || sent.contains(step) {
+                    continue;
+                }
+                sent.push(step.clone());
+                for node in targets_of(self.info, self.plan, step) {
+                    let is_waiting = |call: &Call| call.node == node && call.verb() == verb && call.is_open();
+                    if self.calls.all[self.first_call..].iter().any(is_waiting) {
+                        continue;
+                    }
+                    // In `lock {n}; unlock {n}`, the second step needs the value of the first.
+                    let first_verb = first_word(&steps[0]).0;
+                    let is_first = |call: &&Call| call.node == node && call.verb() == first_verb && call.is_done();
+                    let first = self.calls.all.iter().rfind(is_first).filter(|_| verb != first_verb);
+                    let number = first.map_or(self.calls.runner.fresh_value, |call| call.number);
+                    self.send(step, node, number);
+                    self.calls.wait(PAUSE_MS);
+                }
+            }
+        }
+    }
+
+    /// Waits this long, unless nothing is lacking earlier. Reading cells after every step would be slow.
+    fn wait(&mut self, ms: u64) {
+        let end_ms = self.calls.now_ms + ms;
+        while self.calls.now_ms < end_ms && self.lack().is_some() {
+            self.calls.wait(FIRST_WAIT_MS.max(ms / 8));
+            self.look();
+        }
+    }
+
+    fn look(&mut self) {
+        let runner = &self.calls.runner;
+        self.is_shown = self.is_shown || runner.tries.iter().any(|it| runner.unmet(it).is_none());
+    }
+}
+
+/// The values of `{node}` with which a request reaches each node that takes it.
+pub fn targets_of<'a>(info: &ProtocolInfo, plan: &'a Plan, request: &str) -> Vec<&'a str> {
+    let count = if request.ends_with('}') { usize::MAX } else { 1 };
+    receivers(info, &plan.names, request).into_iter().map(String::as_str).take(count).collect()
+}

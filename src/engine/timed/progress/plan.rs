@@ -1,0 +1,133 @@
+//! What a run of the progress test draws from its number: the cluster, the request that it is about, and the faults.
+
+use consensus_lab_api::loaded::WorkloadVariant;
+
+use super::has_proof;
+use crate::info::ProtocolInfo;
+use crate::module::Module;
+use crate::network::SimRng;
+use crate::timed::FaultPolicy;
+use crate::timed::fault_kinds::{HEAL, KINDS, REQUEST};
+use crate::timed::schedule::{first_word, head, line};
+use crate::timed::sizes::UNDECLARED_NODES_MAX;
+use crate::timed::template::{chance, expand, pick};
+use crate::timed::workload::{actions_of, node_names, size_values};
+
+const MOVES_MAX: u64 = 4;
+/// The share of runs that are about the first kind of request, which is the proof's if there is one.
+const FIRST_ASK_PERCENT: u32 = 60;
+/// The share of runs whose faults begin while the cluster is still forming.
+const COLD_PERCENT: u32 = 25;
+
+/// A kind of request that should succeed.
+#[derive(Clone)]
+pub struct Ask {
+    /// A template; empty for a proof that only expects something.
+    pub request: String,
+    /// A template of the expectation that shows its effect; it may be empty.
+    pub shows: &'static str,
+    /// Whether it is the proof's.
+    pub is_promised: bool,
+}
+
+impl Ask {
+    /// The proof's, and one for each other verb with which an action of the workload begins.
+    pub fn all(info: &ProtocolInfo) -> Vec<Self> {
+        let proof = Self { request: info.proof.ask.to_owned(), shows: info.proof.shows, is_promised: true };
+        let mut all = Vec::from_iter(has_proof(info).then_some(proof));
+        for request in requests_by_action(info).into_iter().filter_map(|steps| steps.into_iter().next()) {
+            if all.iter().all(|known| known.verb() != first_word(&request).0) {
+                all.push(Self { request, shows: "", is_promised: false });
+            }
+        }
+        all
+    }
+
+    pub fn verb(&self) -> &str {
+        first_word(&self.request).0
+    }
+
+    /// The declaration that would promise it. A proof knows fewer placeholders than a workload.
+    pub fn as_proof(&self) -> String {
+        let kept = [("n", "{n}"), ("node", "{node}"), ("other", "{node}"), ("nodes", "{node}")];
+        let values = kept.into_iter().chain([("key", "x"), ("client", "c{n}"), ("serial", "1")]);
+        let values = Vec::from_iter(values.map(|(name, value)| (name, value.to_owned())));
+        let request = expand(&self.request, &values, &mut SimRng::new(1));
+        format!("proof: {{ request: '{}' }}", request.replace('\'', "\\'"))
+    }
+}
+
+/// The templates of the requests in each action of the workload.
+pub fn requests_by_action(info: &ProtocolInfo) -> Vec<Vec<String>> {
+    let is_request = |step: &&str| info.requests.iter().any(|form| form.verb == first_word(step).0);
+    let is_whole = |step: &&str| step.matches('{').count() == step.matches('}').count();
+    let mut actions = actions_of(&info.workload, info);
+    actions.dedup();
+    actions.iter().map(|it| it.split("; ").filter(is_request).filter(is_whole).map(str::to_owned).collect()).collect()
+}
+
+/// The workload itself, and its variants.
+pub fn variants(info: &ProtocolInfo) -> Vec<WorkloadVariant> {
+    let declared = info.loaded.iter().flat_map(|plugin| plugin.workload_variants());
+    [WorkloadVariant::default()].into_iter().chain(declared).collect()
+}
+
+/// A fault with the requests around it. It has its own seed, so it means the same when the shrinker removes another.
+#[derive(Clone, Copy)]
+pub struct Move {
+    pub fault: &'static str,
+    pub seed: u64,
+}
+
+#[derive(Clone)]
+pub struct Plan {
+    /// The header of the script, without its seed.
+    pub head: String,
+    pub seed: u64,
+    pub names: Vec<String>,
+    pub policy: FaultPolicy,
+    pub ask: Ask,
+    pub moves: Vec<Move>,
+    /// Whether the faults come before the first success.
+    pub is_cold: bool,
+    /// The phase that is known to stall. The client does not insist there, which gives a shorter script.
+    pub brief_phase: Option<usize>,
+}
+
+impl Plan {
+    pub fn draw(info: &ProtocolInfo, module: &Module, asks: &[Ask], number: u64) -> Self {
+        let rng = &mut SimRng::new(number);
+        let variants = variants(info);
+        let is_calm = number < (asks.len() * variants.len()) as u64;
+        let turn = if is_calm { number } else { rng.between(0, u32::MAX.into()) } as usize;
+        let variant = &variants[turn / asks.len() % variants.len()];
+        let ask = if !is_calm && chance(rng, FIRST_ASK_PERCENT) { &asks[0] } else { &asks[turn % asks.len()] };
+        let policy = FaultPolicy::of_variant(info, variant.faults.as_deref());
+
+        let usual = info.proof.nodes_min;
+        let (min, max) = policy.live_sizes.unwrap_or((usual, usual.max(UNDECLARED_NODES_MAX)));
+        let more = if is_calm || chance(rng, 50) { 0 } else { rng.between(1, 2) as u8 };
+        let names = node_names((usual.max(3) + more).clamp(min, max).into());
+        let sizes = size_values(names.len());
+        let params = if variant.params.is_empty() { info.workload.params } else { variant.params };
+        // The fault model of a variant includes its network.
+        let network = if variant.faults.is_some() { variant.network } else { "" };
+        let title = format!("{}, progress, run {number}", module.words());
+        let head = head(&title, module, &[("nodes", &names.join(" ")), ("spacing", "0ms")])
+            + &line("params", &expand(params, &sizes, rng))
+            + &line("network", &expand(network, &sizes, rng));
+
+        // A crash that waits for the node's next messages could come after the healing.
+        let kinds = KINDS.iter().filter(|it| ![REQUEST, HEAL].contains(&it.lines) && it.word != "halfway");
+        let kinds = kinds.filter(|it| policy.allows_in_chaos(it.word));
+        let faults = Vec::from_iter(kinds.flat_map(|it| vec![it.lines; it.single.max(1)]));
+        let mut moves = Vec::new();
+        for _ in 0..if is_calm { 0 } else { rng.between(0, MOVES_MAX) } {
+            let seed = rng.between(0, u32::MAX.into());
+            moves.extend(pick(rng, &faults).map(|fault| Move { fault, seed }));
+        }
+        let is_cold = chance(rng, COLD_PERCENT);
+        let seed = number % u64::from(u32::MAX) + 1;
+        Self { head, seed, names, policy, ask: ask.clone(), moves, is_cold, brief_phase: None }
+    }
+}

@@ -1,0 +1,289 @@
+//! Plays a plan of the progress test, and turns what its client lacks into a script that fails.
+//!
+//! That script becomes a regression test, so its expectation has to hold once the code is fixed, even if another node
+//! leads then.
+
+use super::calls::{Call, Calls};
+use super::client::{Client, Lack, Phase, targets_of};
+use super::has_proof;
+use super::plan::{Ask, Move, Plan};
+use crate::info::PropertyKind;
+use crate::network::SimRng;
+use crate::scenario::{Diagnostic, Scenario, excuses_stall, play_up_to, read_with, stepper::why_fails};
+use crate::timed::control::Failure;
+use crate::timed::generators::faults::Faults;
+use crate::timed::script::{Violation, judge};
+use crate::timed::settle::{READY_MS, convergence_ms};
+use crate::timed::template::{chance, pick};
+use crate::timed::workload::receivers;
+use crate::timed::{Coverage, Runner, Schedule, fault_kinds::HEAL, runner::Deadlines, schedule::line};
+
+/// The time for a cluster to form before it is asked.
+const FORMING_MS: u64 = 3_000;
+/// A longer run is undecided.
+const EVENTS_MAX: u64 = 50_000;
+/// A fault comes at most this many message delays after a request.
+const HOPS_MAX: u64 = 4;
+/// A fault lasts up to one of these times: a few messages, a short timer, or a long one.
+const FAULT_MS_MAX: [u64; 3] = [50, 600, 3_000];
+
+pub enum Ending {
+    Served,
+    Undecided,
+    /// An invariant.
+    Violated(Failure),
+    Stalled(Stall),
+}
+
+pub struct Stall {
+    pub violation: Violation,
+    pub schedule: Schedule,
+    pub advice: String,
+    /// Whether it breaks the promise of the proof.
+    pub is_promised: bool,
+    pub has_faults: bool,
+    /// The index of its phase.
+    pub phase: usize,
+}
+
+pub fn play(like: &Scenario, plan: &Plan) -> Result<Ending, Diagnostic> {
+    let header = plan.head.clone() + &line("seed", &plan.seed.to_string());
+    let scenario = read_with(like.registry(), &format!("{header}run 0ms"), None)?;
+    let info = scenario.info()?;
+    let (start, _) = play_up_to(&scenario, plan.seed, usize::MAX)?;
+    let invariants = info.properties.iter().filter(|it| it.kind == PropertyKind::Safety).map(|it| it.id);
+    let invariants = invariants.filter(|id| !info.workload.excluded_properties.contains(id)).collect();
+    let events = 0.into();
+    let origin = (&scenario, &plan.policy, start.here().clone());
+    let mut runner = Runner::new(origin, invariants, Deadlines::WhenHealed, &events);
+    runner.limit_events(EVENTS_MAX);
+    runner.coverage = Some(Coverage::default());
+    let calls = Calls { runner, now_ms: 1, all: Vec::new() };
+    let client = Client::new(calls, info, plan, convergence_ms(info, &info.workload, start.world()));
+    let mut run = Run { client, header };
+    let ending = run.play()?;
+    let runner = &run.client.calls.runner;
+    Ok(match runner.violation {
+        Some(violated) => {
+            let expected = format!("from 0s property {}", violated.property);
+            let message = why_fails(&runner.run, violated.property).unwrap_or_default();
+            let violation = Violation { expected, message, time_ms: runner.world().now_ms() };
+            Ending::Violated(Failure { property: violated.property, schedule: run.schedule(&violation), violation })
+        }
+        None if runner.is_stopped() => Ending::Undecided,
+        None => ending,
+    })
+}
+
+struct Run<'a> {
+    client: Client<'a>,
+    header: String,
+}
+
+impl Run<'_> {
+    fn play(&mut self) -> Result<Ending, Diagnostic> {
+        let plan = self.client.plan;
+        let is_calm = plan.moves.is_empty() && self.client.calls.runner.must_converge();
+        let phases: &[Phase] = match (is_calm, self.client.is_one_shot()) {
+            (true, true) => &[Phase::First],
+            (true, false) => &[Phase::First, Phase::Again, Phase::Together, Phase::Together, Phase::Again],
+            (false, false) if !plan.is_cold && self.client.calls.runner.must_converge() => {
+                &[Phase::First, Phase::Healed]
+            }
+            (false, _) => &[Phase::Healed],
+        };
+        let wait_ms = if phases[0] == Phase::First { FORMING_MS } else { self.client.rng.between(0, READY_MS) };
+        self.client.calls.wait(wait_ms);
+        for (index, phase) in phases.iter().enumerate() {
+            if *phase == Phase::Healed {
+                plan.moves.iter().for_each(|one| self.take(*one));
+                self.heal();
+            }
+            if let Some(lack) = self.client.serve(*phase, plan.brief_phase == Some(index))? {
+                return Ok(self.stall(lack, index)?.map_or(Ending::Undecided, Ending::Stalled));
+            }
+        }
+        Ok(Ending::Served)
+    }
+
+    /// Injects a fault, mostly while a request is under way, and may send another request while it lasts.
+    fn take(&mut self, Move { fault, seed }: Move) {
+        let rng = &mut SimRng::new(seed);
+        for _ in 0..rng.between(0, 2) {
+            self.request(rng);
+        }
+        let calls = &mut self.client.calls;
+        calls.wait(rng.between(0, HOPS_MAX * calls.runner.world().network().options.latency_ms));
+        if fault.contains("{message") {
+            calls.wait_until(READY_MS, &|calls| calls.runner.world().network().envelopes_len() > 0);
+        }
+        Faults::default().inject(fault, calls.now_ms, &mut calls.runner, rng);
+        if chance(rng, 50) {
+            self.request(rng);
+        }
+        let most_ms = *pick(rng, &FAULT_MS_MAX).expect("the list is not empty");
+        self.client.calls.wait(rng.between(1, most_ms));
+    }
+
+    fn request(&mut self, rng: &mut SimRng) {
+        let Client { info, plan, .. } = self.client;
+        let all = Ask::all(info);
+        let ask = pick(rng, &all).filter(|_| chance(rng, 50)).unwrap_or(&plan.ask);
+        if let Some(node) = pick(rng, &targets_of(info, plan, &ask.request)) {
+            self.client.send(&ask.request, node, self.client.calls.runner.fresh_value);
+        }
+    }
+
+    fn heal(&mut self) {
+        let Client { calls, rng, info, plan, .. } = &mut self.client;
+        let mut lines = Faults::default().lines(HEAL, &calls.runner, rng);
+        let network = calls.runner.world().network();
+        lines.retain(|line| line != "merge" || network.cuts().next().is_some());
+        lines.extend((network.options.loss > 0).then(|| "network loss=0%".to_owned()));
+        let names = &plan.names;
+        for template in info.workload.recovery {
+            let nodes = if template.contains("{node}") { names } else { &names[..1] };
+            lines.extend(nodes.iter().map(|node| self.client.fill(template, node, 0)));
+        }
+        let calls = &mut self.client.calls;
+        for line in lines {
+            calls.runner.take(calls.now_ms, line);
+        }
+        calls.wait(READY_MS);
+    }
+
+    /// `None` if something excuses the stall, or a last try succeeds.
+    fn stall(&mut self, lack: Lack, phase: usize) -> Result<Option<Stall>, Diagnostic> {
+        let runner = &self.client.calls.runner;
+        let is_refusal = matches!(lack, Lack::Success | Lack::SuccessAt(_));
+        if !runner.must_converge() || excuses_stall(runner.world()) || (is_refusal && self.may_refuse()) {
+            return Ok(None);
+        }
+        let is_promised = self.is_promised(lack);
+        let (expected, what) = self.last_try(lack, is_promised)?;
+        let has_faults = self.client.phase == Phase::Healed;
+        let when = if has_faults { "after all faults are healed" } else { "with no fault at all" };
+        let subject = if is_promised { "The proof request fails" } else { "Progress stops" };
+        let message = format!("{subject} {when}, in a cluster of {}. {what}", self.client.plan.names.len());
+        let violation = Violation { expected, message, time_ms: self.client.calls.now_ms - 1 };
+        let schedule = self.schedule(&violation);
+        let script = schedule.to_string();
+        let scenario = read_with(self.client.calls.runner.scenario.registry(), &script, None)?;
+        let is_confirmed = !self.client.calls.runner.is_stopped()
+            && judge(&script, &scenario, &mut Coverage::default(), false)?.outcome.violation().is_some();
+        let advice = self.advice(is_promised, is_refusal);
+        Ok(is_confirmed.then_some(Stall { violation, schedule, advice, is_promised, has_faults, phase }))
+    }
+
+    fn successes(&self) -> usize {
+        self.client.calls.all.iter().filter(|call| call.is_done() && call.verb() == self.client.plan.ask.verb()).count()
+    }
+
+    /// Whether refusals may be right: a `cas` fails for its values, while the cluster does other work.
+    fn may_refuse(&self) -> bool {
+        let Client { calls, plan, first_call, .. } = &self.client;
+        let is_work = |call: &Call| call.is_done() && !call.is_local && call.verb() != plan.ask.verb();
+        !plan.ask.is_promised && calls.all[*first_call..].iter().any(is_work)
+    }
+
+    fn is_promised(&self, lack: Lack) -> bool {
+        let client = &self.client;
+        let is_shown = client.is_shown && !client.plan.ask.shows.is_empty();
+        let may_be_meant = match lack {
+            // The loser of a race may be left to its client's timeout.
+            Lack::Answer(_) if client.is_one_shot() => self.successes() > 0,
+            Lack::Answer(_) => client.phase == Phase::Together,
+            // The first request may have decided everything, although the protocol does not say so.
+            Lack::Success => is_shown && self.successes() <= 1 && client.phase != Phase::First,
+            Lack::SuccessAt(_) | Lack::Effect => false,
+        };
+        client.plan.ask.is_promised && !may_be_meant
+    }
+
+    /// Ends the run with a request that fixed code would serve. Returns the expectation, and what happens instead.
+    fn last_try(&mut self, lack: Lack, is_promised: bool) -> Result<(String, String), Diagnostic> {
+        let client = &mut self.client;
+        let Client { info, plan, .. } = *client;
+        // Only a failure is saved as a test, so a warning can do without what fixed code would need.
+        let unblock = |client: &mut Client<'_>| {
+            if is_promised {
+                client.unblock();
+            }
+        };
+        unblock(client);
+        let nodes = receivers(info, &plan.names, &plan.ask.request);
+        let number = client.calls.runner.fresh_value;
+        let line = client.fill(&plan.ask.request, &plan.names[0], number);
+        let words = line.rsplitn(3, ' ').last().unwrap_or_default();
+        let mut call = None;
+        match lack {
+            Lack::Answer(index) if client.phase != Phase::Healed => {
+                let Call { node, words, .. } = &client.calls.all[index];
+                call = client.calls.all.iter().rposition(|other| other.node == *node && other.words == *words);
+            }
+            Lack::Answer(index) | Lack::SuccessAt(index) => {
+                call = client.calls.send(&format!("{words} at {}", client.calls.all[index].node), number);
+            }
+            Lack::Success => {
+                // The expectation is about the last answer, so a node that has served before is asked last.
+                let served = client.calls.all.iter().rfind(|it| it.is_done() && it.verb() == plan.ask.verb());
+                let (last, first): (Vec<_>, Vec<_>) =
+                    nodes.into_iter().partition(|node| served.is_some_and(|it| it.node == **node));
+                for node in first.into_iter().chain(last) {
+                    client.calls.send(&format!("{words} at {node}"), number);
+                }
+            }
+            Lack::Effect => {
+                let served = client.calls.all.iter().rfind(|it| it.is_done() && it.verb() == plan.ask.verb());
+                let node = served.map_or(&plan.names[0], |it| &it.node).clone();
+                client.ask(&node)?;
+            }
+        }
+        if matches!(lack, Lack::Answer(_)) {
+            unblock(client);
+        }
+        if is_promised || client.calls.runner.fresh_value > number {
+            client.calls.wait(client.convergence_ms);
+        }
+        let Calls { runner, all, .. } = &mut client.calls;
+        if let Some(call @ Call { node, words, line, .. }) = call.map(|index| &all[index]) {
+            runner.lines[*line].words = format!("{words} at {node}");
+            return Ok(match call.is_open() {
+                true => {
+                    (format!("not answer {words} at {node} is pending"), format!("{node} never answers “{words}”."))
+                }
+                false => (format!("answer {words} at {node} is done"), format!("{node} keeps refusing “{words}”.")),
+            });
+        }
+        Ok(match (lack, runner.tries.iter().flatten().next_back()) {
+            (Lack::Effect, Some(shows)) => (shows.text.clone(), format!("“{}” never holds.", shows.text)),
+            _ => (format!("answer {words} at any is done"), format!("No node serves “{words}”.")),
+        })
+    }
+
+    fn advice(&self, is_promised: bool, is_refusal: bool) -> String {
+        let Client { info, plan, phase, .. } = self.client;
+        let mut sentences = Vec::new();
+        if phase == Phase::Healed {
+            sentences.push("If such faults may stop it for good, declare workload.endsWithProof: false.".to_owned());
+        } else if is_refusal && self.successes() == 1 {
+            sentences.push("If only the first request can succeed, declare workload.oneShot.".to_owned());
+        }
+        if !has_proof(info) {
+            sentences.push(format!("To make a stall fail, add: {}", plan.ask.as_proof()));
+        } else if !is_promised {
+            sentences.push("The proof does not rule this out, so it is no failure.".to_owned());
+        }
+        sentences.join(" ")
+    }
+
+    fn schedule(&self, violation: &Violation) -> Schedule {
+        Schedule {
+            header: self.header.clone(),
+            lines: self.client.calls.runner.lines.clone(),
+            end_ms: Some(violation.time_ms),
+            expectations: vec![violation.expected.clone()],
+            verdict: String::new(),
+        }
+    }
+}
