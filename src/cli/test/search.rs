@@ -27,15 +27,15 @@ pub fn run(
     with_lanes(&mut session, tuning, &start_lane, |session, merge_lanes| {
         let began = Instant::now();
         let mut progress = Progress::begin();
-        let mut has_warned = false;
+        let mut shown = None;
         loop {
             merge_lanes(&mut session.search);
             let is_over = session.advance(&|| ms_since(began));
             progress.show(|| session.effort());
-            if let Some(warning) = session.search.warning().filter(|_| !has_warned) {
+            if let Some(warning) = session.search.warning().filter(|it| shown.as_ref() != Some(*it)) {
                 progress.end();
                 warn(warning);
-                has_warned = true;
+                shown = Some(warning.clone());
             }
             if is_over != Ok(false) {
                 progress.end();

@@ -316,7 +316,7 @@ impl Search {
     /// The first stall that is no violation.
     #[doc(hidden)]
     pub fn warning(&self) -> Option<&StallWarning> {
-        self.stalls.as_ref()?.test.warning.as_ref()
+        self.stalls.as_ref()?.test.warning()
     }
 
     pub(crate) fn describe_progress(&self) -> Option<String> {

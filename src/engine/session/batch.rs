@@ -49,7 +49,7 @@ impl Batch {
 
     /// Each with the name of its protocol.
     pub fn warnings(&self) -> impl Iterator<Item = (&'static str, &StallWarning)> {
-        self.progress.iter().filter_map(|(key, test)| Some((*key, test.warning.as_ref()?)))
+        self.progress.iter().filter_map(|(key, test)| Some((*key, test.warning()?)))
     }
 
     /// The runs with this name and profile. A row without any counts as untested.

@@ -188,6 +188,10 @@ impl<'a> Trial<'a> {
         self.runner.tries.clear();
         while self.history.now_ms - begin_ms < limit_ms {
             if !is_served && (self.runner.tries.is_empty() || !self.swarm.tolerance().is_reliable) {
+                if is_bare && !self.runner.tries.is_empty() {
+                    // The request may wait for another one, as `acquire` does for `release`.
+                    names.iter().for_each(|_| self.request(rng, names));
+                }
                 // A node that forwards requests may give up on each answer. Its client then turns to the leader.
                 let has_effect = self.runner.tries.iter().any(|it| self.runner.unmet(&it[..it.len().min(1)]).is_none());
                 let leader = self.leader().filter(|leader| has_effect && names.contains(leader));
@@ -212,6 +216,9 @@ impl<'a> Trial<'a> {
             }
             retry_ms = (2 * retry_ms).min(convergence_ms);
         }
+        if !is_served && self.ask_all(rng, &candidates, is_bare)? {
+            return Ok(());
+        }
         let Self { runner, history, .. } = self;
         let waited = write_duration_ms(history.now_ms - begin_ms);
         let unmet = runner.tries.last().filter(|_| !is_served).and_then(|last| runner.unmet(last));
@@ -223,6 +230,29 @@ impl<'a> Trial<'a> {
         let message = format!("{message} The network is whole, and no configuration warning explains it.");
         history.stall = Some(Violation { expected, message, time_ms: history.now_ms - 1 });
         Ok(())
+    }
+
+    /// A last try for a plug-in's client that does not know whom to ask. Fixed code serves it, whichever node leads then,
+    /// so the script can be kept as a test. Returns whether it has succeeded.
+    fn ask_all(&mut self, rng: &mut SimRng, nodes: &[String], is_bare: bool) -> Result<bool, Diagnostic> {
+        let Some(first) = nodes.first().filter(|_| self.swarm.info.loaded.is_some() && !self.swarm.is_one_shot())
+        else {
+            return Ok(false);
+        };
+        let line =
+            expand(self.proof.ask, &[("node", first.clone()), ("n", (self.history.requests + 1).to_string())], rng);
+        let is_lost = is_bare || read_line(self.world(), &line).is_err();
+        let Some(words) = line.rsplitn(3, ' ').nth(2).filter(|_| is_lost) else { return Ok(false) };
+        self.history.requests += 1;
+        self.runner.watch_try(vec![format!("answer {words} at any is done")])?;
+        nodes.iter().for_each(|node| self.act(&format!("{words} at {node}")));
+        self.wait(self.convergence_ms());
+        let is_served = self
+            .runner
+            .tries
+            .pop_if(|last| last.iter().all(|it| it.condition.holds(self.runner.run.world(), it.counter, &|_| false)))
+            .is_some();
+        Ok(is_served && is_bare)
     }
 
     /// One try of the proof's request.

@@ -2,11 +2,15 @@
 
 use crate::erased::Erased;
 use crate::model::Presentation;
+use crate::network::SimRng;
 use crate::node::{AnswerKind, Event};
 use crate::scenario::read_line;
 use crate::timed::Runner;
 use crate::timed::schedule::first_word;
 use crate::world::Action;
+
+/// A fault comes at most this many message delays after a request.
+const HOPS_MAX: u64 = 4;
 
 pub struct Call {
     pub node: String,
@@ -65,6 +69,11 @@ impl Calls<'_> {
         while self.runner.step(self.now_ms - 1) {
             self.see_answers();
         }
+    }
+
+    /// Lets a request get some way.
+    pub fn wait_for_hops(&mut self, rng: &mut SimRng) {
+        self.wait(rng.between(0, HOPS_MAX * self.runner.world().network().options.latency_ms));
     }
 
     /// Waits this long, unless `is_enough` says so earlier.

@@ -8,6 +8,7 @@ use super::plan::{Plan, requests_by_action};
 use crate::info::ProtocolInfo;
 use crate::network::SimRng;
 use crate::scenario::Diagnostic;
+use crate::timed::generators::faults::Faults;
 use crate::timed::schedule::first_word;
 use crate::timed::template::{expand, pick};
 use crate::timed::workload::{receivers, request_values};
@@ -37,6 +38,8 @@ pub enum Phase {
     Together,
     /// After faults. A request may be lost while the cluster recovers, so only the last one has to be answered.
     Healed,
+    /// Some messages are lost after each request, and the client leaves it to the protocol's timers to send them again.
+    Lossy,
 }
 
 /// What keeps a phase from ending. The numbers are indices of calls.
@@ -102,7 +105,9 @@ impl<'a> Client<'a> {
             if round > 0 {
                 self.unblock();
             }
-            self.ask_round(phase == Phase::Together && round == 0, idle_rounds == ALL_AGAIN_ROUND)?;
+            if round == 0 || phase != Phase::Lossy {
+                self.ask_round(phase == Phase::Together && round == 0, idle_rounds == ALL_AGAIN_ROUND)?;
+            }
             let wait_ms = FIRST_WAIT_MS.saturating_mul(WAIT_FACTOR.saturating_pow(idle_rounds));
             self.wait(if is_brief { self.convergence_ms } else { wait_ms.min(self.convergence_ms) });
             idle_rounds += 1;
@@ -136,6 +141,9 @@ impl<'a> Client<'a> {
     }
 
     fn lack(&self) -> Option<Lack> {
+        if self.phase == Phase::Lossy {
+            return self.targets.iter().find_map(|(_, tries)| self.owed(tries)).map(Lack::Answer);
+        }
         let effect = (!self.is_shown).then_some(Lack::Effect);
         // Where the first request decides, a fault or a rival may rightly make it fail.
         let may_refuse = self.is_one_shot() && self.phase != Phase::First;
@@ -166,12 +174,24 @@ impl<'a> Client<'a> {
             }
             let Some(call) = self.ask(node)? else { continue };
             self.targets[index].1.push(call);
+            if self.phase == Phase::Lossy {
+                self.lose_messages();
+            }
             if !is_together {
                 self.await_answer(call);
                 self.look();
             }
         }
         Ok(())
+    }
+
+    /// A protocol without a timer cannot send anything again, so it evidently leaves that to its clients.
+    fn lose_messages(&mut self) {
+        let Self { calls, rng, .. } = self;
+        if calls.runner.world().timers().next().is_some() {
+            calls.wait_for_hops(rng);
+            Faults::default().inject("drop {messages}", calls.now_ms, &mut calls.runner, rng);
+        }
     }
 
     /// One try at a node, unless the request has a fixed target.

@@ -47,8 +47,10 @@ pub struct ProgressTest {
     calm_passes: u64,
     healed_passes: u64,
     undecided: u64,
-    /// The first one.
-    pub warning: Option<StallWarning>,
+    /// The first stall that is no violation.
+    warning: Option<StallWarning>,
+    /// The first request that hangs after a loss. Any other stall says more.
+    lost_request: Option<StallWarning>,
 }
 
 /// Whether a protocol promises progress.
@@ -61,7 +63,19 @@ impl ProgressTest {
     pub fn new(registry: &Registry, module: &Module) -> Option<Self> {
         let asks = Ask::all(registry.info(module.key).filter(|info| info.loaded.is_some())?);
         let like = read_with(registry, &head("", module, &[("nodes", "a"), ("run", "0ms")]), None).ok()?;
-        (!asks.is_empty()).then_some(Self { like, asks, calm_passes: 0, healed_passes: 0, undecided: 0, warning: None })
+        (!asks.is_empty()).then_some(Self {
+            like,
+            asks,
+            calm_passes: 0,
+            healed_passes: 0,
+            undecided: 0,
+            warning: None,
+            lost_request: None,
+        })
+    }
+
+    pub fn warning(&self) -> Option<&StallWarning> {
+        self.warning.as_ref().or(self.lost_request.as_ref())
     }
 
     fn info(&self) -> &ProtocolInfo {
@@ -82,12 +96,15 @@ impl ProgressTest {
     /// Plays the run with this number. Returns a broken promise, or an invariant that was violated on the way.
     pub fn play(&mut self, number: u64) -> Option<Failure> {
         let plan = Plan::draw(self.info(), self.like.module, &self.asks, number);
-        if !self.has_work(number) || (self.warning.is_some() && !plan.ask.is_promised) {
+        let is_lossy = plan.is_lossy;
+        let is_known =
+            if is_lossy { self.warning().is_some() } else { self.warning.is_some() && !plan.ask.is_promised };
+        if !self.has_work(number) || is_known {
             return None;
         }
         let plugin = self.info().loaded.clone()?;
         let was_sampling = plugin.set_sampling(true);
-        let has_faults = !plan.moves.is_empty();
+        let has_faults = is_lossy || !plan.moves.is_empty();
         // The other strategies report a workload or a proof that is invalid.
         let ending = self.play_and_shrink(plan).unwrap_or(Ending::Undecided);
         plugin.set_sampling(was_sampling);
@@ -102,7 +119,8 @@ impl ProgressTest {
             }
             Ending::Stalled(Stall { violation, schedule, advice, .. }) => {
                 let script = as_test(&schedule.to_string(), "progress");
-                self.warning.get_or_insert(StallWarning { summary: violation.message, advice, script });
+                let first = if is_lossy { &mut self.lost_request } else { &mut self.warning };
+                first.get_or_insert(StallWarning { summary: violation.message, advice, script });
             }
         }
         None

@@ -18,6 +18,8 @@ const MOVES_MAX: u64 = 4;
 const FIRST_ASK_PERCENT: u32 = 60;
 /// The share of runs whose faults begin while the cluster is still forming.
 const COLD_PERCENT: u32 = 25;
+/// One run in this many only loses messages.
+const LOSSY_PERIOD: u64 = 4;
 
 /// A kind of request that should succeed.
 #[derive(Clone)]
@@ -90,6 +92,8 @@ pub struct Plan {
     pub moves: Vec<Move>,
     /// Whether the faults come before the first success.
     pub is_cold: bool,
+    /// Whether it loses messages after each request, in place of any moves.
+    pub is_lossy: bool,
     /// The phase that is known to stall. The client does not insist there, which gives a shorter script.
     pub brief_phase: Option<usize>,
 }
@@ -121,13 +125,14 @@ impl Plan {
         let kinds = KINDS.iter().filter(|it| ![REQUEST, HEAL].contains(&it.lines) && it.word != "halfway");
         let kinds = kinds.filter(|it| policy.allows_in_chaos(it.word));
         let faults = Vec::from_iter(kinds.flat_map(|it| vec![it.lines; it.single.max(1)]));
+        let is_lossy = !is_calm && number.is_multiple_of(LOSSY_PERIOD) && policy.allows_word("drop");
         let mut moves = Vec::new();
-        for _ in 0..if is_calm { 0 } else { rng.between(0, MOVES_MAX) } {
+        for _ in 0..if is_calm || is_lossy { 0 } else { rng.between(0, MOVES_MAX) } {
             let seed = rng.between(0, u32::MAX.into());
             moves.extend(pick(rng, &faults).map(|fault| Move { fault, seed }));
         }
         let is_cold = chance(rng, COLD_PERCENT);
         let seed = number % u64::from(u32::MAX) + 1;
-        Self { head, seed, names, policy, ask: ask.clone(), moves, is_cold, brief_phase: None }
+        Self { head, seed, names, policy, ask: ask.clone(), moves, is_cold, is_lossy, brief_phase: None }
     }
 }

@@ -10,6 +10,7 @@ use super::plan::{Ask, Move, Plan};
 use crate::info::PropertyKind;
 use crate::network::SimRng;
 use crate::scenario::{Diagnostic, Scenario, excuses_stall, play_up_to, read_with, stepper::why_fails};
+use crate::system_model::FaultSet;
 use crate::timed::control::Failure;
 use crate::timed::generators::faults::Faults;
 use crate::timed::script::{Violation, judge};
@@ -22,8 +23,6 @@ use crate::timed::{Coverage, Runner, Schedule, fault_kinds::HEAL, runner::Deadli
 const FORMING_MS: u64 = 3_000;
 /// A longer run is undecided.
 const EVENTS_MAX: u64 = 50_000;
-/// A fault comes at most this many message delays after a request.
-const HOPS_MAX: u64 = 4;
 /// A fault lasts up to one of these times: a few messages, a short timer, or a long one.
 const FAULT_MS_MAX: [u64; 3] = [50, 600, 3_000];
 
@@ -85,6 +84,7 @@ impl Run<'_> {
         let plan = self.client.plan;
         let is_calm = plan.moves.is_empty() && self.client.calls.runner.must_converge();
         let phases: &[Phase] = match (is_calm, self.client.is_one_shot()) {
+            (true, _) if plan.is_lossy => &[Phase::Lossy],
             (true, true) => &[Phase::First],
             (true, false) => &[Phase::First, Phase::Again, Phase::Together, Phase::Together, Phase::Again],
             (false, false) if !plan.is_cold && self.client.calls.runner.must_converge() => {
@@ -92,7 +92,7 @@ impl Run<'_> {
             }
             (false, _) => &[Phase::Healed],
         };
-        let wait_ms = if phases[0] == Phase::First { FORMING_MS } else { self.client.rng.between(0, READY_MS) };
+        let wait_ms = if phases[0] != Phase::Healed { FORMING_MS } else { self.client.rng.between(0, READY_MS) };
         self.client.calls.wait(wait_ms);
         for (index, phase) in phases.iter().enumerate() {
             if *phase == Phase::Healed {
@@ -113,8 +113,8 @@ impl Run<'_> {
             self.request(rng);
         }
         let calls = &mut self.client.calls;
-        calls.wait(rng.between(0, HOPS_MAX * calls.runner.world().network().options.latency_ms));
-        if fault.contains("{message") {
+        calls.wait_for_hops(rng);
+        if fault.contains("{message") || chance(rng, 50) {
             calls.wait_until(READY_MS, &|calls| calls.runner.world().network().envelopes_len() > 0);
         }
         Faults::default().inject(fault, calls.now_ms, &mut calls.runner, rng);
@@ -162,7 +162,12 @@ impl Run<'_> {
         let is_promised = self.is_promised(lack);
         let (expected, what) = self.last_try(lack, is_promised)?;
         let has_faults = self.client.phase == Phase::Healed;
-        let when = if has_faults { "after all faults are healed" } else { "with no fault at all" };
+        let when = match self.client.phase {
+            Phase::Healed => "after all faults are healed",
+            Phase::Lossy if self.client.calls.runner.faults == FaultSet::NONE => return Ok(None),
+            Phase::Lossy => "for a request whose messages were lost",
+            _ => "with no fault at all",
+        };
         let subject = if is_promised { "The proof request fails" } else { "Progress stops" };
         let message = format!("{subject} {when}, in a cluster of {}. {what}", self.client.plan.names.len());
         let violation = Violation { expected, message, time_ms: self.client.calls.now_ms - 1 };
@@ -190,6 +195,7 @@ impl Run<'_> {
         let client = &self.client;
         let is_shown = client.is_shown && !client.plan.ask.shows.is_empty();
         let may_be_meant = match lack {
+            _ if client.phase == Phase::Lossy => true,
             // The loser of a race may be left to its client's timeout.
             Lack::Answer(_) if client.is_one_shot() => self.successes() > 0,
             Lack::Answer(_) => client.phase == Phase::Together,
@@ -263,6 +269,10 @@ impl Run<'_> {
 
     fn advice(&self, is_promised: bool, is_refusal: bool) -> String {
         let Client { info, plan, phase, .. } = self.client;
+        if phase == Phase::Lossy {
+            return "That is no failure, because a client can retry. To avoid it, send the messages again, or answer “unknown” \
+                    after a timeout.".to_owned();
+        }
         let mut sentences = Vec::new();
         if phase == Phase::Healed {
             sentences.push("If such faults may stop it for good, declare workload.endsWithProof: false.".to_owned());
