@@ -69,7 +69,7 @@ struct Replay {
     overtaken: Option<String>,
 }
 
-/// If `keeps_order`, each forced timer waits for those of other nodes that it would overtake. `None` if a line is
+/// If `keeps_order`, each forced timer waits for those that it would overtake. `None` if a line is
 /// impossible, because such a run may hold only for having taken another course.
 fn replay(scenario: &Scenario, schedule: &Schedule, seed: u64, keeps_order: bool) -> Option<Replay> {
     let mut run: Cursor<Erased> = play_up_to(scenario, seed, usize::MAX).ok()?.0.here().clone();
@@ -80,7 +80,7 @@ fn replay(scenario: &Scenario, schedule: &Schedule, seed: u64, keeps_order: bool
         if keeps_order && let Action::Fire { node, timer } = &action {
             let mut timers = Vec::from_iter(run.world().timers());
             let (due_ms, number, ..) = *timers.iter().find(|it| it.2 == *node && it.3 == *timer)?;
-            timers.retain(|it| it.0 <= due_ms && it.1 < number && it.2 != *node && it.3 != *timer);
+            timers.retain(|it| it.0 <= due_ms && it.1 < number && it.3 != *timer);
             for (_, _, node, timer) in timers {
                 let roster = run.world().roster();
                 overtaken.get_or_insert(format!("{} at {}", Erased::timer_word(&timer, roster), roster.name(node)));

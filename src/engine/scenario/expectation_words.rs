@@ -105,7 +105,7 @@ impl Expectation {
                 format!("“{}” should {not}hold", info.properties.get(*index).map_or("?", |property| property.title))
             }
             Claim::Answer { request, node, relation, values } => {
-                let node = super::request_status::answerer(node);
+                let node = if node == "any" { "the cluster" } else { node };
                 format!("The answer of {node} to “{request}” should {}", predicate(*relation, values, !self.is_negated))
             }
             Claim::Count { amount, .. } | Claim::Notes { amount, .. } => {

@@ -17,11 +17,13 @@ pub(super) enum RequestStatus {
     NotSent,
     Pending,
     Answered(Answer),
+    /// For `at any`: a success and its time. Other nodes that are asked at the same moment do not undo it.
+    Served(Answer, u64),
 }
 
-/// How a sentence names the node of an `expect answer` line.
+/// How the start of a sentence names the node of an `expect answer` line.
 pub(super) fn answerer(node: &str) -> &str {
-    if node == "any" { "the cluster" } else { node }
+    if node == "any" { "The cluster" } else { node }
 }
 
 impl RequestStatus {
@@ -38,12 +40,18 @@ impl RequestStatus {
         if step.node.is_none_or(|asked| !is_any && roster.name(asked) != node) {
             return;
         }
+        if matches!(self, RequestStatus::Served(_, at_ms) if *at_ms == step.at_ms) {
+            return;
+        }
         let is_it = |other: &P::Request| P::write_request(other, roster) == request;
         if matches!(&step.event, Some(Event::Request(asked)) if is_it(asked)) {
             *self = RequestStatus::Pending;
         }
         if let Some((_, answer)) = step.replies.iter().rfind(|(asked, _)| is_it(asked)) {
-            *self = RequestStatus::Answered(answer.clone());
+            *self = match answer.kind() {
+                AnswerKind::Done if is_any => RequestStatus::Served(answer.clone(), step.at_ms),
+                _ => RequestStatus::Answered(answer.clone()),
+            };
         }
     }
 
@@ -60,7 +68,7 @@ impl RequestStatus {
                 let is_true = word == "pending" || compares(relation, &Content::none(), values);
                 return (Some(is_true), format!("{node} has not answered yet."));
             }
-            RequestStatus::Answered(answer) => answer,
+            RequestStatus::Answered(answer) | RequestStatus::Served(answer, _) => answer,
         };
         let (kind, text) = (answer.kind(), answer.to_string());
         let is_empty = kind == AnswerKind::Done && (text.is_empty() || text == Answer::EMPTY);

@@ -71,7 +71,8 @@ impl<'s> Comparison<'s> {
         if let Claim::Answer { request, node, .. } = &self.expected.claim {
             let mut status = RequestStatus::NotSent;
             status.update(here, request, node);
-            if let RequestStatus::Answered(Answer::Done(result)) = status
+            if let RequestStatus::Answered(Answer::Done(result)) | RequestStatus::Served(Answer::Done(result), _) =
+                status
                 && result != Answer::EMPTY
             {
                 texts.push(result);

@@ -3,8 +3,10 @@
 //! progress.
 
 use super::{faults::Faults, scheduler::Scheduler};
+use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::module::Module;
+use crate::network::Options;
 use crate::network::SimRng;
 use crate::node::write_duration_ms;
 use crate::registry::Registry;
@@ -136,11 +138,10 @@ impl Trial {
                 coverage.clear(&UNJUDGED_HISTORY);
             }
             let mut judged = judge(&script, &scenario, &mut coverage, false)?;
-            let slow_ms = scenario.beginning::<crate::erased::Erased>(0)?.network.latency_ms;
-            let usual_ms = crate::network::Options::default().latency_ms;
+            let slow_ms = scenario.beginning::<Erased>(0)?.network.latency_ms;
+            let usual_ms = Options::default().latency_ms;
             let info = scenario.info()?;
-            let is_invariant =
-                |id| info.properties.iter().any(|it| it.id == id && it.kind == crate::info::PropertyKind::Safety);
+            let is_invariant = |id| info.properties.iter().any(|it| it.id == id && it.kind == PropertyKind::Safety);
             if slow_ms > usual_ms && judged.violated(registry).is_some_and(|id| !is_invariant(id)) {
                 let fast = script.replace(&format!(" latency={slow_ms}ms"), &format!(" latency={usual_ms}ms"));
                 let fast = judge(&fast, &read_with(registry, &fast, None)?, &mut coverage.clone(), true)?;

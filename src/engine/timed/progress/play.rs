@@ -231,11 +231,7 @@ impl Run<'_> {
                 call = client.calls.send(&format!("{words} at {}", client.calls.all[index].node), number);
             }
             Lack::Success => {
-                // The expectation is about the last answer, so a node that has served before is asked last.
-                let served = client.calls.all.iter().rfind(|it| it.is_done() && it.verb() == plan.ask.verb());
-                let (last, first): (Vec<_>, Vec<_>) =
-                    nodes.into_iter().partition(|node| served.is_some_and(|it| it.node == **node));
-                for node in first.into_iter().chain(last) {
+                for node in nodes {
                     client.calls.send(&format!("{words} at {node}"), number);
                 }
             }
