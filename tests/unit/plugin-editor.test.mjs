@@ -57,7 +57,7 @@ test('a saved test fails with the bug and holds with the fix, also if the run wa
   for (const failing of [byHand, await played(GENEROUS)]) {
     const { name, script } = savedTestOf(await edited(failing, LOCK));
     assert.equal(name, 'one_holder');
-    assert.match(script, /one_holder breaks\n.*\nexpect +property one_holder\nverdict +holds\n$/s);
+    assert.match(script, /one_holder breaks\n.*\nexpect +property one_holder\nverdict +holds\n# origin: search\n$/s);
     assert.equal((await played(GENEROUS, script)).status().outcome.standing, 'broken');
     assert.equal((await played(LOCK, script)).status().outcome.standing, 'holds');
   }
