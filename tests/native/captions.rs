@@ -291,3 +291,10 @@ fn every_table_of_every_scenario_has_a_well_formed_caption() {
     });
     assert_eq!(problems.concat(), [""; 0]);
 }
+
+#[test]
+fn an_election_is_not_put_down_to_the_news_of_the_previous_leader() {
+    let mut lab = played("protocol itchain\nnodes a b c d\nspacing 0ms\nseed 1\nat 2s crash a\nrun 10s\n");
+    let elected = table(&mut *lab, "becomes leader of term 2").text;
+    assert!(elected.contains("voted for") && !elected.contains("was the leader"), "{elected}");
+}

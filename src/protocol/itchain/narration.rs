@@ -12,8 +12,9 @@ use crate::note::Note;
 use crate::state::State;
 use crate::view::{Missed, Phrase, count_of, list_of, say};
 
-/// The notes after which a node leads without an election.
-const WAYS_TO_LEAD: &[&str] = &["PicksSmallest", "LeadsOnFirstDial", "Boots", "AdoptsLeader", "WinsViewChange"];
+/// The notes after which a node leads or follows. Both have the same list, so that a note explains only one of them.
+const LEADER_CHOSEN: &[&str] =
+    &["PicksSmallest", "LeadsOnFirstDial", "Boots", "AdoptsLeader", "WinsElection", "WinsViewChange"];
 
 /// How much a note matters to a reader.
 pub fn importance(note: &Note) -> Importance {
@@ -167,7 +168,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~pick $0, the smallest id, as leader: ~it ~know fewer than four nodes", &[node])
         }
         Note::BeginsElection => say("@ ~start a random election timeout: ~it ~know of no leader", &[])
-            .plainly("@ ~have no leader. ~it ~can reach none, so the peers *have to hold an election")
+            .plainly("@ ~have no leader. the peers *have to elect a new leader")
             .missing(Missed::Leader)
             .label("no leader"),
         Note::Stands(0) => say("@ ~start an election. ~it ~ask every peer for a vote", &[])
@@ -215,15 +216,14 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::CountsVote(from) => say("@ ~receive a vote from $0", &[from]),
         Note::CountsVoteAgain(from) => say("@ ~receive a duplicate vote from $0", &[from]),
         Note::WinsElection { votes: count } => {
-            say("@ ~win the election after counting $0 from peers", &[&votes(count)])
+            say("@ ~win the election after counting $0 from peers", &[&votes(count)]).aside()
         }
         Note::IgnoresWinner { winner } => say("@ ~reject $0 as leader", &[winner]),
-        Note::Leads(0) => say("@ ~become leader", &[]).after(WAYS_TO_LEAD).label("@ ~lead"),
-        Note::Leads(term) => say("@ ~become leader of term $0", &[&shown(term)]).after(WAYS_TO_LEAD).label("@ ~lead"),
-        Note::Follows(leader) => say("@ ~accept $0 as leader", &[&leader.node])
-            .after(&["AdoptsLeader", "PicksSmallest"])
-            .cumulative()
-            .label("@ ~follow $0"),
+        Note::Leads(0) => say("@ ~become leader", &[]).after(LEADER_CHOSEN).label("@ ~lead"),
+        Note::Leads(term) => say("@ ~become leader of term $0", &[&shown(term)]).after(LEADER_CHOSEN).label("@ ~lead"),
+        Note::Follows(leader) => {
+            say("@ ~accept $0 as leader", &[&leader.node]).after(LEADER_CHOSEN).cumulative().label("@ ~follow $0")
+        }
         Note::HandsOn(next) => say("@ ~pass leadership to $0", &[next]).label("$0 takes over"),
         Note::StaysInOffice => say("@ ~remain leader: rotation ^be off", &[]),
 
@@ -480,7 +480,9 @@ fn transactions_in(block: &Block) -> usize {
 /// What a block does, as the words after "the block".
 fn content_of(block: &Block, roster: &Roster) -> String {
     let Change { old, new } = Change::in_block(block).unwrap_or_default();
-    let name = |node: &NodeId| roster.name(*node).to_owned();
+    let name = |node: &NodeId| {
+        if node.index() < roster.len() { roster.name(*node) } else { "one founder that never started" }.to_owned()
+    };
     let admitted: Vec<String> = new.iter().filter(|node| !old.contains(node)).map(name).collect();
     let removed: Vec<String> = old.iter().filter(|node| !new.contains(node)).map(name).collect();
     let mut parts = Vec::new();

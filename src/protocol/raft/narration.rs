@@ -99,8 +99,8 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             }
             Some(state) => say("@ ~step down in term $0", &[&state.current_term])
                 .plainly("@ ~become follower~s: ~it ~have learned of the newer term $0")
-                .label("now a follower"),
-            None => say("@ ~step down", &[]).plainly("@ ~become follower~s").label("now a follower"),
+                .label("now follower"),
+            None => say("@ ~step down", &[]).plainly("@ ~become follower~s").label("now follower"),
         },
         Note::HearsNoLeader => say("@ ~time out waiting for a leader", &[])
             .plainly("@ ~hear no heartbeat")

@@ -99,7 +99,7 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
 
         Note::TakesForHost { host, .. } => say("@ ~accept $0 as host", &[host])
             .plainly(if is_by_rank {
-                "@ ~accept $0 as host. $0 ^be first in line, so it ^host without a vote"
+                "@ ~accept $0 as host. there ^be no vote, because $0 ^come first in the list of peers"
             } else {
                 ""
             })
