@@ -360,20 +360,22 @@ fn counterexamples_measures_a_rule_without_one_and_keeps_other_rows() {
 
 #[test]
 fn counterexamples_tries_more_seeds_and_keeps_a_shorter_one_while_it_fails() {
-    let script = include_str!("../../docs/counterexamples/watercraft/compare_lists.txt");
+    let script = include_str!("../../docs/counterexamples/watercraft/merge_registers.txt");
     let table = include_str!("../../docs/counterexamples/watercraft.md");
     let search = |script: &str, limits: &str| {
         let folder = folder("kept-rows", &[("watercraft.md", table)]);
         fs::create_dir_all(folder.join("watercraft")).expect("the folder is created");
-        fs::write(folder.join("watercraft/compare_lists.txt"), script).expect("the script is written");
+        fs::write(folder.join("watercraft/merge_registers.txt"), script).expect("the script is written");
         let command =
-            format!("counterexamples --protocol watercraft --only compare_lists --states 0 --moves 0 {limits}");
+            format!("counterexamples --protocol watercraft --only merge_registers --states 0 --moves 0 {limits}");
         let output = call(&[command.split(' ').collect(), vec![&*folder.to_string_lossy()]].concat());
         assert_eq!(output.status.code(), Some(0), "{}", errors(&output));
         fs::read_to_string(folder.join("watercraft.md")).expect("the table is written")
     };
     assert_eq!(search(script, "--events 0"), table);
-    assert!(!search(&script.replace("-compare_lists", "+compare_lists"), "--events 0").contains("compare_lists.txt"));
+    assert!(
+        !search(&script.replace("-merge_registers", "+merge_registers"), "--events 0").contains("merge_registers.txt")
+    );
     assert!(search(script, "--events 10000 --seeds 50").contains(" random runs with seed "));
 }
 

@@ -185,7 +185,8 @@ fn a_start_state_with_a_request_needs_no_second_for_a_proof() {
 fn a_timing_assumption_is_respected_and_used_up() {
     let find = |code: String| text(&command("timing", &code, "find --protocol lease --threads 1"));
     let undeclared = find(LEASE.replace(TIMING, ""));
-    assert!(undeclared.contains("a timer that fires early (“force free at a”). If the protocol"), "{undeclared}");
+    let advice = "(“force free at a”). It holds if the older timer “expire at a” fires first. If the protocol";
+    assert!(undeclared.contains(advice), "{undeclared}");
     assert_passes(&command("timing", LEASE, "swarm --protocol lease --transport direct --seeds 30"));
     // 2 s on a slow clock outlast 3 s on a fast one.
     let drifting = find(LEASE.replace("driftPercent: 10", "driftPercent: 30"));

@@ -204,8 +204,9 @@ fn control_runs_alone_do_not_make_a_pass() {
 #[test]
 #[ignore = "slow: plays many runs"]
 fn mutants_that_only_stop_progress_or_answer_wrongly_are_caught() {
-    let register = tutorial("js").replace("'mirror'", "'copy'");
-    let election = STARTER.replace("'mine'", "'copy'");
+    // With their proofs, the progress test would catch most of them first.
+    let register = edited(&tutorial("js"), &[("  proof,\n", "")]).replace("'mirror'", "'copy'");
+    let election = edited(STARTER, &[NO_PROOF]).replace("'mine'", "'copy'");
     let [paxos, commit] = ["paxos", "2pc"].map(|name| copy_of(name, &[]));
     let swarm = "swarm --threads 1 --seeds 4 --no-shrink";
     for (code, edit, command, why) in [

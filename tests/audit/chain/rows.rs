@@ -83,7 +83,15 @@ fn facts(chain: &Chain, row: &FailureStep) -> Verdict {
         let texts = was.zip(history.cell(row.frame, node, index)).map(|(was, now)| (was.text, now.text));
         let found = texts.filter(|(was, now)| was != now);
         let said = row.changes.iter().find(|it| it.column == column.id).map(|it| (it.before.clone(), it.after.clone()));
-        ensure!(said == found || (column.is_detail && said.is_none()), "{} has the change {found:?}", column.id);
+        let is_keyed = said
+            .as_ref()
+            .zip(found.as_ref())
+            .is_some_and(|(said, found)| adds_only_keys(&said.0, &found.0) && adds_only_keys(&said.1, &found.1));
+        ensure!(
+            said == found || is_keyed || (column.is_detail && said.is_none()),
+            "{} has the change {found:?}",
+            column.id
+        );
     }
     let alike = chain.after(0).iter().filter(|it| it.step.node == step.node && it.trigger() == frame.trigger());
     ensure!(row.repeats == 0 || row.repeats < alike.count(), "it does not repeat so often");
@@ -192,4 +200,15 @@ fn changed(chain: &Chain, worlds: [&World<Erased>; 2], node: NodeId, property: u
         .filter(|index| !columns[*index].is_detail || is_marked(columns[*index].id))
         .filter(differs)
         .collect()
+}
+
+/// Whether a row has exactly the values of a cell, in their order, with keys before some: `{id:1,ttl:8}` for `(1,8)`.
+fn adds_only_keys(row: &str, cell: &str) -> bool {
+    let words = |text: &str| -> Vec<String> {
+        let spaced = text.replace(':', ": ");
+        spaced.split(['(', ')', '{', '}', ',', ' ']).filter(|word| !word.is_empty()).map(str::to_owned).collect()
+    };
+    let mut wanted = words(cell).into_iter().peekable();
+    let is_explained = words(row).iter().all(|word| wanted.next_if_eq(word).is_some() || word.ends_with(':'));
+    row == cell || (row.contains('{') && is_explained && wanted.next().is_none())
 }
