@@ -57,14 +57,17 @@ eachBrowser.short('an invalid link shows an error instead of a run, and keeps th
 eachBrowser('a link whose run differs opens, and says from which frame on', async ({ open }) => {
   const link = await linkOfFigure8(await open(`${PAGE}#raft/fig-8`));
   const page = await open(PAGE + (await changed(link, 'at frame 12 pause s4\n')));
-  assert.equal(await textOf(page, '.notice span'), 'This run differs from the linked one from step 12 on.');
+  assert.match(
+    await textOf(page, '.notice span'),
+    /^This run differs from the linked one from step 12 on\. The script’s own tables are left out/,
+  );
   assert.equal(await ask(page, (element) => element.frame), 60);
 });
 
 eachBrowser('a notice about workers does not hide that a linked run differs', async ({ open }) => {
   const link = await linkOfFigure8(await open(`${PAGE}#raft/fig-8`));
   const page = await open(PAGE + (await changed(link, 'at frame 12 pause s4\n')), { before: early(refuseWorkers) });
-  assert.match(await textOf(page, '.notice span'), /^This run differs .* 12 on\. The nodes run in the page/);
+  assert.match(await textOf(page, '.notice span'), /^This run differs .* 12 on\. .* The nodes run in the page/);
 });
 
 eachBrowser('theme and size can be set after the first run has failed to open', async ({ open }) => {

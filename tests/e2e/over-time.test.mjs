@@ -160,7 +160,7 @@ eachBrowser('a step between key moments has a row in the history while it is sho
     await element.seek((await element.lab.search('c rejects entries'))[0].frame);
   });
   await until(page, ({ shadowRoot }) =>
-    /c rejects entries/.test(shadowRoot.querySelector('.history [aria-current]').title),
+    /c tells \w+ that its log is behind/.test(shadowRoot.querySelector('.history [aria-current]').title),
   );
 });
 

@@ -84,7 +84,7 @@ test('the explanation chooses the tables, unless an author has named frames or t
   const model = { status: lab.status(), marks: lab.marks(0), frame: lab.frame() };
   await new Promise((redraw) => failureAt({ lab, model, shown: {}, redraw }, lab.mainFailure()));
   const frames = (shown) =>
-    chooseTables({ lab, model, shown: { stops: [], seenTables: new Map(), ...shown } }).tables.map(
+    chooseTables({ lab, model, shown: { stops: [], written: [], seenTables: new Map(), ...shown } }).tables.map(
       ({ frame }) => frame,
     );
   assert.deepEqual(frames({}).slice(0, 3), [7, 9, lab.mainFailure()]);

@@ -17,13 +17,10 @@ async function rowsOf(script) {
 
 test('a missed expectation is marked', async () => {
   const rows = await rowsOf('nodes a b c\nat 1s crash b\nrun 2s\nexpect at 1.5s role a is leader');
-  assert.match(
-    rows,
-    /^1.00\ss ✗\|At a, “Role” is “○ follower” instead of “leader”.*b crashed.*\|follower\|crashed\|follower$/m,
-  );
+  assert.match(rows, /^1.00\ss ✗\|At a, “Role” is “○ follower” instead of “leader”\.\|follower\|crashed\|follower$/m);
 });
 
 test('a commit that fifty nodes learn leaves room for their election', async () => {
   const rows = await rowsOf(`nodes ${Array.from({ length: 50 }, (_, at) => `n${at}`).join(' ')}\nrun 12s`);
-  assert.match(rows, /becomes leader of term \d+\. It has \d\d votes/);
+  assert.match(rows, /becomes leader of term \d+\. .* voted for .* has \d\d votes/);
 });
