@@ -1,4 +1,4 @@
-// A queue at each node. `take` rightly blocks until somebody sends `put`.
+// A queue at each node. `take` rightly blocks until a client sends `put`.
 function serve(ctx, s) {
   for (; s.items > 0 && s.waiting.length > 0; s.items -= 1) ctx.reply(s.waiting.shift());
 }
