@@ -13,6 +13,7 @@ mod file_kind;
 mod files;
 mod find;
 mod go;
+mod help;
 mod linearizability;
 mod lint;
 mod merge;
@@ -65,7 +66,7 @@ const CLOSED_PIPE_STATUS: u8 = 141;
                         Exit status: 0 all passed, 1 some failed, 2 wrong usage or an unreadable or invalid file.\n\
                         `find` exits with 0 if it finds a counterexample and with 1 if not.")]
 enum Command {
-    // The help has this order, so the everyday commands come first.
+    // The help has this order, within each of its two lists.
     /// Serve the lab page on 127.0.0.1 (only in the npm package: npx consensus-lab serve)
     Serve {
         /// The port; 0 takes any free port [default: 8080, or the next free port]
@@ -115,7 +116,7 @@ impl Command {
             // There the first argument is the path of the wasm module.
             command = command.bin_name(NAME);
         }
-        let matches = command.try_get_matches()?;
+        let matches = help::with_grouped_commands(command).try_get_matches()?;
         Ok((Self::from_arg_matches(&matches)?, plugins::files(&matches)))
     }
 

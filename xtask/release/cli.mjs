@@ -47,7 +47,7 @@ export class Cli {
 
   /** The help text of each command. @returns {Record<string, string>} */
   helps() {
-    const list = /^Commands:\n(.*?)\n\n/ms.exec(this.call(['--help']).stdout)?.[1] ?? '';
+    const list = /^Commands:\n(.*?)^Options:/ms.exec(this.call(['--help']).stdout)?.[1] ?? '';
     const commands = [...list.matchAll(/^ {2}(?!help )(\w+)/gm)].map(([, command = '']) => command);
     return Object.fromEntries(commands.map((command) => [command, this.call([command, '--help']).stdout]));
   }
