@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noExplicitAny: an author in plain JavaScript declares no types for states and messages
-/** The types of a protocol in JavaScript. The handbook's page "Plug-ins" is the reference. */
+/** The types of a protocol in JavaScript. The handbook's page "Plug-in API" is generated from this file. */
 
 /** Rules, parameters and the cluster as they stand. */
 export interface Settings {
@@ -33,7 +33,7 @@ export interface Context extends NodeView {
   readonly diskGeneration: number;
   /** What this node's clock shows, in milliseconds. It needs `timing: { clock: true }`. */
   readonly now: number;
-  /** `kind` is a key of `on`. */
+  /** `kind` is a key of `on`. A message to a node that has not started yet is lost. */
   send(to: string, kind: string, body?: unknown): void;
   /** Sends to all peers. */
   broadcast(kind: string, body?: unknown): void;
@@ -42,8 +42,9 @@ export interface Context extends NodeView {
   /** Tells every node, this one included. */
   tellAll(kind: string, body?: unknown): void;
   /**
-   * Starts or restarts a timer; the lab draws the time from the range. `id` is a name in `timers`. With a key after a
-   * colon, as in `lease:b`, it is one of several timers with that handler.
+   * Starts or restarts a timer; the lab draws the time from the range, which is the only randomness there is. `id` is a
+   * name in `timers`. With a key after a colon, as in `lease:b`, it is one of several timers with that handler. A key
+   * has up to 64 bytes of letters, digits and `_-.:'`.
    */
   setTimer(id: string, minMs: number, maxMs?: number): void;
   cancelTimer(id: string): void;
@@ -53,7 +54,9 @@ export interface Context extends NodeView {
   reply(request: string, text?: string | number, status?: 'done' | 'failed' | 'unknown'): void;
   /**
    * Says what the node does, in words that follow its name: `refuses b: it has voted`. Captions inflect the first verb,
-   * and one after `: it`. `kind` is one of `notes`. A table with this headline has the `column`.
+   * and one after `: it`. `kind` is one of `notes`. The importance `key` makes a key frame, and `major` a headline,
+   * whose table has the `column`, or else the columns that the step changed. A `detail` of the kind `OwnRequest`
+   * replaces “A client sends …”, for a node that is itself a client.
    */
   note(text: string, options?: Importance | { kind?: string; importance?: Importance; column?: string }): void;
 }
@@ -116,6 +119,7 @@ export interface Start {
   script?: string;
   /** What clients ask, in any order and without the receiver. `{n}` is a new number each time, and `{node}` any node. */
   requests?: string[];
+  /** How many steps of each kind the exhaustive search may take. A kind that is left out has none. */
   steps?: Partial<Record<'timers' | 'crashes' | 'restarts' | 'requests' | 'duplicates' | 'links', number>>;
   /** For how long timed runs inject faults. */
   windowMs?: number;
@@ -158,19 +162,25 @@ export type Model = {
 export interface Protocol<State = any, Watched = any, History = any> {
   /** The word after `protocol` in a script. */
   name: string;
+  /** The name that readers see. */
   title?: string;
+  /** A short description for readers. */
   summary?: string;
   /** The source of each rule that names none. */
   source?: string;
   /** The script that a page opens with, without its `protocol` line. */
   welcome?: string;
-  /** With `fixed` the members are the nodes of the `nodes` line, and any other node takes no steps. */
+  /**
+   * With `fixed` the members are the nodes of the `nodes` line. Any other takes no steps, and properties do not see it.
+   */
   members?: 'open' | 'fixed';
   /** The nodes of the `nodes` line play these parts in turn, and are fixed members. A number is a part's count. */
   parts?: Record<string, number | Part>;
   /** With `ordered`, the messages from one node to another keep their order, and none arrives twice. */
   links?: 'unordered' | 'ordered';
+  /** The switches of `ctx.rules`. A string is the title. */
   rules?: Record<string, string | { title?: string; source?: string; breaksWithout?: string; default?: boolean }>;
+  /** The values of `ctx.params`. A number is the default. With `unit: 'ms'`, scripts write `2s`. */
   params?: Record<
     string,
     number | (Described & { default: number | string; min?: number; max?: number; unit?: string; choices?: string[] })
@@ -195,7 +205,10 @@ export interface Protocol<State = any, Watched = any, History = any> {
     string,
     With<'run', (ctx: Context, state: State, key: string) => void, { title?: string; routine?: boolean }>
   >;
-  /** Each key is a line with blanks, such as `write {key}={value}`. */
+  /**
+   * Each key is a line with blanks, such as `write {key}={value}`. The blank `{node}` takes a node's name. A request
+   * may have the verb of a script's action, such as `release`; a line that is valid as that action means the action.
+   */
   requests?: Record<
     string,
     With<
@@ -204,7 +217,10 @@ export interface Protocol<State = any, Watched = any, History = any> {
       Described & { example?: string }
     >
   >;
-  /** The part of a state that properties and `observe` get; by default all of it. Less makes searches faster. */
+  /**
+   * The part of a state that properties and `observe` get; by default all of it. A change of it makes a key frame.
+   * Results are cached, so less makes searches faster.
+   */
   watch?(state: State): Watched;
   /** What `observe` starts from. */
   history?: History;
@@ -212,6 +228,7 @@ export interface Protocol<State = any, Watched = any, History = any> {
   observe?(history: History, event: Observation<Watched>): void;
   /** `observe` sees a state only once the node's writes up to it are on its disk, and never if a crash comes first. */
   observesDurable?: boolean;
+  /** Each gets the states of the running nodes, and must hold after every step. */
   invariants?: Record<string, With<'check', Check<Watched, History>, PropertyOptions<Watched, History>>>;
   /** Adds the invariant that the requests and their answers are linearizable. */
   linearizable?: 'register' | 'kv' | Model;
@@ -237,19 +254,32 @@ export interface Protocol<State = any, Watched = any, History = any> {
   roles?: Record<string, 'unique' | 'shared'>;
   /** The kinds of notes, for `expect count note`. */
   notes?: string[];
+  /** Where searches begin; by default in a fresh cluster, with generated requests. */
   starts?: Record<string, string | Start>;
   /** What random runs do. The texts are templates of script lines. */
   workload?: {
+    /**
+     * The sizes of the clusters that searches generate, up to 16. The default start state has the one nearest to three.
+     */
     nodes?: [min: number, max: number];
+    /** The parameters to vary. */
     params?: string;
+    /** What clients do, drawn by weight. */
     actions?: [weight: number, line: string][];
+    /** Lines that follow the last fault. One with `{node}` is written for every node. */
     recovery?: string[];
+    /** Rules that affect only performance. Runs switch them off and on at random. */
     optionalRules?: string[];
-    /** No search and no random run injects these. */
+    /**
+     * No search and no random run injects these: `crash`, `restart`, `pause`, `cut`, `partition`, `drop`, `delay`,
+     * `duplicate`, `force` or `clock`.
+     */
     excludedFaults?: string[];
     /** The most disks that a run loses; by default none. */
     lostDisks?: number;
+    /** The properties that random runs do not expect. */
     excludedProperties?: string[];
+    /** The time to converge after the last fault; by default twice `convergenceMs`. */
     settleMs?: number;
     /** With `false`, a random run does not end with `proof`, because its faults may stop the cluster for good. */
     endsWithProof?: boolean;
@@ -258,22 +288,33 @@ export interface Protocol<State = any, Watched = any, History = any> {
     /** Other configurations to try. `faults` are the only kinds that one tolerates. */
     variants?: { params?: string; network?: string; faults?: string[] }[];
   };
-  /** A request and what must be seen after it, for sweeps: `write k{n}=1 at {node}`, `store everyone has k{n}:1`. */
+  /** What shows that the cluster works. A search fails if this request stalls after the faults have healed. */
   proof?: {
+    /** A template, such as `write k{n}=1 at {node}`. */
     request?: string;
+    /** What the nodes must show afterwards, such as `store everyone has k{n}:1`. */
     expect?: string;
+    /** The smallest cluster that can serve it. */
     nodesMin?: number;
-    /** How many nodes may stay down while the request still succeeds. Declaring it turns the recovery test on. */
+    /**
+     * How many nodes may stay down while the request still succeeds; `third` means fewer than a third. Declaring it
+     * turns the recovery test on.
+     */
     down?: 'none' | 'third' | 'minority' | 'allButOne';
   };
   /** The longest time to converge after the last fault; by default 10,000. */
   convergenceMs?: number;
-  /** Whether the cluster can serve requests. It gets the whole states of the nodes that are neither down nor paused. */
+  /**
+   * Whether the cluster can serve requests. It gets the whole states of the nodes that are neither down nor paused;
+   * there may be none. `lost` is a sentence for as long as confirmed data is gone. The lab asks whenever it checks the
+   * properties, and after each `key` or `major` note. An error is shown in its place, and changes no verdict.
+   */
   health?(
     states: State[],
     cluster: Omit<Cluster<History>, 'groups'> & {
       /** For each running node, those whose messages reach it, itself included. */
       readonly hears: Record<string, string[]>;
+      /** The messages that will arrive. */
       readonly inFlight: { from: string; to: string; kind: string }[];
       /** The node of each running timer, earliest first. */
       readonly timeouts: string[];
@@ -288,5 +329,6 @@ export interface Protocol<State = any, Watched = any, History = any> {
   ): (string | false)[];
   /** With `memory` the state may be any object, and `view` returns the JSON that columns and `watch` get. */
   state?: 'value' | 'memory';
+  /** By default, the state's public fields. */
   view?(state: State): any;
 }

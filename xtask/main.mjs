@@ -118,7 +118,7 @@ const COMMANDS = {
     load: () => import('./docs/handbook.mjs'),
   },
   'docs reference': {
-    about: 'Regenerate the protocols’ pages in docs/reference',
+    about: 'Regenerate the pages of the protocols, commands and types in docs/reference',
     load: () => import('./docs/reference.mjs'),
   },
   release: {

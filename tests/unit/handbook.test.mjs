@@ -6,10 +6,12 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { commandLine } from '../../xtask/build/cargo.mjs';
 import { addressOf, brokenAnchors, chapters, renderChapter } from '../../xtask/docs/chapters.mjs';
+import { commandSection } from '../../xtask/docs/command-reference.mjs';
 import { figureErrors, withMoments } from '../../xtask/docs/figures.mjs';
 import { buildHandbook } from '../../xtask/docs/handbook.mjs';
 import { withLabPage } from '../../xtask/docs/layout.mjs';
 import { messageIn, referencePages, timersIn } from '../../xtask/docs/reference.mjs';
+import { typeSections } from '../../xtask/docs/type-reference.mjs';
 import { handbookPages } from '../fixture/handbook.mjs';
 
 /** @param {string} words */
@@ -128,7 +130,56 @@ test('the example of an explanation is what `run` prints', async () => {
   assert.ok(printed.includes(shown), `docs/explanations.md should show:\n${printed}`);
 });
 
-test('the protocol reference is current', async () => {
+test('a command’s reference has each option, from either layout of its help', () => {
+  const help = `Play runs
+
+Usage: consensus-lab play <FILE>
+
+Arguments:
+  <FILE>  A script
+
+Options:
+      --faults <PROFILE>
+          The profile
+
+          - loss:     drops messages
+
+  -h, --help
+          Print help
+`;
+  assert.deepEqual(commandSection('play', help).match(/^\| `.*/gm), [
+    '| `<FILE>` | A script |',
+    '| `--faults <PROFILE>` | The profile<br>`loss`: drops messages |',
+  ]);
+});
+
+test('a type’s reference has each member with its own comment, and refuses what it cannot parse', async () => {
+  const [section] = await typeSections(`export interface Options {
+  /**
+   * How runs
+   * end.
+   */
+  end?: {
+    /** The limit. */
+    ms: number;
+  };
+  stop(): void;
+}`);
+  assert.deepEqual(section.match(/^ *- .*/gm), [
+    '- `end?: { ms: number }`<br>How runs end.',
+    '  - `ms: number`<br>The limit.',
+    '- `stop(): void`',
+  ]);
+  await assert.rejects(typeSections('export interface Options { end: ? }'), /cannot read the types/);
+});
+
+test('the help lists the rarely needed commands apart', async () => {
+  const help = execFileSync(await commandLine(), ['--help'], { encoding: 'utf8' });
+  assert.match(help, /^Commands:\n.*^ {2}render .*^Rarely needed commands:\n.*^ {2}counterexamples /ms);
+  assert.equal(help.match(/^ {2}sweep /gm).length, 1);
+});
+
+test('the generated reference is current', async () => {
   const pages = await referencePages();
   assert.ok(pages.has('docs/reference/raft.md'));
   for (const [file, text] of pages)
