@@ -31,7 +31,7 @@ for (const [question, address] of [
   ['Who becomes primary after a view change?', 'handbook/vr.html'],
   ['What does undecided mean?', 'verdicts.html#undecided'],
   ['Does it work in Safari?', 'troubleshooting.html'],
-  ['How do I write a plugin in Rust?', 'plugins.html#a-protocol-in-rust'],
+  ['How do I write a plugin in Rust?', 'wasm-plugins.html#a-protocol-in-rust'],
 ]) {
   test(`the search answers “${question}”`, () => assertFinds(question, address));
 }
