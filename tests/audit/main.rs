@@ -2,7 +2,7 @@
 //!
 //! The generators publish their claims as plain data (`lab::chain_statement`, `lab::caption_statement`). This program
 //! plays each run again and checks every claim with its own code. It calls the simulator and the protocols, and nothing
-//! of the generators, so an error would have to be made twice to pass. `CONTRIBUTING.md` lists its options.
+//! of the generators, so an error would have to be made twice to pass.
 //!
 //! It checks the times, order, counts and values of steps; that the reported faults and repairs are consistent with
 //! them; that the named rules and faults do prevent the failure; that the witnesses are complete; and that the text has
@@ -12,6 +12,9 @@
 //! judging of scripts, and the text of cells and messages. It trusts a protocol's notes, does not parse English, and
 //! does not judge whether a chain shows the cause. A claim about another run holds only as far as that run was played.
 //! Recorded traces have no statements.
+//!
+//! `CONSENSUS_LAB_TESTS=all` adds seeds and captions, `CONSENSUS_LAB_AUDIT_SEEDS=100..120` tries other random failures,
+//! and `CONSENSUS_LAB_AUDIT_RUN=fig-8` selects one run.
 #![cfg(not(target_arch = "wasm32"))]
 
 /// Returns the reason as an error unless the condition holds.

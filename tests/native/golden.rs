@@ -8,6 +8,8 @@
 //! git diff --stat tests/golden      # which runs changed
 //! ```
 //!
+//! `CONSENSUS_LAB_ONLY="raft/fig-8 raft/f-lease"` selects ids by prefix.
+//!
 //! A line is `NAME FRAMES EVERY END STANDING CHAIN MARKS`:
 //! - `MARKS` has one character per frame, or per `EVERY` frames of a long run: a digest of the visible content (the
 //!   time, the action, the messages sent and lost, the table's cells). The first character that differs locates the

@@ -2,6 +2,9 @@
 //! without further faults or repairs, and a client tries every running node again and again. It has to succeed if the
 //! cluster was called working or recovering, and to fail if it was called unavailable.
 //!
+//! The client retries for two minutes, or for a day if Raft says that its election can take very long. Each protocol
+//! gets 100 frames, or 1,000 with `CONSENSUS_LAB_TESTS=all`.
+//!
 //! `CONSENSUS_LAB_HEALTH_SEED` sets the first seed, and `--nocapture` prints how often each status was tested.
 
 use std::collections::BTreeMap;
