@@ -31,6 +31,26 @@ test('requests wait in order for a node that is joining', async (t) => {
   assert.deepEqual(node.cells().register.values, ['colour=red']);
 });
 
+for (const [protocol, params, role, verb] of [
+  ['watercraft', { step: '200ms' }, 'host', 'set x '],
+  ['raft', QUICK_RAFT, 'leader', 'write x='],
+]) {
+  test(`a request to a node that has just become ${role} does not overtake one that waits`, async (t) => {
+    const done = [];
+    let onReady;
+    const ready = new Promise((resolve) => {
+      onReady = resolve;
+    });
+    function onStep({ cells, effects }) {
+      if (cells.role.values.includes(role)) onReady();
+      for (const { status, request } of effects) if (status === 'done') done.push(request);
+    }
+    const node = await start(t, { protocol, params, members: ['a'], onStep });
+    await Promise.all([node.request(`${verb}1`, LED), ready.then(() => node.request(`${verb}2`, LED))]);
+    assert.deepEqual(done, [`${verb}1`, `${verb}2`]);
+  });
+}
+
 test('a request that waits in vain fails at its timeout, or when the node stops', async (t) => {
   const node = await start(t, { protocol: 'raft' });
   assert.equal((await node.request('write x=2', { ...LED, timeoutMs: 50 })).status, 'failed');
@@ -53,8 +73,13 @@ test('waitForLeader waits for an election, and does not repeat what a leader has
 });
 
 test('a write that may have had an effect is not repeated', async () => {
-  const answers = [{ status: 'unknown', obstacle: 'leaderless' }, { status: 'done' }];
-  const { status } = await new Retries(() => null).run(async () => answers.shift(), { ...LED, isRead: false });
+  const answers = [{ status: 'unknown' }, { status: 'done' }];
+  const retries = new Retries(() => null);
+  async function attempt(_, ticket) {
+    retries.noteRefusal(ticket, 'leaderless');
+    return answers.shift();
+  }
+  const { status } = await retries.run(attempt, { ...LED, isRead: false });
   assert.equal(status, 'unknown');
 });
 

@@ -290,7 +290,7 @@ class Runner {
     const { timeoutMs, waitForLeader } = requestOptionsOf(options);
     const canonical = this.#outbox.latest.canonical(request);
     const isRead = this.#traits.reads?.some((verb) => canonical.startsWith(`${verb} `)) ?? false;
-    return this.#retries.run((leftMs) => this.#submit(request, canonical, leftMs), {
+    return this.#retries.run((leftMs, ticket) => this.#submit(request, canonical, leftMs, ticket), {
       timeoutMs,
       waitForLeader,
       isRead,
@@ -302,15 +302,16 @@ class Runner {
     return this.#traits.obstacle?.(node.cells()) ?? null;
   }
 
-  /** @param {string} request @param {string} canonical @param {number} timeoutMs */
-  #submit(request, canonical, timeoutMs) {
+  /** @param {string} request @param {string} canonical @param {number} timeoutMs @param {Call['ticket']} [ticket] */
+  #submit(request, canonical, timeoutMs, ticket) {
     if (this.#end) return refuse(`${this.#name} has stopped`);
     if (this.#inbox.isFull()) return refuse(`${this.#name} is overloaded`);
-    return this.#requests.add(canonical, timeoutMs, (call) =>
-      this.#inbox.pushRequest(() => {
-        if (this.#requests.admits(call)) this.#step({ type: 'request', request }, { call });
-      }),
-    );
+    const handle = (/** @type {Call} */ call) => {
+      if (call.ticket && this.#retries.yields(call.ticket))
+        this.#requests.settle(call, { status: 'failed', text: 'it was still waiting behind an earlier request' });
+      else if (this.#requests.admits(call)) this.#step({ type: 'request', request }, { call });
+    };
+    return this.#requests.add(canonical, timeoutMs, (call) => this.#inbox.pushRequest(() => handle(call)), ticket);
   }
 
   /** @param {Error | null} error */
@@ -476,15 +477,16 @@ class Runner {
     }
     this.#forwards.watch(effects, call);
     const answers = this.#requests.pair(output, call);
-    const hasRefusal = answers.some(([, { status }]) => status === 'failed');
-    const obstacle = hasRefusal ? this.#obstacleOf(next) : null;
+    const refused = answers.filter(([, { status }]) => status === 'failed');
+    const obstacle = refused.length > 0 ? this.#obstacleOf(next) : null;
+    for (const [{ ticket }] of refused) if (ticket) this.#retries.noteRefusal(ticket, obstacle);
     const { onStep } = this.#listeners;
     const step = onStep && { name: this.#name, event, effects, cells: next.cells() };
     this.#outbox.add(next, hasWrite ? records : null, () => {
       if (event?.type === 'connected' && event.connection.dialler !== this.#name)
         this.#post(event.peer, { type: 'accept', connection: event.connection });
       for (const one of decided) if (!this.#end) this.#output(one, output.traced?.get(one.effect));
-      for (const [answered, { status, text }] of answers) this.#requests.settle(answered, { status, text, obstacle });
+      for (const [answered, answer] of answers) this.#requests.settle(answered, answer);
       if (step && !this.#end) onStep(step);
     });
   }

@@ -9,12 +9,8 @@
 
 import { DELAY_MS_MAX } from './checks.js';
 
+/** @import { Answer } from '../../pkg/step.js' */
 /** @import { Output, RequestId } from './step-output.js' */
-
-/**
- * `obstacle` is the state in which the node has refused the request.
- * @typedef {import('../../pkg/step.js').Answer & {obstacle?: import('./traits.js').Obstacle | null}} Answer
- */
 
 /**
  * @typedef {object} Call
@@ -23,6 +19,7 @@ import { DELAY_MS_MAX } from './checks.js';
  * @property {RequestId} id
  * @property {(call: Call) => void} submit
  * @property {(answer: Answer | Promise<never>) => void} resolve
+ * @property {import('./retries.js').Ticket} [ticket] - while its client waits and may repeat it
  * @property {boolean} isOverdue - its client has timed out, but the node may still answer
  * @property {number} dueMs - when it times out, or is forgotten after that
  */
@@ -82,14 +79,15 @@ export class Requests {
    * @param {string} text - as the answer will name it
    * @param {number} timeoutMs
    * @param {Call['submit']} submit - queues it at the node
+   * @param {Call['ticket']} [ticket]
    * @returns {Promise<Answer>}
    */
-  add(text, timeoutMs, submit) {
+  add(text, timeoutMs, submit, ticket) {
     if (this.#calls.size >= REQUESTS_MAX) return refuse(TOO_MANY);
     this.#serial += 1;
     return new Promise((resolve) => {
       const dueMs = performance.now() + timeoutMs;
-      const call = { text, serial: this.#serial, id: 0, submit, resolve, isOverdue: false, dueMs };
+      const call = { text, serial: this.#serial, id: 0, submit, resolve, ticket, isOverdue: false, dueMs };
       this.#calls.set(call, timeoutMs);
       this.#wakeBy(dueMs);
       Object(this.#timer).ref?.();
@@ -203,6 +201,7 @@ export class Requests {
       } else {
         call.resolve({ status: 'unknown', text: `no answer within ${timeoutMs} ms` });
         call.isOverdue = true;
+        call.ticket = undefined;
         call.dueMs = nowMs + FORGET_MS;
       }
       if (line) this.#review(call.text, line);
