@@ -104,6 +104,7 @@ describe('real workers play', { concurrency: 5 }, () => {
 
   test('repeated requests, of which one is cancelled', async (t) => {
     const { lab, until } = await play(t, 'protocol watercraft\nnodes a');
+    await until(() => cellsOf(lab, 'role')[0] === 'host');
     for (const line of [
       'every 60s set k {n} at a',
       'every 200ms set k {n} at a for 1400ms',

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Agenda } from '../../www/run/agenda.js';
+import { carryOut } from '../../www/run/real-time-orders.js';
 import { Watch } from '../../www/run/real-time.js';
 
 test('the status stays at the shown frame while the core catches up', async () => {
@@ -35,6 +36,13 @@ test('a late line postpones the rest of the script', () => {
   assert.equal(agenda.takeDue(999), undefined);
   assert.equal(agenda.takeDue(9050).line, 'crash a');
   assert.equal(agenda.nextMs(), 11_000);
+});
+
+test('a repeated request counts its turns from the time at which it was recorded', async () => {
+  const agenda = new Agenda([]);
+  const cluster = { recorder: { nowMs: () => 1000 }, annotate: async () => 1070, caughtUp() {} };
+  await carryOut({ kind: 'repeat', request: 'x', everyMs: 200, count: 1 }, { cluster, agenda });
+  assert.equal(agenda.nextMs(), 1270);
 });
 
 test('a repeated request takes only the last of its missed turns, and ends at its count', () => {

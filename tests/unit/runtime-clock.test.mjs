@@ -45,6 +45,14 @@ test('a thread that starts after a sleep has the clock of the others', (t) => {
   assert.equal(new Clock(reading).nowMs(), 2030);
 });
 
+test('a clock catches up with its original, and does not go back for it', (t) => {
+  t.mock.method(performance, 'now', () => 0);
+  t.mock.method(Date, 'now', () => 0);
+  const clock = Clock.fromZero();
+  for (const shownMs of [20, 10]) clock.catchUp(shownMs);
+  assert.equal(clock.nowMs(), 20);
+});
+
 test('a watchdog does not count a stall', (t) => {
   const timers = [];
   t.mock.method(globalThis, 'setTimeout', (run, _, given) => timers.push(() => run(given)));

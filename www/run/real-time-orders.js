@@ -42,8 +42,10 @@ function begin(order, { cluster, agenda, plan }) {
       return cluster.changeSettings(changes, order.line);
     }
     case 'repeat':
-      agenda.repeat(order, cluster.recorder?.nowMs() ?? 0);
-      return cluster.annotate(order.line);
+      // The core counts the turns from the recorded time, which is later than now if the hub is busy.
+      return cluster.annotate(order.line).then((atMs) => {
+        if (atMs !== null) agenda.repeat(order, atMs);
+      });
     case 'cancel':
       agenda.cancel(order.only);
       return cluster.annotate(order.line);

@@ -30,6 +30,11 @@ export class Clock {
     return Math.floor(this.#offsetMs + performance.now());
   }
 
+  /** A copy starts a little behind its original. @param {number} shownMs - a time that the original has shown */
+  catchUp(shownMs) {
+    this.#offsetMs = Math.max(this.#offsetMs, shownMs - performance.now());
+  }
+
   /** @returns {Reading} */
   read() {
     return { shownMs: this.#offsetMs + performance.now(), unixMs: Date.now() };

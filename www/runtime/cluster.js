@@ -333,9 +333,9 @@ export class WorkerCluster {
     this.#requireRunning();
   }
 
-  /** Records something that no node takes part in. @param {string} line */
+  /** Records something that no node takes part in, and resolves with the time after that. @param {string} line */
   annotate(line) {
-    this.#hub.notify('annotate', line);
+    return this.#hub.call('annotate', line);
   }
 
   /** @param {string} name @param {{contact?: string}} [options] */

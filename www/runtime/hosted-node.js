@@ -102,7 +102,11 @@ async function start({ settings, seat, entries, isStoreInstant, clock, isRecorde
 
 /** @param {import('./worker-handle.js').Call} call */
 async function resultOf(call) {
-  if (call.type === 'request') return node.request(call.request, call.options);
+  if (call.type === 'request') {
+    // The simulator would send a repeated request again if it was recorded before its time.
+    hosting.clock?.catchUp(call.sentMs);
+    return node.request(call.request, call.options);
+  }
   if (call.type === 'cells') return node.cells();
   if (call.type === 'load') protocol = await instantiate(program);
   else if (call.type === 'freeze') await controls.freeze(call.awaitsWrites);

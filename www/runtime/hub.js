@@ -216,9 +216,10 @@ export class Hub {
     return this.#members.changeSettings(changes, line);
   }
 
-  /** Records something that no node takes part in. @param {string} line */
+  /** Records something that no node takes part in. @param {string} line @returns {number} the time after that */
   annotate(line) {
     this.#shared.recorder?.action(line);
+    return this.#shared.clock.nowMs();
   }
 
   /** @param {'configure' | 'partition' | 'cut' | 'heal'} method @param {any} argument - the page has checked it */

@@ -19,7 +19,7 @@ import { REQUESTS_MAX, TOO_MANY, refuse } from './requests.js';
  *   isStoreInstant: boolean, seat: import('./protocol.js').Seat}} Start
  * @typedef {Start | {type: 'load'} | {type: 'cells'} | {type: 'freeze', awaitsWrites: boolean}
  *   | {type: 'reconfigure', settings: Settings, added: readonly string[]} | {type: 'timer', verb: TimerVerb, timer: string}
- *   | {type: 'request', request: string, options: RequestOptions}} Call
+ *   | {type: 'request', request: string, options: RequestOptions, sentMs: number}} Call
  * @typedef {string | Call & {id: number} | {type: 'written', error?: string} | {type: 'round-trip', ms: number}
  *   | {type: 'thaw'}} ToWorker
  * @typedef {string | {type: 'result', id: number, value?: unknown, error?: string}
@@ -174,7 +174,10 @@ export class WorkerHandle {
     if (this.status !== 'up') return refuse(`${this.#name} is down`);
     if (this.isPaused) return refuse(`${this.#name} is paused`);
     const options = { ...given, timeoutMs };
-    const answer = /** @type {Answer | null} */ (await this.#call({ type: 'request', request, options }, timeoutMs));
+    const sentMs = this.#shared.clock.nowMs();
+    const answer = /** @type {Answer | null} */ (
+      await this.#call({ type: 'request', request, options, sentMs }, timeoutMs)
+    );
     return answer ?? { status: 'unknown', text: `${this.#name} has stopped` };
   }
 
