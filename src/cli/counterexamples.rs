@@ -1,5 +1,5 @@
 //! `counterexamples`: switches off each rule of a protocol in turn and searches for a counterexample. Writes a script
-//! for each one found, and a table of all rules, which the page also reads.
+//! for each one found, and a table of all rules, in Markdown for people and in JSON for programs such as the page.
 //!
 //! For a rule without a counterexample, the table states the rule's purpose and measures its effect in a scenario that
 //! the rule fixes. If that scenario violates a property, the table notes that the search missed a counterexample.
@@ -13,6 +13,7 @@ use consensus_lab_api::view::Rule;
 use consensus_lab_api::view::count_of;
 use consensus_lab_engine::lab::checker::{Ending, Query, Report, RuleEffect, Search, SearchStatus, rule_effect};
 use consensus_lab_engine::scenario::{Scenario, measure};
+use serde_json::{Map, Value, json};
 
 use super::files::{find_files, read_file};
 use super::search_options::SearchOptions;
@@ -29,8 +30,8 @@ const PROOF_FACTOR: u64 = 10;
 
 /// Search for a counterexample without each rule that is on by default
 ///
-/// Writes a table, FOLDER/PROTOCOL.md, and a scenario for each counterexample, FOLDER/PROTOCOL/RULE.txt. The limits
-/// apply to each rule; the defaults are --states 150000 --moves 100000 --events 200000.
+/// Writes a table, FOLDER/PROTOCOL.md and .json, and a scenario for each counterexample, FOLDER/PROTOCOL/RULE.txt. The
+/// limits apply to each rule; the defaults are --states 150000 --moves 100000 --events 200000.
 #[derive(clap::Args)]
 pub struct Counterexamples {
     /// Where to write the files
@@ -49,6 +50,12 @@ pub struct Counterexamples {
     _is_json: bool,
     #[command(flatten)]
     options: SearchOptions,
+}
+
+/// What is known about one rule.
+struct Row {
+    markdown: String,
+    data: Value,
 }
 
 struct Searched {
@@ -75,6 +82,9 @@ impl Counterexamples {
             }
             let path = self.folder.join(format!("{}.md", module.protocol));
             let old = if self.only.is_empty() { read_file(&path).unwrap_or_default() } else { read_file(&path)? };
+            let data_path = path.with_extension("json");
+            let mut data = read_data(&data_path)?;
+            data.retain(|id, _| rules.iter().any(|rule| rule.id == id));
             let mut rows = Vec::new();
             for rule in &rules {
                 let is_its_row = |row: &&str| row.starts_with('|') && row.split('`').nth(1) == Some(rule.id);
@@ -105,11 +115,14 @@ impl Counterexamples {
                     }
                     None => self.purpose_row(module, rule, &scenarios),
                 };
-                writeln!(out, "{}: {row}", module.protocol)?;
+                writeln!(out, "{}: {}", module.protocol, row.markdown)?;
                 out.flush()?;
-                rows.push(row);
+                rows.push(row.markdown);
+                data.insert(rule.id.to_owned(), row.data);
             }
             write_file(&path, &table(module.protocol, &rows))?;
+            let lines: Vec<String> = data.iter().map(|(id, row)| format!("{}: {row}", json!(id))).collect();
+            write_file(&data_path, &format!("{{\n{}\n}}\n", lines.join(",\n")))?;
         }
         Ok(Status::Passed)
     }
@@ -196,7 +209,7 @@ impl Counterexamples {
     }
 
     /// The row of a rule without a counterexample.
-    fn purpose_row(&self, module: &Module, rule: &Rule, scenarios: &[(PathBuf, Scenario)]) -> String {
+    fn purpose_row(&self, module: &Module, rule: &Rule, scenarios: &[(PathBuf, Scenario)]) -> Row {
         let fixed = scenarios.iter().filter(|(_, scenario)| {
             scenario.module.protocol == module.protocol
                 && scenario.fix().is_some_and(|fix| fix.by == [rule.id] && fix.without.is_empty())
@@ -206,17 +219,31 @@ impl Counterexamples {
         let title = rule.title;
         let purpose = cell(rule.breaks_without);
         // Prefer a scenario that violates a property, so that a missed counterexample is always reported.
-        match effects.min_by_key(|(_, effect)| effect.violated.is_none()) {
-            Some((path, effect)) => {
-                format!(
-                    "| [`{id}`]({}) | {title} | {purpose} | {} |",
-                    link(&self.folder, path),
-                    cell(&describe(&effect))
-                )
-            }
-            None => format!("| `{id}` | {title} | {purpose} | Not measured. |"),
+        let Some((path, effect)) = effects.min_by_key(|(_, effect)| effect.violated.is_none()) else {
+            let data = json!({ "reason": rule.breaks_without, "measured": "Not measured." });
+            return Row { markdown: format!("| `{id}` | {title} | {purpose} | Not measured. |"), data };
+        };
+        let file = link(&self.folder, path);
+        let measured = describe(&effect);
+        let mut data = json!({ "file": file, "reason": rule.breaks_without, "measured": measured });
+        if let Some(property) = effect.violated {
+            data["missed"] = json!(property);
+        } else if effect.messages[0] != effect.messages[1] {
+            data["messages"] = json!(effect.messages);
         }
+        Row { markdown: format!("| [`{id}`]({file}) | {title} | {purpose} | {} |", cell(&measured)), data }
     }
+}
+
+/// The rows of an earlier call, by rule.
+fn read_data(path: &Path) -> Result<Map<String, Value>, CallError> {
+    if !portable(path).exists() {
+        return Ok(Map::new());
+    }
+    let rows = serde_json::from_str::<Map<String, Value>>(&read_file(path)?).ok();
+    rows.filter(|rows| rows.values().all(|row| row.get("steps").or(row.get("measured")).is_some())).ok_or_else(|| {
+        CallError::Usage(format!("{} is not a table of counterexamples. Move or delete it.", shown(path)))
+    })
 }
 
 /// Whether a script fails without the rule and holds with it.
@@ -239,7 +266,7 @@ fn table(protocol: &str, rows: &[String]) -> String {
     };
     let mut text = format!(
         "# What fails without each rule: {protocol}\n\n\
-         Generated by `consensus-lab counterexamples`. The lab page reads this file.\n\n\
+         Generated by `consensus-lab counterexamples`.\n\n\
          ## Rules with a counterexample\n\n\
          Each script violates the property without the rule and holds with it. Steps are counted from the start state. \
          “Shortest” and “fewest” are proved for the bounds, requests and properties that the script's comments list.\n\n\
@@ -257,26 +284,33 @@ fn table(protocol: &str, rows: &[String]) -> String {
     text + &others
 }
 
-fn found_row(rule: &Rule, file: &str, Searched { known, report, seed }: &Searched) -> String {
+fn found_row(rule: &Rule, file: &str, Searched { known, report, seed }: &Searched) -> Row {
     let found = known.found.as_ref();
     let (property, steps) = found.map_or(("", 0), |found| (found.property.unwrap_or_default(), found.lines.len()));
-    let effort = match (&report.bounds, &report.sampling) {
-        (Some(_), _) => count_of(known.states, "state"),
-        (None, Some(sampling)) => format!("{} random runs", sampling.runs),
-        (None, None) => count_of(known.runs, "run"),
+    let (count, unit, effort) = match (&report.bounds, &report.sampling) {
+        (Some(_), _) => (known.states, "state", count_of(known.states, "state")),
+        // Their number is luck, and changes with every change to the workload.
+        (None, Some(sampling)) => (sampling.runs, "random run", "random runs".to_owned()),
+        (None, None) => (known.runs, "run", count_of(known.runs, "run")),
     };
     let effort = if *seed == SEED { effort } else { format!("{effort} with seed {seed}") };
-    let result = match known.ending {
-        Ending::Shortest => format!("shortest within {}", known.scope),
-        Ending::Fewest => "fewest".to_owned(),
-        _ => "not proved shortest".to_owned(),
+    let (ending, result) = match known.ending {
+        Ending::Shortest => ("shortest", format!("shortest within {} ({effort})", known.scope)),
+        Ending::Fewest => ("fewest", format!("fewest ({effort})")),
+        _ => ("short", format!("not proved shortest ({effort})")),
     };
     let mut start = report.start.title.to_owned();
     let rules = report.start.script.lines().find_map(|line| line.strip_prefix("rules ")).unwrap_or_default().trim();
     if report.start.id.is_empty() && rules.contains(' ') {
         start += &format!(" with `{rules}`");
     }
-    format!("| [`{}`]({file}) | {} | `{property}` | {steps} | {result} ({effort}) | {start} |", rule.id, rule.title)
+    Row {
+        markdown: format!("| [`{}`]({file}) | {} | `{property}` | {steps} | {result} | {start} |", rule.id, rule.title),
+        data: json!({
+            "file": file, "property": property, "steps": steps, "ending": ending, "result": result,
+            "effort": count, "unit": unit, "seed": seed,
+        }),
+    }
 }
 
 fn describe(effect: &RuleEffect) -> String {

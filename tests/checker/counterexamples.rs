@@ -8,6 +8,8 @@ use consensus_lab::lab::checker::{Ending, Query, SearchStatus};
 use consensus_lab::protocol::{self, Module, Transport};
 use consensus_lab::scenario::measure;
 use consensus_lab_engine::lab::checker::Search;
+use serde::Deserialize;
+use serde_json::{Map, Value};
 
 use crate::shipped::{read, registry};
 use crate::tier::is_full_tier;
@@ -29,8 +31,20 @@ struct Row {
     rule: String,
     /// The name and path of the scenario that shows the violation.
     file: Option<PathBuf>,
-    /// The counterexample's length and whether it is proved shortest; `None` if the checker found none.
-    found: Option<(usize, String)>,
+    found: Option<Found>,
+    /// Whether its scenario violates a property although the search has found no counterexample.
+    is_missed: bool,
+}
+
+/// A counterexample, and the search that has found it.
+#[derive(Deserialize)]
+struct Found {
+    steps: usize,
+    ending: String,
+    /// How many of `unit` the search took, if that is known.
+    effort: Option<u64>,
+    unit: String,
+    seed: u64,
 }
 
 fn top() -> PathBuf {
@@ -41,23 +55,24 @@ fn top() -> PathBuf {
 fn tables() -> Vec<(&'static Module, Vec<Row>)> {
     let is_there = |module: &&Module| module.transport == Transport::Direct && registry().info(module.key).is_some();
     let table = |module: &'static Module| {
-        let file = top().join(format!("{}.md", module.protocol));
+        let file = top().join(format!("{}.json", module.protocol));
         let text = fs::read_to_string(&file).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
-        (module, text.lines().filter_map(row).collect())
+        let data: Map<String, Value> = serde_json::from_str(&text).expect("the table is JSON");
+        let mut rows: Vec<Row> = data.into_iter().map(row).collect();
+        let rules = registry().info(module.key).expect("the protocol is in this build").rules;
+        rows.sort_by_key(|row| (row.found.is_none(), rules.iter().position(|rule| rule.id == row.rule)));
+        (module, rows)
     };
     registry().modules().filter(is_there).map(table).collect()
 }
 
-/// Parses a table row; `None` for the header and the surrounding text.
-fn row(line: &str) -> Option<Row> {
-    let cells: Vec<&str> = line.strip_prefix("| ")?.strip_suffix(" |")?.split(" | ").collect();
-    let rule = cells[0].split('`').nth(1)?.to_owned();
-    let link = cells[0].split_once("](").and_then(|(_, link)| link.strip_suffix(')'));
-    let found = match cells.as_slice() {
-        [_, _, _, lines, proof, _] => Some((lines.parse().expect("the step count is a number"), (*proof).to_owned())),
-        _ => None,
-    };
-    Some(Row { rule, file: link.map(|link| top().join(link)), found })
+fn row((rule, data): (String, Value)) -> Row {
+    Row {
+        rule,
+        file: data["file"].as_str().map(|link| top().join(link)),
+        found: data.get("steps").map(|_| Found::deserialize(&data).expect("the row is complete")),
+        is_missed: data.get("missed").is_some(),
+    }
 }
 
 #[test]
@@ -77,7 +92,7 @@ fn each_default_rule_has_a_row() {
 #[ignore = "slow: searches"]
 fn each_scenario_fails_as_its_row_says() {
     for (module, rows) in tables() {
-        for Row { rule, file, found } in &rows {
+        for Row { rule, file, found, .. } in &rows {
             let Some(file) = file else { continue };
             let text = fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
             let scenario = read(&text).unwrap_or_else(|diagnostic| panic!("{}: {diagnostic}", file.display()));
@@ -85,7 +100,7 @@ fn each_scenario_fails_as_its_row_says() {
             let by = scenario.fix().map(|fix| fix.by.clone()).unwrap_or_default();
             assert_eq!(by, std::slice::from_ref(rule), "{}", file.display());
             // Predefined scenarios have their own test.
-            let Some((lines, _)) = found else { continue };
+            let Some(Found { steps: lines, .. }) = found else { continue };
             let done = text.lines().filter(|line| line.starts_with("at ")).count();
             assert!(done >= *lines, "{}: found {done} steps, fewer than the listed {lines}", file.display());
             let measured = measure(&scenario, scenario.seed.unwrap_or(1))
@@ -102,18 +117,18 @@ fn quick_counterexamples_are_found_and_proved_again() {
     // A plug-in's rows need the limits of the command `counterexamples`. The command line's tests repeat one for Paxos.
     for (module, rows) in tables().into_iter().filter(|(module, _)| protocol::KEYS.contains(&module.protocol)) {
         for Row { rule, found, .. } in rows.iter().step_by(if is_full_tier() { 1 } else { QUICK_ROWS_APART }) {
-            let Some((lines, proof)) = found else { continue };
-            let effort = |unit: &str| proof.rsplit_once('(')?.1.split_once(unit)?.0.parse::<u64>().ok();
-            let (states, random_runs) = (effort(" states"), effort(" random runs"));
-            let is_slow = states > Some(QUICK_STATES_MAX) || effort(" runs") > Some(QUICK_RUNS_MAX);
-            if random_runs > Some(RANDOM_RUNS_MAX) || (is_slow && !is_full_tier()) {
+            let Some(Found { steps: lines, ending, effort, unit, seed }) = found else { continue };
+            let effort = |wanted: &str| (unit == wanted).then_some(effort.unwrap_or(u64::MAX));
+            let states = effort("state");
+            let is_slow = states > Some(QUICK_STATES_MAX) || effort("run") > Some(QUICK_RUNS_MAX);
+            if effort("random run") > Some(RANDOM_RUNS_MAX) || (is_slow && !is_full_tier()) {
                 continue;
             }
-            let is_proved = proof.starts_with("shortest") && states.is_some_and(|states| states <= STATES_MAX);
+            let is_proved = ending == "shortest" && states.is_some_and(|states| states <= STATES_MAX);
             let asked = Query { protocol: module.protocol.to_owned(), off: vec![rule.clone()], ..Query::default() };
             let mut search = Search::replayable(registry(), &asked).expect("the rule exists");
-            if let Some((_, seed)) = proof.trim_end_matches(')').split_once(" with seed ") {
-                search.set_seed(seed.parse().expect("the seed is a number"));
+            if *seed != 1 {
+                search.set_seed(*seed);
                 search.sample_only();
             }
             let is_as_listed = |known: SearchStatus| {
@@ -156,9 +171,8 @@ fn a_start_state_that_names_a_rule_leads_to_an_early_counterexample() {
 #[test]
 #[ignore = "slow: searches"]
 fn few_rules_lack_a_counterexample() {
-    let table = |(module, _): (&Module, _)| fs::read_to_string(top().join(format!("{}.md", module.protocol))).unwrap();
-    let text: String = tables().into_iter().map(table).collect();
-    let gaps: Vec<&str> = text.lines().filter(|row| row.contains("**Missed by the search:**")).collect();
+    let rows = tables().into_iter().flat_map(|(_, rows)| rows);
+    let gaps: Vec<String> = rows.filter(|row| row.is_missed).map(|row| row.rule).collect();
     assert!(gaps.len() <= GAPS_MAX, "{gaps:#?}");
 }
 

@@ -343,8 +343,9 @@ fn a_search_stops_at_its_time_limit() {
 #[test]
 fn counterexamples_measures_a_rule_without_one_and_keeps_other_rows() {
     let scenario = include_str!("../scenarios/raft/r-batching.txt");
-    let folder =
-        folder("harms", &[("slow.txt", scenario), ("raft.md", include_str!("../../docs/counterexamples/raft.md"))]);
+    let table = include_str!("../../docs/counterexamples/raft.md");
+    let rows = include_str!("../../docs/counterexamples/raft.json");
+    let folder = folder("harms", &[("slow.txt", scenario), ("raft.md", table), ("raft.json", rows)]);
     let path = folder.to_string_lossy();
     let limits = ["--states", "0", "--moves", "0", "--events", "0"];
     let output = call(
@@ -356,6 +357,10 @@ fn counterexamples_measures_a_rule_without_one_and_keeps_other_rows() {
     let row = table.lines().find(|row| row.starts_with("| [`batching`](slow.txt) |")).expect("the scenario is linked");
     assert!(row.contains(" messages instead of "), "{row}");
     assert!(table.contains("| [`vote_once`](raft/vote_once.txt) |"), "{table}");
+    let rows = fs::read_to_string(folder.join("raft.json")).expect("the rows are written");
+    let rows: serde_json::Value = serde_json::from_str(&rows).expect("the rows are JSON");
+    assert_eq!([&rows["batching"]["file"], &rows["vote_once"]["file"]], ["slow.txt", "raft/vote_once.txt"]);
+    assert!(rows["batching"]["messages"][0].as_u64() > rows["batching"]["messages"][1].as_u64(), "{rows}");
 }
 
 #[test]
@@ -376,7 +381,7 @@ fn counterexamples_tries_more_seeds_and_keeps_a_shorter_one_while_it_fails() {
     assert!(
         !search(&script.replace("-merge_registers", "+merge_registers"), "--events 0").contains("merge_registers.txt")
     );
-    assert!(search(script, "--events 10000 --seeds 50").contains(" random runs with seed "));
+    assert!(search(script, "--events 10000 --seeds 50").contains("(random runs with seed "));
 }
 
 #[cfg(target_os = "linux")]

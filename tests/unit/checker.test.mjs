@@ -13,7 +13,7 @@ import {
   describeAlternatives,
 } from '../../www/text/checker.js';
 import { describeCounterexample } from '../../www/text/counterexample.js';
-import { readRuleResults } from '../../xtask/build/rule-results.mjs';
+import { allRuleResults } from '../../xtask/build/rule-results.mjs';
 
 /** @typedef {import('../../www/engine/messages.js').HuntKnown} HuntKnown */
 
@@ -104,42 +104,20 @@ test('a knowledge result names the nodes and the scope', () => {
 });
 
 test('rule cards agree with the counterexample tables', () => {
-  const table = [
-    '| rule | title | what breaks without it | lines | how sure |',
-    '|---|---|---|---|---|',
-    '| [`vote_once`](raft/vote_once.txt) | A node votes once | `election_safety` | 6 | shortest within timers 3 (4952 states) |',
-    '| [`take_over`](w/take_over.txt) | Somebody takes over | `one_host` | 1 | fewest (812 runs; 3 break it whatever the rule) |',
-    '| [`batching`](../../tests/scenarios/raft/b-1.txt) | Many at once | It is slow. | `x` fails. The run sends 9 messages instead of 5. |',
-    '| [`deep`](../../tests/scenarios/raft/b-2.txt) | Deep | It fails. | **Missed by the search:** the scenario violates `election_safety`. |',
-    '| `alone` | Alone | It is alone. | Not measured. |',
-  ].join('\n');
-  const ruleResults = readRuleResults(table, (file) => `text of ${file}`);
-  assert.deepEqual(Object.keys(ruleResults), ['vote_once', 'take_over', 'batching', 'deep', 'alone']);
-  assert.deepEqual(ruleResults['vote_once'], {
-    property: 'election_safety',
-    lines: 6,
-    proof: 'shortest within timers 3 (4952 states)',
-    isMinimal: true,
-    script: 'text of raft/vote_once.txt',
-  });
-  assert.deepEqual(
-    [ruleResults['batching'], ruleResults['alone']],
-    [
-      {
-        reason: 'It is slow.',
-        measured: '`x` fails. The run sends 9 messages instead of 5.',
-        scenario: 'raft/b-1',
-        messages: [9, 5],
-      },
-      { reason: 'It is alone.', measured: 'Not measured.', scenario: null },
-    ],
-  );
-  const words = Object.values(ruleResults).map((result) => describeCounterexample(result, titleOf));
+  const { raft, watercraft } = allRuleResults();
+  assert.match(raft.vote_once.script, /fixed by vote_once/);
+  assert.equal(raft.batching.scenario, 'raft/r-batching');
+  const results = [raft.vote_once, watercraft.take_over, raft.batching, watercraft.announce_take_over];
+  const words = results.map((result) => describeCounterexample(result, titleOf));
   assert.deepEqual(words.slice(0, 2), [
     '“Election safety” is violated in 6 steps, and no fewer.',
     '“Election safety” is violated in 1 step.',
   ]);
-  assert.equal(words[2], 'the search found no violation. Its scenario sends 9 messages instead of 5.');
+  const [without, withRule] = raft.batching.messages;
+  assert.equal(
+    words[2],
+    `the search found no violation. Its scenario sends ${without} messages instead of ${withRule}.`,
+  );
   assert.equal(words[3], '“Election safety” is violated in a scenario that the search does not find.');
 });
 

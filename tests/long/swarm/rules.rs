@@ -1,5 +1,6 @@
 //! For each rule, a random run that holds with it and fails without it. `rules.tsv` lists the protocol, the rule, the
 //! source of the run, its seed and the violated expectation. The source is a fault profile or a scenario to vary.
+//! `rules-not-found.tsv` lists the safety rules for which no generated run is known, and why.
 //!
 //! `CONSENSUS_LAB_UPDATE=1` searches a new seed for each line that is out of date.
 
@@ -9,6 +10,7 @@ use std::path::Path;
 use consensus_lab::info::PropertyKind;
 use consensus_lab::lab::swarm::{Profile, vary};
 use consensus_lab::protocol::Transport;
+use serde_json::{Map, Value};
 
 use super::{REGISTRY, swarm, violation};
 use crate::shipped::read;
@@ -30,12 +32,11 @@ fn file(path: &str) -> String {
 /// The rules without which an invariant is violated, according to the protocol's table of counterexamples.
 fn safety_rules(protocol: &str) -> Vec<String> {
     let properties = &REGISTRY.info(protocol).expect("the protocol exists").properties;
-    let invariants = properties.iter().filter(|property| property.kind == PropertyKind::Safety);
-    let cells: Vec<_> =
-        invariants.flat_map(|it| [format!("| `{}` |", it.id), format!("violates `{}`", it.id)]).collect();
-    let table = file(&format!("docs/counterexamples/{protocol}.md"));
-    let rows = table.lines().filter(|row| cells.iter().any(|cell| row.contains(cell)));
-    rows.filter_map(|row| row.split('`').nth(1).map(str::to_owned)).collect()
+    let is_safety = |id: &Value| properties.iter().any(|it| it.kind == PropertyKind::Safety && id == it.id);
+    let table = file(&format!("docs/counterexamples/{protocol}.json"));
+    let rows: Map<String, Value> = serde_json::from_str(&table).expect("the table is JSON");
+    let rows = rows.into_iter().filter(|(_, row)| is_safety(&row["property"]) || is_safety(&row["missed"]));
+    rows.map(|(rule, _)| rule).collect()
 }
 
 /// The expectation that the run violates without the rule, if it holds with it.
@@ -84,8 +85,8 @@ fn each_rule_has_a_random_run_that_fails_without_it() {
 
 #[test]
 #[ignore = "slow: plays many runs"]
-fn generated_runs_violate_an_invariant_without_each_safety_rule_or_the_manual_names_it() {
-    let (table, manual) = (file("tests/swarm/rules.tsv"), file("CONTRIBUTING.md"));
+fn generated_runs_violate_an_invariant_without_each_safety_rule_or_it_is_a_listed_exception() {
+    let (table, exceptions) = (file("tests/swarm/rules.tsv"), file("tests/swarm/rules-not-found.tsv"));
     let rows: Vec<Vec<&str>> = table.lines().map(|row| row.split('\t').collect()).collect();
     let protocols = crate::shipped::registry().modules().filter(|module| module.transport == Transport::Direct);
     for protocol in protocols.map(|module| module.protocol) {
@@ -93,11 +94,10 @@ fn generated_runs_violate_an_invariant_without_each_safety_rule_or_the_manual_na
             rows.iter().any(|row| row[..2] == [protocol, rule] && profile(row[2]).is_some() && is_invariant(row[4]))
         };
         let mut missed: Vec<String> = safety_rules(protocol).into_iter().filter(|rule| !is_found(rule)).collect();
-        let exceptions = manual.lines().filter_map(|row| row.strip_prefix(&format!("| `{protocol}` | ")));
-        let cells = exceptions.filter_map(|row| row.split(" | ").next());
-        let mut named: Vec<&str> = cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)).collect();
+        let own = exceptions.lines().filter_map(|row| row.strip_prefix(protocol)?.strip_prefix('\t')?.split_once('\t'));
+        let mut named: Vec<&str> = own.flat_map(|(rules, _reason)| rules.split(' ')).collect();
         missed.sort_unstable();
         named.sort_unstable();
-        assert_eq!(missed, named, "the exceptions of {protocol} in CONTRIBUTING.md");
+        assert_eq!(missed, named, "the exceptions of {protocol} in rules-not-found.tsv");
     }
 }
