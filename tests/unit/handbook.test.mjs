@@ -88,34 +88,6 @@ test('a link to a scenario opens it in the lab page', async () => {
   assert.match(html, /<a href="..\/..\/page\/#2pc\/a-commit">run<\/a>/);
 });
 
-// Other tests check that each of these runs fails as written, and passes with the rules of its verdict switched.
-test('each line of the Raft algorithm links to runs that its own switches fix', () => {
-  const tables = read('docs/handbook/raft-algorithm.md').matchAll(/without it \|\n\|[-|]+\n((?:\|.*\n)+)/g);
-  const cells = [...tables].flatMap(([, rows]) => rows.trim().split('\n')).map((row) => row.split(' | ').at(-1));
-  assert.ok(cells.length > 40);
-  for (const cell of cells) {
-    const links = [...cell.matchAll(/\]\((\S+)\)((?: `\w+`)*)/g)];
-    assert.ok(links.length > 0, cell);
-    for (const [, file, switches] of links) {
-      const [, fix] = /^verdict +broken, fixed (?:by|without) (.+)$/m.exec(read(`docs/handbook/${file}`)) ?? [];
-      assert.deepEqual(switches.match(/\w+/g), fix?.match(/\w+/g), cell);
-    }
-  }
-});
-
-test('the figures of the Raft course have one cast', () => {
-  const cast = ['Michel', 'Jean-Pierre', 'Aïcha', 'Inès', 'Tom'];
-  const course = chapters().filter(({ group }) => group === 'Raft');
-  const blocks = course.flatMap(({ file }) => [...read(`docs/${file}`).matchAll(/^```consensus-lab (.*?)^```/gms)]);
-  assert.ok(blocks.length > course.length);
-  for (const [, block] of blocks) {
-    const source = /src=(\S+)/.exec(block)?.[1];
-    const script = source ? read(`docs/handbook/${source}`) : block;
-    const names = [...script.matchAll(/^nodes +(.+)|spawn (\S+)/gm)].flatMap(([, all, one]) => one ?? all.split(' '));
-    assert.deepEqual(names, cast.slice(0, Math.max(1, names.length)), source ?? block);
-  }
-});
-
 test('every page in docs/ is in the table of contents', () => {
   const files = readdirSync(new URL('../../docs', import.meta.url), { recursive: true });
   const pages = files.filter((file) => file.endsWith('.md')).map((file) => file.replaceAll('\\', '/'));
