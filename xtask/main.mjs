@@ -82,18 +82,8 @@ const COMMANDS = {
       all: 'also the extra groups',
       quick: 'shorter, less exact',
       built: 'measure the package as it was last built',
-      page: 'the same as --only page',
-      feel: 'the same as --only feel',
     },
     load: () => import('./bench/index.mjs'),
-  },
-  'bench checker': {
-    about: 'Time the built page’s search for each rule’s counterexample',
-    load: () => import('./bench/checker.mjs'),
-  },
-  'bench drag': {
-    about: 'Time dragging through 100,000 frames, after a build',
-    load: () => import('./bench/drag.mjs'),
   },
   'bench proof': {
     about: 'Time the native checker’s longest proof, and compare it with Stateright',

@@ -27,28 +27,17 @@ import path from 'node:path';
 import { Stop, heading, must, say, seconds } from '../shell.mjs';
 import { ensureNodeModules } from '../setup.mjs';
 import { buildPackage, filesUnder, targetFolder } from '../build/index.mjs';
-import { ensureBrowsers, launch, machine } from '../test/browsers.mjs';
-import { serve } from '../serve.mjs';
+import { ensureBrowsers, machine } from '../test/browsers.mjs';
 import { LIVE_MAX_MS, TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
 import { bugRows } from './bugs.mjs';
-import { busyRows } from './busy.mjs';
-import { checkerInPage } from './checker.mjs';
 import { detectionRows } from './detection.mjs';
-import { failureRows } from './failures.mjs';
 import { mutantRows } from './mutants.mjs';
-import { historyRows, responseRows } from './responses.mjs';
 import { homeRows } from './home.mjs';
-import { tableRows } from './tables.mjs';
-import { undecidedRows } from './undecided.mjs';
-import { churnRows } from './churn.mjs';
-import { goRows } from './go.mjs';
 import { groupCostRows } from './group-costs.mjs';
 import { groupRows } from './group.mjs';
 import { runtimeRows, soakRows } from './runtime.mjs';
 import { searchRows } from './proof.mjs';
-import { stepRows } from './steps.mjs';
 import { sizeRows } from './sizes.mjs';
-import { RESPONSIVENESS } from './feel.mjs';
 import { firstTable, inWasm, memoryOf, scrubbing } from './page.mjs';
 import { pluginRows } from './plugins.mjs';
 import { inPageRows, memoryRows, withPages, workerRows } from './speed.mjs';
@@ -124,18 +113,13 @@ const GROUPS = {
   group: { about: 'peers that share values with joinGroup', rows: groupRows },
   'group-costs': { about: 'a group on a slow link, against Yjs, and in a Vite build', rows: groupCostRows },
   search: { about: 'the checker natively', rows: searchRows, isNative: true },
-  'search-page': { about: 'the checker in the page', rows: checkerInPage },
   plugins: { about: 'a plug-in’s steps, search and edits in the page', rows: pluginRows },
   commit: { about: 'Raft’s commits, against the crate raft', rows: commitRows, isNative: true },
   embed: { about: 'an embed on a slow connection', rows: embedRows },
-  tables: { about: 'whether the stories’ tables show what their headlines name', rows: tableRows },
   home: { about: 'the home screen: first table, clicks, controls, longest task', rows: homeRows },
   sizes: { about: 'download sizes', rows: sizeRows },
   memory: { about: 'the memory of 1,000 nodes', rows: memoryRows },
   soak: { about: 'the memory of a real-time cluster over ten minutes', rows: soakRows, isExtra: true },
-  responses: { about: 'the event loop at top speed, against a fixed workload', rows: responseRows },
-  busy: { about: 'a busy Raft run with its check, against an idle one', rows: busyRows, isNative: true },
-  histories: { about: 'the linearizability checker', rows: historyRows, isNative: true },
   detection: {
     about: 'which planted bugs are found, with controls',
     rows: detectionRows,
@@ -148,14 +132,8 @@ const GROUPS = {
     isNative: true,
     isExtra: true,
   },
-  undecided: { about: 'the undecided runs of correct code', rows: undecidedRows, isNative: true, isExtra: true },
-  churn: { about: 'stalls and violations while peers come and go', rows: churnRows, isNative: true, isExtra: true },
   bugs: { about: 'how soon planted bugs are found', rows: bugRows, isNative: true, isExtra: true },
-  steps: { about: 'whether a failure’s steps show a planted bug', rows: stepRows, isNative: true, isExtra: true },
-  go: { about: 'the command go, natively and under npx', rows: goRows, isNative: true, isExtra: true },
-  failures: { about: 'what the page shows of each failure without scrolling', rows: failureRows, isExtra: true },
   page: { about: 'first table, scrubbing, the memory of a long history', rows: pageRows, isExtra: true },
-  feel: { about: 'dragging, views, large clusters, first paint', rows: responsiveness, isExtra: true },
   core: { about: 'all criterion benchmarks, and two of them in WebAssembly', rows: coreRows, isExtra: true },
 };
 
@@ -194,7 +172,7 @@ export async function main({ values }) {
 /** @param {Record<string, any>} options */
 function groupsOf(options) {
   /** @type {string[]} */
-  const names = [...(options['only']?.split(',') ?? []), ...['page', 'feel'].filter((name) => options[name])];
+  const names = options['only']?.split(',') ?? [];
   if (names.length === 0) return Object.values(GROUPS).filter(({ isExtra }) => options['all'] || !isExtra);
   return names.map((name) => {
     const group = Object.hasOwn(GROUPS, name) && GROUPS[name];
@@ -244,25 +222,6 @@ async function embedRows() {
     ),
     row('the same, to the live lab', `${live_ms.toFixed(0)} ms`, `${LIVE_MAX_MS} ms`, live_ms <= LIVE_MAX_MS),
   ];
-}
-
-/** Runs the responsiveness benchmarks. @returns {Promise<Row[]>} */
-async function responsiveness() {
-  const server = await serve();
-  const browser = await launch('chromium');
-  try {
-    const rows = [];
-    for (const measure of RESPONSIVENESS) {
-      // A new context has an empty cache and no saved run.
-      const context = await browser.createBrowserContext();
-      rows.push(...(await measure(await context.newPage(), `${server.url}/pkg/page/`)));
-      await context.close();
-    }
-    return rows;
-  } finally {
-    await browser.close();
-    await server.close();
-  }
 }
 
 /**

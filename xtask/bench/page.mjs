@@ -97,98 +97,6 @@ export async function memoryOf(frames) {
 }
 
 /**
- * Opens a Raft cluster of the given size in the page's element.
- * @param {{nodes: number, engine: 'workers' | 'in-page'}} cluster
- */
-export async function openCluster({ nodes, engine }) {
-  const element = /** @type {any} */ (document.querySelector('consensus-lab'));
-  await element.pause();
-  const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
-  element.removeAttribute('autoplay');
-  element.setAttribute('engine', engine);
-  element.script = `title A long run\nprotocol raft\nnodes ${names.join(' ')}\nseed 7\n`;
-  await new Promise((done) => element.addEventListener('lab-ready', done, { once: true }));
-}
-
-/**
- * Sets the number of nodes in the page's setup form.
- * @param {number} nodes
- * @returns {Promise<number>} milliseconds until all of them run and are drawn
- */
-export async function setNodes(nodes) {
-  const field = /** @type {HTMLInputElement} */ (document.querySelector('#nodes'));
-  const began = performance.now();
-  field.value = String(nodes);
-  field.dispatchEvent(new Event('change'));
-  await new Promise((done) => document.addEventListener('lab-ready', done, { once: true }));
-  await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
-  const took_ms = performance.now() - began;
-  const element = /** @type {any} */ (document.querySelector('consensus-lab'));
-  const running = element.lab.frame().rows.filter((/** @type {any} */ row) => row.status === 'running').length;
-  if (running !== nodes) throw new Error(`${running} of ${nodes} nodes run.`);
-  return took_ms;
-}
-
-/** Runs until the history has `frames` frames. @param {number} frames */
-export async function record(frames) {
-  const element = /** @type {any} */ (document.querySelector('consensus-lab'));
-  await element.seek(frames);
-  if (element.frame !== frames) throw new Error(`The run ends at frame ${element.frame}.`);
-  const slider = element.shadowRoot.querySelector('.rail input');
-  slider.dataset.end = slider.value;
-}
-
-/**
- * Slows down the page's timers, or restores them. On a busy machine the page would otherwise take the wait between two
- * movements of one drag for a rest.
- * @param {number} factor
- */
-export function slowTimers(factor) {
-  const scope = /** @type {any} */ (window);
-  scope.plainTimeout ??= setTimeout.bind(window);
-  scope.setTimeout = (/** @type {() => void} */ run, delay_ms = 0) => scope.plainTimeout(run, delay_ms * factor);
-}
-
-/** Drags the slider and waits for the paint. @param {number} share - fraction of the recorded history */
-export async function dragTo(share) {
-  const element = /** @type {any} */ (document.querySelector('consensus-lab'));
-  const slider = element.shadowRoot.querySelector('.rail input');
-  const drawn = new Promise((done) => element.addEventListener('lab-framechange', done, { once: true }));
-  slider.value = Math.round(share * Number(slider.dataset.end));
-  slider.dispatchEvent(new Event('input'));
-  await drawn;
-  await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
-}
-
-/** Opens a view and waits until its data is painted. @param {string} view */
-export async function openView(view) {
-  const element = /** @type {any} */ (document.querySelector('consensus-lab'));
-  const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
-  element.setAttribute('view', view);
-  await painted();
-  // Commands are queued, so this resolves after the view's own requests.
-  await element.pause();
-  await painted();
-}
-
-/** @returns {Promise<number>} milliseconds from the page's request to its largest contentful paint */
-export function largestPaint() {
-  return new Promise((done) => {
-    const observer = new PerformanceObserver((list) => done(list.getEntries().at(-1)?.startTime ?? Number.NaN));
-    observer.observe({ type: 'largest-contentful-paint', buffered: true });
-  });
-}
-
-/** @returns {Promise<number>} milliseconds from a click on the guide's button until the clock changes */
-export async function firstPress() {
-  const clock = document.querySelector('consensus-lab')?.shadowRoot?.querySelector('.place .clock');
-  const [began, before] = [performance.now(), clock?.textContent];
-  /** @type {HTMLElement} */ (document.querySelector('[slot="guide"] .guide-go')).click();
-  while (clock?.textContent === before) await new Promise((done) => requestAnimationFrame(done));
-  return performance.now() - began;
-}
-
-/**
  * Seeks back and forth in the history of the page's first element, as when a user drags the slider.
  * @param {number} frames  the minimum length of the history
  * @returns {Promise<{frames: number, median_ms: number, p95_ms: number}>} the time from a seek to the finished layout
@@ -227,28 +135,6 @@ export async function scrubbing(frames) {
   }
   times_ms.sort((one, other) => one - other);
   return { frames: last, median_ms: times_ms[SEEKS / 2] ?? 0, p95_ms: times_ms[Math.floor(SEEKS * 0.95)] ?? 0 };
-}
-
-/**
- * Plays the page's first element at top speed while sampling the latency of the event loop.
- * @returns {Promise<{median_ms: number, longest_ms: number}>} the delay of a zero timeout
- */
-export async function turnsAtTop() {
-  const TURNS = 301;
-  const element = /** @type {any} */ (document.querySelector('consensus-lab'));
-  await element.ready;
-  element.setAttribute('speed', 'top');
-  await element.play();
-  /** @type {number[]} */
-  const times_ms = [];
-  for (let turn = 0; turn < TURNS; turn += 1) {
-    const began = performance.now();
-    await new Promise((done) => setTimeout(done, 0));
-    times_ms.push(performance.now() - began);
-  }
-  await element.pause();
-  times_ms.sort((one, other) => one - other);
-  return { median_ms: times_ms[(TURNS - 1) / 2] ?? 0, longest_ms: times_ms[TURNS - 1] ?? 0 };
 }
 
 /**

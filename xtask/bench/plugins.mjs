@@ -9,7 +9,6 @@ import path from 'node:path';
 import { serve } from '../serve.mjs';
 import { ROOT } from '../shell.mjs';
 import { launch } from '../test/browsers.mjs';
-import { stopwatch } from './feel.mjs';
 
 /** @typedef {import('./index.mjs').Row} Row */
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -129,4 +128,24 @@ async function editRow(page, quick) {
   const time = await stopwatch(page);
   const ms = await medianOf(quick, (round) => time(() => page.evaluate(edit, `${source}// ${round}`, EDITED_FRAMES)));
   return timed(`an edit, until ${EDITED_FRAMES.toLocaleString('en')} frames are replayed`, ms, EDIT_MAX_MS);
+}
+
+/** @param {Page} page @returns {Promise<(task: () => Promise<unknown>) => Promise<number>>} ms of CPU for a task */
+async function stopwatch(page) {
+  const session = await page.createCDPSession();
+  await session.send('Performance.enable');
+  const used_ms = async () => {
+    const { metrics } = await session.send('Performance.getMetrics');
+    return 1000 * (metrics.find(({ name }) => name === 'ThreadTime')?.value ?? Number.NaN);
+  };
+  const gross_ms = async (/** @type {() => Promise<unknown>} */ task) => {
+    const before = await used_ms();
+    await task();
+    return (await used_ms()) - before;
+  };
+  // Subtract the minimum overhead of a DevTools round trip.
+  let asking_ms = Infinity;
+  for (let turn = 0; turn < 10; turn += 1)
+    asking_ms = Math.min(asking_ms, await gross_ms(() => page.evaluate(() => 0)));
+  return async (task) => (await gross_ms(task)) - asking_ms;
 }
