@@ -79,6 +79,7 @@ for (const scheme of ['light', 'dark']) {
       // Only over sockets does the Inside view have content. `npm run test:access` covers all views at all sizes.
       await page.select('#transport', 'sockets');
       await until(page, (element) => element.lab?.setup.transport === 'sockets');
+      await view(page, 'state');
       await pauseLed(page);
       await view(page, 'inside');
       await assertAccessible(page, { include: { fromShadowDom: ['#lab', '.pane-inside'] } });
