@@ -8,6 +8,7 @@ pub mod wasm_plugin {
     consensus_lab_wasm::export_wasm!(registry);
     consensus_lab_wasm::export_explainer!(&registry());
     consensus_lab_wasm::export_session!(&registry());
+    consensus_lab_wasm::export_fault_session!(&registry());
 }
 
 #[cfg(all(feature = "plugin-core", not(any(feature = "plugin-host", feature = "runs"))))]
@@ -74,6 +75,7 @@ pub mod wasm_checker {
     use consensus_lab_wasm::support::*;
 
     consensus_lab_wasm::export_checker!(crate::protocol::registry());
+    consensus_lab_wasm::export_fault_session!(crate::protocol::registry());
 }
 
 #[cfg(any(feature = "check", feature = "explainer"))]

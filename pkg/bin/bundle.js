@@ -1,5 +1,6 @@
 // Turns a plug-in in TypeScript, or one with imports, into one JavaScript module, with the project's own esbuild.
 
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { UsageError } from './usage-error.js';
@@ -36,8 +37,8 @@ function describe(file, { text, location }) {
   return `${location ? `${location.file}:${location.line}` : file}: ${text}${advice}`;
 }
 
-/** @param {string} file @param {{hasMap: boolean}} options - the map is inline, on the last line */
-export async function bundle(file, { hasMap }) {
+/** The source map is inline, on the last line. @param {string} file */
+export async function bundle(file) {
   const esbuild = loadEsbuild(file);
   try {
     const { outputFiles } = await esbuild.build({
@@ -47,7 +48,7 @@ export async function bundle(file, { hasMap }) {
       // QuickJS has no decorators.
       target: 'es2022',
       charset: 'utf8',
-      sourcemap: hasMap && 'inline',
+      sourcemap: 'inline',
       write: false,
       logLevel: 'silent',
     });
@@ -55,5 +56,26 @@ export async function bundle(file, { hasMap }) {
   } catch (error) {
     const { errors, message } = /** @type {Partial<import('esbuild').BuildFailure>} */ (error);
     throw new UsageError(errors?.map((one) => describe(file, one)).join('\n') ?? `${file}: ${message}`);
+  }
+}
+
+/**
+ * Code as the page needs it: its source map is inline, and lacks the authors' texts, which would go into every link.
+ * @param {string} file
+ * @param {Buffer} code
+ */
+export function withInlineMap(file, code) {
+  // A stranger's code may name anything, so a separate map has to be a plain `.map` file beside it.
+  const found = /(?<=\n\/\/# sourceMappingURL=)(?:data:[^,\s]*,(\S*)|([^/\\\s]+\.map))\s*$/.exec(code.toString());
+  if (!found || code[0] === 0) return code;
+  const [, data = '', name] = found;
+  try {
+    const json = name ? readFileSync(path.join(path.dirname(file), name)) : Buffer.from(data, 'base64');
+    const { version, sources, mappings } = JSON.parse(json.toString());
+    const map = Buffer.from(JSON.stringify({ version, sources, mappings })).toString('base64');
+    return Buffer.from(`${found.input.slice(0, found.index)}data:application/json;base64,${map}\n`);
+  } catch {
+    process.stderr.write(`${file}: lines are those of the bundle, since its source map cannot be read.\n`);
+    return code;
   }
 }

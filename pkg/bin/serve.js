@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { bundle, mayNeedBundling } from './bundle.js';
+import { bundle, mayNeedBundling, withInlineMap } from './bundle.js';
 import { portOf, serveFiles } from './file-server.js';
 import { SOURCES_FILE, readSources } from './sources.js';
 import { UsageError, requireBuilt } from './usage-error.js';
@@ -53,15 +53,12 @@ function ownFile(parameter, file) {
   }
 }
 
-/**
- * The page edits the code that it runs, so it gets a bundle without a source map.
- * @param {string} file
- */
+/** @param {string} file */
 async function pluginFile(file) {
   const own = ownFile('plugin', file);
-  if (!mayNeedBundling(file, own.body)) return own;
+  if (!mayNeedBundling(file, own.body)) return served('plugin', withInlineMap(file, own.body));
   try {
-    return served('plugin', Buffer.from(await bundle(file, { hasMap: false })));
+    return served('plugin', withInlineMap(file, Buffer.from(await bundle(file))));
   } catch (error) {
     // What looks like an import may be in a comment.
     process.stderr.write(`${messageOf(error)}\nThe page gets the file as it is.\n`);

@@ -3,14 +3,12 @@
 use std::io::Write;
 use std::path::PathBuf;
 
-use consensus_lab_check::{Budget, Coverage, Tuning, slice_size};
+use consensus_lab_check::{Budget, Coverage, Tuning};
 use consensus_lab_engine::lab::Explanation;
-use consensus_lab_engine::lab::checker::{
-    Bounds, Ending, Injection, Report, Sampling, Search, SearchConfig, StartState, outcome_of, scope, search,
-};
+use consensus_lab_engine::lab::checker::{Bounds, Ending, Injection, Report, Sampling, Search, StartState};
 use consensus_lab_engine::lab::swarm::{Outcome, Tally};
-use consensus_lab_engine::scenario::{CheckLines, Diagnostic, Shortest, provenance::FOUND_MARK};
-use consensus_lab_engine::session::{Session, Verdict};
+use consensus_lab_engine::scenario::Diagnostic;
+use consensus_lab_engine::session::{self, Conclusion, Session, Verdict};
 use serde::Serialize;
 
 use super::files::{find_files, read_only_script, read_script};
@@ -89,19 +87,20 @@ fn find(cx: &Context, find: &Find, plugins: &dyn Plugins, out: &mut dyn Write) -
     let start = || Session::find(&cx.registry, &config, find.seed, find.options.time_limit_ms);
     let mut session = start().map_err(|error| CallError::Usage(error.to_string()))?;
     let stopped = with_lanes(&mut session, find.options.tuning.get(), &start, |session, merge_lanes| {
-        supervisor.finish_search("Searching", &mut session.search, |search| {
+        supervisor.finish_search("Searching", &mut session.preset.search, |search| {
             merge_lanes(search);
             search.advance()
         })
     });
-    let known = session.search.known();
-    let mut report = session.search.report();
+    let known = session.preset.search.known();
+    let report = session.preset.search.report();
+    let mut conclusion = session.conclusion();
     // A process runs one command, and freeing each of the search's values would only delay its exit.
     std::mem::forget(session);
-    report.details.extend(stopped.map(Stop::describe));
-    let words = report.to_line();
+    conclusion.details.extend(stopped.map(Stop::describe));
+    let words = to_line(&conclusion);
     let found = known.found.as_ref();
-    let warning = report.warning.as_ref().map(|stall| Warning::new(cx, stall));
+    let warning = conclusion.warning.as_ref().map(|stall| Warning::new(cx, stall));
     plugins.prefer_next_failure();
     let explained = found.and_then(|found| explanation::of_script(cx, &found.script));
     if find.is_json {
@@ -130,18 +129,15 @@ fn find(cx: &Context, find: &Find, plugins: &dyn Plugins, out: &mut dyn Write) -
             explanation: explained.as_ref(),
             warning,
             start: &report.start,
-            basis: Basis::new(&report, stopped),
+            basis: Basis::new(&conclusion, &report, stopped),
         };
         writeln!(out, "{}", to_json(&line))?;
     } else {
         warning.iter().for_each(|warning| warning.print(known.protocol));
-        for text in [&report.summary].into_iter().chain(&report.details) {
+        for text in [&conclusion.summary].into_iter().chain(&conclusion.details) {
             write_wrapped(out, "# ", text)?;
         }
         write!(out, "{}", found.map_or("", |found| found.script.as_str()))?;
-        if found.is_some_and(|it| it.property.is_some()) && cx.plugin_file(known.protocol).is_some() {
-            writeln!(out, "{FOUND_MARK}")?;
-        }
         write!(out, "{}", explained.map(|it| explanation::text(&it, "# ")).unwrap_or_default())?;
     }
     Ok(if found.is_some() { Status::Passed } else { Status::Failed })
@@ -149,17 +145,17 @@ fn find(cx: &Context, find: &Find, plugins: &dyn Plugins, out: &mut dyn Write) -
 
 /// Calls `main` while copies of a search, which `start` makes, run on other cores. `main` gets the session, and a
 /// function that hands its search what they have found.
-pub fn with_lanes<T>(
-    session: &mut Session,
+pub fn with_lanes<P: AsMut<Search>, T>(
+    session: &mut Session<P>,
     mut tuning: Tuning,
-    start: &(dyn Fn() -> Result<Session, Diagnostic> + Sync),
-    main: impl FnOnce(&mut Session, &dyn Fn(&mut Search)) -> T,
+    start: &(dyn Fn() -> Result<Session<session::Find>, Diagnostic> + Sync),
+    main: impl FnOnce(&mut Session<P>, &dyn Fn(&mut Search)) -> T,
 ) -> T {
-    let search = &mut session.search;
+    let search = session.preset.as_mut();
     let count = if search.has_lanes() { std::mem::replace(&mut tuning.threads, 1).min(lanes::LANES_MAX) } else { 1 };
     search.tune(tuning);
     let help = |lane, send: &dyn Fn(String) -> bool| {
-        let Ok(Session { mut search, .. }) = start() else { return };
+        let Ok(mut search) = start().map(|it| it.preset.search) else { return };
         search.set_lane(lane);
         while !search.advance() && send(to_json(&search.lane_report())) {}
         send(to_json(&search.lane_report()));
@@ -174,6 +170,10 @@ pub fn with_lanes<T>(
             }
         })
     })
+}
+
+fn to_line(Conclusion { summary, details, .. }: &Conclusion) -> String {
+    format!("{summary} {}", details.join(" ")).trim_end().to_owned()
 }
 
 /// Writes text in lines that start with `prefix`. Lines after the first are indented.
@@ -200,23 +200,21 @@ fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Status,
     for (path, text) in texts {
         let file = shown(path);
         let checked = text.and_then(|text| check_one(cx, &text, &file, check.tuning.get(), &supervisor));
-        let (outcome, report, stopped) = checked.unwrap_or_else(|diagnostic| {
-            let mut report = Report::default();
-            report.summary = diagnostic.to_string();
+        let Checked { conclusion, outcome, report, stopped } = checked.unwrap_or_else(|diagnostic| {
             done = Status::Invalid;
-            (Outcome::Violated(()), report, None)
+            Checked::refused(&diagnostic)
         });
-        let is_passed = matches!(outcome, Outcome::Held(_));
-        done = done.max(outcome.verdict().into());
+        let is_passed = conclusion.verdict == Verdict::Held;
+        done = done.max(conclusion.verdict.into());
         tally.count(&outcome);
         if check.is_json {
-            let words = report.to_line().trim_end().to_owned();
-            let basis = Basis { outcome: outcome.verdict(), ..Basis::new(&report, stopped) };
+            let words = to_line(&conclusion);
+            let basis = Basis::new(&conclusion, &report, stopped);
             let line = CheckLine { version: JSON_VERSION, kind: "check", file, passed: is_passed, words, basis };
             writeln!(out, "{}", to_json(&line))?;
         } else {
-            writeln!(out, "{}  {file}: {}", label(&outcome), report.summary)?;
-            for detail in &report.details {
+            writeln!(out, "{}  {file}: {}", label(&outcome), conclusion.summary)?;
+            for detail in &conclusion.details {
                 write_wrapped(out, "        ", detail)?;
             }
         }
@@ -226,6 +224,24 @@ fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Status,
     Ok(done)
 }
 
+/// The result of one script's search.
+struct Checked {
+    conclusion: Conclusion,
+    outcome: Outcome,
+    report: Report,
+    stopped: Option<Stop>,
+}
+
+impl Checked {
+    /// An invalid script counts as failed.
+    fn refused(why: &Diagnostic) -> Self {
+        let mut conclusion = Conclusion::default();
+        conclusion.verdict = Verdict::Violated;
+        conclusion.summary = why.to_string();
+        Self { conclusion, outcome: Outcome::Violated(()), report: Report::default(), stopped: None }
+    }
+}
+
 /// Runs a script's search, and compares the result with what the script expects.
 fn check_one(
     cx: &Context,
@@ -233,29 +249,20 @@ fn check_one(
     file: &str,
     tuning: Tuning,
     supervisor: &Supervisor,
-) -> Result<(Outcome, Report, Option<Stop>), Diagnostic> {
+) -> Result<Checked, Diagnostic> {
     let (scenario, config) = cx.read_asked(text, &Budget::ALL.map(Budget::word))?;
     let nothing = "The script has no “check” line. Add one like: check property ID timers 3";
-    let CheckLines { properties, steps, requests, reach, expected } =
-        config.ok_or_else(|| Diagnostic::plain(nothing))?;
-    let scope = scope(&steps)?;
-    let options = SearchConfig { scope, properties, requests, reach, ..SearchConfig::default() };
-    let mut search = search(&scenario, scenario.seed.unwrap_or(SEED), &options)?;
-    search.tune(tuning);
+    let lines = config.ok_or_else(|| Diagnostic::plain(nothing))?;
+    let mut session = Session::check(&scenario, scenario.seed.unwrap_or(SEED), lines)?;
+    session.preset.searcher.tune(tuning);
     let stopped = supervisor.finish(
-        &mut search,
-        |search| search.advance(slice_size(search.progress().states)).is_some(),
-        |search| format!("{file}: {} states", search.progress().states),
+        &mut session,
+        |session| session.advance(&|| 0) != Ok(false),
+        |session| format!("{file}: {} states", session.preset.searcher.progress().states),
     );
-    let mut report = Report::of(&*search, scope);
-    report.details.extend(stopped.map(Stop::describe));
-    let outcome = outcome_of(&*search, expected);
-    match expected.filter(|_| !matches!(outcome, Outcome::Held(_))) {
-        Some(Shortest::Lines(steps)) => report.summary.insert_str(0, &format!("expected shortest {steps}: ")),
-        Some(Shortest::None) => report.summary.insert_str(0, "expected none: "),
-        None => {}
-    }
-    Ok((outcome, report, stopped))
+    let mut conclusion = session.conclusion();
+    conclusion.details.extend(stopped.map(Stop::describe));
+    Ok(Checked { conclusion, outcome: session.preset.outcome(), report: session.preset.report(), stopped })
 }
 
 /// The assumptions that a result depends on. Part of both commands' JSON.
@@ -272,10 +279,10 @@ struct Basis<'r> {
 }
 
 impl<'r> Basis<'r> {
-    fn new(report: &'r Report, stopped: Option<Stop>) -> Self {
+    fn new(conclusion: &Conclusion, report: &'r Report, stopped: Option<Stop>) -> Self {
         let Report { other_rules, bounds, injection, sampling, untried, .. } = report;
         Self {
-            outcome: report.outcome,
+            outcome: conclusion.verdict,
             other_rules,
             bounds: bounds.as_ref(),
             injection: injection.as_ref(),

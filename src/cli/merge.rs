@@ -79,13 +79,13 @@ impl Merge {
         let mut runs: Vec<Line> = parts.into_iter().flat_map(|part| part.runs).collect();
         // All runs of a seed are in the same shard, so a stable sort restores the original order.
         runs.sort_by_key(|run| run.seed.parse::<u64>().unwrap_or(u64::MAX));
-        let mut counts = Counts::default();
+        let mut counts = Counts::new(true);
         for run in &mut runs {
             run.migrate();
             counts.add(run);
             run.write(self.is_json, out)?;
         }
-        counts.finish(total, true, self.is_json, out)
+        counts.finish(total, self.is_json, out)
     }
 }
 

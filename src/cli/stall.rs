@@ -1,7 +1,7 @@
 //! A stall that is no failure, as text and as JSON.
 
 use consensus_lab_engine::lab::Explanation;
-use consensus_lab_engine::session::{Batch, StallWarning};
+use consensus_lab_engine::session::{Sampled, Session, StallWarning};
 use serde::Serialize;
 
 use crate::output::{fitted, one_line, print_error};
@@ -32,7 +32,7 @@ impl Warning {
     }
 }
 
-pub fn print_warnings(cx: &Context, batch: &Batch) {
-    batch.warnings().for_each(|(name, stall)| Warning::new(cx, stall).print(name));
-    batch.note.iter().for_each(|note| print_error(note));
+pub fn print_warnings(cx: &Context, session: &Session<Sampled>) {
+    session.batch.warnings().for_each(|(name, stall)| Warning::new(cx, stall).print(name));
+    session.conclusion().details.iter().for_each(|note| print_error(note));
 }

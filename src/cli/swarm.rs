@@ -11,8 +11,8 @@ use consensus_lab_api::loaded::Loaded;
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::lab::swarm::{self, ChurnPace, Judged, Profile};
-use consensus_lab_engine::scenario::{Diagnostic, provenance::FOUND_MARK};
-use consensus_lab_engine::session::{Batch, SEEDS};
+use consensus_lab_engine::scenario::{Diagnostic, provenance::mark};
+use consensus_lab_engine::session::{SEEDS, Sampled, Session};
 use serde::Serialize;
 
 use super::files::read_only_script;
@@ -237,7 +237,8 @@ impl Swarm {
             }
         };
         let mut events = vec![0; sources.len()];
-        let mut batch = self.batch(cx, &sources);
+        // There may be more shards than seeds.
+        let mut session = self.session(cx, &sources, shard.is_whole() || seeds().next().is_some());
         let mut first_failure = None;
         lanes::run(threads, &help, |receive| {
             for (nth, seed) in wanted {
@@ -248,17 +249,19 @@ impl Swarm {
                     let sent = text.and_then(|text| serde_json::from_str(&text).ok());
                     let mut judged: Judged = sent.map_or_else(|| self.play(cx, source, seed), Ok).map_err(invalid)?;
                     if let Some(module) = source.own {
-                        judged = batch.complete(module, seed, judged);
+                        judged = session.batch.complete(module, seed, judged);
                     }
                     events[index] += judged.events;
                     let variant = match &source.generator {
                         Generator::Protocol(swarm) | Generator::Recovery(swarm) => swarm.variant_number(seed),
                         _ => 0,
                     };
-                    batch.count(&source.name, "", variant, &judged.outcome, &judged.sample);
+                    session.batch.count(&source.name, "", variant, &judged.outcome, &judged.sample);
                     if let Some(violation) = judged.outcome.violation() {
                         first_failure.get_or_insert_with(|| judged.script.clone());
-                        self.print_failure(cx, source, seed, format!("# {violation}\n{}", judged.script), out)?;
+                        let origin =
+                            source.own.and_then(|_| judged.violated(&cx.registry)).map(mark).unwrap_or_default();
+                        self.print_failure(cx, source, seed, format!("# {violation}\n{origin}{}", judged.script), out)?;
                     }
                 }
             }
@@ -268,26 +271,25 @@ impl Swarm {
             plugins.prefer_next_failure();
             swarm::judge_script(&cx.registry, &script).map_err(invalid)?;
         }
-        stall::print_warnings(cx, &batch);
-        // There may be more shards than seeds.
-        let (totals, rows) = batch.conclude(shard.is_whole() || batch.sum().tally.runs() > 0);
+        stall::print_warnings(cx, &session);
+        let (totals, rows) = session.totals();
         for ((name, _, tally), events) in rows.iter().zip(events).filter(|_| !self.is_json) {
             writeln!(out, "# {name:<32} {}, {events} events", tally.describe())?;
         }
         writeln!(out, "{}", if self.is_json { total_json(&totals) } else { totals.text("# ") })?;
-        Ok(totals.verdict().into())
+        Ok(session.conclusion().verdict.into())
     }
 
-    fn batch(&self, cx: &Context, sources: &[Source]) -> Batch {
+    fn session(&self, cx: &Context, sources: &[Source], is_whole: bool) -> Session<Sampled> {
         let is_default = matches!(self.profile, Faults::Profile(it) if it == Profile::MIXED) && self.rules.is_empty();
-        let mut batch = Batch::default();
+        let mut session = Session::sampled(is_whole);
         for source in sources {
-            batch.row(&source.name, "");
+            session.batch.row(&source.name, "");
             if let Some(module) = source.own.filter(|_| is_default) {
-                batch.test_progress(&cx.registry, module);
+                session.batch.test_progress(&cx.registry, module);
             }
         }
-        batch
+        session
     }
 
     fn play(&self, cx: &Context, source: &Source, seed: u64) -> Result<Judged, Diagnostic> {
@@ -317,9 +319,6 @@ impl Swarm {
             && let Some(note) = swarm::timing_note(&cx.registry, &script)
         {
             script.insert_str(script.find('\n').unwrap_or_default(), &format!("\n# {note}"));
-        }
-        if source.own.is_some() {
-            script.extend([FOUND_MARK, "\n"]);
         }
         let explained = explanation::of_script(cx, &script);
         if self.is_json {

@@ -17,7 +17,7 @@ use consensus_lab_api::node::fingerprint_of;
 use consensus_lab_engine::lab::VERSION;
 use consensus_lab_engine::lab::swarm::{Evidence, Judged, Outcome, Profile, Reason, Sample, Swarm};
 use consensus_lab_engine::scenario::{Diagnostic, NetworkFault, Trial};
-use consensus_lab_engine::session::{Batch, Totals};
+use consensus_lab_engine::session::{Sampled, Session, Totals};
 
 /// Run each protocol over each transport with many seeds, under message loss, partitions, latency and crashes
 ///
@@ -113,10 +113,11 @@ impl Sweep {
                 writeln!(out, "{name} declares no proof.down, so its recovery test runs only with --faults recovery.")?;
             }
         }
-        let mut counts = Counts::default();
+        // Only all shards together show whether a protocol was tested.
+        let mut counts = Counts::new(shard.is_whole());
         for module in modules.iter().filter(|module| self.faults.is_none() && cx.plugin_file(module.protocol).is_some())
         {
-            counts.batch.test_progress(&cx.registry, module);
+            counts.session.batch.test_progress(&cx.registry, module);
         }
         for seed in self.seeds().filter(|seed| shard.has(*seed)) {
             for &module in &modules {
@@ -126,7 +127,7 @@ impl Sweep {
                             let mut judged = Trial { module, weather, seed }.judge_with(&cx.registry);
                             // A seed has one run of the progress test, which counts with its first profile.
                             if weather == NetworkFault::ALL[0] {
-                                judged = counts.batch.complete(module, seed, judged);
+                                judged = counts.session.batch.complete(module, seed, judged);
                             }
                             Line::new(module, profile, seed, judged)
                         }
@@ -140,7 +141,7 @@ impl Sweep {
                 }
             }
         }
-        crate::stall::print_warnings(cx, &counts.batch);
+        crate::stall::print_warnings(cx, &counts.session);
         let total = Total {
             version: JSON_VERSION,
             kind: "total".to_owned(),
@@ -149,8 +150,7 @@ impl Sweep {
             shard: shard.to_string(),
             ..Total::default()
         };
-        // Only all shards together show whether a protocol was tested.
-        counts.finish(total, shard.is_whole(), self.is_json, out)
+        counts.finish(total, self.is_json, out)
     }
 }
 
@@ -267,35 +267,32 @@ impl Line {
 }
 
 /// A tally for each protocol over a transport and each fault profile, in the order of their first runs.
-#[derive(Default)]
 pub struct Counts {
-    batch: Batch,
+    session: Session<Sampled>,
     vacuous: u64,
 }
 
 impl Counts {
+    pub fn new(is_whole: bool) -> Self {
+        Self { session: Session::sampled(is_whole), vacuous: 0 }
+    }
+
     pub fn add(&mut self, line: &Line) {
         let module = match Transport::find(&line.transport) {
             Some(Transport::Direct) => line.protocol.clone(),
             _ => format!("{} over {}", line.protocol, line.transport),
         };
-        self.batch.count(&module, &line.weather, line.variant.unwrap_or(0), &line.outcome(), &line.goals);
+        self.session.batch.count(&module, &line.weather, line.variant.unwrap_or(0), &line.outcome(), &line.goals);
         self.vacuous += u64::from(line.flags.contains_key("vacuous"));
     }
 
     /// Prints the totals, as text or as the last JSON line. A whole sweep fails if it has not tested some protocol.
-    pub fn finish(
-        &self,
-        total: Total,
-        is_whole: bool,
-        is_json: bool,
-        out: &mut dyn Write,
-    ) -> Result<Status, CallError> {
-        let (totals, rows) = self.batch.conclude(is_whole);
+    pub fn finish(&self, total: Total, is_json: bool, out: &mut dyn Write) -> Result<Status, CallError> {
+        let (totals, rows) = self.session.totals();
         for (module, profile, tally) in rows.iter().filter(|_| !is_json) {
             writeln!(out, "{module:<24} {profile:<9} {}", tally.describe())?;
         }
-        let status = totals.verdict().into();
+        let status = self.session.conclusion().verdict.into();
         let last = if is_json { to_json(&Total { totals, vacuous: self.vacuous, ..total }) } else { totals.text("") };
         writeln!(out, "{last}")?;
         Ok(status)

@@ -14,7 +14,7 @@ macro_rules! export_checker {
         pub struct Checker(Work);
 
         enum Work {
-            Search(Search),
+            Search(Box<Session<session::Find>>),
             Alternatives(Box<Alternatives>),
             Knowledge(Box<dyn KnowledgeSearch>),
         }
@@ -35,7 +35,7 @@ macro_rules! export_checker {
                 let asked = asked
                     .map_err(|error| diagnostic(&Diagnostic::plain(format!("Invalid search request: {error}."))))?;
                 let work = match kind {
-                    "hunt" => Search::with($registry, &asked).map(Work::Search),
+                    "hunt" => Session::find($registry, &asked, 1, None).map(|it| Work::Search(Box::new(it))),
                     "roads" => Alternatives::with($registry, &asked).map(|it| Work::Alternatives(Box::new(it))),
                     "knowledge" => search_knowledge_with($registry, &asked).map(Work::Knowledge),
                     _ => Err(Diagnostic::plain(format!(
@@ -48,7 +48,7 @@ macro_rules! export_checker {
             /// Runs the search for a few milliseconds. Returns `true` once it has finished.
             pub fn advance(&mut self) -> bool {
                 match &mut self.0 {
-                    Work::Search(search) => search.advance(),
+                    Work::Search(it) => it.advance(&|| 0) != Ok(false),
                     Work::Alternatives(it) => it.advance(),
                     Work::Knowledge(it) => it.advance(),
                 }
@@ -58,15 +58,15 @@ macro_rules! export_checker {
             #[doc(hidden)]
             #[wasm_bindgen(js_name = hasLanes)]
             pub fn has_lanes(&self) -> bool {
-                matches!(&self.0, Work::Search(search) if search.has_lanes())
+                matches!(&self.0, Work::Search(it) if it.preset.search.has_lanes())
             }
 
             /// Makes this a lane of another checker, numbered from 1. Call it before `advance`.
             #[doc(hidden)]
             #[wasm_bindgen(js_name = setLane)]
             pub fn set_lane(&mut self, lane: usize) {
-                if let Work::Search(search) = &mut self.0 {
-                    search.set_lane(lane);
+                if let Work::Search(it) = &mut self.0 {
+                    it.preset.search.set_lane(lane);
                 }
             }
 
@@ -74,27 +74,28 @@ macro_rules! export_checker {
             #[doc(hidden)]
             #[wasm_bindgen(js_name = laneReport)]
             pub fn lane_report(&self) -> Result<JsValue, JsValue> {
-                if let Work::Search(search) = &self.0 { shown(&search.lane_report()) } else { Ok(JsValue::NULL) }
+                if let Work::Search(it) = &self.0 { shown(&it.preset.search.lane_report()) } else { Ok(JsValue::NULL) }
             }
 
             /// Takes a lane's latest report.
             #[doc(hidden)]
             #[wasm_bindgen(js_name = mergeLane)]
             pub fn merge_lane(&mut self, lane: usize, report: JsValue) -> Result<(), JsValue> {
-                if let Work::Search(search) = &mut self.0 {
-                    search.merge_lane(lane, serde_wasm_bindgen::from_value(report)?);
+                if let Work::Search(it) = &mut self.0 {
+                    it.preset.search.merge_lane(lane, serde_wasm_bindgen::from_value(report)?);
                 }
                 Ok(())
             }
 
-            /// The results so far: a `HuntKnown` with its `summary` and `report`, a `RoadMap` with its `requests`, or a
-            /// `KnowledgeTable`.
+            /// The results so far: a `HuntKnown` with its `summary`, `report` and `conclusion`, a `RoadMap` with its
+            /// `requests`, or a `KnowledgeTable`.
             pub fn known(&self) -> Result<JsValue, JsValue> {
                 match &self.0 {
-                    Work::Search(search) => {
-                        let (object, report) = (shown(&search.known())?, search.report());
+                    Work::Search(it) => {
+                        let (object, report) = (shown(&it.preset.search.known())?, it.preset.search.report());
                         Reflect::set(&object, &"summary".into(), &report.summary.as_str().into())?;
                         Reflect::set(&object, &"report".into(), &shown(&report)?)?;
+                        Reflect::set(&object, &"conclusion".into(), &shown(&it.conclusion())?)?;
                         Ok(object)
                     }
                     Work::Alternatives(it) => {

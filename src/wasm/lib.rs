@@ -23,7 +23,7 @@ pub mod step;
 /// The names that the macro expansions use.
 #[doc(hidden)]
 pub mod support {
-    pub use consensus_lab_engine::session::Session;
+    pub use consensus_lab_engine::session::{self, Session};
     pub use std::task::Poll;
 
     pub use consensus_lab_engine::lab::checker::{Alternatives, KnowledgeSearch, Search, search_knowledge_with};

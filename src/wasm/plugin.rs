@@ -144,7 +144,9 @@ macro_rules! export_plugin_loader {
             install_panic_hook();
             let loader = Loader::with_engine(Browser(runtime.clone()), Arc::new(Module(runtime, engine)));
             let loader = if $has_tools { loader.with_wasi().with_inspector() } else { loader };
-            let plugin = loader.load(code).map_err(|failure| thrown(&failure))?;
+            let read_map = |_: &str| Err("the page reads only an inline one".to_owned());
+            let loaded = if $has_tools { loader.load_mapped(code, &read_map) } else { loader.load(code) };
+            let plugin = loaded.map_err(|failure| thrown(&failure))?;
             let registry = plugin.register(Registry::new()).map_err(|failure| thrown(&failure))?;
             let name = plugin.name().to_owned();
             LOADED.set((plugin, registry)).map_err(|_| "This instance has a plug-in already.")?;

@@ -1,4 +1,4 @@
-//! The session of `test`, for the page's search of a plug-in.
+//! The sessions of the page's editor and of its *Random faults*.
 
 /// Exports `TestSession`, which a worker drives as it does a `Checker`.
 #[doc(hidden)]
@@ -9,7 +9,7 @@ macro_rules! export_session {
         #[doc(hidden)]
         #[wasm_bindgen(wasm_bindgen = $crate::support::wasm_bindgen)]
         pub struct TestSession {
-            session: $crate::support::Session,
+            session: $crate::support::Session<$crate::support::session::Test>,
             began_ms: f64,
             is_over: bool,
         }
@@ -35,13 +35,13 @@ macro_rules! export_session {
             /// Whether checkers for the same request can help it as its lanes.
             #[wasm_bindgen(js_name = hasLanes)]
             pub fn has_lanes(&self) -> bool {
-                self.session.search.has_lanes()
+                self.session.preset.search.has_lanes()
             }
 
             /// Takes a lane's latest report.
             #[wasm_bindgen(js_name = mergeLane)]
             pub fn merge_lane(&mut self, lane: usize, report: JsValue) -> Result<(), JsValue> {
-                self.session.search.merge_lane(lane, serde_wasm_bindgen::from_value(report)?);
+                self.session.preset.search.merge_lane(lane, serde_wasm_bindgen::from_value(report)?);
                 Ok(())
             }
 
@@ -49,9 +49,46 @@ macro_rules! export_session {
             pub fn known(&self) -> Result<JsValue, JsValue> {
                 object([
                     ("isOver", self.is_over.into()),
-                    ("effort", self.session.effort().into()),
+                    ("effort", self.session.preset.effort().into()),
                     ("conclusion", shown(&self.session.conclusion())?),
                 ])
+            }
+        }
+    };
+}
+
+/// Exports `FaultSession`. It judges the runs of any core, so that no core has to carry it.
+#[doc(hidden)]
+#[macro_export]
+macro_rules! export_fault_session {
+    ($registry:expr) => {
+        /// Judges runs with random faults.
+        #[doc(hidden)]
+        #[wasm_bindgen(wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub struct FaultSession($crate::support::Session<$crate::support::session::Faults>);
+
+        #[wasm_bindgen(wasm_bindgen = $crate::support::wasm_bindgen)]
+        impl FaultSession {
+            /// `is_own_plugin` says that the runs are those of this instance's plug-in, and that it is a user's.
+            #[wasm_bindgen(constructor)]
+            pub fn new(is_own_plugin: bool) -> FaultSession {
+                install_panic_hook();
+                Self(if is_own_plugin { Session::faults_of_plugin($registry) } else { Session::faults() })
+            }
+
+            /// Takes an `ObservedRun`. Returns `false` if it has to be played further.
+            pub fn observe(&mut self, run: JsValue) -> Result<bool, JsValue> {
+                Ok(self.0.observe(&serde_wasm_bindgen::from_value(run)?))
+            }
+
+            /// Plays one of its own runs. Returns `true` if none is left.
+            pub fn advance(&mut self) -> Result<bool, JsValue> {
+                self.0.advance(&|| 0).map_err(|error| diagnostic(&error))
+            }
+
+            /// A `SearchConclusion`.
+            pub fn conclusion(&self) -> Result<JsValue, JsValue> {
+                shown(&self.0.conclusion())
             }
         }
     };

@@ -15,7 +15,7 @@ fn code(name: &str) -> String {
     fs::read_to_string(format!("tests/planted/progress/{name}.js")).expect("the plug-in exists")
 }
 
-/// `tests/unit/plugin-editor.test.mjs` gives the same table to the page's search.
+/// `plugin-editor.test.mjs` and `random-faults.test.mjs` in `tests/unit` give the same table to the page's searches.
 #[test]
 #[ignore = "slow: searches"]
 fn all_searches_agree() {
@@ -44,6 +44,13 @@ fn all_searches_agree() {
             assert!(fails || has_warned == row["warns"].is_string(), "{command}");
         }
         assert_eq!(root.join("mine.failures").exists(), fails);
+        // Time stands still in `check`, so it gets the rows that an invariant decides.
+        if let Some(lines) = row["check"].as_str() {
+            let script = format!("protocol {name}\nnodes a b c\nspacing 0ms\nrun 0ms\n{lines}\n");
+            fs::write(root.join("check.txt"), script).unwrap();
+            let output = call_in(&root, "check --plugin mine.js --threads 1 --json check.txt");
+            assert_ends(&output, fails.into(), &[&format!(r#""outcome":{}"#, row["verdict"])]);
+        }
     }
 }
 

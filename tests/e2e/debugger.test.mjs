@@ -69,7 +69,7 @@ eachBrowser('a bug is found, shown at its lines, fixed, saved as a test, and sea
     document.getElementById('plugin-save').click();
     return (await fetch(url)).text();
   });
-  assert.match(saved, /expect +property one_holder\nverdict +holds\n# origin: search\n$/);
+  assert.match(saved, /# origin: search property=one_holder.*expect +property one_holder\nverdict +holds\n$/s);
   await untilText(page, '#plugin-status', /one_holder-\w+\.txt.* lock\.failures/);
 
   await page.locator('#plugin-search').click();

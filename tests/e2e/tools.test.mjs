@@ -392,7 +392,7 @@ eachBrowser('random faults find a violation, which is shrunk to a few faults', a
   };
   await go('Find a failing seed');
   await until(page, (element) =>
-    element.shadowRoot?.querySelector('.panel-shake [role="status"]')?.textContent?.startsWith('Violated after'),
+    element.shadowRoot?.querySelector('.panel-shake [role="status"]')?.textContent?.startsWith('✕ Violated after'),
   );
   assert.equal(await ask(page, (element) => element.branch), 1, 'the original run is kept as a branch');
   await go('Minimise');

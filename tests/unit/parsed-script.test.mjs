@@ -67,7 +67,9 @@ test('a recording is one item, and an unfinished script loses no text', () => {
 });
 
 test('the parser for old cores agrees with the core on every scenario and counterexample', () => {
-  const found = Object.values(results).flatMap((rules) => Object.values(rules).flatMap(({ script }) => script ?? []));
+  const all = Object.values(results).flatMap((rules) => Object.values(rules).flatMap(({ script }) => script ?? []));
+  // Old cores write no mark.
+  const found = all.map((script) => script.replace(/^# origin: .*\n/m, ''));
   const changed = found.map((script) => `# In the original run:\n${script}# Changed by hand from frame 9 on.\n`);
   const bare = found.map((script) => script.replace(/^#.*\n/gm, ''));
   for (const script of [UNTIDY, ...allScenarios().map(({ text }) => text), ...found, ...changed, ...bare])
@@ -84,6 +86,17 @@ test('a counterexample’s steps follow its start frame, also after an editor ha
     assert.equal(oldCoreStartFrame(lab.setup.parsed.steps, lab.marks(0)), frames - lines);
     lab.dispose();
   }
+});
+
+test('the origin of a script is read from its mark, whatever its title and comments say', () => {
+  const body = 'nodes a b\nrun 1s\nat 1s crash a\nat 1s restart a\nat 1s crash b\nexpect property safe\n';
+  const marked = `# It is violated after 3 steps.\n# origin: search property=safe steps=2 start=1\ntitle other breaks\n${body}`;
+  const { finding, steps, title, commentLines } = parseScript(marked);
+  assert.deepEqual(finding, { summary: 'It is violated after 3 steps.', bounds: '' });
+  assert.deepEqual([steps, title[0].property, commentLines], [{ count: 2, line: 7 }, null, 2]);
+  assert.deepEqual(parseScript(`# In the original run:\n${marked}at 1s restart b`).steps, { count: 0, line: 8 });
+  assert.equal(parseScript(`title Loss: nothing breaks\n${body}`).finding, null);
+  assert.ok(parseScript(`title safe breaks\n${body}`).finding, 'an earlier release wrote no mark');
 });
 
 test('an error has a kind', async () => {

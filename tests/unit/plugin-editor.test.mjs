@@ -3,12 +3,16 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { transformSync } from 'esbuild';
+import { withInlineMap } from '../../pkg/bin/bundle.js';
 import { customGlueFor } from '../../www/engine/lab.js';
+import { inBundle, withoutMap } from '../../www/page/plugin/bundle.js';
 import { qualified, savedTestOf } from '../../www/page/plugin/results.js';
 import { resultOfSearch } from '../../www/page/plugin/search.js';
 import { comparisonOf, tryOut } from '../../www/page/plugin/trial.js';
 import { failureOf, judge } from '../../www/page/plugin/verdict.js';
 import { replay, withJournal } from '../../www/run/journal.js';
+import { placeWords } from '../../www/text/steps.js';
 import { openLab } from '../fixture/core.mjs';
 import { GENEROUS, LOCK, TWO_HOLDERS } from '../fixture/lock.mjs';
 
@@ -57,7 +61,7 @@ test('a saved test fails with the bug and holds with the fix, also if the run wa
   for (const failing of [byHand, await played(GENEROUS)]) {
     const { name, script } = savedTestOf(await edited(failing, LOCK));
     assert.equal(name, 'one_holder');
-    assert.match(script, /one_holder breaks\n.*\nexpect +property one_holder\nverdict +holds\n# origin: search\n$/s);
+    assert.match(script, /one_holder breaks\n.*\nexpect +property one_holder\nverdict +holds\n$/s);
     assert.equal((await played(GENEROUS, script)).status().outcome.standing, 'broken');
     assert.equal((await played(LOCK, script)).status().outcome.standing, 'holds');
   }
@@ -117,4 +121,21 @@ test('a search is green only if it has ended, has tested something, and is about
   assert.match(resultOfSearch(await searched('shelf', planted('shelf.js'), 1)).warning.summary, /never answers/);
   const kindFor = (text, isFailing) => qualified({ js: 'a', result }, text, isFailing).kind;
   assert.deepEqual([kindFor('a', false), kindFor('b', false), kindFor('a', true)], ['holds', 'open', 'open']);
+});
+
+test('a bundle’s steps and errors have the author’s lines, and the editor finds them in the bundle', async () => {
+  const bundled = (code) => {
+    const options = { loader: 'ts', sourcefile: 'lock.ts', sourcemap: 'inline' };
+    const built = transformSync(`${'// A comment.\n'.repeat(100)}${code}`, options).code;
+    return withInlineMap('lock.js', Buffer.from(built)).toString();
+  };
+  const lastSource = async (lab) => (await lab.explain(lab.mainFailure())).steps.at(-1).source;
+  const js = bundled(GENEROUS);
+  const [plain] = await lastSource(await played(GENEROUS));
+  const [mapped] = await lastSource(await played(js));
+  assert.equal(placeWords([mapped]), `Line ${plain.line + 100} of lock.ts`);
+  assert.match(withoutMap(js).split('\n')[inBundle(mapped).line - 1], /Grant/);
+  assert.doesNotMatch(withoutMap(js), /sourceMappingURL/);
+  const throwing = await played(bundled(GENEROUS.replace('given: from', 'given: form')));
+  assert.match(throwing.pluginFailure().message, /^lock\.ts:1\d\d: /);
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, test } from 'node:test';
 import { describeResult } from '../../www/element/random-faults.js';
-import { openLab } from '../../www/engine/lab.js';
+import { loadChecker, openLab } from '../../www/engine/lab.js';
 import { withJournal } from '../../www/run/journal.js';
 import {
   findSeed,
@@ -38,8 +38,8 @@ test('random faults are one script line, and need at least one kind of fault', (
 });
 
 /** Plays a run to its last frame. @param {string} script */
-async function played(script) {
-  const lab = withJournal(await open(script));
+async function played(script, openScript = open) {
+  const lab = withJournal(await openScript(script));
   await lab.advance({ untilMs: 5000, eventsMax: 10_000 });
   const { branch, frame, endMs } = lab.seek(lab.status().frames);
   // Between two frames, as after a pause.
@@ -57,11 +57,12 @@ test('a failing seed is found, and its faults are shrunk', async () => {
   const { seed, failsWithoutFaults } = await findSeed(open, run, FAULTS, signal, (one) => tried.push(one));
   assert.ok(seed !== null && !failsWithoutFaults && tried.at(-1) === seed && tried[0] === 1);
   await lab.act(chaosLine({ ...FAULTS, seed }), { timeMs: start.timeMs });
-  const faulted = await runWithFaults(lab, FAULTS.forMs, signal);
+  const faulted = await runWithFaults(lab, FAULTS, signal);
   assert.equal(faulted.failure?.property, 'one_host');
+  const { kind, title, text } = describeResult(faulted);
   assert.match(
-    describeResult(faulted, () => 'One host'),
-    /^Violated after 1 min .*: One host \(\d+ faults, \d+ changes of leader\)\.$/,
+    `${kind} ${title} ${text}`,
+    /^fails Violated after 1 min .*\(\d+ faults, \d+ changes of leader\) “.*host/,
   );
   const pieces = extractFaults(lab, { from: faulted.from, failure: faulted.failure });
   assert.ok(pieces.faults.length > 50, `${pieces.faults.length}`);
@@ -87,7 +88,7 @@ test('random faults in the past are searched as they will be shown, regardless o
   assert.ok(seed !== null);
   lab.seek(start.frame, start.branch);
   await lab.act(chaosLine({ ...FAULTS, seed }), { timeMs: start.timeMs });
-  assert.ok((await runWithFaults(lab, FAULTS.forMs, signal)).failure);
+  assert.ok((await runWithFaults(lab, FAULTS, signal)).failure);
   lab.dispose();
 });
 
@@ -98,32 +99,77 @@ test('a run that fails without faults is reported, and a superseded search ends'
   );
   const { lab, start } = await played(script);
   const found = await findSeed(open, { record: recordOf(lab), start }, { ...FAULTS, forMs: 90_000 }, signal, nothing);
-  assert.deepEqual(found, { seed: null, failsWithoutFaults: true });
+  assert.deepEqual([found.seed, found.failsWithoutFaults], [null, true]);
   const calm = await played('protocol raft\nnodes a b c\nseed 1\nat 6s calm\nrun 90s');
   await calm.lab.act(chaosLine(FAULTS), { timeMs: calm.start.timeMs });
-  assert.equal((await runWithFaults(calm.lab, FAULTS.forMs, signal)).failure, null);
+  assert.equal((await runWithFaults(calm.lab, FAULTS, signal)).failure, null);
+  calm.lab.seek(calm.lab.status().frames);
+  const idle = describeResult(await runWithFaults(calm.lab, { seed: 1, forMs: 100 }, signal));
+  assert.match(`${idle.kind} ${idle.title}: ${idle.text}`, /^open .*undecided: No fault happened/);
   for (const one of [lab, calm.lab]) one.dispose();
 });
 
 test('a cluster that survives random faults is reported as passing', async () => {
   const { lab } = await played(TWO_HOSTS.replace('-yield_to_ping', 'default'));
   await lab.act(chaosLine(FAULTS));
-  const faulted = await runWithFaults(lab, FAULTS.forMs, signal);
-  assert.deepEqual([faulted.failure, faulted.open, faulted.passedMs, faulted.isStopped], [null, [], 60_000, false]);
-  assert.match(describeResult(faulted, String), /^No violation for 1 min: \d+ faults, \d+ changes of leader\.$/);
-  const unsettled = describeResult({ ...faulted, open: ['one_host'] }, () => 'One host');
-  assert.match(unsettled, /^Undecided; .*\. Not converged yet: One host\. Play on to decide it\.$/);
-  assert.match(
-    describeResult({ ...faulted, unchecked: ['it'] }, String),
-    /^Undecided; .* Not checked: it\. Try milder faults\.$/,
-  );
+  const faulted = await runWithFaults(lab, FAULTS, signal);
+  const { kind, title } = describeResult(faulted);
+  assert.match(`${kind} ${title}`, /^holds No violation for 1 min \(\d+ faults, \d+ changes of leader\)$/);
   lab.dispose();
+});
+
+test('a property that has not converged, or could not be checked, leaves the run undecided', async () => {
+  const { FaultSession } = await loadChecker();
+  for (const [standing, why] of Object.entries({ open: /^Not converged yet: It\./, unchecked: /^Not checked: It\./ })) {
+    const session = new FaultSession(false);
+    const run = { seed: 1, frames: 9, faults: 2, properties: [{ id: 'it', title: 'It', standing, violatedAt: null }] };
+    assert.deepEqual(
+      ['faults', 'ended'].map((phase) => session.observe({ ...run, phase })),
+      [false, true],
+    );
+    assert.equal(session.conclusion().verdict, 'undecided');
+    assert.match(session.conclusion().summary, why);
+  }
+});
+
+const planted = (file) => readFile(new URL(`../planted/progress/${file}`, import.meta.url), 'utf8');
+const opener = (core) => (script) => openLab(script, { engine: 'in-page', core });
+
+test('random faults have the verdicts of the command line', async () => {
+  for (const { name, edits, verdict, warns } of JSON.parse(await planted('verdicts.json'))) {
+    const js = edits.reduce((code, [old, edited]) => code.replace(old, edited), await planted(`${name}.js`));
+    const openOwn = opener({ js });
+    const { lab, start } = await played(`protocol ${name}\nnodes a b c\nseed 1\nrun 5s`, openOwn);
+    const profile = { ...FAULTS, ...defaultAmounts(lab), forMs: 20_000, seeds: verdict === 'violated' ? 6 : 2 };
+    const { conclusion } = await findSeed(openOwn, { record: recordOf(lab), start }, profile, signal, nothing);
+    assert.deepEqual([conclusion.verdict, Boolean(conclusion.warning)], [verdict, Boolean(warns)], `${name} ${edits}`);
+    lab.dispose();
+  }
+});
+
+test('a plug-in’s liveness counts only after the healing, which its minimal run keeps', async () => {
+  const code = (isAwake) => `export default { name: 'sleepy', convergenceMs: 100,
+    init(ctx, disk) { ctx.save({ isOld: true }); return { isAwake: ${isAwake} }; },
+    liveness: { awake: (states) => states.filter((s) => s.isAwake).length === 3 } };`;
+  const [correct, broken] = ['true', '!disk.isOld'].map((isAwake) => opener({ js: code(isAwake) }));
+  const inject = async (openOwn) => {
+    const { lab } = await played('protocol sleepy\nnodes a b c\nspacing 0s\nseed 1\nrun 5s', openOwn);
+    await lab.act(chaosLine(FAULTS));
+    return { lab, ...(await runWithFaults(lab, FAULTS, signal)) };
+  };
+  const recovered = await inject(correct);
+  assert.ok(recovered.lab.marks(0).some(({ kind }) => kind === 'failure'));
+  assert.equal(recovered.conclusion.verdict, 'held');
+  const stuck = await inject(broken);
+  const few = await shrinkFaults(broken, extractFaults(stuck.lab, stuck), signal, nothing);
+  assert.equal(few.faults.length, 1);
+  assert.equal(await shrinkFaults(correct, few, signal, nothing), null);
 });
 
 test('an election counts as one leader change, however many nodes learn of it', async () => {
   const script = 'protocol raft\nnodes a b c d e\nspacing 0ms\nat 1s force no_leader at a\nat 5s crash a\n';
   const lab = await openLab(script, { engine: 'in-page', seed: '1' });
-  assert.equal((await runWithFaults(lab, 30_000, signal)).elections, 2);
+  assert.equal((await runWithFaults(lab, { seed: 1, forMs: 30_000 }, signal)).elections, 2);
   lab.dispose();
 });
 

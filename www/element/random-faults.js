@@ -17,8 +17,9 @@ import {
   shrinkFaults,
   extractFaults,
 } from '../run/random-faults.js';
-import { clock, count, left, list } from '../text/format.js';
+import { clock, count, left } from '../text/format.js';
 import { h, setText, show } from '../view/dom.js';
+import { KINDS, createSearchResult } from '../view/search-result.js';
 
 /**
  * @typedef {import('./needs.js').Needs<'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'walk' | 'actions' |
@@ -27,6 +28,7 @@ import { h, setText, show } from '../view/dom.js';
 /** @typedef {import('../run/random-faults.js').Amount} Amount */
 /** @typedef {import('../run/random-faults.js').FaultResult} FaultResult */
 /** @typedef {import('../run/random-faults.js').Start} Start */
+/** @typedef {import('../view/search-result.js').SearchResult} SearchResult */
 
 /** The maximum duration of the faults, in seconds. */
 const SECONDS_MAX = 600;
@@ -38,7 +40,7 @@ const SEED_MAX = 1_000_000_000;
  * @property {HTMLFormElement} form
  * @property {HTMLInputElement} seed
  * @property {() => import('../run/random-faults.js').FaultProfile} profile - the fault profile that the form describes
- * @property {(words: string) => void} showResult - shows a result and announces it to screen readers
+ * @property {(result: SearchResult | string) => void} showResult - shows a result or a message, and announces it to screen readers
  * @property {(words: string) => void} showProgress - shows progress
  * @property {{result: FaultResult, start: Start, branch: number, frame: number} | null} last - the last result, where its
  *   faults began, and the position afterwards
@@ -49,11 +51,13 @@ const SEED_MAX = 1_000_000_000;
 export function buildRandomFaults(needs) {
   const { body } = needs.layout.panels.shake;
   if (body.firstChild) return;
-  const [words, progress] = [h('p', { role: 'status' }), h('p', { class: 'help' })];
+  const progress = h('p', { class: 'help' });
+  const openScript = (/** @type {string} */ script) => needs.send({ do: 'open', scenario: null, script });
+  const view = createSearchResult(h('p', { role: 'status' }), openScript);
   /** @type {Panel} */
   const panel = {
     ...formOf(defaultAmounts(needs.lab)),
-    showResult: (text) => setText(words, text),
+    showResult: (result) => view.show(typeof result === 'string' ? { kind: 'open', title: result, text: '' } : result),
     showProgress: (text) => setText(progress, text),
     last: null,
     short: null,
@@ -70,9 +74,7 @@ export function buildRandomFaults(needs) {
   const next = press('Next seed', () => work(injectNext));
   const find = press('Find a failing seed', () => work(seek));
   const shorten = press('Minimise', () => work(minimise));
-  const open = press('Open the minimal run', () => {
-    if (panel.short) needs.send({ do: 'open', scenario: null, script: panel.short });
-  });
+  const open = press('Open the minimal run', () => panel.short && openScript(panel.short));
   const buttons = [...form.querySelectorAll('button'), next, find, shorten, open];
 
   /** Runs one cancellable task at a time. @param {typeof inject} task */
@@ -106,9 +108,10 @@ export function buildRandomFaults(needs) {
     void work(inject);
   });
   for (const hidden of [stop, shorten, open]) show(hidden, false);
-  const help = 'Injects random faults from this moment on, then heals them and checks the invariants.';
+  const help = 'Injects random faults from this moment on, then heals them and checks the properties.';
   const row = h('div', { class: 'request' }, next, find, shorten, open, stop);
-  body.replaceChildren(h('p', { class: 'help', text: help }), form, row, progress, words);
+  body.replaceChildren(h('p', { class: 'help', text: help }), form, row, progress, view.heading, view.body);
+  panel.showResult('');
 }
 
 /** @param {ReturnType<typeof defaultAmounts>} defaults */
@@ -186,13 +189,13 @@ async function injectAt({ lab, exclusive, actions, walk, shown }, panel, start, 
   await actions.act(chaosLine(profile), start.timeMs);
   const showProgress = (/** @type {number} */ timeMs) =>
     panel.showProgress(`${Math.floor(timeMs / 1000)} of ${profile.forMs / 1000} s …`);
-  const result = await exclusive(() => runWithFaults(lab, profile.forMs, signal, showProgress));
+  const result = await exclusive(() => runWithFaults(lab, profile, signal, showProgress));
   // The explanation would take the place of this panel, which has the result and the button that minimises it.
   if (result.failure) shown.isExplained = false;
   await walk.seek(result.failure?.frame ?? lab.status().frames);
   const { branch, frame } = lab.status();
   panel.last = { result, start, branch, frame };
-  panel.showResult(describeResult(result, (id) => titleOf(lab, id)));
+  panel.showResult(describeResult(result));
 }
 
 /**
@@ -218,22 +221,19 @@ async function seek(needs, panel, signal) {
   const start = startOf(needs, panel);
   const record = { ...needs.lab.lastSeen(), isFree: needs.shown.isFree, address: '' };
   const showProgress = (/** @type {number} */ tried) => panel.showProgress(`Seed ${tried} …`);
-  const { seed, failsWithoutFaults, undecided } = await findSeed(
+  const { seed, failsWithoutFaults, conclusion } = await findSeed(
     await opener(needs.lab.setup),
     { record, start },
     profile,
     signal,
     showProgress,
   );
-  const rest = undecided ? `, but ${undecided} undecided. Try them one by one to see why` : '';
   if (seed !== null) {
     panel.seed.value = String(seed);
     await injectAt(needs, panel, start, signal);
-  } else if (failsWithoutFaults) panel.showResult('This run also fails without random faults.');
-  else
-    panel.showResult(
-      signal.aborted ? 'Stopped.' : `${count(SEEDS, 'seed')} tried from ${profile.seed} on: no violation${rest}.`,
-    );
+  } else if (failsWithoutFaults) panel.showResult(resultOf(conclusion, 'This run also fails without random faults'));
+  else if (signal.aborted) panel.showResult('Stopped.');
+  else panel.showResult(resultOf(conclusion, `No violation in ${count(SEEDS, 'seed')} from ${profile.seed} on`));
 }
 
 /**
@@ -273,16 +273,19 @@ async function opener({ core }) {
 }
 
 /**
- * Summarises the result of injecting faults.
- * @param {FaultResult} result
- * @param {(id: string) => string} title - returns a property's title
+ * @param {import('../run/random-faults.js').Conclusion} conclusion
+ * @param {string} title - what has happened in the page's own runs
+ * @returns {SearchResult}
  */
-export function describeResult({ failure, open, unchecked, faults, elections, passedMs, isStopped }, title) {
-  const counts = `${count(faults, 'fault')}, ${count(elections, 'change of leader', 'changes of leader')}`;
-  if (failure) return `Violated after ${clock(passedMs)}: ${title(failure.property)} (${counts}).`;
-  const rest = open.length > 0 ? ` Not converged yet: ${list(open.map(title))}. Play on to decide it.` : '';
-  const gaps = unchecked.length > 0 ? ` Not checked: ${list(unchecked.map(title))}. Try milder faults.` : '';
-  const calm = faults === 0 ? ' Choose more faults or a longer time.' : '';
-  const ended = rest || gaps || calm ? 'Undecided; no violation' : 'No violation';
-  return `${isStopped ? 'Stopped; no violation' : ended} for ${left(passedMs)}: ${counts}.${gaps}${rest}${isStopped ? '' : calm}`;
+function resultOf({ verdict, summary, details, warning, script }, title) {
+  const caveat = script ? ', but a run with more requests fails' : verdict === 'undecided' ? ', but undecided' : '';
+  return { kind: KINDS[verdict], title: title + caveat, text: summary, details, warning, otherRun: script };
+}
+
+/** Summarises the result of injecting faults. @param {FaultResult} result @returns {SearchResult} */
+export function describeResult({ failure, conclusion, faults, elections, passedMs, isStopped }) {
+  const counts = `(${count(faults, 'fault')}, ${count(elections, 'change of leader', 'changes of leader')})`;
+  if (isStopped) return { kind: 'open', title: `Stopped after ${left(passedMs)} ${counts}`, text: '' };
+  const ending = failure ? `Violated after ${clock(passedMs)}` : `No violation for ${left(passedMs)}`;
+  return resultOf(conclusion, `${ending} ${counts}`);
 }

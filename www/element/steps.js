@@ -9,7 +9,7 @@ import { restOf, stateColumns, stepsState } from './steps-state.js';
 import { violationAt } from './violation.js';
 import { stepOf } from '../run/steps.js';
 import { grouped } from '../text/format.js';
-import { lineWords, stepRows, withFailure } from '../text/steps.js';
+import { placeWords, stepRows, withFailure } from '../text/steps.js';
 import { fetchCss, lazySheet } from '../view/css.js';
 import { renderTable } from '../view/parts-table.js';
 import { drawnColumns } from '../view/state.js';
@@ -65,7 +65,7 @@ export function drawSteps(scene, explanation, sheet) {
       isAboutAnswers: explanation.requests !== undefined,
       frame: at,
       caption: row?.sentence ?? frame.sentence,
-      aside: row ? lineWords(row.step.lines) : 'This step has no row.',
+      aside: row ? placeWords(row.step.source) : 'This step has no row.',
       actor,
       links: linksOf(scene, explanation, isFixed ? null : failed),
       hasKeys: shown.hasKeys,

@@ -55,7 +55,7 @@ async function inSlices(explainer) {
 /** @type {Promise<Tools> | undefined} */
 let loading;
 
-function loadBuiltIn() {
+export function loadBuiltIn() {
   const load = async () => {
     const { glue, module } = checkerFiles();
     const tools = await importAgain(glue);

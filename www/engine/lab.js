@@ -28,6 +28,7 @@ import { LOAD_TIMEOUT_MS, withTimeout } from './engine-error.js';
 import { withCrashGuard } from './crash-guard.js';
 
 export { LabError };
+export { loadBuiltIn as loadChecker } from './explaining.js';
 export { pluginSource } from './plugins.js';
 
 /** @typedef {import('./messages.js').Lab} Lab */

@@ -25,7 +25,10 @@
 /** @typedef {import('./shapes.js').FactRow} FactRow */
 /** @typedef {import('./shapes.js').Doubt} Doubt */
 /** @typedef {import('./shapes.js').HuntFound} HuntFound */
-/** @typedef {import('./shapes.js').HuntKnown & {summary: string, report: HuntReport}} HuntKnown */
+/**
+ * @typedef {import('./shapes.js').HuntKnown & {summary: string, report: HuntReport,
+ *   conclusion?: import('./shapes.js').SearchConclusion}} HuntKnown
+ */
 /** @typedef {import('./shapes.js').HuntReport} HuntReport */
 /** @typedef {import('./shapes.js').Listing} Listing */
 /** @typedef {import('./shapes.js').Mark & import('./shapes.js').MarkLabel} Mark */

@@ -1,6 +1,7 @@
 /**
  * Loads a plug-in into its own instance of the module in pkg/plugin, which is then its core. An instance of the larger
- * module in pkg/plugin-tools searches, edits and explains its runs. Only that one can host a WASI program.
+ * module in pkg/plugin-tools searches, edits and explains its runs. Only that one can host a WASI program, or read
+ * a source map.
  *
  * The page, the nodes' workers and the checker's worker each import this file by its URL, and only for a plug-in. So it
  * is bundled by itself, and is told where the other files are.
@@ -73,11 +74,12 @@ const EXPORTS_BYTES_MAX = 1 << 20;
 /**
  * The files of the module that can run this code.
  * @param {Files & Partial<AllFiles>} files
- * @param {Uint8Array} [wasm]
+ * @param {Plugin} plugin
  * @returns {Files}
  */
-function filesFor(files, wasm) {
-  if (!new TextDecoder().decode(wasm?.subarray(0, EXPORTS_BYTES_MAX)).includes('\x08lab_wake\0')) return files;
+function filesFor(files, { js, wasm }) {
+  const isWasi = new TextDecoder().decode(wasm?.subarray(0, EXPORTS_BYTES_MAX)).includes('\x08lab_wake\0');
+  if (!isWasi && !js?.includes('MappingURL=data:')) return files;
   return { ...files, glue: files.toolsGlue ?? files.glue, module: files.toolsModule ?? files.module };
 }
 
@@ -89,7 +91,7 @@ function filesFor(files, wasm) {
  * @returns {Promise<PluginCore>}
  */
 export async function openPlugin(usual, { js, wasm, shipped }, read = download) {
-  const files = filesFor(usual, wasm);
+  const files = filesFor(usual, { js, wasm });
   const { module, glue } = await openEmpty(files, read);
   const code = wasm ?? new TextEncoder().encode(shipped ? glue.shippedSource(shipped) : js);
   const engine = wasm ? null : await compiled(files.engine, async () => glue.meterEngine(await read(files.engine)));

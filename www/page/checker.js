@@ -16,10 +16,10 @@ import {
 } from '../text/checker.js';
 import { withStepCount } from '../text/counted-script.js';
 import { h, setText, show } from '../view/dom.js';
+import { createSearchResult } from '../view/search-result.js';
 import { renderChainOf } from './checker-chain.js';
 import { createForm } from './checker-form.js';
 import { download } from './download.js';
-import { createSearchResult } from './search-result.js';
 
 /** @typedef {import('../engine/messages.js').Setup} Setup */
 /** @typedef {import('../engine/messages.js').HuntAsked} HuntAsked */

@@ -65,7 +65,7 @@ function assemble(page, tools) {
   const { buttons, source } = pane;
   const search = (isLonger = false) => {
     buttons.search.focus();
-    return searching.start(session.version(), { shownScript: lab()?.setup.script, isLonger });
+    return searching.start(session.version(), { js: source.text(), shownScript: lab()?.setup.script, isLonger });
   };
   buttons.search.onclick = () => (searching.latest()?.isRunning ? searching.stop() : search());
   pane.stalls.play = (script) => onFound(script, session.version());

@@ -1,10 +1,12 @@
 /**
  * Random fault injection: runs a lab under seeded faults, searches for a seed that violates a property, and shrinks the
- * faults to a minimal failing set.
+ * faults to a minimal failing set. The engine's session judges each run, and says what they have shown.
  */
 
 import { linesWithout } from '../engine/script.js';
 import { replay } from './journal.js';
+import { loadEngine } from './open.js';
+import { ownPlugin } from './plugin-code.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Mark} Mark */
@@ -15,13 +17,18 @@ import { replay } from './journal.js';
  * A position in a run. The time may be later than the frame's.
  * @typedef {{branch: number, frame: number, timeMs: number}} Start
  */
-/** @typedef {{branch: number, frame: number, timeMs: number, property: string}} Failure */
 /**
- * The result of injecting faults. `from` is the first frame, and `failure` the first violation, or null. `open` lists
- * the properties that had not converged at the end, and `unchecked` those that could not be checked; either leaves the
- * run undecided. `passedMs` is the time until the violation, or the full duration.
- * @typedef {{from: number, failure: Failure | null, open: string[], faults: number, elections: number,
- *   unchecked: string[], passedMs: number, isStopped: boolean}} FaultResult
+ * `lasting` is set if the violation counts only because it has outlasted the healing: it has that time, and the run's end.
+ * @typedef {{branch: number, frame: number, timeMs: number, property: string,
+ *   lasting?: {healedMs: number, endMs: number}}} Failure
+ */
+/** @typedef {import('../engine/shapes.js').SearchConclusion} Conclusion */
+/** @typedef {import('../../pkg/checker/core.js').FaultSession} Session */
+/**
+ * The result of injecting faults. `from` is the first frame, and `failure` the violation in this run, or null.
+ * `passedMs` is the time until the violation, or the full duration.
+ * @typedef {{from: number, failure: Failure | null, conclusion: Conclusion, faults: number, elections: number,
+ *   passedMs: number, isStopped: boolean}} FaultResult
  */
 /** Opens a headless lab. @typedef {(script: string, seed?: string) => Promise<Lab>} Open */
 
@@ -75,61 +82,98 @@ export function brokenAt(lab, frame) {
     .map(({ id }) => id);
 }
 
-/** @param {Lab} lab @param {number} from @returns {Failure | null} */
-function failureAfter(lab, from) {
-  const mark = lab.marks(0).find(({ kind, frame, isAssertion }) => kind === 'failure' && !isAssertion && frame > from);
-  if (!mark) return null;
-  const before = brokenAt(lab, mark.frame - 1);
-  const property = brokenAt(lab, mark.frame).find((id) => !before.includes(id)) ?? '';
-  return { branch: lab.status().branch, frame: mark.frame, timeMs: mark.timeMs, property };
+/**
+ * Lends `work` a session for the runs of a core. Its module is loaded on first use.
+ * @template T
+ * @param {Pick<Lab['setup'], 'script' | 'core'>} setup
+ * @param {(session: Session) => Promise<T>} work
+ */
+async function withSession(setup, work) {
+  const { customGlueFor, loadChecker } = await loadEngine();
+  const loading = typeof setup.core === 'object' ? customGlueFor(setup.script, setup.core) : loadChecker();
+  const tools = await loading.catch(() => {
+    throw new Error('The checker could not be loaded. Check the connection and try again.');
+  });
+  const { FaultSession } = /** @type {typeof import('../../pkg/checker/core.js')} */ (tools);
+  const session = new FaultSession(Boolean(ownPlugin(setup)));
+  return work(session).finally(() => session.free());
+}
+
+/** Lets a session play its own runs. @param {Session} session @param {AbortSignal} signal @returns {Promise<Conclusion>} */
+async function conclude(session, signal) {
+  while (!signal.aborted && !session.advance()) await new Promise((resolve) => setTimeout(resolve));
+  return session.conclusion();
 }
 
 /**
  * Runs from the current frame for `forMs` and then until convergence, stopping at the first violation.
  * @param {Lab} lab
- * @param {number} forMs
+ * @param {Pick<FaultProfile, 'seed' | 'forMs'>} profile
  * @param {AbortSignal} signal
  * @param {(timeMs: number) => void} [onProgress] - receives the elapsed virtual time
  * @returns {Promise<FaultResult>}
  */
-export async function runWithFaults(lab, forMs, signal, onProgress) {
+export async function runWithFaults(lab, profile, signal, onProgress) {
   const { frame: from, timeMs: startMs } = lab.status();
-  const { failure, open, unchecked } = await runThrough(lab, forMs, signal, onProgress);
+  const { failure, conclusion } = await withSession(lab.setup, async (session) => ({
+    failure: await runThrough(session, lab, profile, signal, onProgress),
+    conclusion: await conclude(session, signal),
+  }));
   const marks = lab.marks(0).filter(({ frame }) => frame > from && frame <= (failure?.frame ?? Infinity));
   const ofKind = (/** @type {Mark['kind']} */ kind) => marks.filter((mark) => mark.kind === kind);
   return {
     from,
     failure,
-    open,
-    unchecked,
+    conclusion,
     faults: ofKind('fault').length,
     elections: ofKind('leader').filter(({ frame }) => electsLeader(lab, frame)).length,
-    passedMs: failure ? failure.timeMs - startMs : signal.aborted ? lab.status().endMs - startMs : forMs,
+    passedMs: failure ? failure.timeMs - startMs : signal.aborted ? lab.status().endMs - startMs : profile.forMs,
     isStopped: failure === null && signal.aborted,
   };
 }
 
 /**
- * Like `runWithFaults`, but without statistics.
+ * Plays on until the session has judged the run.
+ * @param {Session} session
  * @param {Parameters<typeof runWithFaults>} given
+ * @returns {Promise<Failure | null>}
  */
-async function runThrough(...[lab, forMs, signal, onProgress]) {
+async function runThrough(session, ...[lab, { seed, forMs }, signal, onProgress]) {
   const { frame: from, timeMs: startMs } = lab.status();
-  const untilMs = startMs + forMs;
-  const standing = () => lab.frame({ frame: lab.status().frames }).properties;
-  const having = (/** @type {string} */ word) => standing().flatMap((it) => (it.standing === word ? [it.id] : []));
-  let failure = null;
-  for (let isOver = false, hasStopped = false; !signal.aborted && !failure; ) {
-    if (isOver && (hasStopped || having('open').length === 0)) break;
-    const { frames } = lab.status();
-    const after = await lab.advance({ untilMs: isOver ? untilMs + CONVERGENCE_MS : untilMs, eventsMax: EVENTS });
-    onProgress?.(Math.min(after.endMs, untilMs) - startMs);
-    failure = failureAfter(lab, from);
+  const healedMs = startMs + forMs;
+  const endMs = healedMs + CONVERGENCE_MS;
+  /** The mark of each property's violation: the first in the latest batch that has one. @type {Map<string, Mark>} */
+  const violations = new Map();
+  /** @type {import('../engine/shapes.js').ObservedRun} */
+  const run = { seed, phase: 'faults', frames: from, faults: 0, properties: [] };
+  do {
+    if (signal.aborted) return null;
+    const before = lab.status().frames;
+    const after = await lab.advance({ untilMs: run.phase === 'faults' ? healedMs : endMs, eventsMax: EVENTS });
+    onProgress?.(Math.min(after.endMs, healedMs) - startMs);
     // A short batch means that the time limit was reached; there may be no event exactly at the limit.
-    hasStopped = isOver && after.frames < frames + EVENTS;
-    isOver ||= after.frames < frames + EVENTS;
-  }
-  return { failure, open: failure ? [] : having('open'), unchecked: having('unchecked') };
+    if (after.frames < before + EVENTS) run.phase = run.phase === 'faults' ? 'healed' : 'ended';
+    const marks = lab.marks(0).filter(({ frame }) => frame > run.frames);
+    for (const mark of marks.toReversed()) for (const id of violatedAt(lab, mark)) violations.set(id, mark);
+    run.faults += marks.filter(({ kind }) => kind === 'fault').length;
+    run.frames = after.frames;
+    run.properties = lab.frame({ frame: after.frames }).properties.map(({ id, standing }) => {
+      const title = lab.setup.properties.find((one) => one.id === id)?.title ?? id;
+      return { id, title, standing, violatedAt: violations.get(id)?.frame ?? null };
+    });
+  } while (!session.observe(run));
+  const { property } = session.conclusion();
+  const mark = violations.get(property);
+  if (!mark) return null;
+  const failure = { branch: lab.status().branch, frame: mark.frame, timeMs: mark.timeMs, property };
+  return run.phase === 'ended' && ownPlugin(lab.setup) ? { ...failure, lasting: { healedMs, endMs } } : failure;
+}
+
+/** The ids of the properties whose violation begins at a mark. @param {Lab} lab @param {Mark} mark */
+function violatedAt(lab, { kind, frame, isAssertion }) {
+  if (kind !== 'failure' || isAssertion) return [];
+  const before = brokenAt(lab, frame - 1);
+  return brokenAt(lab, frame).filter((id) => !before.includes(id));
 }
 
 /**
@@ -146,49 +190,54 @@ function electsLeader(lab, frame) {
  * result reproduces in the displayed run.
  * @param {Open} open
  * @param {{record: Record, start: Start}} run
- * @param {FaultProfile} profile - its seed is the first one tried
+ * @param {FaultProfile & {seeds?: number}} profile - its seed is the first one tried
  * @param {AbortSignal} signal
  * @param {(seed: number) => void} onProgress - receives the seed being tried
- * @returns {Promise<{seed: number | null, failsWithoutFaults: boolean, undecided?: number}>} `failsWithoutFaults` means
- *   that the run also fails without faults. If nothing fails, `undecided` counts the seeds that have not passed either
+ * @returns {Promise<{seed: number | null, failsWithoutFaults: boolean, conclusion: Conclusion}>}
  */
-export async function findSeed(open, { record, start }, profile, signal, onProgress) {
-  /** @type {Lab | null} */
-  let lab = null;
-  let undecided = 0;
-  try {
-    for (let { seed } = profile; seed < profile.seed + SEEDS && !signal.aborted; seed += 1) {
-      if (!lab || lab.status().branches.length >= BRANCHES) {
-        lab?.dispose();
-        lab = await open(record.script, record.seed);
-        await replay(lab, record, signal);
-      }
-      if (seed === profile.seed) {
-        // A no-op line creates a control branch without faults.
-        lab.seek(start.frame, start.branch);
-        const { network } = lab.frame();
-        await lab.act(`network ${network[0]?.id}=${network[0]?.value}`, { timeMs: start.timeMs });
-        if ((await runThrough(lab, profile.forMs, signal)).failure) return { seed: null, failsWithoutFaults: true };
-      }
-      onProgress(seed);
-      lab.seek(start.frame, start.branch);
-      await lab.act(chaosLine({ ...profile, seed }), { timeMs: start.timeMs });
-      const from = lab.status().frame;
-      const result = await runThrough(lab, profile.forMs, signal);
-      if (result.failure) return { seed, failsWithoutFaults: false };
-      const hasFault = lab.marks(0).some(({ kind, frame }) => kind === 'fault' && frame > from);
-      if (!hasFault || result.open.length + result.unchecked.length > 0) undecided += 1;
+export async function findSeed(open, { record, start }, { seeds = SEEDS, ...profile }, signal, onProgress) {
+  let lab = await open(record.script, record.seed);
+  /** Whether the run fails after a line. @param {Session} session @param {string} line @param {number} seed */
+  async function fails(session, line, seed) {
+    if (lab.status().branches.length >= BRANCHES) {
+      const fresh = await open(record.script, record.seed);
+      lab.dispose();
+      lab = fresh;
+      await replay(lab, record, signal);
     }
-    return { seed: null, failsWithoutFaults: false, undecided };
+    lab.seek(start.frame, start.branch);
+    await lab.act(line, { timeMs: start.timeMs });
+    return (await runThrough(session, lab, { ...profile, seed }, signal)) !== null;
+  }
+  /** A no-op line creates a control branch without faults. @param {Session} session */
+  async function control(session) {
+    lab.seek(start.frame, start.branch);
+    const [option] = lab.frame().network;
+    const failsWithoutFaults = await fails(session, `network ${option?.id}=${option?.value}`, profile.seed);
+    return { seed: null, failsWithoutFaults, conclusion: session.conclusion() };
+  }
+  /** @param {Session} session */
+  async function search(session) {
+    for (let { seed } = profile; seed < profile.seed + seeds && !signal.aborted; seed += 1) {
+      onProgress(seed);
+      if (await fails(session, chaosLine({ ...profile, seed }), seed))
+        return { seed, failsWithoutFaults: false, conclusion: session.conclusion() };
+    }
+    return { seed: null, failsWithoutFaults: false, conclusion: await conclude(session, signal) };
+  }
+  try {
+    await replay(lab, record, signal);
+    const calm = await withSession(lab.setup, control);
+    return calm.failsWithoutFaults ? calm : await withSession(lab.setup, search);
   } finally {
-    lab?.dispose();
+    lab.dispose();
   }
 }
 
 /**
  * A failing run as script lines: the setup and scheduled actions, and one line per injected fault.
  * @typedef {{head: string[], faults: string[], property: string, endMs: number, timeOf: (line: string) => number,
- *   shrinker: Lab['shrinker']}} FaultPlan
+ *   shrinker: Lab['shrinker'], isLasting: boolean}} FaultPlan
  */
 
 /**
@@ -204,23 +253,28 @@ export function extractFaults(lab, { from, failure }) {
   // Earlier random faults ended where these began.
   const { timeMs } = lab.frame({ frame: from });
   if (kept.some(({ action }) => action?.verb === 'chaos')) head.push(`at ${timeMs}ms calm`);
+  const { property, lasting } = failure;
+  // A `chaos` line heals everything at its end. Without that, correct code would fail too.
+  if (lasting) head.push(`at ${lasting.healedMs}ms chaos seed=1 heal=1 for 1ms`);
   const faults = lab
     .marks(0)
-    .filter(({ frame }) => frame > from && frame <= failure.frame)
+    .filter(({ frame }) => frame > from && (lasting || frame <= failure.frame))
     .map(({ frame }) => lab.frame({ frame }))
     .filter(({ line, isByHand }) => !isByHand && line !== '' && !OWN_EVENTS.includes(lab.parseAction(line).verb))
     .map(({ line, timeMs }) => `${`at ${timeMs}ms`.padEnd(10)} ${line}`);
   const planned = lab.parseScript([...head, ...faults].join('\n')).lines.filter(({ action }) => action);
   const times = new Map(planned.map(({ text, timeMs }) => [text, timeMs]));
   const timeOf = (/** @type {string} */ line) => times.get(line) ?? 0;
-  return { head, faults, property: failure.property, endMs: failure.timeMs + 1, timeOf, shrinker: lab.shrinker };
+  const endMs = lasting?.endMs ?? failure.timeMs + 1;
+  return { head, faults, property, endMs, timeOf, shrinker: lab.shrinker, isLasting: Boolean(lasting) };
 }
 
 /** Builds the script, omitting lines scheduled after its end. @param {FaultPlan} plan @param {string} title */
 export function scriptOf({ head, faults, property, endMs, timeOf }, title) {
   const isThere = (/** @type {string} */ line) => timeOf(line) <= endMs;
   const end = [`run        ${endMs}ms`, `expect     broken property ${property}`, 'verdict    broken'];
-  return `${[`title      ${title}`, ...[...head, ...faults].filter(isThere), ...end].join('\n')}\n`;
+  const start = [`# origin: search property=${property}`, `title      ${title}`];
+  return `${[...start, ...[...head, ...faults].filter(isThere), ...end].join('\n')}\n`;
 }
 
 /**
@@ -238,7 +292,7 @@ export async function shrinkFaults(open, plan, signal, onProgress) {
     try {
       const { frames } = await lab.finish();
       if (!brokenAt(lab, frames).includes(plan.property)) return false;
-      endMs = (lab.marks(0).findLast(({ kind }) => kind === 'failure')?.timeMs ?? plan.endMs) + 1;
+      if (!plan.isLasting) endMs = (lab.marks(0).findLast(({ kind }) => kind === 'failure')?.timeMs ?? plan.endMs) + 1;
       return true;
     } finally {
       lab.dispose();

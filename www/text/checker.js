@@ -34,7 +34,7 @@ export function progressWords({ states, bytes, runs, found, report }) {
  * @param {(property: string) => string} titleOf - returns a property's title by id
  * @returns {{sign: '✕' | '✓' | '…', title: string, words: string}}
  */
-export function endingWords({ ending, found, summary, report }, titleOf) {
+export function endingWords({ ending, found, summary, report, conclusion }, titleOf) {
   const id = found?.property;
   const words = id ? summary.replace(id, () => `“${titleOf(id)}”`) : summary;
   if (ending === 'fault') return { sign: '…', title: 'The checker has a bug', words };
@@ -45,7 +45,9 @@ export function endingWords({ ending, found, summary, report }, titleOf) {
     return { sign: id ? '✕' : '✓', title: `${kind}: ${length}`, words };
   }
   const size = report.bounds?.nodes ? `, with ${count(report.bounds.nodes, 'node')}` : '';
-  if (ending === 'none') return { sign: '✓', title: `None within these bounds${size}`, words };
+  // A custom core of an earlier release has no conclusion.
+  const holds = (conclusion?.verdict ?? 'held') === 'held';
+  if (ending === 'none') return { sign: holds ? '✓' : '…', title: `None within these bounds${size}`, words };
   if (ending === 'nothing to see') return { sign: '…', title: 'None found, but nothing is proved', words };
   return { sign: '…', title: 'None found', words };
 }

@@ -1,5 +1,5 @@
 /**
- * Adds to a counterexample's script the comment from which the core numbers its steps, as the command line does.
+ * Gives a counterexample's script a description. A custom core of an earlier release numbers the steps from that.
  */
 
 import { count } from './format.js';

@@ -41,6 +41,13 @@ export function lineWords(lines) {
   return sorted.length === 0 ? '' : `${sorted.length === 1 ? 'Line' : 'Lines'} ${ranges.join(', ')}`;
 }
 
+/** The lines of a step, with their files if it has a source map. @param {{line: number, file?: string}[]} source */
+export function placeWords(source) {
+  const wordsOf = (/** @type {string | undefined} */ file) =>
+    lineWords(source.filter((it) => it.file === file).map(({ line }) => line)) + (file ? ` of ${file}` : '');
+  return [...new Set(source.map(({ file }) => file))].map(wordsOf).join('. ');
+}
+
 /**
  * @param {Pick<import('../engine/shapes.js').Explanation, 'steps' | 'reads'>} explanation
  * @param {number} start - the last frame of a counterexample's start state, after which steps are counted

@@ -1,11 +1,13 @@
 // Whether `find` finds each bug of tests/planted within limits on work, and nothing in the correct versions within the
 // same limits and seeds. The results do not depend on the machine. The counterexamples are left in
-// target/tmp/witnesses; the tests replay those of tests/planted/witnesses.
+// target/tmp/witnesses; the tests replay those of tests/planted/witnesses. stalls.mjs adds the bugs that only stop
+// progress.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { commandLine, targetFolder } from '../build/cargo.mjs';
 import { ROOT, Stop, run, say, seconds } from '../shell.mjs';
+import { stallRows } from './stalls.mjs';
 
 /** @typedef {import('./index.mjs').Row} Row */
 /** @typedef {{plugin: string, protocol: string, rule: string}} Bug */
@@ -91,5 +93,5 @@ export async function detectionRows() {
     }
   }
   for (const [protocol, search] of controls) report(`the correct ${protocol}`, (await find(search)).script, 'nothing');
-  return rows;
+  return [...rows, ...(await stallRows(program))];
 }

@@ -108,10 +108,10 @@ impl Test {
         });
         written?;
         let conclusion = conclusion.map_err(|error| CallError::Usage(format!("{}: {error}", report.file)))?;
-        match conclusion.failure {
-            Some(found) => {
+        match conclusion.property.zip(conclusion.script) {
+            Some((property, script)) => {
                 plugins.prefer_next_failure();
-                report.set_failure(cx, saved::save(cx, &folder, found));
+                report.set_failure(cx, saved::save(cx, &folder, &property, script));
             }
             None => report.details = conclusion.details,
         }

@@ -9,7 +9,7 @@ use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::scenario::saved_failure::{self, Replay};
 use consensus_lab_engine::scenario::syntax::parse_script;
 use consensus_lab_engine::scenario::{Diagnostic, TEXT_BYTES_MAX};
-use consensus_lab_engine::session::{Found, Verdict};
+use consensus_lab_engine::session::Verdict;
 
 use super::report::{Failure, Report, Saved};
 use crate::files::{FILES_MAX, find_files, read_script};
@@ -116,7 +116,7 @@ fn explain(script: &str, Replay { scenario, .. }: &Replay) -> Option<Explanation
 }
 
 /// Saves and explains a new failure. A folder that cannot be written gives only a warning.
-pub fn save(cx: &Context, folder: &Path, Found { property, script, .. }: Found) -> Failure {
+pub fn save(cx: &Context, folder: &Path, property: &str, script: String) -> Failure {
     let written = write_new(folder, property, &script);
     if let Err(error) = &written {
         print_error(&format!("warning: {} Name another folder with --failures.", cannot_write(folder, error)));

@@ -29,10 +29,10 @@ pub fn run(
         let mut progress = Progress::begin();
         let mut shown = None;
         loop {
-            merge_lanes(&mut session.search);
+            merge_lanes(&mut session.preset.search);
             let is_over = session.advance(&|| ms_since(began));
-            progress.show(|| session.effort());
-            if let Some(warning) = session.search.warning().filter(|it| shown.as_ref() != Some(*it)) {
+            progress.show(|| session.preset.effort());
+            if let Some(warning) = session.preset.search.warning().filter(|it| shown.as_ref() != Some(*it)) {
                 progress.end();
                 warn(warning);
                 shown = Some(warning.clone());

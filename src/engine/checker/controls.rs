@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 use super::config::{Counterexample, ScheduleLine};
 use super::explorer::Found;
 use super::start_point::StartPoint;
+use crate::scenario::provenance::mark;
 use crate::timed::control::{Control, Failure, PROOF};
 use crate::timed::reach::{Gap, Reach, SIZE_RUNS_MIN};
 use crate::timed::sizes::UNDECLARED_NODES_MAX;
@@ -71,7 +72,7 @@ impl Controls {
         let counterexample = Counterexample {
             property: Some(property),
             lines: lines.iter().zip(point.sentences(&lines, None)).map(describe).collect(),
-            script: Schedule { verdict: "broken".to_owned(), ..schedule }.to_string(),
+            script: mark(property) + &Schedule { verdict: "broken".to_owned(), ..schedule }.to_string(),
         };
         Some(Found { counterexample, start: point.generated(), altered: None, lines, violation })
     }

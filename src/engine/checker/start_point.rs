@@ -16,6 +16,7 @@ use crate::lab::words::explain;
 use crate::model::Model;
 use crate::model::Presentation;
 use crate::node::{Finding, write_duration_ms};
+use crate::scenario::provenance::marked;
 use crate::scenario::{
     Diagnostic, Fix, Scenario, ScriptCursor, measure_strictly, play, play_up_to, read_with, write_action, write_script,
 };
@@ -392,7 +393,7 @@ impl StartPoint {
                 "Without it the run still fails.".clone_into(&mut line.without);
             }
         }
-        Counterexample { property: Some(property), lines: described, script }
+        Counterexample { property: Some(property), lines: described, script: marked(&script, property, lines.len()) }
     }
 
     /// The script for a schedule that reaches the goal.

@@ -117,12 +117,15 @@ pub(super) async fn annotate(
         if let Some(node) = node.filter(|node| showing(here.world(), *node).is_some()) {
             worlds_before[node.index()] = Some(here.world().clone());
         }
-        for TracedLine { line, kind, text } in inspector.lines(&mut || timeline.move_cursor(&mut here, step.frame)) {
-            let Some((code, line)) = inspector.origin(line) else { continue };
+        for TracedLine { line: traced, kind, text } in
+            inspector.lines(&mut || timeline.move_cursor(&mut here, step.frame))
+        {
+            let Some((code, line)) = inspector.origin(traced) else { continue };
             if !step.lines.contains(&line) {
                 step.lines.push(line);
             }
-            step.source.push(SourceLine { line, kind, text, file: code.name.clone(), code });
+            let bundle_line = code.name.is_some().then_some(traced);
+            step.source.push(SourceLine { line, kind, text, file: code.name.clone(), bundle_line, code });
         }
         let views =
             |node: NodeId| Some([showing(worlds_before[node.index()].as_ref()?, node)?, showing(here.world(), node)?]);

@@ -146,6 +146,10 @@ pub struct SourceLine {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "typescript", ts(optional))]
     pub file: Option<String>,
+    /// With a file, the number of the line in the bundle.
+    #[serde(rename = "bundleLine", skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "typescript", ts(optional, rename = "bundleLine"))]
+    pub bundle_line: Option<u32>,
     /// That file, or the plug-in's only one, to quote from.
     #[serde(skip)]
     pub code: Arc<SourceFile>,

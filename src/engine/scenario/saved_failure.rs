@@ -6,7 +6,7 @@
 use super::diagnostic::{Diagnostic, quoted};
 use super::expectation::BROKEN_MARK;
 use super::plan::Scenario;
-use super::provenance::{FOUND_MARK, is_found};
+use super::provenance::{is_found, is_mark, mark};
 use super::run::{Measured, Remarks, measure_fully, play_up_to, without_impossible_actions};
 use super::syntax::{lines_of, parse_action};
 use crate::erased::Erased;
@@ -14,17 +14,19 @@ use crate::system_model::FaultKind;
 
 /// The script of a counterexample with a title that names `property`, and with the claim that it holds.
 pub fn as_test(script: &str, property: &str) -> String {
-    let mut test = format!("title      {property} breaks\n");
+    let origin = script.lines().find(|line| is_mark(line)).map_or_else(|| mark(property), |line| format!("{line}\n"));
+    let mut test = format!("{origin}title      {property} breaks\n");
     for line in lines_of(script.trim_end()) {
         match (&*line.keyword, &line.args[..]) {
             ("title" | "verdict", _) => {}
+            _ if is_mark(&line.text) => {}
             ("expect", [mark, claim @ ..]) if mark == BROKEN_MARK => {
                 test.extend(["expect     ", &claim.join(" "), "\n"]);
             }
             _ => test.extend([&line.text, "\n"]),
         }
     }
-    format!("{test}verdict    holds\n{FOUND_MARK}\n")
+    format!("{test}verdict    holds\n")
 }
 
 /// The run of a script with code that may have changed since the script was written.

@@ -97,7 +97,8 @@ pub fn parse_script(script: &str) -> ParsedScript {
     let comment = provenance::leading_comment(script);
     let sentences: Vec<&str> = comment.iter().copied().filter(|text| !text.is_empty()).collect();
     let description = sentences.join(" ");
-    let title = provenance::title_clauses(&args_of("title").join(" "));
+    let origin = provenance::Origin::of(&lines);
+    let title = provenance::title_clauses(&args_of("title").join(" "), origin);
     ParsedScript {
         nodes: names.filter(|name| !name.is_empty()).map(str::to_owned).collect(),
         rule_set: match args_of("rules") {
@@ -106,7 +107,7 @@ pub fn parse_script(script: &str) -> ParsedScript {
         },
         comment_lines: comment.len(),
         describes_original: description.starts_with(provenance::ORIGINAL),
-        finding: provenance::finding(&title, &description),
+        finding: origin.is_found.then(|| provenance::finding(&description)),
         steps: provenance::counted_steps(script),
         changed_from: provenance::changed_from(script),
         description,

@@ -1,5 +1,4 @@
-//! The part of a session that consists of independent runs. `swarm` and `sweep` have no other: they play the runs on
-//! any number of threads or machines, and hand each one in here.
+//! The part of a session that consists of independent runs.
 
 use super::totals::{Runs, Totals, Variants};
 use crate::module::{Module, Transport};
@@ -25,7 +24,7 @@ pub struct Batch {
     variants: Variants,
     progress: Vec<(&'static str, ProgressTest)>,
     /// The first run's note on a slow network.
-    pub note: Option<String>,
+    pub(super) note: Option<String>,
 }
 
 impl Batch {
@@ -66,17 +65,17 @@ impl Batch {
         self.variants.count(name, variant, outcome);
     }
 
-    pub fn sum(&self) -> Runs {
+    pub(super) fn sum(&self) -> Runs {
         sum_of(&self.rows)
     }
 
     /// The totals, and each row's name, profile and tally. `is_whole` says that no other runs are to come.
-    pub fn conclude(&self, is_whole: bool) -> (Totals, Vec<(&str, &str, Tally)>) {
-        self.conclude_with(is_whole, &|runs| runs.reach.gaps())
+    pub(super) fn totals(&self, is_whole: bool) -> (Totals, Vec<(&str, &str, Tally)>) {
+        self.totals_with(is_whole, &|runs| runs.reach.gaps())
     }
 
     /// The same where other strategies have a say in what was not reached.
-    pub(super) fn conclude_with(
+    pub(super) fn totals_with(
         &self,
         is_whole: bool,
         gaps_of: &dyn Fn(&Runs) -> Vec<Gap>,

@@ -2,6 +2,8 @@
 
 use serde::Serialize;
 
+use crate::checker::{Counterexample, Report};
+use crate::scenario::saved_failure::as_test;
 use crate::timed::{Verdict, progress::StallWarning};
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -13,26 +15,57 @@ pub struct Conclusion {
     pub summary: String,
     /// What was searched and what was not, or what the failure depends on.
     pub details: Vec<String>,
-    pub failure: Option<Found>,
+    /// The id of the violated property, or `proof` if a request is not served.
+    pub property: Option<String>,
+    /// The failing run as a regression test, which holds once the code is fixed. Absent if the caller played that run.
+    pub script: Option<String>,
     pub warning: Option<StallWarning>,
 }
 
-/// A failing run.
-#[derive(Clone, Debug, Serialize)]
-#[cfg_attr(feature = "typescript", derive(ts_rs::TS), ts(rename = "SearchFailure"))]
-#[non_exhaustive]
-pub struct Found {
-    /// The id of the violated property, or `proof` if a request is not served.
-    pub property: &'static str,
-    /// The run as a regression test, which holds once the code is fixed.
-    pub script: String,
+/// What a preset has gathered.
+#[derive(Clone, Default)]
+pub struct Findings {
+    pub(super) failure: Option<Failure>,
+    /// Why the search is no evidence for a pass, and what to do about it.
+    pub(super) doubts: Vec<String>,
+    /// The summary if there is neither a failure nor a doubt.
+    pub(super) passed: String,
+    pub(super) details: Vec<String>,
+    pub(super) warning: Option<StallWarning>,
 }
 
-impl Conclusion {
-    pub(super) fn violated(property: &'static str, script: &str, summary: String, details: Vec<String>) -> Self {
+#[derive(Clone, Default)]
+pub(super) struct Failure {
+    pub summary: String,
+    pub property: Option<String>,
+    pub script: Option<String>,
+}
+
+impl Failure {
+    pub fn of_run(summary: String, property: &str, script: String) -> Self {
+        Self { summary, property: Some(property.to_owned()), script: Some(script) }
+    }
+
+    pub fn as_test(&self, details: &[String]) -> Option<String> {
         let comment = |text: &String| format!("# {}\n", text.replace(char::is_control, " "));
-        let comments: String = [&summary].into_iter().chain(&details).map(comment).collect();
-        let script = comments + &crate::scenario::saved_failure::as_test(script, property);
-        Self { verdict: Verdict::Violated, summary, details, failure: Some(Found { property, script }), warning: None }
+        let comments: String = [&self.summary].into_iter().chain(details).map(comment).collect();
+        Some(comments + &as_test(self.script.as_ref()?, self.property.as_ref()?))
+    }
+}
+
+impl Findings {
+    /// Those of the checker.
+    pub(super) fn of_report(report: Report, found: Option<&Counterexample>) -> Self {
+        let Report { outcome, summary, details, warning, .. } = report;
+        let mut findings = Self { details, warning, ..Self::default() };
+        match outcome {
+            Verdict::Held => findings.passed = summary,
+            Verdict::Undecided => findings.doubts.push(summary),
+            Verdict::Violated => {
+                let property = found.and_then(|it| it.property).map(str::to_owned);
+                findings.failure = Some(Failure { summary, property, script: found.map(|it| it.script.clone()) });
+            }
+        }
+        findings
     }
 }

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::timed::reach::{Gap, Reach, Sample};
-use crate::timed::{Outcome, Tally, Verdict};
+use crate::timed::{Outcome, Tally};
 
 /// Fewer runs of a variant may all be undecided by chance.
 pub const VARIANT_RUNS_MIN: u64 = 10;
@@ -78,14 +78,6 @@ impl Totals {
                 };
                 self.untested.extend(tally.untested(&name));
             }
-        }
-    }
-
-    pub fn verdict(&self) -> Verdict {
-        match self.tally.failed() {
-            0 if self.untested.is_empty() => Verdict::Held,
-            0 => Verdict::Undecided,
-            _ => Verdict::Violated,
         }
     }
 

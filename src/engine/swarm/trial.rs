@@ -8,10 +8,11 @@ use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::model::Presentation;
 use crate::network::SimRng;
-use crate::node::write_duration_ms;
+use crate::node::{NodeId, write_duration_ms};
 use crate::registry::Registry;
 use crate::scenario::{Diagnostic, Scenario, play_up_to, read_line, read_with, stepper::why_fails};
-use crate::timed::coverage::UNJUDGED_HISTORY;
+use crate::timed::coverage::{Request, UNJUDGED_HISTORY};
+use crate::timed::schedule::first_word;
 use crate::timed::script::{ENDS, Judged, Violation};
 use crate::timed::settle::convergence_ms;
 use crate::timed::template::expand;
@@ -71,6 +72,9 @@ pub struct Trial<'a> {
     /// Why a stall would not be the protocol's fault. Nothing excuses a violated invariant.
     pub excuse: Option<Reason>,
     pub history: History,
+    /// While a client asks every node: each node and verb for which it awaits an answer, with the request. It sends no
+    /// second one, because a stalled node may retransmit for each, and the run would take minutes.
+    awaited: Option<Vec<(NodeId, String, Request)>>,
 }
 
 impl<'a> Trial<'a> {
@@ -88,7 +92,7 @@ impl<'a> Trial<'a> {
         let mut runner = Runner::new((scenario, policy, run), properties, Deadlines::UnlessPaused, events);
         runner.coverage = Some(coverage);
         runner.limit_events(FRAMES_MAX as u64 - runner.world().frame() - 1);
-        Self { swarm, runner, proof, excuse: None, history: History { now_ms: 1, ..History::default() } }
+        Self { swarm, runner, proof, excuse: None, awaited: None, history: History { now_ms: 1, ..History::default() } }
     }
 
     pub fn judge(&mut self, head: &str) -> Judged {
@@ -155,6 +159,7 @@ impl<'a> Trial<'a> {
         self.history.requests += 1;
         if !names.is_empty()
             && let Some(request) = draw_request(&self.swarm.info, &names, self.history.requests, rng)
+            && self.claim_turn(&request)
         {
             self.act(&request);
             self.history.asked = request.rsplit(' ').next().map(str::to_owned);
@@ -186,7 +191,13 @@ impl<'a> Trial<'a> {
         let is_bare = self.proof.shows.is_empty() && !self.proof.ask.is_empty() && self.swarm.info.loaded.is_some();
         let mut is_served = self.proof.shows.is_empty() && !is_bare;
         self.runner.tries.clear();
+        let mut forget_ms = begin_ms;
         while self.history.now_ms - begin_ms < limit_ms {
+            // A request may have been lost, so the client gives up on those that are open, ever more seldom.
+            if is_bare && self.history.now_ms >= forget_ms {
+                self.awaited = Some(Vec::new());
+                forget_ms += forget_ms - begin_ms + convergence_ms;
+            }
             if !is_served && (self.runner.tries.is_empty() || !self.swarm.tolerance().is_reliable) {
                 if is_bare && !self.runner.tries.is_empty() {
                     // The request may wait for another one, as `acquire` does for `release`.
@@ -211,11 +222,13 @@ impl<'a> Trial<'a> {
                     is_served = true;
                 }
                 if runner.is_stopped() || (is_served && runner.failing().is_none()) {
+                    self.awaited = None;
                     return Ok(());
                 }
             }
             retry_ms = (2 * retry_ms).min(convergence_ms);
         }
+        self.awaited = None;
         if !is_served && self.ask_all(rng, &candidates, is_bare)? {
             return Ok(());
         }
@@ -270,6 +283,9 @@ impl<'a> Trial<'a> {
             // No node has the role that it names.
             request = format!("{} {node}", request.rsplit_once(' ').unwrap_or_default().0);
         }
+        if !self.claim_turn(&request) {
+            return Ok(());
+        }
         // A log may show a request that is never committed. But where the first request decides, a refusal can be right.
         if let Ok(Action::Request { node, request }) = read_line(self.world(), &request) {
             let roster = self.world().roster();
@@ -287,6 +303,19 @@ impl<'a> Trial<'a> {
             self.act(&request)
         }
         Ok(())
+    }
+
+    /// Whether the client may send a request now. If so, it awaits the answer from then on.
+    fn claim_turn(&mut self, line: &str) -> bool {
+        let (Some(awaited), Some(coverage)) = (&mut self.awaited, &self.runner.coverage) else { return true };
+        let Ok(Action::Request { node, request }) = read_line(self.runner.world(), line) else { return true };
+        let verb = first_word(line).0;
+        awaited.retain(|(asked, _, request)| coverage.is_open(*asked, request));
+        if awaited.iter().any(|(asked, known, _)| *asked == node && known == verb) {
+            return false;
+        }
+        awaited.push((node, verb.to_owned(), request));
+        true
     }
 
     pub fn act(&mut self, words: &str) {

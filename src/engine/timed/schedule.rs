@@ -9,7 +9,7 @@ use super::FaultPolicy;
 use crate::erased::Erased;
 use crate::module::{Module, Transport};
 use crate::node::read_duration_ms;
-use crate::scenario::{Scenario, is_table_line};
+use crate::scenario::{Scenario, is_table_line, provenance::is_mark};
 use crate::timeline::Cursor;
 use crate::world::Action;
 
@@ -67,7 +67,8 @@ impl Schedule {
                 ("run", Some(end_ms), _) => schedule.end_ms = Some(end_ms),
                 ("expect", ..) => schedule.expectations.push(rest.to_owned()),
                 ("verdict", ..) => schedule.verdict = rest.to_owned(),
-                _ if is_table_line(keyword) => {}
+                // Neither fits the run once its lines have changed.
+                _ if is_table_line(keyword) || is_mark(text) => {}
                 _ => schedule.header.extend([text, "\n"]),
             }
         }

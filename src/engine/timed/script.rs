@@ -51,7 +51,7 @@ impl Judged {
     }
 
     /// If it has failed: the property that the failed expectation claims, or else [`PROOF`].
-    pub(crate) fn violated(&self, registry: &Registry) -> Option<&'static str> {
+    pub fn violated(&self, registry: &Registry) -> Option<&'static str> {
         let expected = &self.outcome.violation()?.expected;
         let property = read_with(registry, &self.script, None).ok().and_then(|scenario| {
             let failed = scenario.expectations.iter().find(|it| it.text == *expected)?;

@@ -1,7 +1,8 @@
 /** The pane beside the run: the verdict and the search above the code, and messages and further buttons below it. */
 
 import { h, setAttribute, setText, show } from '../../view/dom.js';
-import { SIGNS, createSearchResult } from '../search-result.js';
+import { SIGNS, createSearchResult } from '../../view/search-result.js';
+import { inBundle } from './bundle.js';
 
 /** @typedef {import('./verdict.js').Verdict} Verdict */
 /** @typedef {import('../../engine/shapes.js').SourceLine} SourceLine */
@@ -153,14 +154,16 @@ export function createPane(createScriptField, onInput) {
       show(parts.result, result !== null);
       if (result) search.show(result);
     },
-    /** @param {SourceLine[]} entries */
-    showStep(entries) {
+    /** @param {SourceLine[]} traced */
+    showStep(traced) {
+      const entries = traced.map(inBundle);
       source.showStep(entries);
       const lines = [...new Set(entries.map(({ line }) => line))];
       const isSpread = Math.max(...lines) - Math.min(...lines) > NEARBY_LINES;
       const links = lines.map((line) => {
         const title = entries.flatMap((entry) => (entry.line === line && entry.text ? [entry.text] : [])).join('\n');
-        const link = h('button', { type: 'button', class: 'plain', text: line, title, 'aria-label': `Line ${line}` });
+        const text = entries.find((entry) => entry.line === line)?.place ?? line;
+        const link = h('button', { type: 'button', class: 'plain', text, title, 'aria-label': `Line ${text}` });
         link.onclick = () => goTo(line);
         return link;
       });

@@ -4,8 +4,8 @@ import { linesWithout, textOf } from '../../engine/script.js';
 import { branchScript } from '../../run/capture-link.js';
 
 /** Only with this mark does the command skip the lines that a fix makes impossible. */
-const MARK = '# origin: search';
-const END = `verdict    holds\n${MARK}\n`;
+const markOf = (/** @type {string} */ property) => `# origin: search property=${property}\n`;
+const END = 'verdict    holds\n';
 
 /**
  * @param {import('../../run/journal.js').JournalledLab} lab
@@ -23,7 +23,8 @@ export function testOf(lab, failure) {
       }),
     );
     const title = parsed.finding ? '' : 'title      assertion breaks\n';
-    return `${title}${textOf(lines.filter(({ text }) => text !== MARK)).trimEnd()}\n${END}`;
+    const mark = script === parsed ? '' : markOf(parsed.title.at(-1)?.property ?? 'assertion');
+    return `${mark}${title}${textOf(lines).trimEnd()}\n${END}`;
   }
   const { property, frame, timeMs } = failure;
   const lines = linesWithout(lab.parseScript(branchScript(lab)), ['', 'title', 'run', 'expect', 'verdict', 'table']);
@@ -31,5 +32,5 @@ export function testOf(lab, failure) {
     (line) => line.keyword !== 'at' || ((line.timeMs ?? 0) <= timeMs && (line.frame ?? 0) <= frame),
   );
   const end = `run        ${timeMs}ms\nexpect     property ${property}\n${END}`;
-  return `title      ${property} breaks\n${textOf(needed)}\n${end}`;
+  return `${markOf(property)}title      ${property} breaks\n${textOf(needed)}\n${end}`;
 }

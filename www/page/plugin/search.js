@@ -3,11 +3,11 @@
 import { startSearch } from '../../engine/checker.js';
 
 /** @typedef {import('../../engine/checker.js').TestKnown} Known */
-/** `script` is that of a failure. @typedef {import('../search-result.js').SearchResult & {script?: string}} Result */
+/** `script` is that of a failure. @typedef {import('../../view/search-result.js').SearchResult & {script?: string}} Result */
 
 /** @param {Known | undefined} known - the last report @param {string} [error] @returns {Result} */
 export function resultOfSearch(known, error) {
-  const script = known?.conclusion.failure?.script;
+  const script = known?.conclusion.script;
   if (script) return { kind: 'fails', title: 'The search found a failure', text: '', script };
   if (error) return { kind: 'open', title: 'The search did not finish', text: error };
   if (!known) return { kind: 'open', title: 'The search was stopped', text: '' };

@@ -34,20 +34,20 @@ export function createSearching({ onChange, onFound }) {
   let limitMs = LIMIT_MS;
   let stop = (/** @type {boolean} */ _opensFailure) => {};
 
-  /** @param {Plugin} plugin @param {{shownScript?: string, isLonger: boolean}} options */
-  async function start(plugin, { shownScript, isLonger }) {
+  /** @param {Plugin} plugin @param {{js: string, shownScript?: string, isLonger: boolean}} options - `js` is the editor's text */
+  async function start(plugin, { js, shownScript, isLonger }) {
     limitMs = isLonger ? limitMs * LONGER : LIMIT_MS;
     const control = new AbortController();
     const { signal } = control;
     let isWanted = true;
     const onProgress = (/** @type {string} */ text, /** @type {Result['warning']} */ warning = null) => {
-      latest = { js: plugin.js, result: { kind: 'open', title: 'Searching …', text, warning }, isRunning: true };
+      latest = { js, result: { kind: 'open', title: 'Searching …', text, warning }, isRunning: true };
       onChange();
     };
     const onEnd = (/** @type {Result} */ result) => {
       if (signal.aborted) return;
       control.abort();
-      latest = { js: plugin.js, result, isRunning: false };
+      latest = { js, result, isRunning: false };
       if (result.script) found.add(result.script);
       if (result.script && isWanted) {
         // From here on the run speaks for itself.

@@ -3,6 +3,7 @@
 import { messageOf } from '../../run/open.js';
 import { sendCommand } from '../../view/guide.js';
 import { readCoreQuery } from '../core-query.js';
+import { withoutMap } from './bundle.js';
 import { createPane } from './pane.js';
 import { createDrafts, createStore } from './store.js';
 import { comparisonOf, tryOut } from './trial.js';
@@ -75,6 +76,8 @@ export function createSession(page, { SAVED, createScriptField }, { onEdit, onCh
   const state = { from: undefined, versions: new WeakMap(), lastText: null, phase: 'idle', isSaved: true };
   let trying = new AbortController();
   let timer = 0;
+  /** The text that the editor began with, and its source map. */
+  let original = '';
   /** The source of the shown run, if that is a version of the text. */
   const shownCode = () => state.versions.get(/** @type {Plugin} */ (page.shownRun().element.lab?.setup.core));
 
@@ -102,8 +105,9 @@ export function createSession(page, { SAVED, createScriptField }, { onEdit, onCh
 
   /** The text as a plug-in. */
   function version() {
-    const plugin = { js: source.text(), from: state.from };
-    state.versions.set(plugin, plugin.js);
+    const text = source.text();
+    const plugin = { js: text === withoutMap(original) ? original : text, from: state.from };
+    state.versions.set(plugin, text);
     return plugin;
   }
 
@@ -120,7 +124,7 @@ export function createSession(page, { SAVED, createScriptField }, { onEdit, onCh
       report(trial.error ? KEPT : storageNote(state) + trial.warnings, trial.error);
       Object.assign(pane.buttons.failing, { hidden: !trial.error, onclick: show });
       if (trial.error) return enter('refused');
-      for (const code of [shownCode(), plugin.js]) if (code) drafts.set(code, code);
+      for (const code of [shownCode(), state.versions.get(plugin)]) if (code) drafts.set(code, code);
       await show();
       await page.shownRun().element.ready;
       if (!signal.aborted) enter('idle');
@@ -134,7 +138,8 @@ export function createSession(page, { SAVED, createScriptField }, { onEdit, onCh
   /** Shows a text that is not an edit. @param {string} given @param {Plugin} [plugin] - the shown run's, if it has that code */
   function begin(given, plugin) {
     // The textarea does the same, which must not count as an edit.
-    const code = given.replace(/\r\n?/g, '\n');
+    original = given.replace(/\r\n?/g, '\n');
+    const code = withoutMap(original);
     const text = plugin ? drafts.of(code) : code;
     Object.assign(state, { from: plugin?.from, lastText: text, versions: new WeakMap(plugin ? [[plugin, code]] : []) });
     source.begin(text);

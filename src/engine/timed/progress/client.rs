@@ -187,8 +187,10 @@ impl<'a> Client<'a> {
 
     /// A protocol without a timer cannot send anything again, so it evidently leaves that to its clients.
     fn lose_messages(&mut self) {
-        let Self { calls, rng, .. } = self;
-        if calls.runner.world().timers().next().is_some() {
+        let Self { calls, rng, info, .. } = self;
+        // A plug-in has a column of timeouts if it declares one. The bug may be that it never sets it.
+        let declares_timeout = info.appearance.timeout_rank > 0;
+        if declares_timeout || calls.runner.world().timers().next().is_some() {
             calls.wait_for_hops(rng);
             Faults::default().inject("drop {messages}", calls.now_ms, &mut calls.runner, rng);
         }

@@ -1,0 +1,162 @@
+//! The preset of the page's *Random faults*. The page plays each run in the core that shows it, which may be a custom
+//! one of an earlier release, and reports what it observes. As in `swarm`, a user's plug-in also gets the progress test.
+
+use std::collections::BTreeSet;
+
+use serde::Deserialize;
+
+use super::conclusion::Failure;
+use super::test::{NO_PROPERTY, promised};
+use super::{Batch, Clock, Findings, Preset, Session};
+use crate::info::PropertyKind;
+use crate::module::Transport;
+use crate::registry::Registry;
+use crate::scenario::Diagnostic;
+use crate::timed::progress::{ProgressTest, unchecked};
+use crate::timed::{Coverage, Outcome, Reason, control::PROOF, reach::Sample};
+
+/// A run so far.
+#[derive(Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+pub struct ObservedRun {
+    pub seed: u32,
+    pub phase: FaultPhase,
+    pub frames: u32,
+    /// How many faults were injected.
+    pub faults: u32,
+    pub properties: Vec<ObservedProperty>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+pub enum FaultPhase {
+    Faults,
+    Healed,
+    /// The time to converge has passed.
+    Ended,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+pub struct ObservedProperty {
+    pub id: String,
+    pub title: String,
+    /// At the last frame, as that has it.
+    pub standing: String,
+    /// The frame of its latest violation since the faults began.
+    pub violated_at: Option<u32>,
+}
+
+#[derive(Default)]
+pub struct Faults {
+    /// The properties that are judged only after the healing, and those that are not judged at all.
+    liveness: Vec<&'static str>,
+    excluded: &'static [&'static str],
+    progress: Option<ProgressTest>,
+    /// The numbers of its runs that are still to be played.
+    due: BTreeSet<u64>,
+    unchecked: Vec<String>,
+    lacks_properties: bool,
+    failure: Option<Failure>,
+    /// Why the latest undecided run is so.
+    doubt: Option<String>,
+}
+
+impl Session<Faults> {
+    pub fn faults() -> Self {
+        Self::of(Faults::default())
+    }
+
+    /// The same for a user's plug-in, which is the registry's only protocol.
+    pub fn faults_of_plugin(registry: &Registry) -> Self {
+        let mut faults = Faults::default();
+        if let Some(module) = registry.modules().find(|it| it.transport == Transport::Direct)
+            && let Some(info) = registry.info(module.key)
+        {
+            let liveness = info.properties.iter().filter(|it| it.kind != PropertyKind::Safety);
+            faults.liveness = liveness.map(|it| it.id).collect();
+            faults.excluded = info.workload.excluded_properties;
+            faults.progress = ProgressTest::new(registry, module);
+            faults.due.extend(faults.progress.iter().flat_map(|test| 0..test.calm_runs()));
+            faults.unchecked = unchecked(info);
+            faults.lacks_properties = promised(info).is_empty();
+        }
+        Self::of(faults)
+    }
+
+    /// Counts a run and returns `true`, unless it has to be played further.
+    pub fn observe(&mut self, run: &ObservedRun) -> bool {
+        let Some(outcome) = self.preset.judge(run) else { return false };
+        self.batch.count("", "", 0, &outcome, &Sample::default());
+        self.preset.due.insert(run.seed.into());
+        true
+    }
+}
+
+impl Faults {
+    fn judge(&mut self, run: &ObservedRun) -> Option<Outcome> {
+        let judged = || run.properties.iter().filter(|it| !self.excluded.contains(&&*it.id));
+        let is_final = |it: &&ObservedProperty| {
+            !self.liveness.contains(&&*it.id) || (run.phase == FaultPhase::Ended && it.standing == "broken")
+        };
+        let violated = judged().filter(|it| it.violated_at.is_some()).filter(is_final);
+        if let Some(ObservedProperty { id, title, .. }) = violated.min_by_key(|it| it.violated_at) {
+            let summary = format!("“{title}” is violated.");
+            self.failure = Some(Failure { summary, property: Some(id.clone()), script: None });
+            return Some(Outcome::Violated(()));
+        }
+        let titles = |standings: &[&str]| {
+            Vec::from_iter(judged().filter(|it| standings.contains(&&*it.standing)).map(|it| &*it.title))
+        };
+        let open = titles(&["open", "broken"]);
+        let given_up = titles(&["unchecked"]);
+        if run.phase == FaultPhase::Faults || (run.phase == FaultPhase::Healed && !open.is_empty()) {
+            return None;
+        }
+        let (reason, doubt) = if !given_up.is_empty() {
+            (Reason::GaveUp, format!("Not checked: {}. Try milder faults.", given_up.join(", ")))
+        } else if !open.is_empty() {
+            (Reason::Incomplete, format!("Not converged yet: {}. Play on to decide it.", open.join(", ")))
+        } else if run.faults == 0 {
+            (Reason::NothingChecked, "No fault happened. Choose more faults or a longer time.".to_owned())
+        } else {
+            return Some(Coverage::default().conclude(run.frames.into()));
+        };
+        self.doubt = Some(doubt);
+        Some(Outcome::Undecided(reason))
+    }
+}
+
+impl Preset for Faults {
+    /// Plays a run of the progress test: those without faults, and then one for each observed seed.
+    fn advance(&mut self, _: &mut Batch, _: Clock<'_>) -> Result<bool, Diagnostic> {
+        let (None, Some(test), Some(number)) = (&self.failure, &mut self.progress, self.due.pop_first()) else {
+            return Ok(true);
+        };
+        self.failure = test.play(number).map(|it| {
+            let summary = if it.property == PROOF { it.violation.message } else { it.violation.to_string() };
+            Failure::of_run(summary, it.property, it.schedule.to_string())
+        });
+        Ok(false)
+    }
+
+    fn findings(&self, batch: &Batch) -> Findings {
+        let tally = batch.sum().tally;
+        let mut findings = Findings { failure: self.failure.clone(), ..Findings::default() };
+        findings.warning = self.progress.as_ref().and_then(ProgressTest::warning).cloned();
+        if self.failure.is_some() {
+            return findings;
+        }
+        if tally.passed() == 0 {
+            findings.doubts.push(self.doubt.clone().unwrap_or_else(|| "No run has ended.".to_owned()));
+        }
+        findings.doubts.extend(self.lacks_properties.then(|| NO_PROPERTY.to_owned()));
+        findings.passed = "The properties held in every run that was judged. This is not a proof.".to_owned();
+        findings.details.push(format!("Runs with only this scenario's requests: {}.", tally.describe()));
+        findings.details.extend(self.progress.as_ref().map(ProgressTest::describe));
+        findings.details.extend(self.unchecked.iter().cloned());
+        findings
+    }
+}

@@ -1,0 +1,40 @@
+//! The preset of `swarm` and `sweep`. They play the runs themselves, print each failure at once, and count each run in
+//! the session's batch. It holds if those runs have tested everything.
+
+use super::conclusion::Failure;
+use super::{Batch, Clock, Findings, Preset, Session, Totals};
+use crate::scenario::Diagnostic;
+use crate::timed::Tally;
+
+pub struct Sampled {
+    /// Whether no other shard could test what these runs have not.
+    is_whole: bool,
+}
+
+impl Session<Sampled> {
+    pub fn sampled(is_whole: bool) -> Self {
+        Self::of(Sampled { is_whole })
+    }
+
+    /// The totals, and each row's name, profile and tally.
+    pub fn totals(&self) -> (Totals, Vec<(&str, &str, Tally)>) {
+        self.batch.totals(self.preset.is_whole)
+    }
+}
+
+impl Preset for Sampled {
+    fn advance(&mut self, _: &mut Batch, _: Clock<'_>) -> Result<bool, Diagnostic> {
+        Ok(true)
+    }
+
+    fn findings(&self, batch: &Batch) -> Findings {
+        let (Totals { tally, untested, .. }, _) = batch.totals(self.is_whole);
+        Findings {
+            failure: (tally.failed() > 0).then(|| Failure { summary: tally.to_string(), ..Failure::default() }),
+            doubts: untested,
+            passed: tally.to_string(),
+            details: Vec::from_iter(batch.note.clone()),
+            warning: None,
+        }
+    }
+}

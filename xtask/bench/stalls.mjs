@@ -1,0 +1,97 @@
+// Whether `test` shows each mutant of tests/planted/stalls, all of which only stop progress, as a run with lines of
+// code, and whether it blames any of the correct protocols there. `test` has only a time limit, so use an idle machine.
+
+import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { ROOT, Stop, run, say } from '../shell.mjs';
+
+/** @typedef {{name: string, bug: string, needs: string, edit: [string, string]}} Mutant */
+/** @typedef {{explanation: {steps: {lines: number[]}[]} | null} | null} Finding */
+
+const STALLS = path.join(ROOT, 'tests', 'planted', 'stalls');
+/** A warning does not end a search, so a mutant gets a longer one only if a shorter one has missed it. */
+const LIMITS = ['1ms', '3s', '20s'];
+const CORRECT_LIMIT = '20s';
+const SHOWN_SHARE_MIN = 0.8;
+const CPU_SECONDS_MAX = 5;
+
+const read = (/** @type {string} */ file) => readFileSync(path.join(STALLS, file), 'utf8');
+const hasLines = (/** @type {Finding} */ it) => it?.explanation?.steps.some(({ lines }) => lines.length > 0);
+
+/**
+ * @param {string} program
+ * @param {string} code
+ * @param {string} limit
+ * @returns {Promise<{outcome: string, failure: Finding, warning: Finding, cpuSeconds: number}>}
+ */
+async function tested(program, code, limit) {
+  const folder = mkdtempSync(path.join(tmpdir(), 'stalls-'));
+  const file = path.join(folder, 'mine.js');
+  writeFileSync(file, code);
+  const command = [program, 'test', file, '--threads=1', '--json', `--time-limit=${limit}`];
+  // Node.js does not report the CPU time of a child.
+  const { output } = await run('sh', ['-c', '"$@" 2>/dev/null; times', 'sh', ...command], { mode: 'quiet' });
+  rmSync(folder, { recursive: true });
+  const [json = '', , times = ''] = output.split('\n');
+  const report = JSON.parse(json);
+  if (report.error) throw new Stop(`The plug-in does more than stall: ${report.error.message}`);
+  const parts = [...times.matchAll(/(\d+)m([\d.]+)s/g)].map(([, min, s]) => 60 * Number(min) + Number(s));
+  return { ...report, cpuSeconds: parts.reduce((sum, part) => sum + part) };
+}
+
+/** The CPU time of the search that shows a mutant, or Infinity. @param {string} program @param {Mutant} mutant */
+async function secondsToShow(program, { name, edit: [old, edited] }) {
+  const code = read(`${name}.js`);
+  if (!code.includes(old)) throw new Stop(`${name}.js no longer has “${old}”.`);
+  for (const limit of LIMITS) {
+    const { failure, warning, cpuSeconds } = await tested(program, code.replace(old, edited), limit);
+    if (hasLines(failure) || hasLines(warning)) return cpuSeconds;
+  }
+  return Infinity;
+}
+
+/** @param {string} program @returns {Promise<import('./index.mjs').Row[]>} */
+export async function stallRows(program) {
+  /** @type {Mutant[]} */
+  const mutants = JSON.parse(read('mutants.json'));
+  let shown = 0;
+  let slowest = 0;
+  for (const mutant of mutants) {
+    const seconds = await secondsToShow(program, mutant);
+    say(
+      `${mutant.name}, ${mutant.bug} (${mutant.needs}): ${seconds < Infinity ? `${seconds.toFixed(2)} s` : 'missed'}`,
+    );
+    if (seconds < Infinity) shown += 1;
+    if (mutant.needs === 'no fault') slowest = Math.max(slowest, seconds);
+  }
+  const correct = [];
+  for (const file of readdirSync(STALLS).filter((name) => name.endsWith('.js'))) {
+    const report = await tested(program, read(file), CORRECT_LIMIT);
+    say(`${file}: ${report.outcome}${report.warning ? ', with a warning' : ''} (${report.cpuSeconds.toFixed(1)} s)`);
+    correct.push(report);
+  }
+  const blamed = correct.filter(({ outcome }) => outcome !== 'held').length;
+  const warned = correct.filter(({ warning }) => warning).length;
+  return [
+    {
+      what: 'stalls shown as a run with lines',
+      measured: `${shown} of ${mutants.length}`,
+      budget: `${100 * SHOWN_SHARE_MIN} %`,
+      holds: shown >= SHOWN_SHARE_MIN * mutants.length,
+    },
+    {
+      what: 'CPU time to show a stall without faults, at most',
+      measured: `${slowest.toFixed(2)} s`,
+      budget: `${CPU_SECONDS_MAX} s`,
+      holds: slowest <= CPU_SECONDS_MAX,
+    },
+    {
+      what: 'correct protocols that do not pass',
+      measured: `${blamed} of ${correct.length}`,
+      budget: '0',
+      holds: blamed === 0,
+    },
+    { what: 'correct protocols with a warning', measured: `${warned} of ${correct.length}` },
+  ];
+}
