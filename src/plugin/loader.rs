@@ -177,7 +177,7 @@ fn with_advice(failure: Failure, source: &str) -> Failure {
     let (cause, line) = if has_imports {
         ("a plug-in cannot import here. Test it".to_owned(), import.map(|(_, line)| line))
     } else if is_syntax && lines().any(|(line, _)| is_typed(line)) {
-        (format!("{}. If this is TypeScript, name it NAME.ts and test it", failure.message), failure.line)
+        (format!("{}. If this is TypeScript, test it as a .ts file", failure.message), failure.line)
     } else {
         return failure;
     };

@@ -50,7 +50,7 @@ fn errors_give_advice() {
     ] {
         assert_fails_with(&run("advice", "", body), advice);
     }
-    assert_fails_with(&run("advice", "const n: number = 1;", ""), "If this is TypeScript, name it");
+    assert_fails_with(&run("advice", "const n: number = 1;", ""), "If this is TypeScript, test it");
     assert_fails_with(&run("advice", "import fs from 'node:fs';", ""), "line 1: a plug-in cannot import");
 }
 

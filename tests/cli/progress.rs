@@ -74,6 +74,24 @@ fn a_saved_stall_has_lines_and_holds_after_the_fix() {
 }
 
 #[test]
+fn a_race_fails_only_if_asking_again_does_not_help() {
+    let code = "export default { name: 'race', init: () => ({}), proof: { request: 'enter at {node}' },
+        requests: { enter(ctx, s, _, request) { s.request = request; /* retry */ ctx.broadcast('Mine'); ctx.setTimer('go', 60); } },
+        on: { Mine(_, s) { if (s.request) s.hasRival = true; } },
+        timers: { go(ctx, s) { if (!s.hasRival) ctx.reply(s.request); s.request = null; } } };";
+    assert_ends(&call_in(&project("race", code, None), BRIEFLY), 1, &["after simultaneous requests"]);
+    let retrying = code.replace("/* retry */", "s.hasRival = false;");
+    assert_ends(&call_in(&project("race", &retrying, None), BRIEFLY), 0, &["WARNING"]);
+}
+
+#[test]
+fn a_retry_timer_that_is_never_set_is_shown() {
+    let code = include_str!("../planted/stalls/abd.js").replacen("ctx.setTimer('retry', 400);", "", 1);
+    let swarm = "swarm --plugin mine.js --protocol abd --transport direct --threads 1 --seed 4";
+    assert_ends(&call_in(&project("unset", &code, None), swarm), 0, &["whose messages were lost", "Lines: handler"]);
+}
+
+#[test]
 fn a_warning_that_excuses_every_stall_is_no_pass() {
     let root = project("excused", &code("everyone"), None);
     for command in ["swarm", "sweep"] {

@@ -10,15 +10,20 @@ const GAP_LINES_MAX: u32 = 4;
 const CODE_CHARS_MAX: usize = 140;
 
 /// The code of the failing step under a heading; empty if it is not known. A fault or a deadline runs no code, so then
-/// it is that of the last step that does.
+/// it is that of the last step that does. After a stall, the node that is stuck comes first.
 pub fn of_failing_step(explanation: &Explanation) -> Vec<String> {
-    let Some(step) = explanation.steps.iter().rfind(|step| !step.source.is_empty()) else { return Vec::new() };
+    let is_stall = explanation.steps_kind == StepsKind::Liveness;
+    let traced = explanation.steps.iter().filter(|step| !step.source.is_empty());
+    let Some(step) = traced.max_by_key(|step| is_stall && explanation.nodes.first() == Some(&step.node)) else {
+        return Vec::new();
+    };
     let mut traced = Vec::from_iter(&step.source);
     traced.sort_by_key(|it| (it.file != step.source[0].file, &it.file, it.line));
     let mut lines = Vec::from_iter(traced.chunk_by(|one, other| one.file == other.file).flat_map(quote));
     if !lines.is_empty() {
-        let is_failing = step.frame == explanation.frame && explanation.steps_kind != StepsKind::Liveness;
-        let which = if is_failing { "the failing step" } else { "the last handler" };
+        let is_failing = step.frame == explanation.frame && !is_stall;
+        let which =
+            if is_failing { "the failing step".to_owned() } else { format!("the last handler at {}", step.node) };
         lines.insert(0, format!("The code of {which} ({}), with > where it acts:", explanation.place_of_step(step)));
     }
     lines

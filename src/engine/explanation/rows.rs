@@ -16,7 +16,7 @@ use crate::lab::caption::sentences_of;
 use crate::model::{Model, Presentation};
 use crate::network::{Cause, Envelope, Payload};
 use crate::node::{Event, Importance, NodeId};
-use crate::scenario::{Claim, Scenario, envelope_kind, showing};
+use crate::scenario::{Claim, Operator, Scenario, envelope_kind, showing};
 use crate::timeline::Timeline;
 use crate::view::{Content, list_of};
 use crate::world::Action;
@@ -96,7 +96,16 @@ pub(super) async fn find(
 fn is_missed_deadline(failure: &Failure) -> bool {
     match (failure.found.property, &failure.test) {
         (Some(index), _) => failure.info.properties[index].kind != PropertyKind::Safety,
-        (None, Test::Assertion(failed)) => failure.deadline_ms.is_some() || matches!(failed.claim, Claim::Property(_)),
+        (None, Test::Assertion(failed)) => match &failed.claim {
+            Claim::Property(_) => true,
+            // A stuck node may refuse at once. The few steps that suffice for a refusal do not show why it is stuck.
+            Claim::Answer { relation: Operator::Is, values, .. }
+                if failure.info.loaded.is_some() && values == &["done"] && !failed.is_negated =>
+            {
+                true
+            }
+            _ => failure.deadline_ms.is_some(),
+        },
         (None, _) => true,
     }
 }

@@ -159,7 +159,9 @@ impl<'a> Trial<'a> {
         self.history.requests += 1;
         if !names.is_empty()
             && let Some(request) = draw_request(&self.swarm.info, &names, self.history.requests, rng)
-            && self.claim_turn(&request)
+            // It must not take the turn of the proof's request.
+&& (self.awaited.is_none() || first_word(&request).0 != first_word(self.proof.ask).0)
+&& self.claim_turn(&request)
         {
             self.act(&request);
             self.history.asked = request.rsplit(' ').next().map(str::to_owned);

@@ -38,8 +38,16 @@ pub enum Phase {
     Together,
     /// After faults. A request may be lost while the cluster recovers, so only the last one has to be answered.
     Healed,
+    /// After a race that has left a request unanswered. Its client tries again, as after faults.
+    Retry,
     /// Some messages are lost after each request, and the client leaves it to the protocol's timers to send them again.
     Lossy,
+}
+
+impl Phase {
+    pub fn needs_only_last_try(self) -> bool {
+        matches!(self, Self::Healed | Self::Retry)
+    }
 }
 
 /// What keeps a phase from ending. The numbers are indices of calls.
@@ -92,7 +100,9 @@ impl<'a> Client<'a> {
 
     /// Asks until nothing is lacking, or it gives up. If `is_brief`, that is after one round.
     pub fn serve(&mut self, phase: Phase, is_brief: bool) -> Result<Option<Lack>, Diagnostic> {
-        self.is_symmetric = !self.is_one_shot() && self.targets.iter().all(|(_, tries)| self.has_success(tries));
+        if phase != Phase::Retry {
+            self.is_symmetric = !self.is_one_shot() && self.targets.iter().all(|(_, tries)| self.has_success(tries));
+        }
         self.phase = phase;
         self.first_call = self.calls.all.len();
         self.targets.iter_mut().for_each(|(_, tries)| tries.clear());
@@ -136,7 +146,7 @@ impl<'a> Client<'a> {
 
     /// The try that a node owes an answer to.
     fn owed(&self, tries: &[usize]) -> Option<usize> {
-        let from = if self.phase == Phase::Healed { tries.len().saturating_sub(1) } else { 0 };
+        let from = if self.phase.needs_only_last_try() { tries.len().saturating_sub(1) } else { 0 };
         tries[from..].iter().copied().find(|index| self.calls.all[*index].is_open())
     }
 
@@ -167,7 +177,9 @@ impl<'a> Client<'a> {
             let (node, tries) = &self.targets[index];
             let is_due = match self.has_success(tries) {
                 true => asks_all || lacks_effect,
-                false => matches!(self.phase, Phase::First | Phase::Healed) || self.owed(tries).is_none(),
+                false => {
+                    matches!(self.phase, Phase::First | Phase::Healed | Phase::Retry) || self.owed(tries).is_none()
+                }
             };
             if !is_due {
                 continue;

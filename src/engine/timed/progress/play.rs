@@ -99,9 +99,18 @@ impl Run<'_> {
                 plan.moves.iter().for_each(|one| self.take(*one));
                 self.heal();
             }
-            if let Some(lack) = self.client.serve(*phase, plan.brief_phase == Some(index))? {
-                return Ok(self.stall(lack, index)?.map_or(Ending::Undecided, Ending::Stalled));
+            let is_brief = plan.brief_phase == Some(index);
+            let Some(lack) = self.client.serve(*phase, is_brief)? else { continue };
+            let mut stall = self.stall(lack, index)?;
+            // To lose a race is no failure, but it is one if asking again does not help.
+            if *phase == Phase::Together
+                && plan.ask.is_promised
+                && stall.as_ref().is_some_and(|it| !it.is_promised)
+                && let Some(lack) = self.client.serve(Phase::Retry, is_brief)?
+            {
+                stall = self.stall(lack, index)?.or(stall);
             }
+            return Ok(stall.map_or(Ending::Undecided, Ending::Stalled));
         }
         Ok(Ending::Served)
     }
@@ -166,6 +175,7 @@ impl Run<'_> {
             Phase::Healed => "after all faults are healed",
             Phase::Lossy if self.client.calls.runner.faults == FaultSet::NONE => return Ok(None),
             Phase::Lossy => "for a request whose messages were lost",
+            Phase::Retry => "with no fault at all, after simultaneous requests",
             _ => "with no fault at all",
         };
         let subject = if is_promised { "The proof request fails" } else { "Progress stops" };
@@ -223,7 +233,7 @@ impl Run<'_> {
         let words = line.rsplitn(3, ' ').last().unwrap_or_default();
         let mut call = None;
         match lack {
-            Lack::Answer(index) if client.phase != Phase::Healed => {
+            Lack::Answer(index) if !client.phase.needs_only_last_try() => {
                 let Call { node, words, .. } = &client.calls.all[index];
                 call = client.calls.all.iter().rposition(|other| other.node == *node && other.words == *words);
             }
@@ -271,9 +281,14 @@ impl Run<'_> {
         }
         let mut sentences = Vec::new();
         if phase == Phase::Healed {
-            sentences.push("If such faults may stop it for good, declare workload.endsWithProof: false.".to_owned());
+            sentences.push(
+                "Send lost messages again, and resume unfinished work in init. Only if the protocol assumes that a \
+                 fault never happens, list it in workload.excludedFaults."
+                    .to_owned(),
+            );
         } else if is_refusal && self.successes() == 1 {
-            sentences.push("If only the first request can succeed, declare workload.oneShot.".to_owned());
+            sentences
+                .push("Only the first one succeeded. If that is meant, add: workload: { oneShot: true }.".to_owned());
         }
         if !has_proof(info) {
             sentences.push(format!("To make a stall fail, add: {}", plan.ask.as_proof()));
