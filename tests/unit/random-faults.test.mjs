@@ -148,10 +148,13 @@ test('random faults have the verdicts of the command line', async () => {
 });
 
 test('a plug-in’s liveness counts only after the healing, which its minimal run keeps', async () => {
-  const code = (isAwake) => `export default { name: 'sleepy', convergenceMs: 100,
-    init(ctx, disk) { ctx.save({ isOld: true }); return { isAwake: ${isAwake} }; },
+  const code = (isAwake, convergenceMs) => `export default { name: 'sleepy', convergenceMs: ${convergenceMs},
+    init(ctx, disk) { ctx.save({ isOld: true }); ctx.setTimer('yawn', 300); return { isAwake: ${isAwake} }; },
+    timers: { yawn() {} },
     liveness: { awake: (states) => states.filter((s) => s.isAwake).length === 3 } };`;
-  const [correct, broken] = ['true', '!disk.isOld'].map((isAwake) => opener({ js: code(isAwake) }));
+  const correct = opener({ js: code('true', 100) });
+  // This one has taken its last step long before its deadline.
+  const broken = opener({ js: code('!disk.isOld', 5000) });
   const inject = async (openOwn) => {
     const { lab } = await played('protocol sleepy\nnodes a b c\nspacing 0s\nseed 1\nrun 5s', openOwn);
     await lab.act(chaosLine(FAULTS));

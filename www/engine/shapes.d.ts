@@ -1484,6 +1484,10 @@ export type SourceLine = {
    * Its file, if the plug-in is a bundle with a source map.
    */
   file?: string;
+  /**
+   * With a file, the number of the line in the bundle.
+   */
+  bundleLine?: number;
 };
 
 /**
@@ -2448,18 +2452,33 @@ export type StallWarning = {
   script: string;
 };
 
+export type FaultPhase = 'faults' | 'healed' | 'ended' | 'quiet';
+
+export type ObservedProperty = {
+  id: string;
+  title: string;
+  /**
+   * At the last frame, as that has it.
+   */
+  standing: string;
+  /**
+   * The frame of its latest violation since the faults began.
+   */
+  violatedAt: number | null;
+};
+
 /**
- * A failing run.
+ * A run so far.
  */
-export type SearchFailure = {
+export type ObservedRun = {
+  seed: number;
+  phase: FaultPhase;
+  frames: number;
   /**
-   * The id of the violated property, or `proof` if a request is not served.
+   * How many faults were injected.
    */
-  property: string;
-  /**
-   * The run as a regression test, which holds once the code is fixed.
-   */
-  script: string;
+  faults: number;
+  properties: Array<ObservedProperty>;
 };
 
 export type SearchConclusion = {
@@ -2472,7 +2491,14 @@ export type SearchConclusion = {
    * What was searched and what was not, or what the failure depends on.
    */
   details: Array<string>;
-  failure: SearchFailure | null;
+  /**
+   * The id of the violated property, or `proof` if a request is not served.
+   */
+  property: string | null;
+  /**
+   * The failing run as a regression test, which holds once the code is fixed. Absent if the caller played that run.
+   */
+  script: string | null;
   warning: StallWarning | null;
 };
 

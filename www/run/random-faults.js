@@ -151,8 +151,9 @@ async function runThrough(session, ...[lab, { seed, forMs }, signal, onProgress]
     const before = lab.status().frames;
     const after = await lab.advance({ untilMs: run.phase === 'faults' ? healedMs : endMs, eventsMax: EVENTS });
     onProgress?.(Math.min(after.endMs, healedMs) - startMs);
+    const ending = after.isQuiet ? 'quiet' : 'ended';
     // A short batch means that the time limit was reached; there may be no event exactly at the limit.
-    if (after.frames < before + EVENTS) run.phase = run.phase === 'faults' ? 'healed' : 'ended';
+    if (after.frames < before + EVENTS) run.phase = run.phase === 'faults' ? 'healed' : ending;
     const marks = lab.marks(0).filter(({ frame }) => frame > run.frames);
     for (const mark of marks.toReversed()) for (const id of violatedAt(lab, mark)) violations.set(id, mark);
     run.faults += marks.filter(({ kind }) => kind === 'fault').length;
@@ -163,10 +164,12 @@ async function runThrough(session, ...[lab, { seed, forMs }, signal, onProgress]
     });
   } while (!session.observe(run));
   const { property } = session.conclusion();
-  const mark = violations.get(property);
-  if (!mark) return null;
-  const failure = { branch: lab.status().branch, frame: mark.frame, timeMs: mark.timeMs, property };
-  return run.phase === 'ended' && ownPlugin(lab.setup) ? { ...failure, lasting: { healedMs, endMs } } : failure;
+  if (!property) return null;
+  const status = lab.status();
+  const { frame, timeMs } = violations.get(property) ?? { frame: status.frames, timeMs: status.endMs };
+  const failure = { branch: status.branch, frame, timeMs, property };
+  const isLasting = ownPlugin(lab.setup) && ['ended', 'quiet'].includes(run.phase);
+  return isLasting ? { ...failure, lasting: { healedMs, endMs } } : failure;
 }
 
 /** The ids of the properties whose violation begins at a mark. @param {Lab} lab @param {Mark} mark */
@@ -290,9 +293,10 @@ export async function shrinkFaults(open, plan, signal, onProgress) {
   const stillFails = async (/** @type {string[]} */ faults) => {
     const lab = await open(scriptOf({ ...plan, faults }, ''));
     try {
-      const { frames } = await lab.finish();
+      const { frames, outcome } = await lab.finish();
+      if (plan.isLasting) return outcome.standing === 'broken';
       if (!brokenAt(lab, frames).includes(plan.property)) return false;
-      if (!plan.isLasting) endMs = (lab.marks(0).findLast(({ kind }) => kind === 'failure')?.timeMs ?? plan.endMs) + 1;
+      endMs = (lab.marks(0).findLast(({ kind }) => kind === 'failure')?.timeMs ?? plan.endMs) + 1;
       return true;
     } finally {
       lab.dispose();

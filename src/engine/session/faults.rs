@@ -35,6 +35,8 @@ pub enum FaultPhase {
     Healed,
     /// The time to converge has passed.
     Ended,
+    /// It has passed, and no event is pending.
+    Quiet,
 }
 
 #[derive(Deserialize)]
@@ -98,11 +100,16 @@ impl Session<Faults> {
 impl Faults {
     fn judge(&mut self, run: &ObservedRun) -> Option<Outcome> {
         let judged = || run.properties.iter().filter(|it| !self.excluded.contains(&&*it.id));
-        let is_final = |it: &&ObservedProperty| {
-            !self.liveness.contains(&&*it.id) || (run.phase == FaultPhase::Ended && it.standing == "broken")
+        let is_violated = |it: &&ObservedProperty| match run.phase {
+            _ if !self.liveness.contains(&&*it.id) => it.violated_at.is_some(),
+            FaultPhase::Faults | FaultPhase::Healed => false,
+            FaultPhase::Ended => it.standing == "broken",
+            // A cluster that has stopped takes no step at which its deadline could expire.
+            FaultPhase::Quiet => it.standing == "broken" || it.standing == "open",
         };
-        let violated = judged().filter(|it| it.violated_at.is_some()).filter(is_final);
-        if let Some(ObservedProperty { id, title, .. }) = violated.min_by_key(|it| it.violated_at) {
+        if let Some(ObservedProperty { id, title, .. }) =
+            judged().filter(is_violated).min_by_key(|it| it.violated_at.unwrap_or(u32::MAX))
+        {
             let summary = format!("“{title}” is violated.");
             self.failure = Some(Failure { summary, property: Some(id.clone()), script: None });
             return Some(Outcome::Violated(()));
