@@ -40,7 +40,9 @@ export function missionScript({ title, script, goal, show }, isShown = false) {
  * @returns {Omit<Mission, 'title' | 'text' | 'hints' | 'because'>}
  */
 export function missionOf({ property, lines, script }, ending, { parseScript, parseAction }) {
-  const kept = linesWithout(parseScript(script), ['title', 'expect', 'verdict', 'table']);
+  const parsed = parseScript(script);
+  // The leading comment is about the solution.
+  const kept = linesWithout(parsed, ['title', 'expect', 'verdict', 'table']).slice(parsed.commentLines);
   /** @type {typeof kept} */
   const show = [];
   /** @type {Mission['allowed']} */

@@ -136,7 +136,7 @@ function linkError(message, details = '') {
 
 /**
  * Loads the engine on first use.
- * @returns {Promise<Engine>}
+ * @returns {Promise<typeof import('../engine/lab.js')>}
  */
 export async function loadEngine() {
   return withTimeout(import('../engine/lab.js'), 'The lab could not be loaded.');

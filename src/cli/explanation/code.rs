@@ -13,8 +13,10 @@ const CODE_CHARS_MAX: usize = 140;
 /// it is that of the last step that does. After a stall, the node that is stuck comes first.
 pub fn of_failing_step(explanation: &Explanation) -> Vec<String> {
     let is_stall = explanation.steps_kind == StepsKind::Liveness;
+    let marked = explanation.steps.iter().rfind(|step| step.changes.iter().any(|change| change.is_violating));
+    let stuck = marked.map(|step| &step.node).or(explanation.nodes.first());
     let traced = explanation.steps.iter().filter(|step| !step.source.is_empty());
-    let Some(step) = traced.max_by_key(|step| is_stall && explanation.nodes.first() == Some(&step.node)) else {
+    let Some(step) = traced.max_by_key(|step| is_stall && stuck == Some(&step.node)) else {
         return Vec::new();
     };
     let mut traced = Vec::from_iter(&step.source);
