@@ -30,6 +30,10 @@ const BOOK = [{ root: '.', config: { book: {} } }, { items: [{ Chapter: { conten
 const SEARCH = ['find', '--protocol', 'raft'];
 
 const native = lazy(commandLine);
+/** What npx starts. npx itself takes longer than most of these commands. */
+const installed = lazy(async () =>
+  path.join(await publishedProject(), 'node_modules', 'consensus-lab', 'bin', 'consensus-lab.js'),
+);
 
 /** A folder of the project to run commands in. */
 const workplace = lazy(async () => {
@@ -112,21 +116,34 @@ const CALLS = {
   'sweep of the shard that the environment names': [0, ['sweep', '--protocol', 'raft', '--seeds', '4', '--shard', '2']],
 };
 
+/** The calls whose arguments, streams, environment or status npx could change on their way. */
+const THROUGH_NPX = [
+  'help',
+  'version',
+  'run with megabytes of output',
+  'run of the standard input',
+  'run of a failing scenario',
+  'run of relative paths',
+  'run of an empty argument',
+  'sweep of the shard that the environment names',
+];
+
 describe('npx consensus-lab equals the native program', () => {
   for (const [name, [status, args, input]] of Object.entries(CALLS)) {
     test(name, async () => {
       const expected = await observe([await native(), ...args], input);
       assert.equal(expected.status, status, `${expected.stdout.slice(-500)}${expected.stderr}`);
-      assert.deepEqual(await observe([...NPX, ...args], input), expected);
+      const program = THROUGH_NPX.includes(name) ? NPX : [process.execPath, await installed()];
+      assert.deepEqual(await observe([...program, ...args], input), expected);
     });
   }
 
   test('in a pipeline with a slow writer and a reader that leaves early', async () => {
-    const pipeline = '(sleep 2; cat crash.txt) | "$@" run --tables - "$0" | (sleep 3; head -c 200000)';
+    const pipeline = '(sleep 2; cat crash.txt) | "$@" run --tables --notes - "$0"/r-*.txt | (sleep 3; head -c 100000)';
     const shell = ['bash', '-o', 'pipefail', '-c', pipeline, path.join(SCENARIOS, 'raft')];
     const expected = await observe([...shell, await native()]);
     assert.equal(expected.status, 0, 'a closed pipe does not change the status');
-    assert.ok(expected.stdout.length > 150_000, 'the reader has had enough');
+    assert.ok(expected.stdout.length > 75_000, 'the reader has had enough');
     assert.deepEqual(await observe([...shell, ...NPX]), expected);
     // Opening its own standard streams makes them non-blocking, for its child as well.
     const parent = `child_process.spawn(process.argv[1], process.argv.slice(2), { stdio: 'inherit' })

@@ -59,6 +59,13 @@ export const PARTS = {
     lock: 'processors',
     run: () => nodeTests('tests/e2e', { entry: 'all.mjs' }),
   },
+  // Its tests run one at a time, so a processor would be idle if it were the last to end.
+  package: {
+    title: 'The tarball, installed and run with npx',
+    tiers: ['long'],
+    needs: ['tarball', 'packages', 'program', 'browsers', 'go'],
+    run: () => nodeTests('tests/package', { entry: 'all.mjs' }),
+  },
   unit: {
     title: 'The page’s unit tests',
     tiers: ['short'],
@@ -79,12 +86,6 @@ export const PARTS = {
     needs: ['target', 'runner', 'browsers'],
     lock: 'cargo',
     run: wasmPackTests,
-  },
-  package: {
-    title: 'The tarball, installed and run with npx',
-    tiers: ['long'],
-    needs: ['tarball', 'packages', 'program', 'browsers', 'go'],
-    run: () => nodeTests('tests/package', { entry: 'all.mjs' }),
   },
   checkout: {
     title: 'The README’s commands in the checkout',
