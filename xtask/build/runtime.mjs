@@ -1,7 +1,7 @@
 // Bundles `consensus-lab/step`, `/runtime`, `/group` and their workers into pkg/runtime, beside the step modules,
 // and copies the examples that use them.
 
-import { cpSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, cpSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { ensureNodeModules } from '../setup.mjs';
 import { ROOT, Stop } from '../shell.mjs';
@@ -18,6 +18,11 @@ const ENTRIES = Object.entries({
   'pulse-worker': 'group/pulse-worker.js',
 });
 const EXAMPLES = ['tabs', 'tcp'];
+/**
+ * Vite turns a smaller file into a data URL, which a content security policy may forbid for a worker. Its own remedy,
+ * `?no-inline` in the URL, fails in Rollup.
+ */
+const WORKER_BYTES_MIN = 4096;
 
 /** The glue of each step module that this process has built for a built-in protocol. @type {Set<string>} */
 const builtGlues = new Set();
@@ -52,6 +57,10 @@ export async function buildRuntime() {
   // publint overlooks a minified `}export{`, and would take the modules for CommonJS.
   const footer = { js: 'export {};' };
   await bundle({ entryPoints, outdir: RUNTIME, footer, plugins: [urlsInPackage()] });
+  appendFileSync(
+    path.join(RUNTIME, 'pulse-worker.js'),
+    '// Padded, so that no bundler inlines it.'.padEnd(WORKER_BYTES_MIN),
+  );
 }
 
 /** Rewrites the URLs of the package's files for a bundle in pkg/runtime. @returns {import('esbuild').Plugin} */

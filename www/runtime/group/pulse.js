@@ -29,8 +29,7 @@ export class Pulse {
     this.#gapMsMax = Math.max(2 * PULSE_MS, timeoutMs - 2 * PULSE_MS);
     this.#schedule();
     if (!('document' in globalThis)) return;
-    // Vite would turn so small a file into a data URL, which a content security policy may forbid.
-    const url = new URL('../../../pkg/runtime/pulse-worker.js?no-inline', import.meta.url);
+    const url = new URL('../../../pkg/runtime/pulse-worker.js', import.meta.url);
     spawnWorker(url, (askedMs) => askedMs === this.nowMs && this.#beat(), onWorkerFailure).then(
       (worker) => {
         this.#worker = worker;
