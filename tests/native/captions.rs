@@ -102,7 +102,7 @@ fn a_reunion_is_not_headed_by_what_it_has_undone() {
     let mut lab = played(
         "protocol watercraft\nnodes a b c d\nspacing 0ms\nnetwork latency=300ms\nat 8s partition a | b c d\nat 25s merge\nrun 27s",
     );
-    let caption = table(&mut *lab, "b, c and d accept a as host");
+    let caption = table(&mut *lab, "b, c and d pick a as host");
     assert!(caption.text.starts_with("The network healed. a tried to reconnect"), "{}", caption.text);
     let since = lab.frame_at(8_000, Unit::All);
     assert_eq!(lab.caption(since, usize::MAX).headline, "The network heals");
@@ -118,6 +118,27 @@ fn a_block_says_whom_it_admits_or_removes_and_a_request_is_told_in_words() {
     {
         assert!(all.contains(part), "{part}: {all}");
     }
+}
+
+#[test]
+fn a_cause_is_not_merged_with_like_events_of_earlier_tables() {
+    let mut lab = played(
+        "protocol itchain\nnodes a b c d\nspacing 0ms\nnetwork latency=250ms\nparams election=1500ms patience=5s batch=500ms sync=2s\n\
+         at 4s spawn e through a\nat 10s tx mint ann 1 to b\nat 14s tx mint ann 2 to b\nrun 20s",
+    );
+    let joined = table(&mut *lab, "e accepts a as leader").text;
+    assert!(joined.starts_with("e came online, and contacted a"), "{joined}");
+    let proposed = table(&mut *lab, "a proposes block 3").text;
+    assert!(proposed.starts_with("A client asked b to credit 2 to the account “ann”. b passed"), "{proposed}");
+    assert_eq!(search(&mut *lab, "e contacts a to join").len(), 1, "the search knows a caption's words");
+}
+
+#[test]
+fn a_partition_that_only_adds_a_newcomer_says_so() {
+    let start = "protocol watercraft\nnodes a b c\nspacing 0ms\nat 5s partition a | b c\nat 15s spawn d through b\n";
+    let mut lab = played(&format!("{start}at 16s partition a | b c d\nat 20s partition a b | c | d\nrun 21s"));
+    assert_eq!(table(&mut *lab, "applies to d too").text, "d is on the side of b and c, and reaches no other node.");
+    assert_eq!(table(&mut *lab, "is partitioned").text, "Its parts are {a, b}, {c} and {d}. No message gets across.");
 }
 
 #[test]
@@ -155,7 +176,7 @@ fn settings_partitions_and_message_faults_are_told_in_words() {
         lab.caption(frame - 1, frame).headline
     };
     assert_eq!(headline("network latency=5ms jitter=0ms"), "“Latency” is set to 5ms and “Jitter” to 0ms");
-    assert_eq!(headline("partition a b | c | d"), "The network is partitioned into {a, b}, {c} and {d}");
+    assert_eq!(headline("partition a b | c | d"), "The network is partitioned");
     assert_eq!(headline("partition a | b | c | d"), "Every node is cut off from all others");
     assert_eq!(headline("drop every AppendEntries any -> c"), "The network starts to drop every AppendEntries to c");
 }

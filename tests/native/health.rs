@@ -75,6 +75,16 @@ fn two_hosts_are_a_split_and_no_recovery() {
 }
 
 #[test]
+fn a_split_that_ends_by_a_crash_is_no_recovery() {
+    let mut lab = after("pocket", &["partition a | b c d e"]);
+    act(&mut *lab, "broadcast news at b");
+    act(&mut *lab, "crash a");
+    run_until(&mut *lab, 90_000);
+    assert_eq!(now(&mut *lab).text, "b, c, d and e can reach each other, and carry on without a.");
+    assert_eq!(labels(&mut *lab), ["Fault: partition", "Fault: crash"]);
+}
+
+#[test]
 fn a_recovery_says_whether_data_was_lost() {
     for (protocol, request, is_wiped, is_lost) in [
         ("watercraft", "set x 1", false, true),

@@ -186,7 +186,7 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   if (headline === '') hosts.caption.querySelector('h3')?.remove();
   if (table.instead) addMistake(hosts.caption, table, names);
   const health = index < told || written ? null : lab.health?.(table.frame);
-  if (health && ((needsHelp(health) && health.sinceFrame > table.since) || caption.highlight?.isDataLost)) {
+  if (health && ((needsHelp(health) && health.sinceFrame > table.since) || needsReason(caption))) {
     const reason = h('div', { class: 'health-reason' });
     renderHealthReason(reason, health, names);
     hosts.caption.append(reason);
@@ -238,4 +238,12 @@ function headingOf(scene, table, frame, { highlight }) {
   if (violation) return { kind: 'violated', status: 'Still violated' };
   const isTurn = scene.model.marks.some((mark) => mark.frame === table.frame && mark.isTurningPoint);
   return isTurn ? { kind: 'turn', status: 'Turning point' } : { kind: '', status: '' };
+}
+
+/**
+ * Whether a recovery has to say what works again. A change of roles, such as a new leader, says that itself.
+ * @param {import('../engine/messages.js').Caption} caption
+ */
+function needsReason({ highlight, columns }) {
+  return highlight?.kind === 'recovery' && (highlight.isDataLost || !columns.includes('role'));
 }

@@ -90,7 +90,7 @@ impl<'a, P: Model> ClusterView<'a, P> {
         let among = if active.len() < self.active().count() { "of the voters " } else { "" };
         match active.len() {
             0 => "no voter is running".to_owned(),
-            count if count >= quorum => "the cut links leave no group that large".to_owned(),
+            count if count >= quorum => format!("{among}no {quorum} running nodes can reach each other"),
             1 => format!("{among}only {} is running", self.list(&active)),
             _ => format!("{among}only {} are running", self.list(&active)),
         }

@@ -133,7 +133,12 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             say("the clock of @ ^be set to $0 of normal speed", &[&write_percent(*speed)]).label("clock drift"),
         ),
         Action::Wipe { node } => by(node, say("@ ~lose everything, even ~its disk~s", &[]).label("@ wiped")),
-        Action::Spawn { name, .. } => (roster.find(name), say("@ ~come online", &[]).label("@ ~start")),
+        Action::Spawn { name, .. } => (
+            roster.find(name),
+            say("@ ~come online", &[])
+                .plainly("@ ~come online. ~it ~start with no data from other nodes")
+                .label("@ ~start"),
+        ),
         Action::Leave { node } => by(
             node,
             say("@ ~leave without notice", &[])
@@ -342,7 +347,8 @@ fn partition(groups: &[Vec<NodeId>], roster: &Roster) -> Phrase {
                 sets.push(format!("{{{}}}", names(group).join(", ")));
             }
             if roster.len() <= NAMED_NODES_MAX {
-                return say("the network ^be partitioned into $0", &[&sets]);
+                return say("the network ^be partitioned into $0", &[&sets])
+                    .plainly("the network ^be partitioned. its parts *be $0. No message ^get across");
             }
             let sets = beginning(&sets.join(", "), CONTENT_CHARS_MAX);
             say("the network ^be partitioned into $0. they *be $1", &[&count_of(groups.len() as u64, "group"), &sets])

@@ -14,6 +14,7 @@ use crate::model::Presentation;
 use crate::node::NodeId;
 use crate::scenario::{Diagnostic, Scenario, Watch, envelope_kind, showing, spaced};
 use crate::timeline::{Cursor, Key, Position, Timeline};
+use crate::view::{Tense, Voice};
 use crate::world::{Action, Step, World};
 
 use super::actions::describe_step;
@@ -98,9 +99,17 @@ pub(super) fn searchable<P: Presentation>(here: &Cursor<P>, cells: &mut SortedMa
         searchable.push_str(text);
     };
     reasons.iter().for_each(|reason| add(&reason.text));
-    let phrases = step.notes.iter().filter_map(|note| P::narrate(note, None, world.roster()));
+    let state = step.node.and_then(|node| world.machine(node)?.state());
+    let phrases = step.notes.iter().filter_map(|note| P::narrate(note, state, world.roster()));
     let outside = step.is_from_outside().then(|| describe_step(step, world).1);
-    phrases.chain(outside).for_each(|phrase| add(&phrase.verb_forms()));
+    for phrase in phrases.chain(outside) {
+        add(&phrase.verb_forms());
+        if !phrase.plain.is_empty() {
+            let phrase = phrase.for_caption();
+            let voice = Voice { subjects: step.node.as_slice(), tense: Tense::Present, roster: world.roster() };
+            add(&phrase.fill(phrase.parts()[0], voice));
+        }
+    }
     add_messages(step, world, &mut add);
     if let Some((node, showing)) = step.node.and_then(|node| Some((node, showing(world, node)?))) {
         let columns = &P::info(world.rules()).columns;

@@ -204,7 +204,7 @@ function health(states, { running, reaches, majority, inFlight }) {
   if (states.some(willLearn))
     return judged('recovering', 'The last ballot can succeed', 'The messages that it needs are already in flight');
   const few = `only ${listed(running)} ${running.length === 1 ? 'is' : 'are'} running`;
-  const why = running.length < majority ? few : 'the cut links leave no group that large';
+  const why = running.length < majority ? few : `no ${majority} running nodes can reach each other`;
   return judged('unavailable', 'No ballot can succeed', `A majority is ${majority}, and ${why}`);
 }
 

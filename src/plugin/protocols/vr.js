@@ -439,7 +439,7 @@ function health(states, cluster) {
     );
   }
   if (intact.length >= majority)
-    return stopped(`A majority is ${majority}, and the cut links leave no group that large`);
+    return stopped(`A majority is ${majority}, and no ${majority} running nodes can reach each other`);
   const few = intact.length === 0 ? 'no running replica' : `only ${listed(intact)}`;
   return stopped(`A majority is ${majority}, even to recover a restarted replica, and ${few} can offer a log`);
 }

@@ -110,14 +110,16 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             }
         }
         Note::BusIsFull => say("@ ~lose events: the event bus ^be full", &[]).label("bus overflows"),
-        Note::Boots => say("@ ~start a new network", &[]),
+        Note::Boots => say("@ ~start a new network", &[]).plainly("@ ~start a new network"),
         Note::BootsWithoutLeader => say("@ ~start a new network. it ^have no leader until a peer ^connect", &[]),
-        Note::JoinsThrough(contact) => say("@ ~join through $0", &[contact]),
+        Note::JoinsThrough(contact) => {
+            say("@ ~join through $0", &[contact]).plainly("@ ~contact $0 to join the network")
+        }
         Note::ComesBack(peers) => say("@ ~redial $0", &[&count_of(peers.len() as u64, "remembered peer")])
             .plainly("@ ~try to reconnect to the peers that ~it ~remember"),
 
         Note::Dials(node) => say("@ ~dial $0", &[node]),
-        Note::Connected(peer) => say("@ ~connect to $0", &[peer]),
+        Note::Connected(peer) => say("@ ~connect to $0", &[peer]).aside(),
         Note::Disconnected(peer) => say("@ ~lose the connection to $0", &[peer]).missing(Missed::Named),
         Note::Closes(peer) => say("@ ~close the connection to $0", &[peer]),
         Note::EmptyConnection(peer) => say("@ ~ignore a connection to $0: its id ^be empty or wrong", &[peer]),
@@ -148,7 +150,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~reject the peer table from $0: $1", &[from, &table_error(*why, roster)]).label("table rejected")
         }
         Note::AdoptsLeader { from, leader } => say("@ ~hear from $0 that $1 ^be the leader", &[from, leader])
-            .plainly("@ ~learn from $0 that $1 ^be the leader"),
+            .plainly(if from == leader { "$0 ^introduce itself as the leader" } else { "$0 ^name $1 as the leader" }),
         Note::KeepsLeader { from, leader: None } => say("@ ~remain without a leader after a message from $0", &[from]),
         Note::KeepsLeader { from, leader } => say("@ ~keep $1 as leader after a message from $0", &[from, leader]),
         Note::HasLost { from, leader } => {
@@ -168,7 +170,9 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~pick $0, the smallest id, as leader: ~it ~know fewer than four nodes", &[node])
         }
         Note::BeginsElection => say("@ ~start a random election timeout: ~it ~know of no leader", &[])
-            .plainly("@ ~have no leader. the peers *have to elect a new leader")
+            .plainly(
+                "@ ~have no leader. a peer without a leader ^wait a random time (“ticking”), and then ^ask for votes",
+            )
             .missing(Missed::Leader)
             .label("no leader"),
         Note::Stands(0) => say("@ ~start an election. ~it ~ask every peer for a vote", &[])
@@ -183,7 +187,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             .plainly("@ ~get too few votes in time")
             .missing(Missed::Anyone),
         Note::ElectionFails => say("@ ~end the election without a leader: its time limit ^have passed", &[])
-            .plainly("@ ~end the election without a leader: no candidate ^have won a majority in time")
+            .plainly("@ ~give up on this election: no candidate ^have won a majority in time")
             .missing(Missed::Anyone)
             .label("election fails"),
         Note::HasLeader { from, leader } => {
@@ -206,7 +210,10 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
                 0 => "@ ~refuse to vote for $0: ~it ~have already voted for $1",
                 _ => "@ ~refuse to vote for $0 in term $2: ~it ~have already voted for $1",
             };
-            say(template, &[from, voted_for, &shown(&term)]).label("vote refused")
+            say(template, &[from, voted_for, &shown(&term)])
+                .plainly("@ ~refuse to vote for $0. each peer ^have one vote in an election, and @ gave it to $1")
+                .aside()
+                .label("vote refused")
         }
         Note::VotesFor { candidate, term: 0 } => say("@ ~vote for $0", &[candidate]).cumulative(),
         Note::VotesFor { candidate, term } => {
@@ -220,7 +227,10 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::IgnoresWinner { winner } => say("@ ~reject $0 as leader", &[winner]),
         Note::Leads(0) => say("@ ~become leader", &[]).after(LEADER_CHOSEN).label("@ ~lead"),
-        Note::Leads(term) => say("@ ~become leader of term $0", &[&shown(term)]).after(LEADER_CHOSEN).label("@ ~lead"),
+        Note::Leads(term) => say("@ ~become leader of term $0", &[&shown(term)])
+            .plainly("@ ~become leader. the leader ^propose the new blocks")
+            .after(LEADER_CHOSEN)
+            .label("@ ~lead"),
         Note::Follows(leader) => {
             say("@ ~accept $0 as leader", &[&leader.node]).after(LEADER_CHOSEN).cumulative().label("@ ~follow $0")
         }
@@ -254,7 +264,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             let block = state.and_then(|state| state.blockchain.chain.get(*height));
             let content = block.map(|block| content_of(block, roster)).unwrap_or_default();
             say("@ ~store block $0 ($1)", &[height, &seal.short(), &content])
-                .plainly(if block.is_some() { "@ ~store block $0. the block $2" } else { "@ ~store block $0" })
+                .plainly(if block.is_some() { "@ ~store block $0. block $0 $2" } else { "@ ~store block $0" })
                 .after(&["Agrees"])
                 .label("block $0 stored")
                 .cumulative()
@@ -305,9 +315,9 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             .label("members change"),
         Note::CannotStand => say("@ ~ask for the leader: only an up-to-date member ^can be a candidate", &[]),
         Note::LacksMembers(from) => say("@ ~do not vote with $0 yet: ~it ~have missed a change of members", &[from]),
-        Note::MissesMember(node) => say("@ ~count the member $0 as absent", &[node])
-            .plainly("@ ~get no answer from the member $0")
-            .missing(Missed::Named),
+        Note::MissesMember(node) => {
+            say("@ ~count the member $0 as absent", &[node]).plainly("@ ~count $0 as absent").missing(Missed::Named)
+        }
         Note::AwaitsAdmission => say("@ ~ask ~its peers for their tables: ~it ~have not been admitted yet", &[]),
         Note::ChecksPeer(peer) => say("@ ~dial $0 to check the connection", &[peer]),
 
@@ -331,15 +341,22 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             let round =
                 state.and_then(|state| state.consensus.round.as_ref()).filter(|round| round.block.seal == *seal);
             let content = round.map(|round| content_of(&round.block, roster)).unwrap_or_default();
-            let plain = if round.is_some() {
-                "@ ~propose block $0. the block $2, and ^need the members’ votes"
-            } else {
-                "@ ~propose block $0"
+            let Change { old, new } = round.and_then(|round| Change::in_block(&round.block)).unwrap_or_default();
+            let usual = "@ ~propose block $0. the block $2, and ^be stored once enough members *vote for it";
+            let (plain, causes): (_, &[&str]) = match round {
+                None => ("@ ~propose block $0", &["Pools"]),
+                Some(round) if transactions_in(&round.block) > 0 => (usual, &["Pools", "Leads"]),
+                Some(_) if old.iter().any(|node| !new.contains(node)) => {
+                    ("@ ~propose block $0. the block $2", &["MissesMember"])
+                }
+                Some(_) => (
+                    "@ ~propose block $0. a new or returning peer may vote only once a block has admitted it. This block $2",
+                    &[],
+                ),
             };
-            let is_for_client = round.is_none_or(|round| transactions_in(&round.block) > 0);
             say("@ ~propose block $0 ($1)", &[&id.height, &seal.short(), &content])
                 .plainly(plain)
-                .after(if is_for_client { &["Pools"] } else { &["MissesMember"] })
+                .after(causes)
                 .label("block $0 proposed")
         }
         Note::Equivocates { one, other } => {
@@ -400,10 +417,12 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::Agrees { seal, votes } => {
             say("@ ~reach a quorum of PreCommits. ~it ~count $1 for $0", &[&seal.short(), votes])
-                .plainly("@ ~count enough votes for the block, in two rounds")
+                .plainly("enough members *vote for the block")
         }
 
-        Note::GivesUpOn(None) => say("@ ~time out waiting for a block", &[]).label("view change"),
+        Note::GivesUpOn(None) => {
+            say("@ ~time out waiting for a block", &[]).plainly("@ ~wait in vain for a new block").label("view change")
+        }
         Note::GivesUpOn(_) if state.is_some_and(|state| state.consensus.standing.leads_in.is_some()) => {
             say("@ ~time out waiting for votes", &[])
                 .plainly("@ ~get too few votes for ~its block")
@@ -431,7 +450,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::TakesOverLock(seal) => say("@ ~take over block $0: a peer may already have stored it", &[&seal.short()]),
         Note::WinsViewChange { votes: count } => {
-            say("@ ~win the view change with $0", &[&votes(count)]).plainly("@ ~collect $0, enough to take over")
+            say("@ ~win the view change with $0", &[&votes(count)]).plainly("@ ~collect $0 in all, enough to take over")
         }
         Note::DropsRound => say("@ ~drop a proposal of another leader or term", &[]).aside(),
         Note::AsksStanding(count) => say("@ ~ask $0 for a status", &[&count_of((*count).into(), "silent peer")]),

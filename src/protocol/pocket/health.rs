@@ -58,5 +58,10 @@ fn assess_sockets<P: Exhibit>(cluster: &ClusterView<'_, Socketed<P>>, deaf: &[No
             return Recovering.because("A broadcast is incomplete", why);
         }
     }
-    Working.because("Messages get through", format!("{} can reach each other", cluster.list(&active)))
+    let mut why = format!("{} can reach each other", cluster.list(&active));
+    let away: Vec<NodeId> = cluster.roster.ids().filter(|node| !active.contains(node)).collect();
+    if !away.is_empty() {
+        why += &format!(", and carry on without {}", cluster.list(&away));
+    }
+    Working.because("Messages get through", why)
 }

@@ -92,7 +92,11 @@ pub fn narrate_in(note: &NetNote, net: Option<&Net>, roster: &Roster) -> Phrase 
                 return phrase;
             };
             phrase.args.push(record.text.to_arg());
-            phrase.plainly("@ ~send out “$2” as broadcast $0")
+            phrase.args.push(id.start.to_arg());
+            phrase.plainly(match id.start {
+                1 => "@ ~send out “$2” as broadcast $0",
+                _ => "@ ~send out “$2” as broadcast $0. @ ~have restarted, so ~it ~number ~its broadcasts from $3.1",
+            })
         }
         _ => narrate(note, roster),
     }
@@ -151,7 +155,7 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
         }
         NetNote::Probes { peer, .. } => say("@ ~probe whether $0 ^be still there", &[peer]),
         NetNote::IsGone { peer, .. } => say("@ ~give up the socket to $0: the probe ^be unanswered", &[peer])
-            .plainly("@ ~give up the socket to $0: $0 did not answer a check for signs of life. a new socket ^be dialled when one ^be needed")
+            .plainly("@ ~hang up on $0: the old connection ^have gone silent. a node with something to send ^dial again (“connecting”)")
             .missing(Missed::Named)
             .label("peer is gone"),
         NetNote::IsNotListening(peer) => say("@ ~turn $0 away: ~it ~be not listening", &[peer]),
@@ -220,6 +224,7 @@ pub fn no_message(from: NodeId) -> Phrase {
 
 fn broadcast_note(note: &BroadcastNote, roster: &Roster) -> Phrase {
     let name = |id: &BroadcastId| broadcast(*id, roster);
+    let in_full = |id: &BroadcastId| format!("broadcast {}", name(id));
     match note {
         BroadcastNote::Misses { id, nodes } => {
             say("broadcast $0 ^have not reached $1", &[&name(id), nodes]).label("broadcast incomplete")
@@ -231,29 +236,28 @@ fn broadcast_note(note: &BroadcastNote, roster: &Roster) -> Phrase {
             say("@ ~start broadcast $0 to a ring of $1 nodes", &[&name(id), nodes]).label("broadcast starts")
         }
         BroadcastNote::Hears { id, from, level, is_new: true } => {
-            say("@ ~receive broadcast $0. it ^come from $1, at level $2 of the tree", &[&name(id), from, level])
-                .plainly("@ ~receive broadcast $0. each node that ^get it ^pass it on")
+            say("@ ~receive $0. it ^come from $1, at level $2 of the tree", &[&in_full(id), from, level])
+                .plainly("@ ~receive $0. a broadcast ^be passed on from node to node")
                 .label("broadcast arrives")
         }
         BroadcastNote::Hears { id, from, level, is_new: false } => {
             say("@ ~receive a duplicate of $0. it ^come from $1, at level $2 of the tree", &[&name(id), from, level])
                 .at_most(Importance::Routine)
         }
-        BroadcastNote::HearsMissed { id, from } => {
-            say("@ ~catch up on broadcast $0. it ^come from $1", &[&name(id), from])
-                .plainly("@ ~catch up on broadcast $0")
-                .label("broadcast arrives")
-        }
+        BroadcastNote::HearsMissed { id, from } => say("@ ~catch up on $0. it ^come from $1", &[&in_full(id), from])
+            .plainly("@ ~catch up on $0")
+            .label("broadcast arrives"),
         BroadcastNote::AddsToRing { nodes } => say("@ ~add $0 to the ring", &[nodes]),
         BroadcastNote::AsksForSummary { to } => {
-            say("@ ~ask $0 for a summary of nodes and broadcasts", &[to]).plainly("@ ~ask $0 for news")
+            say("@ ~ask $0 for a summary of nodes and broadcasts", &[to]).plainly("@ ~ask $0 to compare broadcasts")
         }
         BroadcastNote::ComparesSummary { from, is_up_to_date: true } => say("@ ~have no news for $0", &[from]),
         BroadcastNote::ComparesSummary { from, is_up_to_date: false } => {
             say("@ ~bring $0 up to date", &[from]).plainly("@ ~send $0 what was missing")
         }
         BroadcastNote::FailedToAck { id, to } => say("@ ~get no valid ACK of $1 from $0", &[to, &name(id)])
-            .plainly("@ ~get no receipt for broadcast $1 from $0")
+            .plainly("@ ~wait in vain for $0 to confirm broadcast $1")
+            .at_most(Importance::Detail)
             .missing(Missed::Named)
             .label("ACK missing"),
         BroadcastNote::UnrecognisedAck { from, acker } => {
@@ -263,7 +267,7 @@ fn broadcast_note(note: &BroadcastNote, roster: &Roster) -> Phrase {
             say("@ ~send $1 to $0 instead", &[to, &name(id)]).after(&["FailedToAck"])
         }
         BroadcastNote::Offers { id, to } => say("@ ~offer $0 to neighbours. this offer ^go to $1", &[&name(id), to])
-            .plainly("@ ~offer broadcast $0 to ~its neighbours"),
+            .plainly("@ ~tell ~its neighbours about recent broadcasts"),
         BroadcastNote::IsOffered { id, from, wants: true } => {
             say("@ ~request $1 from $0: ~it ~have not received it", &[from, &name(id)]).plainly("@ ~ask $0 for a copy")
         }
@@ -300,7 +304,7 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
             why @ (StreamError::DialRefused | StreamError::DialTimedOut),
         )) => say("@ ~fail to reach $0: $1", &[peer, &why.to_string()])
             .aside()
-            .plainly("an attempt by @ to connect to $0 ^fail")
+            .plainly("an attempt by @ to connect to $0 ^fail: nobody ^have picked up. a node with something to send ^keep trying (“connecting”)")
             .missing(Missed::Named)
             .at_most(Importance::Key)
             .label("dial fails"),
@@ -312,7 +316,7 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
         }
         SocketNote::Fails(error @ SocketError::PeerHangUp { inside: false }) => {
             say("@ ~lose the socket to $0: $1", &[peer, &clause(error)])
-                .plainly("@ ~lose the socket to $0: the other end ^have closed")
+                .plainly("@ ~lose the socket to $0: a socket ^end when the node at its other end ^close it or ^go down")
                 .missing(Missed::Named)
                 .at_most(Importance::Key)
                 .label("socket fails")
@@ -326,7 +330,7 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
             let is_too_big = matches!(error, SocketError::PayloadTooBig { .. });
             say("@ ~reject a chunk from $0: $1", &[peer, &clause(error)])
                 .plainly(if is_garbled {
-                    "@ ~reject a chunk from $0: the header of these bytes ^be corrupt, so @ ~drop them"
+                    "@ ~reject a chunk from $0: data ^travel in chunks, and this one ^have a corrupt header"
                 } else {
                     ""
                 })
@@ -373,7 +377,7 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
         SocketNote::HasAnswer { nonce } => say("@ ~match a packet from $0 to request $1", &[peer, nonce]),
         SocketNote::TimesOut { nonce } => say("@ ~time out waiting for $0’s response to request $1", &[peer, nonce])
             .aside()
-            .plainly("@ ~get no reply from $0 in time")
+            .plainly("@ ~get no reply from $0 in time. @ had sent a request, and ~stop waiting")
             .missing(Missed::Named)
             .at_most(Importance::Key)
             .label("request times out"),

@@ -115,7 +115,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~start a PreVote. ~it ~ask for support before raising the term", &[]).label("@ ~start PreVote")
         }
         Note::StandsAgain => say("@ ~time out without a majority", &[])
-            .plainly("@ ~get too few votes in time")
+            .plainly("@ ~get too few votes last time")
             .missing(Missed::Anyone)
             .trigger(),
         Note::BecomesCandidate { term } => {
@@ -276,8 +276,8 @@ _ => "@ ~become leader of term $0. with ~its own vote, @ ~have $2 of $3",
         Note::BadAnswer(from) => say("@ ~ignore a reply from $0: it ^match no request", &[from]),
         Note::Commits(index) => {
             let plain = match is_noop(*index) {
-                true => "@ ~commit ~its log up to index $1. a majority now ^have these entries",
-                false => "@ ~commit $0 at index $1. a majority now ^have this entry",
+                true => "@ ~commit ~its log up to index $1. a majority ^have now confirmed these entries",
+                false => "@ ~commit $0 at index $1. a majority ^have now confirmed this entry",
             };
             // A new leader's no-op is a part of its election.
             say("@ ~commit $0 at index $1: a majority ^have acknowledged it", &[&entry(*index), index])

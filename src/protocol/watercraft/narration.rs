@@ -8,8 +8,8 @@ use crate::state::State;
 use crate::versions::undone::RECORDS_MAX;
 use crate::view::{Missed, Phrase, count_of, say};
 
-/// The notes after which a peer takes another host.
-const HOST_LOST: &[&str] = &["LeavesSilentHost", "ReplacesHost", "StaysAlone", "YieldsTo"];
+/// The notes after which a peer takes a host.
+const HOST_NEEDED: &[&str] = &["Founds", "LeavesSilentHost", "ReplacesHost", "StaysAlone", "YieldsTo"];
 
 /// How much a note matters to a reader.
 pub fn importance(note: &Note) -> Importance {
@@ -52,7 +52,13 @@ pub fn importance(note: &Note) -> Importance {
 /// The phrase for a note. With the node's state after the step, it says why the node has become host.
 pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
     let peers = |count: &u32| count_of((*count).into(), "peer");
-    let is_by_rank = state.is_some_and(|state| state.policy != HostPolicy::KeepFirst);
+    let rank = match state.map(|state| state.policy) {
+        Some(HostPolicy::Smallest) => "whose name comes first",
+        Some(HostPolicy::Largest) => "whose name comes last",
+        Some(HostPolicy::Oldest) => "that was started first",
+        Some(HostPolicy::KeepFirst) | None => "",
+    };
+    let is_by_rank = !rank.is_empty();
     match note {
         Note::Founds => say("@ ~start a network", &[]).plainly("@ ~start a new group"),
         Note::JoinsThrough(contact) => say("@ ~dial $0 to join", &[contact]).plainly("@ ~contact $0 to join the group"),
@@ -97,21 +103,21 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::FallsBack(peer) => say("@ ~fall back on a second connection to $0", &[peer]),
         Note::IsDoneWith(peer) => say("@ ~have already given up this connection to $0", &[peer]),
 
-        Note::TakesForHost { host, .. } => say("@ ~accept $0 as host", &[host])
+        Note::TakesForHost { host, .. } => say("@ ~accept $0 as host", &[host, &rank])
             .plainly(if is_by_rank {
-                "@ ~accept $0 as host. there ^be no vote, because $0 ^come first in the list of peers"
+                "@ ~pick $0 as host. of the peers that a node ^know, it ^pick the one $1"
             } else {
                 ""
             })
-            .after(HOST_LOST)
+            .after(HOST_NEEDED)
             .label("@ ~accept $0")
             .cumulative(),
         Note::BecomesHost { .. } => match is_by_rank {
-            true => say("@ ~become host: no known peer ^rank higher", &[])
-                .plainly("@ ~become host. @ ~be now first in line, so ~it ~host without a vote"),
+            true => say("@ ~become host: no known peer ^rank higher", &[&rank])
+                .plainly("@ ~become host. the host of a group ^be the peer $0, so no vote ^be needed"),
             false => say("@ ~become host", &[]),
         }
-        .after(HOST_LOST)
+        .after(HOST_NEEDED)
         .label("@ ~become host"),
         Note::DoesNotTakeOver => say("@ ~count as host but ~send no pings", &[]),
         Note::PassesOver(peer) => say("@ ~pass over the higher-ranking $0 as host", &[peer]).aside(),
@@ -135,6 +141,8 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::FallsSilent(peer) => say("@ ~time out waiting to hear from $0", &[peer]).missing(Missed::Named),
         Note::RemovesSilent(silent) => say("@ ~remove $0 from the group as silent", &[silent])
             .plainly("@ ~remove $0 from the group: ~its pings *get no answer")
+            .aside()
+            .at_most(Importance::Key)
             .missing(Missed::Named)
             .label("@ ~remove $0"),
         Note::LeavesSilentHost(host) => say("@ ~give up on host $0 as silent", &[host])

@@ -229,7 +229,10 @@ function text(cell, { labels, fold, isRoomy, isFixed }) {
 function byValue(peers, labels, tone) {
   return [...new Set(peers.map(([, value]) => value))].map((value) => {
     const names = peers.flatMap(([name, own]) => (own === value ? name : []));
-    const chips = names.sort().map((name) => chip(name, labels));
+    const chips = [...new Set(names)].sort().flatMap((name) => {
+      const { length } = names.filter((other) => other === name);
+      return length > 1 ? [chip(name, labels), h('small', { text: `×${length}` })] : [chip(name, labels)];
+    });
     return h('span', { class: `peer tone-${tone}` }, ...chips, h('span', { text: value }));
   });
 }

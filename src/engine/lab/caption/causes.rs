@@ -101,7 +101,7 @@ impl Chain<'_> {
             if items.iter().chain(&self.interval.items).any(|later| item.highlight.is_some() && may_undo(later, item)) {
                 break;
             }
-            let clause = with_peers(self.found, cause, &effects);
+            let clause = with_peers(self.found, cause, &effects, self.interval.since);
             effects.clone_from(&clause.members);
             if self.is_worth_telling(item) {
                 self.told.push(clause);
@@ -116,6 +116,7 @@ impl Chain<'_> {
         let is_bare = self.told.len() == 1 && first.origin != Origin::Input && !has_reason(first);
         let mut inputs = self.found.items_at(first.fact.frame).filter(|index| items[*index].origin == Origin::Input);
         if is_bare
+            && self.repair.is_none()
             && first.importance != Importance::Routine
             && let Some(input) = inputs.next()
         {
@@ -140,6 +141,9 @@ impl Chain<'_> {
     /// The repair that let an item's message through, if it is the first to pass or the repair has the previous table.
     fn repair_before(&self, item: &Item) -> Option<usize> {
         let envelope = self.found.step(item.fact.frame)?.step.envelope.as_ref()?;
+        if !item.absent.is_empty() || matches!(envelope.content, Payload::Refuse) {
+            return None;
+        }
         let link = (envelope.from, envelope.to);
         let mut is_first = true;
         for frame in (0..item.fact.frame).rev() {
@@ -162,6 +166,11 @@ impl Chain<'_> {
         let has_action = self.told.last().is_some_and(|root| items[root.members[0]].origin == Origin::Outside);
         let length_max = CAUSES_MAX + usize::from(!is_failure) + usize::from(has_action);
         let repair = self.repair.filter(|_| !has_action).map(|repair| around(items, repair, &[]));
+        // What was tried in vain before a repair does not explain what follows it.
+        if let Some(repair) = &repair {
+            let later = self.told.iter().take_while(|clause| clause.members[0] > repair.members[0]).count();
+            self.told.truncate(later.max(1));
+        }
         if self.told.len() > length_max {
             let action = self.told.pop().filter(|_| has_action);
             self.told.truncate(length_max - usize::from(has_action));
@@ -169,10 +178,7 @@ impl Chain<'_> {
         }
         let mut past = Past { messages: self.messages(), ..Past::default() };
         match repair {
-            Some(repair) if self.told.len() < length_max => {
-                let place = self.told.iter().take_while(|clause| clause.members[0] > repair.members[0]).count();
-                self.told.insert(place, repair);
-            }
+            Some(repair) if self.told.len() < length_max => self.told.push(repair),
             _ => past.absences = absences(items, &self.told[self.told.len() - 1]),
         }
         let mut has_room = self.told.len() < length_max && past.absences.is_empty();
@@ -240,8 +246,9 @@ fn cause_of(found: &Found, index: usize) -> Option<usize> {
     if let Some(note) = declared_cause(items, index) {
         return Some(note);
     }
+    let is_silence = step.envelope.as_ref().is_none_or(|it| matches!(it.content, Payload::Refuse));
     match &step.envelope {
-        _ if item.phrase.missed != Missed::Nobody && step.envelope.is_none() => None,
+        _ if item.phrase.missed != Missed::Nobody && is_silence => None,
         Some(envelope) => main_item(found, sender_of(found, envelope)),
         None => own.clone().next(),
     }
@@ -278,29 +285,34 @@ fn sender_of(found: &Found, envelope: &Envelope<Value>) -> usize {
 fn main_item(found: &Found, frame: usize) -> Option<usize> {
     let is_deed = |index: &usize| {
         let item = &found.items[*index];
-        !matches!(
-            item.fact.source,
-            Source::Reply(_) | Source::Violation(_) | Source::Recovery(_) | Source::Assertion | Source::CutShort
-        )
+        let is_routine_miss = item.importance <= Importance::Routine && item.phrase.missed == Missed::Named;
+        !is_routine_miss
+            && !matches!(
+                item.fact.source,
+                Source::Reply(_) | Source::Violation(_) | Source::Recovery(_) | Source::Assertion | Source::CutShort
+            )
     };
     found.items_at(frame).filter(is_deed).max_by_key(|index| {
         let Item { phrase, importance, .. } = &found.items[*index];
         let is_told = !phrase.is_aside && (*importance >= Importance::Detail || !phrase.plain.is_empty());
-        (is_told, *importance == Importance::Major, !phrase.plain.is_empty())
+        (is_told, *importance == Importance::Major, !phrase.plain.is_empty(), phrase.missed == Missed::Nobody)
     })
 }
 
-/// The clause for a cause, with the like causes of the other `effects`, and with the other answers of a quorum.
-fn with_peers(found: &Found, cause: usize, effects: &[usize]) -> Clause {
+/// The clause for a cause, with the like causes of the other `effects`, and with the other answers of a quorum. What a node
+/// has sent unasked counts only if it is later than the previous table, at frame `since`.
+fn with_peers(found: &Found, cause: usize, effects: &[usize], since: usize) -> Clause {
     let (items, effect) = (&found.items, found.items[effects[0]].fact);
     let causes: Vec<usize> = effects.iter().filter_map(|effect| cause_of(found, *effect)).collect();
     let asked = |item: &Item| Some(found.step(item.fact.frame)?.step.envelope.as_ref()?.sent_frame);
     let has_answered = |item: &Item| {
         let mut own =
             found.steps.iter().filter(|it| it.step.node == effect.node && it.step.frame <= effect.frame as u64);
+        let is_recent = item.importance == Importance::Detail && item.fact.frame > since;
         item.value == items[cause].value
+            && item.fact.node != items[cause].fact.node
             && items[cause].fact.node != effect.node
-            && asked(&items[cause]).map_or(item.importance == Importance::Detail, |first| asked(item) >= Some(first))
+            && asked(&items[cause]).map_or(is_recent, |first| asked(item) >= Some(first))
             && own.any(|it| it.step.envelope.as_ref().is_some_and(|it| sender_of(found, it) == item.fact.frame))
     };
     let mut peers: Vec<usize> = (0..items.len()).collect();

@@ -75,18 +75,23 @@ pub(super) fn collect(
     }
     for at in start + 1..=frame {
         let was_broken: Vec<bool> = timeline.standings().iter().map(|standing| standing.is_broken).collect();
-        let may_heal = timeline
-            .entry(at)
-            .is_some_and(|it| matches!(it.action, Action::Heal { .. } | Action::Merge | Action::Befall));
+        let may_heal = timeline.entry(at).is_some_and(|it| {
+            matches!(it.action, Action::Heal { .. } | Action::Merge | Action::Partition { .. } | Action::Befall)
+        });
         let mut healed: Vec<_> = if may_heal { timeline.world().network().cuts().collect() } else { Vec::new() };
         timeline.seek(at);
         let Some(step) = timeline.step() else { continue };
         found.frame = at;
         found.at_ms = step.at_ms;
         found.add_step(timeline, step, at == frame);
+        if let Some(phrase) = wider_partition(step, &healed, timeline.world())
+            && let Some(item) = found.items.last_mut()
+        {
+            item.phrase = phrase;
+        }
         found.add_verdicts(timeline, &was_broken, failed.iter().find(|assertion| assertion.frame == at));
         let network = timeline.world().network();
-        healed.retain(|(from, to)| network.is_up(*from, *to));
+        healed.retain(|(from, to)| network.is_up(*from, *to) && !matches!(step.action, Action::Partition { .. }));
         let sent = step.posted.iter().filter_map(|id| network.envelope(*id)).cloned().collect();
         found.steps.push(Replayed { step: step.clone(), sent, healed });
     }
@@ -95,6 +100,19 @@ pub(super) fn collect(
     classify(&mut found.items);
     outdated::mark(&mut found, &before, timeline.world());
     found
+}
+
+/// A partition that only puts the newest node on one side of the earlier `cuts`.
+fn wider_partition(step: &Step<Erased>, cuts: &[(NodeId, NodeId)], world: &World<Erased>) -> Option<Phrase> {
+    let Action::Partition { groups } = &step.action else { return None };
+    let newest = world.roster().ids().last()?;
+    let mut side = groups.iter().find(|group| group.contains(&newest))?.clone();
+    side.retain(|node| *node != newest);
+    let older_cuts = world.network().cuts().filter(|(from, to)| *from != newest && *to != newest);
+    (!cuts.is_empty() && !side.is_empty() && older_cuts.eq(cuts.iter().copied())).then(|| {
+        say("the partition ^apply to $0 too. $0 ^be on the side of $1, and ^reach no other node", &[&newest, &side])
+            .label("network partitioned")
+    })
 }
 
 /// The importance of an external action; `None` for a step that the simulator scheduled.
@@ -364,6 +382,7 @@ impl Found {
             told = Some(index);
         } else if let Some(importance) = importance_of(&step.action) {
             let request = plain_request(&step.action, step.node.is_some(), roster);
+            self.has_phrases |= request.is_some();
             self.add_action(&step.action, world, request.unwrap_or_else(|| describe_step(step, world)), importance);
             // The cells that a fault changes need no description.
             self.has_phrases |= step.node.is_none();

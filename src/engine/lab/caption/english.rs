@@ -50,7 +50,12 @@ impl Writer<'_> {
             }
         }
         let (causes, rest) = events.split_at(events.iter().take_while(|event| !event.is_headline).count());
-        let named = self.causes(absences.join(", and "), named, causes);
+        let mut open = absences.pop().unwrap_or_default();
+        if !absences.is_empty() {
+            self.sentences.push(format!("{}, and {}.", absences.join(", "), std::mem::take(&mut open)));
+            named = &[];
+        }
+        let named = self.causes(open, named, causes);
         self.explain(lead, !self.sentences.is_empty() && !is_same_set(named, &lead.subjects));
         for event in &rest[1..] {
             let is_named =

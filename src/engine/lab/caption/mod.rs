@@ -205,9 +205,10 @@ pub(crate) fn of_run(
     let followers = left_behind(&lead.event, timeline);
     let mut companions = headline::companions(&found, &lead);
     let has_sequel = followers.is_some()
-        || companions
-            .iter()
-            .any(|it| it.subjects == lead.event.subjects && matches!(it.facts[0].source, Source::Note(_)));
+        || companions.iter().any(|it| {
+            it.subjects.iter().all(|node| lead.event.subjects.contains(node))
+                && matches!(it.facts[0].source, Source::Note(_))
+        });
     // Only a remark that is written for captions can be understood after other sentences.
     if has_sequel || (!past.causes.is_empty() && item.phrase.plain.is_empty() && item.origin != Origin::Failure) {
         lead.event.phrase.template = clause::without_remark(&lead.event.phrase);
@@ -221,9 +222,12 @@ pub(crate) fn of_run(
     let has_more = found.items.iter().any(|item| item.importance >= Importance::Detail && !is_told(item));
 
     let mut statements: Vec<Statement> = events.into_iter().map(Statement::Event).collect();
+    let is_absent =
+        |node| past.absences.iter().any(|it| matches!(it, Statement::Absent { peers, .. } if peers.contains(node)));
+    let is_loss_explained = lost.iter().all(|(envelope, _)| is_absent(&envelope.to));
     statements.extend(past.absences);
     statements.extend(followers);
-    if !lost.is_empty() {
+    if !is_loss_explained {
         statements.push(Statement::Lost(lost.iter().map(|(envelope, _)| envelope.to).collect()));
     }
     if found.is_only_routine() {

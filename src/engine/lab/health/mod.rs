@@ -173,9 +173,13 @@ impl Entry {
             is_disturbed: false,
             lost: last.and_then(|last| last.assessment.lost.clone()),
         });
-        outage.is_disturbed |= here.step().is_some_and(|step| {
-            step.is_cut_short || matches!(step.action.intervention(0), Some(Intervention::Fault | Intervention::Repair))
-        });
+        let intervention = here.step().and_then(|step| step.action.intervention(0));
+        let is_fault = intervention == Some(Intervention::Fault) || here.step().is_some_and(|step| step.is_cut_short);
+        outage.is_disturbed |= is_fault || intervention == Some(Intervention::Repair);
+        // A split that ends because one side goes down has not been overcome.
+        if is_fault && !status.needs_repair() && last.is_some_and(|last| last.health.status == HealthStatus::Split) {
+            outage.is_disturbed = false;
+        }
         let same = last.filter(|last| last.health.status == status);
         let highlight = match (same, status) {
             (Some(same), _) => same.highlight.clone(),
