@@ -130,7 +130,7 @@ fn a_cause_is_not_merged_with_like_events_of_earlier_tables() {
     assert!(joined.starts_with("e came online, and contacted a"), "{joined}");
     let proposed = table(&mut *lab, "a proposes block 3").text;
     assert!(proposed.starts_with("A client asked b to credit 2 to the account “ann”. b passed"), "{proposed}");
-    assert_eq!(search(&mut *lab, "e contacts a to join").len(), 1, "the search knows a caption's words");
+    assert_eq!(search(&mut *lab, "contacts").len(), 4, "the search knows a caption's words");
 }
 
 #[test]
@@ -215,7 +215,7 @@ fn an_assertion_that_fails_by_time_alone_is_an_explained_key_frame() {
     let caption = lab.caption(16, 23);
     assert_eq!(caption.headline, "c and d do not use the same connection");
     assert!(caption.text.contains("This violates “No deaf pair”."), "{}", caption.text);
-    assert!(caption.text.contains("They ignored a new connection with each other"), "{}", caption.text);
+    assert!(caption.text.contains("c and d ignored a new connection with each other"), "{}", caption.text);
     assert!(lab.tables().contains(&23));
     lab.seek(22, None).expect("the branch exists");
     assert_eq!(lab.neighbour(1, Unit::Key), 23);
@@ -316,6 +316,6 @@ fn every_table_of_every_scenario_has_a_well_formed_caption() {
 #[test]
 fn an_election_is_not_put_down_to_the_news_of_the_previous_leader() {
     let mut lab = played("protocol itchain\nnodes a b c d\nspacing 0ms\nseed 1\nat 2s crash a\nrun 10s\n");
-    let elected = table(&mut *lab, "becomes leader of term 2").text;
-    assert!(elected.contains("voted for") && !elected.contains("was the leader"), "{elected}");
+    let elected = table(&mut *lab, "becomes leader").text;
+    assert!(elected.contains("voted for") && !elected.contains("as the leader"), "{elected}");
 }

@@ -25,19 +25,9 @@ export function clock(timeMs) {
     const rest = Math.floor((seconds - hours * HOUR_S) / 60);
     return rest === 0 ? `${grouped(hours)} h` : `${grouped(hours)} h ${rest} min`;
   }
-  return stopwatch(timeMs, 1);
-}
-
-/**
- * Formats a time that is running, rounded down: "4.1 s", "2 min 03.5 s".
- * @param {number} timeMs
- * @param {0 | 1} decimals
- */
-export function stopwatch(timeMs, decimals) {
-  const minutes = Math.floor(timeMs / 60_000);
-  const seconds = Math.floor((timeMs % 60_000) / 10 ** (3 - decimals)) / 10 ** decimals;
-  const rest = `${seconds.toFixed(decimals)} s`;
-  return minutes > 0 ? `${minutes} min ${seconds < 10 ? '0' : ''}${rest}` : rest;
+  const minutes = Math.floor(seconds / 60);
+  const rest = (Math.floor((seconds - minutes * 60) * 10) / 10).toFixed(1).padStart(4, '0');
+  return `${minutes} min ${rest} s`;
 }
 
 /**

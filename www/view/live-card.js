@@ -3,7 +3,6 @@
  * renders it moves the messages, timers and clocks by itself, which asks nothing of the lab.
  */
 
-import { stopwatch } from '../text/format.js';
 import { moveMessages, renderCluster } from './cluster.js';
 import { h, once, setAttribute, setText } from './dom.js';
 import { statusOf } from './health.js';
@@ -131,7 +130,12 @@ function isInPicture({ fate, sentMs, dueMs }, nowMs) {
 
 /** @param {Card} card @param {number} nowMs */
 function drawHead({ title, time, status, clock, data: { health } }, nowMs) {
-  const seconds = (/** @type {number} */ ms) => stopwatch(ms, clock.isStill ? 0 : 1);
+  const seconds = (/** @type {number} */ ms) => {
+    const minutes = Math.floor(ms / 60_000);
+    const rest = Math.floor((ms % 60_000) / 100) / 10;
+    const start = minutes > 0 ? `${minutes} min ${rest < 10 ? '0' : ''}` : '';
+    return `${start}${clock.isStill ? Math.floor(rest) : rest.toFixed(1)} s`;
+  };
   setText(title, clock.isRunning ? 'Now' : 'Last step');
   setText(time, seconds(nowMs));
   const isTimed = health && health.status !== 'working' && !health.isStarting;

@@ -32,7 +32,14 @@ const BOXES_MAX = 20;
 const BYTES_LABEL_MAX = 16;
 
 /** @type {Record<string, import('../dom.js').IconName>} */
-const ROLE_ICONS = { candidate: 'flag', joining: 'hourglass', crashed: 'bolt', left: 'exit', bad: 'alert' };
+const ROLE_ICONS = {
+  candidate: 'flag',
+  joining: 'hourglass',
+  crashed: 'bolt',
+  left: 'exit',
+  paused: 'pause',
+  bad: 'alert',
+};
 
 /** @type {Record<string, (cell: Cell, context: CellContext) => Content>} */
 const KINDS = { role, term, node, nodes, tally, bytes };
@@ -66,7 +73,7 @@ function role(cell, { row, isRoomy }) {
   // The text of a role may start with a symbol.
   const plain = (/** @type {string} */ text) => text.replace(/^[^\p{L}\p{N}]+ /u, '');
   const word = isDown ? row.status : plain(cell.values[0] ?? cell.text);
-  const tone = isDown ? row.status : cell.tone;
+  const tone = isDown || row.status === 'paused' ? row.status : cell.tone;
   const wasDown = row.statusWas === 'crashed' || row.statusWas === 'left';
   const was = wasDown ? row.statusWas : typeof cell.was === 'string' ? plain(cell.was) : null;
   const sign = tone === 'leader' ? h('span', { class: 'crown' }, icon('crown')) : icon(ROLE_ICONS[tone] ?? 'ring');

@@ -28,7 +28,11 @@ pub(super) fn classify(items: &mut [Item]) {
         };
         let kind = kinds.iter().copied().find(|first| is_same_kind(&items[*first])).unwrap_or(index);
         let template = without_remark(&item.phrase);
-        let is_same_value = |other: &Item| other.kind == kind && has_same_args(item, other, template);
+        let mut used: Vec<usize> = (0..item.phrase.args.len()).collect();
+        used.retain(|arg| uses(template, *arg) > 0);
+        let is_same_value = |other: &Item| {
+            other.kind == kind && used.iter().all(|arg| item.phrase.args.get(*arg) == other.phrase.args.get(*arg))
+        };
         let value = values.iter().copied().find(|first| is_same_value(&items[*first])).unwrap_or(index);
         if kind == index {
             kinds.push(index);
