@@ -187,7 +187,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             .plainly("@ ~get too few votes in time")
             .missing(Missed::Anyone),
         Note::ElectionFails => say("@ ~end the election without a leader: its time limit ^have passed", &[])
-            .plainly("@ ~give up on this election: no candidate ^have won a majority in time")
+            .plainly("@ ~remain without a leader: no candidate ^have won a majority in time")
             .missing(Missed::Anyone)
             .label("election fails"),
         Note::HasLeader { from, leader } => {

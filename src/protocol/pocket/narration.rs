@@ -155,7 +155,7 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
         }
         NetNote::Probes { peer, .. } => say("@ ~probe whether $0 ^be still there", &[peer]),
         NetNote::IsGone { peer, .. } => say("@ ~give up the socket to $0: the probe ^be unanswered", &[peer])
-            .plainly("@ ~hang up on $0: the old connection ^have gone silent. a node with something to send ^dial again (“connecting”)")
+            .plainly("@ ~close the old socket to $0: that socket ^have gone silent. a node ^dial a new one when it ^have something to send")
             .missing(Missed::Named)
             .label("peer is gone"),
         NetNote::IsNotListening(peer) => say("@ ~turn $0 away: ~it ~be not listening", &[peer]),
@@ -304,7 +304,7 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
             why @ (StreamError::DialRefused | StreamError::DialTimedOut),
         )) => say("@ ~fail to reach $0: $1", &[peer, &why.to_string()])
             .aside()
-            .plainly("an attempt by @ to connect to $0 ^fail: nobody ^have picked up. a node with something to send ^keep trying (“connecting”)")
+            .plainly("an attempt by @ to connect to $0 ^fail: nobody ^have picked up. a node ^dial again when it ^have something to send")
             .missing(Missed::Named)
             .at_most(Importance::Key)
             .label("dial fails"),

@@ -99,6 +99,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             }
             Some(state) => say("@ ~step down in term $0", &[&state.current_term])
                 .plainly("@ ~become follower~s: ~it ~have learned of the newer term $0")
+                .cumulative()
                 .label("now follower"),
             None => say("@ ~step down", &[]).plainly("@ ~become follower~s").label("now follower"),
         },
@@ -333,7 +334,7 @@ _ => "@ ~become leader of term $0. with ~its own vote, @ ~have $2 of $3",
         Note::Appends { index, term } => {
             let name = name_at(*index).unwrap_or_else(|| "an entry".to_owned());
             say("@ ~append $0 at index $1. the entry ^be from term $2 and not yet committed", &[&name, index, term])
-                .plainly("@ ~append $0 to ~its log. an entry ^be committed only once a majority ^have it")
+                .plainly("@ ~append $0 to ~its log. an entry ^be committed only once a majority ^have confirmed it")
                 .label("index $1 appended")
         }
         Note::WriteVanishes => say("@ ~lose the write: ~it ~keep no log", &[]).label("write lost"),

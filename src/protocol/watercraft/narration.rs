@@ -183,7 +183,7 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::GivesUpSet(key) => say("@ ~stop waiting for a host to set $0. the outcome ^be unknown", &[key]),
         Note::SetsKey { key, by } => match state.and_then(|state| state.register.get(key)) {
             Some(value) => say("@ ~set $0 to $2. the change from $1 ^go to every connected peer", &[key, by, value])
-                .plainly("@ ~set $0 to $2. as the host, @ ~send the new value to every peer in ~its group"),
+                .plainly("@ ~set $0 to $2. as the host, @ ~share the new value with any peers in ~its group"),
             None => say("@ ~set $0. the change from $1 ^go to every connected peer", &[key, by]),
         }
         .label("$0 set"),
