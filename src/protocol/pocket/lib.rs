@@ -237,12 +237,9 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
 
     fn label(message: &Wire) -> String {
         let decoded = decode(message);
-        match (carried::<P>(&decoded), message) {
-            (Some(inner), _) if Self::kind(message) == P::kind(&inner) => P::label(&inner),
-            (_, Wire::Bytes { bytes, .. }) if decoded == decoded::Decoded::Bytes => {
-                view::count_of(bytes.len() as u64, "byte")
-            }
-            _ => Self::kind(message).to_ascii_lowercase(),
+        match carried::<P>(&decoded) {
+            Some(inner) if Self::kind(message) == P::kind(&inner) => P::label(&inner),
+            _ => decoded::label(message, &decoded).unwrap_or_else(|| Self::kind(message).to_ascii_lowercase()),
         }
     }
 

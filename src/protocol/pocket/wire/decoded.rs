@@ -5,6 +5,7 @@ use super::handshake::HELLO_WIRE_BYTES;
 use super::summary::Summary;
 use super::{HEADER_BYTES, Header, Wire};
 use crate::params::BUFFER_BYTES_MAX;
+use crate::view::count_of;
 
 /// The contents of one wire message.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -118,6 +119,36 @@ pub fn kind(decoded: &Decoded) -> Option<&'static str> {
             (_, true) => "RESPONSE",
         },
     })
+}
+
+/// What a picture writes on a message, if its bytes say more than its kind.
+pub(crate) fn label(wire: &Wire, decoded: &Decoded) -> Option<String> {
+    let Wire::Bytes { bytes, .. } = wire else { return None };
+    match decoded {
+        Decoded::Chunk { header, domain: None } if header.nonce != 0 => {
+            Some(format!("{} #{}", if header.is_response { "response" } else { "request" }, header.nonce))
+        }
+        Decoded::Part(_) => Some(count_of(count_chunks(bytes)?, "chunk")),
+        Decoded::Bytes => Some(match bytes.split_first_chunk().map(|(head, body)| (Header::decode(*head), body)) {
+            // The length tells a chunk from bytes in the middle of a body.
+            Some((Err(error), body)) if u32::try_from(body.len()) == Ok(error.length) => {
+                format!("bad flags 0x{:02x}", error.flags)
+            }
+            _ => count_of(bytes.len() as u64, "byte"),
+        }),
+        _ => None,
+    }
+}
+
+/// Returns `None` unless the bytes are whole, valid chunks.
+fn count_chunks(mut bytes: &[u8]) -> Option<u64> {
+    let mut count = 0;
+    while !bytes.is_empty() {
+        let (head, rest) = bytes.split_first_chunk()?;
+        bytes = rest.get(Header::decode(*head).ok()?.length as usize..)?;
+        count += 1;
+    }
+    Some(count)
 }
 
 /// A header in hex with its fields named: `18 00000000 0000000b: domain, json, nonce 0, 11 bytes`.
