@@ -56,6 +56,26 @@ fn a_story_is_its_own_tables_until_a_rule_is_switched() {
 }
 
 #[test]
+fn a_story_lists_or_draws_the_messages_that_it_shows() {
+    let render = |story: &str, options: &[&str]| out(&call_with(&[&["render", "-"], options].concat(), story));
+    let requests = include_str!("../scenarios/pocket/story-requests.txt");
+    for (story, messages) in [
+        (requests, "Messages: request #1 (a → b, b → a)."),
+        (include_str!("../scenarios/pocket/story-large-payload.txt"), "Messages: 3 chunks (a → b)."),
+        (include_str!("../scenarios/pocket/story-corrupt-chunk.txt"), "Messages: bad flags 0xe0 (a → b)."),
+    ] {
+        for form in ["html", "markdown", "svg"] {
+            let figure = render(story, &["--as", form]).replace("\\#", "#");
+            assert!(figure.contains(messages), "{figure}");
+        }
+    }
+    // The responses are in flight at the third table, which does not show them, and have arrived at the fourth.
+    let pictures = render(requests, &["--view", "picture"]);
+    let responses = pictures.split("<svg").skip(1).map(|picture| picture.matches(">response #1<").count());
+    assert_eq!(Vec::from_iter(responses), [0, 0, 0, 2]);
+}
+
+#[test]
 fn each_block_runs_and_carries_its_own_plugin() {
     let figure = |file, n| block(&format!("plugin={file}"), &format!("{POKE}expect n b is {n}\n"));
     let page = [figure("1.js", 1), figure("2.js", 2), block("", GOOD), figure("1.js", 1)].concat();

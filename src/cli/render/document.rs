@@ -47,7 +47,7 @@ pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
             _ => draw(figure, capture, view).svg(&label(figure, std::slice::from_ref(capture))),
         };
         let _ = writeln!(out, "<div class=\"lab-scroll\">{content}</div>");
-        let _ = writeln!(out, "<p class=\"lab-sentence\">{}</p>", escape_html(&capture.caption.paragraph()));
+        let _ = writeln!(out, "<p class=\"lab-sentence\">{}</p>", escape_html(&paragraph(capture, view)));
         let reasons: String = violations(capture).map(|text| format!("<li>{}</li>", escape_html(text))).collect();
         if !reasons.is_empty() {
             let _ = writeln!(out, "<ul class=\"lab-reasons\">{reasons}</ul>");
@@ -73,7 +73,7 @@ pub fn markdown(figure: &Figure) -> String {
             out,
             "\n{}\n{}\n",
             table(figure, capture).markdown(),
-            escape_markdown(&capture.caption.paragraph())
+            escape_markdown(&paragraph(capture, View::Table))
         );
         for text in violations(capture) {
             let _ = writeln!(out, "- {}", escape_markdown(text));
@@ -93,7 +93,7 @@ pub fn markdown(figure: &Figure) -> String {
 /// follows them.
 pub fn svg(figure: &Figure, view: View) -> String {
     let is_written = !figure.written.is_empty();
-    let caption_of = |it: &Capture| if is_written { it.caption.paragraph() } else { it.caption.headline.clone() };
+    let caption_of = |it: &Capture| if is_written { paragraph(it, view) } else { it.caption.headline.clone() };
     let captions: Vec<String> = figure.moments.iter().map(caption_of).collect();
     let mut drawing =
         match (figure.moments.as_slice(), view) {
@@ -113,6 +113,23 @@ pub fn svg(figure: &Figure, view: View) -> String {
         let _ = write!(label, " {how} {}", chain(figure, capture).collect::<Vec<_>>().join(" "));
     }
     drawing.svg(&label) + "\n"
+}
+
+/// A moment's caption. A view that draws no messages lists those of the `show` lines: `Messages: ping (a → b, a → c).`
+fn paragraph(capture: &Capture, view: View) -> String {
+    let mut text = capture.caption.paragraph();
+    let shown = capture.shown.as_deref().unwrap_or_default();
+    if shown.is_empty() || matches!(view, View::Picture | View::SpaceTime) {
+        return text;
+    }
+    let groups = shown.chunk_by(|one, next| one.label == next.label).map(|group| {
+        let links = group.iter().map(|message| {
+            format!("{} → {}{}", message.from, message.to, if message.fate == "lost" { " lost" } else { "" })
+        });
+        format!("{} ({})", group[0].label, Vec::from_iter(links).join(", "))
+    });
+    let _ = write!(text, " Messages: {}.", Vec::from_iter(groups).join("; "));
+    text
 }
 
 /// The properties that are violated at a moment, a sentence each.
@@ -146,16 +163,19 @@ fn events<'e>(figure: &Figure, explanation: &'e Explanation) -> &'e [ChainEvent]
 }
 
 fn table(figure: &Figure, capture: &Capture) -> Table {
-    Table::of_snapshot(&snapshot(figure, capture), &figure.columns(&capture.frame))
+    Table::of_snapshot(&snapshot(figure, capture, View::Table), &figure.columns(&capture.frame))
 }
 
-fn snapshot(figure: &Figure, capture: &Capture) -> Snapshot {
-    let snapshot = Snapshot::new(&capture.frame, &capture.messages, &capture.story);
+fn snapshot(figure: &Figure, capture: &Capture, view: View) -> Snapshot {
+    let snapshot = match &capture.shown {
+        Some(shown) if view == View::Picture => Snapshot::showing(&capture.frame, shown),
+        _ => Snapshot::new(&capture.frame, &capture.messages, &capture.story),
+    };
     snapshot.with_columns(&figure.setup.columns, &figure.appearance, &capture.drawings)
 }
 
 fn draw(figure: &Figure, capture: &Capture, view: View) -> Drawing {
-    let snapshot = snapshot(figure, capture);
+    let snapshot = snapshot(figure, capture, view);
     match view {
         View::Table | View::OverTime => table(figure, capture).draw(Style::Inline),
         View::Picture => snapshot.picture(Style::Inline),
@@ -165,6 +185,6 @@ fn draw(figure: &Figure, capture: &Capture, view: View) -> Drawing {
 
 fn label(figure: &Figure, moments: &[Capture]) -> String {
     let parts =
-        moments.iter().map(|capture| format!(" {}. {}", figure.place(&capture.frame), capture.caption.paragraph()));
+        moments.iter().map(|capture| format!(" {}. {}", figure.place(&capture.frame), paragraph(capture, View::Table)));
     format!("{}:{}", figure.setup.title, parts.collect::<String>())
 }

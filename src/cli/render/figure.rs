@@ -18,6 +18,8 @@ const JSON_VERSION: u32 = 1;
 const FRAMES_MAX: usize = 1_000_000;
 /// The maximum number of recent messages collected for a moment.
 const MESSAGES_MAX: usize = 200;
+/// How many messages a `show` line looks back, as on the page.
+const SHOWN_MESSAGES_MAX: usize = 1_000;
 /// The number of frames in a space-time diagram, as on the page.
 pub const STORY_LINES_MAX: usize = 40;
 /// A table with more columns than this, not counting node names, is treated as wide, as on the page.
@@ -71,6 +73,9 @@ pub struct Capture {
     pub explanation: Option<Explanation>,
     /// The most recent messages up to this frame.
     pub messages: Vec<EnvelopeInfo>,
+    /// In a table that the script writes, the messages that its `show` lines name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub shown: Option<Vec<EnvelopeInfo>>,
     /// Descriptions of the most recent frames up to this one.
     pub story: Vec<StoryLine>,
     #[serde(skip)]
@@ -87,6 +92,7 @@ impl Capture {
             explanation: None,
             drawings: lab.drawings(since),
             messages: lab.messages(MESSAGES_MAX),
+            shown: None,
             story: lab.story(from, frame + 1 - from.min(frame + 1)),
         })
     }
@@ -110,6 +116,9 @@ impl Capture {
         let mut capture = Self::at(lab, since, table.frame)?;
         capture.caption.headline.clone_from(&table.headline);
         capture.caption.text.clone_from(&table.text);
+        let mut shown = lab.messages(SHOWN_MESSAGES_MAX);
+        shown.retain(|message| table.messages.contains(&message.id));
+        capture.shown = Some(shown);
         Ok(capture)
     }
 

@@ -17,6 +17,8 @@ const CLEARANCE: f64 = 4.4;
 /// Offsets to the right of the line between two nodes. A standalone picture takes the first that is free.
 const OFFSETS: [f64; 4] = [0.9, 2.5, 4.1, 5.7];
 const MESSAGE_GAP: f64 = 1.44;
+/// Off the middle, where the two directions of a link would meet, and so would the diagonals.
+const CHOSEN_PROGRESS: f64 = 0.7;
 /// The tones of the cell that holds a node's role.
 const ROLES: [&str; 4] = ["leader", "follower", "candidate", "joining"];
 
@@ -42,9 +44,7 @@ impl Snapshot {
         for (from, to) in
             self.cuts.iter().filter(|cut| is_up(&cut.from) && is_up(&cut.to)).filter_map(|cut| ends(&cut.from, &cut.to))
         {
-            let share = (RADIUS / (to.x - from.x).hypot(to.y - from.y)).min(0.5);
-            let at = |share: f64| Point { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
-            line(&mut body, at(share), at(1.0 - share), " stroke-dasharray=\".5 .35\" opacity=\".3\"");
+            draw_link(&mut body, from, to, " stroke-dasharray=\".5 .35\" opacity=\".3\"");
         }
         let mut taken = Vec::new();
         for message in &self.messages {
@@ -57,6 +57,9 @@ impl Snapshot {
             let at = spots.into_iter().find(is_free).unwrap_or(spots[0]);
             taken.push(at);
             let sender = self.index_of(&message.from).and_then(|index| self.term_of(&self.rows[index]));
+            if self.has_chosen_messages {
+                draw_link(&mut body, from, to, " opacity=\".15\"");
+            }
             draw_message(&mut body, message, at, angle(from, to), hue(sender.unwrap_or(1)));
         }
         for (index, node) in self.rows.iter().enumerate() {
@@ -65,12 +68,13 @@ impl Snapshot {
         Drawing { width, height, body }
     }
 
-    /// Candidate positions for a message; `None` unless it is in flight or was lost in this frame.
+    /// Candidate positions for a message; `None` unless it is chosen, is in flight or was lost in this frame.
     fn spots(&self, message: &Message, from: Point, to: Point) -> Option<[Point; 4]> {
         let (dx, dy) = (to.x - from.x, to.y - from.y);
         let distance = dx.hypot(dy);
         let progress = match (message.fate.as_str(), message.due_ms) {
             _ if distance == 0.0 => return None,
+            _ if self.has_chosen_messages => CHOSEN_PROGRESS,
             ("delivered", _) => return None,
             ("lost", _) if message.fate_frame != Some(self.frame) => return None,
             ("waiting", _) => 1.0,
@@ -85,6 +89,13 @@ impl Snapshot {
             y: from.y + (dy * along + dx * aside) / distance,
         }))
     }
+}
+
+/// A line between the edges of two nodes.
+fn draw_link(out: &mut String, from: Point, to: Point, look: &str) {
+    let share = (RADIUS / (to.x - from.x).hypot(to.y - from.y)).min(0.5);
+    let at = |share: f64| Point { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+    line(out, at(share), at(1.0 - share), look);
 }
 
 fn draw_message(out: &mut String, message: &Message, at: Point, angle: f64, colour: &str) {

@@ -21,6 +21,9 @@ pub struct Snapshot {
     pub(super) cuts: Vec<Link>,
     pub(super) messages: Vec<Message>,
     pub(super) story: Vec<Event>,
+    /// An author has chosen the messages, so the picture has them all, even those that have arrived.
+    #[serde(skip)]
+    pub(super) has_chosen_messages: bool,
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -148,7 +151,14 @@ impl Snapshot {
             cuts: frame.cuts.iter().map(|cut| Link { from: cut.from.clone(), to: cut.to.clone() }).collect(),
             messages: messages.iter().cloned().map(message).collect(),
             story: story.iter().cloned().map(event).collect(),
+            has_chosen_messages: false,
         }
+    }
+
+    /// A frame with the messages that a script's `show` lines name.
+    #[doc(hidden)]
+    pub fn showing(frame: &Frame, messages: &[EnvelopeInfo]) -> Self {
+        Self { has_chosen_messages: true, ..Self::new(frame, messages, &[]) }
     }
 
     /// Adds what [`Lab`](crate::lab::Lab) returns from `setup`, `appearance` and `drawings`. A table needs it, and a
