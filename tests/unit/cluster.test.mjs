@@ -133,6 +133,16 @@ test('a heartbeat is a dot, and so is a message whose label would cover a node',
   assert.deepEqual([textOf('ok'), textOf('entries 120–130')], ['ok', '']);
 });
 
+test('named messages keep their labels, beside the mark of a cut link', () => {
+  const named = [1, 2, 3, 4, 5].map((id) => message({ id }));
+  const place = (crosses) => placeFlights({ messages: [], named, atMs: 150, frame: FRAME }, LAYOUT, crosses);
+  const [cross] = place([]);
+  for (const { text, x, y } of place([cross])) {
+    assert.equal(text, 'ping');
+    assert.ok(Math.hypot(x - cross.x, y - cross.y) > 1);
+  }
+});
+
 test('a label neither leaves the picture nor covers the title of a partition’s side', () => {
   const textIn = (layout) =>
     placeFlights({ messages: [message({})], atMs: 150, frame: FRAME }, { ...LAYOUT, ...layout })[0];

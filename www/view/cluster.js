@@ -36,7 +36,8 @@ export { hasNewLeader } from './picture/nodes.js';
 /**
  * `chosen`: the id of the message that is described below the picture.
  * @typedef {ReturnType<typeof build> & {data: ClusterData, send: Send, size: import('./picture/layout.js').Size,
- *   layout: Layout | null, layoutKey: string, flights: Flight[], chosen: number | null}} Picture
+ *   layout: Layout | null, layoutKey: string, flights: Flight[], chosen: number | null,
+ *   crosses?: ReturnType<typeof drawGround>}} Picture
  */
 
 export const NODES_MAX = 50;
@@ -167,7 +168,7 @@ function draw(picture) {
       setAttribute(container, 'data-parted', layout.regions.length > 0);
       setAttribute(container, 'data-crowded', !layout.hasLabels);
       setAttribute(picture.trails, 'viewBox', `0 0 ${size.width} ${height}`);
-      drawGround(picture.ground, layout, frame.rows, cuts, connections);
+      picture.crosses = drawGround(picture.ground, layout, frame.rows, cuts, connections);
       setText(picture.cuts, describeCuts(cuts, sides, names));
     },
   );
@@ -199,7 +200,7 @@ function drawLegend(legend, data) {
 /** @param {Picture} picture @param {Layout} layout @param {number} atMs */
 function drawFlights(picture, layout, atMs) {
   const { data, list, trails } = picture;
-  const flights = placeFlights({ ...data, atMs }, layout);
+  const flights = placeFlights({ ...data, atMs }, layout, picture.crosses);
   picture.flights = flights;
   setAttribute(list, 'data-many', flights.length > DOTS_MAX);
   const classOf = (/** @type {Flight} */ { look, message }) => `${look} is-${message.shape} ${colourOf(message.term)}`;
@@ -225,7 +226,9 @@ function drawFlights(picture, layout, atMs) {
     const group = trails.children[index] ?? trails.appendChild(svg('g', {}));
     if (!group.firstChild) group.append(...['behind', 'ahead', 'tip'].map((name) => svg('path', { class: name })));
     const { start, end } = flight;
-    const [dx, dy] = [end.x - start.x, end.y - start.y];
+    // The arrow of a named message bends at its label.
+    const bend = flight.look === 'named' ? flight : start;
+    const [dx, dy] = [end.x - bend.x, end.y - bend.y];
     const [x, y] = [(0.5 * dx) / (Math.hypot(dx, dy) || 1), (0.5 * dy) / (Math.hypot(dx, dy) || 1)];
     const tip = `M${end.x} ${end.y}l${-x - y / 2} ${x / 2 - y}l${y} ${-x}z`;
     setAttribute(group, 'class', `trail ${classOf(flight)}`);

@@ -3,6 +3,7 @@
  * messages; one whose label would overlap something shrinks to a dot. Lengths are in em.
  */
 
+import { CROSS_RADIUS } from './ground.js';
 import { REGION_TITLE, labelBox } from './layout.js';
 
 /** @typedef {import('../../engine/messages.js').Message} Message */
@@ -28,6 +29,7 @@ const LABEL_CHARACTERS_MAX = 18;
 /** The area per label. Where there are more, only the first message with each label shows it. */
 const LABEL_AREA = 110;
 const LABELS_MIN = 4;
+const NAMED_LABELS_MIN = 6;
 /** With more messages than this, all stay on their paths, and those without a label are faint. */
 export const DOTS_MAX = 12;
 /** The offsets to try if a position is taken: along the path, then sideways. */
@@ -42,16 +44,21 @@ const DODGES = /** @type {const} */ ([
   [-1, 0],
   [0, 2.4],
 ]);
+/** A named message stands still and needs its label, so it tries many more, the nearest first. */
+const NAMED_DODGES = [0, 0.6, -0.6, 1.2, -1.2, 1.8, -1.8, 2.4, -2.4, 3, -3, 3.6, -3.6, 4.4, -4.4, 5.2, -5.2].flatMap(
+  (aside) => [0, 0.15, -0.15, 0.3, -0.3, 0.5, -0.5].map((further) => /** @type {const} */ ([further, aside])),
+);
 
 /**
  * The messages in flight, and those lost since the previous table: one per link, or per sender across a partition.
- * Any `named` messages are drawn in their place, halfway.
+ * Any `named` messages are drawn in their place, halfway. One that has no room for its label is only an arrow.
  * @param {{messages: Message[], named?: Message[] | undefined, atMs: number,
  *   frame: {frame: number, since: number, rows: {name: string}[]}}} data
  * @param {Layout} layout
+ * @param {Point[]} [crosses] - the marks of cut links, which no label may cover
  * @returns {Flight[]}
  */
-export function placeFlights({ messages, named = [], atMs, frame }, layout) {
+export function placeFlights({ messages, named = [], atMs, frame }, layout, crosses = []) {
   const { places, radius, hasLabels, regions } = layout;
   const placeOf = new Map(frame.rows.map(({ name }, index) => [name, places[index]]));
   const losses = groupBy(
@@ -76,12 +83,13 @@ export function placeFlights({ messages, named = [], atMs, frame }, layout) {
     isInside(box) &&
     isFree(box) &&
     !labels.some((other) => overlap(box, other)) &&
-    places.every((node) => gapTo(box, node) >= radius);
+    places.every((node) => gapTo(box, node) >= radius) &&
+    crosses.every((cross) => gapTo(box, cross) >= CROSS_RADIUS);
 
-  const labelsMax = Math.max(LABELS_MIN, (layout.width * layout.height) / LABEL_AREA);
+  const labelsMax = Math.max(isNamed ? NAMED_LABELS_MIN : LABELS_MIN, (layout.width * layout.height) / LABEL_AREA);
   const isCrowded = drawn.filter(({ shape }) => shape !== 'heartbeat').length > labelsMax;
   const texts = new Set();
-  const dodges = DODGES.filter(([, aside]) => drawn.length <= DOTS_MAX || aside === 0);
+  const dodges = (isNamed ? NAMED_DODGES : DODGES).filter(([, aside]) => drawn.length <= DOTS_MAX || aside === 0);
 
   return drawn.slice(-FLIGHTS_MAX).flatMap((message) => {
     const [from, receiver] = [placeOf.get(message.from), placeOf.get(message.to)];
@@ -109,8 +117,8 @@ export function placeFlights({ messages, named = [], atMs, frame }, layout) {
     const canShow = text !== '' && text.length <= LABEL_CHARACTERS_MAX && !(isCrowded && texts.has(text));
     const labelled = canShow ? boxesFor(widthOf(text)).find(isClear) : undefined;
     const dots = boxesFor(HEIGHT);
-    const box = labelled ?? dots.find(isFree) ?? /** @type {Box} */ (dots[0]);
-    taken.push(box);
+    const box = labelled ?? (isNamed ? undefined : dots.find(isFree)) ?? /** @type {Box} */ (dots[0]);
+    if (labelled || !isNamed) taken.push(box);
     if (labelled) texts.add(text);
     /** @type {Flight['look']} */
     const look = lost > 0 ? 'lost' : isNamed ? 'named' : message.fate === 'waiting' ? 'waiting' : 'under-way';

@@ -16,6 +16,7 @@ const CONNECTIONS_MAX = 300;
 const CUT_LINES_MAX = 60;
 /** A one-way cut has its cross this far from the sender, and an arrow that runs into it. */
 const ONE_WAY_SHARE = 0.6;
+export const CROSS_RADIUS = 0.6;
 const ZIGZAG_STEP = 0.8;
 
 /**
@@ -79,17 +80,26 @@ export function throughHubs(connections, rows, column) {
  * @param {{name: string, status: string}[]} rows
  * @param {ReturnType<typeof cutLinks>} cuts
  * @param {Connection[]} connections
+ * @returns {Point[]} where it has drawn crosses
  */
 export function drawGround(ground, layout, rows, cuts, connections) {
   const names = rows.map(({ name }) => name);
   const { places, regions, width, height } = layout;
   const sideOf = (/** @type {number} */ row) => regions.findIndex(({ members }) => members.includes(row));
   const lines = svg('svg', { class: 'cluster-lines', viewBox: `0 0 ${width} ${height}` });
+  /** @type {Point[]} */
+  const crosses = [];
+  /** @param {Point} from @param {Point} to @param {number} share @param {string} look */
+  const addCross = (from, to, share, look) => {
+    const point = { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+    crosses.push(point);
+    lines.append(...cross(point, look));
+  };
   for (const { a, b, look } of connections) {
     const [from, to] = [places[a], places[b]];
     if (!from || !to || sideOf(a) !== sideOf(b)) continue;
     lines.append(svg('path', { class: `connection is-${look}`, d: lineBetween(from, to) }));
-    if (look === 'faulty') lines.append(...cross(from, to, 0.5, 'is-faulty'));
+    if (look === 'faulty') addCross(from, to, 0.5, 'is-faulty');
   }
   for (const cut of cuts) {
     const [a, b] = [names.indexOf(cut.from), names.indexOf(cut.to)];
@@ -97,7 +107,7 @@ export function drawGround(ground, layout, rows, cuts, connections) {
     if (!from || !to || sideOf(a) !== sideOf(b)) continue;
     if (cuts.length <= CUT_LINES_MAX || regions.length > 0)
       lines.append(svg('path', { class: 'cut-line', d: lineBetween(from, to) }));
-    lines.append(...cross(from, to, cut.isBothWays ? 0.5 : ONE_WAY_SHARE, ''));
+    addCross(from, to, cut.isBothWays ? 0.5 : ONE_WAY_SHARE, '');
     if (!cut.isBothWays) lines.append(arrowBefore(from, to, ONE_WAY_SHARE));
   }
   for (const [index, region] of regions.entries()) {
@@ -112,6 +122,7 @@ export function drawGround(ground, layout, rows, cuts, connections) {
     return box;
   });
   ground.replaceChildren(...boxes, lines);
+  return crosses;
 }
 
 /**
@@ -131,11 +142,10 @@ export function lineBetween(from, to) {
   return `M${from.x.toFixed(2)} ${from.y.toFixed(2)}L${to.x.toFixed(2)} ${to.y.toFixed(2)}`;
 }
 
-/** @param {Point} from @param {Point} to @param {number} share @param {string} look */
-function cross(from, to, share, look) {
-  const [cx, cy] = [from.x + (to.x - from.x) * share, from.y + (to.y - from.y) * share];
+/** @param {Point} point @param {string} look */
+function cross({ x: cx, y: cy }, look) {
   return [
-    svg('circle', { class: `cut-disc ${look}`, cx, cy, r: 0.6 }),
+    svg('circle', { class: `cut-disc ${look}`, cx, cy, r: CROSS_RADIUS }),
     svg('path', { class: `cut-sign ${look}`, d: `M${cx - 0.22} ${cy - 0.22}l.44 .44m0 -.44l-.44 .44` }),
   ];
 }
