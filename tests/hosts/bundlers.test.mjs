@@ -73,7 +73,7 @@ for (const { name, build, imported = 'consensus-lab' } of BUNDLERS) {
       assert.equal(texts.join().match(/[{,]"(script|text)":"/g)?.length, 1, 'one scenario is fetched');
       assert.ok(!texts.join().includes('data:application/json'), 'no other stands in the code');
     }
-    assertCost(`${name} `, await fetched(page, '/tests/'));
+    assertCost(imported === 'consensus-lab' ? 'the same through' : 'everything', await fetched(page, '/tests/'));
   });
 }
 

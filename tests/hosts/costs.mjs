@@ -13,18 +13,18 @@ export const kilobytes = (text) => gzipSync(text).length / 1000;
 
 /**
  * Checks the table against a measured size, or updates it if `CONSENSUS_LAB_UPDATE` is set.
- * @param {string} host - the start of its table row
+ * @param {string} what - the start of its table row
  * @param {number} kB - with gzip
  */
-export function assertCost(host, kB) {
+export function assertCost(what, kB) {
   const text = readFileSync(DOC, 'utf8');
-  const row = text.split('\n').find((line) => line.startsWith(`| ${host}`)) ?? '';
+  const row = text.split('\n').find((line) => line.startsWith(`| ${what}`)) ?? '';
   const written = / ([\d.]+) kB \|$/.exec(row)?.[1];
-  assert.ok(written, `docs/embedding.md has a row of ${host} that ends with kB`);
+  assert.ok(written, `docs/embedding.md has a row of ${what} that ends with kB`);
   if (process.env['CONSENSUS_LAB_UPDATE']) {
     writeFileSync(DOC, text.replace(row, row.replace(/[\d.]+ kB \|$/, `${kB.toFixed(1)} kB |`)));
     return;
   }
   const isSo = Math.abs(Number(written) - kB) <= Math.max(0.05, PART * kB);
-  assert.ok(isSo, `${host} costs ${kB.toFixed(1)} kB and not ${written}: write it with CONSENSUS_LAB_UPDATE=1`);
+  assert.ok(isSo, `${what} costs ${kB.toFixed(1)} kB and not ${written}: write it with CONSENSUS_LAB_UPDATE=1`);
 }

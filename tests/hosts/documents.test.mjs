@@ -95,9 +95,9 @@ function publish(site) {
  */
 function assertFigure(host, html) {
   const figure = /<consensus-lab [^>]*frame="\d+"[\s\S]*?<\/consensus-lab>/.exec(html)?.[0] ?? '';
-  assert.match(figure, /<th scope="row">b<\/th>/, html.slice(0, 3000));
+  assert.match(figure, /<th scope="row">b<\/th>/, `${host}: ${html.slice(0, 3000)}`);
   assert.match(figure, /protocol watercraft\s*(&#10;|\n)/);
-  assertCost(host, kilobytes(figure));
+  assertCost('a static figure', kilobytes(figure));
 }
 
 /**

@@ -81,10 +81,9 @@ eachBrowser('a page downloads little until the lab is in view', async ({ open })
     `/tests/hosts/built/react.html?${new URLSearchParams({ order: 'before', first: JSON.stringify(hidden) })}`,
   );
   await page.waitForFunction(() => customElements.get('consensus-lab') && window.change !== undefined);
-  assertCost('React 19, Vue 3, Svelte 5', await fetched(page, PACKAGE));
-  assertCost('any page', await fetched(page, PACKAGE));
-  assertCost('a `file://` page', kilobytes(readFileSync(new URL(`../..${PACKAGE}consensus-lab.js`, import.meta.url))));
+  assertCost('the loader, `element.js`', await fetched(page, PACKAGE));
+  assertCost('everything', kilobytes(readFileSync(new URL(`../..${PACKAGE}consensus-lab.js`, import.meta.url))));
   await page.evaluate(() => /** @type {any} */ (window).change({ shown: true }));
   await page.waitForSelector('consensus-lab[ready]');
-  assertCost('a visible lab', await fetched(page, PACKAGE));
+  assertCost('the loader, the lab', await fetched(page, PACKAGE));
 });
