@@ -84,4 +84,10 @@ eachBrowser('an embed downloads the other views only when one is shown', async (
   const table = await page.waitForFunction(() => document.querySelector('#seen').shadowRoot.querySelector('.moment'));
   assert.equal(askedForViews(), true);
   assert.equal(await table.evaluate((element) => getComputedStyle(element).display), 'grid');
+
+  const askedForDetails = () => asked.some((path) => path.startsWith('/pkg/details-'));
+  assert.equal(askedForDetails(), false);
+  await page.$eval('consensus-lab', (element) => element.setAttribute('view', 'space-time'));
+  await page.waitForFunction(() => document.querySelector('#seen').shadowRoot.querySelector('.lane-heads'));
+  assert.equal(askedForDetails(), true);
 });

@@ -4,7 +4,7 @@
 
 import { addColumn, namedColumns, removeColumn } from './columns.js';
 import { loadSteps } from './failures.js';
-import { loadPanes, loadedPanes, loadedWorkbench, needsPanes } from './load-parts.js';
+import { loadDetails, loadPanes, loadView, loadedDetails, loadedPanes, loadedWorkbench } from './load-parts.js';
 import { nameOf } from './scene.js';
 import { note } from './view-state.js';
 import { loadEngine } from '../run/open.js';
@@ -153,6 +153,7 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
       reveal(layout.toolPanel);
     },
     'follow-chain': async ({ failure, frame, tab = shown.tab }) => {
+      await loadView(tab);
       shown.tab = tab;
       shown.followed = { branch: lab.status().branch, frame: failure };
       await walk.seek(frame);
@@ -173,6 +174,7 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
       reveal(layout.main);
     },
     dim: async ({ isOn, failure }) => {
+      await loadView('space-time');
       Object.assign(shown, { isDimmed: isOn, tab: 'space-time' });
       if (failure !== undefined) await walk.seek(failure);
     },
@@ -233,7 +235,8 @@ function viewing({ lab, exclusive, shown, layout }) {
     'switch-unit': () => set({ unit: shown.unit === 'key' ? 'all' : 'key' }),
     tab: async ({ tab }) => {
       layout.viewMenu.hidePopover();
-      if (needsPanes(tab)) await loadPanes();
+      const loading = loadView(tab);
+      if (loading) await loading;
       shown.tab = tab;
     },
     // Every command is followed by a draw.
@@ -289,7 +292,7 @@ function viewing({ lab, exclusive, shown, layout }) {
 /** @param {Needs<'host' | 'layout' | 'menus' | 'send'>} needs */
 function popups({ host, layout, menus, send }) {
   return /** @satisfies {Partial<Handlers>} */ ({
-    'column-menu': () => loadPanes().then(menus.openColumnMenu),
+    'column-menu': () => loadDetails().then(menus.openColumnMenu),
     'pause-menu': menus.openPauseMenu,
     'more-views': menus.openViewMenu,
     panel: ({ panel }) => menus.openPanel(panel),
@@ -297,8 +300,8 @@ function popups({ host, layout, menus, send }) {
     ask: ({ name }) => menus.ask(name),
     'compare-close': () => show(layout.compare, false),
     help: async () => {
-      await loadPanes();
-      loadedPanes()?.drawHelp({ layout, send });
+      await loadDetails();
+      loadedDetails()?.drawHelp({ layout, send });
       layout.pauseMenu.hidePopover();
       layout.help.togglePopover();
     },
@@ -352,7 +355,7 @@ function lazily(create) {
   let created;
   return async () => {
     // The comparison's style comes with the other views.
-    const [extras] = await Promise.all([import('./extras.js'), loadPanes()]);
+    const [extras] = await Promise.all([import('./extras.js'), loadDetails()]);
     return (created ??= create(extras));
   };
 }

@@ -5,7 +5,7 @@
 import { withoutFrameNumber } from '../engine/fallbacks.js';
 import { drawBar } from './bar.js';
 import { TABS, arrange } from './layout.js';
-import { loadedExplanation, loadedPanes, loadedWorkbench } from './load-parts.js';
+import { loadedDetails, loadedExplanation, loadedPanes, loadedWorkbench } from './load-parts.js';
 import { drawPicture } from './picture.js';
 import { clockOf, hasTools, isInteractive, isOffered, isSplit, isTimeless } from './scene.js';
 import { drawTable } from './table.js';
@@ -43,13 +43,14 @@ export function drawScene(scene) {
   shown.drawSource?.(scene);
   if (shown.series && isInteractive(scene) && !shown.isGuided && !shown.home)
     shown.series.actions = loadedWorkbench()?.suggestActions(scene);
-  ({ state: drawTable, picture: drawPicture, ...loadedPanes()?.PANES })[shown.tab]?.(scene);
+  const panes = { 'over-time': loadedPanes()?.drawOverTime, ...loadedDetails()?.PANES };
+  ({ state: drawTable, picture: drawPicture, ...panes })[shown.tab]?.(scene);
   if (isSplit(shown) && !isPictureHeld(scene)) drawPicture(scene);
   if (!shown.home) {
     drawBar(scene);
     loadedPanes()?.drawMode(scene);
   }
-  loadedPanes()?.drawColumnMenu(scene);
+  loadedDetails()?.drawColumnMenu(scene);
   if (shown.controls === 'full' && (!shown.home || shown.menuNode !== null)) loadedWorkbench()?.draw(scene);
   shown.restrict?.(scene);
   shown.onDraw?.();

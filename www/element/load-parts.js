@@ -8,7 +8,7 @@ import { withTimeout } from '../engine/engine-error.js';
 /** @type {typeof import('./panes.js') | null} */
 let panes = null;
 
-/** The other views and the menus, or null before they have loaded. */
+/** Over time and what goes with it, or null before it has loaded. */
 export function loadedPanes() {
   return panes;
 }
@@ -27,9 +27,28 @@ export function loadedExplanation() {
   return panes?.explanation;
 }
 
-/** @param {string} tab - or a value of the `view` attribute */
-export function needsPanes(tab) {
-  return !panes && !['', 'state', 'table', 'picture'].includes(tab);
+/** @type {typeof import('./detail-panes.js') | null} */
+let details = null;
+
+/** The remaining views and the menus, or null before they have loaded. */
+export function loadedDetails() {
+  return details;
+}
+
+export async function loadDetails() {
+  const load = async () => {
+    const [loaded] = await Promise.all([import('./detail-panes.js'), loadPanes()]);
+    await loaded.loadDetailStyle();
+    return loaded;
+  };
+  details ??= await withTimeout(load(), 'The lab could not be loaded.');
+}
+
+/** Returns null if the view's code is already there. @param {string} tab - or a value of the `view` attribute */
+export function loadView(tab) {
+  if (['', 'state', 'table', 'picture'].includes(tab)) return null;
+  if (tab === 'over-time') return panes ? null : loadPanes();
+  return details ? null : loadDetails();
 }
 
 /**
@@ -48,7 +67,7 @@ export async function loadWorkbench() {
   const load = async () => {
     const [{ drawWorkbench, loadWorkbenchStyle, suggestActions, toursByRule }] = await Promise.all([
       import('./workbench.js'),
-      loadPanes(),
+      loadDetails(),
     ]);
     return { draw: drawWorkbench, suggestActions, toursByRule, sheet: await loadWorkbenchStyle() };
   };
@@ -71,4 +90,9 @@ export async function loadDiagrams({ appearance }) {
     return (/** @type {import('./scene.js').Scene} */ scene) => drawDiagrams(scene, sheet);
   };
   if (appearance.hasDiagrams) diagrams ??= await withTimeout(load(), 'The diagrams could not be loaded.');
+}
+
+/** The code that writes a link to the shown run. */
+export function loadLinks() {
+  return withTimeout(import('../run/capture-link.js'), 'The link could not be made.');
 }

@@ -4,7 +4,7 @@
  */
 
 import { isUntitledTrace } from '../engine/fallbacks.js';
-import { loadDiagrams, loadPanes, loadWorkbench, needsPanes } from './load-parts.js';
+import { loadDiagrams, loadPanes, loadView, loadWorkbench } from './load-parts.js';
 import { columnsAt } from './columns.js';
 import { showOutline, showPreview, wantsPreview } from './preview.js';
 import { loadPrerendered } from '../engine/catalogue.js';
@@ -36,8 +36,7 @@ const PAINT_MAX_MS = 1000;
  */
 export async function openRun(host, given, show, signal) {
   const isFull = host.getAttribute('controls') === 'full';
-  const loadFor = (/** @type {string} */ tab) => (needsPanes(tab) ? loadPanes() : null);
-  const parts = isFull ? loadWorkbench() : loadFor(host.getAttribute('view') ?? '');
+  const parts = isFull ? loadWorkbench() : loadView(host.getAttribute('view') ?? '');
   // A failure is reported below, where it is awaited.
   parts?.catch(() => {});
   const extras = given.tour ? await withTimeout(import('./extras.js'), 'The tour could not be loaded.') : null;
@@ -70,7 +69,7 @@ export async function openRun(host, given, show, signal) {
   const isHistory = opened.lab.setup.protocol.key === 'history';
   // Even a plain embed says that its run is a real-time one, and groups its rows by part.
   const panes = (opened.lab.follower?.recording || opened.lab.setup.parts?.length) && loadPanes();
-  await Promise.all([parts, panes, loadFor(isHistory ? 'clients' : opened.tab)]).catch((error) => {
+  await Promise.all([parts, panes, loadView(isHistory ? 'clients' : opened.tab)]).catch((error) => {
     opened.lab.dispose();
     throw error;
   });

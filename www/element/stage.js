@@ -10,7 +10,7 @@ import { createDrawing } from './redraw.js';
 import { followMoment, pointAtLab } from './lab-link.js';
 import { createLayout } from './layout.js';
 import { listen, listenToPage, lookForGuide, measure } from './listen.js';
-import { loadDiagrams, loadPanes, loadWorkbench, loadedWorkbench, needsPanes } from './load-parts.js';
+import { loadDiagrams, loadLinks, loadView, loadWorkbench, loadedWorkbench } from './load-parts.js';
 import { readLook, readPart } from './settings.js';
 import { createMenus } from './menus.js';
 import { createPlayer } from './player.js';
@@ -19,7 +19,6 @@ import { isStill } from './scene.js';
 import { createShown, note, tabOf } from './view-state.js';
 import { browserTicker } from './ticker.js';
 import { BrokenCoreError } from '../engine/engine-error.js';
-import { captureLink } from '../run/capture-link.js';
 import { diagnosticOf, messageOf } from '../run/open.js';
 import { createPace } from '../run/pace.js';
 import { createPlayback } from '../run/playback.js';
@@ -98,7 +97,7 @@ export function createStage(host, root, given, opened, signal) {
     loadWorkbench().then(adoptWorkbench).then(drawing.request, showError);
     if (lab.setup.appearance.hasDiagrams) loadDiagrams(lab.setup).then(drawing.request, showError);
   };
-  const needPanes = () => needsPanes(shown.tab) && loadPanes().then(drawing.request, showError);
+  const needPanes = () => loadView(shown.tab)?.then(drawing.request, showError);
   adoptWorkbench();
   const from = ownPlugin(lab.setup)?.from;
   if (from) layout.bar.append(h('strong', { class: 'badge off foreign-code', text: `code from this ${from}` }));
@@ -161,7 +160,7 @@ function assemble(host, root, options, opened, signal) {
   const shown = createShown(opened, options);
   const exclusive = createQueue();
   const forks = opened.traces?.forks ?? new Map();
-  const link = () => exclusive(() => captureLink(lab, shown, comparison()));
+  const link = () => exclusive(async () => (await loadLinks()).captureLink(lab, shown, comparison()));
   const comparison = () => (layout.compare.hidden && !shown.isComparing ? null : shown.comparison);
   const unit = () => shown.unit;
   const emit = (/** @type {string} */ name, detail = {}) =>

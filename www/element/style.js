@@ -28,6 +28,7 @@ const loadLate = () =>
   );
 
 let [early, late] = ['', ''];
+const inserted = { panes: '', details: '' };
 
 export const loadStyle = lazySheet(async () => {
   [early, late] = await Promise.all([loadEarly(), loadLate()]);
@@ -36,9 +37,11 @@ export const loadStyle = lazySheet(async () => {
 
 /**
  * Adds the style of views that are loaded on demand, before the files that adapt all views to their setting.
+ * @param {keyof typeof inserted} part
  * @param {Promise<string>} loading
  */
-export async function insertStyle(loading) {
+export async function insertStyle(part, loading) {
   const [sheet, css] = await Promise.all([loadStyle(), loading]);
-  sheet.replaceSync(early + css + late);
+  inserted[part] = css;
+  sheet.replaceSync(early + inserted.panes + inserted.details + late);
 }

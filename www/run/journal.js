@@ -6,6 +6,9 @@
 import { EngineError } from '../engine/engine-error.js';
 import { createFingerprints } from './fingerprints.js';
 import { storedPlugin } from './plugin-code.js';
+
+/** The maximum number of frames replayed for a link or a `frame` attribute. */
+export const FRAMES_MAX = 1_000_000;
 import { isDecided } from './verdict.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */

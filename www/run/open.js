@@ -3,15 +3,13 @@
  */
 
 import { lacksRuleSet, withoutTables } from '../engine/fallbacks.js';
-import { runTo, withJournal } from './journal.js';
+import { FRAMES_MAX, runTo, withJournal } from './journal.js';
 import { toMoment } from './moment.js';
 import { loadScenario } from '../engine/catalogue.js';
 import { fetchFile } from '../engine/files.js';
 import { readText } from '../engine/text-file.js';
 import { EngineError, withTimeout } from '../engine/engine-error.js';
-import { readLink } from './link.js';
 import { readPlugin, restorePlugin } from './plugin-code.js';
-import { FRAMES_MAX, reopenLink, reopenRecord } from './reopen.js';
 import { fullIds } from './short-id.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -88,6 +86,11 @@ export async function openWanted(given, signal) {
     plugin || !pluginUrl ? given : { ...given, plugin: await fetchAs(readPlugin, pluginUrl, 'plug-in', signal) };
   const engine = wanted.opener ?? (await loadEngine());
   const record = (await wanted.past?.record) ?? null;
+  if (!record && !wanted.fragment) return openPlain(engine, wanted, signal);
+  const [{ readLink }, { reopenLink, reopenRecord }] = await withTimeout(
+    Promise.all([import('./link.js'), import('./reopen.js')]),
+    'The lab could not be loaded.',
+  );
   if (record) {
     try {
       const opened = await reopen(engine, wanted, record, signal, (lab) => reopenRecord(lab, record, signal));

@@ -5,14 +5,11 @@
 
 import { EngineError } from '../engine/engine-error.js';
 import { firstDifference, fromFrame } from './fingerprints.js';
-import { replay, runTo } from './journal.js';
+import { FRAMES_MAX, replay, runTo } from './journal.js';
 import { isDecided } from './verdict.js';
 
 /** @typedef {import('./journal.js').JournalledLab} JournalledLab */
 /** @typedef {import('./open.js').Opened} Opened */
-
-/** The maximum number of frames replayed for a link or a `frame` attribute. */
-export const FRAMES_MAX = 1_000_000;
 
 /**
  * @param {JournalledLab} lab - opened with the link's script and settings

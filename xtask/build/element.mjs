@@ -27,7 +27,9 @@ const CHANGELOG = path.join(PKG, 'CHANGELOG.md');
 const CHUNKS = {
   open: ['element/open-run.js', 'engine/lab.js'],
   stage: ['element/stage.js'],
+  links: ['run/link.js', 'run/reopen.js', 'run/capture-link.js'],
   panes: ['element/panes.js'],
+  details: ['element/detail-panes.js'],
   steps: ['element/steps.js'],
   workbench: ['element/workbench.js'],
   diagrams: ['element/diagrams.js'],
@@ -36,9 +38,11 @@ const CHUNKS = {
 };
 const BASES = {
   stage: 'open',
+  links: 'stage',
   panes: 'stage',
   steps: 'panes',
-  workbench: 'panes',
+  details: 'panes',
+  workbench: 'details',
   diagrams: 'stage',
   extras: 'stage',
   'real-time': 'stage',
