@@ -14,7 +14,7 @@ const WINDOW_BYTES = 16_000;
 /** A gram that occurs in more functions than this is always within reach. */
 const SHARERS_MAX = 200;
 /** Added to a function's number of grams, so that a tiny one does not win by a single match. */
-const GRAMS_ADDED = 20;
+const GRAMS_ADDED = 100;
 
 /** @param {Uint8Array[]} bodies @returns {number[]} their indices, in the new order */
 export function orderBySimilarity(bodies) {

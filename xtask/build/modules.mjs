@@ -203,10 +203,10 @@ async function bind(key, workspace, stamp, tool) {
   const [folder, kept] = [folderOf(key), keptAt(key, workspace)];
   rmSync(folder, { recursive: true, force: true });
   await must('Writing the JavaScript glue', tool, ['bindgen', `${kept}.wasm`, folder]);
-  await shrink(moduleOf(key), moduleOf(key));
   const [script, types] = [path.join(folder, 'core.js'), path.join(folder, 'core.d.ts')];
   writeFileSync(types, plainTypes(readFileSync(types, 'utf8')));
   const glue = readFileSync(script, 'utf8');
+  await shrink(moduleOf(key), moduleOf(key), workspace.modules.includes(key) ? glue : undefined);
   writeFileSync(`${kept}.js`, glue);
   if (key === TRACE) {
     // This module imports no source of randomness, so its glue may differ from the protocols'.

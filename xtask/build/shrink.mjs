@@ -6,15 +6,32 @@ import path from 'node:path';
 import { Worker, workerData } from 'node:worker_threads';
 import { ROOT } from '../shell.mjs';
 import { rearrange } from './wasm-layout.mjs';
+import { hotFunctions } from './wasm-profile.mjs';
 
 /** A change in one of these files makes every module stale. */
-export const SHRINK_SOURCES = ['wasm-layout', 'wasm-binary', 'function-order'].map((name) =>
-  path.join(ROOT, `xtask/build/${name}.mjs`),
-);
+export const SHRINK_SOURCES = [
+  'wasm-layout',
+  'wasm-binary',
+  'wasm-locals',
+  'wasm-outline',
+  'wasm-profile',
+  'function-order',
+].map((name) => path.join(ROOT, `xtask/build/${name}.mjs`));
 
-/** @param {string} from - a module's file @param {string} to - may be the same */
-export async function shrink(from, to) {
-  await once(new Worker(new URL(import.meta.url), { workerData: { shrink: { from, to } }, execArgv: [] }), 'exit');
+/**
+ * @param {string} from - a module's file
+ * @param {string} to - may be the same
+ * @param {string} [glue] - for a protocol's module, the source of its JavaScript. Its cold code then shrinks further.
+ */
+export async function shrink(from, to, glue) {
+  await once(
+    new Worker(new URL(import.meta.url), { workerData: { shrink: { from, to, glue } }, execArgv: [] }),
+    'exit',
+  );
 }
 
-if (workerData?.shrink) writeFileSync(workerData.shrink.to, rearrange(readFileSync(workerData.shrink.from)));
+if (workerData?.shrink) {
+  const { from, to, glue } = workerData.shrink;
+  const module = readFileSync(from);
+  writeFileSync(to, rearrange(module, glue && (await hotFunctions(module, glue))));
+}

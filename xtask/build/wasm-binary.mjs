@@ -4,19 +4,33 @@
 export const SECTION = { type: 1, import: 2, function: 3, global: 6, export: 7, start: 8, element: 9, code: 10 };
 export const OP = {
   end: 0x0b,
+  return: 0x0f,
   call: 0x10,
   localGet: 0x20,
   localSet: 0x21,
   localTee: 0x22,
   globalGet: 0x23,
+  globalSet: 0x24,
+  i32Load: 0x28,
+  i64Load: 0x29,
+  i32Store: 0x36,
+  i64Store: 0x37,
+  i32Store8: 0x3a,
+  i32Store16: 0x3b,
   i32Const: 0x41,
+  i64Const: 0x42,
+  i32Add: 0x6a,
   i32Sub: 0x6b,
   refFunc: 0xd2,
+  prefix: 0xfc,
 };
 export const I32 = 0x7f;
+export const I64 = 0x7e;
 
 /** The magic number and the version. */
 const HEADER_BYTES = 8;
+/** An opcode, an alignment and a 32-bit number. */
+const INSTRUCTION_BYTES_MAX = 7;
 
 export class Reader {
   at = 0;
@@ -70,8 +84,9 @@ export class Reader {
   }
 }
 
-/** Appends an unsigned LEB128 number. @param {number} number @param {number[]} [bytes] */
-export function leb(number, bytes = []) {
+/** An unsigned LEB128 number. @param {number} number */
+export function leb(number) {
+  const bytes = [];
   let rest = number;
   for (; rest >= 128; rest >>>= 7) bytes.push((rest & 127) | 128);
   bytes.push(rest);
@@ -117,15 +132,33 @@ export function writeSections(sections) {
  * @property {number[]} [rest]  any other immediates
  */
 
+/** @param {number} value @returns {Instruction} */
+export function i32Const(value) {
+  const rest = [];
+  let high = value | 0;
+  // The last byte of a signed number has six bits and the sign.
+  for (; high < -64 || high >= 64; high >>= 7) rest.push((high & 127) | 128);
+  rest.push(high & 127);
+  return { op: OP.i32Const, rest };
+}
+
+/** @param {Instruction} instruction - an `i32.const` */
+export function constantOf({ rest = [] }) {
+  const bits = rest.reduceRight((high, byte) => (high << 7) | (byte & 127), 0);
+  const unused = Math.max(0, 32 - 7 * rest.length);
+  return (bits << unused) >> unused;
+}
+
 /** The opcodes outside the numeric range that have no immediate. */
-const PLAIN = new Set([0x00, 0x01, 0x05, OP.end, 0x0f, 0x1a, 0x1b, 0xd1]);
+const PLAIN = new Set([0x00, 0x01, 0x05, OP.end, OP.return, 0x1a, 0x1b, 0xd1]);
 /** The opcodes with one immediate that is copied as it is. */
 const WITH_NUMBER = new Set([0x02, 0x03, 0x04, 0x0c, 0x0d, 0x25, 0x26, 0x3f, 0x40, OP.i32Const, 0x42, 0xd0]);
 
 /** @param {Reader} reader @returns {Instruction} */
 export function readInstruction(reader) {
   const op = reader.byte();
-  if (op === OP.call || op === OP.refFunc || (OP.localGet <= op && op <= 0x24)) return { op, index: reader.number() };
+  if (op === OP.call || op === OP.refFunc || (OP.localGet <= op && op <= OP.globalSet))
+    return { op, index: reader.number() };
   if ((0x45 <= op && op <= 0xc4) || PLAIN.has(op)) return { op };
   if (0x28 <= op && op <= 0x3e) {
     reader.skipNumbers(1); // the alignment
@@ -146,7 +179,7 @@ function skipImmediates(reader, op) {
   if (op === 0x11) return reader.skipNumbers(2); // call_indirect
   if (op === 0x1c) return reader.take(); // select with types
   if (op === 0x43 || op === 0x44) return reader.take(op === 0x43 ? 4 : 8); // float constants
-  const count = op === 0xfc ? PREFIXED_IMMEDIATES[reader.bytes[reader.at] ?? -1] : undefined;
+  const count = op === OP.prefix ? PREFIXED_IMMEDIATES[reader.bytes[reader.at] ?? -1] : undefined;
   if (count !== undefined) return reader.skipNumbers(1 + count);
   throw new Error(`The WebAssembly instruction 0x${op.toString(16)} is unknown: see xtask/build/wasm-binary.mjs.`);
 }
@@ -159,15 +192,18 @@ const PREFIXED_IMMEDIATES = [0, 0, 0, 0, 0, 0, 0, 0, 2, 1, 2, 1, 2, 1, 2, 1, 1, 
  * @param {Instruction[]} instructions
  */
 export function writeInstructions(instructions) {
-  const bytes = [];
+  let bytesMax = instructions.length * INSTRUCTION_BYTES_MAX;
+  for (const { rest } of instructions) bytesMax += rest?.length ?? 0;
+  const bytes = Buffer.allocUnsafe(bytesMax);
+  let at = 0;
   for (const { op, index, offset, rest } of instructions) {
-    bytes.push(op);
-    if (rest) for (const byte of rest) bytes.push(byte);
-    if (index !== undefined) leb(index, bytes);
-    if (offset !== undefined) {
-      bytes.push(0);
-      leb(offset, bytes);
-    }
+    bytes[at++] = op;
+    if (rest) for (const byte of rest) bytes[at++] = byte;
+    if (offset !== undefined) bytes[at++] = 0;
+    let number = index ?? offset;
+    if (number === undefined) continue;
+    for (; number >= 128; number >>>= 7) bytes[at++] = (number & 127) | 128;
+    bytes[at++] = number;
   }
-  return bytes;
+  return bytes.subarray(0, at);
 }

@@ -1,14 +1,15 @@
 // Rearranges a WebAssembly module so that it compresses better. It computes exactly what it did before.
 //
 // gzip finds a repetition only within 32 kB, and only if the bytes are equal. So similar functions become neighbours,
-// and every function keeps its frame pointer, the most used local, under the same number.
+// after wasm-outline.mjs and wasm-locals.mjs have made them more alike.
 
 import { orderBySimilarity } from './function-order.mjs';
 import {
-  I32,
   OP,
   Reader,
   SECTION,
+  constantOf,
+  i32Const,
   joined,
   leb,
   listOf,
@@ -18,25 +19,44 @@ import {
   writeInstructions,
   writeSections,
 } from './wasm-binary.mjs';
+import { moveFrameToLocal0, unifyLocals } from './wasm-locals.mjs';
+import { outline } from './wasm-outline.mjs';
 
 /** @typedef {import('./wasm-binary.mjs').Instruction} Instruction */
-/** @typedef {{index: number, type: number, locals: Uint8Array, code: Instruction[]}} Func */
+/** @typedef {{index: number, type: number, locals: number[], code: Instruction[]}} Func */
+/** @typedef {{params: Uint8Array, results: Uint8Array}} Signature */
 
 /** A function index below this takes one byte. */
 const SHORT_INDICES = 128;
-/** With fewer uses of the frame pointer, renumbering costs more than it saves. */
-const FRAME_USES_MIN = 6;
+const FUNCTION_TYPE = 0x60;
 
-/** @param {Uint8Array} module @returns {Buffer} without custom sections */
-export function rearrange(module) {
+/**
+ * @param {Uint8Array} module
+ * @param {boolean[]} [hot] - whether each function is hot. Without this, nothing is outlined or padded.
+ * @returns {Buffer} without custom sections
+ */
+export function rearrange(module, hot) {
   const sections = readSections(module);
   const open = (/** @type {number} */ id) => new Reader(sections.get(id) ?? Uint8Array.of(0));
   const imported = countImports(open(SECTION.import));
-  const functions = readFunctions(open(SECTION.type), open(SECTION.function), open(SECTION.code), imported);
+  const types = readTypes(open(SECTION.type));
+  const all = readFunctions(open(SECTION.function), open(SECTION.code), imported);
+  const { functions, originalOf } = withoutDuplicates(all, types);
+  const hotIndices = new Set(all.filter((_, place) => hot?.[place] ?? true).map(({ index }) => originalOf(index)));
+  const cold = functions.filter(({ index }) => !hotIndices.has(index));
+  if (hot) {
+    const firstIndex = imported + all.length;
+    for (const [at, { params, code }] of outline(cold, firstIndex).entries()) {
+      functions.push({ index: firstIndex + at, type: typeIndex(types, params), locals: [], code });
+    }
+  }
+  const paramsOf = (/** @type {Func} */ { type }) => types[type]?.params ?? [];
+  for (const func of hot ? functions : []) unifyLocals(func, paramsOf(func).length);
+  for (const func of functions) moveFrameToLocal0(func, paramsOf(func));
   const ordered = splitByCalls(functions, Math.max(0, SHORT_INDICES - imported)).flatMap(bySimilarity);
 
   const places = new Map(ordered.map(({ index }, place) => [index, imported + place]));
-  const moved = (/** @type {number} */ index) => places.get(index) ?? index;
+  const moved = (/** @type {number} */ index) => places.get(originalOf(index)) ?? index;
   const relink = (/** @type {Instruction} */ one) =>
     one.op === OP.call || one.op === OP.refFunc ? { op: one.op, index: moved(one.index ?? 0) } : one;
   /** @param {Reader} reader */
@@ -51,8 +71,14 @@ export function rearrange(module) {
     if (sections.has(id)) sections.set(id, listOf(reader.list(() => item(reader))));
   };
 
+  const signatures = types.map(({ params, results }) =>
+    joined([FUNCTION_TYPE], withLength(params), withLength(results)),
+  );
+  sections.set(SECTION.type, listOf(signatures));
   sections.set(SECTION.function, listOf(ordered.map(({ type }) => leb(type))));
-  const bodies = ordered.map(({ locals, code }) => withLength(joined(locals, writeInstructions(code.map(relink)))));
+  const bodies = ordered.map(({ locals, code }) =>
+    withLength(joined(writeLocals(locals), writeInstructions(code.map(relink)))),
+  );
   sections.set(SECTION.code, listOf(bodies));
   if (sections.has(SECTION.start)) sections.set(SECTION.start, joined(leb(moved(open(SECTION.start).number()))));
   rewriteList(SECTION.global, (reader) => joined(reader.take(2), expression(reader)));
@@ -81,40 +107,102 @@ function countImports(reader) {
   }).length;
 }
 
-/** @param {Reader} types @param {Reader} heads @param {Reader} bodies @param {number} imported @returns {Func[]} */
-function readFunctions(types, heads, bodies, imported) {
-  const signatures = types.list(() => ({ form: types.byte(), params: types.take(), results: types.take() }));
+/** @param {Reader} reader - of the type section @returns {Signature[]} */
+function readTypes(reader) {
+  return reader.list(() => {
+    if (reader.byte() !== FUNCTION_TYPE) throw new Error('The module has a type that is not that of a function.');
+    return { params: reader.take(), results: reader.take() };
+  });
+}
+
+/** Finds or adds the type of a function without results. @param {Signature[]} types @param {number[]} params */
+function typeIndex(types, params) {
+  const index = types.findIndex((type) => type.results.length === 0 && type.params.join() === params.join());
+  return index >= 0 ? index : types.push({ params: Uint8Array.from(params), results: Uint8Array.of() }) - 1;
+}
+
+/** @param {Reader} heads @param {Reader} bodies @param {number} imported @returns {Func[]} */
+function readFunctions(heads, bodies, imported) {
   const typeOf = heads.list(() => heads.number());
   return bodies
     .list(() => new Reader(bodies.take()))
     .map((body, place) => {
-      const locals = body.span(() => body.list(() => [body.number(), body.byte()]));
+      const locals = body.list(() => new Array(body.number()).fill(body.byte())).flat();
+      /** @type {Instruction[]} */
       const code = [];
-      while (!body.isDone) code.push(readInstruction(body));
+      while (!body.isDone) pushFolded(code, readInstruction(body));
       const type = typeOf[place] ?? 0;
-      return { index: imported + place, type, locals, code: withFrameInLocal0(code, signatures[type]?.params ?? []) };
+      return { index: imported + place, type, locals, code };
     });
 }
 
 /**
- * Swaps the frame pointer with the first parameter, which is copied to its new local on entry. The prologue sets the
- * frame pointer before anything reads it.
- * @param {Instruction[]} code
- * @param {ArrayLike<number>} params - their types
- * @returns {Instruction[]}
+ * Appends an instruction, and turns `+ a + b` into one addition. rustc emits that for a field of a variable.
+ * @param {Instruction[]} code @param {Instruction} next
  */
-function withFrameInLocal0(code, params) {
-  const hasFrame = [OP.globalGet, OP.i32Const, OP.i32Sub, OP.localTee].every((op, at) => code[at]?.op === op);
-  const frame = code[3]?.index ?? 0;
-  if (!hasFrame || params[0] !== I32 || frame < params.length) return code;
-  const isLocal = (/** @type {Instruction} */ { op }) => OP.localGet <= op && op <= OP.localTee;
-  if (code.filter((one) => isLocal(one) && one.index === frame).length < FRAME_USES_MIN) return code;
-  const swapped = (index = 0) => (index === frame ? 0 : index === 0 ? frame : index);
-  return [
-    { op: OP.localGet, index: 0 },
-    { op: OP.localSet, index: frame },
-    ...code.map((one) => (isLocal(one) ? { op: one.op, index: swapped(one.index) } : one)),
-  ];
+function pushFolded(code, next) {
+  if (next.op === OP.i32Add && code.at(-2)?.op === OP.i32Add) {
+    const [a, , b] = code.slice(-3);
+    if (a?.op === OP.i32Const && b?.op === OP.i32Const) code.splice(-3, 3, i32Const(constantOf(a) + constantOf(b)));
+  }
+  code.push(next);
+}
+
+/** @param {number[]} locals - their types */
+function writeLocals(locals) {
+  const starts = [...locals.keys()].filter((at) => locals[at] !== locals[at - 1]);
+  const groups = starts.flatMap((start, at) => [...leb((starts[at + 1] ?? locals.length) - start), locals[start] ?? 0]);
+  return [...leb(starts.length), ...groups];
+}
+
+/**
+ * The function that this code only passes its arguments to, as the allocator's entry points do.
+ * @param {Instruction[]} code
+ * @param {number} count - of its parameters
+ */
+function forwardedTo(code, count) {
+  const isInOrder = code.slice(0, count).every(({ op, index }, at) => op === OP.localGet && index === at);
+  const isLast = code.length === count + 2 || code[count + 1]?.op === OP.return;
+  return isInOrder && isLast && code[count]?.op === OP.call ? code[count].index : undefined;
+}
+
+/**
+ * Keeps one of each set of equal functions, which rustc merges only within a crate. That can make their callers equal.
+ * One that only forwards to another counts as equal to it.
+ * A function pointer is a slot of the table, so pointers that differed still do.
+ * @param {Func[]} all - their calls are redirected
+ * @param {Signature[]} types
+ */
+function withoutDuplicates(all, types) {
+  /** @type {Map<number, number>} */
+  const originals = new Map();
+  /** @type {(index: number) => number} */
+  const originalOf = (index) => (originals.has(index) ? originalOf(originals.get(index) ?? 0) : index);
+  /** @type {Map<string, Func>} */
+  const byText = new Map();
+  const callsIn = new Map(all.map((func) => [func, func.code.filter(({ op }) => op === OP.call)]));
+  for (const { index, type, code } of all) {
+    const target = forwardedTo(code, types[type]?.params.length ?? 0);
+    if (target === undefined || originalOf(target) === index) continue;
+    if (all.find((func) => func.index === target)?.type === type) originals.set(index, target);
+  }
+  let functions = all.filter(({ index }) => !originals.has(index));
+  let changed = functions;
+  while (changed.length > 0) {
+    for (const func of changed) {
+      const text = `${func.type} ${func.locals} ${writeInstructions(func.code).toString('latin1')}`;
+      const original = byText.get(text);
+      if (original) originals.set(func.index, original.index);
+      else byText.set(text, func);
+    }
+    functions = functions.filter(({ index }) => !originals.has(index));
+    changed = functions.filter((func) => {
+      const calls = callsIn.get(func)?.filter(({ index = 0 }) => originals.has(index)) ?? [];
+      for (const call of calls) call.index = originalOf(call.index ?? 0);
+      return calls.length > 0;
+    });
+  }
+  return { functions, originalOf };
 }
 
 /** @param {Func[]} functions @param {number} count @returns {Func[][]} the `count` most called ones, and the others */
@@ -129,6 +217,6 @@ function splitByCalls(functions, count) {
 
 /** @param {Func[]} functions */
 function bySimilarity(functions) {
-  const bodies = functions.map(({ code }) => Buffer.from(writeInstructions(code)));
+  const bodies = functions.map(({ code }) => writeInstructions(code));
   return orderBySimilarity(bodies).flatMap((index) => functions[index] ?? []);
 }
