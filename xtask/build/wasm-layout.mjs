@@ -32,7 +32,7 @@ const FUNCTION_TYPE = 0x60;
 
 /**
  * @param {Uint8Array} module
- * @param {boolean[]} [hot] - whether each function is hot. Without this, nothing is outlined or padded.
+ * @param {boolean[]} [hot] - whether each function is hot. The others trade a little speed for size.
  * @returns {Buffer} without custom sections
  */
 export function rearrange(module, hot) {
@@ -51,7 +51,7 @@ export function rearrange(module, hot) {
     }
   }
   const paramsOf = (/** @type {Func} */ { type }) => types[type]?.params ?? [];
-  for (const func of hot ? functions : []) unifyLocals(func, paramsOf(func).length);
+  for (const func of cold) unifyLocals(func, paramsOf(func).length);
   for (const func of functions) moveFrameToLocal0(func, paramsOf(func));
   const ordered = splitByCalls(functions, Math.max(0, SHORT_INDICES - imported)).flatMap(bySimilarity);
 
