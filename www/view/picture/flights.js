@@ -22,6 +22,8 @@ const FLIGHTS_MAX = 40;
 /** A message keeps to the right of the line between its nodes, so that the two directions pass each other. */
 const ASIDE = 0.5;
 const HEIGHT = 1.6;
+/** The length of an arrowhead. */
+const TIP = 0.5;
 const CHARACTER = 0.5;
 /** How much wider a capital is, in a wide font such as DejaVu Sans. */
 const CAPITAL_EXTRA = 0.15;
@@ -115,7 +117,9 @@ export function placeFlights({ messages, named = [], atMs, frame }, layout, cros
     const loss = named.length === 1 ? `${message.label} lost` : 'lost';
     const text = lost > 1 ? `${lost} lost` : lost === 1 ? loss : isDot ? '' : message.label;
     const canShow = text !== '' && text.length <= LABEL_CHARACTERS_MAX && !(isCrowded && texts.has(text));
-    const labelled = canShow ? boxesFor(widthOf(text)).find(isClear) : undefined;
+    const boxes = canShow ? boxesFor(widthOf(text)) : [];
+    const showsTip = (/** @type {Box} */ box) => isNamed && gapTo(box, at(way - edge)) >= TIP && isClear(box);
+    const labelled = boxes.find(showsTip) ?? boxes.find(isClear);
     const dots = boxesFor(HEIGHT);
     const box = labelled ?? (isNamed ? undefined : dots.find(isFree)) ?? /** @type {Box} */ (dots[0]);
     if (labelled || !isNamed) taken.push(box);
