@@ -144,7 +144,8 @@ eachBrowser(
 
 eachBrowser.slow('a full recording stops the cluster, and the page says so', async ({ open }) => {
   const js = `export default { name: 'sink', init: () => ({}), requests: { 'say {text}'() {} } };`;
-  const lines = [...'12345678'].map((digit) => `every 1ms say ${digit.repeat(3900)}{n} at a\n`).join('');
+  // Missed turns count towards the limit of repeats, which a shorter period would reach first on a busy machine.
+  const lines = [...'12345678'].map((digit) => `every 100ms say ${digit.repeat(3900)}{n} at a\n`).join('');
   const page = await embed(open, `protocol sink\nnodes a\n${lines}`, { pluginCode: { js } });
   await untilMode(page, 'Real time | Run again');
   assert.match(await textOf(page, '.notice'), /The recording is full.*The cluster has stopped/);

@@ -465,7 +465,7 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
     const svg = new DOMParser().parseFromString(await /** @type {any} */ (window).saved, 'image/svg+xml');
     return [...svg.querySelectorAll('text')].map((one) => one.textContent).join('|');
   });
-  assert.match(history, /What happened\|Michel\|Jean-Pierre\|Aïcha\|.*\|candidate\|candidate\|follower\|/);
+  assert.match(history, /What happened\|Michel\|Jean-Pierre\|Aïcha\|.*\|leader\|candidate\|follower\|/);
   assert.match(history, /✗\|[^✗]*\|leader\|leader\|follower\|Tables 1 to \d+, up to step 13.*#raft\/r-vote-once$/);
 
   const slides = await open('/tests/fixture/blank.html');
