@@ -1,4 +1,4 @@
-//! Protocols that are loaded at run time: a JavaScript module, or a wasm module with the interface of `docs/plugins.md`.
+//! Protocols that are loaded at run time: a JavaScript module, or a wasm module as in `docs/wasm-plugins.md`.
 //!
 //! A [`Loader`] turns code into a [`Plugin`], and [`Plugin::register`] adds that to a registry, directly on the network
 //! and over sockets. The simulator runs it like any protocol. The parser and the searches ask it through

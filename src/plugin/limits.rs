@@ -1,4 +1,4 @@
-//! The bounds of a plug-in. `docs/plugins.md` lists them for authors.
+//! The bounds of a plug-in. `docs/limits.md` lists them for authors.
 
 /// The fuel of one call. A function entry or a loop iteration costs 1, and 1 more per KiB of the function's code.
 pub const FUEL_MAX: i32 = 100_000_000;

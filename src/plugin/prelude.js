@@ -1,5 +1,5 @@
 // Runs inside QuickJS before an author's module, and turns the API of plugin.d.ts into the JSON interface of
-// docs/plugins.md. Its value is the function that the host calls. The host trusts nothing that it returns.
+// docs/wasm-plugins.md. Its value is the function that the host calls. The host trusts nothing that it returns.
 
 // biome-ignore lint/complexity/noExcessiveLinesPerFunction: it is the scope that hides these names from the author
 (() => {
