@@ -158,6 +158,16 @@ eachBrowser('the lab page does not follow a redirect to a core on another origin
   }
 });
 
+eachBrowser('a core of an earlier compatible version loads, and one of a later version does not', async (scene) => {
+  const glue = readFileSync(new URL(`../..${CORE}`, import.meta.url), 'utf8');
+  const errorOf = async (version) => {
+    const changed = glue.replace('export function version() {', `$& return "${version}";`);
+    return embed(await openBlank(scene, { [CORE]: changed }), { core: CORE });
+  };
+  assert.equal(await errorOf('0.2.1'), '');
+  assert.match(await errorOf('0.10.0'), /built with version 0\.10\.0/);
+});
+
 eachBrowser(
   'a core that cannot be used is reported with its URL',
   async (scene) => {

@@ -24,6 +24,12 @@
 const EXPORTS = ['initSync', 'Core', 'NodeHost', 'Checker', 'toItf', 'diagnose', 'complete', 'protocols'];
 const NO_MODULE = 'It is not a Consensus Lab module: expected the .js file that wasm-bindgen writes for export_wasm!.';
 
+/** The oldest version whose modules have all that the element needs. */
+const VERSION_MIN = '0.2.1';
+
+/** @param {string} one @param {string} other - versions */
+const isOlder = (one, other) => one.localeCompare(other, 'en', { numeric: true }) < 0;
+
 /** Browsers cache an import by its URL, a failed one too. A new fragment gives a new instance. */
 let imports = 0;
 
@@ -48,7 +54,7 @@ export async function importCore(url, version, compile) {
   if (typeof glue.default !== 'function' || typeof glue.version !== 'function') throw new Error(NO_MODULE);
   const module = await compile(wasmBeside(url));
   await glue.default({ module_or_path: module });
-  if (glue.version() !== version) {
+  if (isOlder(glue.version(), VERSION_MIN) || isOlder(version, glue.version())) {
     throw new Error(`It was built with version ${glue.version()} of the lab, and this is version ${version}.`);
   }
   if (EXPORTS.some((name) => typeof glue[name] !== 'function')) throw new Error(NO_MODULE);
