@@ -53,7 +53,7 @@ export function buildRandomFaults(needs) {
   if (body.firstChild) return;
   const progress = h('p', { class: 'help' });
   const openScript = (/** @type {string} */ script) => needs.send({ do: 'open', scenario: null, script });
-  const view = createSearchResult(h('p', { role: 'status' }), openScript);
+  const view = createSearchResult(h('strong', { role: 'status' }), openScript);
   /** @type {Panel} */
   const panel = {
     ...formOf(defaultAmounts(needs.lab)),
@@ -278,8 +278,9 @@ async function opener({ core }) {
  * @returns {SearchResult}
  */
 function resultOf({ verdict, summary, details, warning, script }, title) {
-  const caveat = script ? ', but a run with more requests fails' : verdict === 'undecided' ? ', but undecided' : '';
-  return { kind: KINDS[verdict], title: title + caveat, text: summary, details, warning, otherRun: script };
+  const result = { kind: KINDS[verdict], title, text: summary, details, warning };
+  if (script) return { ...result, title: 'A run with more requests fails', otherRun: script };
+  return verdict === 'undecided' ? { ...result, title: `${title}, but undecided` } : result;
 }
 
 /** Summarises the result of injecting faults. @param {FaultResult} result @returns {SearchResult} */
