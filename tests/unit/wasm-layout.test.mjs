@@ -91,7 +91,7 @@ const STATEMENTS = {
 for (const [name, statement] of Object.entries(STATEMENTS)) {
   test(`${name} get shorter, and write the same bytes`, () => {
     const module = moduleOf(Array.from({ length: 30 }, (_, turn) => statement(180 - 4 * turn)).flat());
-    const rewritten = rearrange(module, [false]);
+    const rewritten = rearrange(module, [0]);
     assert.ok(rewritten.length < module.length);
     assert.deepEqual(memoriesOf(rewritten), memoriesOf(module));
   });

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { Worker, workerData } from 'node:worker_threads';
 import { ROOT } from '../shell.mjs';
 import { rearrange } from './wasm-layout.mjs';
-import { hotFunctions } from './wasm-profile.mjs';
+import { callsPerStep } from './wasm-profile.mjs';
 
 /** A change in one of these files makes every module stale. */
 export const SHRINK_SOURCES = [
@@ -33,5 +33,5 @@ export async function shrink(from, to, glue) {
 if (workerData?.shrink) {
   const { from, to, glue } = workerData.shrink;
   const module = readFileSync(from);
-  writeFileSync(to, rearrange(module, glue && (await hotFunctions(module, glue))));
+  writeFileSync(to, rearrange(module, glue && (await callsPerStep(module, glue))));
 }

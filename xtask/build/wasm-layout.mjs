@@ -28,30 +28,36 @@ import { outline } from './wasm-outline.mjs';
 
 /** A function index below this takes one byte. */
 const SHORT_INDICES = 128;
+/** A function that the average step calls keeps its stores. */
+const OUTLINED_CALLS_MAX = 1;
+/** Uniform locals cost more, because unoptimised code clears the unused ones too, on every call. */
+const UNIFIED_CALLS_MAX = 0.05;
 const FUNCTION_TYPE = 0x60;
 
 /**
  * @param {Uint8Array} module
- * @param {boolean[]} [hot] - whether each function is hot. The others trade a little speed for size.
+ * @param {number[]} [calls] - how often a step calls each function. Seldom called ones trade speed for size.
  * @returns {Buffer} without custom sections
  */
-export function rearrange(module, hot) {
+export function rearrange(module, calls) {
   const sections = readSections(module);
   const open = (/** @type {number} */ id) => new Reader(sections.get(id) ?? Uint8Array.of(0));
   const imported = countImports(open(SECTION.import));
   const types = readTypes(open(SECTION.type));
   const all = readFunctions(open(SECTION.function), open(SECTION.code), imported);
   const { functions, originalOf } = withoutDuplicates(all, types);
-  const hotIndices = new Set(all.filter((_, place) => hot?.[place] ?? true).map(({ index }) => originalOf(index)));
-  const cold = functions.filter(({ index }) => !hotIndices.has(index));
-  if (hot) {
-    const firstIndex = imported + all.length;
-    for (const [at, { params, code }] of outline(cold, firstIndex).entries()) {
-      functions.push({ index: firstIndex + at, type: typeIndex(types, params), locals: [], code });
-    }
+  const calledLessThan = (/** @type {number} */ limit) => {
+    const hot = new Set(
+      all.filter((_, at) => (calls?.[at] ?? Infinity) >= limit).map((func) => originalOf(func.index)),
+    );
+    return functions.filter(({ index }) => !hot.has(index));
+  };
+  const firstHelper = imported + all.length;
+  for (const [at, { params, code }] of outline(calledLessThan(OUTLINED_CALLS_MAX), firstHelper).entries()) {
+    functions.push({ index: firstHelper + at, type: typeIndex(types, params), locals: [], code });
   }
   const paramsOf = (/** @type {Func} */ { type }) => types[type]?.params ?? [];
-  for (const func of cold) unifyLocals(func, paramsOf(func).length);
+  for (const func of calledLessThan(UNIFIED_CALLS_MAX)) unifyLocals(func, paramsOf(func).length);
   for (const func of functions) moveFrameToLocal0(func, paramsOf(func));
   const ordered = splitByCalls(functions, Math.max(0, SHORT_INDICES - imported)).flatMap(bySimilarity);
 

@@ -17,8 +17,6 @@ import {
 } from './wasm-binary.mjs';
 
 const STEPS = 600;
-/** A function is hot if the average step calls it. */
-const HOT_CALLS_MIN = STEPS;
 const STEPS_PER_TABLE = 20;
 const MUTABLE = 1;
 const EXPORTED_GLOBAL = 3;
@@ -26,9 +24,9 @@ const EXPORTED_GLOBAL = 3;
 /**
  * @param {Uint8Array} module
  * @param {string} glue - the source of wasm-bindgen's JavaScript for it
- * @returns {Promise<boolean[]>} whether each function of the code section is hot
+ * @returns {Promise<number[]>} for each function of the code section
  */
-export async function hotFunctions(module, glue) {
+export async function callsPerStep(module, glue) {
   const { initSync, Core } = await import(`data:text/javascript,${encodeURIComponent(glue)}`);
   const { counting, names } = withCounters(module);
   const exports = initSync({ module: counting });
@@ -41,7 +39,7 @@ export async function hotFunctions(module, glue) {
     core.caption(frame - STEPS_PER_TABLE, frame);
   }
 
-  return names.map((name) => exports[name].value >= HOT_CALLS_MIN);
+  return names.map((name) => exports[name].value / STEPS);
 }
 
 /** Gives each function an exported global, which it increments on entry. @param {Uint8Array} module */
