@@ -50,17 +50,19 @@ eachBrowser('a page with only out-of-sight elements loads the shell alone', asyn
 });
 
 eachBrowser('the bundled page shows a live cluster in workers, and needs few files for it', async ({ open }) => {
-  const page = await open('/pkg/page/#live');
-  await page.waitForFunction(
-    () => (document.querySelector('consensus-lab')?.shadowRoot?.querySelectorAll('.state tbody tr').length ?? 0) === 5,
-  );
-  const found = await page.evaluate(() => ({
-    engine: /** @type {any} */ (document.querySelector('consensus-lab')).lab.engine,
-    asked: performance
-      .getEntriesByType('resource')
-      .map(({ name }) => new URL(name).pathname)
-      .filter((path) => !path.startsWith('/favicon')),
-  }));
+  const page = await open('/tests/fixture/package.html');
+  // The page counts for itself, because it goes on to load more while this process gets to ask.
+  await page.evaluateOnNewDocument(() => {
+    const timer = setInterval(() => {
+      const element = document.querySelector('consensus-lab');
+      if (element?.shadowRoot?.querySelectorAll('.state tbody tr').length !== 5 || !element.lab) return;
+      clearInterval(timer);
+      const paths = performance.getEntriesByType('resource').map(({ name }) => new URL(name).pathname);
+      window.found = { engine: element.lab.engine, asked: paths.filter((path) => !path.startsWith('/favicon')) };
+    });
+  });
+  await page.goto(new URL('/pkg/page/#live', page.url()).href);
+  const found = await (await page.waitForFunction(() => window.found)).jsonValue();
   assert.equal(found.engine, 'workers');
   assert.deepEqual(
     found.asked.filter((path) => !path.startsWith('/pkg/')),
