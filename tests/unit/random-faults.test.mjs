@@ -169,6 +169,16 @@ test('a plug-in’s liveness counts only after the healing, which its minimal ru
   assert.equal(await shrinkFaults(correct, few, signal, nothing), null);
 });
 
+test('a plug-in’s liveness is not judged while a fault of the script lasts', async () => {
+  const js = await readFile(new URL('../planted/progress/greatest.js', import.meta.url), 'utf8');
+  for (const fault of ['at 0s partition a | b c', 'network loss=100%']) {
+    const lab = await opener({ js })(`protocol greatest\nnodes a b c\nspacing 0s\nseed 1\n${fault}`);
+    const { conclusion } = await runWithFaults(lab, { seed: 1, forMs: 5000 }, signal);
+    assert.match(conclusion.summary, /End the remaining faults/, fault);
+    lab.dispose();
+  }
+});
+
 test('an election counts as one leader change, however many nodes learn of it', async () => {
   const script = 'protocol raft\nnodes a b c d e\nspacing 0ms\nat 1s force no_leader at a\nat 5s crash a\n';
   const lab = await openLab(script, { engine: 'in-page', seed: '1' });

@@ -2452,7 +2452,7 @@ export type StallWarning = {
   script: string;
 };
 
-export type FaultPhase = 'faults' | 'healed' | 'ended' | 'quiet';
+export type FaultPhase = 'faults' | 'healed' | 'ended' | 'quiet' | 'impaired';
 
 export type ObservedProperty = {
   id: string;

@@ -7,6 +7,7 @@ import { linesWithout } from '../engine/script.js';
 import { replay } from './journal.js';
 import { loadEngine } from './open.js';
 import { ownPlugin } from './plugin-code.js';
+import { withoutChecker } from './without-checker.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Mark} Mark */
@@ -23,7 +24,7 @@ import { ownPlugin } from './plugin-code.js';
  *   lasting?: {healedMs: number, endMs: number}}} Failure
  */
 /** @typedef {import('../engine/shapes.js').SearchConclusion} Conclusion */
-/** @typedef {import('../../pkg/checker/core.js').FaultSession} Session */
+/** @typedef {Pick<import('../../pkg/checker/core.js').FaultSession, 'observe' | 'advance' | 'conclusion'>} Session */
 /**
  * The result of injecting faults. `from` is the first frame, and `failure` the violation in this run, or null.
  * `passedMs` is the time until the violation, or the full duration.
@@ -91,9 +92,8 @@ export function brokenAt(lab, frame) {
 async function withSession(setup, work) {
   const { customGlueFor, loadChecker } = await loadEngine();
   const loading = typeof setup.core === 'object' ? customGlueFor(setup.script, setup.core) : loadChecker();
-  const tools = await loading.catch(() => {
-    throw new Error('The checker could not be loaded. Check the connection and try again.');
-  });
+  const tools = await loading.catch(() => null);
+  if (!tools) return work(withoutChecker());
   const { FaultSession } = /** @type {typeof import('../../pkg/checker/core.js')} */ (tools);
   const session = new FaultSession(Boolean(ownPlugin(setup)));
   return work(session).finally(() => session.free());
@@ -151,9 +151,8 @@ async function runThrough(session, ...[lab, { seed, forMs }, signal, onProgress]
     const before = lab.status().frames;
     const after = await lab.advance({ untilMs: run.phase === 'faults' ? healedMs : endMs, eventsMax: EVENTS });
     onProgress?.(Math.min(after.endMs, healedMs) - startMs);
-    const ending = after.isQuiet ? 'quiet' : 'ended';
     // A short batch means that the time limit was reached; there may be no event exactly at the limit.
-    if (after.frames < before + EVENTS) run.phase = run.phase === 'faults' ? 'healed' : ending;
+    if (after.frames < before + EVENTS) run.phase = run.phase === 'faults' ? 'healed' : endingOf(lab, after);
     const marks = lab.marks(0).filter(({ frame }) => frame > run.frames);
     for (const mark of marks.toReversed()) for (const id of violatedAt(lab, mark)) violations.set(id, mark);
     run.faults += marks.filter(({ kind }) => kind === 'fault').length;
@@ -170,6 +169,19 @@ async function runThrough(session, ...[lab, { seed, forMs }, signal, onProgress]
   const failure = { branch: status.branch, frame, timeMs, property };
   const isLasting = ownPlugin(lab.setup) && ['ended', 'quiet'].includes(run.phase);
   return isLasting ? { ...failure, lasting: { healedMs, endMs } } : failure;
+}
+
+/**
+ * How a run ends. Random faults heal only nodes and cuts, so a script's own losses may still be there.
+ * @param {Lab} lab
+ * @param {{frames: number, isQuiet: boolean}} status
+ */
+function endingOf(lab, { frames, isQuiet }) {
+  const { standing, network, cuts, rows } = lab.frame({ frame: frames });
+  const isLossy = network.some(({ id, value }) => id === 'loss' && Number.parseFloat(String(value)) > 0);
+  const isNodeAway = rows.some(({ status }) => status === 'crashed' || status === 'paused');
+  if (isLossy || isNodeAway || cuts.length > 0 || standing.some(({ node }) => node === '')) return 'impaired';
+  return isQuiet ? 'quiet' : 'ended';
 }
 
 /** The ids of the properties whose violation begins at a mark. @param {Lab} lab @param {Mark} mark */

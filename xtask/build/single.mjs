@@ -26,7 +26,7 @@ export function filesInside() {
         const worker = `const WORKER_CODE = ${JSON.stringify(read('worker.js').toString())};\n`;
         return { contents: given + worker + FETCHING, loader: 'js' };
       });
-      // The files for plug-ins and real time would double its size, so it looks for them next to itself. It needs no checker.
+      // The files for plug-ins, real time and the checker would double its size, so it looks for them next to itself.
       plugin.onLoad({ filter: /[\\/](?:engine|runtime)[\\/](?:plugin|checker|step)-files\.js$/ }, ({ path: file }) => {
         const code = readFileSync(file, 'utf8').replaceAll('../../pkg/', './').replaceAll('import.meta.url', 'SCRIPT');
         return { contents: `import { SCRIPT } from '../engine/files.js';\n${code}`, loader: 'js' };

@@ -37,6 +37,8 @@ pub enum FaultPhase {
     Ended,
     /// It has passed, and no event is pending.
     Quiet,
+    /// It has passed, but a fault of the scenario itself is still there.
+    Impaired,
 }
 
 #[derive(Deserialize)]
@@ -102,7 +104,7 @@ impl Faults {
         let judged = || run.properties.iter().filter(|it| !self.excluded.contains(&&*it.id));
         let is_violated = |it: &&ObservedProperty| match run.phase {
             _ if !self.liveness.contains(&&*it.id) => it.violated_at.is_some(),
-            FaultPhase::Faults | FaultPhase::Healed => false,
+            FaultPhase::Faults | FaultPhase::Healed | FaultPhase::Impaired => false,
             FaultPhase::Ended => it.standing == "broken",
             // A cluster that has stopped takes no step at which its deadline could expire.
             FaultPhase::Quiet => it.standing == "broken" || it.standing == "open",
@@ -124,6 +126,11 @@ impl Faults {
         }
         let (reason, doubt) = if !given_up.is_empty() {
             (Reason::GaveUp, format!("Not checked: {}. Try milder faults.", given_up.join(", ")))
+        } else if !open.is_empty() && run.phase == FaultPhase::Impaired {
+            (
+                Reason::Incomplete,
+                format!("Not converged yet: {}. End the remaining faults to decide it.", open.join(", ")),
+            )
         } else if !open.is_empty() {
             (Reason::Incomplete, format!("Not converged yet: {}. Play on to decide it.", open.join(", ")))
         } else if run.faults == 0 {

@@ -1,0 +1,37 @@
+/**
+ * Takes the place of the engine's session in the single file, and on a site that does not serve the checker. It passes
+ * on a violation that the run itself has marked, and never claims that the properties hold.
+ */
+
+/** @typedef {import('../engine/shapes.js').SearchConclusion} Conclusion */
+
+/** @returns {import('./random-faults.js').Session} */
+export function withoutChecker() {
+  /** @type {Conclusion} */
+  const conclusion = {
+    verdict: 'undecided',
+    summary: 'A verdict needs the checker, which could not be loaded.',
+    details: [],
+    property: null,
+    script: null,
+    warning: null,
+  };
+  return {
+    /** @param {import('../engine/shapes.js').ObservedRun} run */
+    observe({ phase, properties }) {
+      const violated = properties.filter(({ violatedAt }) => violatedAt !== null);
+      const [first] = violated.sort((one, other) => Number(one.violatedAt) - Number(other.violatedAt));
+      if (first) {
+        Object.assign(conclusion, {
+          verdict: 'violated',
+          summary: `“${first.title}” is violated.`,
+          property: first.id,
+        });
+        return true;
+      }
+      return phase === 'healed' ? properties.every(({ standing }) => standing !== 'open') : phase !== 'faults';
+    },
+    advance: () => true,
+    conclusion: () => conclusion,
+  };
+}
