@@ -160,8 +160,8 @@ impl<'a> Trial<'a> {
         if !names.is_empty()
             && let Some(request) = draw_request(&self.swarm.info, &names, self.history.requests, rng)
             // It must not take the turn of the proof's request.
-&& (self.awaited.is_none() || first_word(&request).0 != first_word(self.proof.ask).0)
-&& self.claim_turn(&request)
+            && (self.awaited.is_none() || first_word(&request).0 != first_word(self.proof.ask).0)
+            && self.claim_turn(&request)
         {
             self.act(&request);
             self.history.asked = request.rsplit(' ').next().map(str::to_owned);

@@ -132,9 +132,9 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             2..=VOTERS_NAMED_MAX if voters >= votes.len() => {
                 say("@ ~become leader of term $0: ~it ~have the votes of $1", &[term, votes, &votes.len(), &voters])
                     .plainly(match state.and_then(|state| state.log.get(state.log.last_index())) {
-Some(last) if last.command == Command::Noop && last.term == *term => "@ ~become leader of term $0. with ~its own vote, @ ~have $2 of $3, and ~log an empty first entry (no-op)",
-_ => "@ ~become leader of term $0. with ~its own vote, @ ~have $2 of $3",
-})
+                        Some(last) if last.command == Command::Noop && last.term == *term => "@ ~become leader of term $0. with ~its own vote, @ ~have $2 of $3, and ~log an empty first entry (no-op)",
+                        _ => "@ ~become leader of term $0. with ~its own vote, @ ~have $2 of $3",
+                    })
             }
             2..=VOTERS_NAMED_MAX => say("@ ~become leader of term $0: ~it ~have the votes of $1", &[term, votes]),
             count => say("@ ~become leader of term $0: ~it ~have $1 votes", &[term, &count]),
