@@ -2,7 +2,7 @@
 //! edited.
 //!
 //! A search states that in one comment, such as `# origin: search property=agreement steps=6 start=2`. It belongs to the
-//! leading comment, which a link keeps. For the scripts of earlier releases, [`migration`] recovers the same facts.
+//! leading comment, which a link keeps. For the scripts of earlier releases, `migration` recovers the same facts.
 
 mod migration;
 
