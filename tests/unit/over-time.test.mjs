@@ -54,6 +54,7 @@ test('a short node name is set apart, but not the article or a quotation', () =>
   assert.equal(marked('a sends a heartbeat to b and Michel'), '[a] sends a heartbeat to [b] and Michel');
   assert.equal(marked('b votes for a in term 2.'), '[b] votes for [a] in [term 2].');
   assert.equal(marked('a client sent “write a=1” to a.'), 'a client sent “write a=1” to [a].');
+  assert.equal(marked('a heard no heartbeat, so a got a vote'), '[a] heard no heartbeat, so [a] got a vote');
 });
 
 test('cuts at one instant share a mark, which keeps every action', async () => {

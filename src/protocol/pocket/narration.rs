@@ -94,7 +94,7 @@ pub fn narrate_in(note: &NetNote, net: Option<&Net>, roster: &Roster) -> Phrase 
             phrase.args.push(record.text.to_arg());
             phrase.args.push(id.start.to_arg());
             phrase.plainly(match id.start {
-                1 => "@ ~send out “$2” as broadcast $0",
+                1 => "@ ~send out “$2” as broadcast $0. it ^travel over sockets, which nodes *open as needed",
                 _ => "@ ~send out “$2” as broadcast $0. @ ~have restarted, so ~it ~number ~its broadcasts from $3.1",
             })
         }
@@ -253,7 +253,7 @@ fn broadcast_note(note: &BroadcastNote, roster: &Roster) -> Phrase {
         }
         BroadcastNote::ComparesSummary { from, is_up_to_date: true } => say("@ ~have no news for $0", &[from]),
         BroadcastNote::ComparesSummary { from, is_up_to_date: false } => {
-            say("@ ~bring $0 up to date", &[from]).plainly("@ ~send $0 what was missing")
+            say("@ ~bring $0 up to date", &[from]).plainly("@ ~pass recent news on to $0")
         }
         BroadcastNote::FailedToAck { id, to } => say("@ ~get no valid ACK of $1 from $0", &[to, &name(id)])
             .plainly("@ ~wait in vain for $0 to confirm broadcast $1")

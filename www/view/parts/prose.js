@@ -11,6 +11,7 @@ const SHORT_NAME_MAX = 2;
 /** After "a" or "A", these show that it is a node and not the article: punctuation, a function word or a verb. */
 const AFTER_NAME = new RegExp(
   '^(?:$|[^ ]| (?:and|or|to|at|by|in|on|of|for|from|with|without|because|but|up|both|still|already|only|twice|' +
+    'too|now|can|heard|got|won|began|caught|told|' +
     'repeatedly|had|did|came|became|sent|lost|left|led|took|gave|kept|read|wrote|found|saw|overwrote|\\d+|' +
     '(?!status |signed |crossed |forged |committed entry)\\p{L}+(?:s|ed))(?![\\p{L}-]))',
   'u',
