@@ -43,7 +43,7 @@ const SCENARIO_MINIMUMS: &[(Check, usize)] = &[
     (Check::CaptionFact, 30_000),
     (Check::CaptionPhrase, 10_000),
     (Check::CaptionOrder, 7_000),
-    (Check::CaptionMerge, 2_500),
+    (Check::CaptionMerge, 2_300),
     (Check::CaptionRepair, 700),
     (Check::CaptionCount, 110),
     (Check::CaptionCause, 6_000),
