@@ -233,7 +233,8 @@ eachBrowser('client responses are listed in order, with the non-linearizable one
   await until(page, (element) => element.shadowRoot?.querySelector('.call'));
   assert.deepEqual(await textsOf(page, '.call b'), ['1', '2']);
   assert.deepEqual(await textsOf(page, '.call.misfit'), ['read x → 1, which no order explains']);
-  await press(page, '.client-fault-list button');
+  // The list is drawn again when the explanation arrives, so the button is found and clicked in one task.
+  await ask(page, (element) => element.shadowRoot.querySelector('.client-fault-list button').click());
   await until(page, (element) => element.lab?.frame().mark === 'fault');
 });
 
