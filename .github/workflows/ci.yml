@@ -23,10 +23,10 @@ jobs:
       matrix:
         include:
           - name: lints
-            parts: lint clippy rustdoc workflows wasm-pack
+            parts: lint clippy rustdoc workflows
           - name: native
             parts: rust swarm wasmtime
-    # This image has rustup, Chrome, Firefox, and conda, which installs actionlint and wasm-pack.
+    # This image has rustup, Chrome, Firefox, and conda, which installs actionlint.
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:

@@ -82,7 +82,7 @@ export const PARTS = {
   },
   'wasm-pack': {
     title: 'The README’s command of wasm-pack',
-    tiers: ['long'],
+    tiers: [],
     needs: ['target', 'runner', 'browsers'],
     lock: 'cargo',
     run: wasmPackTests,

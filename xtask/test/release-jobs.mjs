@@ -9,7 +9,7 @@ export const JOBS = {
   browsers: ['e2e', 'access'],
   runs: ['rust', 'unit', 'go', 'swarm', 'fuzz'],
   integrations: ['hosts', 'libraries', 'sweep'],
-  source: ['install', 'api', 'audit'],
+  source: ['install', 'wasm-pack', 'api', 'audit'],
 };
 
 /** Every test can take a seed below this. */
