@@ -94,7 +94,7 @@ pub fn narrate_in(note: &NetNote, net: Option<&Net>, roster: &Roster) -> Phrase 
             phrase.args.push(record.text.to_arg());
             phrase.args.push(id.start.to_arg());
             phrase.plainly(match id.start {
-                1 => "@ ~send out “$2” as broadcast $0. it ^travel over sockets, which nodes *open as needed",
+                1 => "@ ~send out “$2” as broadcast $0",
                 _ => "@ ~send out “$2” as broadcast $0. @ ~have restarted, so ~it ~number ~its broadcasts from $3.1",
             })
         }

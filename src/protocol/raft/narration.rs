@@ -84,7 +84,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
     match note {
         Note::Starts { term, entries: 0 } => say("@ ~start in term $0 with an empty log", &[term]),
         Note::Starts { term, entries } => say("@ ~start in term $0 with a log up to index $1", &[term, entries])
-            .plainly("@ ~read ~its term and ~its log back from disk, but ~have to learn again what ^be committed"),
+            .plainly("@ ~read ~its term and ~its log back from disk"),
         Note::WaitsToBeAdded => say("@ ~wait to be added to the cluster", &[]),
 
         Note::AdoptsTerm { was, now } => say("@ ~move from term $0 to term $1", &[was, now]).source("§5.1"),
@@ -116,7 +116,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~start a PreVote. ~it ~ask for support before raising the term", &[]).label("@ ~start PreVote")
         }
         Note::StandsAgain => say("@ ~time out without a majority", &[])
-            .plainly("@ ~get too few votes in ~its last election")
+            .plainly("@ ~get too few votes last time")
             .missing(Missed::Anyone)
             .trigger(),
         Note::BecomesCandidate { term } => {
