@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { countFlights, describeFlight, placeFlights, shareOf, tooFast } from '../../www/view/picture/flights.js';
-import { connectionsOf, cutLinks } from '../../www/view/picture/ground.js';
+import { clearShare, connectionsOf, cutLinks } from '../../www/view/picture/ground.js';
 import { layOut, sidesOf } from '../../www/view/picture/layout.js';
 import { roleOf, colourOf } from '../../www/view/picture/nodes.js';
 
@@ -192,4 +192,10 @@ test('a message that was too fast to follow is replayed once, and only during pl
   const again = (rate) =>
     tooFast({ messages, rate, atMs: 1020, frame: { branch: 0, frame: 12 } }, before).map(({ id }) => id);
   assert.deepEqual([0, 0.01, 1, 8, Infinity].map(again), [[], [], [3], [2, 3], [2, 3]]);
+});
+
+test('the cross of a cut link is in its middle, unless another link passes there', () => {
+  const square = [at(0, 0), at(10, 0), at(10, 10), at(0, 10)];
+  assert.equal(clearShare(square[0], square[1], square), 0.5);
+  assert.notEqual(clearShare(square[0], square[2], square), 0.5);
 });

@@ -16,6 +16,10 @@ const CONNECTIONS_MAX = 300;
 const CUT_LINES_MAX = 60;
 /** A one-way cut has its cross this far from the sender, and an arrow that runs into it. */
 const ONE_WAY_SHARE = 0.6;
+/** Where any other cross may be, in order of preference. */
+const SHARES = [0.5, 0.7];
+/** Between more nodes, lines cross everywhere. */
+const UNCROSSED_NODES_MAX = 6;
 export const CROSS_RADIUS = 0.6;
 const ZIGZAG_STEP = 0.8;
 
@@ -91,7 +95,7 @@ export function drawGround(ground, layout, rows, cuts, connections) {
   const crosses = [];
   /** @param {Point} from @param {Point} to @param {number} share @param {string} look */
   const addCross = (from, to, share, look) => {
-    const point = { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
+    const point = along(from, to, share);
     crosses.push(point);
     lines.append(...cross(point, look));
   };
@@ -99,7 +103,7 @@ export function drawGround(ground, layout, rows, cuts, connections) {
     const [from, to] = [places[a], places[b]];
     if (!from || !to || sideOf(a) !== sideOf(b)) continue;
     lines.append(svg('path', { class: `connection is-${look}`, d: lineBetween(from, to) }));
-    if (look === 'faulty') addCross(from, to, 0.5, 'is-faulty');
+    if (look === 'faulty') addCross(from, to, clearShare(from, to, places), 'is-faulty');
   }
   for (const cut of cuts) {
     const [a, b] = [names.indexOf(cut.from), names.indexOf(cut.to)];
@@ -107,7 +111,7 @@ export function drawGround(ground, layout, rows, cuts, connections) {
     if (!from || !to || sideOf(a) !== sideOf(b)) continue;
     if (cuts.length <= CUT_LINES_MAX || regions.length > 0)
       lines.append(svg('path', { class: 'cut-line', d: lineBetween(from, to) }));
-    addCross(from, to, cut.isBothWays ? 0.5 : ONE_WAY_SHARE, '');
+    addCross(from, to, cut.isBothWays ? clearShare(from, to, places) : ONE_WAY_SHARE, '');
     if (!cut.isBothWays) lines.append(arrowBefore(from, to, ONE_WAY_SHARE));
   }
   for (const [index, region] of regions.entries()) {
@@ -123,6 +127,25 @@ export function drawGround(ground, layout, rows, cuts, connections) {
   });
   ground.replaceChildren(...boxes, lines);
   return crosses;
+}
+
+/** @param {Point} from @param {Point} to @param {number} share */
+const along = (from, to, share) => ({ x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share });
+
+/**
+ * How far along a link its cross is. Where two diagonals meet, it would seem to cut both.
+ * @param {Point} from @param {Point} to @param {Point[]} places - of all nodes
+ */
+export function clearShare(from, to, places) {
+  const others = places.length > UNCROSSED_NODES_MAX ? [] : places.filter((one) => one !== from && one !== to);
+  const isOnOtherLink = (/** @type {Point} */ { x, y }) =>
+    others.some((a) =>
+      others.some((b) => {
+        const [dx, dy] = [b.x - a.x, b.y - a.y];
+        return Math.abs(dx * (y - a.y) - dy * (x - a.x)) < CROSS_RADIUS * Math.hypot(dx, dy);
+      }),
+    );
+  return SHARES.find((share) => !isOnOtherLink(along(from, to, share))) ?? 0.5;
 }
 
 /**
