@@ -25,10 +25,15 @@ const ALSO = [
   [/\b(flaky|asymmetric)\b/, 'one way'],
   [/\b(byzantine|lying|liar)\b/, 'equivocation'],
   [/\blifecycle\b/, 'life cycle'],
+  [/\bboot[ -]node\b/, 'bootnode'],
+  [/\bleader (node )?(is )?disconnected\b/, 'leader election'],
   [/\b(fourteen|14) rules\b/, 'watercraft rule'],
   [/\b(compaction)\b/, 'snapshot'],
   [/\b(reconfiguration|membership change)\b/, 'membership'],
 ];
+
+/** Words that a heading has, and that an entry need not have. */
+const FILLERS = ['and', 'is', 'of', 'the', 'when'];
 
 /** The kinds of match, best first. */
 const RANKS = /** @type {const} */ (['story', 'id', 'start', 'title', 'tour', 'rule', 'text']);
@@ -64,7 +69,7 @@ function wordsOf(wanted) {
 }
 
 /**
- * Returns the entries that contain every query word, best first; ties keep their order. Tours that cover the best match
+ * Returns the entries that contain every query word but the fillers, best first; ties keep their order. Tours that cover the best match
  * come right after it, even if they do not match.
  * @template {Entry} E
  * @param {readonly E[]} entries
@@ -73,7 +78,9 @@ function wordsOf(wanted) {
  */
 export function search(entries, wanted) {
   const text = wordsOf(wanted);
-  const words = text.split(' ').filter((word) => word !== '');
+  const typed = text.split(' ').filter((word) => word !== '');
+  const telling = typed.filter((word) => !FILLERS.includes(word));
+  const words = telling.length > 0 ? telling : typed;
   // A story is listed again among all scenarios.
   const stories = new Set(entries.filter(({ topic }) => topic).map(({ id }) => id));
   const ranked = entries.flatMap((entry) => {
