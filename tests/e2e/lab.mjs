@@ -226,6 +226,20 @@ export async function press(page, selector) {
 }
 
 /**
+ * Holds the pointer down on a part until `meanwhile` is done.
+ * @param {Page} page
+ * @param {string} selector
+ * @param {() => Promise<unknown>} meanwhile
+ */
+export async function pressDuring(page, selector, meanwhile) {
+  const { x, y } = await poll(page, aimAt, selector);
+  await page.mouse.move(x, y);
+  await page.mouse.down();
+  await meanwhile();
+  await page.mouse.up();
+}
+
+/**
  * Runs in the page: returns a click point on a part once it is visible, stationary and not covered.
  * @param {ConsensusLab} element
  * @param {string} selector

@@ -11,6 +11,7 @@ import {
   openExports,
   pageOverflow,
   press,
+  pressDuring,
   runOn,
   settle,
   textOf,
@@ -233,8 +234,12 @@ eachBrowser('client responses are listed in order, with the non-linearizable one
   await until(page, (element) => element.shadowRoot?.querySelector('.call'));
   assert.deepEqual(await textsOf(page, '.call b'), ['1', '2']);
   assert.deepEqual(await textsOf(page, '.call.misfit'), ['read x → 1, which no order explains']);
-  // The list is drawn again when the explanation arrives, so the button is found and clicked in one task.
-  await ask(page, (element) => element.shadowRoot.querySelector('.client-fault-list button').click());
+  // The explanation may move the list, and a further step replaces its buttons.
+  await until(page, (element) => element.shadowRoot?.querySelector('.call.conflict'));
+  await pressDuring(page, '.client-fault-list button', async () => {
+    await ask(page, (element) => element.seek(element.status.frames).then(() => element.act('merge')));
+    await drawn(page);
+  });
   await until(page, (element) => element.lab?.frame().mark === 'fault');
 });
 

@@ -1,5 +1,8 @@
 /**
  * Schedules rendering. Redraw requests are coalesced per animation frame, and playback ticks are throttled.
+ *
+ * Nothing is drawn while a pointer holds a control down. A browser drops the click if the control is replaced, or
+ * moves away, before it is released.
  */
 
 import { drawScene } from './draw.js';
@@ -21,7 +24,7 @@ const RUSH_NODES = 24;
 
 /**
  * @typedef {object} Drawing
- * @property {() => void} draw - draws immediately
+ * @property {() => void} draw - draws immediately, or once a pressed control is released
  * @property {() => void} request - draws on the next animation frame
  * @property {() => void} onTick - handles a playback tick, drawing unless throttled; a later tick or the pause
  *   catches up
@@ -45,9 +48,22 @@ export function createDrawing(needs) {
   let drawnAt = '';
   /** How many of the lab's notices have been shown. */
   let noticesSeen = 0;
+  let isPressed = false;
+
+  /** @param {Event} event */
+  function onPointer(event) {
+    if (event.type === 'pointerdown')
+      isPressed = /** @type {Element} */ (event.target).closest('button, a, summary') !== null;
+    isPressed &&= /** @type {PointerEvent} */ (event).buttons === 1;
+  }
+  root.addEventListener('pointerdown', onPointer, { signal });
+  // A context menu swallows the release, which the next move then makes up for.
+  for (const type of ['pointerup', 'pointercancel', 'pointermove'])
+    window.addEventListener(type, onPointer, { signal, capture: true });
 
   function draw() {
     if (signal.aborted) return;
+    if (isPressed) return request();
     shown.home = JSON.parse(root.host.getAttribute('data-home') || 'null');
     shown.isStory = root.host.hasAttribute('data-story');
     if (shown.tab !== 'over-time') root.host.removeAttribute('data-tall');
