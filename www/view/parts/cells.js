@@ -194,9 +194,10 @@ function bytes({ drawing }, { labels }) {
 function text(cell, { labels, fold, isRoomy, isFixed }) {
   const peers = byPeer(cell.values, labels);
   const isAbove = !isRoomy && (cell.was?.length ?? 0) + cell.text.length > 4;
-  if (!peers)
-    return isSomething(cell.text) || isSomething(cell.was) ? valueParts(cell, { ...fold, isAbove }) : [none()];
   const before = byPeer(cell.was?.split(' ') ?? [], labels) ?? [];
+  // A fixed column shows no earlier values of peers.
+  const hasWas = isSomething(cell.was) && !(isFixed && before.length > 0);
+  if (!peers) return isSomething(cell.text) || hasWas ? valueParts(cell, { ...fold, isAbove }) : [none()];
   const isOnly = (/** @type {[string, string][]} */ all, /** @type {string} */ name) =>
     all.filter(([other]) => other === name).length === 1;
   const all = peers.map(([name, value]) => {
