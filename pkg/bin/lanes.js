@@ -4,17 +4,16 @@ import { MessageChannel, Worker, receiveMessageOnPort, resourceLimits } from 'no
 
 /** @typedef {import('./program.js').ProgramData} ProgramData */
 /**
- * @typedef {object} Lane
- * @property {number} number
- * @property {import('node:worker_threads').MessagePort} port  carries its texts, and `null` at its end
+ * @typedef {object} Channel  lets a thread without an event loop wait for another
+ * @property {import('node:worker_threads').MessagePort} port  carries texts, and `null` at the end
  * @property {Int32Array} sent  a shared count of those messages
- * @property {Worker} [worker]  as the first instance sees it
  */
+/** @typedef {Channel & {number: number, worker?: Worker}} Lane  only the first instance sees its worker */
 
 /** A lane that is silent for this long while its result is awaited has died, for example for lack of memory. */
 const SILENCE_MS_MAX = 120_000;
 
-/** @param {Lane} lane @param {Uint8Array | null} text */
+/** @param {Channel} channel @param {Uint8Array | null} text */
 export function send({ port, sent }, text) {
   port.postMessage(text);
   Atomics.add(sent, 0, 1);
@@ -31,8 +30,8 @@ function start(data, number) {
   return { ...lane, port: port1, worker };
 }
 
-/** @param {Lane} lane @param {boolean} waits @returns {Uint8Array | null | undefined} `null` at its end */
-function receive({ port, sent }, waits) {
+/** @param {Channel} channel @param {boolean} waits @returns {Uint8Array | null | undefined} `null` at its end */
+export function receive({ port, sent }, waits) {
   for (;;) {
     const seen = Atomics.load(sent, 0);
     const received = receiveMessageOnPort(port);

@@ -9,6 +9,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { laneImports, send } from './lanes.js';
 import { pluginImports } from './plugin-imports.js';
 import { processImports } from './processes.js';
+import { trustedImports } from './trusted.js';
 import { Exit, WasiHost } from './wasi.js';
 
 /** The exit status of a native Rust program after a panic. In WebAssembly a panic ends in a trap. */
@@ -60,6 +61,7 @@ const instance = new WebAssembly.Instance(module, {
   },
   consensus_lab_plugins: pluginImports(memory),
   consensus_lab_processes: processImports(memory),
+  consensus_lab_trusted: trustedImports(memory),
   consensus_lab_lanes: laneImports(data, memory, () => !host.hasReadStream),
 });
 

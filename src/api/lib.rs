@@ -24,6 +24,8 @@ pub mod remote;
 #[doc(hidden)]
 pub mod system_model;
 pub mod view;
+#[doc(hidden)]
+pub mod walker;
 
 /// For [`rule_set!`], whose callers need not depend on serde.
 #[doc(hidden)]

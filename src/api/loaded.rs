@@ -14,6 +14,7 @@ use crate::inspector::Inspector;
 use crate::node::{ParamError, Roster};
 use crate::registry::Registration;
 use crate::system_model::SystemModel;
+use crate::walker::Walker;
 
 /// The placeholders of a static table that a loaded protocol leaves unused.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -123,6 +124,12 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
     /// A new inspector, if it has source code.
     #[doc(hidden)]
     fn inspector(&self) -> Option<Box<dyn Inspector>> {
+        None
+    }
+
+    /// A new walker, if its code can take random walks by itself.
+    #[doc(hidden)]
+    fn walker(&self) -> Option<Box<dyn Walker>> {
         None
     }
 

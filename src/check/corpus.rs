@@ -3,9 +3,6 @@
 //!
 //! A kind either says, for each field, whether a node is behind the others, level with them, ahead or in conflict, or it
 //! lists the nodes' texts, such as roles and phases. Both ignore absolute numbers, of which there is no end.
-//!
-//! Short walks reach fewer clusters, so their kinds can be finer. They also tell apart the running timers, the requests
-//! that were carried out, and how many are still open.
 
 use super::hash::{FingerprintMap, mix};
 use super::rng::Rng;
@@ -17,7 +14,6 @@ use crate::{model::Model, node::fingerprint_of};
 const KINDS_MAX: usize = 4_096;
 /// A longer walk has too few faults left, and shrinks slowly.
 const STEPS_MAX: usize = 150;
-const SHORT_STEPS_MAX: usize = 50;
 /// The rarest of this many random kinds is continued.
 const CANDIDATES: usize = 8;
 /// From then on a third of the draws are by texts. Relations find most bugs sooner, but a rare phase is lost among them.
@@ -27,9 +23,8 @@ const TEXTS_DELAY_MOVES: u64 = 20_000;
 struct Outline {
     /// As [`Model::outline`] gives them.
     fields: Vec<(u64, Box<str>)>,
-    /// The fingerprints of the fields that are texts, and of the timers.
+    /// The fingerprint of the fields that are texts.
     texts: u64,
-    timers: u64,
 }
 
 /// By the id of the machine. A plug-in has to parse its state for one.
@@ -37,17 +32,6 @@ struct Outline {
 pub(super) struct Outlines(Vec<Option<Outline>>);
 
 impl Outlines {
-    /// A fingerprint of a machine's texts, such as its role, and of its running timers.
-    pub fn phase<P: Model>(&mut self, space: &Space<P>, machine: Id) -> u64 {
-        let outline = self.of(space, machine);
-        mix(outline.texts) ^ outline.timers
-    }
-
-    /// The finer kind of a walk's cluster, as seen from this node.
-    pub fn kind_of_cluster<P: Model>(&mut self, space: &Space<P>, walk: &Walk, node: u16) -> u64 {
-        fine_kind(&self.of_cluster(space, walk), walk, node)
-    }
-
     fn of_cluster<P: Model>(&mut self, space: &Space<P>, walk: &Walk) -> Vec<&Outline> {
         let machines = space.state(&walk.row).machines();
         for id in machines {
@@ -64,7 +48,6 @@ impl Outlines {
 
 #[derive(Default)]
 pub(super) struct Corpus {
-    is_for_short_walks: bool,
     indices: FingerprintMap<Id>,
     /// Each walk has the number of times that its kind was reached or continued.
     by_relations: Vec<(Walk, u64)>,
@@ -72,22 +55,14 @@ pub(super) struct Corpus {
 }
 
 impl Corpus {
-    pub fn for_short_walks() -> Self {
-        Self { is_for_short_walks: true, ..Self::default() }
-    }
-
     /// Records the end of a walk as seen from this node.
     pub fn add<P: Model>(&mut self, space: &Space<P>, outlines: &mut Outlines, walk: &Walk, node: u16) {
-        if walk.is_found || walk.steps.len() > if self.is_for_short_walks { SHORT_STEPS_MAX } else { STEPS_MAX } {
+        if walk.is_found || walk.steps.len() > STEPS_MAX {
             return;
         }
         let all = outlines.of_cluster(space, walk);
         let Some(own) = all.get(usize::from(node)).filter(|own| !own.fields.is_empty()) else { return };
-        let by_relations = if self.is_for_short_walks {
-            fine_kind(&all, walk, node)
-        } else {
-            all.iter().map(|other| relation(own, other)).fold(1, u64::wrapping_add)
-        };
+        let by_relations = all.iter().map(|other| relation(own, other)).fold(1, u64::wrapping_add);
         let by_texts = all.iter().map(|other| other.texts).fold(1, u64::wrapping_add);
         for (kind, walks) in [(by_relations, &mut self.by_relations), (by_texts, &mut self.by_texts)] {
             if let Some((shortest, count)) = self.indices.get(kind).and_then(|index| walks.get_mut(index as usize)) {
@@ -111,18 +86,11 @@ impl Corpus {
     }
 }
 
-fn fine_kind(all: &[&Outline], walk: &Walk, node: u16) -> u64 {
-    let own = all[usize::from(node)];
-    let relations = all.iter().map(|other| mix(relation(own, other) ^ other.timers)).fold(1, u64::wrapping_add);
-    relations ^ fingerprint_of(&(&walk.verbs, walk.owing.len(), walk.owing.contains(&node)))
-}
-
 fn outline<P: Model>(space: &Space<P>, machine: Id) -> Outline {
     let interned = &space.interner.machines[machine as usize];
     let fields = interned.machine.state().map(P::outline).unwrap_or_default();
     Outline {
         texts: fingerprint_of(&Vec::from_iter(fields.iter().filter(|(_, text)| text.starts_with('"')))),
-        timers: fingerprint_of(&interned.timers),
         fields: fields.into_iter().map(|(size, text)| (size, text.into())).collect(),
     }
 }

@@ -7,8 +7,6 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use consensus_lab_sim::network::Payload;
-
 use super::Coverage;
 use super::expand::Missing;
 use super::hash::{FingerprintMap, mix, pair};
@@ -141,14 +139,6 @@ impl<P: Model> Interner<P> {
         (self.tables.effects.len() + self.observers.len()) as u64
     }
 
-    /// `None` for a message that opens or closes a connection.
-    pub fn payload(&self, message: Id) -> Option<&P::Message> {
-        match &self.envelopes[message as usize].content {
-            Payload::Message(payload) => Some(payload),
-            _ => None,
-        }
-    }
-
     /// The row of a run's present state, given the budgets that it has used and the goal's counters.
     pub fn row(&mut self, run: &Cursor<P>, used: Scope, counters: &[u64]) -> Vec<Id> {
         let world = run.world();
@@ -274,8 +264,7 @@ impl<P: Model> Interner<P> {
                 self.tried.add(FaultSet::of(&LOST));
             }
             let may_duplicate = is_datagram && !excluded.contains(FaultKind::Duplicate);
-            let (from, to) = (envelope.from.0, envelope.to.0);
-            self.tables.messages.push(MessageInfo { fingerprint, channel, may_duplicate, may_drop, from, to });
+            self.tables.messages.push(MessageInfo { fingerprint, channel, may_duplicate, may_drop, to: envelope.to.0 });
             self.envelopes.push(envelope);
             register(&mut self.ids, fingerprint, self.envelopes.len())
         })

@@ -36,7 +36,6 @@ mod replay;
 mod replica;
 mod requests;
 mod rng;
-mod rounds;
 mod scope;
 mod shrink;
 mod slice;
@@ -46,7 +45,6 @@ mod store;
 mod style;
 mod symmetry;
 mod tables;
-mod trials;
 mod tuning;
 mod walk;
 
@@ -65,8 +63,6 @@ pub use random_search::RandomSearch;
 pub use replay::{Witness, fails};
 #[doc(hidden)]
 pub use requests::RequestRows;
-#[doc(hidden)]
-pub use rounds::RoundSearch;
 pub use scope::{Budget, STEPS_MAX, Scope};
 pub use shrink::shrink;
 pub use space::enabled_actions;

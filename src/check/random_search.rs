@@ -7,12 +7,7 @@
 //! late message), of finishing one, of copying a message, and of staying at or cutting off the node that began the last
 //! episode. In a plug-in, most walks continue from a rare kind of cluster (`corpus.rs`).
 //!
-//! **Short walks.** A plug-in's step costs as much as dozens of moves that are in the cache, so a search of one spends
-//! over half of its time on walks that mostly repeat known steps. They have a few episodes and no crashes, deliver an
-//! episode's messages in order, make no move that has no effect, and are checked only after each episode.
-//!
-//! Lasting partitions and well-chosen stale messages are left to the walks in `rounds`. PCT and partial-order sampling
-//! do not find the classic bugs in `tests/planted` sooner.
+//! PCT and partial-order sampling do not find the classic bugs in `tests/planted` sooner.
 
 use super::CheckError;
 use super::corpus::{Corpus, Outlines};
@@ -25,15 +20,16 @@ use super::scope::{Budget, STEPS_MAX};
 use super::space::Space;
 use super::style::{Opening, Style};
 use super::tables::{Effect, Id, Move};
-use super::trials::Trials;
 use super::walk::Walk;
 use crate::model::Model;
-use crate::node::fingerprint_of;
 use crate::system_model::FaultSet;
 use crate::timeline::Cursor;
 
 /// The cache of steps is cleared when it exceeds this size, and the corpus with it.
-pub(super) const CACHE_BYTES_MAX: usize = 96 << 20;
+const CACHE_BYTES_MAX: usize = 96 << 20;
+/// The numbers of episodes to draw from: for a walk from the start state, and for one that continues another.
+const EPISODES: [u64; 3] = [12, 24, 48];
+const FURTHER_EPISODES: [u64; 3] = [4, 8, 24];
 /// A walk has at most this many more episodes than its bounds have steps.
 const LATE_EPISODES: u64 = 5;
 /// The share of walks that continue one of the corpus.
@@ -41,8 +37,6 @@ const CONTINUED_PERCENT: u64 = 85;
 /// The deliveries of an episode that is cut short, with three nodes. A request and its response take two.
 const DELIVERIES: [u64; 9] = [0, 0, 1, 2, 2, 2, 3, 4, 6];
 const DELIVERIES_MAX: u64 = 32;
-/// The phases of an episode that ends at one.
-const PHASES: [u64; 3] = [1, 1, 2];
 /// The draws for a step that has an effect, such as a write to the leader.
 const TRIES: usize = 4;
 /// The share of crashed nodes that restart at once.
@@ -51,37 +45,18 @@ const REBOOT_PERCENT: u64 = 90;
 /// The probability that the old messages on an ordered link are lost when a new one is sent behind them.
 const OLD_LOST_PERCENT: u64 = 50;
 
-/// The moves from the cache that take as long as one new step of a plug-in.
-pub(super) const MOVES_PER_STEP: u64 = 30;
-/// The shares of the work that go to short walks and to the others.
-const SHORT_SHARE: u64 = 3;
-const LONG_SHARE: u64 = 2;
-
 /// A random search that runs in slices and never ends by itself.
 pub struct RandomSearch<P: Model> {
     space: Space<P>,
     root: Walk,
     corpus: Corpus,
     outlines: Outlines,
-    trials: Trials,
-    short: Option<ShortWalks>,
     rng: Rng,
     moves: u64,
-    /// The distinct steps of the caches that were cleared.
-    cleared_steps: u64,
-}
-
-struct ShortWalks {
-    corpus: Corpus,
-    /// For each form of request, a number for its verb.
-    verbs: Vec<u8>,
-    /// The work that they and the other walks have taken, in moves.
-    work: u64,
-    other_work: u64,
 }
 
 /// What a move is tried for.
-#[derive(Clone, Copy, Hash)]
+#[derive(Clone, Copy)]
 enum Wanted {
     AnyEffect,
     /// The request succeeds at once, without a message.
@@ -106,8 +81,6 @@ struct Episode<'a> {
     reached: Option<Vec<u16>>,
     /// The most deliveries, with three nodes.
     deliveries: u64,
-    /// A node, and the number of its phases after which the episode ends.
-    phases: Option<(u16, u64)>,
 }
 
 impl<P: Model> RandomSearch<P> {
@@ -123,11 +96,8 @@ impl<P: Model> RandomSearch<P> {
             space,
             corpus: Corpus::default(),
             outlines: Outlines::default(),
-            trials: Trials::default(),
-            short: None,
             rng: Rng::new(seed),
             moves: 0,
-            cleared_steps: 0,
         })
     }
 
@@ -142,12 +112,6 @@ impl<P: Model> RandomSearch<P> {
     pub fn set_request_rows(&mut self, rows: RequestRows) {
         self.space.bounds.requests = rows;
         self.allow_any_request_order();
-    }
-
-    /// Takes short walks too. `verbs` has a number for each form of request, which is equal if their verbs are.
-    #[doc(hidden)]
-    pub fn add_short_walks(&mut self, verbs: Vec<u8>) {
-        self.short = Some(ShortWalks { corpus: Corpus::for_short_walks(), verbs, work: 0, other_work: 0 });
     }
 
     /// The faults that its steps so far stand for.
@@ -198,69 +162,36 @@ impl<P: Model> RandomSearch<P> {
     /// Takes one walk, and shrinks it if it violates a property.
     fn walk(&mut self) -> Result<Option<Witness<P>>, usize> {
         if self.space.interner.bytes() > CACHE_BYTES_MAX.min(self.space.question.bytes_max) {
-            self.cleared_steps += self.distinct_steps();
             self.space.clear();
             self.root = Walk::start(&mut self.space);
             self.corpus = Corpus::default();
             self.outlines = Outlines::default();
-            self.trials = Trials::default();
-            if let Some(short) = &mut self.short {
-                short.corpus = Corpus::for_short_walks();
-            }
         }
-        let work_before = self.work();
         let budgeted = u64::from(self.space.bounds.scope.sum());
-        let style = match &self.short {
-            Some(short) if short.work * LONG_SHARE <= short.other_work * SHORT_SHARE => {
-                Style::draw_short(&mut self.rng)
-            }
-            _ => Style::draw(&mut self.rng, budgeted < STEPS_MAX.into()),
+        let style = Style::draw(&mut self.rng, budgeted < STEPS_MAX.into());
+        let (mut walk, episodes) = match self.earlier_walk() {
+            Some(earlier) => (earlier, FURTHER_EPISODES),
+            None => (self.root.clone(), EPISODES),
         };
-        let (mut walk, episodes) = match self.earlier_walk(&style) {
-            Some(earlier) => (earlier, style.further_episodes),
-            None => (self.root.clone(), style.episodes),
-        };
-        walk.is_lazy = style.is_short;
         // A slice ends even if no move is enabled.
         self.moves += 1;
         for _ in 0..self.rng.one_of(&episodes).min(budgeted + LATE_EPISODES) {
             self.episode(&mut walk, &style);
         }
-        let work = self.work() - work_before;
-        match &mut self.short {
-            Some(short) if style.is_short => short.work += work,
-            Some(short) => short.other_work += work,
-            None => {}
-        }
         if !walk.is_found {
             return Ok(None);
         }
         let shrunk = walk.shrunk(&mut self.space, &self.root, &mut self.moves);
-        // A short walk is also checked after steps at which the simulator does not check.
-        if style.is_short && !shrunk.is_found {
-            return Ok(None);
-        }
         replay(&mut self.space, &shrunk.steps.iter().map(|step| step.cause).collect::<Vec<_>>()).map(Some)
     }
 
-    /// An estimate of all its work, in moves from the cache.
-    #[doc(hidden)]
-    pub fn work(&self) -> u64 {
-        self.moves + MOVES_PER_STEP * (self.cleared_steps + self.distinct_steps())
-    }
-
     /// A walk of the corpus to continue, in most cases.
-    fn earlier_walk(&mut self, style: &Style) -> Option<Walk> {
-        if !self.rng.chance(CONTINUED_PERCENT) {
-            return None;
-        }
-        let short = self.short.as_mut().filter(|_| style.is_short);
-        short.map_or(&mut self.corpus, |short| &mut short.corpus).draw(&mut self.rng, self.moves)
+    fn earlier_walk(&mut self) -> Option<Walk> {
+        if self.rng.chance(CONTINUED_PERCENT) { self.corpus.draw(&mut self.rng, self.moves) } else { None }
     }
 
-    fn remember(&mut self, walk: &Walk, style: &Style, node: u16) {
-        let short = self.short.as_mut().filter(|_| style.is_short);
-        short.map_or(&mut self.corpus, |short| &mut short.corpus).add(&self.space, &mut self.outlines, walk, node);
+    fn remember(&mut self, walk: &Walk, node: u16) {
+        self.corpus.add(&self.space, &mut self.outlines, walk, node);
     }
 
     fn episode(&mut self, walk: &mut Walk, style: &Style) {
@@ -269,15 +200,10 @@ impl<P: Model> RandomSearch<P> {
         let reached = self.others_reached(walk, style, first);
         if matches!(first.what, Move::Fire(_) | Move::Request(_)) {
             walk.initiator = first.node;
-            walk.initiators_end = walk.initiators_end.max(first.node + 1);
         }
-        let mut episode = Episode { style, first_sent, reached: None, deliveries: DELIVERIES_MAX, phases: None };
+        let mut episode = Episode { style, first_sent, reached: None, deliveries: DELIVERIES_MAX };
         if !self.rng.chance(style.completes) {
-            if style.ends_at_phase > 0 && self.rng.chance(style.ends_at_phase) {
-                episode.phases = Some((first.node, self.rng.one_of(&PHASES)));
-            } else {
-                episode.deliveries = self.rng.one_of(&DELIVERIES);
-            }
+            episode.deliveries = self.rng.one_of(&DELIVERIES);
         }
         episode.reached = Some([&reached[..], &[first.node]].concat());
         self.take_in_style(walk, &episode, first);
@@ -291,20 +217,12 @@ impl<P: Model> RandomSearch<P> {
         if self.rng.chance(style.probes) {
             self.probe(walk);
         }
-        if walk.is_lazy && !walk.is_found {
-            walk.check(&mut self.space);
-        }
-        self.remember(walk, style, first.node);
+        self.remember(walk, first.node);
     }
 
     fn first_move(&mut self, walk: &Walk, style: &Style) -> Option<Enabled> {
-        let messages = &self.space.interner.tables.messages;
         let opens = |step: &Enabled, opening: Opening| match (opening, step.what) {
             (Opening::LateMessage, what) => what.budget().is_none(),
-            (Opening::Resumption, Move::Deliver(id)) => {
-                walk.owing.contains(&step.node) || walk.owing.contains(&messages[id as usize].from)
-            }
-            (Opening::Resumption, _) => false,
             (Opening::Step(Budget::Requests), _) if style.is_patient && walk.owing.contains(&step.node) => false,
             (Opening::Step(budget), what) => what.budget() == Some(budget),
         };
@@ -318,29 +236,20 @@ impl<P: Model> RandomSearch<P> {
         let mut all = walk.enabled.clone();
         all.retain(|step| opens(step, opening));
         let stays = self.rng.chance(style.stays);
-        let is_by_choice = matches!(opening, Opening::Step(_));
-        let is_preferred = |step: &Enabled| match style.prefers_first_nodes {
-            true => is_by_choice && step.node <= walk.initiators_end,
-            false => stays && step.node == walk.initiator,
-        };
         let mut preferred = all.clone();
-        preferred.retain(is_preferred);
-        self.draw(walk, style, &preferred).or_else(|| self.draw(walk, style, &all))
+        preferred.retain(|step| stays && step.node == walk.initiator);
+        self.draw(walk, &preferred).or_else(|| self.draw(walk, &all))
     }
 
     /// The nodes besides that of its first move that an episode reaches. As many are cut off as a quorum can do without,
     /// which in an even cluster may be half of them.
     fn others_reached(&mut self, walk: &Walk, style: &Style, first: Enabled) -> Vec<u16> {
         let nodes = self.space.nodes as u16;
-        let sender = first.what.message().map(|id| self.space.interner.tables.messages[id as usize].from);
         let mut reached: Vec<u16> = (0..nodes).filter(|node| *node != first.node).collect();
         for _ in 0..if self.rng.chance(style.is_connected) { 0 } else { (nodes - self.rng.below(2) as u16) / 2 } {
             let deposed = reached.iter().position(|node| *node == walk.initiator && self.rng.chance(style.deposes));
             let index = deposed.unwrap_or(self.rng.below(reached.len() as u64) as usize);
-            // In a short walk a late message gets its response.
-            if !(style.is_short && Some(reached[index]) == sender) {
-                reached.remove(index);
-            }
+            reached.remove(index);
         }
         reached
     }
@@ -356,7 +265,7 @@ impl<P: Model> RandomSearch<P> {
     }
 
     /// Delivers the messages of an episode.
-    fn deliver(&mut self, walk: &mut Walk, mut episode: Episode<'_>) {
+    fn deliver(&mut self, walk: &mut Walk, episode: Episode<'_>) {
         let mut copied = Vec::new();
         for _ in 0..episode.deliveries * (self.space.nodes as u64 / 2).max(1) {
             let Some(next) = self.next_delivery(walk, &episode, &copied) else { return };
@@ -371,12 +280,7 @@ impl<P: Model> RandomSearch<P> {
                     copied.push(id);
                 }
             }
-            let begins_phase = self.take_in_style(walk, &episode, next);
-            match &mut episode.phases {
-                Some((node, 1)) if begins_phase && *node == next.node => return,
-                Some((node, left)) if begins_phase && *node == next.node => *left -= 1,
-                _ => {}
-            }
+            self.take_in_style(walk, &episode, next);
         }
     }
 
@@ -390,12 +294,7 @@ impl<P: Model> RandomSearch<P> {
             _ => false,
         };
         let due: Vec<Enabled> = walk.enabled.iter().copied().filter(is_due).collect();
-        if episode.style.is_short {
-            let sent = &walk.sent[episode.first_sent..];
-            due.into_iter().min_by_key(|step| sent.iter().position(|(id, _)| Some(*id) == step.what.message()))
-        } else {
-            self.rng.pick(due.iter().copied())
-        }
+        self.rng.pick(due.iter().copied())
     }
 
     /// Whether an episode that began at this index of the sent messages delivers this one, which is enabled.
@@ -424,46 +323,32 @@ impl<P: Model> RandomSearch<P> {
         }
     }
 
-    /// One of these steps, preferably one with an effect. A short walk takes no other.
-    fn draw(&mut self, walk: &Walk, style: &Style, steps: &[Enabled]) -> Option<Enabled> {
+    /// One of these steps, preferably one with an effect.
+    fn draw(&mut self, walk: &Walk, steps: &[Enabled]) -> Option<Enabled> {
         for _ in 0..TRIES {
             let Some(step) = self.rng.pick(steps.iter().copied()) else { break };
             if self.gives(walk, step, Wanted::AnyEffect) {
                 return Some(step);
             }
         }
-        if style.is_short { None } else { self.rng.pick(steps.iter().copied()) }
+        self.rng.pick(steps.iter().copied())
     }
 
-    /// Whether a move does what is wanted. A plug-in's new step is costly, so for a request this may be a guess.
+    /// Whether a move does what is wanted.
     fn gives(&mut self, walk: &Walk, step: Enabled, wanted: Wanted) -> bool {
-        let cause = step.cause(self.space.state(&walk.row));
-        match step.what {
-            Move::Request(index) if self.short.is_some() && self.space.interner.tables.effect_of(cause).is_err() => {
-                let phase = self.outlines.phase(&self.space, cause.machine);
-                let kind = fingerprint_of(&(wanted, phase, self.space.bounds.requests.form(index)));
-                self.trials.attempt(kind, || wanted.is_met_by(walk.effect(&mut self.space, step)))
-            }
-            _ => wanted.is_met_by(walk.effect(&mut self.space, step)),
-        }
+        wanted.is_met_by(walk.effect(&mut self.space, step))
     }
 
-    /// Makes a move, and what may follow it at the same node. Returns whether the move changed the node and sent
-    /// something, as the first of a phase does.
-    fn take_in_style(&mut self, walk: &mut Walk, episode: &Episode<'_>, Enabled { node, what, .. }: Enabled) -> bool {
+    /// Makes a move, and what may follow it at the same node.
+    fn take_in_style(&mut self, walk: &mut Walk, episode: &Episode<'_>, Enabled { node, what, .. }: Enabled) {
         let style = episode.style;
         let machine = |space: &Space<P>, walk: &Walk| space.state(&walk.row).machines()[usize::from(node)];
         let before = machine(&self.space, walk);
         let sent = walk.sent.len();
         self.take(walk, node, what);
-        if let (Move::Request(index), Some(short)) = (what, &self.short)
-            && let Some(verb) = short.verbs.get(self.space.bounds.requests.form(index) as usize)
-        {
-            walk.add_verb(*verb);
-        }
         let is_telling = machine(&self.space, walk) != before && walk.sent.len() > sent;
         if is_telling {
-            self.remember(walk, style, node);
+            self.remember(walk, node);
         }
         if what.is_crash() && self.rng.chance(REBOOT_PERCENT) {
             self.take(walk, node, Move::Restart);
@@ -473,11 +358,10 @@ impl<P: Model> RandomSearch<P> {
             let is_old = |id| !walk.is_sent_since(episode.first_sent, id);
             let at_node = walk.enabled.iter().copied().filter(|it| it.node == node);
             let old: Vec<Enabled> = at_node.filter(|it| matches!(it.what, Move::Deliver(id) if is_old(id))).collect();
-            if let Some(old) = self.draw(walk, style, &old).filter(|it| !walk.effect(&mut self.space, *it).is_futile) {
+            if let Some(old) = self.draw(walk, &old).filter(|it| !walk.effect(&mut self.space, *it).is_futile) {
                 self.take(walk, node, old.what);
             }
         }
-        is_telling
     }
 
     /// Crashes a node, and lets it recover before any earlier message arrives.
@@ -486,7 +370,7 @@ impl<P: Model> RandomSearch<P> {
         self.take(walk, node, Move::Crash);
         self.take(walk, node, Move::Restart);
         let style = &Style::default();
-        self.deliver(walk, Episode { style, first_sent, reached: None, deliveries: DELIVERIES_MAX, phases: None });
+        self.deliver(walk, Episode { style, first_sent, reached: None, deliveries: DELIVERIES_MAX });
     }
 
     /// Makes a move if it is enabled.

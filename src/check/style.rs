@@ -9,8 +9,6 @@ use super::scope::Budget;
 pub(super) enum Opening {
     /// A message of an earlier episode.
     LateMessage,
-    /// Such a message from or to a node that owes an answer, so that its request goes on.
-    Resumption,
     Step(Budget),
 }
 
@@ -23,34 +21,17 @@ const OPENINGS: [(Opening, &[usize]); 6] = [
     (Opening::Step(Budget::Restarts), &[4]),
     (Opening::Step(Budget::Links), &[0, 1]),
 ];
-const SHORT_OPENINGS: [(Opening, &[usize]); 5] = [
-    (Opening::LateMessage, &[0, 1]),
-    (Opening::Resumption, &[0, 2, 4]),
-    (Opening::Step(Budget::Timers), &[1, 1, 3, 6]),
-    (Opening::Step(Budget::Requests), &[1, 3, 6]),
-    (Opening::Step(Budget::Restarts), &[4]),
-];
 
 /// Probabilities are in percent.
 #[derive(Default)]
 pub(super) struct Style {
     /// Each repeated by its weight.
     pub openings: Vec<Opening>,
-    /// The numbers of episodes to draw from: for a walk from the start state, and for one that continues another.
-    pub episodes: [u64; 3],
-    pub further_episodes: [u64; 3],
-    /// Whether it is one of the [short walks](super::random_search), which differ in more than probabilities.
-    pub is_short: bool,
-    /// Whether a node begins an episode only after those before it have. Walks that differ only in the names of their
-    /// nodes then share their steps.
-    pub prefers_first_nodes: bool,
     /// Whether a node gets no request while it owes an answer. Queues hide what the answers would show.
     pub is_patient: bool,
     /// That an episode goes on until its messages are delivered, and that it cuts off no node.
     pub completes: u64,
     pub is_connected: u64,
-    /// That one which is cut short ends just when its first node begins a new phase, as after winning an election.
-    pub ends_at_phase: u64,
     /// That it begins at the node that began the last one, or else cuts that node off.
     pub stays: u64,
     pub deposes: u64,
@@ -70,8 +51,6 @@ impl Style {
         let loose = |percent| if is_tight { 0 } else { percent };
         Self {
             openings: weighted(rng, &OPENINGS),
-            episodes: [12, 24, 48],
-            further_episodes: [4, 8, 24],
             is_patient: rng.chance(loose(60)),
             completes: rng.one_of(if is_tight { &[15] } else { &[15, 30, 50, 60] }),
             is_connected: rng.one_of(&[0, 30]),
@@ -82,26 +61,6 @@ impl Style {
             forgets: loose(rng.one_of(&[0, 0, 0, 0, 20, 80])),
             reboots: loose(rng.one_of(&[0, 0, 40])),
             probes: loose(rng.one_of(&[0, 100])),
-            ..Self::default()
-        }
-    }
-
-    pub fn draw_short(rng: &mut Rng) -> Self {
-        Self {
-            openings: weighted(rng, &SHORT_OPENINGS),
-            episodes: [5, 6, 7],
-            further_episodes: [2, 3, 4],
-            is_short: true,
-            prefers_first_nodes: rng.chance(90),
-            is_patient: rng.chance(60),
-            completes: rng.one_of(&[50, 70]),
-            is_connected: rng.one_of(&[0, 0, 0, 30]),
-            ends_at_phase: 50,
-            deposes: rng.one_of(&[0, 90, 90]),
-            copies: rng.one_of(&[0, 0, 0, 20]),
-            hears_old: rng.one_of(&[0, 50]),
-            probes: rng.one_of(&[0, 100]),
-            ..Self::default()
         }
     }
 }

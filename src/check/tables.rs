@@ -154,8 +154,7 @@ pub(super) struct MessageInfo {
     pub channel: Id,
     pub may_duplicate: bool,
     pub may_drop: bool,
-    /// The indices of the sender and the receiver.
-    pub from: u16,
+    /// The index of the receiver.
     pub to: u16,
 }
 

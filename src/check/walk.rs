@@ -4,7 +4,6 @@
 //! step sent its message, and a replay delivers whatever that step sends now.
 
 use super::expand::Enabled;
-use super::scope::Budget;
 use super::shrink::shrink;
 use super::space::Space;
 use super::tables::{Cause, Effect, Id, Move};
@@ -36,12 +35,6 @@ pub(super) struct Walk {
     pub owing: Vec<u16>,
     /// The node whose timeout or request last began an episode.
     pub initiator: u16,
-    /// One more than the highest node that has begun one.
-    pub initiators_end: u16,
-    /// The verbs of the requests that had an effect, sorted. Each is listed at most twice.
-    pub verbs: Vec<u8>,
-    /// Whether the properties are checked only by [`check`](Self::check), and not after each move.
-    pub is_lazy: bool,
     pub is_found: bool,
 }
 
@@ -74,11 +67,7 @@ impl Walk {
         let before = std::mem::replace(&mut self.row, after);
         let state = space.state(&before);
         let transition = space.transition(state, next);
-        if self.is_lazy {
-            space.interner.tables.write_after(state, transition, &mut self.row);
-        } else {
-            self.is_found = space.write(state, transition, &mut self.row);
-        }
+        self.is_found = space.write(state, transition, &mut self.row);
         let sent = next.what.message().and_then(|message| self.sent.iter().rfind(|(id, _)| *id == message));
         let origin = sent.map(|(_, origin)| *origin);
         self.steps.push(Step { cause: next.cause(state), serial, origin });
@@ -94,37 +83,6 @@ impl Walk {
         self.enabled.clear();
         if !self.is_found {
             tables.enabled(&space.bounds, space.state(&self.row), &mut self.enabled);
-        }
-    }
-
-    /// Puts a datagram that has arrived in flight again, by inserting the step that copies it before its delivery.
-    /// Returns whether the bounds allow that.
-    pub fn keep_copy<P: Model>(&mut self, space: &Space<P>, message: Id) -> bool {
-        let state = space.state(&self.row);
-        let has_budget = state.used().of(Budget::Duplicates) < space.bounds.scope.of(Budget::Duplicates);
-        let delivery = self.steps.iter().rposition(|step| step.cause.what == Move::Deliver(message));
-        let Some(at) = delivery.filter(|_| has_budget) else { return false };
-        let cause = Cause { what: Move::Duplicate(message), ..self.steps[at].cause };
-        self.steps.insert(at, Step { cause, serial: self.steps.len(), ..self.steps[at] });
-        let tables = &space.interner.tables;
-        let header = (state.links(), state.observer(), state.used().plus(Some(Budget::Duplicates)));
-        self.row = tables.row(header, state.machines(), &[state.messages(), &[message]].concat());
-        tables.enabled(&space.bounds, space.state(&self.row), &mut self.enabled);
-        true
-    }
-
-    /// Checks the properties now.
-    pub fn check<P: Model>(&mut self, space: &mut Space<P>) {
-        let cluster = space.interner.tables.cluster(space.state(&self.row));
-        self.is_found = space.is_target(&self.row, cluster);
-        if self.is_found {
-            self.enabled.clear();
-        }
-    }
-
-    pub fn add_verb(&mut self, verb: u8) {
-        if self.verbs.iter().filter(|known| **known == verb).count() < 2 {
-            self.verbs.insert(self.verbs.partition_point(|known| *known < verb), verb);
         }
     }
 

@@ -13,6 +13,7 @@ use serde::Serialize;
 
 use super::files::{find_files, read_only_script, read_script};
 use super::output_file::OutputOption;
+use super::plugins::TrustOption;
 use super::report::{JSON_VERSION, label, to_json, total_json};
 use super::search_options::{SearchOptions, TuningOptions};
 use super::stall::Warning;
@@ -39,6 +40,8 @@ pub struct Find {
     /// The seed of the random timed runs and the wide walks
     #[arg(long, value_name = "N", value_parser = args::seed, default_value_t = SEED)]
     seed: u64,
+    #[command(flatten)]
+    pub(crate) trust: TrustOption,
     #[command(flatten)]
     options: SearchOptions,
 }

@@ -194,6 +194,12 @@ pub fn run_with_plugins(registry: &Registry, plugins: &dyn Plugins) -> ExitCode 
     let out: &mut dyn Write = if is_verbatim { &mut stdout } else { &mut output::Escaping(stdout) };
     // These load their own plug-in, and report on that themselves.
     let has_own_plugin = matches!(command, Command::Go(_) | Command::Test(_));
+    if let Command::Test(test::Test { trust, .. }) | Command::Find(find::Find { trust, .. }) = &command
+        && trust.is_trusted
+        && !plugins.trust()
+    {
+        output::print_error("Only the npm program has --trust. This one keeps the protocol in its sandbox.");
+    }
     if is_long
         || matches!(command, Command::Test(_) | Command::Find(_) | Command::Check(_) | Command::Counterexamples(_))
     {

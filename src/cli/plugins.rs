@@ -40,6 +40,12 @@ pub trait Plugins {
     #[doc(hidden)]
     fn expect_search(&self) {}
 
+    /// Called before `register` if the user lets random walks leave the sandbox. Returns whether this program can do that.
+    #[doc(hidden)]
+    fn trust(&self) -> bool {
+        false
+    }
+
     /// The likely mistakes that the plug-ins have shown so far.
     #[doc(hidden)]
     fn warnings(&self) -> Vec<String> {
@@ -83,6 +89,15 @@ pub(crate) fn with_option(command: clap::Command) -> clap::Command {
     let option = Arg::new(OPTION).long(OPTION).value_name("FILE").action(ArgAction::Append);
     let help = "Load a protocol from a JavaScript or wasm file; may be repeated";
     command.arg(option.value_parser(clap::value_parser!(PathBuf)).help(help))
+}
+
+/// The option of `test` and `find`.
+#[derive(clap::Args)]
+pub(crate) struct TrustOption {
+    /// Run a JavaScript protocol's random walks in Node.js itself, which is much faster. Its code then has all your
+    /// rights, as under any test runner, so use this only for your own. Only the npm program can do that
+    #[arg(long = "trust")]
+    pub is_trusted: bool,
 }
 
 /// The files that `--plugin` names.
@@ -131,6 +146,10 @@ impl New {
         let written = created.and_then(|mut created| created.write_all(source.as_bytes()));
         written.map_err(|error| CallError::Usage(cannot_write(Path::new(&file), &error)))?;
         writeln!(out, "Wrote {file}. Test it now, and after each edit: consensus-lab test {file}")?;
+        writeln!(
+            out,
+            "With npx, --trust searches much faster. It runs the file outside the sandbox, with your rights."
+        )?;
         Ok(Status::Passed)
     }
 }

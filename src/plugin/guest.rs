@@ -9,6 +9,7 @@ use crate::limits::{ANSWER_BYTES_MAX, FUEL_MAX};
 use crate::meter::{self, Linkage};
 use crate::runtime::{Compiled, Instance};
 use crate::source_map::SourceMap;
+use crate::walks::{TrustedEngine, Walk};
 use crate::wasi::Host;
 use crate::wire;
 
@@ -24,9 +25,12 @@ pub struct Program {
     pub module: Option<Arc<dyn Compiled>>,
     pub source: Option<Box<str>>,
     pub map: Option<Arc<SourceMap>>,
-    /// JavaScript that runs before the prelude; empty except in an inspector or a rehearsal.
+    /// JavaScript that runs before the prelude; empty except in an inspector, a rehearsal or a walker.
     pub extension: &'static str,
     pub inspect: Option<Inspect>,
+    pub walk: Option<Walk>,
+    /// Where random walks run instead of in the sandbox.
+    pub trusted: Option<TrustedEngine>,
     pub linkage: Arc<Linkage>,
     /// The host of a WASI program, which has its module.
     pub wasi: Option<Arc<dyn Host>>,

@@ -43,6 +43,7 @@ mod system_model;
 mod text;
 mod timers;
 mod values;
+mod walks;
 mod wasi;
 mod wire;
 
@@ -59,6 +60,8 @@ pub use plugin::Plugin;
 pub use protocol::Plugged;
 pub use register::register_deferred;
 pub use runtime::{Compiled, Instance, Runtime};
+#[doc(hidden)]
+pub use walks::TrustedEngine;
 
 /// The name and the source of each protocol that is shipped as a plug-in.
 pub const SHIPPED: &[(&str, &str)] = &[

@@ -11,7 +11,7 @@ use crate::description::{Description, Linearizable, Model, Property, Text};
 use crate::failure::Failure;
 use crate::protocol::request_json;
 use crate::values::Code;
-use crate::wire::Applied;
+use crate::wire::{ARRAY, Applied, joined, quoted};
 
 /// What a read may answer before the first write, unless `initial` is declared.
 const UNWRITTEN: [&str; 6] = ["", "null", "undefined", "nil", "none", "nothing"];
@@ -86,6 +86,24 @@ pub fn named_key(description: &Description, request: &str) -> Option<Arc<str>> {
     let words: Vec<&str> = request.split(' ').collect();
     let (_, blanks) = description.form_of(&words)?;
     blanks.iter().find(|(name, _)| is_key(name)).map(|(_, word)| Arc::from(*word))
+}
+
+/// The declared model as `walks/clients.js` needs it; `null` for none.
+pub fn model_json(description: &Description) -> String {
+    let Some(declared) = &description.linearizable else { return "null".to_owned() };
+    let unwritten = declared.initial.as_ref().map_or(UNWRITTEN.to_vec(), |initial| vec![&initial.0]);
+    let id = quoted(&declared.property().id);
+    format!(r#"{{"id":{id},"unwritten":{}}}"#, joined(ARRAY, unwritten.into_iter().map(quoted)))
+}
+
+/// The same for a request.
+pub fn operation_json(code: &Code, request: &str) -> String {
+    let (verb, key, values) = match Operation::read(code, request) {
+        Some(Operation { verb, key, values, .. }) => (format!("{verb:?}").to_lowercase(), Some(key), values),
+        None => ("other".to_owned(), named_key(code.description(), request), Arc::default()),
+    };
+    let key = key.map_or_else(|| "null".to_owned(), |key| quoted(&key));
+    format!(r#"{{"verb":"{verb}","key":{key},"values":{}}}"#, joined(ARRAY, values.iter().map(|value| quoted(value))))
 }
 
 /// A request to the sequential object.

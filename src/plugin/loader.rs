@@ -13,6 +13,7 @@ use crate::plugin::Plugin;
 use crate::runtime::{Compiled, Runtime};
 use crate::source_map::{self, ReadMap, SourceMap};
 use crate::text::plain;
+use crate::walks::{TrustedEngine, Walk, walker};
 
 /// The npm package whose `quickjs.wasm` is the JavaScript engine.
 pub const QUICKJS_PACKAGE: &str = "quickjs-wasi@3.7.1";
@@ -31,6 +32,8 @@ pub struct Loader {
     engine: OnceLock<Result<Arc<dyn Compiled>, Failure>>,
     load_wasi: Option<LoadWasi>,
     inspect: Option<Inspect>,
+    walk: Option<Walk>,
+    trusted: Option<TrustedEngine>,
 }
 
 impl Loader {
@@ -43,7 +46,15 @@ impl Loader {
     }
 
     fn bare(runtime: Box<dyn Runtime>, read_engine: Option<ReadEngine>) -> Self {
-        Self { runtime, read_engine, engine: OnceLock::new(), load_wasi: None, inspect: None }
+        Self {
+            runtime,
+            read_engine,
+            engine: OnceLock::new(),
+            load_wasi: None,
+            inspect: None,
+            walk: None,
+            trusted: None,
+        }
     }
 
     /// A loader that needs no file: it runs JavaScript in the QuickJS that is linked into this crate.
@@ -59,12 +70,20 @@ impl Loader {
         Self { engine: OnceLock::from(Ok(engine)), ..Self::bare(Box::new(runtime), Some(read_engine)) }
     }
 
-    /// Lets explanations show source lines. Only a loader [with its own engine](Self::with_engine) needs this call, so that
-    /// a module that explains nothing leaves the inspector out of its download.
+    /// Lets explanations show source lines, and searches walk inside the guest. Only a loader
+    /// [with its own engine](Self::with_engine) needs this call, so that a module that does neither leaves them out of its
+    /// download.
     #[doc(hidden)]
     #[must_use]
     pub fn with_inspector(self) -> Self {
-        Self { inspect: Some(inspect), ..self }
+        Self { inspect: Some(inspect), walk: Some(walker), ..self }
+    }
+
+    /// Lets random walks run JavaScript outside the sandbox. Only the user can decide that.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_trusted_engine(self, engine: TrustedEngine) -> Self {
+        Self { trusted: Some(engine), ..self }
     }
 
     /// Also loads WASI programs. A module that does not call this leaves their host out of its download.
@@ -122,6 +141,8 @@ impl Loader {
                 source: Some(source.into()),
                 map: map.clone(),
                 inspect: self.inspect,
+                walk: self.walk,
+                trusted: self.trusted,
                 ..Program::default()
             }
         };

@@ -288,6 +288,10 @@ impl Plugin {
         own_us + self.wasi.as_ref().map_or(0, |host| host.work_us())
     }
 
+    pub(crate) fn add_work_us(&self, work_us: u64) {
+        self.calls().work_us += work_us;
+    }
+
     pub(crate) fn set_sampling(&self, is_sampling: bool) -> bool {
         std::mem::replace(&mut self.calls().is_sampling, is_sampling)
     }

@@ -794,8 +794,8 @@
     }
   }
 
-  // Only the guests of inspector/mod.rs and rehearsal.rs have an extension.
-  const shared = { respond, stringify, Context, compound, deepFreeze, handlerOf, judge, linesOf, titled };
+  // Only the guests of inspector/, walks/ and rehearsal.rs have an extension.
+  const shared = { respond, stringify, Context, compound, deepFreeze, handlerOf, judge, linesOf, titled, view };
   const serve =
     globalThis.extendPrelude?.({ ...shared, sampleSettings, columns: () => columns, properties: () => properties }) ??
     respond;

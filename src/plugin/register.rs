@@ -15,6 +15,7 @@ use consensus_lab_api::system_model::SystemModel;
 use consensus_lab_api::view::{
     CellKind, ColumnInfo, ColumnStyle, Domain, Proof, RequestForm, RoleInfo, SearchStart, Tolerance, Workload,
 };
+use consensus_lab_api::walker::Walker;
 use consensus_lab_sockets::{ParamsOf, RulesOf, Socketed};
 
 use crate::defaults;
@@ -263,6 +264,12 @@ impl Loaded for Registered {
         let plugin = self.code.0.as_ref()?;
         let inspect = plugin.program().inspect?;
         inspect(plugin)
+    }
+
+    fn walker(&self) -> Option<Box<dyn Walker>> {
+        let plugin = self.code.0.as_ref()?;
+        let walk = plugin.program().walk?;
+        walk(plugin)
     }
 
     fn serve_program(&self) {

@@ -28,6 +28,7 @@ mod test_command;
 mod tlc;
 mod traces;
 mod verdicts;
+mod walks;
 mod wildcards;
 mod workloads;
 mod wrong_answers;

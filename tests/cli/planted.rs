@@ -59,18 +59,17 @@ fn each_witness_fails_with_its_bug_and_not_without() {
 
 #[test]
 #[ignore = "slow: searches"]
-fn a_quick_search_finds_a_bug_and_clears_the_correct_version_within_the_same_limits() {
+fn a_search_finds_a_bug_and_nothing_in_the_correct_version() {
     for (code, protocol, rule) in
         [(RAFT, "myraft", "persist_vote"), (ABD, "abd", "write_back"), (LEASE, "lease", "wait_after_restart")]
     {
-        // Within these limits, only about two seeds in five find the first bug.
-        let find = format!("find --protocol {protocol} --threads 1 --seed 3 {SHORT}");
+        let find = format!("find --protocol {protocol} --threads 1 --states 500 --events 3000");
         for (code, words) in [(planted(code, rule), find.clone()), (bare(code), format!("{find} --off {rule}"))] {
             let found = command("planted", &code, &words);
             assert_eq!(found.status.code(), Some(0), "{rule}: {}", out(&found));
             assert_passes(&with_plugin("planted", &code, &["run", "-"], &out(&found)));
         }
-        let control = command("planted", &bare(code), &find);
+        let control = command("planted", &bare(code), &format!("{find} --moves 5000"));
         assert_eq!(control.status.code(), Some(1), "{}", out(&control));
         assert!(text(&control).contains("the wide walks at "), "the moves are not used up: {}", out(&control));
     }
@@ -79,8 +78,8 @@ fn a_quick_search_finds_a_bug_and_clears_the_correct_version_within_the_same_lim
 #[test]
 #[ignore = "slow: searches"]
 fn duplicated_and_stale_messages_are_tried_on_small_clusters() {
-    let untimed = "--events 0 --moves 40000";
-    let timed = "--moves 0 --window 0s --events 40000";
+    let untimed = "--events 0";
+    let timed = "--moves 0 --window 0s --events 400000";
     for (code, protocol, check, limits, step) in [
         (PAXOS, "paxos", "round.votes.includes(from)", untimed, " duplicate "),
         (HANDOFF, "handoff", "ctx.rules.result_of_this_boot", untimed, " restart "),
@@ -100,7 +99,7 @@ fn duplicated_and_stale_messages_are_tried_on_small_clusters() {
 #[ignore = "slow: searches"]
 fn a_request_is_overtaken_and_then_retried() {
     let code = include_str!("../planted/published/lwt.js").replace("ctx.rules.no_blind_retry", "false");
-    let find = "find --protocol lwt --threads 1 --seed 2 --states 0 --events 0 --moves 40000";
+    let find = "find --protocol lwt --threads 1 --states 0 --events 0";
     let found = out(&command("overtaken", &code, find));
     assert!(found.contains(" force retry at "), "{found}");
     assert_passes(&with_plugin("overtaken", &code, &["run", "-"], &found));

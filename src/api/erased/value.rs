@@ -101,6 +101,14 @@ erased_value! {
     Value: Comparable
 }
 
+impl Memory {
+    /// The typed value, if it is one of this protocol and type.
+    #[doc(hidden)]
+    pub fn typed<P: Exhibit, T: Data>(&self) -> Option<&T> {
+        (&*self.0 as &dyn Any).downcast_ref::<Slot<P, T>>().map(|slot| &slot.0)
+    }
+}
+
 impl Value {
     /// The typed value, copied only if it is shared.
     pub(super) fn take<P: Exhibit, T: Data>(self) -> T {

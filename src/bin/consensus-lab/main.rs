@@ -8,6 +8,8 @@ mod jit;
 mod plugins;
 #[cfg(all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))]
 mod tiered;
+#[cfg(target_os = "wasi")]
+mod trusted;
 #[cfg(not(target_arch = "wasm32"))]
 mod watchdog;
 

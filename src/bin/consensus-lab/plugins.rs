@@ -142,6 +142,12 @@ impl Plugins for Files {
         crate::tiered::compile_loaded();
     }
 
+    #[cfg(target_os = "wasi")]
+    fn trust(&self) -> bool {
+        self.loader.get_or_init(|| loader(Engine).with_trusted_engine(crate::trusted::call));
+        true
+    }
+
     fn warnings(&self) -> Vec<String> {
         let mut all = Vec::new();
         for (file, plugin) in self.loaded.lock().unwrap_or_else(PoisonError::into_inner).iter() {

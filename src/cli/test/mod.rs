@@ -13,6 +13,7 @@ use consensus_lab_engine::session::Verdict;
 use consensus_lab_host::{lanes, page, to_json};
 
 use crate::output::print_error;
+use crate::plugins::TrustOption;
 use crate::stall::Warning;
 use crate::system::{portable, shown};
 use crate::{CallError, Context, Plugins, SEED, Status, args};
@@ -37,6 +38,8 @@ pub struct Test {
     /// The most threads [default: one per CPU]
     #[arg(long, value_name = "N")]
     threads: Option<NonZeroUsize>,
+    #[command(flatten)]
+    pub(crate) trust: TrustOption,
     /// Print the result as one line of JSON
     #[arg(long = "json")]
     is_json: bool,

@@ -28,7 +28,7 @@ mod status;
 #[cfg(test)]
 mod tests;
 pub(crate) mod timing_note;
-mod wide;
+mod walks;
 
 pub use alternatives::{Alternative, AlternativeList, Alternatives};
 pub use config::{BranchPoint, Counterexample, Findings, ScheduleLine, SearchConfig};

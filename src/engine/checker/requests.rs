@@ -65,7 +65,8 @@ impl StartPoint {
         Ok(RequestList { all, rows, forms })
     }
 
-    fn for_each_node(&self, wanted: &[String]) -> Vec<String> {
+    /// Replaces `{node}` by each node in turn.
+    pub fn for_each_node(&self, wanted: &[String]) -> Vec<String> {
         let roster = self.timeline.world().roster();
         let mut all = Vec::new();
         for form in wanted {
@@ -78,7 +79,7 @@ impl StartPoint {
         all
     }
 
-    fn request(&self, text: &str) -> Result<Request, Diagnostic> {
+    pub fn request(&self, text: &str) -> Result<Request, Diagnostic> {
         let world = self.timeline.world();
         let words: Vec<&str> = text.split_whitespace().collect();
         Erased::read_request(world.rules(), &words, world.roster()).map_err(|why| {

@@ -2,7 +2,7 @@
 //!
 //! From each of the protocol's start states, an exhaustive search and random walks run while time stands still, and
 //! faults are injected systematically into the timed run. Beside them the [`Explorer`] plays random timed runs from
-//! start states of its own, and a plug-in gets [`Wide`] walks. The first three can prove that a counterexample is minimal,
+//! start states of its own, and a plug-in gets wide [`Walks`]. The first three can prove that a counterexample is minimal,
 //! so theirs is preferred.
 //!
 //! A start state whose script names a rule, as in `rules +own_term_commit`, is meant for that rule, even if the rule is
@@ -22,7 +22,7 @@ use super::start_point::StartPoint;
 use super::start_search::{Effort, StartSearch, merges_states, narrow, step_cost};
 use super::status::{Ending, SearchStatus};
 use super::timing_note;
-use super::wide::Wide;
+use super::walks::{MOVE_US, Walks};
 use crate::check::Tuning;
 use crate::collections::SortedMap;
 use crate::info::{PropertyKind, ProtocolInfo};
@@ -57,7 +57,7 @@ const PLUGIN_STATES_MAX: u64 = 20_000_000;
 const WIDE_MOVES_MAX: u64 = 1_000_000;
 const TIMELESS_MOVES_MAX: u64 = 50_000;
 /// A plug-in's shares of time; then those where only timed runs can judge a property, where it depends on time,
-/// and where its states do not merge.
+/// and where its states do not merge and it cannot walk in place.
 const WEIGHTS: [u64; 3] = [2, 12, 2];
 const LIVENESS_WEIGHTS: [u64; 3] = [2, 12, 8];
 const TIMING_WEIGHTS: [u64; 3] = [2, 3, 16];
@@ -68,9 +68,8 @@ const GRACE_US: u64 = 200_000;
 const PROOF_US: u64 = 600_000;
 /// The least that a slice counts, even if it calls no plug-in.
 const SLICE_US_MIN: u64 = 200;
-/// What the simulator takes for an event of a timed run, and a walk for a move, besides the calls of the plug-in.
+/// What the simulator takes for an event of a timed run, besides the calls of the plug-in.
 const EVENT_US: u64 = 5;
-const MOVE_US: u64 = 2;
 /// Lanes count after this much work, so that a short search has the same result with any number of them.
 const LANES_DELAY_US: u64 = 1_500_000;
 /// The control runs wait for this many random runs, because a violated property says more than a failed request. They
@@ -91,7 +90,7 @@ pub struct Search {
     /// The index of the search whose turn it is, and the slices left in that turn.
     turn: (usize, u32),
     effort: Effort,
-    wide: Option<Wide>,
+    wide: Option<Walks>,
     /// For a plug-in, whose slices differ too much in length to take fixed turns.
     shares: Option<Shares>,
     lanes: SortedMap<usize, LaneReport>,
@@ -166,13 +165,13 @@ impl Search {
         let moves_max = query.moves.unwrap_or(if needs_time { TIMELESS_MOVES_MAX } else { WIDE_MOVES_MAX });
         let wide = if loaded.is_some() && is_unbounded(query) && effort.moves > 0 {
             narrow(&searches[0].point, &first.config, |kind| kind == PropertyKind::Safety)
-                .and_then(|config| Wide::new(query, starts(), &config, moves_max))
+                .and_then(|config| Walks::new(query, starts(), &config, moves_max))
         } else {
             None
         };
         let has_liveness = first.scenario.info()?.properties.iter().any(|it| it.kind != PropertyKind::Safety);
         let shares = loaded.map(|_| {
-            Shares::new(if !merges_states(&first.scenario) {
+            Shares::new(if !merges_states(&first.scenario) && !wide.as_ref().is_some_and(Walks::are_in_place) {
                 UNMERGED_WEIGHTS
             } else if needs_time {
                 TIMING_WEIGHTS
@@ -270,7 +269,7 @@ impl Search {
     #[doc(hidden)]
     pub fn lane_report(&self) -> LaneReport {
         LaneReport {
-            moves: self.wide.as_ref().map_or(0, Wide::moves),
+            moves: self.wide.as_ref().map_or(0, Walks::moves),
             runs: self.explorer.as_ref().map(|explorer| explorer.tally.clone()).unwrap_or_default(),
             reach: self.explorer.as_ref().map(|explorer| explorer.reach.clone()).unwrap_or_default(),
             tried: self.tried(),
@@ -438,7 +437,7 @@ impl Search {
     fn own_work_us(&self) -> u64 {
         let injected: u64 = self.searches.iter().map(StartSearch::events).sum();
         let events = injected + self.explorer.as_ref().map_or(0, Explorer::events);
-        EVENT_US * events + MOVE_US * self.wide.as_ref().map_or(0, Wide::moves)
+        EVENT_US * events + MOVE_US * self.wide.as_ref().map_or(0, Walks::moves)
     }
 
     /// The faults that any strategy has tried.
@@ -549,7 +548,7 @@ impl Search {
                 sampling.properties.clear();
             }
         }
-        report.wide_walks = if is_walk == Some(false) { None } else { self.wide.as_ref().map(Wide::report) };
+        report.wide_walks = if is_walk == Some(false) { None } else { self.wide.as_ref().map(Walks::report) };
         if let Some(walks) = &mut report.wide_walks {
             walks.moves += self.lanes().map(|lane| lane.moves).sum::<u64>();
         }
@@ -591,7 +590,7 @@ impl Search {
         let (min, max) = self.info().workload.nodes.filter(|_| self.query.is_start_free())?;
         let mut tried = vec![self.searches[0].point.names().len()];
         tried.extend(
-            self.wide.iter().flat_map(Wide::sizes).chain(self.explorer.iter().flat_map(|it| it.sizes.iter().copied())),
+            self.wide.iter().flat_map(Walks::sizes).chain(self.explorer.iter().flat_map(|it| it.sizes.iter().copied())),
         );
         let left = Vec::from_iter((min.into()..=max.into()).filter(|it| !tried.contains(it)).map(|it| it.to_string()));
         (!left.is_empty()).then(|| format!("Cluster sizes left out: {}.", left.join(", ")))

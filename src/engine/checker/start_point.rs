@@ -197,10 +197,15 @@ impl StartPoint {
 
     /// The same for actions that all happen before the next event.
     pub fn words_at_once(&self, actions: &[Action<Erased>]) -> Option<Vec<Line>> {
+        let at_ms = self.at_once_ms();
+        self.words(actions.iter().map(|action| (at_ms, action.clone())))
+    }
+
+    /// The time of such actions.
+    pub fn at_once_ms(&self) -> u64 {
         let now_ms = self.timeline.world().now_ms();
         let can_wait = self.timeline.here().next_ms().is_none_or(|next_ms| next_ms > now_ms);
-        let at_ms = now_ms + u64::from(self.is_too_late(now_ms) && can_wait);
-        self.words(actions.iter().map(|action| (at_ms, action.clone())))
+        now_ms + u64::from(self.is_too_late(now_ms) && can_wait)
     }
 
     /// Whether a script cannot use this time: its lines run before the events that are due then, and some of those have
