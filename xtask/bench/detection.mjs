@@ -1,42 +1,38 @@
-// Whether `find` finds each bug of tests/planted within limits on work, and nothing in the correct versions within the
-// same limits and seeds. The results do not depend on the machine. The counterexamples are left in
-// target/tmp/witnesses; the tests replay those of tests/planted/witnesses. stalls.mjs adds the bugs that only stop
-// progress.
+// Whether `find` finds each bug of tests/planted within limits on work, and nothing in the correct versions. The results
+// depend on the seed, and not on the machine. The release job `runs` calls this with a fresh one.
+//
+// The npm program searches with `--trust`. A protocol that declares `timing` needs the simulator's timed runs, so the
+// native program searches that. The counterexamples are left in target/tmp/witnesses; the tests replay those of
+// tests/planted/witnesses. stalls.mjs has the bugs that only stop progress.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { commandLine, targetFolder } from '../build/cargo.mjs';
-import { ROOT, Stop, run, say, seconds } from '../shell.mjs';
-import { stallRows } from './stalls.mjs';
+import { LAUNCHER, buildProgram } from '../build/program.mjs';
+import { ROOT, Stop, inParallel, run, say, seconds } from '../shell.mjs';
 
 /** @typedef {import('./index.mjs').Row} Row */
-/** @typedef {{plugin: string, protocol: string, rule: string}} Bug */
-/** @typedef {{protocol: string, code: string, limits: string, seeds: number}} Search */
+/** @typedef {{protocol: string, code: string, rule?: string}} Subject  without a rule, the correct version */
 
 const PLANTED = path.join(ROOT, 'tests', 'planted');
-
-/** The code without `starts` and `workload`, which are its last fields. @param {string} code */
-const bare = (code) => code.replace(/ {2}starts:[\s\S]*/, '};');
-
-/** How the bugs of each list are searched. @type {Record<string, (protocol: string, code: string) => Search>} */
-const LISTS = {
-  'bugs.json'(protocol, code) {
-    // The observer of ABD tries every order of the open operations, so a move takes it many times longer.
-    const moves = protocol === 'abd' ? 40_000 : 400_000;
-    return { protocol, code: bare(code), limits: `--moves ${moves} --states 20000 --events 10000`, seeds: 1 };
-  },
-  'deep.json'(protocol, code) {
-    if (protocol === 'vr')
-      return { protocol, code: bare(code), limits: '--moves 400000 --states 1 --events 0', seeds: 1 };
-    return { protocol, code, limits: '--moves 400000 --states 0 --events 0', seeds: 1 };
-  },
-  'published/bugs.json'(protocol, code) {
-    return { protocol, code, limits: '--moves 150000 --states 1000 --events 60000', seeds: 5 };
-  },
-  'stale/bugs.json'(protocol, code) {
-    return { protocol, code, limits: '--moves 150000 --states 1000 --events 40000', seeds: 5 };
-  },
+const LISTS = ['bugs.json', 'deep.json', ...['deep', 'published', 'stale', 'declared'].map((it) => `${it}/bugs.json`)];
+/** The limits for a bug are many times what it usually takes, so that no seed has to be lucky. */
+const LIMITS = {
+  untimed: { bug: '--trust --moves 20000000 --events 0', correct: '--trust --moves 1000000 --events 2000' },
+  timed: { bug: '--moves 400000 --events 1000000', correct: '--moves 50000 --events 40000' },
 };
+
+/** Each bug, and then the correct version of each protocol. @returns {Subject[]} */
+function subjects() {
+  const bugs = LISTS.flatMap((list) => {
+    /** @type {{plugin: string, protocol: string, rule: string}[]} */
+    const listed = JSON.parse(readFileSync(path.join(PLANTED, list), 'utf8'));
+    const read = (/** @type {string} */ file) => readFileSync(path.join(PLANTED, path.dirname(list), file), 'utf8');
+    return listed.map(({ plugin, protocol, rule }) => ({ protocol, rule, code: read(plugin) }));
+  });
+  return [...bugs, ...new Map(bugs.map(({ protocol, code }) => [protocol, { protocol, code }])).values()];
+}
 
 /** Rewrites a counterexample for the unedited plug-in, where the bug is a rule. @param {string} script @param {string} rule */
 function witnessOf(script, rule) {
@@ -48,50 +44,44 @@ function witnessOf(script, rule) {
     .replace(/^verdict .*/m, `$&, fixed by ${rule}`);
 }
 
-/** @returns {Promise<Row[]>} */
-export async function detectionRows() {
-  const program = await commandLine();
+/** @param {Subject} subject @param {string} seed @param {string} folder @returns {Promise<Row>} */
+async function search({ protocol, code, rule }, seed, folder) {
+  const name = path.join(folder, `${protocol}-${rule ?? 'correct'}`);
+  writeFileSync(`${name}.js`, rule ? code.replaceAll(`ctx.rules.${rule}`, 'false') : code);
+  const isTimed = /^ {2}timing:/m.test(code);
+  const limits = LIMITS[isTimed ? 'timed' : 'untimed'][rule ? 'bug' : 'correct'].split(' ');
+  const args = ['find', `--plugin=${name}.js`, `--protocol=${protocol}`, `--seed=${seed}`, ...limits];
+  args.push('--states=1000', '--threads=1', '--json');
+  const began = Date.now();
+  const { status, output } = await (isTimed
+    ? run(await commandLine(), args, { mode: 'quiet' })
+    : run(process.execPath, [LAUNCHER, ...args], { mode: 'quiet' }));
+  // Anything else is an error, or a warning that the walks differ from the simulator.
+  if (status > 1 || !/^\{.*\}\s*$/.test(output)) throw new Stop(`The search of ${name}.js failed:\n${output}`);
+  const { script, moves } = JSON.parse(output);
+  if (script && rule) writeFileSync(`${name}.txt`, witnessOf(script, rule));
+  const what = rule ? `${protocol} without ${rule}` : `the correct ${protocol}`;
+  const measured = `${script ? 'found' : 'nothing'} after ${moves} moves`;
+  say(`${what}: ${measured} (${seconds(began)})`);
+  return { what, measured, budget: rule ? 'found' : 'nothing', holds: Boolean(script) === Boolean(rule) };
+}
+
+/** It needs the wasm modules. @param {string} seed @returns {Promise<Row[]>} */
+export async function detectionRows(seed) {
+  await buildProgram();
   const folder = path.join(await targetFolder(), 'tmp', 'witnesses');
   mkdirSync(folder, { recursive: true });
-
-  /** The first counterexample, and the number of seeds tried. @param {Search} search @param {string[]} more */
-  async function find({ protocol, code, limits, seeds }, ...more) {
-    const file = path.join(folder, `${protocol}.js`);
-    writeFileSync(file, code);
-    const args = ['find', '--plugin', file, '--protocol', protocol, '--threads=1', ...limits.split(' '), ...more];
-    for (let seed = 1; seed <= seeds; seed++) {
-      const { status, output } = await run(program, [...args, `--seed=${seed}`], { mode: 'quiet' });
-      if (status === 0) return { script: output, tried: seed };
-      if (status !== 1) throw new Stop(`The search of ${protocol} failed:\n${output}`);
-    }
-    return { script: undefined, tried: seeds };
-  }
-
   /** @type {Row[]} */
   const rows = [];
-  let began = Date.now();
-  /** @param {string} what @param {string | undefined} script @param {'found' | 'nothing'} budget */
-  function report(what, script, budget) {
-    const measured = script ? 'found' : 'nothing';
-    say(`${what}: ${measured} (${seconds(began)})`);
-    began = Date.now();
-    rows.push({ what, measured, budget, holds: measured === budget });
-  }
+  await inParallel([...subjects().entries()], availableParallelism(), async ([index, subject]) => {
+    rows[index] = await search(subject, seed, folder);
+  });
+  return rows;
+}
 
-  /** The correct version of each protocol, with every seed that one of its bugs got. @type {Map<string, Search>} */
-  const controls = new Map();
-  for (const [list, searchOf] of Object.entries(LISTS)) {
-    /** @type {Bug[]} */
-    const bugs = JSON.parse(readFileSync(path.join(PLANTED, list), 'utf8'));
-    for (const { plugin, protocol, rule } of bugs) {
-      const correct = searchOf(protocol, readFileSync(path.join(PLANTED, path.dirname(list), plugin), 'utf8'));
-      const { script, tried } = await find({ ...correct, code: correct.code.replaceAll(`ctx.rules.${rule}`, 'false') });
-      report(`${protocol} without ${rule}`, script, 'found');
-      if (script) writeFileSync(path.join(folder, `${protocol}-${rule}.txt`), witnessOf(script, rule));
-      if (list === 'bugs.json') report('the same, with --off', (await find(correct, '--off', rule)).script, 'found');
-      controls.set(protocol, { ...correct, seeds: Math.max(tried, controls.get(protocol)?.seeds ?? 0) });
-    }
-  }
-  for (const [protocol, search] of controls) report(`the correct ${protocol}`, (await find(search)).script, 'nothing');
-  return [...rows, ...(await stallRows(program))];
+/** The same as a part of a release job. @returns {Promise<import('../test/results.mjs').Count>} */
+export async function detectionTests() {
+  const rows = await detectionRows(process.env['CONSENSUS_LAB_SEED'] ?? '1');
+  const reports = rows.filter((row) => !row.holds).map((row) => `${row.what}: ${row.measured}`);
+  return { passed: rows.length - reports.length, failed: reports.length, reports };
 }

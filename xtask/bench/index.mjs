@@ -122,8 +122,7 @@ const GROUPS = {
   soak: { about: 'the memory of a real-time cluster over ten minutes', rows: soakRows, isExtra: true },
   detection: {
     about: 'which planted bugs are found, with controls',
-    rows: detectionRows,
-    isNative: true,
+    rows: () => detectionRows('1'),
     isExtra: true,
   },
   mutants: {

@@ -1,6 +1,7 @@
 // The parts of the tests: what each runs, what has to be built for it, and the tiers in which it runs.
 
 import path from 'node:path';
+import { detectionTests } from '../bench/detection.mjs';
 import { ROOT, must, run } from '../shell.mjs';
 import { apiGrowth } from './api-growth.mjs';
 import { audit } from './audit.mjs';
@@ -118,6 +119,13 @@ export const PARTS = {
   rustdoc: { title: 'rustdoc', tiers: ['long'], needs: ['rust'], lock: 'cargo', run: rustdoc },
   webkit: { title: 'A journey in WebKit', tiers: ['long'], needs: ['bundle'], run: webkitTests },
   swarm: { title: 'Random runs of every protocol', tiers: ['long'], needs: ['program'], run: swarmTests },
+  detection: {
+    title: 'The planted bugs are found',
+    tiers: [],
+    needs: ['program', 'modules'],
+    lock: 'processors',
+    run: detectionTests,
+  },
   workflows: { title: 'actionlint', tiers: ['long'], needs: ['rust'], run: lintWorkflows },
   sweep: {
     title: 'The job files for GNU parallel, Slurm and Kubernetes',

@@ -7,7 +7,7 @@ import { chosenParts, runParts } from './index.mjs';
 /** The parts of each job. Those that CI has too run with every case. @type {Record<string, string[]>} */
 export const JOBS = {
   browsers: ['e2e', 'access'],
-  runs: ['rust', 'unit', 'go', 'swarm', 'fuzz'],
+  runs: ['rust', 'unit', 'go', 'swarm', 'detection', 'fuzz'],
   integrations: ['hosts', 'libraries', 'sweep'],
   source: ['install', 'wasm-pack', 'api', 'audit'],
 };
