@@ -8,8 +8,8 @@ use std::process::Output;
 use super::plugins::{assert_fails_with, assert_passes, toy, with_plugin};
 use super::{errors, out};
 
-/// Enough for three comparisons, and no other strategy.
-const ONLY_WALKS: &str = "--threads 1 --states 0 --events 0 --moves 3400";
+/// Enough for two comparisons, and no other strategy.
+const ONLY_WALKS: &str = "--threads 1 --states 0 --events 0 --moves 3000";
 const DIFFERS: &str = "a fast random walk differs from the simulator";
 
 fn find(test: &str, code: &str, protocol: &str, more: &str) -> Output {

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::searcher::Searcher;
 use super::status::{Ending, SearchStatus};
-use crate::check::{STEPS_MAX, Scope};
+use crate::check::Scope;
 use crate::node::write_duration_ms;
 use crate::scenario::Fix;
 use crate::system_model::{FaultKind, FaultSet};
@@ -217,7 +217,7 @@ impl Report {
             let moves = count(moves, "move", "moves");
             let nodes = count(nodes_max as u64, "node", "nodes");
             let shrunk = if known.found.is_some() { "; the counterexample was then shrunk" } else { "" };
-            format!("Wide walks: {moves} with up to {nodes} and up to {STEPS_MAX} steps of each kind{shrunk}.")
+            format!("Wide walks: {moves} with up to {nodes}{shrunk}.")
         }));
         details.extend(self.injection.iter().map(|injection| injection.describe(known)));
         details.extend(self.sampling.iter().map(|sampling| sampling.describe(known.found.is_some())));

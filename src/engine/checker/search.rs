@@ -56,9 +56,10 @@ const PLUGIN_STATES_MAX: u64 = 20_000_000;
 /// The default limit on the moves of wide walks; and that for a protocol that depends on time, of which they see little.
 const WIDE_MOVES_MAX: u64 = 1_000_000;
 const TIMELESS_MOVES_MAX: u64 = 50_000;
-/// A plug-in's shares of time; then those where only timed runs can judge a property, where it depends on time,
-/// and where its states do not merge and it cannot walk in place.
+/// A plug-in's shares of time; then those where it walks in place, where only timed runs can judge a property, where it
+/// depends on time, and where its states do not merge and it cannot walk in place.
 const WEIGHTS: [u64; 3] = [2, 12, 2];
+const IN_PLACE_WEIGHTS: [u64; 3] = [2, 24, 2];
 const LIVENESS_WEIGHTS: [u64; 3] = [2, 12, 8];
 const TIMING_WEIGHTS: [u64; 3] = [2, 3, 16];
 const UNMERGED_WEIGHTS: [u64; 3] = [1, 4, 48];
@@ -171,12 +172,15 @@ impl Search {
         };
         let has_liveness = first.scenario.info()?.properties.iter().any(|it| it.kind != PropertyKind::Safety);
         let shares = loaded.map(|_| {
-            Shares::new(if !merges_states(&first.scenario) && !wide.as_ref().is_some_and(Walks::are_in_place) {
+            let is_in_place = wide.as_ref().is_some_and(Walks::are_in_place);
+            Shares::new(if !merges_states(&first.scenario) && !is_in_place {
                 UNMERGED_WEIGHTS
             } else if needs_time {
                 TIMING_WEIGHTS
             } else if has_liveness {
                 LIVENESS_WEIGHTS
+            } else if is_in_place {
+                IN_PLACE_WEIGHTS
             } else {
                 WEIGHTS
             })

@@ -6,22 +6,19 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use consensus_lab_api::walker::{FRESH_VALUE, WalkCluster, WalkEvent, WalkFrame, WalkNode, WalkStep, Walked, Walker};
+use consensus_lab_api::walker::{FRESH_VALUE, WalkCluster, WalkEvent, WalkNode, WalkStep, Walked, Walker};
 
 use super::super::requests::FRESH;
 use super::super::start_point::StartPoint;
+use super::replay::Replay;
 use super::{Differs, Proposal, Start, Strategy};
 use crate::check::{fails, shrink};
-use crate::collections::SortedMap;
 use crate::erased::Erased;
 use crate::model::{Model, Presentation};
 use crate::module::Transport;
-use crate::network::EnvelopeId;
 use crate::node::{NodeId, fingerprint_of};
-use crate::scenario::write_action;
 use crate::system_model::{FaultKind, FaultSet};
-use crate::timeline::Cursor;
-use crate::world::{Action, CrashCause};
+use crate::world::Action;
 
 /// The most replays for shrinking a walk.
 const SHRINK_TRIES_MAX: usize = 1_000;
@@ -96,8 +93,8 @@ fn cluster_of(Start { point, config, is_ordered, .. }: &Start) -> Option<WalkClu
 impl Strategy for InPlace {
     fn advance(&mut self) -> Result<Option<Proposal>, Differs> {
         self.slices += 1;
-        // The first slice, the fourth, the sixteenth and so on.
-        let is_compared = self.slices.is_power_of_two() && self.slices.trailing_zeros().is_multiple_of(2);
+        // The first slice, the 8th, the 64th and so on.
+        let is_compared = self.slices.is_power_of_two() && self.slices.trailing_zeros().is_multiple_of(3);
         let seed = fingerprint_of(&(self.seed, self.number as u64, self.slices));
         let Some(walked) = self.walker.borrow_mut().walk(self.number, seed, is_compared) else { return Ok(None) };
         self.moves += walked.moves.max(1);
@@ -106,14 +103,17 @@ impl Strategy for InPlace {
         if walked.steps.is_empty() {
             return Ok(None);
         }
-        if let Some(proposal) = self.shrunk(&walked).and_then(|steps| Replay::of(self, &steps).into_proposal()) {
+        let property = walked.property.as_deref().filter(|_| !walked.is_exhausted);
+        if let Some(proposal) = property.and_then(|property| self.shrunk(&walked.steps, property)) {
             return Ok(Some(proposal));
         }
-        let replay = Replay::of(self, &walked.steps);
+        let replay = Replay::of(&self.point, &self.cluster, &walked.steps);
         if replay.violated.is_none() && !walked.is_exhausted {
             self.compare(&walked, &replay);
         }
-        Ok(replay.into_proposal())
+        // Most walks are not checked after each step, so the simulator may have seen a brief violation.
+        let overlooked = replay.violated.filter(|_| walked.property.is_none());
+        Ok(overlooked.and_then(|property| self.shrunk(&walked.steps, property)).or_else(|| replay.into_proposal()))
     }
 
     fn has_work(&self) -> bool {
@@ -142,20 +142,20 @@ impl Strategy for InPlace {
 }
 
 impl InPlace {
-    /// Fewer steps that violate the same property in the walker, if it has found a violation that is cheap to repeat.
-    fn shrunk(&self, walked: &Walked) -> Option<Vec<WalkStep>> {
-        walked.property.as_ref().filter(|_| !walked.is_exhausted)?;
+    /// Fewer steps that violate this property in the walker, if they also violate one in the simulator.
+    fn shrunk(&self, steps: &[WalkStep], property: &str) -> Option<Proposal> {
         let mut walker = self.walker.borrow_mut();
         let mut is_stuck = false;
         let mut failing = |steps: &[WalkStep]| {
             let replayed = if is_stuck { None } else { walker.replay(self.number, steps) };
             is_stuck = replayed.as_ref().is_none_or(|it| it.is_exhausted);
-            replayed.filter(|it| it.property == walked.property && !is_stuck).map(|it| it.steps)
+            replayed.filter(|it| it.property.as_deref() == Some(property) && !is_stuck).map(|it| it.steps)
         };
-        let steps = failing(&walked.steps)?;
+        let steps = failing(steps)?;
         let steps = shrink(steps, SHRINK_TRIES_MAX, |steps| failing(steps).is_some());
         let steps = failing(&steps)?;
-        Some(failing(&renumbered(&steps)).unwrap_or(steps))
+        let steps = failing(&renumbered(&steps)).unwrap_or(steps);
+        Replay::of(&self.point, &self.cluster, &steps).into_proposal()
     }
 
     /// Reports it if the simulator, which has found no violation, disagrees with a walk.
@@ -184,111 +184,4 @@ fn renumbered(steps: &[WalkStep]) -> Vec<WalkStep> {
         }
     }
     steps
-}
-
-/// The steps of a walk in the simulator, up to the first that is impossible or violates a property.
-struct Replay<'a> {
-    walks: &'a InPlace,
-    run: Cursor<Erased>,
-    /// The messages that each step has sent to each node, by its serial number.
-    sent: SortedMap<(u32, u16), Vec<EnvelopeId>>,
-    actions: Vec<Action<Erased>>,
-    /// For each step, the number of actions up to it, and what it has led to.
-    ends: Vec<usize>,
-    frames: Vec<WalkFrame>,
-    violated: Option<&'static str>,
-}
-
-impl<'a> Replay<'a> {
-    fn of(walks: &'a InPlace, steps: &[WalkStep]) -> Self {
-        let run = walks.point.timeline.here().clone();
-        let mut sent = SortedMap::<_, Vec<_>>::default();
-        for envelope in run.world().network().envelopes() {
-            sent.get_or_insert_with((envelope.from.0.into(), envelope.to.0), Vec::new).push(envelope.id);
-        }
-        let mut replay =
-            Self { walks, run, sent, actions: Vec::new(), ends: Vec::new(), frames: Vec::new(), violated: None };
-        for (index, step) in steps.iter().enumerate() {
-            if replay.violated.is_some() || replay.step(step, &steps[index + 1..]).is_none() {
-                break;
-            }
-        }
-        replay
-    }
-
-    fn step(&mut self, step: &WalkStep, later: &[WalkStep]) -> Option<()> {
-        let node = NodeId(step.node);
-        let InPlace { point, cluster, .. } = self.walks;
-        let world = self.run.world();
-        let action = match &step.event {
-            WalkEvent::Deliver { origin, nth } => {
-                let arrives_again = later.iter().any(|it| it.node == step.node && it.event == step.event);
-                Action::Deliver { envelope: self.prepare_delivery((*origin, step.node), *nth, arrives_again)? }
-            }
-            WalkEvent::Fire(word) => {
-                let mut timers = world.machine(node)?.timers().map(|(timer, _)| timer);
-                Action::Fire { node, timer: timers.find(|timer| Erased::timer_word(timer, world.roster()) == *word)? }
-            }
-            WalkEvent::Request { index, value } => {
-                let words = cluster.requests.get(*index as usize)?.replace(FRESH_VALUE, &value.to_string());
-                Action::Request { node, request: point.request(&words).ok()? }
-            }
-            WalkEvent::Crash => Action::Crash { node, cause: CrashCause::Ordered },
-            WalkEvent::Wipe => Action::Wipe { node },
-            WalkEvent::Restart => Action::Restart { node },
-        };
-        let posted = self.take(action)?;
-        let world = self.run.world();
-        for envelope in posted.iter().filter_map(|id| world.network().envelope(*id)) {
-            self.sent.get_or_insert_with((step.serial, envelope.to.0), Vec::new).push(envelope.id);
-        }
-        let state = world.machine(node)?.state().cloned();
-        self.frames.push(WalkFrame { state, seen: self.run.seen().clone(), sent: posted.len() });
-        self.ends.push(self.actions.len());
-        self.violated = cluster.properties.iter().copied().find(|id| fails(&self.run, id));
-        Some(())
-    }
-
-    /// Copies a message if it is needed again, and drops those that hold it up.
-    fn prepare_delivery(&mut self, key: (u32, u16), nth: u32, arrives_again: bool) -> Option<EnvelopeId> {
-        let envelope = *self.sent.get(&key)?.get(nth as usize)?;
-        if arrives_again {
-            let copy = *self.take(Action::Duplicate { envelope })?.first()?;
-            self.sent.get_mut(&key)?[nth as usize] = copy;
-        }
-        let world = self.run.world();
-        if world.system_model().has_ordered_links {
-            let link = world.network().envelope(envelope).map(|it| (it.from, it.to))?;
-            let older = world.network().envelopes().filter(|it| (it.from, it.to) == link && it.id < envelope);
-            for envelope in Vec::from_iter(older.map(|it| it.id)) {
-                self.take(Action::Drop { envelope })?;
-            }
-        }
-        Some(envelope)
-    }
-
-    /// Takes an action if the protocol's fault model allows it, and returns the messages that it has sent.
-    fn take(&mut self, action: Action<Erased>) -> Option<Vec<EnvelopeId>> {
-        if !self.walks.point.policy.allows(self.run.world(), &action) {
-            return None;
-        }
-        self.run.take(self.walks.cluster.now_ms, action.clone()).ok()?;
-        self.actions.push(action);
-        Some(self.run.step()?.posted.clone())
-    }
-
-    /// The step with this index, as a line of a script.
-    fn words(&self, index: usize) -> String {
-        let mut run = self.walks.point.timeline.here().clone();
-        let mut words = String::new();
-        for action in &self.actions[..self.ends.get(index).copied().unwrap_or(0)] {
-            words = write_action(run.world(), action);
-            _ = run.take(self.walks.cluster.now_ms, action.clone());
-        }
-        words
-    }
-
-    fn into_proposal(self) -> Option<Proposal> {
-        Some(Proposal { property: self.violated?, actions: self.actions })
-    }
 }

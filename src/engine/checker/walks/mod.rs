@@ -6,6 +6,7 @@
 //! count once they fail in the simulator.
 
 mod in_place;
+mod replay;
 mod simulated;
 
 use std::rc::Rc;
