@@ -4,6 +4,7 @@
 import { once } from 'node:events';
 import { isatty } from 'node:tty';
 import { fileURLToPath } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { requireBuilt } from './usage-error.js';
 
@@ -11,6 +12,12 @@ const MODULE = fileURLToPath(new URL('consensus-lab.wasm', import.meta.url));
 
 /** A native main thread has 8 MB. Frames of unoptimised WebAssembly are larger. */
 const STACK_MB = 32;
+
+/**
+ * V8 optimises a function once it has run about this many bytes of code. With the default, 1.8 million in Node.js 20,
+ * more than half of a short command's CPU time goes into functions that it has nearly finished with.
+ */
+const TIERING_BUDGET = 200_000_000;
 
 /**
  * @typedef {object} ProgramData
@@ -34,6 +41,7 @@ const STACK_MB = 32;
  */
 export async function runProgram(args) {
   requireBuilt(MODULE);
+  setFlagsFromString(`--wasm-tiering-budget=${TIERING_BUDGET}`);
   const isDone = new Int32Array(new SharedArrayBuffer(4));
   const isInterrupted = new Int32Array(new SharedArrayBuffer(4));
   // Touching `process.stdout` would make a pipe non-blocking.
