@@ -160,5 +160,9 @@ fn obstacle(cluster: &Cluster<'_>) -> String {
     if running >= quorum && cluster.division().is_none() {
         return "Too few members know each other, until one dials another".to_owned();
     }
+    if running >= quorum && running < cluster.active().count() {
+        let names = cluster.list(&members);
+        return format!("Only {names} may vote. A quorum is {quorum} of them, and no {quorum} can reach each other");
+    }
     format!("A quorum is {quorum} of {} members, and {}", members.len(), cluster.shortage(&members, quorum))
 }

@@ -420,9 +420,11 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
                 .plainly("enough members *vote for the block")
         }
 
-        Note::GivesUpOn(None) => {
-            say("@ ~time out waiting for a block", &[]).plainly("@ ~wait in vain for a new block").label("view change")
-        }
+        // A follower's timeout changes no main cell, so it must not head a table in which one has changed.
+        Note::GivesUpOn(None) => say("@ ~time out waiting for a block", &[])
+            .plainly("@ ~wait in vain for a new block")
+            .at_most(Importance::Detail)
+            .label("view change"),
         Note::GivesUpOn(_) if state.is_some_and(|state| state.consensus.standing.leads_in.is_some()) => {
             say("@ ~time out waiting for votes", &[])
                 .plainly("@ ~get too few votes for ~its block")
@@ -431,6 +433,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         Note::GivesUpOn(leader) => say("@ ~time out waiting for a block from $0", &[leader])
             .plainly("@ ~wait in vain for a new block")
+            .at_most(Importance::Detail)
             .missing(Missed::Named)
             .label("view change"),
         Note::VotesForNext { next, term } => {

@@ -304,7 +304,7 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
             why @ (StreamError::DialRefused | StreamError::DialTimedOut),
         )) => say("@ ~fail to reach $0: $1", &[peer, &why.to_string()])
             .aside()
-            .plainly("an attempt by @ to connect to $0 ^fail: nobody ^have picked up. a node ^dial again when it ^have something to send")
+            .plainly("an attempt by @ to connect to $0 ^fail. a node ^try again whenever it ^have something to send, and its socket then ^show “connecting”")
             .missing(Missed::Named)
             .at_most(Importance::Key)
             .label("dial fails"),

@@ -103,18 +103,26 @@ pub fn narrate(note: &Note, state: Option<&State>) -> Phrase {
         Note::FallsBack(peer) => say("@ ~fall back on a second connection to $0", &[peer]),
         Note::IsDoneWith(peer) => say("@ ~have already given up this connection to $0", &[peer]),
 
-        Note::TakesForHost { host, .. } => say("@ ~accept $0 as host", &[host, &rank])
-            .plainly(if is_by_rank {
-                "@ ~pick $0 as host. of the peers that a node ^know, it ^pick the one $1"
-            } else {
-                ""
+        Note::TakesForHost { host, before } => say("@ ~accept $0 as host", &[host, &rank])
+            .plainly(match state {
+                _ if !is_by_rank => "",
+                // The successor of a dropped host is chosen unheard, and may be just as unreachable.
+                Some(state) if !state.list().peers.contains(before) => {
+                    "@ ~pick $0 as host. $0 ^be next in line, and @ ~do not know yet whether $0 will answer"
+                }
+                _ => "@ ~pick $0 as host. of the peers that @ ~know, $0 ^be the one $1",
             })
             .after(HOST_NEEDED)
             .label("@ ~accept $0")
             .cumulative(),
         Note::BecomesHost { .. } => match is_by_rank {
-            true => say("@ ~become host: no known peer ^rank higher", &[&rank])
-                .plainly("@ ~become host. the host of a group ^be the peer $0, so no vote ^be needed"),
+            true => say("@ ~become host: no known peer ^rank higher", &[&rank]).plainly(
+                if state.is_some_and(|state| state.peers().next().is_none()) {
+                    "@ ~become host. a peer that ^be alone ^host a group of its own"
+                } else {
+                    "@ ~become host. in ~its group~s, @ ~be the peer~s $0, so no vote ^be needed"
+                },
+            ),
             false => say("@ ~become host", &[]),
         }
         .after(HOST_NEEDED)
