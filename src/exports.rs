@@ -4,7 +4,7 @@
 
 #[cfg(all(feature = "plugin-host", not(feature = "runs")))]
 pub mod wasm_plugin {
-    consensus_lab_wasm::export_plugin_loader!(cfg!(feature = "plugin-wasi"));
+    consensus_lab_wasm::export_plugin_loader!(with_engine, cfg!(feature = "plugin-wasi"));
     consensus_lab_wasm::export_wasm!(registry);
     consensus_lab_wasm::export_explainer!(&registry());
     consensus_lab_wasm::export_session!(&registry());

@@ -7,6 +7,7 @@ use crate::failure::{Failure, FailureKind};
 use crate::inspector::Inspect;
 use crate::limits::{ANSWER_BYTES_MAX, FUEL_MAX};
 use crate::meter::{self, Linkage};
+use crate::rehearsal::Rehearse;
 use crate::runtime::{Compiled, Instance};
 use crate::source_map::SourceMap;
 use crate::walks::{TrustedEngine, Walk};
@@ -31,6 +32,7 @@ pub struct Program {
     pub walk: Option<Walk>,
     /// Where random walks run instead of in the sandbox.
     pub trusted: Option<TrustedEngine>,
+    pub rehearse: Option<Rehearse>,
     pub linkage: Arc<Linkage>,
     /// The host of a WASI program, which has its module.
     pub wasi: Option<Arc<dyn Host>>,

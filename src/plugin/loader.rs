@@ -10,6 +10,7 @@ use crate::inspector::{Inspect, inspect};
 use crate::limits::{MODULE_BYTES_MAX, SOURCE_BYTES_MAX};
 use crate::meter::{Plain, meter};
 use crate::plugin::Plugin;
+use crate::rehearsal::{self, Rehearse};
 use crate::runtime::{Compiled, Runtime};
 use crate::source_map::{self, ReadMap, SourceMap};
 use crate::text::plain;
@@ -34,6 +35,7 @@ pub struct Loader {
     inspect: Option<Inspect>,
     walk: Option<Walk>,
     trusted: Option<TrustedEngine>,
+    rehearse: Option<Rehearse>,
 }
 
 impl Loader {
@@ -42,7 +44,7 @@ impl Loader {
         runtime: impl Runtime + 'static,
         read_engine: impl Fn() -> Result<Vec<u8>, String> + Send + Sync + 'static,
     ) -> Self {
-        Self::bare(Box::new(runtime), Some(Box::new(read_engine))).with_inspector()
+        Self::bare(Box::new(runtime), Some(Box::new(read_engine))).with_rehearsal().with_inspector()
     }
 
     fn bare(runtime: Box<dyn Runtime>, read_engine: Option<ReadEngine>) -> Self {
@@ -54,18 +56,29 @@ impl Loader {
             inspect: None,
             walk: None,
             trusted: None,
+            rehearse: None,
         }
+    }
+
+    fn with_rehearsal(self) -> Self {
+        Self { rehearse: Some(rehearsal::needs), ..self }
     }
 
     /// A loader that needs no file: it runs JavaScript in the QuickJS that is linked into this crate.
     #[doc(hidden)]
     #[cfg(not(target_arch = "wasm32"))]
     pub fn with_linked_engine(runtime: impl Runtime + 'static) -> Self {
-        Self::bare(Box::new(runtime), None).with_inspector()
+        Self::bare(Box::new(runtime), None).with_rehearsal().with_inspector()
     }
 
     /// A loader for a host that has compiled the [`metered_engine`] itself, to share it between threads.
     pub fn with_engine(runtime: impl Runtime + 'static, engine: Arc<dyn Compiled>) -> Self {
+        Self::for_playing(runtime, engine).with_rehearsal()
+    }
+
+    /// The same for a module that never searches, which leaves the rehearsal out of its download.
+    #[doc(hidden)]
+    pub fn for_playing(runtime: impl Runtime + 'static, engine: Arc<dyn Compiled>) -> Self {
         let read_engine: ReadEngine = Box::new(|| unreachable!("the engine is set"));
         Self { engine: OnceLock::from(Ok(engine)), ..Self::bare(Box::new(runtime), Some(read_engine)) }
     }
@@ -143,6 +156,7 @@ impl Loader {
                 inspect: self.inspect,
                 walk: self.walk,
                 trusted: self.trusted,
+                rehearse: self.rehearse,
                 ..Program::default()
             }
         };

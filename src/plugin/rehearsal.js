@@ -1,7 +1,7 @@
-// Extends the prelude to watch what the checks read during a short run without faults. See rehearsal.rs.
+// Extends the prelude to watch what the checks read and compare during a short run without faults. See rehearsal.rs.
 //
-//   rehearse {size, requests, words}  begins. `requests` are events, and `words` are values to try in a field
-//   resume                            goes on, with new fuel
+//   rehearse {size, requests}  begins. `requests` are events
+//   resume                     goes on, with new fuel
 //
 // Both answer with null, and at last with a list of [property, need].
 
@@ -18,6 +18,8 @@ globalThis.extendPrelude = ({ respond, stringify, judge, sampleSettings, propert
   /** For each type, a value that means nothing to any check. */
   const MEANINGLESS = { string: '?!', number: 987_654, boolean: false };
   const ENUM_VALUES = [1, 2, 3, 4];
+  /** The most texts that are tried in a field. */
+  const WORDS_MAX = 64;
 
   let plugin;
   let settings;
@@ -29,12 +31,59 @@ globalThis.extendPrelude = ({ respond, stringify, judge, sampleSettings, propert
   /** The JSON of all that the checks have been given. */
   const seen = new Set();
   const stateFields = new Set();
-  /** For each property, the fields that it has read of a state, and those that it has not found at any depth. */
+  /**
+   * For each property: the fields that it has read of a state, those that it has not found at any depth, and the texts
+   * that it has compared.
+   * @type {Map<string, {fields: Set<string>, missing: Set<string>, words: Set<string>}>}
+   */
   const reads = new Map();
+  /** The `words` of the check that is being watched. @type {Set<string> | undefined} */
+  let compared;
 
   const isObject = (value) => typeof value === 'object' && value !== null;
   const watchedOf = (node) => (plugin.watch ? node.watched : node.state);
   const wasSeen = (piece) => [...seen].some((json) => json.includes(piece));
+
+  /** @template T @param {T} value @returns {T} */
+  function noted(value) {
+    if (typeof value === 'string' && compared?.size < WORDS_MAX && /^[\w-]+$/.test(value)) compared.add(value);
+    return value;
+  }
+
+  /** The right side of an equality in the source of comparisons.rs. Nothing runs between its two calls. */
+  const equality = {
+    operator: '===',
+    right: undefined,
+    [Symbol.hasInstance](left) {
+      const { operator, right } = this;
+      if (compared) [left, right].forEach(noted);
+      // biome-ignore lint/suspicious/noDoubleEquals: it is the author's operator
+      const isEqual = operator.length === 3 ? left === right : left == right;
+      return isEqual === (operator[0] === '=');
+    },
+  };
+  globalThis.$compared = {
+    value: noted,
+    by(operator, right) {
+      equality.operator = operator;
+      equality.right = right;
+      return equality;
+    },
+  };
+
+  /** Makes built-in methods note what they look for, and among which items or keys. */
+  function watchLookups({ prototype }, names, itemsOf = () => []) {
+    for (const name of names) {
+      const method = prototype[name];
+      prototype[name] = function (...args) {
+        if (compared?.size < WORDS_MAX) [args[0], ...itemsOf(this)].forEach(noted);
+        return method.apply(this, args);
+      };
+    }
+  }
+  watchLookups(Array, ['includes', 'indexOf'], Array.from);
+  watchLookups(Set, ['has'], Array.from);
+  watchLookups(Map, ['has', 'get'], (map) => map.keys());
 
   function ask(request) {
     const [answer] = respond(stringify(request)).split('\n');
@@ -71,11 +120,15 @@ globalThis.extendPrelude = ({ respond, stringify, judge, sampleSettings, propert
     const json = stringify([nodes.map(watchedOf), history ?? plugin.history ?? {}]);
     if (seen.has(json)) return;
     seen.add(json);
-    for (const [id, { missing, fields }] of reads) {
+    for (const [id, { missing, fields, words }] of reads) {
       const [states, past] = parse(json);
       const spies = states.map((state) => spied(state, missing, fields));
       work += CALL_BYTES + json.length;
+      compared = words;
       holds(id, spies, spied(past, missing));
+      // A check may use a value as a key, as when it counts the nodes of each role.
+      for (const state of states.filter(isObject)) for (const field of fields) noted(state[field]);
+      compared = undefined;
     }
   }
 
@@ -143,11 +196,10 @@ globalThis.extendPrelude = ({ respond, stringify, judge, sampleSettings, propert
     return holdsWith(value, 2) === false && holdsWith(value, 1) && holdsWith(MEANINGLESS[typeof value], 2);
   }
 
-  /** The values that a field of this type may have. If the author has chosen the goals, only likely misspellings. */
+  /** The values that a field of this type may have. If the author has chosen the goals, only texts that were not seen. */
   function candidates(type, words, hasGoals) {
     if (type !== 'string') return (!hasGoals && { boolean: [true], number: ENUM_VALUES }[type]) || [];
-    const isStray = (word) => words.indexOf(word) === words.lastIndexOf(word) && !wasSeen(stringify(word));
-    return [...new Set(words)].filter((word) => /^[\w-]+$/.test(word) && (!hasGoals || isStray(word)));
+    return [...words].filter((word) => !settings.nodes.includes(word) && !(hasGoals && wasSeen(stringify(word))));
   }
 
   function* exclusiveValues(id, words) {
@@ -166,12 +218,12 @@ globalThis.extendPrelude = ({ respond, stringify, judge, sampleSettings, propert
     return needs;
   }
 
-  function* rehearse({ size, requests, words }) {
+  function* rehearse({ size, requests }) {
     settings = sampleSettings(size);
-    for (const id of properties().keys()) reads.set(id, { fields: new Set(), missing: new Set() });
+    for (const id of properties().keys()) reads.set(id, { fields: new Set(), missing: new Set(), words: new Set() });
     yield* play(requests);
     const found = [];
-    for (const [id, { fields, missing }] of reads) {
+    for (const [id, { fields, missing, words }] of reads) {
       // A node's name, or a value of the run, is a key of some table and no field.
       for (const field of [...missing].filter((it) => !settings.nodes.includes(it) && !wasSeen(stringify(it)))) {
         found.push([id, fields.has(field) && stateFields.has(field) ? { watched: field } : { field }]);

@@ -3,10 +3,14 @@
 //!
 //! `rehearsal.js` does the watching, in a guest of its own. It runs before a search, because all threads and shards must
 //! have the same goals. Its findings are only suspects: any run of the search that shows the field or value clears one.
+//!
+//! No suspect comes from the source's text. The text only excuses one, where no run can tell a misspelling from a field
+//! or a value that takes a fault or a bug.
 
 use serde::Deserialize;
 
 use crate::guest::Program;
+use crate::inspector::comparisons;
 use crate::inspector::tokens::{Kind, Token, tokens};
 use crate::plugin::Plugin;
 use crate::wire::{self, ARRAY, joined, quoted};
@@ -28,6 +32,9 @@ pub enum Need {
     Value { field: String, json: String },
 }
 
+/// The type of [`needs`]. A module that never names that function leaves all of this out of its download.
+pub type Rehearse = fn(&Plugin) -> Vec<(&'static str, Need)>;
+
 /// Each need with the id of its property. Code that fails has none: the search reports that itself.
 pub fn needs(plugin: &Plugin) -> Vec<(&'static str, Need)> {
     let program = plugin.program();
@@ -35,27 +42,32 @@ pub fn needs(plugin: &Plugin) -> Vec<(&'static str, Need)> {
     let has_checks = description.properties.len() > usize::from(description.linearizable.is_some());
     let Some(source) = program.source.as_deref().filter(|_| has_checks) else { return Vec::new() };
     let tokens = tokens(source).unwrap_or_default();
-    let found = rehearse(plugin, &tokens).unwrap_or_default().into_iter();
-    found
-        .filter(|(_, need)| !matches!(need, Need::Field(field) if may_be_optional(&tokens, field)))
-        .filter_map(|(id, need)| Some((description.properties.iter().find(|it| it.id == id)?.id.as_str(), need)))
-        .collect()
+    // The copy is slower, and may have been misread.
+    let found = rehearse(plugin, &comparisons::observed(source, &tokens)).or_else(|| rehearse(plugin, source));
+    let unless_excused = |(id, need): (String, Need)| {
+        let property = description.properties.iter().find(|it| it.id == id)?;
+        let is_excused = match &need {
+            Need::Field(field) => may_be_optional(&tokens, field),
+            Need::Watched(_) => false,
+            // If the author has chosen the goals, only a likely misspelling is added.
+            Need::Value { json, .. } => !property.sometimes.is_empty() && !is_written_once(&tokens, json),
+        };
+        (!is_excused).then_some((property.id.as_str(), need))
+    };
+    found.unwrap_or_default().into_iter().filter_map(unless_excused).collect()
 }
 
-fn rehearse(plugin: &Plugin, tokens: &[Token<'_>]) -> Option<Vec<(String, Need)>> {
+fn rehearse(plugin: &Plugin, source: &str) -> Option<Vec<(String, Need)>> {
     let description = plugin.description;
     let own = description.starts.iter().flat_map(|start| &start.requests).map(|request| request.0.clone());
     let requests = own.chain(defaults::requests(description)).zip(1..).filter_map(|(template, number)| {
         let words = template.replace("{n}", &u32::to_string(&number)).replace("{node}", "b");
         crate::protocol::request_json(description, &words)
     });
-    let first = format!(
-        r#"rehearse {{"size":{},"requests":{},"words":{}}}"#,
-        system_model::nearest_size(description, None),
-        joined(ARRAY, requests),
-        joined(ARRAY, tokens.iter().filter_map(string_of).map(quoted)),
-    );
-    let mut guest = Program { extension: EXTENSION, ..Program::clone(&plugin.program()) }.start().ok()?;
+    let size = system_model::nearest_size(description, None);
+    let first = format!(r#"rehearse {{"size":{size},"requests":{}}}"#, joined(ARRAY, requests));
+    let program = Program { source: Some(source.into()), extension: EXTENSION, ..Program::clone(&plugin.program()) };
+    let mut guest = program.start().ok()?;
     for request in std::iter::once(first.as_str()).chain(["resume"; RESUMPTIONS_MAX]) {
         if let Some(needs) = wire::parse(&guest.call(request, 100).ok()?).ok()? {
             return Some(needs);
@@ -66,6 +78,10 @@ fn rehearse(plugin: &Plugin, tokens: &[Token<'_>]) -> Option<Vec<(String, Need)>
 
 fn string_of<'s>(token: &Token<'s>) -> Option<&'s str> {
     token.text.strip_prefix(['\'', '"', '`'])?.strip_suffix(['\'', '"', '`'])
+}
+
+fn is_written_once(tokens: &[Token<'_>], json: &str) -> bool {
+    tokens.iter().filter_map(string_of).filter(|text| quoted(text) == json).count() == 1
 }
 
 /// No run can tell a misspelling from a flag that only a bug would set, or from a key that a table lacks. So a missing

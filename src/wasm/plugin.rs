@@ -8,9 +8,9 @@
 #[macro_export]
 macro_rules! export_plugin_loader {
     () => {
-        $crate::export_plugin_loader!(false);
+        $crate::export_plugin_loader!(for_playing, false);
     };
-    ($has_tools:expr) => {
+    ($new:ident, $has_tools:expr) => {
         use std::cell::RefCell;
         use std::collections::BTreeMap;
         use std::sync::{Arc, OnceLock};
@@ -142,7 +142,7 @@ macro_rules! export_plugin_loader {
         #[wasm_bindgen(js_name = loadPlugin, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn load_plugin(runtime: HostRuntime, engine: JsValue, code: &[u8]) -> Result<String, JsValue> {
             install_panic_hook();
-            let loader = Loader::with_engine(Browser(runtime.clone()), Arc::new(Module(runtime, engine)));
+            let loader = Loader::$new(Browser(runtime.clone()), Arc::new(Module(runtime, engine)));
             let loader = if $has_tools { loader.with_wasi().with_inspector() } else { loader };
             let read_map = |_: &str| Err("the page reads only an inline one".to_owned());
             let loaded = if $has_tools { loader.load_mapped(code, &read_map) } else { loader.load(code) };

@@ -111,6 +111,21 @@ fn an_exclusive_value_is_needed_under_any_name_and_a_forbidden_one_is_not() {
 }
 
 #[test]
+fn an_exclusive_value_is_the_one_that_the_check_compares_as_it_runs() {
+    let read = "states[index].role === 'leader'";
+    // The file has no such string.
+    let top = ("export default", "const TOP = 'BOSS'.toLowerCase();\nexport default");
+    for check in [
+        "TOP == states[index].role",
+        "[TOP].includes(states[index].role)",
+        "{ switch (states[index].role) { case TOP: return true; } }",
+    ] {
+        let code = starter(&[(LEADS, ""), top, (read, check)]);
+        assert_says(&result("mine", &code, "sweep --seeds 1", 1)["untested"], "role is “boss”");
+    }
+}
+
+#[test]
 fn a_condition_that_takes_a_fault_needs_only_some_run() {
     let code = starter(&[(
         LEADS,

@@ -5,6 +5,7 @@
 //! demand and end with the explanation, so runs and searches never see them.
 
 pub mod calls;
+pub mod comparisons;
 mod probes;
 pub mod tokens;
 

@@ -186,7 +186,7 @@ impl<'s> Writer<'s> {
             end = if self.token(end).opens() { self.token(end).partner + 1 } else { end + 2 };
         }
         let equals = (end..).find(|index| !["+", "-", "*", "|", "&", "??"].contains(&self.token(*index).text))?;
-        let is_assignment = self.token(equals).text == "=" && self.token(equals + 1).text != "=";
+        let is_assignment = self.token(equals).text == "=";
         let access = last_access.filter(|_| is_assignment && self.peek().kind == Kind::Word)?;
         let key =
             if self.token(access).opens() { code(access + 1..end - 1)? } else { quoted(self.token(access + 1).text) };
@@ -240,22 +240,10 @@ impl<'s> Writer<'s> {
         Some(())
     }
 
-    /// Whether JavaScript inserts a semicolon before the next token.
-    fn is_at_line_break(&self) -> bool {
-        let next = self.peek();
-        let starts_statement = match next.kind {
-            Kind::Word => !["in", "instanceof"].contains(&next.text),
-            Kind::Literal => true,
-            Kind::Template => false,
-            Kind::Punctuation => ["++", "--", "!", "~", "{"].contains(&next.text),
-        };
-        next.is_first_on_line && starts_statement && self.before(self.at, 1).ends_value
-    }
-
     fn expression(&mut self) -> Option<()> {
         let start = self.at;
         let mut open_conditions = 0;
-        while !self.peek().closes() && (self.at == start || !self.is_at_line_break()) {
+        while !self.peek().closes() && (self.at == start || !self.peek().starts_statement(self.before(self.at, 1))) {
             match self.peek().text {
                 "," | ";" => break,
                 ":" if open_conditions == 0 => break,

@@ -28,7 +28,7 @@ const PREFIXES: [&str; 21] = [
     "yield",
 ];
 /// The operators that must not be mistaken for their first character.
-const OPERATORS: [&str; 7] = ["=>", "++", "--", "??", "!=", "...", "?."];
+const OPERATORS: [&str; 10] = ["=>", "++", "--", "??", "===", "==", "!==", "!=", "...", "?."];
 
 #[derive(Clone, Copy, Default, PartialEq)]
 pub enum Kind {
@@ -59,6 +59,17 @@ pub struct Token<'s> {
 impl Token<'_> {
     pub fn opens(self) -> bool {
         self.kind == Kind::Punctuation && ["(", "[", "{", "${"].contains(&self.text)
+    }
+
+    /// Whether JavaScript inserts a semicolon between the previous token and this one.
+    pub fn starts_statement(self, previous: Token<'_>) -> bool {
+        let cannot_continue = match self.kind {
+            Kind::Word => !["in", "instanceof"].contains(&self.text),
+            Kind::Literal => true,
+            Kind::Template => false,
+            Kind::Punctuation => ["++", "--", "!", "~", "{"].contains(&self.text),
+        };
+        self.is_first_on_line && cannot_continue && previous.ends_value
     }
 
     /// The empty token stands for the end of the source.
