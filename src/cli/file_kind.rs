@@ -3,6 +3,9 @@
 use consensus_lab_history::is_history;
 use consensus_lab_trace::{fenced_history, is_trace, read};
 
+/// A file is recognised by its start, since each test is a pass over the text. That has room for any plug-in.
+const START_CHARS_MAX: usize = 256 << 10;
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum FileKind {
     Script,
@@ -15,7 +18,8 @@ pub enum FileKind {
 }
 
 impl FileKind {
-    pub fn of(text: &str) -> Option<Self> {
+    pub fn of(whole: &str) -> Option<Self> {
+        let text = &whole[..whole.char_indices().nth(START_CHARS_MAX).map_or(whole.len(), |(at, _)| at)];
         let has_line = |start: &[&str]| {
             text.lines().any(|line| line.split_whitespace().take(start.len()).eq(start.iter().copied()))
         };
@@ -27,7 +31,7 @@ impl FileKind {
         } else if is_history(text) || fenced_history(text).is_some() {
             Some(Self::History)
         } else {
-            is_trace(text).then(|| if read(text).is_ok() { Self::Trace } else { Self::UnreadableTrace })
+            is_trace(text).then(|| if read(whole).is_ok() { Self::Trace } else { Self::UnreadableTrace })
         }
     }
 
