@@ -74,6 +74,12 @@ fn a_saved_stall_has_lines_and_holds_after_the_fix() {
 }
 
 #[test]
+fn a_stall_without_faults_does_not_wait_for_the_checker() {
+    let code = STARTER.replace("ctx.reply(request, s.role)", "{}").replace("s.vote && ctx.rules.vote_once", "false");
+    assert_ends(&call_in(&project("calm", &code, None), UNTIL_FOUND), 1, &["with no fault at all", "proof-1.txt"]);
+}
+
+#[test]
 fn a_race_fails_only_if_asking_again_does_not_help() {
     let code = "export default { name: 'race', init: () => ({}), proof: { request: 'enter at {node}' },
         requests: { enter(ctx, s, _, request) { s.request = request; /* retry */ ctx.broadcast('Mine'); ctx.setTimer('go', 60); } },
@@ -133,6 +139,8 @@ fn a_saved_run_says_why_it_no_longer_fits() {
         (format!("{mistyped}# origin: search\n"), 0, "without 1 line that can no longer be played"),
         (mistyped, 2, "cannot be played"),
         ("# pad\n".repeat(20_000), 2, "The script is too long"),
+        // Only its start is searched for the signs of another kind of file.
+        ("# pad\n".repeat(50_000) + "export default {}", 2, "The script is too long"),
     ] {
         assert_ends(&call_in(&project("unfit", &code, Some(&script)), BRIEFLY), status, &[text]);
     }

@@ -5,7 +5,7 @@ use std::time::Instant;
 use consensus_lab_check::{Reduction, Tuning};
 use consensus_lab_engine::lab::checker::Query;
 use consensus_lab_engine::scenario::Diagnostic;
-use consensus_lab_engine::session::{Conclusion, Session, StallWarning};
+use consensus_lab_engine::session::{self, Conclusion, Session, StallWarning};
 use consensus_lab_host::lanes;
 use consensus_lab_host::progress::{Progress, ms_since};
 
@@ -24,25 +24,37 @@ pub fn run(
     let mut session = Session::test(&cx.registry, &query, test.seed, test.time_limit_ms)?;
     let start_lane = || Session::find(&cx.registry, &query, test.seed, Some(u64::MAX));
     let tuning = Tuning::new(test.threads.map_or_else(lanes::available, Into::into), Reduction::Full);
-    with_lanes(&mut session, tuning, &start_lane, |session, merge_lanes| {
-        let began = Instant::now();
-        let mut progress = Progress::begin();
-        let mut shown = None;
-        loop {
-            merge_lanes(&mut session.preset.search);
-            let is_over = session.advance(&|| ms_since(began));
+    let began = Instant::now();
+    let mut progress = Progress::begin();
+    let mut shown = None;
+    let mut advance = |session: &mut Session<session::Test>| {
+        let is_over = session.advance(&|| ms_since(began));
+        if is_over == Ok(false) {
             progress.show(|| session.preset.effort());
-            if let Some(warning) = session.preset.search.warning().filter(|it| shown.as_ref() != Some(*it)) {
-                progress.end();
-                warn(warning);
-                shown = Some(warning.clone());
-            }
-            if is_over != Ok(false) {
-                progress.end();
-                return is_over;
-            }
         }
-    })?;
+        if let Some(warning) = session.preset.search.warning().filter(|it| shown.as_ref() != Some(*it)) {
+            progress.end();
+            warn(warning);
+            shown = Some(warning.clone());
+        }
+        is_over
+    };
+    // A stall without faults is shown before any lane starts. Under WASI each lane gets here too.
+    let is_lane = lanes::assignment::<bool>().is_some();
+    let mut is_over = Ok(false);
+    while is_over == Ok(false) && !is_lane && session.preset.has_calm_runs() {
+        is_over = advance(&mut session);
+    }
+    if is_over == Ok(false) {
+        with_lanes(&mut session, tuning, &start_lane, |session, merge_lanes| {
+            while is_over == Ok(false) {
+                merge_lanes(&mut session.preset.search);
+                is_over = advance(session);
+            }
+        });
+    }
+    progress.end();
+    is_over?;
     let conclusion = session.conclusion();
     // Freeing each of the search's values would only delay the report.
     std::mem::forget(session);

@@ -70,6 +70,7 @@ impl AsMut<Search> for Test {
 impl Preset for Test {
     fn advance(&mut self, batch: &mut Batch, clock: Clock<'_>) -> Result<bool, Diagnostic> {
         let search = &mut self.search;
+        let is_calm_run = search.has_calm_runs();
         self.is_search_over = self.is_search_over || search.advance();
         let long_runs = &mut self.long_runs;
         let known = search.known();
@@ -80,8 +81,10 @@ impl Preset for Test {
         }
         let now_ms = clock();
         let limit_ms = self.time_limit_ms.unwrap_or(TIME_LIMIT_MS);
-        if known.found.is_some() {
-            return Ok(self.is_search_over || now_ms >= limit_ms);
+        if let Some(found) = &known.found {
+            // The checker could shorten a violation, but it finds no stalls.
+            let is_calm_stall = is_calm_run && found.property == Some(PROOF);
+            return Ok(is_calm_stall || self.is_search_over || now_ms >= limit_ms);
         }
         if search.has_calm_runs() {
             return Ok(false);
@@ -116,6 +119,11 @@ impl Preset for Test {
 }
 
 impl Test {
+    /// Whether it is still at its runs without faults, with which no lane can help.
+    pub fn has_calm_runs(&self) -> bool {
+        self.search.has_calm_runs()
+    }
+
     /// How much it has searched, as a clause.
     pub fn effort(&self) -> String {
         let known = self.search.known();
