@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { claimOf, ofOriginal, rulesOf, withDescription, plainTitle } from '../../www/text/about.js';
+import { claimOf, ofOriginal, withDescription, plainTitle } from '../../www/text/about.js';
+import { rulesOf } from '../../www/text/enabled-rules.js';
 import { loadParser } from '../fixture/core.mjs';
 
 const { parseScript } = await loadParser();

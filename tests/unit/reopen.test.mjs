@@ -12,7 +12,7 @@ import { readLink, writeLink } from '../../www/run/link.js';
 import { isChanged } from '../../www/run/marks.js';
 import { openWanted } from '../../www/run/open.js';
 import { readRecord } from '../../www/run/record.js';
-import { rulesOff } from '../../www/text/about.js';
+import { rulesOff } from '../../www/text/enabled-rules.js';
 import { openLab } from '../fixture/core.mjs';
 import { assertShows, releases, shownBy } from '../fixture/stored-runs.mjs';
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { windowStart } from '../../www/element/history.js';
 import { suggest } from '../../www/element/suggest.js';
 import { actionsIn } from '../../www/engine/script.js';
-import { rulesOff } from '../../www/text/about.js';
+import { rulesOff } from '../../www/text/enabled-rules.js';
 import { secondSideOf } from '../../www/view/partition.js';
 import { loadParser } from '../fixture/core.mjs';
 

@@ -3,7 +3,6 @@
  */
 
 import { addColumn, namedColumns, removeColumn } from './columns.js';
-import { loadSteps } from './failures.js';
 import { loadDetails, loadPanes, loadView, loadedDetails, loadedPanes, loadedWorkbench } from './load-parts.js';
 import { nameOf } from './scene.js';
 import { note } from './view-state.js';
@@ -160,7 +159,7 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
       reveal(layout.main);
     },
     'show-replay': async ({ rows }) => {
-      if (rows) await loadSteps();
+      if (rows) await loadPanes().then(() => loadedPanes()?.loadSteps());
       const { branch, frame } = lab.status();
       const usual = frame > 0 ? [{ frame, since: frame - 1 }] : [];
       shown.seenTables.set(branch, { usual, extent: '', added: [], rows });

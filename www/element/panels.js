@@ -8,7 +8,7 @@ import { PANELS } from './layout.js';
 import { drawRequests } from './requests.js';
 import { showsTrace, titleOf } from './scene.js';
 import { sidesOf } from './suggest.js';
-import { baselineOf, rulesOf } from '../text/about.js';
+import { baselineOf, rulesOf } from '../text/enabled-rules.js';
 import { describeCounterexample } from '../text/counterexample.js';
 import { clock, count, left } from '../text/format.js';
 import { renderAssertions, renderInvariants } from '../view/checks.js';

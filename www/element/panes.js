@@ -7,7 +7,7 @@ import { insertStyle } from './style.js';
 import { fetchCss } from '../view/css.js';
 
 export * as explanation from './explanation.js';
-export { withViolations } from './failures.js';
+export { loadSteps, withViolations } from './failures.js';
 export { drawMode } from './mode.js';
 export { drawOverTime } from './over-time.js';
 export { nextTable } from '../run/tables.js';

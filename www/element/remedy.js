@@ -3,7 +3,7 @@
  */
 
 import { isScriptsRun, unscripted } from '../run/marks.js';
-import { rulesOff } from '../text/about.js';
+import { rulesOff } from '../text/enabled-rules.js';
 import { list } from '../text/format.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
