@@ -6,7 +6,7 @@
 
 import { copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { WASM_TARGET, ensureRust, ensureWasmTarget } from '../setup.mjs';
+import { WASM_TARGET, ensureNodeModules, ensureRust, ensureWasmTarget } from '../setup.mjs';
 import { ROOT, announced, must } from '../shell.mjs';
 import { PROFILE, ROOT_PACKAGE, WASM_ENV, toolProgram, workspace } from './cargo.mjs';
 import { MODULES, PKG, RUNTIME, modifiedMs, newest } from './files.mjs';
@@ -206,7 +206,9 @@ async function bind(key, workspace, stamp, tool) {
   const [script, types] = [path.join(folder, 'core.js'), path.join(folder, 'core.d.ts')];
   writeFileSync(types, plainTypes(readFileSync(types, 'utf8')));
   const glue = readFileSync(script, 'utf8');
-  await shrink(moduleOf(key), moduleOf(key), workspace.modules.includes(key) ? glue : undefined);
+  // Plug-ins run in QuickJS, which is an npm package.
+  if (key === PLUGIN) await ensureNodeModules();
+  await shrink(moduleOf(key), moduleOf(key), [...workspace.modules, PLUGIN].includes(key) ? glue : undefined);
   writeFileSync(`${kept}.js`, glue);
   if (key === TRACE) {
     // This module imports no source of randomness, so its glue may differ from the protocols'.

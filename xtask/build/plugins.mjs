@@ -4,7 +4,6 @@ import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { openEmpty, openPlugin } from '../../www/engine/plugin-host.js';
-import { ensureNodeModules } from '../setup.mjs';
 import { ROOT, Stop } from '../shell.mjs';
 import { PKG } from './files.mjs';
 
@@ -15,6 +14,7 @@ export const PLUGIN_TOOLS = 'plugin-tools';
 const PLUGIN_FOLDER = path.join(PKG, PLUGIN);
 const CARDS = path.join(PLUGIN_FOLDER, 'cards.json');
 const QUICKJS = path.join(ROOT, 'node_modules', 'quickjs-wasi');
+export const QUICKJS_MODULE = path.join(QUICKJS, 'quickjs.wasm');
 
 const NOTICE = `quickjs.wasm is that file of the npm package quickjs-wasi, unchanged. It contains QuickJS-NG:
 
@@ -42,9 +42,9 @@ export function openShipped(shipped) {
   });
 }
 
+/** It needs node_modules. */
 export async function completePluginModule() {
-  await ensureNodeModules();
-  copyFileSync(path.join(QUICKJS, 'quickjs.wasm'), path.join(PLUGIN_FOLDER, 'quickjs.wasm'));
+  copyFileSync(QUICKJS_MODULE, path.join(PLUGIN_FOLDER, 'quickjs.wasm'));
   const licence = readFileSync(path.join(QUICKJS, 'LICENSE'), 'utf8');
   writeFileSync(path.join(PLUGIN_FOLDER, 'LICENSE-quickjs'), NOTICE + licence);
   const cards = [];

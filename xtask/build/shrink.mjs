@@ -12,6 +12,7 @@ import { callsPerStep } from './wasm-profile.mjs';
 export const SHRINK_SOURCES = [
   'wasm-layout',
   'wasm-binary',
+  'wasm-blocks',
   'wasm-locals',
   'wasm-outline',
   'wasm-profile',
@@ -21,7 +22,7 @@ export const SHRINK_SOURCES = [
 /**
  * @param {string} from - a module's file
  * @param {string} to - may be the same
- * @param {string} [glue] - for a protocol's module, the source of its JavaScript. Its cold code then shrinks further.
+ * @param {string} [glue] - for a module that embeds download, the source of its JavaScript. Its cold code then shrinks further.
  */
 export async function shrink(from, to, glue) {
   await once(

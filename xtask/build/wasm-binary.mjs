@@ -3,7 +3,13 @@
 
 export const SECTION = { type: 1, import: 2, function: 3, global: 6, export: 7, start: 8, element: 9, code: 10 };
 export const OP = {
+  block: 0x02,
+  if: 0x04,
+  else: 0x05,
   end: 0x0b,
+  br: 0x0c,
+  brIf: 0x0d,
+  brTable: 0x0e,
   return: 0x0f,
   call: 0x10,
   localGet: 0x20,
@@ -19,6 +25,7 @@ export const OP = {
   i32Store16: 0x3b,
   i32Const: 0x41,
   i64Const: 0x42,
+  i32Eqz: 0x45,
   i32Add: 0x6a,
   i32Sub: 0x6b,
   refFunc: 0xd2,

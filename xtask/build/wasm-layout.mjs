@@ -1,7 +1,7 @@
 // Rearranges a WebAssembly module so that it compresses better. It computes exactly what it did before.
 //
 // gzip finds a repetition only within 32 kB, and only if the bytes are equal. So similar functions become neighbours,
-// after wasm-outline.mjs and wasm-locals.mjs have made them more alike.
+// after wasm-blocks.mjs, wasm-outline.mjs and wasm-locals.mjs have made them shorter and more alike.
 
 import { orderBySimilarity } from './function-order.mjs';
 import {
@@ -19,6 +19,7 @@ import {
   writeInstructions,
   writeSections,
 } from './wasm-binary.mjs';
+import { withIfs } from './wasm-blocks.mjs';
 import { moveFrameToLocal0, unifyLocals } from './wasm-locals.mjs';
 import { outline } from './wasm-outline.mjs';
 
@@ -37,6 +38,7 @@ const FUNCTION_TYPE = 0x60;
 /**
  * @param {Uint8Array} module
  * @param {number[]} [calls] - how often a step calls each function. Seldom called ones trade speed for size.
+ *   Only modules that embeds download have it, and they are also ordered more thoroughly.
  * @returns {Buffer} without custom sections
  */
 export function rearrange(module, calls) {
@@ -59,7 +61,8 @@ export function rearrange(module, calls) {
   const paramsOf = (/** @type {Func} */ { type }) => types[type]?.params ?? [];
   for (const func of calledLessThan(UNIFIED_CALLS_MAX)) unifyLocals(func, paramsOf(func).length);
   for (const func of functions) moveFrameToLocal0(func, paramsOf(func));
-  const ordered = splitByCalls(functions, Math.max(0, SHORT_INDICES - imported)).flatMap(bySimilarity);
+  const groups = splitByCalls(functions, Math.max(0, SHORT_INDICES - imported));
+  const ordered = groups.flatMap((group) => bySimilarity(group, { isThorough: calls !== undefined }));
 
   const places = new Map(ordered.map(({ index }, place) => [index, imported + place]));
   const moved = (/** @type {number} */ index) => places.get(originalOf(index)) ?? index;
@@ -138,7 +141,7 @@ function readFunctions(heads, bodies, imported) {
       const code = [];
       while (!body.isDone) pushFolded(code, readInstruction(body));
       const type = typeOf[place] ?? 0;
-      return { index: imported + place, type, locals, code };
+      return { index: imported + place, type, locals, code: withIfs(code) };
     });
 }
 
@@ -187,10 +190,11 @@ function withoutDuplicates(all, types) {
   /** @type {Map<string, Func>} */
   const byText = new Map();
   const callsIn = new Map(all.map((func) => [func, func.code.filter(({ op }) => op === OP.call)]));
+  const typeOf = new Map(all.map(({ index, type }) => [index, type]));
   for (const { index, type, code } of all) {
     const target = forwardedTo(code, types[type]?.params.length ?? 0);
     if (target === undefined || originalOf(target) === index) continue;
-    if (all.find((func) => func.index === target)?.type === type) originals.set(index, target);
+    if (typeOf.get(target) === type) originals.set(index, target);
   }
   let functions = all.filter(({ index }) => !originals.has(index));
   let changed = functions;
@@ -221,8 +225,8 @@ function splitByCalls(functions, count) {
   return [sorted.slice(0, count), sorted.slice(count)];
 }
 
-/** @param {Func[]} functions */
-function bySimilarity(functions) {
+/** @param {Func[]} functions @param {{isThorough: boolean}} options */
+function bySimilarity(functions, options) {
   const bodies = functions.map(({ code }) => writeInstructions(code));
-  return orderBySimilarity(bodies).flatMap((index) => functions[index] ?? []);
+  return orderBySimilarity(bodies, options).flatMap((index) => functions[index] ?? []);
 }

@@ -1,6 +1,9 @@
-// Finds the functions in which a protocol's module spends its time, by counting their calls in a short run. The run is
-// simulated, so every build counts the same.
+// Finds the functions in which the module of a protocol or of the plug-ins spends its time, by counting their calls in a
+// short run. The run is simulated, so every build counts the same.
 
+import { readFileSync } from 'node:fs';
+import { withRuntime } from '../../www/engine/plugin-runtime.js';
+import { QUICKJS_MODULE } from './plugins.mjs';
 import {
   I32,
   OP,
@@ -27,9 +30,11 @@ const EXPORTED_GLOBAL = 3;
  * @returns {Promise<number[]>} for each function of the code section
  */
 export async function callsPerStep(module, glue) {
-  const { initSync, Core } = await import(`data:text/javascript,${encodeURIComponent(glue)}`);
+  const api = await import(`data:text/javascript,${encodeURIComponent(glue)}`);
+  const { initSync, Core } = api;
   const { counting, names } = withCounters(module);
   const exports = initSync({ module: counting });
+  if (api.loadPlugin) await loadShipped(api);
   const { script } = new Core('', '1', false).setup();
   const core = new Core(`${script}\nat 1s chaos seed=1 for 100s`, '1', false);
   core.run(100_000, STEPS);
@@ -40,6 +45,13 @@ export async function callsPerStep(module, glue) {
   }
 
   return names.map((name) => exports[name].value / STEPS);
+}
+
+/** Loads the first shipped plug-in. @param {typeof import('../../pkg/plugin/core.js')} api */
+async function loadShipped({ loadPlugin, meterEngine, shippedNames, shippedSource }) {
+  const engine = await WebAssembly.compile(/** @type {BufferSource} */ (meterEngine(readFileSync(QUICKJS_MODULE))));
+  const code = new TextEncoder().encode(shippedSource(shippedNames()[0] ?? ''));
+  await withRuntime((runtime) => loadPlugin(runtime, engine, code));
 }
 
 /** Gives each function an exported global, which it increments on entry. @param {Uint8Array} module */
