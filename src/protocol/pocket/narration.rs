@@ -164,7 +164,8 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
             say("@ ~send nothing to $0: there ^be no usable socket", &[to]).missing(Missed::Named).label("nothing sent")
         }
         NetNote::NotWritten { to, why: Some(error) } => {
-            say("@ ~fail to write to $0: $1", &[to, &clause(error)]).label("write fails")
+            // The error names the socket's state, which may have changed a step later.
+            say("@ ~fail to write to $0: $1", &[to, &clause(error)]).label("write fails").fleeting()
         }
         NetNote::NotAnswered { to, nonce, why } => {
             let why = why.as_ref().map_or_else(|| "too many requests are waiting".to_owned(), clause);
