@@ -13,6 +13,7 @@ import {
   shrinkFaults,
   extractFaults,
 } from '../../www/run/random-faults.js';
+import { withoutChecker } from '../../www/run/without-checker.js';
 
 // Node.js cannot fetch `file:` URLs, which is how the core is loaded.
 const browserFetch = globalThis.fetch;
@@ -177,6 +178,18 @@ test('a plug-in’s liveness is not judged while a fault of the script lasts', a
     assert.match(conclusion.summary, /End the remaining faults/, fault);
     lab.dispose();
   }
+});
+
+test('without the checker too, a plug-in is blamed only for what outlasts the healing', () => {
+  const verdictOf = (...moments) => {
+    const session = withoutChecker(true);
+    const observe = ([phase, standing]) =>
+      session.observe({ phase, properties: [{ id: 'agree', title: 'Agree', standing, violatedAt: 7 }] });
+    assert.equal(moments.findIndex(observe), moments.length - 1);
+    return session.conclusion().verdict;
+  };
+  assert.equal(verdictOf(['faults', 'broken'], ['healed', 'broken'], ['healed', 'holds']), 'undecided');
+  assert.equal(verdictOf(['faults', 'broken'], ['healed', 'broken'], ['ended', 'broken']), 'violated');
 });
 
 test('an election counts as one leader change, however many nodes learn of it', async () => {

@@ -93,7 +93,7 @@ async function withSession(setup, work) {
   const { customGlueFor, loadChecker } = await loadEngine();
   const loading = typeof setup.core === 'object' ? customGlueFor(setup.script, setup.core) : loadChecker();
   const tools = await loading.catch(() => null);
-  if (!tools) return work(withoutChecker());
+  if (!tools) return work(withoutChecker(Boolean(ownPlugin(setup))));
   const { FaultSession } = /** @type {typeof import('../../pkg/checker/core.js')} */ (tools);
   const session = new FaultSession(Boolean(ownPlugin(setup)));
   return work(session).finally(() => session.free());

@@ -5,8 +5,12 @@
 
 /** @typedef {import('../engine/shapes.js').SearchConclusion} Conclusion */
 
-/** @returns {import('./random-faults.js').Session} */
-export function withoutChecker() {
+/**
+ * @param {boolean} isOwnPlugin - its liveness counts only after the healing, and a run does not say which properties
+ *   those are, so only what is still violated at the end counts
+ * @returns {import('./random-faults.js').Session}
+ */
+export function withoutChecker(isOwnPlugin) {
   /** @type {Conclusion} */
   const conclusion = {
     verdict: 'undecided',
@@ -19,7 +23,10 @@ export function withoutChecker() {
   return {
     /** @param {import('../engine/shapes.js').ObservedRun} run */
     observe({ phase, properties }) {
-      const violated = properties.filter(({ violatedAt }) => violatedAt !== null);
+      const isHealed = phase === 'ended' || phase === 'quiet';
+      const violated = properties.filter(({ violatedAt, standing }) => {
+        return violatedAt !== null && (!isOwnPlugin || (isHealed && standing === 'broken'));
+      });
       const [first] = violated.sort((one, other) => Number(one.violatedAt) - Number(other.violatedAt));
       if (first) {
         Object.assign(conclusion, {
@@ -29,7 +36,8 @@ export function withoutChecker() {
         });
         return true;
       }
-      return phase === 'healed' ? properties.every(({ standing }) => standing !== 'open') : phase !== 'faults';
+      const isSettled = properties.every(({ standing }) => standing !== 'open' && standing !== 'broken');
+      return phase === 'healed' ? isSettled : phase !== 'faults';
     },
     advance: () => true,
     conclusion: () => conclusion,
