@@ -36,6 +36,17 @@ describe('--trust', () => {
     assert.match(trusted.stderr, /a fast random walk differs from the simulator/);
   });
 
+  test('keeps its engine while test plays long runs, which search too', async () => {
+    const project = await publishedProject();
+    const cwd = path.join(project, 'trusted');
+    writeFiles(cwd, { 'kvraft.js': readFileSync(path.join(ROOT, 'tests', 'planted', 'deep', 'kvraft.js'), 'utf8') });
+    const launcher = path.join(project, 'node_modules', 'consensus-lab', 'bin', 'consensus-lab.js');
+    const command = ['test', 'kvraft.js', '--trust', '--threads=1', '--time-limit=8s'];
+    const { stdout, stderr } = await call([process.execPath, launcher, ...command], { cwd });
+    assert.doesNotMatch(stdout, /^FAILED/m);
+    assert.doesNotMatch(stderr, /warning/);
+  });
+
   for (const [body, message] of [
     ['for (;;);', /out of fuel/],
     ['for (const all = []; ; ) all.push(new Array(1e5).fill(0.5))', /out of (memory|fuel)/],

@@ -3,6 +3,7 @@
 //! When that engine fails, the walks go on in a sandbox, and when they fail there too often, the simulator walks instead.
 //! Each such change gets a warning.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, LazyLock};
 
 use consensus_lab_api::node::{ParamSet, RuleSet};
@@ -43,7 +44,7 @@ static EXTENSION: LazyLock<String> = LazyLock::new(|| {
 const SANDBOX_MOVES: u32 = 200;
 const TRUSTED_MOVES: u32 = 4_000;
 /// What a move takes in the sandbox, on the scale of [`Plugin::work_us`]. In a trusted engine it is negligible.
-const MOVE_US: u64 = 25;
+const MOVE_US: u64 = 14;
 /// A call takes many steps, each of which may use up the usual fuel in the simulator.
 const FUEL_PERCENT: u32 = 400;
 /// An engine is given up after this many calls have exceeded its limits, or this many walks have differed.
@@ -62,7 +63,7 @@ pub fn walker(plugin: &Arc<Plugin>) -> Option<Box<dyn Walker>> {
     program.source.as_ref()?;
     Some(Box::new(ScriptWalker {
         plugin: Arc::clone(plugin),
-        trusted: program.trusted,
+        trusted: program.trusted.and_then(Claim::of),
         guest: None,
         clusters: Vec::new(),
         exhaustions: 0,
@@ -74,7 +75,7 @@ pub fn walker(plugin: &Arc<Plugin>) -> Option<Box<dyn Walker>> {
 struct ScriptWalker {
     plugin: Arc<Plugin>,
     /// `None` in the sandbox.
-    trusted: Option<TrustedEngine>,
+    trusted: Option<Claim>,
     /// `None` before the first call and after one that has failed.
     guest: Option<Box<dyn Guest>>,
     /// The JSON of each.
@@ -82,6 +83,23 @@ struct ScriptWalker {
     exhaustions: u32,
     differences: u32,
     has_given_up: bool,
+}
+
+/// The trusted engine holds one guest. The short searches that `test` starts beside its own therefore use the sandbox.
+struct Claim(TrustedEngine);
+
+static IS_CLAIMED: AtomicBool = AtomicBool::new(false);
+
+impl Claim {
+    fn of(engine: TrustedEngine) -> Option<Self> {
+        if IS_CLAIMED.swap(true, Ordering::Relaxed) { None } else { Some(Self(engine)) }
+    }
+}
+
+impl Drop for Claim {
+    fn drop(&mut self) {
+        IS_CLAIMED.store(false, Ordering::Relaxed);
+    }
 }
 
 struct TrustedGuest(TrustedEngine);
@@ -101,7 +119,7 @@ impl TrustedGuest {
 impl ScriptWalker {
     fn start(&self) -> Result<Box<dyn Guest>, Failure> {
         let program = Program { extension: &EXTENSION, ..Program::clone(&self.plugin.program()) };
-        let mut guest = match self.trusted.map(TrustedGuest) {
+        let mut guest = match self.trusted.as_ref().map(|claim| TrustedGuest(claim.0)) {
             None => program.start()?,
             Some(guest) => {
                 let texts = [program.extension, PRELUDE, program.source.as_deref().unwrap_or_default()];
