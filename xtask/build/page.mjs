@@ -69,6 +69,7 @@ const CHUNKS = {
     'run/chapter.js',
   ],
   diagrams: ['element/diagrams.js'],
+  'rule-set': ['run/rule-set.js'],
   editor: ['engine/editor.js'],
   'plugin-editor': ['page/plugin-editor.js'],
   source: ['element/source.js'],
@@ -78,6 +79,7 @@ const CHUNKS = {
 const BASES = {
   extras: 'run',
   diagrams: 'run',
+  'rule-set': 'run',
   editor: 'run',
   'plugin-editor': 'run',
   source: 'run',
