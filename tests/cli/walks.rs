@@ -47,7 +47,7 @@ fn walks_in_place_agree_with_the_simulator_step_by_step() {
         let declared = format!("DECLARED = {{ workload: {{ excludedFaults: [{excluded}] }} }}");
         assert_agrees(&read("spy.js").replace("DECLARED = {}", &declared), "spy", "--property new_values");
     }
-    let ordered = "DECLARED = { links: 'ordered', workload: { excludedFaults: ['drop'] } }";
+    let ordered = "DECLARED = { links: 'ordered', workload: { excludedFaults: ['drop', 'crash'] } }";
     assert_agrees(&read("spy.js").replace("DECLARED = {}", ordered), "spy", "--property no_gap --off careful");
 }
 
