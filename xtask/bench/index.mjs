@@ -29,8 +29,10 @@ import { ensureNodeModules } from '../setup.mjs';
 import { buildPackage, filesUnder, targetFolder } from '../build/index.mjs';
 import { ensureBrowsers, machine } from '../test/browsers.mjs';
 import { LIVE_MAX_MS, TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
+import { commandLine } from '../build/cargo.mjs';
 import { bugRows } from './bugs.mjs';
 import { detectionRows } from './detection.mjs';
+import { stallRows } from './stalls.mjs';
 import { mutantRows } from './mutants.mjs';
 import { homeRows } from './home.mjs';
 import { groupCostRows } from './group-costs.mjs';
@@ -123,6 +125,12 @@ const GROUPS = {
   detection: {
     about: 'which planted bugs are found, with controls',
     rows: () => detectionRows('1'),
+    isExtra: true,
+  },
+  stalls: {
+    about: 'which mutants that only stop progress are shown',
+    rows: async () => stallRows(await commandLine()),
+    isNative: true,
     isExtra: true,
   },
   mutants: {
