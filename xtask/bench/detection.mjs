@@ -17,10 +17,16 @@ import { ROOT, Stop, inParallel, run, say, seconds } from '../shell.mjs';
 
 const PLANTED = path.join(ROOT, 'tests', 'planted');
 const LISTS = ['bugs.json', 'deep.json', ...['deep', 'published', 'stale', 'declared'].map((it) => `${it}/bugs.json`)];
-/** The limits for a bug are many times what it usually takes, so that no seed has to be lucky. */
+/**
+ * The limits for a bug are many times what it usually takes, so that no seed has to be lucky. It has none on states:
+ * with one, the walks can go on to their own limit after the systematic search has found a counterexample.
+ */
 const LIMITS = {
-  untimed: { bug: '--trust --moves 20000000 --events 0', correct: '--trust --moves 1000000 --events 2000' },
-  timed: { bug: '--moves 400000 --events 1000000', correct: '--moves 50000 --events 40000' },
+  untimed: {
+    bug: '--trust --moves 20000000 --events 0',
+    correct: '--trust --moves 1000000 --events 2000 --states 1000',
+  },
+  timed: { bug: '--moves 400000 --events 1000000', correct: '--moves 50000 --events 40000 --states 1000' },
 };
 
 /** Each bug, and then the correct version of each protocol. @returns {Subject[]} */
@@ -51,7 +57,7 @@ async function search({ protocol, code, rule }, seed, folder) {
   const isTimed = /^ {2}timing:/m.test(code);
   const limits = LIMITS[isTimed ? 'timed' : 'untimed'][rule ? 'bug' : 'correct'].split(' ');
   const args = ['find', `--plugin=${name}.js`, `--protocol=${protocol}`, `--seed=${seed}`, ...limits];
-  args.push('--states=1000', '--threads=1', '--json');
+  args.push('--threads=1', '--json');
   const began = Date.now();
   const { status, output } = await (isTimed
     ? run(await commandLine(), args, { mode: 'quiet' })
