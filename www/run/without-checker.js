@@ -24,9 +24,9 @@ export function withoutChecker(isOwnPlugin) {
     /** @param {import('../engine/shapes.js').ObservedRun} run */
     observe({ phase, properties }) {
       const isHealed = phase === 'ended' || phase === 'quiet';
-      const violated = properties.filter(({ violatedAt, standing }) => {
-        return violatedAt !== null && (!isOwnPlugin || (isHealed && standing === 'broken'));
-      });
+      const everViolated = properties.filter(({ violatedAt }) => violatedAt !== null);
+      const brokenAfterHealing = isHealed ? everViolated.filter(({ standing }) => standing === 'broken') : [];
+      const violated = isOwnPlugin ? brokenAfterHealing : everViolated;
       const [first] = violated.sort((one, other) => Number(one.violatedAt) - Number(other.violatedAt));
       if (first) {
         Object.assign(conclusion, {
