@@ -78,7 +78,7 @@ fn a_search_finds_a_bug_and_nothing_in_the_correct_version() {
 #[test]
 #[ignore = "slow: searches"]
 fn duplicated_and_stale_messages_are_tried_on_small_clusters() {
-    let untimed = "--events 0 --moves 1000000";
+    let untimed = "--events 0";
     let timed = "--moves 0 --window 0s --events 400000";
     for (code, protocol, check, limits, step) in [
         (PAXOS, "paxos", "round.votes.includes(from)", untimed, " duplicate "),
@@ -197,12 +197,12 @@ fn a_timing_assumption_is_respected_and_used_up() {
 #[test]
 #[ignore = "slow: searches"]
 fn swarm_searches_too_and_prints_the_same_with_any_threads() {
-    let code = planted(RAFT, "step_down");
+    let code = planted(RAFT, "vote_term_check");
     let [one, three] = [1, 3].map(|threads| {
         out(&command(
             "swarm",
             &code,
-            &format!("swarm --protocol myraft --transport direct --seeds 6 --json --threads {threads}"),
+            &format!("swarm --protocol myraft --transport direct --seeds 16 --json --threads {threads}"),
         ))
     });
     assert_eq!(one, three);

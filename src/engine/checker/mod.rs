@@ -18,13 +18,15 @@ mod lanes;
 mod query;
 mod report;
 mod requests;
+mod scheduler;
 mod search;
 mod searcher;
-mod shares;
 mod stalls;
 mod start_point;
 mod start_search;
 mod status;
+mod strategy;
+mod systematic;
 #[cfg(test)]
 mod tests;
 pub(crate) mod timing_note;

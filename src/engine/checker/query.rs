@@ -141,6 +141,11 @@ impl Query {
         Ok((first, later))
     }
 
+    /// Whether it asks for any violation, with no bounds of the user's.
+    pub(super) fn is_unbounded(&self) -> bool {
+        self.reach.is_empty() && self.steps.is_empty() && self.lines.is_none()
+    }
+
     /// Whether the search may choose its start state.
     pub(super) fn is_start_free(&self) -> bool {
         self.script.trim().is_empty() && (self.opening == "any" || (self.opening.is_empty() && self.steps.is_empty()))

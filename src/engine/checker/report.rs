@@ -75,7 +75,15 @@ pub struct WideWalks {
 /// A strategy, the amount and the unit at which it has ended, and the flag that raises that limit.
 pub(super) type Limit = (&'static str, u64, &'static str, &'static str);
 
-pub(super) fn describe_limits(limits: &[Limit]) -> Option<String> {
+/// The amounts of strategies with the same name are added up.
+pub(super) fn describe_limits(mut limits: Vec<Limit>) -> Option<String> {
+    limits.dedup_by(|(strategy, amount, unit, _), (earlier, sum, earlier_unit, _)| {
+        let is_same = strategy == earlier && unit == earlier_unit;
+        if is_same {
+            *sum += *amount;
+        }
+        is_same
+    });
     let one = |(strategy, amount, unit, flag): &Limit| format!("{strategy} at {} ({flag})", count(*amount, unit, unit));
     let all = limits.iter().map(one).collect::<Vec<_>>().join("; ");
     (!limits.is_empty()).then(|| format!("Limits reached: {all}. Those flags of “find” raise them."))

@@ -74,12 +74,12 @@ impl Preset for Test {
         self.is_search_over = self.is_search_over || search.advance();
         let long_runs = &mut self.long_runs;
         let known = search.known();
-        if self.is_search_over && known.ending == Ending::NoneUpTo {
-            // Nothing is proved, so the rest of the time is worth using.
+        let now_ms = clock();
+        if (self.is_search_over || now_ms >= HEAD_START_MS) && known.ending == Ending::NoneUpTo {
+            // Nothing is proved, so the rest of the time is worth using. Fast walks would stop long before the others.
             search.use_all_time();
             self.is_search_over = search.known().is_over;
         }
-        let now_ms = clock();
         let limit_ms = self.time_limit_ms.unwrap_or(TIME_LIMIT_MS);
         if let Some(found) = &known.found {
             // The checker could shorten a violation, but it finds no stalls.

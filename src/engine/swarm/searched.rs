@@ -10,6 +10,8 @@ use crate::timed::{Schedule, schedule::head, workload::node_names};
 
 /// The limits of one seed's search.
 const MOVES: u64 = 2_000;
+/// A plug-in that walks in place makes this many in the same time.
+const IN_PLACE_MOVES: u64 = 5_000;
 const EVENTS: u64 = 500;
 const PLUGIN_EVENTS: u64 = 100;
 
@@ -30,7 +32,9 @@ impl Swarm {
         let properties =
             invariants.filter(|id| !workload.excluded_properties.contains(id)).map(str::to_owned).collect();
         let events = Some(if info.loaded.is_some() { PLUGIN_EVENTS } else { EVENTS });
-        let query = Query { script, properties, moves: Some(MOVES), events, ..Query::default() };
+        let is_in_place = info.loaded.as_ref().is_some_and(|plugin| plugin.walker().is_some());
+        let moves = Some(if is_in_place { IN_PLACE_MOVES } else { MOVES });
+        let query = Query { script, properties, moves, events, ..Query::default() };
         let mut search = Search::with(registry, &query).ok()?;
         search.set_seed(seed);
         search.sample_only();

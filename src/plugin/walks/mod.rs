@@ -8,7 +8,7 @@ use std::sync::{Arc, LazyLock};
 
 use consensus_lab_api::node::{ParamSet, RuleSet};
 use consensus_lab_api::system_model::FaultKind;
-use consensus_lab_api::walker::{WalkCluster, WalkFrame, WalkNode, WalkStep, Walked, Walker};
+use consensus_lab_api::walker::{FRESH_VALUE, WalkCluster, WalkFrame, WalkNode, WalkStep, Walked, Walker};
 
 use crate::description::PLUGIN_RUNS;
 use crate::failure::{Failure, FailureKind};
@@ -208,7 +208,7 @@ impl ScriptWalker {
         let is_own = |id: &&&str| **id != PLUGIN_RUNS && Some(**id) != linearizable;
         let is_checked = linearizable.is_some_and(|id| cluster.properties.contains(&id));
         format!(
-            r#"{{{ctx},"nodes":{},"requests":{},"invariants":{},"model":{},"isOrdered":{},"lostDisksMax":{},"nowMs":{}}}"#,
+            r#"{{{ctx},"nodes":{},"requests":{},"freshValue":"{FRESH_VALUE}","invariants":{},"model":{},"isOrdered":{},"lostDisksMax":{},"nowMs":{}}}"#,
             joined(ARRAY, cluster.nodes.iter().map(node)),
             joined(ARRAY, cluster.requests.iter().map(request)),
             joined(ARRAY, cluster.properties.iter().filter(is_own).map(|id| quoted(id))),

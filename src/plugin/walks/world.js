@@ -15,7 +15,8 @@ import { WalkContext } from './context.js';
  * @typedef {object} Cluster  see `cluster_json` in mod.rs
  * @property {{nodes: string[], parts?: Record<string, string[]>, rules: object, params: object}} ctx
  * @property {{faults: string[], requests: number[]}[]} nodes
- * @property {Request[]} requests  with `FRESH_VALUE` in them
+ * @property {Request[]} requests  with `freshValue` in them
+ * @property {string} freshValue  stands for a number that no other request of a walk has
  * @property {string[]} invariants
  * @property {import('./clients.js').Model | null} model
  * @property {boolean} isOrdered
@@ -63,8 +64,6 @@ import { WalkContext } from './context.js';
 export const IN_FLIGHT = 0;
 const DELIVERED = 1;
 const LOST = 2;
-/** As in walker.rs of the API. */
-const FRESH_VALUE = '987654321';
 /** With more, the protocol's messages multiply. */
 const MESSAGES_MAX = 1000;
 /** An observer may try every order of the requests whose outcome is open. */
@@ -357,9 +356,10 @@ export class World {
 
   /** @param {number} index @param {number} value @returns {Request} */
   requestWith(index, value) {
+    const { requests, freshValue } = this.cluster;
     this.knownRequests[index] ??= [];
     const known = this.knownRequests[index];
-    known[value] ??= JSON.parse(this.stringify(this.cluster.requests[index]).replaceAll(FRESH_VALUE, String(value)));
+    known[value] ??= JSON.parse(this.stringify(requests[index]).replaceAll(freshValue, String(value)));
     return known[value];
   }
 

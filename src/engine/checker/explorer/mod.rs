@@ -1,5 +1,5 @@
-//! Random search over timed runs. It proves nothing, but needs no prepared start state, and it is the only strategy
-//! that checks availability properties.
+//! The random strategies that play timed runs. They prove nothing, but need no prepared start state, and only they check
+//! availability properties.
 //!
 //! Each run picks a cluster, and the [`Scheduler`] injects its faults. When a rule is under test, runs also switch
 //! other rules, because a second mechanism often masks the loss of the first, and continue runs in which the rule had
@@ -11,10 +11,8 @@
 //! than fresh runs. For a built-in protocol, the search goes on looking for a shorter counterexample while the other
 //! strategies finish.
 //!
-//! For a plug-in, three runs in four consist of epochs (`scheduler.rs`), and check only invariants. They begin at once
-//! if its kind of state is `memory`, and otherwise after `EPOCHS_DELAY_RUNS` runs. If it depends on time, most runs are
-//! timed walks (`walk.rs`) instead, which are much shorter. After `FOCUS_DELAY_RUNS`, some of those go through each
-//! single kind of fault on each small size of cluster.
+//! Every protocol has runs with single faults. A plug-in has a second strategy, which keeps messages in flight for long
+//! and checks only invariants: timed walks (`walk.rs`) if it depends on time, and otherwise runs in epochs (`scheduler.rs`).
 
 mod cluster;
 mod verifier;
@@ -24,34 +22,38 @@ use std::rc::Rc;
 
 use consensus_lab_api::loaded::WorkloadVariant;
 
-use super::config::Findings;
 use super::query::Query;
-use super::report::{Sampling, StartState};
+use super::report::{Limit, Report, StartState};
 use super::start_point::StartPoint;
-use super::start_search::step_cost;
-use crate::collections::SortedSet;
+use super::start_search::{narrow, step_cost};
+use super::strategy::{EVENT_US, ProtocolKind, Record, SLICE_US_MIN, Setup, Strategy};
+use super::systematic::EARLY_SLICES;
 use crate::info::{PropertyKind, ProtocolInfo};
 use crate::network::SimRng;
-use crate::scenario::Diagnostic;
-use crate::system_model::FaultSet;
-use crate::timed::generators::walk::{Focus, TimedWalk};
+use crate::timed::generators::walk::TimedWalk;
 use crate::timed::generators::{faults::Faults, scheduler::Scheduler};
-use crate::timed::reach::Reach;
 use crate::timed::template::{chance, pick};
-use crate::timed::{Coverage, Outcome, Reason, Runner, Tally, fault_kinds::HEAL, workload::progress_verb};
+use crate::timed::{Coverage, Outcome, Reason, Runner, fault_kinds::HEAL, workload::progress_verb};
 use crate::timed::{Line, runner::Violation};
 pub(super) use cluster::Cluster;
 pub(super) use verifier::Found;
 use verifier::Suspect;
+
+/// All random timed runs together get as many events as fault injection would at this number of start states.
+const EVENTS_FACTOR: u64 = 5;
+/// The slices by which a compiled protocol's runs wait, because a quick result of the systematic strategy is preferred.
+const DELAY_SLICES: u32 = 14;
+/// The same for epochs, whose counterexamples are long, unless the other strategies are too slow.
+const EPOCHS_DELAY_SLICES: u32 = 100;
+/// The events of a compiled protocol's slice: few while the systematic strategy is likely to succeed, and many later.
+const EARLY_SLICE_EVENTS: u64 = 3_000;
+const LATE_SLICE_EVENTS: u64 = 30_000;
 
 const CORPUS_MAX: usize = 256;
 /// Other rules stay as they are for this many runs at first, and again to improve on a counterexample.
 const PLAIN_RUNS: u64 = 300;
 /// Clusters stay within what the protocol's workload supports for this many runs.
 const SUPPORTED_RUNS: u64 = 100;
-/// If a plug-in's states merge, its runs in epochs begin after this many: the exhaustive search finds shorter
-/// counterexamples.
-const EPOCHS_DELAY_RUNS: u64 = 100;
 /// A run counts as at least this many events against the limit: short runs are dominated by starting the nodes.
 const EVENTS_PER_RUN_MIN: u64 = 250;
 const PLUGIN_EVENTS_PER_RUN_MIN: u64 = 50;
@@ -65,27 +67,19 @@ const EXTENDED_STEP_COST_MAX: u64 = 100;
 
 /// One run in this many uses a variant of a plug-in's workload.
 const VARIANTS_PERIOD: u64 = 3;
-/// For a protocol that depends on time, all runs but the first of each of these many are timed walks.
-const TIMED_WALKS_PERIOD: u64 = 5;
-/// After this many runs, one timed walk in `FOCUS_PERIOD` has a single kind of fault, on one of the smallest sizes.
-const FOCUS_DELAY_RUNS: u64 = 100;
-const FOCUS_PERIOD: u64 = 4;
-const FOCUS_SIZES: usize = 3;
 
 /// How a run gets its faults and requests.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Generator {
     SingleFaults,
-    Burst,
     Epochs,
     TimedWalk,
-    FocusedWalk { focus: Focus, nodes: usize },
 }
 
 impl Generator {
     /// In epochs and walks, a late message excuses any delay.
     fn checks_liveness(self) -> bool {
-        matches!(self, Self::SingleFaults | Self::Burst)
+        matches!(self, Self::SingleFaults)
     }
 }
 
@@ -101,92 +95,178 @@ struct Run {
     is_continued: bool,
 }
 
-pub(super) struct Explorer {
+struct Explorer {
+    generator: Generator,
+    weight: u64,
+    delay_slices: u32,
     /// Never empty.
     starts: Vec<(StartState, Rc<StartPoint>)>,
     info: ProtocolInfo,
     scheduler: Scheduler,
-    pub properties: Vec<&'static str>,
+    properties: Vec<&'static str>,
     has_fix: bool,
     may_generate: bool,
     /// The indices of the start states that the protocol declares for a rule under test.
     specific: Vec<usize>,
     /// Runs that violate nothing, but take another course with the fix.
     corpus: Vec<Run>,
+    slices: u32,
     runs: u64,
     runs_max: u64,
-    focused_runs: usize,
     events: Rc<Cell<u64>>,
     events_max: u64,
-    /// The faults and the cluster sizes of all runs.
-    pub tried: FaultSet,
-    pub sizes: SortedSet<usize>,
-    pub tally: Tally,
-    pub reach: Reach,
-    pub found: Option<Found>,
-    /// Has the runs that fail with the fix too.
-    pub finds: Findings,
+    record: Record,
     /// The evidence that each run needs.
     coverage: Coverage,
     /// Whether a run that checks liveness has passed.
     has_settled: bool,
 }
 
-impl Explorer {
-    pub fn new(
-        query: &Query,
-        starts: Vec<(StartState, Rc<StartPoint>)>,
-        specific: Vec<usize>,
-        mut properties: Vec<&'static str>,
-        events_max: u64,
-    ) -> Result<Self, Diagnostic> {
-        let info = starts[0].1.scenario.info()?.clone();
-        let has_fix = !starts[0].1.fix.is_empty();
-        if !has_fix && query.properties.is_empty() {
-            // An availability property stays: it is judged only after healing, and after a long wait.
-            let is_availability =
-                |id| info.properties.iter().any(|it| it.id == id && it.kind == PropertyKind::Availability);
-            properties.retain(|id| is_availability(*id) || !info.workload.excluded_properties.contains(id));
-        }
-        let events_min = if info.loaded.is_some() { PLUGIN_EVENTS_PER_RUN_MIN } else { EVENTS_PER_RUN_MIN };
-        let coverage = Coverage::new(&starts[0].1.scenario, &properties, progress_verb(&info), false);
-        Ok(Self {
-            scheduler: Scheduler::new(Faults::new(&info, &query.requests, has_fix), 1),
-            properties,
-            has_fix,
-            may_generate: query.is_start_free(),
-            specific,
-            corpus: Vec::new(),
-            runs: 0,
-            focused_runs: 0,
-            runs_max: events_max.div_ceil(events_min),
-            events: Rc::default(),
-            events_max,
-            tried: FaultSet::NONE,
-            found: None,
-            finds: Findings::default(),
-            sizes: SortedSet::default(),
-            tally: Tally::default(),
-            reach: Reach::default(),
-            coverage,
-            has_settled: false,
-            starts,
-            info,
-        })
+/// The properties that random timed runs check; `None` if the search has no such runs.
+pub(super) fn timed_properties(setup: &Setup<'_>) -> Option<Vec<&'static str>> {
+    let Setup { query, info, .. } = setup;
+    if !query.reach.is_empty() || setup.effort.events == 0 {
+        return None;
+    }
+    // With a scope of the user's, they add only the properties that no other strategy checks.
+    let is_checked = |kind| query.steps.is_empty() || kind == PropertyKind::Availability;
+    let point = setup.first();
+    let mut properties = point.properties(&narrow(point, setup.config, is_checked)?, is_checked).ok()?;
+    if point.fix.is_empty() && query.properties.is_empty() {
+        // An availability property stays: it is judged only after healing, and after a long wait.
+        let is_availability =
+            |id| info.properties.iter().any(|it| it.id == id && it.kind == PropertyKind::Availability);
+        properties.retain(|id| is_availability(*id) || !info.workload.excluded_properties.contains(id));
+    }
+    Some(properties)
+}
+
+/// Runs with a few faults, which are then healed.
+pub(super) fn begin_runs(setup: &Setup<'_>) -> Option<Box<dyn Strategy>> {
+    let weight = match setup.kind() {
+        ProtocolKind::Compiled => 1,
+        ProtocolKind::WithInvariants => 2,
+        ProtocolKind::Timed => 3,
+        ProtocolKind::WithLiveness => 6,
+        ProtocolKind::Opaque => 12,
+    };
+    let delay_slices = if setup.kind() == ProtocolKind::Compiled { DELAY_SLICES } else { 0 };
+    Some(Box::new(Explorer::new(setup, Generator::SingleFaults, weight, delay_slices)?))
+}
+
+/// Timed walks, or runs in epochs.
+pub(super) fn begin_late_messages(setup: &Setup<'_>) -> Option<Box<dyn Strategy>> {
+    let generator = if setup.first().policy.needs_time() { Generator::TimedWalk } else { Generator::Epochs };
+    let (weight, delay_slices) = match setup.kind() {
+        ProtocolKind::Compiled => return None,
+        ProtocolKind::Opaque => (36, 0),
+        ProtocolKind::Timed => (13, 0),
+        ProtocolKind::WithLiveness | ProtocolKind::WithInvariants => (1, EPOCHS_DELAY_SLICES),
+    };
+    let explorer = Explorer::new(setup, generator, weight, delay_slices).filter(|it| !it.invariants().is_empty())?;
+    Some(Box::new(explorer))
+}
+
+impl Strategy for Explorer {
+    fn weight(&self) -> u64 {
+        self.weight
     }
 
-    pub fn set_seed(&mut self, seed: u64) {
+    fn handicap_us(&self) -> u64 {
+        SLICE_US_MIN * u64::from(self.delay_slices)
+    }
+
+    fn has_work(&self) -> bool {
+        let is_content =
+            self.info.loaded.is_some() && self.record.found.as_ref().is_some_and(|it| it.altered.is_none());
+        !is_content && !self.is_over()
+    }
+
+    fn advance(&mut self) {
+        self.slices = self.slices.saturating_add(1);
+        self.play(match self.slices {
+            _ if self.info.loaded.is_some() => 1,
+            slices if slices < EARLY_SLICES - DELAY_SLICES => EARLY_SLICE_EVENTS,
+            _ => LATE_SLICE_EVENTS,
+        });
+    }
+
+    fn own_work_us(&self) -> u64 {
+        EVENT_US * self.events.get()
+    }
+
+    fn record(&self) -> &Record {
+        &self.record
+    }
+
+    fn plays_timed_runs(&self) -> bool {
+        true
+    }
+
+    fn set_seed(&mut self, seed: u64) {
         self.scheduler.rng = SimRng::new(seed);
     }
 
-    /// Goes on until it finds a counterexample.
-    pub fn lift_limit(&mut self) {
-        self.runs_max = u64::MAX;
-        self.events_max = u64::MAX;
+    fn lift_limit(&mut self, query: &Query) {
+        if query.events.is_none() {
+            self.runs_max = u64::MAX;
+            self.events_max = u64::MAX;
+        }
+    }
+
+    fn limits_reached(&self) -> Vec<Limit> {
+        Vec::from_iter(self.is_over().then_some(("the random search", self.runs, "runs", "--events")))
+    }
+
+    fn describe(&self, report: &mut Report) {
+        let sampling = report.sampling.get_or_insert_default();
+        sampling.runs += self.runs;
+        sampling.outcomes.add(&self.record.tally);
+        sampling.start_states += self.corpus.len();
+        sampling.varies_cluster = self.may_generate;
+        let checked = match self.record.tally.passed() {
+            _ if self.record.found.is_some() || self.has_settled => self.properties.clone(),
+            0 => Vec::new(),
+            _ => self.invariants(),
+        };
+        if checked.len() > sampling.properties.len() {
+            sampling.properties = checked;
+        }
+    }
+}
+
+impl Explorer {
+    fn new(setup: &Setup<'_>, generator: Generator, weight: u64, delay_slices: u32) -> Option<Self> {
+        let Setup { query, info, .. } = *setup;
+        let properties = timed_properties(setup)?;
+        let has_fix = !setup.first().fix.is_empty();
+        let events_max = setup.effort.events.saturating_mul(EVENTS_FACTOR);
+        let events_min = if info.loaded.is_some() { PLUGIN_EVENTS_PER_RUN_MIN } else { EVENTS_PER_RUN_MIN };
+        Some(Self {
+            generator,
+            weight,
+            delay_slices,
+            starts: setup.starts.clone(),
+            info: info.clone(),
+            scheduler: Scheduler::new(Faults::new(info, &query.requests, has_fix), 1),
+            coverage: Coverage::new(&setup.first().scenario, &properties, progress_verb(info), false),
+            properties,
+            has_fix,
+            may_generate: query.is_start_free(),
+            specific: setup.specific.clone(),
+            corpus: Vec::new(),
+            slices: 0,
+            runs: 0,
+            runs_max: events_max.div_ceil(events_min),
+            events: Rc::clone(&setup.events),
+            events_max,
+            record: Record::default(),
+            has_settled: false,
+        })
     }
 
     /// Plays runs for about this many events.
-    pub fn advance(&mut self, events: u64) {
+    fn play(&mut self, events: u64) {
         let until = self.events.get() + events;
         while self.events.get() < until && !self.is_over() {
             // A slice ends even if no run can be played.
@@ -194,33 +274,18 @@ impl Explorer {
             self.runs += 1;
             let rank = |found: &Found| (found.altered.is_some(), found.lines.len());
             let outcome = self.try_run();
-            self.tally.count(&outcome);
+            self.record.tally.count(&outcome);
             if let Outcome::Violated(Some(found)) = outcome
-                && self.found.iter().all(|old| rank(&found) < rank(old))
+                && self.record.found.iter().all(|old| rank(&found) < rank(old))
             {
                 self.runs_max = self.runs + if rank(&found) > (false, 2) { PLAIN_RUNS } else { 0 };
-                self.found = Some(found);
+                self.record.found = Some(found);
             }
         }
     }
 
-    pub fn events(&self) -> u64 {
-        self.events.get()
-    }
-
-    pub fn is_over(&self) -> bool {
+    fn is_over(&self) -> bool {
         self.runs >= self.runs_max || self.events.get() >= self.events_max
-    }
-
-    pub fn sampling(&self) -> Sampling {
-        let runs = self.runs;
-        let properties = match self.tally.passed() {
-            _ if self.found.is_some() || self.has_settled => self.properties.clone(),
-            0 => Vec::new(),
-            _ => self.invariants(),
-        };
-        let outcomes = self.tally.clone();
-        Sampling { runs, outcomes, start_states: self.corpus.len(), varies_cluster: self.may_generate, properties }
     }
 
     fn invariants(&self) -> Vec<&'static str> {
@@ -234,55 +299,22 @@ impl Explorer {
         pick(&mut self.scheduler.rng, &plugin.workload_variants()).cloned()
     }
 
-    fn next_generator(&self, variant: Option<&WorkloadVariant>) -> Generator {
-        let Some(plugin) = &self.info.loaded else { return Generator::SingleFaults };
-        if variant.is_some_and(|variant| variant.faults.is_some()) {
-            // The other generators mostly delay messages, which a variant's own few faults seldom allow.
-            Generator::Burst
-        } else if self.invariants().is_empty() {
-            Generator::SingleFaults
-        } else if self.starts[0].1.policy.needs_time() && self.runs % TIMED_WALKS_PERIOD != 1 {
-            self.next_focus().filter(|_| variant.is_none()).unwrap_or(Generator::TimedWalk)
-        } else if self.runs % 4 != 1 && (!plugin.merges_states() || self.runs > EPOCHS_DELAY_RUNS) {
-            Generator::Epochs
-        } else {
-            Generator::SingleFaults
-        }
-    }
-
-    /// The kind of fault and the size whose turn it is, if a walk with a focus is due.
-    fn next_focus(&self) -> Option<Generator> {
-        if self.runs <= FOCUS_DELAY_RUNS || self.runs % FOCUS_PERIOD != 1 {
-            return None;
-        }
-        let kinds = Focus::allowed(&self.starts[0].1.policy);
-        let sizes = Cluster::sizes(&self.info).take(FOCUS_SIZES);
-        let pairs = sizes.flat_map(|nodes| kinds.iter().map(move |&focus| Generator::FocusedWalk { focus, nodes }));
-        let pairs = Vec::from_iter(pairs);
-        Some(pairs[self.focused_runs.checked_rem(pairs.len())?])
-    }
-
     /// A violation has no counterexample if the fix does not prevent it.
     fn try_run(&mut self) -> Outcome<Option<Found>> {
         let variant = self.draw_variant();
-        let generator = self.next_generator(variant.as_ref());
-        let mut run = self.draw_start(generator);
+        let mut run = self.draw_start();
         if let Some(variant) = &variant {
             run.cluster = Some(Cluster::of_variant(&self.info, variant, &mut self.scheduler.rng));
-        }
-        if let Generator::FocusedWalk { nodes, .. } = generator {
-            self.focused_runs += 1;
-            run.cluster = run.cluster.map(|drawn| Cluster { seed: drawn.seed, ..Cluster::of_size(nodes) });
         }
         let given = &self.starts[run.start].1;
         let Some(point) = run.cluster.as_ref().map_or(Some(Rc::clone(given)), |cluster| cluster.start(given)) else {
             return Outcome::Undecided(Reason::Incomplete);
         };
         let events = Rc::clone(&self.events);
-        let properties = if generator.checks_liveness() { self.properties.clone() } else { self.invariants() };
+        let properties = if self.generator.checks_liveness() { self.properties.clone() } else { self.invariants() };
         let mut runner = point.runner(false, properties, &events);
-        self.generate(generator, &run, &point, &mut runner);
-        let is_quiet = generator.checks_liveness() && runner.play(&[]).is_none();
+        self.generate(&run, &point, &mut runner);
+        let is_quiet = self.generator.checks_liveness() && runner.play(&[]).is_none();
         let is_extended = is_quiet && !self.scheduler.faults.is_unpromised && extend(&mut runner);
         if let Some(violation) = runner.violation {
             run.lines = runner.lines;
@@ -291,10 +323,10 @@ impl Explorer {
         // Replays use up the same count of events, so this comes first.
         let outcome = runner.conclude();
         if let Some(coverage) = &runner.coverage {
-            self.reach.count(&coverage.sample(), &outcome);
+            self.record.reach.count(&coverage.sample(), &outcome);
         }
         self.has_settled |= is_quiet && outcome.reason().is_none();
-        let has_room = self.may_switch(generator) && !run.is_continued && self.corpus.len() < CORPUS_MAX;
+        let has_room = self.may_switch() && !run.is_continued && self.corpus.len() < CORPUS_MAX;
         if has_room && !runner.is_stopped() && differs(&runner, point.runner(true, Vec::new(), &events)) {
             self.corpus.push(Run { is_supported: false, is_continued: true, lines: runner.lines, ..run });
         }
@@ -302,9 +334,9 @@ impl Explorer {
     }
 
     /// Plays the lines that a run has so far, and then draws its faults and requests.
-    fn generate(&mut self, generator: Generator, run: &Run, point: &StartPoint, runner: &mut Runner<'_>) {
+    fn generate(&mut self, run: &Run, point: &StartPoint, runner: &mut Runner<'_>) {
         let scheduler = &mut self.scheduler;
-        runner.coverage = Some(self.coverage.for_run(runner.world().roster().len(), &self.reach));
+        runner.coverage = Some(self.coverage.for_run(runner.world().roster().len(), &self.record.reach));
         scheduler.faults.keep_to(&point.policy);
         scheduler.faults.is_unpromised = !run.is_supported;
         let names = point.names();
@@ -315,13 +347,9 @@ impl Explorer {
                 runner.take(runner.next_line_ms(), clock);
             }
         }
-        match generator {
+        match self.generator {
             Generator::TimedWalk => TimedWalk::play(runner, &mut scheduler.faults, &mut scheduler.rng),
-            Generator::FocusedWalk { focus, .. } => {
-                TimedWalk::play_focused(runner, &mut scheduler.faults, &mut scheduler.rng, focus);
-            }
             Generator::Epochs => scheduler.play_epochs(runner),
-            Generator::Burst => scheduler.play_burst(runner),
             // The first run has no faults.
             Generator::SingleFaults if self.runs == 1 => {}
             Generator::SingleFaults => {
@@ -329,8 +357,8 @@ impl Explorer {
                 scheduler.play_single_faults(runner, is_fresh, self.runs < PLAIN_RUNS, !self.has_fix);
             }
         }
-        self.sizes.insert(names.len());
-        self.tried.add(runner.faults);
+        self.record.sizes.insert(names.len());
+        self.record.tried.add(runner.faults);
     }
 
     /// Decides whether a violation is due to the rule under test, happens with the fix too, or may be due to the faults.
@@ -352,8 +380,8 @@ impl Explorer {
             // What is unrelated does not use up the events for the rule.
             let run = Suspect { events: &Cell::new(0), ..run };
             if run.either_way(&run.lines).is_some() && run.is_lasting() {
-                self.finds.others += 1;
-                self.finds.other = self.finds.other.take().or_else(|| run.unrelated());
+                self.record.finds.others += 1;
+                self.record.finds.other = self.record.finds.other.take().or_else(|| run.unrelated());
                 return Outcome::Violated(None);
             }
         }
@@ -361,12 +389,12 @@ impl Explorer {
     }
 
     /// Whether a run may switch other rules, or continue one of the corpus.
-    fn may_switch(&self, generator: Generator) -> bool {
-        self.has_fix && generator.checks_liveness() && self.runs > PLAIN_RUNS && self.found.is_none()
+    fn may_switch(&self) -> bool {
+        self.has_fix && self.generator.checks_liveness() && self.runs > PLAIN_RUNS && self.record.found.is_none()
     }
 
-    fn draw_start(&mut self, generator: Generator) -> Run {
-        let may_switch = self.may_switch(generator);
+    fn draw_start(&mut self) -> Run {
+        let may_switch = self.may_switch();
         let rng = &mut self.scheduler.rng;
         let info = &self.info;
         let mut run = Run::default();
@@ -378,7 +406,7 @@ impl Explorer {
         } else if !self.may_generate || self.runs == 1 {
             run.cluster = self.may_generate.then(|| Cluster::plain(info));
             run.is_supported = true;
-        } else if !self.has_fix || !generator.checks_liveness() || self.runs < SUPPORTED_RUNS {
+        } else if !self.has_fix || !self.generator.checks_liveness() || self.runs < SUPPORTED_RUNS {
             run.cluster = Some(Cluster::supported(info, rng));
             run.is_supported = true;
         } else if let Some(index) = pick(rng, &self.specific)

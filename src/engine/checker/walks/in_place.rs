@@ -11,7 +11,7 @@ use consensus_lab_api::walker::{FRESH_VALUE, WalkCluster, WalkEvent, WalkNode, W
 use super::super::requests::FRESH;
 use super::super::start_point::StartPoint;
 use super::replay::Replay;
-use super::{Differs, Proposal, Start, Strategy};
+use super::{Differs, Engine, Proposal, Start};
 use crate::check::{fails, shrink};
 use crate::erased::Erased;
 use crate::model::{Model, Presentation};
@@ -38,12 +38,12 @@ struct InPlace {
     tried: FaultSet,
 }
 
-pub(super) fn begin(starts: &[Start]) -> Vec<Option<Box<dyn Strategy>>> {
+pub(super) fn begin(starts: &[Start]) -> Vec<Option<Box<dyn Engine>>> {
     let scenario = &starts[0].point.scenario;
     let plugin = scenario.info().ok().and_then(|info| info.loaded.as_ref());
     let walker = plugin.filter(|_| scenario.module.transport == Transport::Direct).and_then(|plugin| plugin.walker());
     let walker = walker.map(|walker| Rc::new(RefCell::new(walker)));
-    let begin = |start: &Start| -> Option<Box<dyn Strategy>> {
+    let begin = |start: &Start| -> Option<Box<dyn Engine>> {
         let walker = Rc::clone(walker.as_ref()?);
         let cluster = cluster_of(start)?;
         let number = walker.borrow_mut().add_cluster(&cluster);
@@ -90,7 +90,7 @@ fn cluster_of(Start { point, config, is_ordered, .. }: &Start) -> Option<WalkClu
     })
 }
 
-impl Strategy for InPlace {
+impl Engine for InPlace {
     fn advance(&mut self) -> Result<Option<Proposal>, Differs> {
         self.slices += 1;
         // The first slice, the 8th, the 64th and so on.

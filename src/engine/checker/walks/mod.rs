@@ -1,9 +1,9 @@
 //! Random walks beyond the bounds of the exhaustive search: as many faults as the protocol tolerates, more requests, and
 //! larger clusters as the search goes on. They need no prepared start state, so a plug-in's search relies on them.
 //!
-//! Each start state gets a [`Strategy`] of each kind in [`STRATEGIES`] that can begin there, and the first one that has
-//! work takes its turns. Start states take turns by the work that they have had. A strategy only proposes steps, which
-//! count once they fail in the simulator.
+//! A start state gets each of the [`ENGINES`] that can begin there, and the first one that has work takes its turns.
+//! Start states take turns by the work that they have had. An engine only proposes steps, which count once they fail in
+//! the simulator.
 
 mod in_place;
 mod replay;
@@ -11,24 +11,32 @@ mod simulated;
 
 use std::rc::Rc;
 
-use super::config::{Findings, SearchConfig};
+use super::config::SearchConfig;
 use super::explorer::{Cluster, Found};
 use super::query::Query;
-use super::report::{StartState, WideWalks};
+use super::report::{Limit, Report, StartState, WideWalks};
 use super::requests::FRESH;
 use super::start_point::StartPoint;
+use super::start_search::narrow;
+use super::strategy::{MOVE_US, ProtocolKind, Record, Setup, Strategy};
 use crate::check::Scope;
 use crate::erased::Erased;
 use crate::info::PropertyKind;
+use crate::module::Transport;
 use crate::network::SimRng;
 use crate::system_model::FaultSet;
 use crate::timed::runner::Violation;
 use crate::timed::workload::draw_request;
 use crate::world::Action;
 
-/// The kinds of walks, the best first. Each returns a strategy for every start state at which it can begin.
-const STRATEGIES: [Begin; 2] = [in_place::begin, simulated::begin];
+/// The faster first. Each returns an engine for every start state at which it can begin.
+const ENGINES: [Begin; 2] = [in_place::begin, simulated::begin];
 
+/// The default limit on moves.
+const MOVES_MAX: u64 = 1_000_000;
+/// The same for a protocol that depends on time, of which these walks see only a part. In place, moves cost less.
+const TIMELESS_MOVES_MAX: u64 = 50_000;
+const TIMELESS_IN_PLACE_MOVES_MAX: u64 = 200_000;
 /// The other start states wait for this many moves, because their counterexamples are longer.
 const OTHER_STARTS_DELAY_MOVES: u64 = 5_000;
 /// The shares of the work: for the first start state, for a cluster with two more nodes, where a quorum needs more than
@@ -39,16 +47,14 @@ const NEAR_SHARE: u64 = 3;
 const OTHER_SHARE: u64 = 1;
 /// The forms of requests that are drawn from the workload.
 const DRAWN_REQUESTS: usize = 24;
-/// What a move takes besides the calls of the plug-in.
-pub(super) const MOVE_US: u64 = 2;
 /// Time stands still in a walk, so no lease expires. Where that matters, the walks end once so many slices have shown
 /// nothing new.
 const STALE_SLICES: u64 = 300;
 
-type Begin = fn(&[Start]) -> Vec<Option<Box<dyn Strategy>>>;
+type Begin = fn(&[Start]) -> Vec<Option<Box<dyn Engine>>>;
 
-/// A way of walking from one start state.
-trait Strategy {
+/// Where the walks from one start state keep their states.
+trait Engine {
     /// Walks for a few milliseconds.
     fn advance(&mut self) -> Result<Option<Proposal>, Differs>;
 
@@ -56,7 +62,7 @@ trait Strategy {
         true
     }
 
-    /// Whether it copies no state for a step, so that it does not matter whether states merge.
+    /// Whether it copies no state for a step.
     fn is_in_place(&self) -> bool {
         false
     }
@@ -97,7 +103,7 @@ struct Start {
 
 struct Entry {
     start: Start,
-    strategies: Vec<Box<dyn Strategy>>,
+    engines: Vec<Box<dyn Engine>>,
     share: u64,
     work_us: u64,
 }
@@ -106,41 +112,55 @@ impl Entry {
     fn nodes(&self) -> usize {
         self.start.point.timeline.world().roster().len()
     }
-
-    fn moves(&self) -> u64 {
-        self.strategies.iter().map(|strategy| strategy.moves()).sum()
-    }
 }
 
-pub(super) struct Walks {
+struct Walks {
     /// Never empty.
     entries: Vec<Entry>,
+    weight: u64,
     slices: u64,
     /// What the invariants had seen at the last count, and whether that was no more than before.
     views: u64,
     is_stale: bool,
-    pub moves_max: u64,
-    pub finds: Findings,
-    /// Whether the simulator has disagreed with the checker.
-    pub differs: bool,
-    pub found: Option<Found>,
+    moves_max: u64,
+    record: Record,
+}
+
+/// Whether the search has these walks: for a plug-in's invariants, if messages may be late.
+pub(super) fn applies(setup: &Setup<'_>) -> bool {
+    setup.info.loaded.is_some()
+        && setup.query.is_unbounded()
+        && setup.effort.moves > 0
+        && setup.first().policy.allows_word("delay")
+}
+
+/// Whether it also has fresh clusters of a plug-in that can walk by itself.
+pub(super) fn may_be_in_place(setup: &Setup<'_>) -> bool {
+    let has_walker = setup.info.loaded.as_ref().is_some_and(|plugin| plugin.walker().is_some());
+    has_walker
+        && applies(setup)
+        && setup.query.is_start_free()
+        && setup.first().scenario.module.transport == Transport::Direct
+}
+
+pub(super) fn begin(setup: &Setup<'_>) -> Option<Box<dyn Strategy>> {
+    Some(Box::new(Walks::new(setup)?))
 }
 
 impl Walks {
-    /// `None` if there is no invariant to check, messages may not be late, or no start state allows untimed steps.
-    pub fn new(
-        query: &Query,
-        given: Vec<(StartState, Rc<StartPoint>)>,
-        config: &SearchConfig,
-        moves_max: u64,
-    ) -> Option<Self> {
-        let starts = starts(query, given, config)?;
-        let mut strategies = STRATEGIES.map(|begin| begin(&starts).into_iter());
+    /// `None` if there is no invariant to check, or no start state allows untimed steps.
+    fn new(setup: &Setup<'_>) -> Option<Self> {
+        if !applies(setup) {
+            return None;
+        }
+        let config = narrow(setup.first(), setup.config, |kind| kind == PropertyKind::Safety)?;
+        let starts = starts(setup.query, setup.starts.clone(), &config)?;
+        let mut engines = ENGINES.map(|begin| begin(&starts).into_iter());
         let entry = |start| {
-            let strategies = strategies.iter_mut().filter_map(|kind| kind.next().flatten()).collect();
-            Entry { start, strategies, share: OTHER_SHARE, work_us: 0 }
+            let engines = engines.iter_mut().filter_map(|engines| engines.next().flatten()).collect();
+            Entry { start, engines, share: OTHER_SHARE, work_us: 0 }
         };
-        let mut entries = Vec::from_iter(starts.into_iter().map(entry).filter(|it| !it.strategies.is_empty()));
+        let mut entries = Vec::from_iter(starts.into_iter().map(entry).filter(|it| !it.engines.is_empty()));
         let first_nodes = entries.first()?.nodes();
         for (index, entry) in entries.iter_mut().enumerate() {
             entry.share = match entry.nodes().checked_sub(first_nodes) {
@@ -150,86 +170,107 @@ impl Walks {
                 _ => OTHER_SHARE,
             };
         }
-        let finds = Findings::default();
-        Some(Self { entries, slices: 0, views: 0, is_stale: false, moves_max, finds, differs: false, found: None })
+        let is_in_place = entries.iter().flat_map(|entry| &entry.engines).any(|engine| engine.is_in_place());
+        let default_max = match (setup.first().policy.needs_time(), is_in_place) {
+            (true, true) => TIMELESS_IN_PLACE_MOVES_MAX,
+            (true, false) => TIMELESS_MOVES_MAX,
+            (false, _) => MOVES_MAX,
+        };
+        let weight = match setup.kind() {
+            ProtocolKind::Timed => 3,
+            ProtocolKind::Opaque => 4,
+            ProtocolKind::WithInvariants if is_in_place => 24,
+            _ => 12,
+        };
+        let moves_max = setup.query.moves.unwrap_or(default_max);
+        Some(Self { entries, weight, slices: 0, views: 0, is_stale: false, moves_max, record: Record::default() })
     }
 
-    fn strategies(&self) -> impl Iterator<Item = &dyn Strategy> {
-        self.entries.iter().flat_map(|entry| &entry.strategies).map(|strategy| &**strategy)
+    fn engines(&self) -> impl Iterator<Item = &dyn Engine> {
+        self.entries.iter().flat_map(|entry| &entry.engines).map(|engine| &**engine)
+    }
+}
+
+impl Strategy for Walks {
+    fn weight(&self) -> u64 {
+        self.weight
     }
 
-    pub fn are_in_place(&self) -> bool {
-        self.strategies().any(Strategy::is_in_place)
+    fn has_work(&self) -> bool {
+        let Record { found, differs, moves, .. } = &self.record;
+        let is_over = found.is_some() || *differs || self.is_stale || *moves >= self.moves_max;
+        !is_over && self.engines().any(Engine::has_work)
     }
 
-    pub fn set_seed(&mut self, seed: u64) {
-        self.entries.iter_mut().flat_map(|entry| &mut entry.strategies).for_each(|strategy| strategy.set_seed(seed));
-    }
-
-    pub fn moves(&self) -> u64 {
-        self.strategies().map(Strategy::moves).sum()
-    }
-
-    /// A number that changes when the walks get somewhere new.
-    pub fn discoveries(&self) -> u64 {
-        self.strategies().map(Strategy::discoveries).sum()
-    }
-
-    /// The faults that its steps so far stand for.
-    pub fn tried(&self) -> FaultSet {
-        let mut tried = FaultSet::NONE;
-        self.strategies().for_each(|strategy| tried.add(strategy.tried()));
-        tried
-    }
-
-    pub fn is_over(&self) -> bool {
-        self.found.is_some()
-            || self.differs
-            || self.is_stale
-            || self.moves() >= self.moves_max
-            || !self.strategies().any(Strategy::has_work)
-    }
-
-    pub fn advance(&mut self) {
+    fn advance(&mut self) {
         self.slices += 1;
         if self.slices.is_multiple_of(STALE_SLICES) && self.entries[0].start.point.policy.needs_time() {
-            let views = self.strategies().map(Strategy::views).sum();
+            let views = self.engines().map(Engine::views).sum();
             self.is_stale = std::mem::replace(&mut self.views, views) == views;
         }
-        let is_early = self.moves() < OTHER_STARTS_DELAY_MOVES;
-        let mut open = self.entries.iter_mut().filter(|entry| entry.strategies.iter().any(|it| it.has_work()));
+        let record = &mut self.record;
+        let is_early = record.moves < OTHER_STARTS_DELAY_MOVES;
+        let mut open = self.entries.iter_mut().filter(|entry| entry.engines.iter().any(|it| it.has_work()));
         let entry = if is_early { open.next() } else { open.min_by_key(|entry| entry.work_us / entry.share) };
-        let Some(Entry { start: Start { state, point, .. }, strategies, work_us, .. }) = entry else { return };
-        let strategy = strategies.iter_mut().find(|strategy| strategy.has_work()).expect("the entry is open");
+        let Some(entry) = entry else { return };
+        record.sizes.insert(entry.nodes());
+        let Entry { start: Start { state, point, .. }, engines, work_us, .. } = entry;
+        let engine = engines.iter_mut().find(|engine| engine.has_work()).expect("the entry is open");
         let plugin = point.scenario.info().ok().and_then(|info| info.loaded.as_ref());
-        let spent_us = |moves: u64| plugin.map_or(0, |plugin| plugin.work_us()) + MOVE_US * moves;
-        let before_us = spent_us(strategy.moves());
-        let result = strategy.advance();
-        *work_us += spent_us(strategy.moves()) - before_us + 1;
+        let plugin_us = || plugin.map_or(0, |plugin| plugin.work_us());
+        let before_us = plugin_us();
+        let moves_before = engine.moves();
+        let result = engine.advance();
+        let moves = engine.moves() - moves_before;
+        *work_us += plugin_us() - before_us + MOVE_US * moves + 1;
+        record.moves += moves;
+        record.tried.add(engine.tried());
+        record.differs = result.is_err();
 
-        let Ok(Some(Proposal { property, actions })) = result.inspect_err(|_| self.differs = true) else { return };
+        let Ok(Some(Proposal { property, actions })) = result else { return };
         let Some(lines) = point.words_at_once(&actions) else { return };
         let violation = Violation { property, end_ms: None };
-        if point.violates(&lines, violation) && point.blames_rules(&lines, violation, &mut self.finds) {
+        if point.violates(&lines, violation) && point.blames_rules(&lines, violation, &mut record.finds) {
             let lines = point.shrink_steps(lines, violation, &|_| true);
-            self.found = Some(Found::new(point, state.clone(), lines, violation));
+            record.found = Some(Found::new(point, state.clone(), lines, violation));
         }
     }
 
-    /// The sizes of the clusters that have had walks.
-    pub fn sizes(&self) -> impl Iterator<Item = usize> {
-        self.entries.iter().filter(|entry| entry.moves() > 0).map(Entry::nodes)
+    fn own_work_us(&self) -> u64 {
+        MOVE_US * self.record.moves
     }
 
-    pub fn report(&self) -> WideWalks {
-        WideWalks { moves: self.moves(), nodes_max: self.sizes().max().unwrap_or(0) }
+    fn progress(&self) -> u64 {
+        self.engines().map(Engine::discoveries).sum()
+    }
+
+    fn record(&self) -> &Record {
+        &self.record
+    }
+
+    fn set_seed(&mut self, seed: u64) {
+        self.entries.iter_mut().flat_map(|entry| &mut entry.engines).for_each(|engine| engine.set_seed(seed));
+    }
+
+    fn lift_limit(&mut self, query: &Query) {
+        self.moves_max = query.moves.unwrap_or(u64::MAX);
+    }
+
+    fn limits_reached(&self) -> Vec<Limit> {
+        let is_reached = self.record.moves >= self.moves_max;
+        Vec::from_iter(is_reached.then_some(("the wide walks", self.moves_max, "moves", "--moves")))
+    }
+
+    fn describe(&self, report: &mut Report) {
+        let nodes_max = self.record.sizes.iter().copied().max().unwrap_or(0);
+        report.wide_walks = Some(WideWalks { moves: self.record.moves, nodes_max });
     }
 }
 
 /// The given start states and, if the query leaves the choice, a fresh cluster of each size. A fresh one comes first.
 fn starts(query: &Query, mut points: Vec<(StartState, Rc<StartPoint>)>, config: &SearchConfig) -> Option<Vec<Start>> {
     let first = Rc::clone(&points[0].1);
-    let info = first.scenario.info().ok().filter(|_| first.policy.allows_word("delay"))?;
+    let info = first.scenario.info().ok()?;
     if query.is_start_free() {
         let is_fresh = |state: &StartState| !state.script.contains("\nat ");
         let given = is_fresh(&points[0].0).then(|| first.timeline.world().roster().len());

@@ -28,8 +28,6 @@ use crate::timed::template::{chance, pick};
 use crate::world::Action;
 
 const SINGLE_FAULTS_MAX: u64 = 8;
-/// The faults of a burst begin within this many message delays of its request.
-const BURST_HOPS_MAX: u64 = 4;
 /// The most requests in a burst or an epoch, and the most epochs in a run.
 const REQUESTS_MAX: u64 = 16;
 const EPOCHS_MAX: u64 = 5;
@@ -84,29 +82,6 @@ impl Scheduler {
                 self.inject(runner, at_ms, fault);
             }
         }
-        self.epoch = Epoch::default();
-        self.newest = None;
-    }
-
-    /// Sends a request, and injects a few faults of any kinds between its messages. They are healed a while later.
-    pub fn play_burst(&mut self, runner: &mut Runner<'_>) {
-        let kinds: Vec<&str> = self.faults.allowed.iter().flat_map(|kind| vec![kind.lines; kind.single]).collect();
-        let at_ms = self.wait(runner, false);
-        self.inject(runner, at_ms, REQUEST);
-        let options = &runner.world().network().options;
-        let hop_ms = options.latency_ms + options.jitter_ms / 2;
-        let mut at_ms = at_ms + self.rng.between(0, BURST_HOPS_MAX * hop_ms);
-        for _ in 0..self.rng.between(1, SINGLE_FAULTS_MAX) {
-            let fault = pick(&mut self.rng, &kinds).copied().unwrap_or(REQUEST);
-            self.inject(runner, at_ms, fault);
-            at_ms = if chance(&mut self.rng, 75) {
-                at_ms + self.rng.between(0, hop_ms)
-            } else {
-                self.wait(runner, false).max(at_ms)
-            };
-        }
-        at_ms += self.rng.between(0, runner.timeout_ms / 8);
-        self.inject(runner, at_ms, HEAL);
         self.epoch = Epoch::default();
         self.newest = None;
     }

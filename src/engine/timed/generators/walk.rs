@@ -5,16 +5,14 @@
 //! send a request, inject a fault, hold back the messages on some links, or deliver a message that was held back. After
 //! each move a few messages arrive, or all of them. Each walk draws its own weights for the moves, because a move that
 //! is rare among many kinds is common among a few (swarm testing, Groce et al. 2012).
-//!
-//! A walk with a [`Focus`] has one kind of fault, mostly together with partitions.
 
 use super::faults::Faults;
 use crate::network::{DELAY_MS_MAX, EnvelopeId, SimRng};
 use crate::node::{AnswerKind, NodeId};
+use crate::timed::Runner;
 use crate::timed::fault_kinds::{HEAL, REBOOT, REQUEST, SPLIT, TIMEOUT, WIPE};
 use crate::timed::template::{chance, pick};
-use crate::timed::{FaultPolicy, Runner};
-use crate::world::{Action, CrashCause};
+use crate::world::Action;
 
 /// The lengths of walks, in moves, and the events after which one ends early. Many short walks find more than a few
 /// long ones, and shrink faster.
@@ -68,43 +66,9 @@ const MOVES: [(Move, &[usize]); 12] = [
     (Move::Release, &[1, 3]),
 ];
 
-/// The one kind of fault of a walk.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Focus {
-    /// Messages arrive twice in a row.
-    Duplicates,
-    Losses,
-    /// The responses to some requests are late.
-    Delays,
-    Restarts,
-    /// A node's messages, or copies of them, are held back until it is cut off and has begun a later round.
-    Stale,
-    /// The same, and it restarts in between.
-    StaleAfterRestart,
-}
-
-impl Focus {
-    const ALL: [(Self, &[&str]); 6] = [
-        (Self::Duplicates, &["duplicate"]),
-        (Self::Losses, &["drop"]),
-        (Self::Delays, &["delay"]),
-        (Self::Restarts, &["crash"]),
-        (Self::Stale, &["delay"]),
-        (Self::StaleAfterRestart, &["delay", "crash", "restart"]),
-    ];
-
-    /// Those that a protocol claims to tolerate.
-    pub fn allowed(policy: &FaultPolicy) -> Vec<Self> {
-        let allowed = Self::ALL.iter().filter(|(_, words)| words.iter().all(|word| policy.allows_word(word)));
-        allowed.map(|(focus, _)| *focus).collect()
-    }
-}
-
-/// The moves that let a cluster work, and how many of them each stage of a walk with a focus has.
-const CALM_MOVES: [Move; 4] = [Move::Request, Move::Request, Move::Wait, Move::Expire];
-const STAGE_LENGTHS: [u64; 3] = [2, 4, 8];
-/// The most messages that such a walk keeps for later.
-const KEPT_MAX: usize = 16;
+/// The shares of the walks in which messages are only late, and of the others that begin with a partition.
+const CALM_PERCENT: u32 = 25;
+const SPLIT_PERCENT: u32 = 25;
 
 pub struct TimedWalk<'a, 'p> {
     runner: &'a mut Runner<'p>,
@@ -115,11 +79,6 @@ pub struct TimedWalk<'a, 'p> {
     lost_percent: u32,
     /// The share of all messages that are duplicated.
     copied_percent: u32,
-    /// The messages that are kept for later, with their receivers, and how many more will be.
-    kept: Vec<(EnvelopeId, NodeId)>,
-    keeps_more: usize,
-    /// The node that gets some of them whenever it has sent something.
-    victim: Option<NodeId>,
     slow_links: Vec<(NodeId, NodeId)>,
     /// For how long messages are held back.
     lag_ms: u64,
@@ -139,9 +98,6 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
             held_percent: 0,
             lost_percent: 0,
             copied_percent: 0,
-            kept: Vec::new(),
-            keeps_more: 0,
-            victim: None,
             slow_links: Vec::new(),
             lag_ms: HELD_MS,
             newest: None,
@@ -150,84 +106,40 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
     }
 
     pub fn play(runner: &'a mut Runner<'p>, faults: &'a mut Faults, rng: &'a mut SimRng) {
-        let moves: Vec<Move> = MOVES.iter().flat_map(|(it, weights)| vec![*it; one_of(rng, weights)]).collect();
-        let held_percent = one_of(rng, &[0, 0, 5, 20]);
-        let lost_percent = one_of(rng, &[0, 0, 0, 5, 20]);
-        let length = one_of(rng, &LENGTHS);
+        let mut moves: Vec<Move> = MOVES.iter().flat_map(|(it, weights)| vec![*it; one_of(rng, weights)]).collect();
         // One kind of request may undo what the others have built up, so half of the walks leave some out.
         let requests = faults.requests.clone();
         let some = Vec::from_iter(requests.iter().filter(|_| chance(rng, 65)).cloned());
         if chance(rng, 50) && !some.is_empty() {
             faults.requests = some;
         }
-        let mut walk = Self { held_percent, lost_percent, ..Self::new(runner, faults, rng) };
-        walk.play_moves(&moves, length);
+        let mut walk = Self::new(runner, faults, rng);
+        if chance(walk.rng, CALM_PERCENT) {
+            moves.retain(|it| !matches!(it, Move::Fault | Move::Inject(_)));
+            moves.extend([Move::SlowRequest, Move::Probe]);
+        } else {
+            walk.draw_faults();
+        }
+        for _ in 0..one_of(walk.rng, &LENGTHS) {
+            if walk.runner.is_stopped() {
+                break;
+            }
+            let next = one_of(walk.rng, &moves);
+            walk.make(next);
+            walk.let_messages_arrive();
+        }
         walk.faults.requests = requests;
         // It checks only invariants, so it is complete wherever it ends.
         walk.runner.limit_events(0);
     }
 
-    pub fn play_focused(runner: &'a mut Runner<'p>, faults: &'a mut Faults, rng: &'a mut SimRng, focus: Focus) {
-        let mut walk = Self::new(runner, faults, rng);
-        let mut moves = CALM_MOVES.to_vec();
-        match focus {
-            Focus::Duplicates => walk.copied_percent = one_of(walk.rng, &[50, 100]),
-            Focus::Losses => walk.lost_percent = one_of(walk.rng, &[10, 30]),
-            Focus::Delays => {
-                moves = vec![Move::Request, Move::SlowRequest, Move::SlowRequest, Move::Expire, Move::Probe]
-            }
-            Focus::Restarts => moves.extend([Move::Inject(REBOOT), Move::Inject(WIPE)]),
-            Focus::Stale | Focus::StaleAfterRestart => walk.choose_victim(focus == Focus::StaleAfterRestart),
-        }
-        for _ in 0..2 {
-            if walk.victim.is_none() && focus != Focus::Delays && chance(walk.rng, 70) {
-                walk.inject(SPLIT);
-            }
-            walk.play_stage(&moves);
-        }
-        walk.runner.limit_events(0);
-    }
-
-    /// Lets the cluster work while messages are kept, and then mostly cuts off the receiver of one of them.
-    fn choose_victim(&mut self, restarts: bool) {
-        if self.runner.policy.allows_word("duplicate") && chance(self.rng, 70) {
-            self.copied_percent = 100;
-        }
-        if chance(self.rng, 25) {
-            self.play_stage(&CALM_MOVES);
-        }
-        self.keeps_more = KEPT_MAX;
-        self.play_stage(&CALM_MOVES);
-        self.keeps_more = 0;
-        self.copied_percent = 0;
-        let Some(&(_, node)) = pick(self.rng, &self.kept) else { return };
-        self.kept.retain(|(_, receiver)| *receiver == node);
-        self.victim = Some(node);
-        if chance(self.rng, 70) {
-            // A cut would lose the kept messages too.
-            let peers = self.runner.world().roster().ids().filter(|peer| *peer != node);
-            self.slow_links = peers.flat_map(|peer| [(node, peer), (peer, node)]).collect();
-        }
-        if restarts {
-            let at_ms = self.line_ms();
-            self.runner.apply(at_ms, Action::Crash { node, cause: CrashCause::Ordered });
-            self.runner.apply(at_ms, Action::Restart { node });
-        }
-    }
-
-    fn play_stage(&mut self, moves: &[Move]) {
-        let length = one_of(self.rng, &STAGE_LENGTHS);
-        self.play_moves(moves, length);
-    }
-
-    fn play_moves(&mut self, moves: &[Move], length: u64) {
-        for _ in 0..length {
-            if self.runner.is_stopped() {
-                break;
-            }
-            let next = one_of(self.rng, moves);
-            self.make(next);
-            self.let_messages_arrive();
+    /// Chooses what is wrong with the network from the start.
+    fn draw_faults(&mut self) {
+        self.held_percent = one_of(self.rng, &[0, 0, 5, 20]);
+        self.lost_percent = one_of(self.rng, &[0, 0, 0, 5, 20]);
+        self.copied_percent = one_of(self.rng, &[0, 0, 0, 50, 100]);
+        if chance(self.rng, SPLIT_PERCENT) {
+            self.inject(SPLIT);
         }
     }
 
@@ -383,14 +295,13 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
         self.runner.step(until_ms)
     }
 
-    /// Decides for each new message whether it is held back or lost.
+    /// Decides for each new message whether it is held back, lost or duplicated.
     fn decide_fates(&mut self) {
         if self.runner.world().network().envelopes().all(|it| Some(it.id) <= self.newest) {
             return;
         }
         let at_ms = self.line_ms();
         let newest = self.newest;
-        let mut is_victim_waiting = false;
         let sent = self.runner.world().network().envelopes().filter(|it| Some(it.id) > newest);
         for (envelope, link, due_ms) in Vec::from_iter(sent.map(|it| (it.id, (it.from, it.to), it.due_ms))) {
             self.newest = Some(envelope);
@@ -401,33 +312,12 @@ impl<'a, 'p> TimedWalk<'a, 'p> {
                 }
             } else if chance(self.rng, self.lost_percent) {
                 self.runner.apply(at_ms, Action::Drop { envelope });
-            } else if self.keeps_more > 0 {
-                self.keep(at_ms, envelope, link.1);
             } else if self.copied_percent > 0 && chance(self.rng, self.copied_percent) {
                 self.runner.apply(at_ms, Action::Duplicate { envelope });
             }
-            is_victim_waiting |= self.victim == Some(link.0);
         }
         // Copies are left alone.
         self.newest = self.runner.world().network().envelopes().map(|it| it.id).max().max(self.newest);
-        if is_victim_waiting && chance(self.rng, 70) {
-            let count = self.rng.between(1, 2 * self.runner.world().roster().len() as u64) as usize;
-            for (envelope, _) in self.kept.drain(..count.min(self.kept.len())) {
-                self.runner.apply(at_ms, Action::Deliver { envelope });
-            }
-        }
-    }
-
-    /// Holds a message back. Without a copy that arrives on time, only some are, so that the cluster still works.
-    fn keep(&mut self, at_ms: u64, envelope: EnvelopeId, receiver: NodeId) {
-        if self.copied_percent > 0 {
-            self.runner.apply(at_ms, Action::Duplicate { envelope });
-        } else if chance(self.rng, 70) {
-            return;
-        }
-        self.runner.apply(at_ms, Action::Delay { envelope, by_ms: HELD_MS });
-        self.kept.push((envelope, receiver));
-        self.keeps_more -= 1;
     }
 }
 
