@@ -146,11 +146,12 @@ fn quick_counterexamples_are_found_and_proved_again() {
     assert!(stale.is_empty(), "the search no longer gives these rows:\n{}", stale.join("\n"));
 }
 
-/// Without those start states, each of these takes more than a hundred slices.
+/// Without those start states, each of these takes the systematic strategy more than a hundred slices.
 #[test]
 #[ignore = "slow: searches"]
 fn a_start_state_that_names_a_rule_leads_to_an_early_counterexample() {
-    const SLICES_MAX: usize = 50;
+    // 50 of the systematic strategy, and those of the random runs, which begin 14 later.
+    const SLICES_MAX: usize = 50 + 36;
     for (protocol, rule, start) in [
         ("itchain", "count_anew", "bridge"),
         ("itchain", "elect_again", "halves"),

@@ -117,7 +117,7 @@ impl Search {
         }
         let random = Vec::from_iter(RANDOM.iter().filter_map(|begin| begin(&setup)));
         if walks::applies(&setup) {
-            // Those walks cover all that walks within the bounds would.
+            // Walks within the bounds would only repeat a part of the wide ones, more slowly.
             effort.moves = 0;
         }
         let systematic = Systematic::new(searches, setup.kind(), effort);
