@@ -12,6 +12,8 @@
 pub mod checksum;
 pub mod collections;
 pub mod erased;
+#[doc(hidden)]
+mod faults;
 pub mod info;
 #[doc(hidden)]
 pub mod inspector;

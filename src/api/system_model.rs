@@ -4,69 +4,35 @@
 //! Every search asks the world whether an action is within this model, so no counterexample leaves it. A compiled
 //! protocol has [`SystemModel::DEFAULT`], and a plug-in declares its own.
 
-/// A kind of fault that a model can exclude and a search can try.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FaultKind {
-    Crash,
-    Restart,
-    Pause,
-    Cut,
-    Partition,
-    Drop,
-    Delay,
-    Duplicate,
-    /// A timer fires early, or is held back.
-    Force,
-    Clock,
-    Wipe,
-    /// A disk loses or damages some of its writes.
-    Corrupt,
-}
+pub use crate::faults::{FaultInfo, FaultKind, Target};
 
-impl FaultKind {
-    /// Each kind with its word in scripts, and its name in a report.
-    const ALL: [(Self, &str, &str); 12] = [
-        (Self::Crash, "crash", "crashes"),
-        (Self::Restart, "restart", "restarts"),
-        (Self::Pause, "pause", "pauses"),
-        (Self::Cut, "cut", "cut links"),
-        (Self::Partition, "partition", "partitions"),
-        (Self::Drop, "drop", "lost messages"),
-        (Self::Delay, "delay", "late messages"),
-        (Self::Duplicate, "duplicate", "duplicated messages"),
-        (Self::Force, "force", "early timeouts"),
-        (Self::Clock, "clock", "drifting clocks"),
-        (Self::Wipe, "wipe", "lost disks"),
-        (Self::Corrupt, "corrupt", "damaged disks"),
-    ];
-
-    pub fn find(word: &str) -> Option<Self> {
-        Self::ALL.iter().find(|(_, own, _)| *own == word).map(|(kind, ..)| *kind)
-    }
-
-    pub fn word(self) -> &'static str {
-        Self::ALL[self as usize].1
-    }
-
-    pub fn plural(self) -> &'static str {
-        Self::ALL[self as usize].2
-    }
-}
-
-/// A set of kinds of faults.
+/// A set of the kinds of faults that a model can exclude and a search can try.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct FaultSet(u16);
 
 impl FaultSet {
     pub const NONE: Self = Self(0);
-    pub const ALL: Self = Self((1 << FaultKind::ALL.len()) - 1);
+    /// The kinds that some fault counts as.
+    pub const ALL: Self = {
+        let (mut bits, mut index) = (0, 0);
+        while index < FaultKind::ALL.len() {
+            bits |= FaultKind::ALL[index].info().counts_as.0;
+            index += 1;
+        }
+        Self(bits)
+    };
 
-    pub fn of(kinds: &[FaultKind]) -> Self {
-        Self(kinds.iter().fold(0, |bits, kind| bits | 1 << *kind as u16))
+    pub const fn of(mut kinds: &[FaultKind]) -> Self {
+        let mut bits = 0;
+        while let [kind, rest @ ..] = kinds {
+            bits |= 1 << *kind as u16;
+            kinds = rest;
+        }
+        Self(bits)
     }
 
     pub fn contains(self, kind: FaultKind) -> bool {
-        self.0 >> kind as u16 & 1 == 1
+        self.0.unbounded_shr(kind as u32) & 1 == 1
     }
 
     pub fn overlaps(self, other: Self) -> bool {
@@ -83,7 +49,7 @@ impl FaultSet {
     }
 
     pub fn iter(self) -> impl Iterator<Item = FaultKind> {
-        FaultKind::ALL.into_iter().map(|(kind, ..)| kind).filter(move |kind| self.contains(*kind))
+        FaultKind::ALL.iter().copied().filter(move |kind| self.contains(*kind))
     }
 }
 
@@ -155,8 +121,11 @@ mod tests {
 
     #[test]
     fn each_kind_is_found_by_its_own_word() {
-        assert!(FaultSet::ALL.iter().all(|kind| FaultKind::find(kind.word()) == Some(kind)));
-        assert_eq!(FaultSet::ALL.iter().count(), FaultKind::ALL.len());
+        for kind in FaultKind::ALL.iter().copied().filter(|kind| !kind.word().is_empty()) {
+            assert_eq!(FaultKind::of_word(kind.word()), Some(kind));
+            // A model can exclude exactly the kinds that a report can name.
+            assert_eq!(FaultKind::find(kind.word()), (!kind.plural().is_empty()).then_some(kind));
+        }
     }
 
     #[test]

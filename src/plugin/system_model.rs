@@ -14,9 +14,6 @@ const DEFAULT_NODES_MAX: u8 = 7;
 const USUAL_NODES: u8 = 3;
 /// The faults that happen to one node, which a part can exclude.
 const NODE_FAULTS: [FaultKind; 4] = [FaultKind::Crash, FaultKind::Pause, FaultKind::Force, FaultKind::Wipe];
-/// The words of a `chaos` line that are no [`FaultKind`]. A workload may exclude them too.
-const CHAOS_WORDS: [&str; 11] =
-    ["resume", "heal", "merge", "hold", "release", "lose", "tear", "halfway", "disk", "link", "rule"];
 
 pub fn of(description: &Description) -> Result<SystemModel, Failure> {
     let workload = &description.workload;
@@ -145,7 +142,9 @@ pub fn nearest_size(description: &Description, wanted: Option<u8>) -> u8 {
 /// A warning for each excluded fault that does not exist.
 pub fn warnings(description: &Description) -> impl Iterator<Item = String> {
     let words = description.workload.excluded_faults.iter().map(|word| word.0.as_str());
-    words.filter(|word| FaultKind::find(word).is_none() && !CHAOS_WORDS.contains(word)).map(|word| {
+    // A workload may exclude what a `chaos` line draws, too.
+    let can_be_excluded = |kind: FaultKind| FaultSet::ALL.contains(kind) || kind.info().is_random;
+    words.filter(move |word| !FaultKind::of_word(word).is_some_and(can_be_excluded)).map(|word| {
         let known: Vec<&str> = FaultSet::ALL.iter().map(FaultKind::word).collect();
         format!("workload.excludedFaults has “{word}”, which excludes nothing: expected {}", known.join(", "))
     })

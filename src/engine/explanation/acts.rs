@@ -9,8 +9,8 @@ use crate::collections::sort_by_key;
 use crate::erased::{Erased, Value};
 use crate::lab::caption::phrase_of;
 use crate::model::{Model, Presentation};
-use crate::network::Treatment;
 use crate::node::{AnswerKind, Importance, NodeId};
+use crate::system_model::FaultKind;
 use crate::view::{Content, Tense, Voice};
 use crate::world::Action;
 
@@ -43,32 +43,15 @@ impl Telling {
 
 /// What a fault is called when faults are counted; `None` for any other action, such as a change of a parameter.
 pub(super) fn fault_noun(action: &Action<Erased>) -> Option<&'static str> {
-    let treated = |what| match what {
-        Treatment::Drop => "lost message",
-        Treatment::Duplicate => "duplicated message",
-        Treatment::Delay { .. } => "delayed message",
-    };
-    Some(match action {
-        Action::Crash { .. } | Action::CrashAfter { .. } => "crash",
-        Action::Leave { .. } => "departure",
-        Action::Pause { .. } => "pause",
-        Action::Wipe { .. } | Action::Corrupt { .. } => "disk failure",
-        Action::Disk { .. } => "slow disk",
-        Action::Clock { .. } => "drifting clock",
-        Action::Hold { .. } => "held timer",
-        Action::Cut { .. } => "cut",
-        Action::Partition { .. } => "partition",
-        Action::Link { .. } | Action::Network { .. } => "network change",
-        // One that ends at once only repairs all faults, as in the scripts of `swarm`.
-        Action::Chaos { for_ms: 2.., .. } => "random fault period",
-        Action::Drop { .. } => treated(Treatment::Drop),
-        Action::Duplicate { .. } => treated(Treatment::Duplicate),
-        Action::Delay { by_ms, .. } => treated(Treatment::Delay { by_ms: *by_ms }),
-        Action::Trap { trap } if trap.nth.is_none() => "message filter",
-        Action::Trap { trap } => treated(trap.what),
+    let kind = match action {
         Action::Settings { settings } => return fault_noun(settings.first()?),
-        _ => return None,
-    })
+        Action::Network { .. } => FaultKind::Link,
+        // One that ends at once only repairs all faults, as in the scripts of `swarm`.
+        Action::Chaos { for_ms: ..2, .. } => return None,
+        Action::Trap { trap } if trap.nth.is_some() => trap.what.fault_kind(),
+        _ => action.fault_kind()?,
+    };
+    kind.info().noun
 }
 
 pub(super) fn importance_of(note: &Value) -> Importance {

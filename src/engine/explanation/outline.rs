@@ -10,7 +10,6 @@ use super::remarks::ends_of_fault;
 use super::select::Ranking;
 use super::statement::{Act, Difference, Line, Remark, StepFacts, Subject};
 use crate::node::NodeId;
-use crate::world::Action;
 
 /// The number of lines that a short chain has at most, and up to which the likeliest causes fill it.
 const LINES_MAX: usize = 6;
@@ -169,10 +168,7 @@ fn set_up(lines: &[Line], next: usize, records: &[Record]) -> Option<usize> {
 }
 
 fn is_down(node: NodeId, frame: usize, records: &[Record]) -> bool {
-    records.iter().rfind(|record| record.frame <= frame && record.node() == Some(node)).is_some_and(|record| {
-        record.step.is_cut_short
-            || matches!(record.step.action, Action::Crash { .. } | Action::Wipe { .. } | Action::Leave { .. })
-    })
+    records.iter().rfind(|record| record.frame <= frame && record.node() == Some(node)).is_some_and(Record::stops_node)
 }
 
 /// Whether a remark says what a table shows anyway, or is no part of the failing run's story.

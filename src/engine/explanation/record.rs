@@ -9,6 +9,7 @@ use crate::model::{Model, Presentation};
 use crate::network::{Envelope, Payload, Trap};
 use crate::node::{Importance, NodeId};
 use crate::scenario::{Judge, Scenario, envelope_kind, showing};
+use crate::system_model::{FaultKind, Target};
 use crate::timeline::{Cursor, Position, Timeline};
 use crate::view::Content;
 use crate::world::{Action, Intervention, Step, World};
@@ -103,6 +104,11 @@ impl Record {
         node_of(&self.step)
     }
 
+    /// Whether its node is down after it.
+    pub fn stops_node(&self) -> bool {
+        self.step.is_cut_short || self.step.action.fault_kind().is_some_and(FaultKind::stops_node)
+    }
+
     /// The notes that are more than bookkeeping.
     pub fn notes(&self) -> impl Iterator<Item = &Value> {
         self.step.notes.iter().filter(|note| Erased::importance(note) != Some(Importance::Trivial))
@@ -147,14 +153,7 @@ impl Record {
 
 /// The node that takes a step, or that its fault strikes.
 pub(super) fn node_of(step: &Step<Erased>) -> Option<NodeId> {
-    match step.action {
-        Action::Crash { node, .. }
-        | Action::Wipe { node }
-        | Action::Leave { node }
-        | Action::Pause { node }
-        | Action::Resume { node } => Some(node),
-        _ => step.node,
-    }
+    if step.action.target() == Some(Target::Status) { step.action.subject() } else { step.node }
 }
 
 pub(super) fn kind_of(action: &Action<Erased>, world: &World<Erased>) -> Kind {

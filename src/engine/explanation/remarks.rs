@@ -11,6 +11,7 @@ use crate::erased::Erased;
 use crate::network::Cause;
 use crate::node::NodeId;
 use crate::scenario::envelope_kind;
+use crate::system_model::Target;
 use crate::world::Action;
 
 /// A message is old if it takes this much longer than twice the fastest of the first `SAMPLES`.
@@ -121,20 +122,14 @@ fn overrides(later: &Record, fault: &Record) -> bool {
 
 /// Whether a later fault or repair ends a fault other than a cut.
 fn ends(later: &Record, fault: &Record) -> bool {
-    let starts_node = later.step.node.is_some() && later.step.node == fault.node();
     match (&fault.step.action, &later.step.action) {
-        _ if fault.step.is_cut_short => starts_node,
-        (Action::Crash { .. } | Action::Wipe { .. } | Action::Leave { .. }, _) => starts_node,
-        (Action::Pause { .. }, _) => later.node() == fault.node(),
-
+        _ if fault.stops_node() => later.step.node.is_some() && later.step.node == fault.node(),
+        (action, _) if action.target() == Some(Target::Status) => later.node() == fault.node(),
+        (action @ (Action::Hold { .. } | Action::Link { .. }), its) => action.repair().as_ref() == Some(its),
         (Action::Trap { trap }, _) => trap.nth.is_none() && !later.network.traps.contains(trap),
-        (Action::Hold { node, timer }, Action::Release { node: its_node, timer: its }) => {
-            node == its_node && timer == its
-        }
         (Action::Disk { node, .. }, Action::Disk { node: its, .. }) => node == its,
         (Action::Clock { node, .. }, Action::Clock { node: its, .. }) => node == its,
         (Action::Network { id, .. }, Action::Network { id: its, .. }) => id == its,
-        (Action::Link { links, .. }, Action::Link { links: its, settings }) => links == its && settings.is_empty(),
         _ => false,
     }
 }

@@ -10,6 +10,7 @@ use crate::model::Presentation;
 use crate::module::Transport;
 use crate::node::{NodeId, fingerprint_of};
 use crate::scenario::{Claim, Expectation, Scenario};
+use crate::system_model::Target;
 use crate::world::Action;
 
 /// A step repeats if it happens at least this often after the last fault or repair.
@@ -39,11 +40,7 @@ pub(super) fn find(scenario: &Scenario, past: &Past, failure: &Failure) -> (Sort
 
     let is_event = |it: &&Record| it.kind != Kind::Silent && is_own(it) && !repeating.contains_key(&pattern(it));
     let is_news = |it: &&Record| {
-        let changes_links = matches!(
-            it.step.action,
-            Action::Cut { .. } | Action::Partition { .. } | Action::Heal { .. } | Action::Merge
-        );
-        it.node().is_some() || it.kind == Kind::Request || changes_links
+        it.node().is_some() || it.kind == Kind::Request || it.step.action.target() == Some(Target::Links)
     };
     let of_request = awaited_request(records, failure);
     // A client's other tries would crowd out the steps that have led to the stall.

@@ -16,6 +16,7 @@ use crate::lab::words::{beginning, envelope_words};
 use crate::model::Presentation;
 use crate::network::Cause;
 use crate::node::NodeId;
+use crate::system_model::Target;
 use crate::view::{Phrase, count_of, list_of, say};
 use crate::world::Action;
 
@@ -263,12 +264,11 @@ impl Writer<'_> {
     }
 
     fn end_of_fault(&self, fault: &Record, at: &str, place: &str, is_partial: bool, is_alone: bool) -> String {
-        let is_down = matches!(fault.step.action, Action::Crash { .. } | Action::Wipe { .. } | Action::Leave { .. });
         let template = match fault.step.action {
-            _ if is_down || fault.step.is_cut_short => "@ ~restart $2$0",
+            _ if fault.stops_node() => "@ ~restart $2$0",
             Action::Pause { .. } => "@ ~be paused until $0",
             _ if is_partial => "part of the $1 ^be healed $2$0",
-            Action::Cut { .. } | Action::Partition { .. } if is_alone => "the $1 ^end $2$0",
+            _ if is_alone && fault.step.action.target() == Some(Target::Links) => "the $1 ^end $2$0",
             _ if is_alone => "this ^last until $0",
             _ => "one $1 ^last until $0",
         };

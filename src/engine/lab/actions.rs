@@ -2,10 +2,11 @@
 
 use super::words::{beginning, envelope_words};
 use crate::model::Presentation;
-use crate::network::{Cause, Envelope, NodeFilter, Payload, Trap, Treatment, write_percent};
+use crate::network::{Cause, Envelope, NodeFilter, Payload, Trap, write_percent};
 use crate::node::{Event, NodeId, ParamInfo, ParamSet, Roster, write_duration_ms};
-use crate::scenario::envelope_kind;
-use crate::view::{Phrase, Tense, Voice, count_of, list_of, say};
+use crate::scenario::{envelope_kind, treatment_words};
+use crate::system_model::FaultKind;
+use crate::view::{Phrase, Tense, ToArg, Voice, count_of, list_of, say};
 use crate::world::{Action, CLOCK_NOMINAL, CrashCause, Step, World};
 
 /// The maximum number of characters of a message's content or a request that a sentence quotes.
@@ -25,15 +26,16 @@ pub(crate) fn describe_step<P: Presentation>(step: &Step<P>, world: &World<P>) -
         Some(it) => say(template, &[&envelope_kind::<P>(it), &it.from, &it.to, &detail]),
         None => say("nothing ^happen", &[]),
     };
+    let label = step.action.fault_kind().map_or("", |kind| kind.info().label);
     match (&step.action, lost, &step.envelope, &step.event) {
-        (Action::Drop { .. }, ..) => (None, about("$0 from $1 to $2 ^be dropped", "").label("message dropped")),
+        (Action::Drop { .. }, ..) => (None, about("$0 from $1 to $2 ^be dropped", "").label(label)),
         (Action::Deliver { .. }, Some((envelope, cause)), ..) => (None, describe_loss::<P>(envelope, *cause)),
         (Action::Deliver { .. }, _, Some(envelope), Some(event)) => {
             (Some(envelope.to), arrival::<P>(envelope, event, roster))
         }
-        (Action::Duplicate { .. }, ..) => (None, about("$0 from $1 to $2 ^be duplicated", "").label("message copied")),
+        (Action::Duplicate { .. }, ..) => (None, about("$0 from $1 to $2 ^be duplicated", "").label(label)),
         (Action::Delay { by_ms, .. }, ..) => {
-            (None, about("$0 from $1 to $2 ^be delayed by $3", &write_duration_ms(*by_ms)).label("message delayed"))
+            (None, about("$0 from $1 to $2 ^be delayed by $3", &write_duration_ms(*by_ms)).label(label))
         }
         (Action::Fire { node, timer }, ..) if step.node.is_none() => {
             let template = "@ ~check ~its clock~s. the timer “$0” ^have time left and ^keep running";
@@ -56,36 +58,28 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
     let by = |node: &NodeId, phrase| (Some(*node), phrase);
     let title =
         |cards: Vec<ParamInfo>, id: &str| cards.iter().find(|card| card.id == id).map_or("?", |card| card.title);
-    let timer_phrase = |template, timer| say(template, &[&P::timer_title(timer, roster)]);
+    let info = action.fault_kind().map(FaultKind::info);
+    let label = info.map_or("", |info| info.label);
+    let from_table = |args: &[&dyn ToArg]| match info {
+        Some(info) => say(info.sentence, args).plainly(info.plainly).label(label),
+        // A `Befall` action does not say which fault was drawn. Only its step has the concrete action.
+        None => say("a random fault or a repeated request ^be due", &[]).label("scheduled action"),
+    };
+    let loses = |count: u32, noun| say("@ ~crash and ~lose $0 to disk", &[&count_of(count.into(), noun)]).label(label);
     match action {
         Action::Deliver { .. } => (None, say("a message ^be delivered", &[]).label("message delivered")),
-        Action::Drop { .. } => (None, say("a message ^be dropped", &[]).label("message dropped")),
-        Action::Duplicate { .. } => (None, say("a message ^be duplicated", &[]).label("message copied")),
-        Action::Delay { .. } => (None, say("a message ^be delayed", &[]).label("message delayed")),
-        Action::Fire { node, timer } => by(node, timer_phrase("the timer “$0” ^fire at @", timer).label("timer fires")),
-        Action::Hold { node, timer } => {
-            by(node, timer_phrase("the timer “$0” ^be put on hold at @", timer).label("timer held"))
-        }
-        Action::Release { node, timer } => {
-            by(node, timer_phrase("the timer “$0” ^resume at @", timer).label("timer released"))
+        Action::Fire { node, timer } | Action::Hold { node, timer } | Action::Release { node, timer } => {
+            by(node, from_table(&[&P::timer_title(timer, roster)]))
         }
         Action::Request { node, request } => {
             let request = format!("“{}”", request_text::<P>(request, roster));
             (None, say("a client ^send $0 to $1", &[&request, node]).label("request to $1"))
         }
-        Action::Pause { node } => by(
-            node,
-            say("@ ~pause. ~it ~keep ~its memory", &[])
-                .plainly("@ ~pause. ~it ~handle no message or timer until ~it ~resume, but ~keep ~its memory")
-                .label("@ paused"),
-        ),
-        Action::Resume { node } => by(
-            node,
-            say("@ ~resume where ~it stopped", &[])
-                .plainly("@ ~resume where ~it stopped. the messages that have waited *arrive now")
-                .label("@ ~resume"),
-        ),
-        Action::Crash { node, cause } => by(node, crash(*cause).label("@ ~crash")),
+        Action::Crash { node, cause: CrashCause::WorkerFailed } => {
+            by(node, say("the worker of @ ^fail. whatever is not on disk ^be lost", &[]).label(label))
+        }
+        Action::Crash { node, cause: CrashCause::LosingWrites(count) } => by(node, loses(*count, "write")),
+        Action::Crash { node, cause: CrashCause::LosingFlushes(count) } => by(node, loses(*count, "flush")),
         Action::CrashAfter { node, envelopes } => {
             let phrase = match envelopes {
                 0 => say("@ ~be set to crash before sending the next message", &[]),
@@ -93,15 +87,8 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
                     say("@ ~be set to crash after sending $0 in one step", &[&count_of((*envelopes).into(), "message")])
                 }
             };
-            by(node, phrase.label("crash planned"))
+            by(node, phrase.label(label))
         }
-        Action::Spare { node } => by(node, say("the planned crash of @ ^be cancelled", &[]).label("crash cancelled")),
-        Action::Restart { node } => by(
-            node,
-            say("@ ~restart", &[])
-                .plainly("@ ~restart. ~it ~remember only what ^be on ~its disk~s")
-                .label("@ ~restart"),
-        ),
         Action::Start { node, contact, is_truncated } => {
             let template = match (contact.is_some(), is_truncated) {
                 (false, false) => "@ ~restart",
@@ -109,12 +96,8 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
                 (false, true) => "@ ~restart from the undamaged part of ~its disk~s",
                 (true, true) => "@ ~restart from the undamaged part of ~its disk~s and ~join through $0",
             };
-            by(node, say(template, &[contact]).label("@ ~restart"))
+            by(node, say(template, &[contact]).label(label))
         }
-        Action::Corrupt { node, .. } => by(
-            node,
-            say("a write on the disk of @ ^be corrupted. the next start ^will detect it", &[]).label("bad disk"),
-        ),
         Action::Flush { node } => by(node, say("@ ~finish writing to disk", &[]).label("disk flushed")),
         Action::Disk { node, latency_ms } => {
             let template = match (node, latency_ms) {
@@ -123,34 +106,26 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
                 (Some(_), None) => "disk latency ^return to normal at @",
                 (Some(_), Some(_)) => "disk latency ^be set to $0 at @",
             };
-            (*node, say(template, &[&write_duration_ms(latency_ms.unwrap_or(0))]).label("disk latency"))
+            (*node, say(template, &[&write_duration_ms(latency_ms.unwrap_or(0))]).label(label))
         }
         Action::Clock { node, speed: CLOCK_NOMINAL } => {
             by(node, say("the clock of @ ^return to normal speed", &[]).label("clock restored"))
         }
-        Action::Clock { node, speed } => by(
-            node,
-            say("the clock of @ ^be set to $0 of normal speed", &[&write_percent(*speed)]).label("clock drift"),
-        ),
-        Action::Wipe { node } => by(node, say("@ ~lose everything, even ~its disk~s", &[]).label("@ wiped")),
+        Action::Clock { node, speed } => {
+            by(node, say("the clock of @ ^be set to $0 of normal speed", &[&write_percent(*speed)]).label(label))
+        }
         Action::Spawn { name, .. } => (
             roster.find(name),
             say("@ ~come online", &[])
                 .plainly("@ ~come online. ~it ~start with no data from other nodes")
                 .label("@ ~start"),
         ),
-        Action::Leave { node } => by(
-            node,
-            say("@ ~leave without notice", &[])
-                .plainly("@ ~leave without notice. to the others, this ^look like a crash")
-                .label("@ ~leave"),
-        ),
         Action::Cut { links } => {
             let (node, phrase) =
                 link_change(links, roster, "@ ~be cut off from $0", ["the link $0 ^be cut", "the links $0 *be cut"]);
             let phrase =
                 phrase.plainly(if node.is_some() { "@ ~be cut off from $0. no message ^get across" } else { "" });
-            (node, phrase.label(if node.is_some() { "@ cut off" } else { "link cut" }))
+            (node, phrase.label(if node.is_some() { "@ cut off" } else { label }))
         }
         Action::Heal { links } => {
             let (node, phrase) = link_change(
@@ -159,10 +134,9 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
                 "@ ~be reconnected to $0",
                 ["the link $0 ^be healed", "the links $0 *be healed"],
             );
-            (node, phrase.label(if node.is_some() { "@ reconnected" } else { "link healed" }))
+            (node, phrase.label(if node.is_some() { "@ reconnected" } else { label }))
         }
-        Action::Partition { groups } => (None, partition(groups, roster).label("network partitioned")),
-        Action::Merge => (None, say("the network ^heal. all links *work again", &[]).label("network heals")),
+        Action::Partition { groups } => (None, partition(groups, roster).label(label)),
         Action::Link { links, settings } => {
             let settings: Vec<String> = settings.iter().map(|(id, value)| format!("{id} {value}")).collect();
             let names = link_names(links, roster);
@@ -172,26 +146,25 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
                 (_, true) => "the links $0 *return to normal",
                 (_, false) => "the links $0 *get $1",
             };
-            (None, say(template, &[&names, &settings]).label("link changed"))
+            (None, say(template, &[&names, &settings]).label(label))
         }
-        Action::Trap { trap } => (None, trap_phrase(trap, roster).label("message fault")),
+        Action::Trap { trap } => (None, trap_phrase(trap, roster).label(label)),
         Action::Untrap { kind, link } => {
             let template = "$0 messages$1 *travel normally again";
-            (None, say(template, &[&kind.word, &on_link(*link, roster)]).label("fault removed"))
+            (None, say(template, &[&kind.word, &on_link(*link, roster)]).label(label))
         }
         Action::Chaos { for_ms: ..2, .. } => {
             (None, say("the repair of any faults ^be scheduled", &[]).label("repair scheduled"))
         }
         Action::Chaos { for_ms, seed, .. } => {
             let template = "random faults *be turned on. this ^last $0, with seed $1";
-            (None, say(template, &[&write_duration_ms(*for_ms), seed]).label("random faults"))
+            (None, say(template, &[&write_duration_ms(*for_ms), seed]).label(label))
         }
         Action::Follow { .. } => (None, say("a real-time cluster ^start", &[]).label("real time")),
         Action::Stall { length_ms } => {
             let template = "the machine ^stall. no message ^be delivered for $0, which can make timeouts expire";
-            (None, say(template, &[&write_duration_ms(length_ms - length_ms % 100)]).label("stall"))
+            (None, say(template, &[&write_duration_ms(length_ms - length_ms % 100)]).label(label))
         }
-        Action::Calm => (None, say("random faults *be turned off", &[]).label("faults end")),
         Action::Repeat { repeat } => {
             let template = "a client ^start to send “$0” every $1. the last request ^be number $2";
             let (text, count) = (repeat.text.to_string(), repeat.count().to_string());
@@ -227,8 +200,7 @@ pub(crate) fn describe_action<P: Presentation>(action: &Action<P>, world: &World
             let (node, phrase) = describe_settings(settings, world, roster);
             (node, phrase.label("settings changed"))
         }
-        // A `Befall` action does not say which fault was drawn. Only its step has the concrete action.
-        _ => (None, say("a random fault or a repeated request ^be due", &[]).label("scheduled action")),
+        _ => (action.subject(), from_table(&[])),
     }
 }
 
@@ -282,16 +254,6 @@ fn arrival<P: Presentation>(envelope: &Envelope<P::Message>, event: &Event<P>, r
                 if content.is_empty() { "@ ~receive $1 from $0" } else { "@ ~receive $1 from $0. content: $2" };
             say(template, &[from, &envelope_kind::<P>(envelope), &content])
         }
-    }
-}
-
-fn crash(cause: CrashCause) -> Phrase {
-    match cause {
-        CrashCause::Ordered => say("@ ~crash. whatever ~it ~have not written to disk ^be lost", &[]),
-        CrashCause::WorkerFailed => say("the worker of @ ^fail. whatever is not on disk ^be lost", &[]),
-        CrashCause::LosingWrites(count) => say("@ ~crash and ~lose $0 to disk", &[&count_of(count.into(), "write")]),
-        CrashCause::LosingFlushes(count) => say("@ ~crash and ~lose $0 to disk", &[&count_of(count.into(), "flush")]),
-        CrashCause::Tearing => say("@ ~crash during a flush. only its first half ^reach the disk", &[]),
     }
 }
 
@@ -357,11 +319,7 @@ fn partition(groups: &[Vec<NodeId>], roster: &Roster) -> Phrase {
 }
 
 fn trap_phrase<M>(trap: &Trap<M>, roster: &Roster) -> Phrase {
-    let (verb, delay) = match trap.what {
-        Treatment::Drop => ("drop", String::new()),
-        Treatment::Duplicate => ("duplicate", String::new()),
-        Treatment::Delay { by_ms } => ("delay", format!(" by {}", write_duration_ms(by_ms))),
-    };
+    let (verb, delay) = treatment_words(trap.what);
     let template = match trap.nth {
         None => "the network ^start to $2 every $0$1$3",
         Some(1) => "the network ^be set to $2 the next $0$1$3",

@@ -9,7 +9,6 @@ use crate::world::{Action, CLOCK_NOMINAL, Machine, Status, World};
 /// All active faults, cluster-wide ones first.
 pub fn active_faults<P: Presentation>(scenario: &Scenario, world: &World<P>) -> Vec<ActiveFault> {
     let line = |action: &Action<P>| write_action(world, action);
-    let of_all = |does: &Action<P>, undoes: &Action<P>| fault(line(does), line(undoes), String::new());
     let nodes = scenario.cast(world.roster()).len();
     let mut all: Vec<ActiveFault> =
         warnings(world, nodes).into_iter().map(|words| fault(words, String::new(), String::new())).collect();
@@ -19,26 +18,20 @@ pub fn active_faults<P: Presentation>(scenario: &Scenario, world: &World<P>) -> 
     }
     for repeat in world.repeats() {
         let cancel = Action::Cancel { only: Some((repeat.every_ms, repeat.text.clone())) };
-        let workload = of_all(&Action::Repeat { repeat: Box::new(repeat.clone()) }, &cancel);
+        let workload = fault(line(&Action::Repeat { repeat: Box::new(repeat.clone()) }), line(&cancel), String::new());
         if !all.contains(&workload) {
             all.push(workload);
         }
     }
     for ((from, to), own) in world.network().own_options() {
         let settings = own.settings().map(|(id, value)| (id.to_owned(), value.to_owned())).collect();
-        let links = vec![(from, to)];
-        all.push(of_all(
-            &Action::Link { links: links.clone(), settings },
-            &Action::Link { links, settings: Vec::new() },
-        ));
+        all.push(with_repair(world, &Action::Link { links: vec![(from, to)], settings }));
     }
     for trap in world.network().traps() {
-        let undo = Action::Untrap { kind: trap.kind, link: (trap.from, trap.to) };
-        all.push(of_all(&Action::Trap { trap: trap.clone() }, &undo));
+        all.push(with_repair(world, &Action::Trap { trap: trap.clone() }));
     }
     if world.disk_ms() > 0 {
-        let slow = Action::Disk { node: None, latency_ms: Some(world.disk_ms()) };
-        all.push(of_all(&slow, &Action::Disk { node: None, latency_ms: None }));
+        all.push(with_repair(world, &Action::Disk { node: None, latency_ms: Some(world.disk_ms()) }));
     }
     let is_there = |machine: &Machine<P>| machine.status() != Status::Left;
     for (node, machine) in world.machines().filter(|(_, machine)| is_there(machine)) {
@@ -51,6 +44,12 @@ fn fault(words: String, undo: String, node: String) -> ActiveFault {
     ActiveFault { words, undo, node }
 }
 
+fn with_repair<P: Presentation>(world: &World<P>, action: &Action<P>) -> ActiveFault {
+    let undo = action.repair().map(|repair| write_action(world, &repair));
+    let node = action.subject().map(|node| world.roster().name(node).to_owned());
+    fault(write_action(world, action), undo.unwrap_or_default(), node.unwrap_or_default())
+}
+
 /// The active faults of one machine.
 fn of_machine<P: Presentation>(world: &World<P>, node: NodeId, machine: &Machine<P>) -> Vec<ActiveFault> {
     let name = world.roster().name(node);
@@ -59,12 +58,10 @@ fn of_machine<P: Presentation>(world: &World<P>, node: NodeId, machine: &Machine
     let own = machine.own();
     let mut all = Vec::new();
     if own.clock != CLOCK_NOMINAL {
-        let clock = |speed| line(Action::Clock { node, speed });
-        all.push(of_node(clock(own.clock), clock(CLOCK_NOMINAL)));
+        all.push(with_repair(world, &Action::Clock { node, speed: own.clock }));
     }
     if own.disk_ms.is_some() {
-        let disk = |latency_ms| line(Action::Disk { node: Some(node), latency_ms });
-        all.push(of_node(disk(own.disk_ms), disk(None)));
+        all.push(with_repair(world, &Action::Disk { node: Some(node), latency_ms: own.disk_ms }));
     }
     for setting in &own.params {
         let param = |setting| line(Action::ParamAt { node, setting });
@@ -79,13 +76,11 @@ fn of_machine<P: Presentation>(world: &World<P>, node: NodeId, machine: &Machine
         all.push(of_node(words, line(Action::Flush { node })));
     }
     if let Some(envelopes) = machine.crash_after() {
-        all.push(of_node(line(Action::CrashAfter { node, envelopes }), line(Action::Spare { node })));
+        all.push(with_repair(world, &Action::CrashAfter { node, envelopes }));
     }
     if machine.is_damaged() {
-        let undo = match machine.status() {
-            Status::Crashed => line(Action::Start { node, contact: None, is_truncated: true }),
-            _ => String::new(),
-        };
+        let repair = Action::Corrupt { node, nth: 1 }.repair().filter(|_| machine.status() == Status::Crashed);
+        let undo = repair.map(line).unwrap_or_default();
         all.push(of_node(format!("The disk of {name} is corrupted: the next start will detect it"), undo));
     }
     all

@@ -3,14 +3,16 @@
 use super::aliases::is_old_timer_word;
 use super::diagnostic::{Diagnostic, choices, quoted};
 use super::lexer::{Line, Word};
-use super::parsed_action::{COUNTER, EnvelopeVerb, Known, MachineVerb, ParsedAction, TimerVerb};
+use super::parsed_action::{COUNTER, EnvelopeVerb, Known, ParsedAction, TimerVerb};
 use super::roles::{Choice, bind};
 use super::vocabulary::{NETWORK_KINDS, Vocabulary};
 use crate::collections::sort_by_key;
+use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::model::Presentation;
 use crate::network::{Envelope, EnvelopeId, MessageKind, NodeFilter, Payload, Trap, Treatment, write_percent};
 use crate::node::{NodeId, Roster, write_duration_ms};
+use crate::system_model::FaultKind;
 use crate::world::{Action, CrashCause, Repeat, Status, World};
 
 /// Parses one action line, typed or sent by the page, and resolves it against the current state of `world`.
@@ -28,7 +30,7 @@ pub(crate) fn check_line(info: &ProtocolInfo, roster: &Roster, line: &str) -> Re
     let Some(line) = Line::cut(None, line) else { return Ok(()) };
     let vocabulary = Vocabulary::of(info);
     let known = Known { vocabulary: &vocabulary, roster };
-    known.parse_action(&mut line.reader())?;
+    known.parse_action::<Erased>(&mut line.reader())?;
     // Where no role is declared, any word may show in the column of roles.
     let roles = line.roles.take();
     for word in line.words.iter().filter(|word| roles.contains(&word.column)) {
@@ -83,7 +85,7 @@ pub(super) fn read_choosing<P: Presentation>(
 fn resolve<P: Presentation>(
     world: &World<P>,
     line: &Line<'_>,
-    parsed: ParsedAction<'_>,
+    parsed: ParsedAction<'_, P>,
 ) -> Result<Action<P>, Diagnostic> {
     // `release x at a` may be a request, which only the node's timers can tell.
     if let ParsedAction::Timer { timer, node, .. } = parsed
@@ -95,44 +97,23 @@ fn resolve<P: Presentation>(
         return Ok(Action::Request { node, request });
     }
     Ok(match parsed {
+        ParsedAction::Complete(action) => action,
         ParsedAction::Spawn { name, contact } => {
             world.roster().check(name.text).map_err(|error| line.diagnose(Some(name), error.to_string()))?;
             Action::Spawn { name: name.text.to_owned(), contact, cluster: present(world) }
         }
-        ParsedAction::Machine(what, node) => match what {
-            MachineVerb::Leave => Action::Leave { node },
-            MachineVerb::Wipe => Action::Wipe { node },
-            MachineVerb::Pause => Action::Pause { node },
-            MachineVerb::Resume => Action::Resume { node },
-            MachineVerb::Flush => Action::Flush { node },
-            MachineVerb::Spare => Action::Spare { node },
-        },
-        ParsedAction::Crash(node, cause) => Action::Crash { node, cause },
-        ParsedAction::CrashAfter { node, envelopes } => Action::CrashAfter { node, envelopes },
-        ParsedAction::Restart { node, contact: None, is_truncated: false } => Action::Restart { node },
-        ParsedAction::Restart { node, contact, is_truncated } => Action::Start { node, contact, is_truncated },
-        ParsedAction::Corrupt { node, nth } => Action::Corrupt { node, nth },
-        ParsedAction::Disk { node, latency_ms } => Action::Disk { node, latency_ms },
-        ParsedAction::Clock { node, speed } => Action::Clock { node, speed },
         ParsedAction::Trap { what, kind, link: (from, to), nth } => {
             Action::Trap { trap: Trap { what, kind: kind_called(world, line, kind)?, from, to, nth } }
         }
         ParsedAction::Untrap { kind, link } => Action::Untrap { kind: kind_called(world, line, kind)?, link },
-        ParsedAction::Link { links, settings } => Action::Link { links, settings },
         ParsedAction::ParamsAt(node, settings) if settings.is_empty() => Action::ParamAt { node, setting: None },
         ParsedAction::ParamsAt(node, settings) => {
             together(settings.into_iter().map(|setting| Action::ParamAt { node, setting: Some(setting) }))
         }
-        ParsedAction::Chaos { chaos, seed, for_ms } => Action::Chaos { chaos, seed, for_ms },
-        ParsedAction::Calm => Action::Calm,
         ParsedAction::Repeat { text, every_ms, for_ms } => {
             Action::Repeat { repeat: Box::new(Repeat { text: text.into(), every_ms, for_ms, read: read_repeated }) }
         }
         ParsedAction::Cancel(only) => Action::Cancel { only: only.map(|(every_ms, text)| (every_ms, text.into())) },
-        ParsedAction::Cut(links) => Action::Cut { links },
-        ParsedAction::Heal(links) => Action::Heal { links },
-        ParsedAction::Partition(groups) => Action::Partition { groups },
-        ParsedAction::Merge => Action::Merge,
         ParsedAction::Envelope { what, kind, link, nth } => {
             let envelope = find_envelope(world, line, kind, link, nth)?;
             match what {
@@ -187,20 +168,15 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
         Some(envelope) => format!("{verb} {}", envelope_words(world, envelope, by)),
         None => format!("{verb} ?"),
     };
-    let timer = |verb: &str, node: &NodeId, timer: &P::Timer| {
-        format!("{verb} {} at {}", P::timer_word(timer, roster), name(node))
-    };
+    let word = action.fault_kind().map_or("", FaultKind::word);
     match action {
         Action::Deliver { envelope: id } => envelope("deliver", *id, ""),
-        Action::Drop { envelope: id } => envelope("drop", *id, ""),
-        Action::Duplicate { envelope: id } => envelope("duplicate", *id, ""),
-        Action::Delay { envelope: id, by_ms } => envelope("delay", *id, &format!(" by {}", write_duration_ms(*by_ms))),
-        Action::Fire { node, timer: id } => timer("force", node, id),
-        Action::Hold { node, timer: id } => timer("hold", node, id),
-        Action::Release { node, timer: id } => timer("release", node, id),
+        Action::Drop { envelope: id } | Action::Duplicate { envelope: id } => envelope(word, *id, ""),
+        Action::Delay { envelope: id, by_ms } => envelope(word, *id, &format!(" by {}", write_duration_ms(*by_ms))),
+        Action::Fire { node, timer } | Action::Hold { node, timer } | Action::Release { node, timer } => {
+            format!("{word} {} at {}", P::timer_word(timer, roster), name(node))
+        }
         Action::Request { node, request } => format!("{} at {}", P::write_request(request, roster), name(node)),
-        Action::Pause { node } => format!("pause {}", name(node)),
-        Action::Resume { node } => format!("resume {}", name(node)),
         Action::Crash { node, cause } => format!("crash {}{}", name(node), cause_words(*cause)),
         Action::CrashAfter { node, envelopes: 1 } => format!("crash {} after 1 message", name(node)),
         Action::CrashAfter { node, envelopes } => format!("crash {} after {envelopes} messages", name(node)),
@@ -209,10 +185,8 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
             let through = contact.map_or_else(String::new, |contact| format!(" through {}", roster.name(contact)));
             format!("restart {}{truncated}{through}", name(node))
         }
-        Action::Corrupt { node, nth: 1 } => format!("corrupt {}", name(node)),
-        Action::Corrupt { node, nth } => format!("corrupt {} nth {nth}", name(node)),
+        Action::Corrupt { node, nth } if *nth != 1 => format!("corrupt {} nth {nth}", name(node)),
         Action::Flush { node } => format!("flush {}", name(node)),
-        Action::Spare { node } => format!("spare {}", name(node)),
         Action::Disk { node, latency_ms } => {
             let at = node.map_or_else(String::new, |node| format!(" at {}", roster.name(node)));
             match latency_ms {
@@ -236,7 +210,6 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
         }
         Action::Follow { .. } => super::recording::FOLLOW_LINE.to_owned(),
         Action::Stall { .. } => "# the machine stalls".to_owned(),
-        Action::Calm => "calm".to_owned(),
         Action::Repeat { repeat } => {
             let end = repeat.for_ms.map_or_else(String::new, |for_ms| format!(" for {}", write_duration_ms(for_ms)));
             format!("every {} {}{end}", write_duration_ms(repeat.every_ms), repeat.text)
@@ -248,18 +221,13 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
         Action::Skip { text, .. } => format!("# skipped: {text}"),
         // Random faults are drawn from the RNG, so no script line can trigger one.
         Action::Befall => "befall".to_owned(),
-        Action::Restart { node } => format!("restart {}", name(node)),
-        Action::Wipe { node } => format!("wipe {}", name(node)),
-        Action::Leave { node } => format!("leave {}", name(node)),
         Action::Spawn { name: new, contact: Some(contact), .. } => format!("spawn {new} through {}", name(contact)),
         Action::Spawn { name: new, contact: None, .. } => format!("spawn {new}"),
-        Action::Cut { links } => format!("cut {}", links_words(links, roster)),
-        Action::Heal { links } => format!("heal {}", links_words(links, roster)),
+        Action::Cut { links } | Action::Heal { links } => format!("{word} {}", links_words(links, roster)),
         Action::Partition { groups } => {
             let group = |nodes: &Vec<NodeId>| nodes.iter().map(name).collect::<Vec<_>>().join(" ");
             format!("partition {}", groups.iter().map(group).collect::<Vec<_>>().join(" | "))
         }
-        Action::Merge => "merge".to_owned(),
         Action::Switch { rule, on } => {
             let id = P::info(world.rules()).rules.get(*rule).map_or("?", |card| card.id);
             format!("rule {id} {}", if *on { "on" } else { "off" })
@@ -277,7 +245,8 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
             let middles: String = lines.iter().map(|line| &line[verb.len()..line.len() - at.len()]).collect();
             format!("{verb}{middles}{at}")
         }
-        _ => unreachable!("every action has a script line"),
+        _ if word.is_empty() => unreachable!("every action has a script line"),
+        _ => action.subject().map_or_else(|| word.to_owned(), |node| format!("{word} {}", name(&node))),
     }
 }
 
@@ -295,17 +264,22 @@ fn cause_words(cause: CrashCause) -> String {
 
 /// Formats a trap as the script line that sets it.
 pub fn trap_words<M>(trap: &Trap<M>, roster: &Roster) -> String {
-    let (verb, by) = match trap.what {
-        Treatment::Drop => ("drop", String::new()),
-        Treatment::Duplicate => ("duplicate", String::new()),
-        Treatment::Delay { by_ms } => ("delay", format!(" by {}", write_duration_ms(by_ms))),
-    };
+    let (verb, by) = treatment_words(trap.what);
     let link = any_link_words((trap.from, trap.to), roster);
     match trap.nth {
         None => format!("{verb} every {} {link}{by}", trap.kind.word),
         Some(1) => format!("{verb} next {} {link}{by}", trap.kind.word),
         Some(nth) => format!("{verb} next {} {link}{by} nth {nth}", trap.kind.word),
     }
+}
+
+/// The verb of a trap, and what follows its link: " by 2s".
+pub(crate) fn treatment_words(what: Treatment) -> (&'static str, String) {
+    let by = match what {
+        Treatment::Delay { by_ms } => format!(" by {}", write_duration_ms(by_ms)),
+        _ => String::new(),
+    };
+    (what.fault_kind().word(), by)
 }
 
 fn any_link_words((from, to): (NodeFilter, NodeFilter), roster: &Roster) -> String {

@@ -11,6 +11,7 @@ use super::tables::{self, TABLE_LINES, is_table_line};
 use super::vocabulary::Vocabulary;
 use super::{LINES_MAX, TEXT_BYTES_MAX, recording};
 use crate::collections::{SortedMap, SortedSet, sort_by_key};
+use crate::erased::Erased;
 use crate::module::Transport;
 use crate::node::{Roster, write_duration_ms};
 use crate::registry::Registry;
@@ -553,7 +554,7 @@ fn planned(known: Known<'_>, line: &Line<'_>, started_ms: u64) -> Result<Planned
     let said: Vec<&str> = words.rest().iter().map(|word| word.text).collect();
     let planned = PlannedAction { at, line: line.number.unwrap_or_default(), words: said.join(" ").into() };
     words.clone().word("an action, like: crash NODE")?;
-    if let ParsedAction::Spawn { name, contact: Some(contact) } = known.parse_action(&mut words)?
+    if let ParsedAction::Spawn { name, contact: Some(contact) } = known.parse_action::<Erased>(&mut words)?
         && known.roster.find(name.text) == Some(contact)
     {
         return Err(line.diagnose(Some(name), "A node cannot join through itself."));

@@ -94,6 +94,7 @@ mod write_script;
 
 pub use crate::timed::generators::sweep::{NetworkFault, Trial};
 pub(crate) use act::check_line;
+pub(crate) use act::treatment_words;
 pub use act::{envelope_kind, read_line, trap_words, write_action, write_envelope};
 pub use check_lines::{CheckLines, Shortest, read_asked_with};
 pub use completion::Completion;

@@ -10,8 +10,9 @@ use super::write_script::write_head;
 use crate::model::Presentation;
 use crate::network::Options;
 use crate::node::{NodeId, ParamSet, write_duration_ms};
+use crate::system_model::FaultKind;
 use crate::timeline::Timeline;
-use crate::world::{Action, CrashCause, Status, World};
+use crate::world::{Action, Status, World};
 
 /// How a script runs in real time.
 #[derive(Debug, Serialize)]
@@ -240,8 +241,12 @@ fn order_of<P: Presentation>(world: &World<P>, action: &Action<P>) -> Order {
     let name = |node: &NodeId| roster.name(*node).to_owned();
     let names = |nodes: &[NodeId]| nodes.iter().map(name).collect::<Vec<_>>();
     let pairs = |links: &[(NodeId, NodeId)]| links.iter().map(|(from, to)| names(&[*from, *to])).collect();
-    let timer_order = |verb, node, timer| Order::Timer { verb, node: name(node), timer: P::timer_word(timer, roster) };
-    let simulated = |reason| Order::Simulated { reason };
+    // Only a slow disk has writes to flush.
+    let kind = if matches!(action, Action::Flush { .. }) { Some(FaultKind::Disk) } else { action.fault_kind() };
+    if let Some(reason) = kind.and_then(|kind| kind.info().simulator_only) {
+        return Order::Simulated { reason };
+    }
+    let verb = kind.map_or("", FaultKind::word);
     let line = write_action(world, action);
     match action {
         Action::Spawn { name: node, contact, cluster } => {
@@ -249,23 +254,16 @@ fn order_of<P: Presentation>(world: &World<P>, action: &Action<P>) -> Order {
         }
         Action::Restart { node } => Order::Restart { node: name(node), contact: None },
         Action::Start { node, contact, .. } => Order::Restart { node: name(node), contact: contact.as_ref().map(name) },
-        Action::Crash { node, cause: CrashCause::Ordered } => Order::Node { verb: "crash", node: name(node) },
-        Action::Leave { node } => Order::Node { verb: "leave", node: name(node) },
-        Action::Pause { node } => Order::Node { verb: "pause", node: name(node) },
-        Action::Resume { node } => Order::Node { verb: "resume", node: name(node) },
-        Action::Fire { node, timer } => timer_order("force", node, timer),
-        Action::Hold { node, timer } => timer_order("hold", node, timer),
-        Action::Release { node, timer } => timer_order("release", node, timer),
+        Action::Fire { node, timer } | Action::Hold { node, timer } | Action::Release { node, timer } => {
+            Order::Timer { verb, node: name(node), timer: P::timer_word(timer, roster) }
+        }
         Action::Request { node, request } if world.machine(*node).is_some_and(|it| it.status() == Status::Running) => {
             Order::Request { node: name(node), request: P::write_request(request, roster) }
         }
         Action::Request { .. } => Order::Unheard { line: format!("request {line}") },
-        Action::Cut { links } => Order::Links { verb: "cut", groups: pairs(links) },
-        Action::Heal { links } => Order::Links { verb: "heal", groups: pairs(links) },
-        Action::Partition { groups } => {
-            Order::Links { verb: "partition", groups: groups.iter().map(|group| names(group)).collect() }
-        }
-        Action::Merge => Order::Links { verb: "merge", groups: Vec::new() },
+        Action::Cut { links } | Action::Heal { links } => Order::Links { verb, groups: pairs(links) },
+        Action::Partition { groups } => Order::Links { verb, groups: groups.iter().map(|it| names(it)).collect() },
+        Action::Merge => Order::Links { verb, groups: Vec::new() },
         Action::Repeat { repeat } => {
             let request = repeat.text.to_string();
             Order::Repeat { request, every_ms: repeat.every_ms as f64, count: repeat.count(), line }
@@ -277,18 +275,10 @@ fn order_of<P: Presentation>(world: &World<P>, action: &Action<P>) -> Order {
         Action::Switch { .. } | Action::Param { .. } | Action::Network { .. } | Action::ParamAt { .. } => {
             settings_order(world, std::slice::from_ref(action), line)
         }
-        Action::Crash { .. }
-        | Action::Wipe { .. }
-        | Action::Corrupt { .. }
-        | Action::Disk { .. }
-        | Action::Flush { .. } => simulated("Only the simulator can damage or slow down a disk."),
-        Action::CrashAfter { .. } | Action::Spare { .. } => {
-            simulated("Only the simulator can stop a node within a step.")
-        }
-        Action::Clock { .. } => simulated("Only the simulator can change the rate of a clock."),
-        Action::Link { .. } => simulated("Only the simulator can give a link its own options."),
-        Action::Chaos { .. } | Action::Calm => simulated("Only the simulator can inject random faults."),
-        _ => simulated("Only the simulator can pick out messages."),
+        _ => match action.subject() {
+            Some(node) => Order::Node { verb, node: name(&node) },
+            None => Order::Simulated { reason: "Only the simulator can pick out messages." },
+        },
     }
 }
 

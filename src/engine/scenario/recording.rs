@@ -14,6 +14,7 @@ use super::vocabulary::Vocabulary;
 use crate::model::Presentation;
 use crate::network::Cause;
 use crate::node::{Connection, Roster};
+use crate::system_model::FaultKind;
 use crate::world::{Action, Following, Record, RecordedInput, Recording, World};
 
 /// The maximum size of a script with a recording, in bytes.
@@ -120,27 +121,11 @@ pub(super) fn write(script: &mut String, recording: &Recording, count: usize) {
     }
 }
 
-/// The actions of scripts that a recording can have.
-const VERBS: [&str; 18] = [
-    "spawn",
-    "restart",
-    "crash",
-    "leave",
-    "pause",
-    "resume",
-    "force",
-    "hold",
-    "release",
-    "cut",
-    "heal",
-    "partition",
-    "merge",
-    "network",
-    "rule",
-    "param",
-    "every",
-    "cancel",
-];
+/// Whether a recording can have the action of scripts with this verb.
+fn is_recorded(verb: &str) -> bool {
+    ["spawn", "network", "param", "every", "cancel"].contains(&verb)
+        || FaultKind::of_word(verb).is_some_and(|kind| kind.info().simulator_only.is_none())
+}
 
 const DAMAGED: &str = "This line of the recording is damaged.";
 
@@ -200,7 +185,7 @@ fn read_input(words: &[&str], members: &Roster) -> Option<RecordedInput> {
         }
         ("request", 4..) => Some(RecordedInput::Line { words: words[1..].join(" ").into(), is_request: true }),
         ("stalled", 2) => Some(RecordedInput::Stall { length_ms: words[1].parse().ok()? }),
-        (verb, _) if VERBS.contains(&verb) => {
+        (verb, _) if is_recorded(verb) => {
             Some(RecordedInput::Line { words: words.join(" ").into(), is_request: false })
         }
         _ => None,

@@ -11,6 +11,7 @@ use super::script_cursor::ScriptCursor;
 use super::switches::is_on;
 use super::vocabulary::Vocabulary;
 use crate::collections::{SortedSet, sort_by_key};
+use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::model::Presentation;
 use crate::module::Transport;
@@ -250,7 +251,7 @@ impl Names {
     fn allow_planned(&mut self, words: &str) -> bool {
         let Some(line) = text::Line::cut(None, words) else { return false };
         let known = Known { vocabulary: &self.vocabulary, roster: &self.roster };
-        match known.parse_action(&mut line.reader()) {
+        match known.parse_action::<Erased>(&mut line.reader()) {
             Ok(ParsedAction::Spawn { name, .. }) => {
                 self.waiting.remove(name.text) || self.roster.add(name.text).is_ok()
             }

@@ -1,4 +1,4 @@
-//! The kinds of faults that searches inject.
+//! The script lines with which searches inject faults, and their weights.
 
 /// A request of the protocol's workload, with its retries.
 pub const REQUEST: &str = "{request}";
@@ -16,7 +16,7 @@ pub const FILTER: &str = "drop every {message-filter}";
 
 #[derive(Clone, Copy)]
 pub struct Kind {
-    /// Its name in a workload or a `chaos` line. A fault without one may be outside any fault model, so it is injected
+    /// The word by which a workload excludes it. A fault without one may be outside any fault model, so it is injected
     /// only where a comparison with the fix can show that it is tolerated.
     pub word: &'static str,
     /// Its weight as a single fault, and as one that lasts for an epoch. With neither, only a sweep injects it.

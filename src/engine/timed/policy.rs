@@ -133,15 +133,5 @@ impl FaultPolicy {
 
 /// The other faults that a word of a `chaos` line brings about.
 fn side_effects(word: &str) -> FaultSet {
-    FaultSet::of(match word {
-        // The line ends by restarting all nodes.
-        "crash" | "halfway" | "lose" | "tear" => &[FaultKind::Crash, FaultKind::Restart],
-        // Several cuts can isolate a node, and a heal leaves of a partition some cut links.
-        "cut" => &[FaultKind::Partition],
-        "heal" => &[FaultKind::Cut],
-        "hold" | "clock" => &[FaultKind::Force],
-        "link" => &[FaultKind::Drop, FaultKind::Delay],
-        "disk" => &[FaultKind::Delay],
-        _ => &[],
-    })
+    FaultKind::of_word(word).map_or(FaultSet::NONE, |kind| kind.info().side_effects)
 }

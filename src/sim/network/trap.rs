@@ -4,6 +4,7 @@ use std::hash::{Hash, Hasher};
 
 use super::envelope::{Envelope, Payload};
 use crate::node::NodeId;
+use crate::system_model::FaultKind;
 
 /// Maximum number of active traps.
 pub const TRAPS_MAX: usize = 64;
@@ -54,6 +55,17 @@ pub enum Treatment {
     Duplicate,
     /// Delays it by `by_ms` milliseconds.
     Delay { by_ms: u64 },
+}
+
+impl Treatment {
+    #[doc(hidden)]
+    pub fn fault_kind(self) -> FaultKind {
+        match self {
+            Self::Drop => FaultKind::Drop,
+            Self::Duplicate => FaultKind::Duplicate,
+            Self::Delay { .. } => FaultKind::Delay,
+        }
+    }
 }
 
 /// Matches one end of a link; `None` matches any node.

@@ -316,7 +316,7 @@ impl<P: Model> Timeline<P> {
 fn key_of<P: Model>(here: &Cursor<P>, turns: Turns, is_manual: bool) -> Option<(Key, Option<P::Note>)> {
     let step = here.step.as_ref()?;
     let kind = here.observed.kind_of(step, turns, is_manual)?;
-    let node = step.node.or_else(|| subject_of(&step.action));
+    let node = subject_of(step);
     let note = step.main_note().map(|index| step.notes[index].clone());
     Some((Key { frame: here.position.frame, at_ms: step.at_ms, kind, node }, note))
 }

@@ -8,6 +8,7 @@ use super::observation_log::{LoggedObservation, report};
 use crate::info::PropertyKind;
 use crate::model::Model;
 use crate::node::{Answer, ClusterView, Event, Finding, Groups, Importance, KeyFields, NodeId, Observation};
+use crate::system_model::Target;
 use crate::world::{Action, Intervention, Status, Step, World};
 
 /// The status of a property at a frame.
@@ -174,7 +175,7 @@ impl<P: Model> ObservedWorld<P> {
 
     fn notify_observer(&mut self, step: &Step<P>) {
         let Self { world, seen, log, .. } = self;
-        let Some(node) = step.node.or_else(|| subject_of(&step.action)) else { return };
+        let Some(node) = subject_of(step) else { return };
         let Some(machine) = world.machine(node).filter(|it| step.node.is_some() || it.state().is_none()) else {
             return;
         };
@@ -282,20 +283,7 @@ impl<P: Model> ObservedWorld<P> {
     }
 }
 
-pub(super) fn subject_of<P: Model>(action: &Action<P>) -> Option<NodeId> {
-    match action {
-        Action::Crash { node, .. }
-        | Action::Leave { node }
-        | Action::Pause { node }
-        | Action::Resume { node }
-        | Action::CrashAfter { node, .. }
-        | Action::Spare { node }
-        | Action::Corrupt { node, .. }
-        | Action::Clock { node, .. }
-        | Action::ParamAt { node, .. }
-        | Action::Disk { node: Some(node), .. }
-        | Action::Wipe { node } => Some(*node),
-        Action::Settings { settings } => settings.first().and_then(subject_of),
-        _ => None,
-    }
+/// The node that takes a step, or whose machine it changes.
+pub(super) fn subject_of<P: Model>(step: &Step<P>) -> Option<NodeId> {
+    step.node.or_else(|| step.action.subject().filter(|_| step.action.target() != Some(Target::Timer)))
 }

@@ -13,6 +13,7 @@ use super::repeat::{REPEATS_MAX, Repeat};
 use crate::model::Model;
 use crate::network::{EnvelopeId, MessageKind, NodeFilter, TRAPS_MAX, Trap};
 use crate::node::{NodeId, ParamError, RosterError};
+use crate::system_model::{FaultKind, Target};
 
 /// Maximum message count in an [`Action::CrashAfter`] or a trap.
 pub const COUNTED_MAX: u32 = 1_000_000;
@@ -275,58 +276,122 @@ pub enum Intervention {
     Setting,
 }
 
+#[doc(hidden)]
 impl<P: Model> Action<P> {
-    /// `None` for what is part of an ordinary run: a node's event, a request or a new node. `disk_ms` is the latency of
-    /// the disks that have none of their own.
-    #[doc(hidden)]
-    pub fn intervention(&self, disk_ms: u64) -> Option<Intervention> {
-        let fault_if = |is_fault| if is_fault { Intervention::Fault } else { Intervention::Repair };
+    /// Its row in the table of faults and repairs.
+    pub fn fault_kind(&self) -> Option<FaultKind> {
         Some(match self {
-            Self::Crash { .. }
-            | Self::CrashAfter { .. }
-            | Self::Corrupt { .. }
-            | Self::Trap { .. }
-            | Self::Chaos { for_ms: 2.., .. }
-            | Self::Wipe { .. }
-            | Self::Pause { .. }
-            | Self::Leave { .. }
-            | Self::Cut { .. }
-            | Self::Partition { .. }
-            | Self::Drop { .. }
-            | Self::Duplicate { .. }
-            | Self::Delay { .. }
-            | Self::Stall { .. }
-            | Self::Hold { .. } => Intervention::Fault,
-            Self::Restart { .. }
-            | Self::Start { .. }
-            | Self::Untrap { .. }
-            | Self::Spare { .. }
-            | Self::Calm
-            | Self::Resume { .. }
-            | Self::Heal { .. }
-            | Self::Merge
-            | Self::Release { .. } => Intervention::Repair,
-            // One node's disk is slow only if it is slower than the others.
-            Self::Disk { node, latency_ms } => fault_if(latency_ms.unwrap_or(0) > node.map_or(0, |_| disk_ms)),
-            Self::Clock { speed, .. } => fault_if(*speed != CLOCK_NOMINAL),
-            Self::Link { settings, .. } => fault_if(!settings.is_empty()),
-            // Random faults that end at once inject none. `swarm` uses them to have all others repaired.
-            Self::Chaos { .. }
-            | Self::Switch { .. }
-            | Self::Param { .. }
-            | Self::ParamAt { .. }
-            | Self::Network { .. }
-            | Self::Settings { .. } => Intervention::Setting,
+            Self::Crash { cause: CrashCause::Ordered | CrashCause::WorkerFailed, .. } => FaultKind::Crash,
+            Self::Crash { cause: CrashCause::LosingWrites(_) | CrashCause::LosingFlushes(_), .. } => FaultKind::Lose,
+            Self::Crash { cause: CrashCause::Tearing, .. } => FaultKind::Tear,
+            Self::CrashAfter { .. } => FaultKind::Halfway,
+            Self::Spare { .. } => FaultKind::Spare,
+            Self::Restart { .. } | Self::Start { .. } => FaultKind::Restart,
+            Self::Pause { .. } => FaultKind::Pause,
+            Self::Resume { .. } => FaultKind::Resume,
+            Self::Leave { .. } => FaultKind::Leave,
+            Self::Wipe { .. } => FaultKind::Wipe,
+            Self::Corrupt { .. } => FaultKind::Corrupt,
+            Self::Disk { .. } => FaultKind::Disk,
+            Self::Clock { .. } => FaultKind::Clock,
+            Self::Fire { .. } => FaultKind::Force,
+            Self::Hold { .. } => FaultKind::Hold,
+            Self::Release { .. } => FaultKind::Release,
+            Self::Cut { .. } => FaultKind::Cut,
+            Self::Heal { .. } => FaultKind::Heal,
+            Self::Partition { .. } => FaultKind::Partition,
+            Self::Merge => FaultKind::Merge,
+            Self::Link { .. } => FaultKind::Link,
+            Self::Drop { .. } => FaultKind::Drop,
+            Self::Duplicate { .. } => FaultKind::Duplicate,
+            Self::Delay { .. } => FaultKind::Delay,
+            Self::Trap { .. } => FaultKind::Filter,
+            Self::Untrap { .. } => FaultKind::Pass,
+            Self::Switch { .. } => FaultKind::Rule,
+            Self::Chaos { .. } => FaultKind::Chaos,
+            Self::Calm => FaultKind::Calm,
+            Self::Stall { .. } => FaultKind::Stall,
             Self::Deliver { .. }
-            | Self::Fire { .. }
             | Self::Flush { .. }
             | Self::Request { .. }
             | Self::Spawn { .. }
+            | Self::Param { .. }
+            | Self::ParamAt { .. }
+            | Self::Network { .. }
+            | Self::Settings { .. }
             | Self::Follow { .. }
             | Self::Befall
             | Self::Repeat { .. }
             | Self::Cancel { .. }
             | Self::Skip { .. } => return None,
+        })
+    }
+
+    /// The node that a fault, a repair or a setting is applied to.
+    pub fn subject(&self) -> Option<NodeId> {
+        match self {
+            Self::Crash { node, .. }
+            | Self::CrashAfter { node, .. }
+            | Self::Spare { node }
+            | Self::Restart { node }
+            | Self::Start { node, .. }
+            | Self::Pause { node }
+            | Self::Resume { node }
+            | Self::Leave { node }
+            | Self::Wipe { node }
+            | Self::Corrupt { node, .. }
+            | Self::Disk { node: Some(node), .. }
+            | Self::Clock { node, .. }
+            | Self::Fire { node, .. }
+            | Self::Hold { node, .. }
+            | Self::Release { node, .. }
+            | Self::ParamAt { node, .. } => Some(*node),
+            Self::Settings { settings } => settings.first()?.subject(),
+            _ => None,
+        }
+    }
+
+    pub fn target(&self) -> Option<Target> {
+        Some(self.fault_kind()?.info().target)
+    }
+
+    /// The action that ends this fault: the repair that the table names, with the fault's own target.
+    pub fn repair(&self) -> Option<Self> {
+        Some(match (self.fault_kind()?.info().repair?, self.clone()) {
+            (FaultKind::Restart, Self::Corrupt { node, .. }) => Self::Start { node, contact: None, is_truncated: true },
+            (FaultKind::Restart, _) => Self::Restart { node: self.subject()? },
+            (FaultKind::Resume, _) => Self::Resume { node: self.subject()? },
+            (FaultKind::Spare, _) => Self::Spare { node: self.subject()? },
+            (FaultKind::Disk, _) => Self::Disk { node: self.subject(), latency_ms: None },
+            (FaultKind::Clock, _) => Self::Clock { node: self.subject()?, speed: CLOCK_NOMINAL },
+            (FaultKind::Release, Self::Hold { node, timer }) => Self::Release { node, timer },
+            (FaultKind::Heal, Self::Cut { links }) => Self::Heal { links },
+            (FaultKind::Link, Self::Link { links, .. }) => Self::Link { links, settings: Vec::new() },
+            (FaultKind::Pass, Self::Trap { trap }) => Self::Untrap { kind: trap.kind, link: (trap.from, trap.to) },
+            (FaultKind::Merge, _) => Self::Merge,
+            (FaultKind::Calm, _) => Self::Calm,
+            _ => return None,
+        })
+    }
+
+    /// `None` for what is part of an ordinary run: a node's event, a request or a new node. `disk_ms` is the latency of
+    /// the disks that have none of their own.
+    pub fn intervention(&self, disk_ms: u64) -> Option<Intervention> {
+        let fault_if = |is_fault| if is_fault { Intervention::Fault } else { Intervention::Repair };
+        Some(match self {
+            Self::Fire { .. } => return None,
+            // One node's disk is slow only if it is slower than the others.
+            Self::Disk { node, latency_ms } => fault_if(latency_ms.unwrap_or(0) > node.map_or(0, |_| disk_ms)),
+            Self::Clock { speed, .. } => fault_if(*speed != CLOCK_NOMINAL),
+            Self::Link { settings, .. } => fault_if(!settings.is_empty()),
+            // Random faults that end at once inject none. `swarm` uses them to have all others repaired.
+            Self::Chaos { for_ms: ..2, .. }
+            | Self::Switch { .. }
+            | Self::Param { .. }
+            | Self::ParamAt { .. }
+            | Self::Network { .. }
+            | Self::Settings { .. } => Intervention::Setting,
+            _ => fault_if(!self.fault_kind()?.is_repair()),
         })
     }
 }

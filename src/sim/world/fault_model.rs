@@ -1,9 +1,8 @@
 //! Says which kinds of faults an action is, and whether the protocol's model allows it. Searches keep to that, but a
 //! script may inject any fault.
 
-use super::{Action, CrashCause, World};
+use super::{Action, World};
 use crate::model::Model;
-use crate::network::Treatment;
 use crate::node::NodeId;
 use crate::system_model::{FaultKind, FaultSet, Part, SystemModel};
 
@@ -33,36 +32,20 @@ impl<P: Model> World<P> {
 
     /// The kinds of faults that an action is, if it is taken by hand.
     pub fn faults_of(&self, action: &Action<P>) -> FaultSet {
-        FaultSet::of(match action {
-            Action::Crash { cause: CrashCause::Ordered | CrashCause::WorkerFailed, .. }
-            | Action::CrashAfter { .. }
-            | Action::Leave { .. } => &[FaultKind::Crash],
-            Action::Crash { .. } => &[FaultKind::Crash, FaultKind::Corrupt],
-            Action::Corrupt { .. } => &[FaultKind::Corrupt],
-            Action::Restart { .. } | Action::Start { .. } => &[FaultKind::Restart],
-            Action::Wipe { .. } => &[FaultKind::Wipe],
-            Action::Pause { .. } => &[FaultKind::Pause],
-            Action::Cut { links } if self.is_split_by(links) => &[FaultKind::Cut, FaultKind::Partition],
-            Action::Cut { .. } => &[FaultKind::Cut],
+        let kind = match action {
+            Action::Cut { links } if self.is_split_by(links) => {
+                return FaultSet::of(&[FaultKind::Cut, FaultKind::Partition]);
+            }
             // Healing some links of a partition leaves the others cut.
-            Action::Heal { links } if self.network.cuts().any(|cut| !links.contains(&cut)) => &[FaultKind::Cut],
-            Action::Partition { .. } => &[FaultKind::Partition],
-            Action::Drop { .. } => &[FaultKind::Drop],
-            Action::Delay { .. } => &[FaultKind::Delay],
-            Action::Duplicate { .. } => &[FaultKind::Duplicate],
-            Action::Trap { trap } => match trap.what {
-                Treatment::Drop => &[FaultKind::Drop],
-                Treatment::Delay { .. } => &[FaultKind::Delay],
-                Treatment::Duplicate => &[FaultKind::Duplicate],
-            },
+            Action::Heal { links } if self.network.cuts().any(|cut| !links.contains(&cut)) => Some(FaultKind::Cut),
+            Action::Trap { trap } => Some(trap.what.fault_kind()),
             // A message that overtakes an older one makes that one late.
             Action::Deliver { envelope } if self.network.envelopes().next().is_some_and(|it| it.id < *envelope) => {
-                &[FaultKind::Delay]
+                Some(FaultKind::Delay)
             }
-            Action::Fire { .. } | Action::Hold { .. } => &[FaultKind::Force],
-            Action::Clock { .. } => &[FaultKind::Clock],
-            _ => &[],
-        })
+            _ => action.fault_kind(),
+        };
+        kind.map_or(FaultSet::NONE, |kind| kind.info().counts_as)
     }
 
     /// Whether a search may take this action.
@@ -87,19 +70,12 @@ impl<P: Model> World<P> {
 
     /// Whether the action is a fault at a node whose part excludes it.
     pub(super) fn spares(&self, action: &Action<P>) -> bool {
-        let (node, kinds) = match action {
+        let Some(part) = action.subject().and_then(|node| self.part_of(node)) else { return false };
+        match action {
             // A clock at another rate makes the node's timers early or late.
-            Action::Clock { node, .. } if !self.system_model().has_timing => (node, FaultSet::of(&[FaultKind::Force])),
-            Action::Crash { node, .. }
-            | Action::CrashAfter { node, .. }
-            | Action::Leave { node }
-            | Action::Wipe { node }
-            | Action::Pause { node }
-            | Action::Fire { node, .. }
-            | Action::Hold { node, .. } => (node, self.faults_of(action)),
-            _ => return false,
-        };
-        self.part_of(*node).is_some_and(|part| part.excluded.overlaps(kinds))
+            Action::Clock { .. } if !self.system_model().has_timing => part.excluded.contains(FaultKind::Force),
+            _ => part.excluded.overlaps(self.faults_of(action)),
+        }
     }
 
     /// Whether some nodes have no path of two-way links between them once these links are cut too.

@@ -2,6 +2,7 @@
 
 use crate::network::DELAY_MS_MAX;
 use crate::node::{NODES_MAX, ParamError, read_duration_ms, write_duration_ms};
+use crate::system_model::FaultKind;
 
 /// The ratio of the maximum interval between faults to the minimum.
 const INTERVAL_RATIO: u64 = 25;
@@ -25,120 +26,78 @@ pub struct Chaos {
     pub buggify: u8,
 }
 
-/// The relative frequencies of the kinds of fault and repair.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Weights {
-    /// A node crashes.
-    pub crash: u64,
-    /// A crashed node restarts.
-    pub restart: u64,
-    /// A node pauses.
-    pub pause: u64,
-    /// A paused node resumes.
-    pub resume: u64,
-    /// One link of a node is cut, in one or both directions, or all of its links are.
-    pub cut: u64,
-    /// One direction of a cut link is healed.
-    pub heal: u64,
-    /// The cluster is partitioned into two groups.
-    pub partition: u64,
-    /// All links are healed.
-    pub merge: u64,
-    /// A random message is dropped.
-    pub drop: u64,
-    /// A random message is duplicated.
-    pub duplicate: u64,
-    /// A random message is delayed.
-    pub delay: u64,
-    /// A random timer fires early.
-    pub force: u64,
-    /// A random timer is held.
-    pub hold: u64,
-    /// A random held timer is released.
-    pub release: u64,
-    /// A node crashes and loses some of its latest writes.
-    pub lose: u64,
-    /// A node crashes with a torn write.
-    pub tear: u64,
-    /// A write is corrupted.
-    pub corrupt: u64,
-    /// A node crashes between a step's writes and its sends, or between two sends.
-    pub halfway: u64,
-    /// A disk becomes slow, or returns to the default latency.
-    pub disk: u64,
-    /// A clock changes its rate, or returns to the nominal rate.
-    pub clock: u64,
-    /// One direction of a link becomes slow and lossy, or returns to the defaults.
-    pub link: u64,
-    /// A rule is switched.
-    pub rule: u64,
+/// Declares [`Weights`] with one field for each kind that a `chaos` line draws.
+macro_rules! weights {
+    ($($(#[$doc:meta])* $field:ident: $kind:ident,)*) => {
+        /// The relative frequencies of the kinds of fault and repair.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+        pub struct Weights { $($(#[$doc])* pub $field: u64,)* }
+
+        impl Weights {
+            /// All weights are zero.
+            pub const NONE: Self = Self { $($field: 0,)* };
+
+            /// Each kind with its weight.
+            pub(super) fn all(&mut self) -> [(FaultKind, &mut u64); [$(FaultKind::$kind),*].len()] {
+                [$((FaultKind::$kind, &mut self.$field),)*]
+            }
+        }
+    };
 }
 
-impl Weights {
-    /// All weights are zero.
-    pub const NONE: Self = Self {
-        crash: 0,
-        restart: 0,
-        pause: 0,
-        resume: 0,
-        cut: 0,
-        heal: 0,
-        partition: 0,
-        merge: 0,
-        drop: 0,
-        duplicate: 0,
-        delay: 0,
-        force: 0,
-        hold: 0,
-        release: 0,
-        lose: 0,
-        tear: 0,
-        corrupt: 0,
-        halfway: 0,
-        disk: 0,
-        clock: 0,
-        link: 0,
-        rule: 0,
-    };
-
-    /// The number of kinds.
-    const COUNT: usize = 22;
-
-    /// Each kind with its script keyword and weight. Append new kinds at the end: what a seed draws depends on the
-    /// order.
-    pub(super) fn all(&mut self) -> [(&'static str, Fault, &mut u64); Self::COUNT] {
-        [
-            ("crash", Fault::Crash, &mut self.crash),
-            ("restart", Fault::Restart, &mut self.restart),
-            ("pause", Fault::Pause, &mut self.pause),
-            ("resume", Fault::Resume, &mut self.resume),
-            ("cut", Fault::Cut, &mut self.cut),
-            ("heal", Fault::Heal, &mut self.heal),
-            ("partition", Fault::Partition, &mut self.partition),
-            ("merge", Fault::Merge, &mut self.merge),
-            ("drop", Fault::Drop, &mut self.drop),
-            ("duplicate", Fault::Duplicate, &mut self.duplicate),
-            ("delay", Fault::Delay, &mut self.delay),
-            ("force", Fault::Force, &mut self.force),
-            ("hold", Fault::Hold, &mut self.hold),
-            ("release", Fault::Release, &mut self.release),
-            ("lose", Fault::Lose, &mut self.lose),
-            ("tear", Fault::Tear, &mut self.tear),
-            ("corrupt", Fault::Corrupt, &mut self.corrupt),
-            ("halfway", Fault::Halfway, &mut self.halfway),
-            ("disk", Fault::Disk, &mut self.disk),
-            ("clock", Fault::Clock, &mut self.clock),
-            ("link", Fault::Link, &mut self.link),
-            ("rule", Fault::Rule, &mut self.rule),
-        ]
-    }
+// What a seed draws depends on this order.
+weights! {
+    /// A node crashes.
+    crash: Crash,
+    /// A crashed node restarts.
+    restart: Restart,
+    /// A node pauses.
+    pause: Pause,
+    /// A paused node resumes.
+    resume: Resume,
+    /// One link of a node is cut, in one or both directions, or all of its links are.
+    cut: Cut,
+    /// One direction of a cut link is healed.
+    heal: Heal,
+    /// The cluster is partitioned into two groups.
+    partition: Partition,
+    /// All links are healed.
+    merge: Merge,
+    /// A random message is dropped.
+    drop: Drop,
+    /// A random message is duplicated.
+    duplicate: Duplicate,
+    /// A random message is delayed.
+    delay: Delay,
+    /// A random timer fires early.
+    force: Force,
+    /// A random timer is held.
+    hold: Hold,
+    /// A random held timer is released.
+    release: Release,
+    /// A node crashes and loses some of its latest writes.
+    lose: Lose,
+    /// A node crashes with a torn write.
+    tear: Tear,
+    /// A write is corrupted.
+    corrupt: Corrupt,
+    /// A node crashes between a step's writes and its sends, or between two sends.
+    halfway: Halfway,
+    /// A disk becomes slow, or returns to the default latency.
+    disk: Disk,
+    /// A clock changes its rate, or returns to the nominal rate.
+    clock: Clock,
+    /// One direction of a link becomes slow and lossy, or returns to the defaults.
+    link: Link,
+    /// A rule is switched.
+    rule: Rule,
 }
 
 impl Chaos {
     /// All keywords that [`set`](Self::set) accepts: the fault kinds, then the other settings.
     pub fn words() -> Vec<&'static str> {
         let mut none = Weights::NONE;
-        let kinds = none.all().map(|(word, ..)| word);
+        let kinds = none.all().map(|(kind, _)| kind.word());
         kinds.into_iter().chain(["every", "aim", "down", "by", "buggify"]).collect()
     }
 
@@ -182,9 +141,9 @@ impl Chaos {
             }
             word => {
                 let mut all = self.weights.all();
-                let kind = all.iter_mut().find(|(known, ..)| *known == word);
-                let (id, _, weight) = kind.ok_or_else(|| ParamError::Unknown(word.to_owned()))?;
-                **weight = number(WEIGHT_MAX).ok_or_else(|| bad(id, "expected a relative weight, like 4"))?;
+                let found = all.iter_mut().find(|(kind, _)| kind.word() == word);
+                let (kind, weight) = found.ok_or_else(|| ParamError::Unknown(word.to_owned()))?;
+                **weight = number(WEIGHT_MAX).ok_or_else(|| bad(kind.word(), "expected a relative weight, like 4"))?;
             }
         }
         Ok(())
@@ -198,7 +157,7 @@ impl Chaos {
         if self.weights != usual.weights {
             let mut weights = self.weights;
             let all = weights.all();
-            settings.extend(all.iter().filter(|(.., weight)| **weight > 0).map(|(word, _, w)| (*word, w.to_string())));
+            settings.extend(all.iter().filter(|(_, weight)| **weight > 0).map(|(it, w)| (it.word(), w.to_string())));
             if settings.is_empty() {
                 settings.push(("crash", "0".to_owned()));
             }
@@ -242,31 +201,4 @@ impl Default for Chaos {
         };
         Self { pause_ms: (20, 500), weights, aim: 40, down_max: NODES_MAX, delay_max_ms: 500, buggify: 0 }
     }
-}
-
-/// A kind of random fault or repair.
-#[derive(Clone, Copy)]
-pub(super) enum Fault {
-    Crash,
-    Restart,
-    Pause,
-    Resume,
-    Cut,
-    Heal,
-    Partition,
-    Merge,
-    Drop,
-    Duplicate,
-    Delay,
-    Force,
-    Hold,
-    Release,
-    Lose,
-    Tear,
-    Corrupt,
-    Halfway,
-    Disk,
-    Clock,
-    Link,
-    Rule,
 }

@@ -1,10 +1,11 @@
 //! Seeded random fault injection, and the repairs that undo the faults afterwards.
 
-use super::fault_weights::{Chaos, Fault};
+use super::fault_weights::Chaos;
 use super::{Action, CLOCK_NOMINAL, CrashCause, LOST_WRITES_MAX, Machine, Overrides, Status, World};
 use crate::model::Model;
 use crate::network::{EnvelopeId, SimRng};
 use crate::node::{Buggify, NodeId, write_duration_ms};
+use crate::system_model::FaultKind;
 
 /// Maximum number of attempts to draw a fault that has a target.
 const DRAWS_MAX: usize = 32;
@@ -66,9 +67,9 @@ impl Faults {
         self.action_of(world, fault)
     }
 
-    fn draw(&mut self) -> Option<Fault> {
+    fn draw(&mut self) -> Option<FaultKind> {
         let mut weights = self.chaos.weights;
-        let faults = weights.all().map(|(_, fault, weight)| (*weight, fault));
+        let faults = weights.all().map(|(fault, weight)| (*weight, fault));
         let all: u64 = faults.iter().map(|(weight, _)| weight).sum();
         let mut drawn = self.rng.between(0, all.checked_sub(1)?);
         for (weight, fault) in faults {
@@ -81,47 +82,47 @@ impl Faults {
     }
 
     /// Picks a target for a fault; `None` if there is none.
-    fn action_of<P: Model>(&mut self, world: &World<P>, fault: Fault) -> Option<Action<P>> {
+    fn action_of<P: Model>(&mut self, world: &World<P>, fault: FaultKind) -> Option<Action<P>> {
         Some(match fault {
-            Fault::Crash => Action::Crash { node: self.victim(world)?, cause: CrashCause::Ordered },
-            Fault::Restart => restart(world, self.one_of(&in_status(world, Status::Crashed))?),
-            Fault::Pause => Action::Pause { node: self.victim(world)? },
-            Fault::Resume => Action::Resume { node: self.one_of(&in_status(world, Status::Paused))? },
-            Fault::Cut => Action::Cut { links: self.links(world)? },
-            Fault::Heal => {
+            FaultKind::Crash => Action::Crash { node: self.victim(world)?, cause: CrashCause::Ordered },
+            FaultKind::Restart => restart(world, self.one_of(&in_status(world, Status::Crashed))?),
+            FaultKind::Pause => Action::Pause { node: self.victim(world)? },
+            FaultKind::Resume => Action::Resume { node: self.one_of(&in_status(world, Status::Paused))? },
+            FaultKind::Cut => Action::Cut { links: self.links(world)? },
+            FaultKind::Heal => {
                 let cuts: Vec<(NodeId, NodeId)> = world.network().cuts().collect();
                 Action::Heal { links: vec![self.one_of(&cuts)?] }
             }
-            Fault::Partition => {
+            FaultKind::Partition => {
                 let (one, other): (Vec<NodeId>, Vec<NodeId>) =
                     world.roster().ids().partition(|_| self.rng.happens(500_000));
                 let is_parted = !one.is_empty() && !other.is_empty();
                 is_parted.then(|| Action::Partition { groups: vec![one, other] })?
             }
-            Fault::Merge => {
+            FaultKind::Merge => {
                 world.network().cuts().next()?;
                 Action::Merge
             }
-            Fault::Drop => {
+            FaultKind::Drop => {
                 let drop = Action::Drop { envelope: self.envelope(world)? };
                 world.check(&drop).is_ok().then_some(drop)?
             }
-            Fault::Duplicate => {
+            FaultKind::Duplicate => {
                 Action::Duplicate { envelope: self.envelope(world).filter(|_| world.network().has_room())? }
             }
-            Fault::Delay => {
+            FaultKind::Delay => {
                 let envelope = self.envelope(world)?;
                 Action::Delay { envelope, by_ms: self.rng.between(1, self.chaos.delay_max_ms) }
             }
-            Fault::Force => {
+            FaultKind::Force => {
                 let place = self.place(world.timers().count())?;
                 world.timers().nth(place).map(|(_, _, node, timer)| Action::Fire { node, timer })?
             }
-            Fault::Hold => {
+            FaultKind::Hold => {
                 let place = self.place(world.timers().count())?;
                 world.timers().nth(place).map(|(_, _, node, timer)| Action::Hold { node, timer })?
             }
-            Fault::Release => {
+            FaultKind::Release => {
                 let place = self.place(held(world).count())?;
                 held(world).nth(place).map(|(node, timer)| Action::Release { node, timer })?
             }
@@ -130,36 +131,36 @@ impl Faults {
     }
 
     /// Picks a target for a disk, clock, link or rule fault.
-    fn action_of_machine<P: Model>(&mut self, world: &World<P>, fault: Fault) -> Option<Action<P>> {
+    fn action_of_machine<P: Model>(&mut self, world: &World<P>, fault: FaultKind) -> Option<Action<P>> {
         let is_repair = self.rng.happens(500_000);
         Some(match fault {
-            Fault::Lose => {
+            FaultKind::Lose => {
                 let node = self.victim(world)?;
                 let most = u64::from(world.machine(node)?.writes_len().min(LOST_WRITES_MAX / 4));
                 let writes = u32::try_from(self.rng.between(1, most.max(1))).ok().filter(|_| most > 0)?;
                 Action::Crash { node, cause: CrashCause::LosingWrites(writes) }
             }
-            Fault::Tear => Action::Crash { node: self.victim(world)?, cause: CrashCause::Tearing },
-            Fault::Corrupt => {
+            FaultKind::Tear => Action::Crash { node: self.victim(world)?, cause: CrashCause::Tearing },
+            FaultKind::Corrupt => {
                 let node = self.victim(world)?;
                 let machine = world.machine(node).filter(|machine| !machine.is_damaged())?;
                 Action::Corrupt { node, nth: (machine.writes_len() > 0).then_some(1)? }
             }
-            Fault::Halfway => {
+            FaultKind::Halfway => {
                 let envelopes = u32::try_from(self.rng.between(0, 2)).ok()?;
                 Action::CrashAfter { node: self.victim(world)?, envelopes }
             }
-            Fault::Disk => {
+            FaultKind::Disk => {
                 let node = self.target(world)?;
                 let latency_ms = self.rng.between(1, self.chaos.delay_max_ms);
                 Action::Disk { node: Some(node), latency_ms: (!is_repair).then_some(latency_ms) }
             }
-            Fault::Clock => {
+            FaultKind::Clock => {
                 let node = self.target(world)?;
                 let speed = u32::try_from(self.rng.between(50, 200)).ok()? * (CLOCK_NOMINAL / 100);
                 Action::Clock { node, speed: if is_repair { CLOCK_NOMINAL } else { speed } }
             }
-            Fault::Link => {
+            FaultKind::Link => {
                 let one = self.target(world)?;
                 let others: Vec<NodeId> = world.roster().ids().filter(|other| *other != one).collect();
                 let other = self.one_of(&others)?;
@@ -410,6 +411,14 @@ mod tests {
         // Repairs keep up with their faults, except for nodes that are still down at the end.
         for (fault, repair) in [("Crash", "Restart"), ("Pause", "Resume")] {
             assert!(count(repair) > 0 && count(fault) - count(repair) <= 5, "{counts:?}");
+        }
+    }
+
+    #[test]
+    fn the_table_knows_which_kinds_are_drawn() {
+        let words = Chaos::words();
+        for kind in FaultKind::ALL {
+            assert_eq!(kind.info().is_random, words.contains(&kind.word()), "{kind:?}");
         }
     }
 

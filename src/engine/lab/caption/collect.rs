@@ -11,6 +11,7 @@ use crate::model::{Model, Presentation};
 use crate::network::{Envelope, Payload};
 use crate::node::{Answer, AnswerKind, Finding, Importance, NodeId, Roster};
 use crate::scenario::offending_cells;
+use crate::system_model::Target;
 use crate::timeline::{Key, KeyKind, Timeline};
 use crate::view::{Arg, MessageShape, Missed, Phrase, say};
 use crate::world::{Action, Intervention, Machine, Status, Step, World};
@@ -119,13 +120,8 @@ fn wider_partition(step: &Step<Erased>, cuts: &[(NodeId, NodeId)], world: &World
 fn importance_of(action: &Action<Erased>) -> Option<Importance> {
     match action {
         Action::Deliver { .. } | Action::Fire { .. } | Action::Flush { .. } | Action::Befall => None,
-        Action::Crash { .. }
-        | Action::Leave { .. }
-        | Action::Wipe { .. }
-        | Action::Pause { .. }
-        | Action::Partition { .. }
-        | Action::Merge => Some(Importance::Major),
         Action::Follow { .. } => Some(Importance::Trivial),
+        _ if action.fault_kind().is_some_and(|kind| kind.info().is_major) => Some(Importance::Major),
         _ => Some(Importance::Key),
     }
 }
@@ -136,19 +132,10 @@ fn topic_of(action: &Action<Erased>) -> Option<Topic> {
     if action.intervention(0)? == Intervention::Setting {
         return Some(Topic::Settings);
     }
-    Some(match action {
-        Action::Cut { .. } | Action::Heal { .. } | Action::Partition { .. } | Action::Merge => Topic::Links,
-        Action::Crash { node, .. }
-        | Action::CrashAfter { node, .. }
-        | Action::Spare { node }
-        | Action::Restart { node }
-        | Action::Start { node, .. }
-        | Action::Pause { node }
-        | Action::Resume { node }
-        | Action::Wipe { node }
-        | Action::Corrupt { node, .. }
-        | Action::Leave { node } => Topic::Machine(*node),
-        _ => Topic::Conditions,
+    Some(match action.target()? {
+        Target::Links => Topic::Links,
+        Target::Status | Target::Machine => Topic::Machine(action.subject()?),
+        Target::Timer | Target::Conditions => Topic::Conditions,
     })
 }
 

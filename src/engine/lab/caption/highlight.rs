@@ -60,25 +60,7 @@ impl Highlight {
 
     /// `None` if the action is no fault. `disk_ms` is the latency of the disks that have none of their own.
     pub(super) fn of_action(action: &Action<Erased>, disk_ms: u64) -> Option<Self> {
-        let name = match action {
-            Action::Crash { .. } => "crash",
-            Action::CrashAfter { .. } => "crash planned",
-            Action::Leave { .. } => "departure",
-            Action::Pause { .. } => "pause",
-            Action::Partition { .. } => "partition",
-            Action::Cut { .. } => "link cut",
-            Action::Wipe { .. } => "disk lost",
-            Action::Corrupt { .. } => "disk corrupted",
-            Action::Disk { .. } => "slow disk",
-            Action::Clock { .. } => "clock drift",
-            Action::Hold { .. } => "timer held",
-            Action::Drop { .. } => "message lost",
-            Action::Duplicate { .. } => "duplicate",
-            Action::Delay { .. } => "delay",
-            Action::Chaos { .. } => "random",
-            Action::Stall { .. } => "machine stalled",
-            _ => "network",
-        };
+        let name = action.fault_kind()?.info().heading;
         (action.intervention(disk_ms) == Some(Intervention::Fault)).then(|| Self::fault(name))
     }
 }

@@ -3,14 +3,15 @@
 use super::names::check_name;
 use super::values::{number, setting, settings};
 use super::{Known, ParsedAction, TimerVerb};
+use crate::model::Model;
 use crate::node::read_duration_ms;
 use crate::scenario::completion::List;
 use crate::scenario::diagnostic::{Diagnostic, quoted};
 use crate::scenario::lexer::Reader;
-use crate::world::{COUNTED_MAX, CrashCause, LOST_WRITES_MAX};
+use crate::world::{Action, COUNTED_MAX, CrashCause, LOST_WRITES_MAX};
 
 impl Known<'_> {
-    pub(super) fn spawn<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+    pub(super) fn spawn<'a, P: Model>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a, P>, Diagnostic> {
         let name = words.word("the new node's name")?;
         check_name(words.line, name)?;
         let contact = if words.peek().is_some() {
@@ -23,10 +24,10 @@ impl Known<'_> {
     }
 
     /// Parses a node name, optionally followed by the data to lose or a trigger.
-    pub(super) fn crash<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+    pub(super) fn crash<P: Model>(self, words: &mut Reader<'_, '_>) -> Result<Action<P>, Diagnostic> {
         let node = self.node(words)?;
         if words.peek().is_none() {
-            return Ok(ParsedAction::Crash(node, CrashCause::Ordered));
+            return Ok(Action::Crash { node, cause: CrashCause::Ordered });
         }
         let line = words.line;
         let how = words.word("losing, tearing or after")?;
@@ -42,19 +43,19 @@ impl Known<'_> {
                         return Err(line.wrong(what, message, ["writes", "flushes", "write", "flush"]));
                     }
                 };
-                Ok(ParsedAction::Crash(node, cause))
+                Ok(Action::Crash { node, cause })
             }
             "tearing" => {
                 words.must("a")?;
                 words.must("flush")?;
-                Ok(ParsedAction::Crash(node, CrashCause::Tearing))
+                Ok(Action::Crash { node, cause: CrashCause::Tearing })
             }
             "after" => {
                 let envelopes = number(words, 0, COUNTED_MAX)?;
                 if !words.take("message") {
                     words.must("messages")?;
                 }
-                Ok(ParsedAction::CrashAfter { node, envelopes })
+                Ok(Action::CrashAfter { node, envelopes })
             }
             other => {
                 let message = format!("Expected losing, tearing or after, found {}.", quoted(other));
@@ -64,7 +65,7 @@ impl Known<'_> {
     }
 
     /// Reads `b`, `b through c` or `b truncated`.
-    pub(super) fn restart<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+    pub(super) fn restart<P: Model>(self, words: &mut Reader<'_, '_>) -> Result<Action<P>, Diagnostic> {
         let node = self.node(words)?;
         let is_truncated = words.take("truncated");
         let mut contact = None;
@@ -76,11 +77,12 @@ impl Known<'_> {
                 return Err(words.line.diagnose(name, "A node cannot join through itself."));
             }
         }
-        Ok(ParsedAction::Restart { node, contact, is_truncated })
+        let is_plain = contact.is_none() && !is_truncated;
+        Ok(if is_plain { Action::Restart { node } } else { Action::Start { node, contact, is_truncated } })
     }
 
     /// Parses `latency=50ms` or `default`, optionally followed by `at b`.
-    pub(super) fn disk<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+    pub(super) fn disk<P: Model>(self, words: &mut Reader<'_, '_>) -> Result<Action<P>, Diagnostic> {
         let line = words.line;
         let word = words.word("latency=TIME or default")?;
         let latency_ms = match word.text.split_once('=') {
@@ -98,10 +100,10 @@ impl Known<'_> {
                 return Err(line.wrong(word, message, ["latency=50ms", "default"]));
             }
         };
-        Ok(ParsedAction::Disk { node: self.at_node(words)?, latency_ms })
+        Ok(Action::Disk { node: self.at_node(words)?, latency_ms })
     }
 
-    pub(super) fn param<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+    pub(super) fn param<'a, P: Model>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a, P>, Diagnostic> {
         if words.take("default") {
             words.must("at")?;
             return Ok(ParsedAction::ParamsAt(self.node(words)?, Vec::new()));
@@ -119,14 +121,18 @@ impl Known<'_> {
         setting(words, &self.vocabulary.params, |id, value| self.vocabulary.check_param(id, value), "parameter")
     }
 
-    pub(super) fn timer<'a>(self, words: &mut Reader<'_, 'a>, what: TimerVerb) -> Result<ParsedAction<'a>, Diagnostic> {
+    pub(super) fn timer<'a, P: Model>(
+        self,
+        words: &mut Reader<'_, 'a>,
+        what: TimerVerb,
+    ) -> Result<ParsedAction<'a, P>, Diagnostic> {
         let timer = words.word("the name of a timer")?;
         words.must("at")?;
         Ok(ParsedAction::Timer { what, timer, node: self.node(words)? })
     }
 
     /// Reads `a off`, `a b off` or `a off b on`.
-    pub(super) fn switch<'a>(self, words: &mut Reader<'_, '_>) -> Result<ParsedAction<'a>, Diagnostic> {
+    pub(super) fn switch<'a, P: Model>(self, words: &mut Reader<'_, '_>) -> Result<ParsedAction<'a, P>, Diagnostic> {
         let (line, mut switches) = (words.line, Vec::new());
         while switches.is_empty() || words.peek().is_some_and(|word| self.is_rule(word.text)) {
             let mut rules = vec![self.rule(line, words.word("the id of a rule")?)?];

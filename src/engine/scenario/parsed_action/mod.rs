@@ -10,9 +10,10 @@ mod values;
 use super::diagnostic::{Diagnostic, nearest, quoted};
 use super::lexer::{Reader, Word};
 use super::vocabulary::Vocabulary;
+use crate::model::Model;
 use crate::network::{NodeFilter, Treatment};
 use crate::node::{NodeId, Roster};
-use crate::world::{Chaos, CrashCause, LOST_WRITES_MAX};
+use crate::world::{Action, LOST_WRITES_MAX};
 use values::{chaos, number, speed};
 
 pub(super) use names::check_name;
@@ -67,17 +68,6 @@ pub(super) const UNRESERVED: [&str; 3] = ["isolate", "every", "cancel"];
 /// The placeholder for a request's 1-based sequence number in a workload.
 pub(super) const COUNTER: &str = "{n}";
 
-/// An action on one machine.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum MachineVerb {
-    Leave,
-    Wipe,
-    Pause,
-    Resume,
-    Flush,
-    Spare,
-}
-
 /// An action on one message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum EnvelopeVerb {
@@ -97,34 +87,12 @@ pub(super) enum TimerVerb {
 
 /// An action line, parsed but not yet resolved against a world.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum ParsedAction<'a> {
+pub(super) enum ParsedAction<'a, P: Model> {
+    /// An action that the line alone determines.
+    Complete(Action<P>),
     Spawn {
         name: Word<'a>,
         contact: Option<NodeId>,
-    },
-    Machine(MachineVerb, NodeId),
-    Crash(NodeId, CrashCause),
-    CrashAfter {
-        node: NodeId,
-        envelopes: u32,
-    },
-    /// Restarts an existing machine.
-    Restart {
-        node: NodeId,
-        contact: Option<NodeId>,
-        is_truncated: bool,
-    },
-    Corrupt {
-        node: NodeId,
-        nth: u32,
-    },
-    Disk {
-        node: Option<NodeId>,
-        latency_ms: Option<u64>,
-    },
-    Clock {
-        node: NodeId,
-        speed: u32,
     },
     /// Intercepts all future messages of this kind, or only the n-th.
     Trap {
@@ -137,22 +105,8 @@ pub(super) enum ParsedAction<'a> {
         kind: Word<'a>,
         link: (NodeFilter, NodeFilter),
     },
-    Link {
-        links: Vec<(NodeId, NodeId)>,
-        settings: Vec<(String, String)>,
-    },
     /// Without settings, it removes the node's overrides.
     ParamsAt(NodeId, Vec<(String, String)>),
-    Chaos {
-        chaos: Box<Chaos>,
-        seed: u64,
-        for_ms: u64,
-    },
-    Calm,
-    Cut(Vec<(NodeId, NodeId)>),
-    Heal(Vec<(NodeId, NodeId)>),
-    Partition(Vec<Vec<NodeId>>),
-    Merge,
     /// The n-th message of this kind on this link, from 1.
     Envelope {
         what: EnvelopeVerb,
@@ -191,7 +145,7 @@ pub(super) struct Known<'k> {
 
 impl<'k> Known<'k> {
     /// Parses an action, which must extend to the end of the line.
-    pub fn parse_action<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+    pub fn parse_action<'a, P: Model>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a, P>, Diagnostic> {
         let verb = words.peek().ok_or_else(|| Diagnostic::plain("Expected an action."))?;
         if !is_verb(verb.text) || (UNRESERVED.contains(&verb.text) && self.is_request(verb.text)) {
             return self.request(words, false);
@@ -211,34 +165,16 @@ impl<'k> Known<'k> {
     }
 
     /// Parses one of the actions that all protocols have.
-    fn common_action<'a>(self, verb: Word<'a>, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+    fn common_action<'a, P: Model>(
+        self,
+        verb: Word<'a>,
+        words: &mut Reader<'_, 'a>,
+    ) -> Result<ParsedAction<'a, P>, Diagnostic> {
         words.word("an action")?;
-        let machine = |words: &mut Reader<'_, 'a>, what| Ok(ParsedAction::Machine(what, self.node(words)?));
         let envelope = |words: &mut Reader<'_, 'a>, what| self.envelopes(words, what);
         let timer = |words: &mut Reader<'_, 'a>, what| self.timer(words, what);
         let parsed = match verb.text {
             "spawn" => self.spawn(words)?,
-            "leave" => machine(words, MachineVerb::Leave)?,
-            "crash" => self.crash(words)?,
-            "restart" => self.restart(words)?,
-            "wipe" => machine(words, MachineVerb::Wipe)?,
-            "pause" => machine(words, MachineVerb::Pause)?,
-            "resume" => machine(words, MachineVerb::Resume)?,
-            "corrupt" => {
-                let node = self.node(words)?;
-                let nth = if words.take("nth") { number(words, 1, LOST_WRITES_MAX)? } else { 1 };
-                ParsedAction::Corrupt { node, nth }
-            }
-            "flush" => machine(words, MachineVerb::Flush)?,
-            "spare" => machine(words, MachineVerb::Spare)?,
-            "disk" => self.disk(words)?,
-            "clock" => ParsedAction::Clock { node: self.node(words)?, speed: speed(words)? },
-            "cut" => ParsedAction::Cut(self.links(words)?),
-            "isolate" => ParsedAction::Cut(self.links_of(self.node(words)?)),
-            "heal" => ParsedAction::Heal(self.links(words)?),
-            "link" => self.link(words)?,
-            "partition" => self.partition(words)?,
-            "merge" => ParsedAction::Merge,
             "drop" => envelope(words, EnvelopeVerb::Drop)?,
             "duplicate" => envelope(words, EnvelopeVerb::Duplicate)?,
             "deliver" => envelope(words, EnvelopeVerb::Deliver)?,
@@ -249,14 +185,43 @@ impl<'k> Known<'k> {
             "release" => timer(words, TimerVerb::Release)?,
             "rule" => self.switch(words)?,
             "param" => self.param(words)?,
-            "chaos" => chaos(words)?,
-            "calm" => ParsedAction::Calm,
             "every" => self.repeat(words)?,
             "cancel" => self.cancel(words)?,
-            _ => ParsedAction::Network(settings(words, network_setting)?),
+            "network" => ParsedAction::Network(settings(words, network_setting)?),
+            verb => ParsedAction::Complete(self.complete_action(verb, words)?),
         };
         words.end()?;
         Ok(parsed)
+    }
+
+    /// Parses the rest of an action that needs no world to resolve it.
+    fn complete_action<P: Model>(self, verb: &str, words: &mut Reader<'_, '_>) -> Result<Action<P>, Diagnostic> {
+        Ok(match verb {
+            "leave" => Action::Leave { node: self.node(words)? },
+            "crash" => self.crash(words)?,
+            "restart" => self.restart(words)?,
+            "wipe" => Action::Wipe { node: self.node(words)? },
+            "pause" => Action::Pause { node: self.node(words)? },
+            "resume" => Action::Resume { node: self.node(words)? },
+            "corrupt" => {
+                let node = self.node(words)?;
+                let nth = if words.take("nth") { number(words, 1, LOST_WRITES_MAX)? } else { 1 };
+                Action::Corrupt { node, nth }
+            }
+            "flush" => Action::Flush { node: self.node(words)? },
+            "spare" => Action::Spare { node: self.node(words)? },
+            "disk" => self.disk(words)?,
+            "clock" => Action::Clock { node: self.node(words)?, speed: speed(words)? },
+            "cut" => Action::Cut { links: self.links(words)? },
+            "isolate" => Action::Cut { links: self.links_of(self.node(words)?) },
+            "heal" => Action::Heal { links: self.links(words)? },
+            "link" => self.link(words)?,
+            "partition" => self.partition(words)?,
+            "merge" => Action::Merge,
+            "chaos" => chaos(words)?,
+            "calm" => Action::Calm,
+            _ => unreachable!("every verb has its syntax"),
+        })
     }
 
     /// The error for a rule id used in place of an action.

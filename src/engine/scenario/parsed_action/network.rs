@@ -3,11 +3,12 @@
 use super::values::{network_setting, number, settings, time_ms};
 use super::{EnvelopeVerb, Known, ParsedAction};
 use crate::collections::SortedSet;
+use crate::model::Model;
 use crate::network::{NodeFilter, Treatment};
 use crate::node::NodeId;
 use crate::scenario::diagnostic::{Diagnostic, quoted};
 use crate::scenario::lexer::Reader;
-use crate::world::COUNTED_MAX;
+use crate::world::{Action, COUNTED_MAX};
 
 impl Known<'_> {
     /// Reads `b` for all its links, or pairs: `b - c` for both ways, `b -> c` for one.
@@ -46,7 +47,7 @@ impl Known<'_> {
         Ok(if sign.text == "-" { vec![(one, other), (other, one)] } else { vec![(one, other)] })
     }
 
-    pub(super) fn partition<'a>(self, words: &mut Reader<'_, '_>) -> Result<ParsedAction<'a>, Diagnostic> {
+    pub(super) fn partition<P: Model>(self, words: &mut Reader<'_, '_>) -> Result<Action<P>, Diagnostic> {
         let mut groups = vec![Vec::new()];
         let mut seen = SortedSet::new();
         let first = words.peek();
@@ -65,21 +66,21 @@ impl Known<'_> {
             let message = "Expected groups of nodes with | between them, like: partition b c | d e";
             return Err(words.line.diagnose(first, message));
         }
-        Ok(ParsedAction::Partition(groups))
+        Ok(Action::Partition { groups })
     }
 
-    pub(super) fn link<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+    pub(super) fn link<P: Model>(self, words: &mut Reader<'_, '_>) -> Result<Action<P>, Diagnostic> {
         let links = self.links(words)?;
         let settings = if words.take("default") { Vec::new() } else { settings(words, network_setting)? };
-        Ok(ParsedAction::Link { links, settings })
+        Ok(Action::Link { links, settings })
     }
 
     /// Parses an action on one in-flight message or, with `every` or `next`, on future messages.
-    pub(super) fn envelopes<'a>(
+    pub(super) fn envelopes<'a, P: Model>(
         self,
         words: &mut Reader<'_, 'a>,
         what: EnvelopeVerb,
-    ) -> Result<ParsedAction<'a>, Diagnostic> {
+    ) -> Result<ParsedAction<'a, P>, Diagnostic> {
         let word = words.peek();
         let is_every = words.take("every");
         if !is_every && !words.take("next") {
@@ -110,7 +111,7 @@ impl Known<'_> {
         Ok(ParsedAction::Trap { what, kind, link, nth })
     }
 
-    pub(super) fn pass<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+    pub(super) fn pass<'a, P: Model>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a, P>, Diagnostic> {
         words.must("every")?;
         let kind = self.kind(words)?;
         Ok(ParsedAction::Untrap { kind, link: self.any_link(words)? })
@@ -124,11 +125,11 @@ impl Known<'_> {
         Ok((from, end(words)?))
     }
 
-    pub(super) fn envelope<'a>(
+    pub(super) fn envelope<'a, P: Model>(
         self,
         words: &mut Reader<'_, 'a>,
         what: EnvelopeVerb,
-    ) -> Result<ParsedAction<'a>, Diagnostic> {
+    ) -> Result<ParsedAction<'a, P>, Diagnostic> {
         let kind = self.kind(words)?;
         let from = self.node(words)?;
         words.must("->")?;

@@ -1,6 +1,7 @@
 //! Parses a client's request against the forms that the protocol declares.
 
 use super::{COUNTER, Known, ParsedAction, VERBS, is_verb, time_ms};
+use crate::model::Model;
 use crate::scenario::completion::List;
 use crate::scenario::diagnostic::{Diagnostic, quoted};
 use crate::scenario::lexer::{Reader, Word};
@@ -9,11 +10,11 @@ use crate::world::{ActionError, REPETITIONS_MAX};
 
 impl Known<'_> {
     /// Parses a request and its target. If `is_repeated`, [`COUNTER`] is accepted in place of a number.
-    pub(super) fn request<'a>(
+    pub(super) fn request<'a, P: Model>(
         self,
         words: &mut Reader<'_, 'a>,
         is_repeated: bool,
-    ) -> Result<ParsedAction<'a>, Diagnostic> {
+    ) -> Result<ParsedAction<'a, P>, Diagnostic> {
         let line = words.line;
         let verb = words.peek().ok_or_else(|| Diagnostic::plain("Expected an action."))?;
         let requests = self.vocabulary.requests.iter().map(|form| form.verb);
@@ -90,7 +91,7 @@ impl Known<'_> {
     }
 
     /// Reads what follows `every`: `500ms write x=1 to a`, and optionally `for 10s`.
-    pub(super) fn repeat<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+    pub(super) fn repeat<'a, P: Model>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a, P>, Diagnostic> {
         let (line, period) = (words.line, words.peek());
         let every_ms = time_ms(words, "a period, like 500ms")?;
         let mut for_ms = None;
@@ -116,14 +117,14 @@ impl Known<'_> {
             return Err(line.diagnose(Some(verb), message));
         }
         let text = words.rest().iter().map(|word| word.text).collect::<Vec<_>>().join(" ");
-        self.request(words, true)?;
+        self.request::<P>(words, true)?;
         Ok(ParsedAction::Repeat { text, every_ms, for_ms })
     }
 
     /// Reads what follows `cancel`: `every`, alone or with the period and request that started a workload.
-    pub(super) fn cancel<'a>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+    pub(super) fn cancel<'a, P: Model>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a, P>, Diagnostic> {
         words.must("every")?;
-        Ok(ParsedAction::Cancel(match words.peek().map(|_| self.repeat(words)).transpose()? {
+        Ok(ParsedAction::Cancel(match words.peek().map(|_| self.repeat::<P>(words)).transpose()? {
             Some(ParsedAction::Repeat { text, every_ms, .. }) => Some((every_ms, text)),
             _ => None,
         }))

@@ -1,12 +1,13 @@
 //! Parses numbers, durations and `id=value` settings.
 
-use super::{ParsedAction, TIME_MS_MAX};
+use super::TIME_MS_MAX;
+use crate::model::Model;
 use crate::network::Options;
 use crate::node::{ParamError, ParamInfo, ParamSet, read_duration_ms};
 use crate::scenario::completion::List;
 use crate::scenario::diagnostic::{Diagnostic, choices, quoted};
 use crate::scenario::lexer::Reader;
-use crate::world::{CLOCK_RANGE, Chaos};
+use crate::world::{Action, CLOCK_RANGE, Chaos};
 
 /// Parses a whole number in an inclusive range.
 pub(super) fn number(words: &mut Reader<'_, '_>, least: u32, most: u32) -> Result<u32, Diagnostic> {
@@ -25,7 +26,7 @@ pub(super) fn speed(words: &mut Reader<'_, '_>) -> Result<u32, Diagnostic> {
 }
 
 /// Reads `seed=7 crash=4 every=500ms for 10s`.
-pub(super) fn chaos<'a>(words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, Diagnostic> {
+pub(super) fn chaos<P: Model>(words: &mut Reader<'_, '_>) -> Result<Action<P>, Diagnostic> {
     let line = words.line;
     let (mut seed, mut settings) = (None, Vec::new());
     while let Some(word) = words.peek().filter(|word| word.text != "for") {
@@ -61,7 +62,7 @@ pub(super) fn chaos<'a>(words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a>, 
     for (id, value) in settings.into_iter().filter(|(id, _)| *id != "seed") {
         chaos.set(id, value).map_err(|error| line.diagnose(None, error.to_string()))?;
     }
-    Ok(ParsedAction::Chaos { chaos: Box::new(chaos), seed: seed.unwrap_or_default(), for_ms })
+    Ok(Action::Chaos { chaos: Box::new(chaos), seed: seed.unwrap_or_default(), for_ms })
 }
 
 /// Parses a time or a duration.
