@@ -1,5 +1,6 @@
 //! Tests of [`Lab`], including that remote nodes produce the same run as local ones.
 
+mod fault_table;
 mod run_ahead;
 
 use std::collections::BTreeMap;
