@@ -2869,3 +2869,17 @@ export type CountedSteps = {
    */
   line: number;
 };
+
+/** The noun for each word of a fault. */
+export type FaultNouns = {
+  crash: 'crash';
+  pause: 'pause';
+  cut: 'cut';
+  partition: 'partition';
+  drop: 'lost message';
+  delay: 'delayed message';
+  duplicate: 'duplicated message';
+  clock: 'drifting clock';
+  wipe: 'disk failure';
+  corrupt: 'disk failure';
+};

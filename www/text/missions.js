@@ -5,10 +5,14 @@
 import { count, list } from './format.js';
 
 /** @typedef {import('../engine/messages.js').Mission} Mission */
+/** @typedef {import('../engine/shapes.js').FaultNouns & {force: string, restart: string}} Nouns */
 
 const STARS_MAX = 3;
 
-/** The nouns for the script's verbs, in the singular and the plural. @type {Record<string, [string, string]>} */
+/**
+ * The nouns for the script's verbs, in the singular and the plural.
+ * @type {{[Verb in keyof Nouns]?: [Nouns[Verb], string]} & Record<string, [string, string]>}
+ */
 const MEANS = {
   force: ['timeout', 'timeouts'],
   crash: ['crash', 'crashes'],

@@ -15,6 +15,7 @@ use super::{Caption, Completion, Diagnostic, Difference, Hit, MarkLabel, failure
 use crate::check::{Coverage, Doubt};
 use crate::scenario::provenance::{CountedSteps, Finding, TitleClause};
 use crate::scenario::syntax::{ParsedScript, ScriptAction, ScriptLine};
+use crate::system_model::FaultSet;
 use crate::view::{
     ActiveFault, BranchInfo, Card, Cell, Change, Choice, ClientCall, ColumnInfo, Content, CutLink, EnvelopeInfo,
     Expected, Frame, Grid, GridNode, GridPair, ItemInfo, KeyMoment, LabStatus, ListedNode, ListedRow, Listing, Mark,
@@ -152,7 +153,16 @@ fn written() -> String {
         Finding,
         CountedSteps,
     ];
-    head + &shapes
+    head + &shapes + &fault_nouns()
+}
+
+/// A type costs no download, and lets the compiler check the page's own nouns against the table of faults.
+fn fault_nouns() -> String {
+    let nouns = FaultSet::ALL.iter().filter_map(|kind| Some(format!("{}: '{}';\n", kind.word(), kind.info().noun?)));
+    format!(
+        "\n/** The noun for each word of a fault. */\nexport type FaultNouns = {{\n{}}};\n",
+        String::from_iter(nouns)
+    )
 }
 
 /// Strips what the formatter may change: whitespace, quotes, field separators and union bars.
