@@ -261,7 +261,7 @@ fn the_claims_of_itchain_hold() {
         protocol: "itchain",
         nodes_min: 4,
         request: "tx mint WORD 1",
-        hard_seeds: &[910184],
+        hard_seeds: &[910184, 431937, 431961, 432068, 1503551, 2213720, 2213897, 2274104],
         success: Success::Stored("world"),
         can_grow: true,
         ..USUAL

@@ -4,31 +4,55 @@ use crate::ItChain;
 use crate::agreement::consensus::{REPRESENTATIVES_MIN, are_enough};
 use crate::agreement::membership::{could_be_quorum, is_quorum_after};
 use crate::collections::SortedSet;
+use crate::explain::stage_name;
+use crate::ledger::block::Block;
 use crate::ledger::members::Change;
+use crate::message::{Stage, StateId};
 use crate::node::{ClusterView, NodeId};
 use crate::params::Engine;
 use crate::state::State;
-use crate::view::Assessment;
 use crate::view::HealthStatus::{Recovering, Split, Unavailable, Working};
+use crate::view::{Assessment, InFlight};
 
 type Cluster<'a> = ClusterView<'a, ItChain>;
 type Peer<'a> = (NodeId, &'a State);
+/// Whether messages get from the first node to the second.
+type Delivers = fn(&Cluster<'_>, NodeId, NodeId) -> bool;
 
-pub fn assess(cluster: &Cluster<'_>) -> Assessment {
-    let leaders: Vec<NodeId> = cluster.active().filter(|peer| serves(cluster, *peer)).map(|(node, _)| node).collect();
+pub fn assess(cluster: &Cluster<'_>, in_flight: InFlight<'_>) -> Assessment {
+    let mut peers: Vec<Peer<'_>> = cluster.active().collect();
+    let mut leaders = Vec::new();
+    for &(node, state) in &peers {
+        if serves(cluster, (node, state)) {
+            leaders.push(node);
+        }
+    }
     let names = cluster.list(&leaders);
-    let can_recover = |circle: &Vec<Peer<'_>>| circle.iter().any(|peer| could_lead(cluster, *peer, circle));
-    let assessment = match leaders.len() {
-        0 if circles(cluster).iter().any(can_recover) => {
+    let change = next_change(cluster, &peers, in_flight).filter(|_| leaders.len() < 2);
+    let mut assessment = match leaders.len() {
+        0 if can_recover(cluster, &mut peers, keeps_delivering) => {
             let why = "No leader has a quorum, but enough peers can choose one, at the latest when a transaction waits";
             Recovering.because("A leader is needed", why)
         }
+        // Whether they agree before that connection is closed is a race.
+        0 if can_recover(cluster, &mut peers, delivers) => Split.because(
+            "The network is divided",
+            "A quorum needs a link that works only one way, and the peers may close it",
+        ),
         0 => Unavailable.because("No transaction can commit", obstacle(cluster)),
         1 => Working.because(format!("{names} leads"), why_working(cluster, leaders[0])),
         _ => Split.because("There are separate networks", format!("{names} each lead a chain of their own")),
     };
-    let assessment =
-        if assessment.status.needs_repair() { assessment } else { fatal_change(cluster).unwrap_or(assessment) };
+    if let Some(change) = change {
+        let is_quorum = |voters: &dyn Fn(NodeId) -> bool| is_quorum_after(cluster.rules, &change, voters);
+        let members: Vec<NodeId> = change.new.iter().copied().collect();
+        let why = format!("The next block makes {} the members", cluster.list(&members));
+        if !members.iter().any(|leader| can_agree(cluster, *leader, &|_| true, delivers, &is_quorum)) {
+            assessment = Unavailable.because("No new transaction can commit", why + ", and they have no quorum");
+        } else if assessment.status == Unavailable {
+            assessment = Recovering.because("The members are changing", why);
+        }
+    }
     let lost = cluster.seen.has_lost_block().then(|| "A stored block is lost".to_owned());
     Assessment { lost, ..assessment }
 }
@@ -36,49 +60,77 @@ pub fn assess(cluster: &Cluster<'_>) -> Assessment {
 /// The table may show a further leader, which has not heard of this one.
 fn why_working(cluster: &Cluster<'_>, leader: NodeId) -> String {
     let mut why = format!("Enough peers follow {} to agree on blocks", cluster.roster.name(leader));
-    why.extend(cluster.division().map(|division| format!(", although {division}")));
-    let stale = cluster.active().find(|(node, state)| *node != leader && state.leader() == Some(*node));
-    why.extend(
-        stale.map(|(node, _)| format!(". {} still acts as leader, but has no quorum", cluster.roster.name(node))),
-    );
+    if let Some(division) = cluster.division() {
+        why = format!("{why}, although {division}");
+    }
+    if let Some((stale, _)) = cluster.active().find(|(node, state)| *node != leader && state.leader() == Some(*node)) {
+        why = format!("{why}. {} still acts as leader, but has no quorum", cluster.roster.name(stale));
+    }
     why
 }
 
-/// A block that is being agreed comes before any new transaction, and may name members that have no quorum.
-fn fatal_change(cluster: &Cluster<'_>) -> Option<Assessment> {
-    let peers: Vec<Peer<'_>> = cluster.active().collect();
-    let change = peers.iter().find_map(|&(node, state)| {
-        let round = state.consensus.round.as_ref()?;
-        let change = Change::in_block(&round.block)?;
-        let is_next = peers.iter().all(|(_, it)| it.blockchain.chain.len() <= round.id.height);
-        let will_pass =
-            serves(cluster, (node, state)) || (round.is_prepared && could_lead(cluster, (node, state), &peers));
-        (is_next && will_pass).then_some(change)
-    })?;
-    let is_quorum = |voters: &dyn Fn(NodeId) -> bool| is_quorum_after(cluster.rules, &change, voters);
-    if change.new.iter().any(|leader| can_agree(cluster, *leader, cluster.active(), &is_quorum)) {
-        return None;
+/// The change of members that is going to be stored before any new transaction.
+fn next_change(cluster: &Cluster<'_>, peers: &[Peer<'_>], in_flight: InFlight<'_>) -> Option<Change> {
+    let change_in = |block: &Block| {
+        let is_next = peers.iter().all(|(_, it)| it.blockchain.chain.len() <= block.height);
+        Change::in_block(block).filter(|_| is_next)
+    };
+    for &(node, state) in peers {
+        // A lock outlasts its round: the peer votes for no other block, and a later leader takes this one over.
+        if let Some(lock) = &state.consensus.promise.lock
+            && let Some(change) = change_in(&lock.block)
+            && could_lead(cluster, (node, state), peers, delivers)
+        {
+            return Some(change);
+        }
+        if let Some(round) = &state.consensus.round
+            && let Some(change) = change_in(&round.block)
+            && will_store(cluster, (node, state), round.id, in_flight)
+        {
+            return Some(change);
+        }
     }
-    let members: Vec<NodeId> = change.new.iter().copied().collect();
-    let why = format!("The next block makes {} the members, and they have no quorum", cluster.list(&members));
-    Some(Unavailable.because("No new transaction can commit", why))
+    None
+}
+
+/// Whether a peer is going to finish this round. A vote counts if it has arrived, is on its way or is yet to be cast,
+/// whatever has become of its sender. A peer that has missed the proposal casts none.
+fn will_store(cluster: &Cluster<'_>, (node, state): Peer<'_>, id: StateId, in_flight: InFlight<'_>) -> bool {
+    let messages = in_flight().messages;
+    let round_of = |peer| cluster.state(peer)?.consensus.round.as_ref().filter(|round| round.id == id);
+    let awaits_proposal = |peer| messages.contains(&(id.proposer, peer, "Propose"));
+    let takes_part = |peer| round_of(peer).is_some() || awaits_proposal(peer);
+    let is_cast = |stage, from, to| {
+        messages.contains(&(from, to, stage_name(stage)))
+            || round_of(to).is_some_and(|round| round.votes(stage).contains_key(&from))
+    };
+    let is_quorum = |voters: &dyn Fn(NodeId) -> bool| could_be_quorum(cluster.rules, state, voters);
+    let will_prevote =
+        |from, to| takes_part(from) && (awaits_proposal(from) || awaits_proposal(to)) && delivers(cluster, from, to);
+    let will_prepare = |peer| {
+        round_of(peer).map_or(awaits_proposal(peer), |round| !round.is_prepared)
+            && is_quorum(&|from| is_cast(Stage::Prevote, from, peer) || will_prevote(from, peer))
+    };
+    is_quorum(&|from| is_cast(Stage::PreCommit, from, node) || (delivers(cluster, from, node) && will_prepare(from)))
 }
 
 fn serves(cluster: &Cluster<'_>, (node, state): Peer<'_>) -> bool {
     let is_quorum = |voters: &dyn Fn(NodeId) -> bool| are_enough(cluster.rules, cluster.params, state, voters);
-    let followers = cluster.active().filter(|(_, theirs)| theirs.leader() == Some(node));
-    state.leader() == Some(node) && can_agree(cluster, node, followers, &is_quorum)
+    let follows = |(_, theirs): Peer<'_>| theirs.leader() == Some(node);
+    follows((node, state)) && can_agree(cluster, node, &follows, delivers, &is_quorum)
 }
 
-fn could_lead(cluster: &Cluster<'_>, (node, state): Peer<'_>, circle: &[Peer<'_>]) -> bool {
+fn could_lead(cluster: &Cluster<'_>, (node, state): Peer<'_>, circle: &[Peer<'_>], delivers: Delivers) -> bool {
     let has_members = cluster.rules.agrees_on_members(cluster.params);
     let is_ahead =
         |(_, it): &Peer<'_>| it.network() == state.network() && it.ivm.members.epoch > state.ivm.members.epoch;
     if has_members && (!state.members().contains(&node) || circle.iter().any(is_ahead)) {
         return false;
     }
-    let mut all: SortedSet<NodeId> = circle.iter().map(|(peer, _)| *peer).collect();
-    all.extend(if has_members { state.members() } else { state.peers.table() }.iter().copied());
+    let mut all = if has_members { state.members() } else { state.peers.table() }.clone();
+    for (peer, _) in circle {
+        all.insert(*peer);
+    }
     let is_quorum = |voters: &dyn Fn(NodeId) -> bool| {
         if has_members {
             return all.len() >= REPRESENTATIVES_MIN && could_be_quorum(cluster.rules, state, voters);
@@ -87,24 +139,29 @@ fn could_lead(cluster: &Cluster<'_>, (node, state): Peer<'_>, circle: &[Peer<'_>
         (all.len() >= REPRESENTATIVES_MIN && count >= cluster.rules.quorum(all.len()) as usize)
             || are_enough(cluster.rules, cluster.params, state, voters)
     };
-    can_agree(cluster, node, circle.iter().copied(), &is_quorum)
+    can_agree(cluster, node, &|(peer, _)| circle.iter().any(|(it, _)| *it == peer), delivers, &is_quorum)
 }
 
 /// Whether the nodes that a predicate accepts are a quorum.
 type IsQuorum<'a> = &'a dyn Fn(&dyn Fn(NodeId) -> bool) -> bool;
 
-/// Whether a quorum of these peers would get a leader's proposal, and each of them the prevotes of a quorum.
-fn can_agree<'a>(
+/// Whether a quorum of the willing peers would get a leader's proposal, and each of them the prevotes of a quorum.
+fn can_agree(
     cluster: &Cluster<'_>,
     leader: NodeId,
-    peers: impl Iterator<Item = Peer<'a>>,
+    is_willing: &dyn Fn(Peer<'_>) -> bool,
+    delivers: Delivers,
     is_quorum: IsQuorum<'_>,
 ) -> bool {
     if cluster.params.engine == Engine::Solo {
         return true;
     }
-    let voters: SortedSet<NodeId> =
-        peers.map(|(node, _)| node).filter(|node| delivers(cluster, leader, *node)).collect();
+    let mut voters = SortedSet::new();
+    for &(node, state) in &cluster.running {
+        if is_willing((node, state)) && delivers(cluster, leader, node) {
+            voters.insert(node);
+        }
+    }
     let is_heard = |from, to| voters.contains(&from) && delivers(cluster, from, to);
     is_quorum(&|node| is_heard(node, leader))
         && is_quorum(&|node| is_heard(node, leader) && is_quorum(&|other| is_heard(other, node)))
@@ -116,36 +173,54 @@ fn delivers(cluster: &Cluster<'_>, from: NodeId, to: NodeId) -> bool {
     (cluster.reaches)(from, to) && ((cluster.reaches)(to, from) || (is_connected(from, to) && is_connected(to, from)))
 }
 
-/// The groups of active peers that can find each other, by dialling and by exchanging their tables.
-fn circles<'a>(cluster: &Cluster<'a>) -> Vec<Vec<Peer<'a>>> {
+/// A peer that waits in vain for another one dials it, and closes their connection if that fails.
+fn keeps_delivering(cluster: &Cluster<'_>, from: NodeId, to: NodeId) -> bool {
+    cluster.are_linked(from, to)
+}
+
+/// Whether a circle can choose a leader. That is a group of peers that can find each other, by dialling and by
+/// exchanging their tables. It reorders the peers, so that each circle is a slice.
+fn can_recover(cluster: &Cluster<'_>, peers: &mut [Peer<'_>], delivers: Delivers) -> bool {
     let seeks = |state: &State, node| {
         let gateway = &state.gateway;
         let is_known =
             [&gateway.wanted, &gateway.dialling, state.peers.table()].iter().any(|nodes| nodes.contains(&node));
         is_known && !gateway.networks.refused.contains(&node)
     };
-    let mut left: Vec<Peer<'a>> = cluster.active().collect();
-    let mut circles = Vec::new();
-    while let Some(first) = left.pop() {
-        let mut circle = vec![first];
-        let mut next = 0;
-        while let Some(&(node, state)) = circle.get(next) {
-            circle.extend(left.extract_if(.., |(other, theirs)| {
-                cluster.are_linked(node, *other) && (seeks(state, *other) || seeks(theirs, node))
-            }));
-            next += 1;
+    let (mut start, mut end) = (0, 0);
+    for next in 0..peers.len() {
+        let (node, state) = peers[next];
+        let unplaced = end.max(next + 1);
+        end = unplaced;
+        for index in unplaced..peers.len() {
+            let (other, theirs) = peers[index];
+            if cluster.are_linked(node, other) && (seeks(state, other) || seeks(theirs, node)) {
+                peers.swap(index, end);
+                end += 1;
+            }
         }
-        circles.push(circle);
+        if end == next + 1 {
+            let circle = &peers[start..end];
+            if circle.iter().any(|peer| could_lead(cluster, *peer, circle, delivers)) {
+                return true;
+            }
+            start = end;
+        }
     }
-    circles
+    false
 }
 
 /// Why there is no quorum, by the members of the longest chain.
 fn obstacle(cluster: &Cluster<'_>) -> String {
     let has_members = cluster.rules.agrees_on_members(cluster.params);
-    let voters = |state: &State| if has_members { state.members().clone() } else { state.peers.table().clone() };
-    let latest = cluster.active().max_by_key(|(_, state)| (state.blockchain.chain.height(), voters(state).len()));
-    let members: Vec<NodeId> = latest.iter().flat_map(|(_, state)| voters(state)).collect();
+    let (mut height, mut members) = (0, Vec::new());
+    for (_, state) in cluster.active() {
+        let voters = if has_members { state.members() } else { state.peers.table() };
+        if (state.blockchain.chain.height(), voters.len()) >= (height, members.len()) {
+            height = state.blockchain.chain.height();
+            members = voters.iter().copied().collect();
+        }
+    }
     if members.is_empty() {
         return "No running peer is a member".to_owned();
     }

@@ -289,8 +289,8 @@ impl Exhibit for ItChain {
         properties::settle_ms(params)
     }
 
-    fn health(cluster: &node::ClusterView<'_, Self>, _: view::InFlight<'_>) -> Option<view::Assessment> {
-        Some(health::assess(cluster))
+    fn health(cluster: &node::ClusterView<'_, Self>, in_flight: view::InFlight<'_>) -> Option<view::Assessment> {
+        Some(health::assess(cluster, in_flight))
     }
 
     fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {
