@@ -106,7 +106,12 @@ fn a_crash_heads_its_table_at_once_the_recovery_another_and_an_idle_cluster_adds
             lab.seek(frame, None).expect("the branch exists");
             (lab.health(frame)?.status == HealthStatus::Working).then(|| lab.status().time_ms)
         });
-        assert_eq!(recovery.took_ms, recovered_ms.map(|at_ms| at_ms - crash.time_ms), "{protocol}");
+        let place = told.iter().position(|it| it.highlight.as_ref() == Some(recovery)).expect("it has a table");
+        lab.seek(tables[place], None).expect("the branch exists");
+        let table_ms = lab.status().time_ms;
+        assert!(recovered_ms.is_some_and(|at_ms| (at_ms..=at_ms + 1_000.0).contains(&table_ms)), "{protocol}");
+        assert_eq!(recovery.took_ms, Some(table_ms - crash.time_ms), "{protocol}");
+        lab.seek(usize::MAX, None).expect("the branch exists");
         run_until(&mut *lab, 300_000);
         assert_eq!(lab.tables(), tables, "{protocol}");
     }

@@ -412,10 +412,11 @@ impl Lab for SimulatedLab {
         caption.has_answer = self.session.progress[branch].tables.has_answer(since, frame);
         // A caption that covers both a fault and the recovery from it is about the recovery.
         let after = lead.filter(|_| caption.highlight.is_some()).map_or(since, |lead| lead.frame);
-        if let Some(highlight) = self.session.progress[branch].tables.health.highlight(after, frame)
+        let at_ms = self.session.timeline.entry(frame).map_or(0, |entry| entry.at_ms);
+        if let Some(highlight) = self.session.progress[branch].tables.health.highlight(after, frame, at_ms)
             && caption.highlight.as_ref().is_none_or(|it| it.kind == "fault" && highlight.kind == "recovery")
         {
-            caption.highlight = Some(highlight.clone());
+            caption.highlight = Some(highlight);
         }
         self.session.timeline.seek(shown);
         caption

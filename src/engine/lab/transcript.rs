@@ -114,7 +114,7 @@ fn transcribe(
     for key in keys.iter().take(limit) {
         let caption = caption::of_run(&mut timeline, &failed, since, key.frame);
         emphasis.columns.extend(caption.columns.first());
-        emphasis.health.push(health_paragraph(&health, since, key.frame));
+        emphasis.health.push(health_paragraph(&health, since, key));
         let world = timeline.world();
         let mut sheets = Vec::new();
         for (index, (sheet, was)) in sheets_were.iter_mut().enumerate() {
@@ -163,9 +163,10 @@ fn follow_health(scenario: &Scenario, timeline: &Timeline<Erased>, keys: &mut Ve
     log
 }
 
-fn health_paragraph(log: &HealthLog, since: usize, frame: usize) -> Option<String> {
-    let health = log.at(frame).filter(|now| !now.is_starting && log.at(since) != Some(now))?;
-    let label = log.highlight(since, frame).map_or(health.status.title(), |highlight| &highlight.text);
+fn health_paragraph(log: &HealthLog, since: usize, key: &Key) -> Option<String> {
+    let health = log.at(key.frame).filter(|now| !now.is_starting && log.at(since) != Some(now))?;
+    let highlight = log.highlight(since, key.frame, key.at_ms);
+    let label = highlight.as_ref().map_or(health.status.title(), |highlight| &highlight.text);
     Some(format!("{label}: {}. {}", health.headline, health.text))
 }
 

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use super::caption::Highlight;
+use super::tables::AFTER_LABEL_MS_MAX;
 use crate::info::PropertyKind;
 use crate::model::Presentation;
 use crate::node::Importance;
@@ -98,9 +99,18 @@ impl HealthLog {
         self.entries_up_to(frame).last().map(|entry| &entry.health)
     }
 
-    /// The label for the status at `frame`, if that began after frame `since`.
-    pub fn highlight(&self, since: usize, frame: usize) -> Option<&Highlight> {
-        self.entries_up_to(frame).last().filter(|entry| entry.health.since_frame > since)?.highlight.as_ref()
+    /// The label for the status at `frame`, if that began after frame `since`. A table waits a moment for the rest of its
+    /// burst, and a recovery counts up to the table's time `at_ms`, so that it agrees with the times that readers see.
+    pub fn highlight(&self, since: usize, frame: usize, at_ms: u64) -> Option<Highlight> {
+        let entry = self.entries_up_to(frame).last().filter(|entry| entry.health.since_frame > since)?;
+        let highlight = entry.highlight.as_ref()?;
+        let waited_ms = at_ms.saturating_sub(entry.health.since_ms as u64);
+        Some(match highlight.took_ms {
+            Some(took_ms) if waited_ms <= AFTER_LABEL_MS_MAX => {
+                Highlight::recovery(took_ms as u64 + waited_ms, highlight.is_data_lost)
+            }
+            _ => highlight.clone(),
+        })
     }
 
     fn entries_up_to(&self, frame: usize) -> &[Arc<Entry>] {

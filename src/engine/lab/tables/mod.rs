@@ -22,7 +22,7 @@ pub(super) use traces::of_marks;
 const PAUSE_MS_MAX: u64 = 1_500;
 const BURST_MS_MAX: u64 = 5_000;
 /// A reader is waiting for a change of health, so its table waits only this long for the rest.
-const AFTER_LABEL_MS_MAX: u64 = 1_000;
+pub(super) const AFTER_LABEL_MS_MAX: u64 = 1_000;
 /// What leads up to a turning point gets its own table if it takes long enough to be watched.
 const LEAD_UP_MS_MIN: u64 = 300;
 /// This many equal bursts get a table each. After that, one does whenever their number has doubled.
