@@ -63,6 +63,12 @@ fn a_restart_that_cannot_help_is_not_advised() {
 }
 
 #[test]
+fn the_advice_does_not_end_in_a_split_that_it_could_avoid() {
+    let health = now(&mut *after("pocket", &["partition a | b c d e", "pause a", "crash b", "crash c", "crash d"]));
+    assert_eq!(health.text, "Only e is running. Heal the network and resume a to go on.");
+}
+
+#[test]
 fn two_hosts_are_a_split_and_no_recovery() {
     let mut lab = after("watercraft", &["partition a b | c d e"]);
     let health = now(&mut *lab);

@@ -51,12 +51,16 @@ pub(super) fn needed_repairs<P: Presentation>(here: &Cursor<P>, status: HealthSt
             repairs.extend(on_disk(world, node, machine).map(|state| Repair::Restart(node, state)));
         }
     }
-    let help = |repairs: &[Repair<P>]| {
-        assess(here, repairs).is_some_and(|it| it.status != status && it.status != HealthStatus::Unavailable)
-    };
-    if !help(&repairs) {
+    let status_after = |repairs: &[Repair<P>]| assess(here, repairs).map_or(status, |it| it.status);
+    let best = status_after(&repairs);
+    if best == status || best == HealthStatus::Unavailable {
         return Vec::new();
     }
+    // To turn an outage into a split is enough only if nothing better is possible.
+    let help = |repairs: &[Repair<P>]| {
+        let after = status_after(repairs);
+        after == best || !after.needs_repair()
+    };
     for index in (0..repairs.len()).rev() {
         let repair = repairs.remove(index);
         if !help(&repairs) {
