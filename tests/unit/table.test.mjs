@@ -108,6 +108,22 @@ test('the window of a log follows its end, unless an overwrite or a violation li
   assert.deepEqual(windowOf(overwrite, log, 2).indices, [2]);
 });
 
+test('a replaced proposal does not push a later block out of the window', () => {
+  /** @param {string} labels - a letter for each block, in upper case if it is stored */
+  const chain = (labels) => ({
+    kind: 'sequence',
+    first: 1,
+    entries: [...labels].map((label) => ({ label, term: null, isCommitted: label < 'a' })),
+  });
+  /** @param {string} was @param {number} capacity */
+  const shown = (was, capacity) => {
+    const rows = [{ cells: [{ drawing: chain('ABC'), drawingWas: chain(was) }] }];
+    const { indices, wide } = windowOf(/** @type {any} */ (rows), 0, capacity);
+    return `${indices} wide ${wide}`;
+  };
+  assert.deepEqual([shown('Ax', 2), shown('Ax', 3), shown('AX', 2)], ['2,3 wide ', '2,3 wide 2', '2 wide 2']);
+});
+
 test('rows are grouped only by a partition among the nodes that are up', () => {
   /** @param {string} pairs - "ab" cuts a from b, one way @param {string} [down] */
   const groups = (pairs, down = '') => {

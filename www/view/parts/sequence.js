@@ -139,6 +139,7 @@ export function windowOf(rows, column, capacity, start = null, isViolated = fals
   let [first, last, changed, overwritten] = [Infinity, -1, -1, Infinity];
   /** @type {Set<number>} */
   const wide = new Set();
+  let isMinor = !isViolated;
   for (const row of rows) {
     const sequences = sequencesOf(row, column);
     const { now, was } = sequences;
@@ -155,7 +156,13 @@ export function windowOf(rows, column, capacity, start = null, isViolated = fals
       if (isChanged) changed = Math.max(changed, index);
       if (struck) overwritten = Math.min(overwritten, index);
       if (struck && entry && capacity > 1) wide.add(index);
+      if (struck && (struck.isCommitted || struck.term !== null)) isMinor = false;
     }
+  }
+  // A proposal that was merely replaced must not crowd out a later change, which the headline is about.
+  if (isMinor && changed > overwritten && changed - overwritten + wide.size >= capacity) {
+    wide.clear();
+    overwritten = Infinity;
   }
   if (first === Infinity) first = 1;
   const conflict = conflictOf(rows, column);
