@@ -177,6 +177,18 @@ eachBrowser(
   { browsers: ['chromium'] },
 );
 
+eachBrowser('the longest captions fit on a laptop without scrolling', async ({ open }) => {
+  const page = await open(PAGE, LAPTOP);
+  const overflow = () => page.evaluate(() => document.documentElement.scrollHeight - innerHeight);
+  await untilHealth(page, 'working');
+  await page.click(await offered(page, 2));
+  await untilTable(page, 'Recovered in');
+  assert.equal(await overflow(), 0, 'an election behind a partition');
+  await page.click(await offered(page, 0));
+  await untilTable(page, 'No leader can be elected');
+  assert.equal(await overflow(), 0, 'a fault, its reason and the advice');
+});
+
 eachBrowser('a tab and one action show each other system fail and recover', async ({ open }) => {
   const page = await open(PAGE, LAPTOP);
   await untilHead(page);
