@@ -316,6 +316,31 @@ fn every_table_of_every_scenario_has_a_well_formed_caption() {
 #[test]
 fn an_election_is_not_put_down_to_the_news_of_the_previous_leader() {
     let mut lab = played("protocol itchain\nnodes a b c d\nspacing 0ms\nseed 1\nat 2s crash a\nrun 10s\n");
-    let elected = table(&mut *lab, "becomes leader").text;
+    let elected = table(&mut *lab, "is chosen as leader").text;
     assert!(elected.contains("voted for") && !elected.contains("as the leader"), "{elected}");
+}
+
+#[test]
+fn a_leader_that_is_chosen_again_is_not_said_to_become_leader() {
+    let mut lab = played(
+        "protocol itchain\nnodes a b c d\nspacing 0ms\nseed 1\nat 2s partition b c | a d\nat 2s tx mint ann 1 at d\n\
+        at 8s merge\nat 14s crash c\nat 17s restart c\nat 26s partition b c | a d\nat 26s tx mint ann 3 at a\n\
+        at 32s merge\nrun 48s\n",
+    );
+    let mut told = headlines(&mut *lab);
+    told.retain(|(_, text)| text.contains("a becomes leader") || text.contains("a is chosen as leader"));
+    let is_new: Vec<bool> = told.iter().map(|(_, text)| text.contains("becomes")).collect();
+    assert_eq!(is_new, [true, false, false], "{told:?}");
+}
+
+#[test]
+fn a_forced_timer_does_not_bring_back_dials_that_are_over() {
+    let mut lab = played(
+        "protocol pocket\nnodes a b c d\nspacing 0ms\nnetwork latency=300ms\nseed 1\nat 100ms broadcast hello at a\n\
+        at 8s crash a\nat 8s crash d\nat 10s broadcast one at b\nat 16s force catch_up:a at b\nrun 16001ms\n",
+    );
+    let last = lab.status().frames;
+    let caption = lab.caption(last - 30, last);
+    assert!(caption.events.iter().any(|it| it.ends_with("c dials d.")), "{caption:#?}");
+    assert_eq!(caption.headline, "b dials a");
 }

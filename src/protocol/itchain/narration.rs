@@ -228,7 +228,11 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::IgnoresWinner { winner } => say("@ ~reject $0 as leader", &[winner]),
         Note::Leads(0) => say("@ ~become leader", &[]).after(LEADER_CHOSEN).label("@ ~lead"),
         Note::Leads(term) => say("@ ~become leader of term $0", &[&shown(term)])
-            .plainly("@ ~become leader. the leader ^propose the new blocks")
+            // After the first term, the node may have been the leader before.
+            .plainly(match term {
+                1 => "@ ~become leader. the leader ^propose the new blocks",
+                _ => "@ ~be chosen as leader. the leader ^propose the new blocks",
+            })
             .after(LEADER_CHOSEN)
             .label("@ ~lead"),
         Note::Follows(leader) => {

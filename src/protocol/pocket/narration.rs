@@ -246,7 +246,7 @@ fn broadcast_note(note: &BroadcastNote, roster: &Roster) -> Phrase {
                 .at_most(Importance::Routine)
         }
         BroadcastNote::HearsMissed { id, from } => say("@ ~catch up on $0. it ^come from $1", &[&in_full(id), from])
-            .plainly("@ ~catch up on $0")
+            .plainly("@ ~catch up on $0. a node ^keep recent broadcasts on disk, for peers that missed them")
             .label("broadcast arrives"),
         BroadcastNote::AddsToRing { nodes } => say("@ ~add $0 to the ring", &[nodes]),
         BroadcastNote::AsksForSummary { to } => {

@@ -53,10 +53,14 @@ pub(super) fn choose(found: &Found, nodes: usize) -> Option<Clause> {
     let items = &found.items;
     let best = (0..items.len()).max_by_key(|index| rank(&items[*index], *index))?;
     let main = &items[best];
+    // A note that heads its table only because a timer was forced does not speak for earlier ones, which may be over.
+    let is_forced =
+        items[found.items_at(main.fact.frame)].iter().any(|it| it.origin == Origin::Input && it.phrase.is_trigger);
+    let least = if is_forced { main.importance } else { Importance::Trivial };
     let mut alike: Vec<usize> = (0..items.len()).collect();
     alike.retain(|index| {
         let item = &items[*index];
-        let is_news = item.importance > Importance::Trivial && !item.is_outdated;
+        let is_news = item.importance > Importance::Trivial && item.importance >= least && !item.is_outdated;
         *index == best || (item.kind == main.kind && is_news)
     });
     let mut lead = around(items, best, &alike);
