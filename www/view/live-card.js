@@ -32,6 +32,8 @@ import { entryKey, moveTimers } from './state.js';
 /** The pause between two positions of a message, and between two readings of a timer. */
 const FLIGHT_MS = 30;
 const COUNT_MS = 100;
+/** Heartbeats are all that an idle cluster sends, so the pause between their positions decides its use of the CPU. */
+const HEARTBEAT_FLIGHT_MS = 60;
 /** A lost message is shown until this long after it was sent. */
 const LOST_MS = 800;
 /** A recording never says what became of a dial or a close that had no effect, so an overdue message goes. */
@@ -116,10 +118,14 @@ function move(card) {
     if (card.container.checkVisibility()) move(card);
   };
   // A hidden tab has no animation frames.
-  setTimeout(
-    () => requestAnimationFrame(next),
-    messages.some(({ fate }) => fate === 'in flight') && !clock.isStill ? FLIGHT_MS : COUNT_MS,
-  );
+  setTimeout(() => requestAnimationFrame(next), clock.isStill ? COUNT_MS : pauseMs(messages));
+}
+
+/** The time until the next drawing. @param {import('../engine/messages.js').Message[]} messages */
+function pauseMs(messages) {
+  const flying = messages.filter(({ fate }) => fate === 'in flight');
+  if (flying.length === 0) return COUNT_MS;
+  return flying.every(({ shape }) => shape === 'heartbeat') ? HEARTBEAT_FLIGHT_MS : FLIGHT_MS;
 }
 
 /** @param {import('../engine/messages.js').Message} message @param {number} nowMs */
