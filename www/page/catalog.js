@@ -55,10 +55,11 @@ export function emptyCatalog() {
   };
 }
 
-/** @param {Catalog} catalog @param {(words: string) => void} notify */
-export function fetchScenarios(catalog, notify) {
+/** @param {Catalog} catalog @param {(words: string) => void} notify @param {Promise<unknown>} [turn] - it waits for that */
+export function fetchScenarios(catalog, notify, turn) {
   catalog.whyNoList = '';
-  catalog.listing = loadEngine()
+  catalog.listing = Promise.resolve(turn)
+    .then(() => loadEngine())
     .then(async ({ listScenarios }) => {
       catalog.listed = (await listScenarios?.()) ?? [];
       return catalog.listed;

@@ -12,6 +12,7 @@ import { listenToFiles, openServedRun } from './files.js';
 import { leaveGuide, restart, resumeGuide, takeMission, takeSlides, takeTour } from './guides.js';
 import { createHeader, enableHeader } from './header.js';
 import { HomeScreen } from './home/index.js';
+import { untilFirstTable } from './home/screen.js';
 import { LibraryMenu, plainScenario, scenarioOf } from './library-menu.js';
 import { Navigation } from './navigation.js';
 import { createNotices } from './notices.js';
@@ -49,8 +50,8 @@ const { notify, warn, retract } = createNotices({
   dismiss: byId('warning-dismiss'),
 });
 const catalog = emptyCatalog();
-// Fetched early, so that the library is complete when the first run opens.
-fetchScenarios(catalog, notify);
+// Fetched early, so that the library is complete when the first run opens. It is large, and the home screen needs none of it.
+fetchScenarios(catalog, notify, document.documentElement.hasAttribute('data-home') ? untilFirstTable() : undefined);
 const runs = createRuns(byId('lab'));
 const shown = () => runs.shown().element;
 const draft = loadDraft();

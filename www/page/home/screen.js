@@ -7,8 +7,21 @@ import { h, once, setAttribute, setText } from '../../view/dom.js';
 
 const PACKAGE = new URL('../../../pkg/', import.meta.url);
 
+/** A hidden tab paints nothing, and a slow connection must not keep the library waiting. */
+const FIRST_TABLE_MS_MAX = 3000;
+
 /** @param {string} name */
 export const homePart = (name) => byId(`home-${name}`);
+
+/** Resolves once the first live table has been painted, or the visitor or an error has made that irrelevant. */
+export function untilFirstTable() {
+  return new Promise((resolve) => {
+    document.addEventListener('lab-ready', () => requestAnimationFrame(() => setTimeout(resolve)), { once: true });
+    for (const type of ['lab-error', 'hashchange', 'pointerdown', 'keydown'])
+      window.addEventListener(type, resolve, { once: true });
+    setTimeout(resolve, FIRST_TABLE_MS_MAX);
+  });
+}
 
 /** @type {Promise<Home[]> | undefined} */
 let loading;
