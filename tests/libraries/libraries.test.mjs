@@ -70,7 +70,7 @@ test('the search finds the fault that omnipaxos 0.2.1 corrects, and another in t
   assert.match(script, /^# agreement is violated/);
   assert.ok(holds('omnipaxos-0.2.1', script), script);
   assert.match(find('omnipaxos-0.2.1', 'omnipaxos', '--property', 'agreement'), /^# agreement is violated/);
-  assert.match(find('omnipaxos-0.2.1', 'omnipaxos'), /^# integrity is violated/);
+  assert.match(find('omnipaxos-0.2.1', 'omnipaxos', '--property', 'integrity'), /^# integrity is violated/);
 });
 
 for (const crate of ['omnipaxos', 'raft-rs']) {

@@ -17,10 +17,7 @@ import { ROOT, Stop, inParallel, run, say, seconds } from '../shell.mjs';
 
 const PLANTED = path.join(ROOT, 'tests', 'planted');
 const LISTS = ['bugs.json', 'deep.json', ...['deep', 'published', 'stale', 'declared'].map((it) => `${it}/bugs.json`)];
-/**
- * The limits for a bug are many times what it usually takes, so that no seed has to be lucky. It has none on states:
- * with one, the walks can go on to their own limit after the systematic search has found a counterexample.
- */
+/** The limits for a bug are many times what it usually takes, so that no seed has to be lucky. */
 const LIMITS = {
   untimed: {
     bug: '--trust --moves 20000000 --events 0',
