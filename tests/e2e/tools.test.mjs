@@ -252,7 +252,10 @@ eachBrowser('playback follows messages beside the picture, and on request in Ove
   await view(page, 'over-time');
   assert.equal(await speed(), '1×');
   await page.keyboard.press('s');
-  assert.equal(await speed(), 'follow messages');
+  await until(
+    page,
+    ({ shadowRoot }) => shadowRoot?.querySelector('.speed :checked')?.textContent === 'follow messages',
+  );
 });
 
 eachBrowser('a large cluster starts at once and runs in the page', async ({ open }) => {
