@@ -49,7 +49,7 @@ pub struct Search {
     protocol: &'static str,
     systematic: Systematic,
     random: Vec<Box<dyn Strategy>>,
-    /// It knows the systematic strategy as 0, and the random ones from 1.
+    /// Index 0 is the systematic strategy, and the random ones follow in their order.
     scheduler: Scheduler,
     controls: Option<Controls>,
     stalls: Option<Stalls>,
@@ -235,7 +235,7 @@ impl Search {
         self.is_over()
     }
 
-    /// Whether the random runs have had their start on the control runs and the progress test.
+    /// Whether the control runs and the progress test may begin: enough random runs have been played, or none is left.
     fn has_waited(&self) -> bool {
         let runs: u64 = self.records().map(|record| record.tally.runs()).sum();
         let is_playing = self.random.iter().any(|strategy| strategy.plays_timed_runs() && strategy.has_work());
@@ -356,7 +356,7 @@ impl Search {
         }
     }
 
-    /// Those of the random strategies.
+    /// What each random strategy has done so far.
     fn records(&self) -> impl Iterator<Item = &Record> {
         self.random.iter().map(|strategy| strategy.record())
     }
@@ -420,7 +420,7 @@ impl Search {
     /// The result so far, with everything that it depends on.
     pub fn report(&self) -> Report {
         let known = self.known();
-        let search = &self.systematic.first();
+        let search = self.systematic.first();
         let mut report = Report { start: search.start.clone(), warning: self.warning().cloned(), ..Report::default() };
         let is_found = known.found.is_some();
         let is_timed = !search.has_schedule() && search.has_run();

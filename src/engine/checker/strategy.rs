@@ -47,7 +47,7 @@ pub(super) trait Strategy {
     /// An estimate of the time that it has spent outside a plug-in. A clock would make results depend on the machine.
     fn own_work_us(&self) -> u64;
 
-    /// A number that changes when it gets further. Without such a measure, its weight has to allow for the penalty.
+    /// A number that changes when it gets further. While it stays the same, the scheduler gives it less time.
     fn progress(&self) -> u64 {
         0
     }
@@ -94,7 +94,7 @@ pub(super) struct Record {
 pub(super) struct Setup<'a> {
     pub query: &'a Query,
     pub info: &'a ProtocolInfo,
-    /// That of the first start state.
+    /// The configuration of the first start state.
     pub config: &'a SearchConfig,
     /// Never empty.
     pub starts: Vec<(StartState, Rc<StartPoint>)>,
