@@ -1,4 +1,4 @@
-//! A failure that no rule prevents is shown as the steps that it needs.
+//! The steps that a failure needs. They are shown in place of the chain unless a rule prevents it.
 
 use serde_json::{Value, json};
 
@@ -141,4 +141,21 @@ fn when_the_replays_run_out_no_step_is_dropped_and_the_text_says_so() {
     };";
     let text = output("long", code, &["run", "--explain"], "nodes a\nrun 3s");
     assert!(text.contains("The replays ran out") && text.matches("a: Timer tick").count() == 200, "{text}");
+}
+
+#[test]
+fn a_failure_that_a_rule_prevents_has_steps_and_the_code_of_its_mistake() {
+    let code = LOCK
+        .replace("init(ctx)", "rules: { exclusive: 'Grant the lock only if it is free' }, init(ctx)")
+        .replace("if (s.holder === null)", "if (s.holder === null || !ctx.rules.exclusive)");
+    let script = "nodes a b c\nrules -exclusive\nat 1s lock at b\nat 2s lock at c\nrun 3s";
+    let explanation = explain("rule", &code, script);
+    let expected = "Request lock, Ask from b, Grant from a, Request lock, Ask from c, Grant from a";
+    assert_eq!((&*inputs(&explanation).join(", "), &explanation["rules"]), (expected, &json!(["exclusive"])));
+    assert_eq!(explanation["steps"][4]["lines"], json!([11]));
+
+    // The rule singles out one step, so the terminal shows the chain and not the rows.
+    let text = output("rule-text", &code, &["run", "--explain"], script);
+    assert!(text.contains("With the rule on") && !text.contains("The failure needs these"), "{text}");
+    assert!(text.contains("The code of the mistake") && text.contains(">   11 |     Ask(ctx"), "{text}");
 }

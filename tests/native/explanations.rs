@@ -166,7 +166,8 @@ fn a_partition_that_another_one_replaces_does_not_seem_to_leave_the_network_whol
                   at 5s partition c | a b\nat 6s write x=1 at c\n\
                   run 20s\nexpect store everyone is x=1";
     let explanation = explain(&*played(script));
-    let partition = texts(&explanation)[0];
+    // The short chain has no line for the second partition.
+    let partition = &explanation.short_chain[0].text;
     assert!(partition.ends_with("is healed at 5.00 s, when a new partition begins."), "{partition}");
 }
 

@@ -1305,11 +1305,11 @@ export type Explanation = {
    */
   columns: Array<string>;
   /**
-   * All frames that its events stand for, and those that sent their messages.
+   * The frames of all steps that the failure needs, of its events, and of the steps that sent their messages.
    */
   frames: Array<number>;
   /**
-   * The steps that the failure needs, in order. Empty if a rule prevents it.
+   * The steps that the failure needs, in order. The chain is drawn from them.
    */
   steps: Array<FailureStep>;
   /**

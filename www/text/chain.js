@@ -13,8 +13,11 @@ export const lastFrameOf = (event) => event.lastFrame ?? event.frame;
 /** An older core has only the whole chain. @param {Explanation} explanation */
 export const shortChainOf = ({ shortChain, chain }) => shortChain ?? chain;
 
-/** Whether steps take the place of the chain. An older core has none. @param {Explanation | null | undefined} explanation */
-export const hasSteps = (explanation) => Boolean(explanation?.steps?.length);
+/**
+ * Whether steps take the place of the chain, as they do unless a rule prevents the failure. An older core has none.
+ * @param {Explanation | null | undefined} explanation
+ */
+export const hasSteps = (explanation) => Boolean(explanation?.steps?.length) && !explanation?.rules?.length;
 
 /** @param {ChainEvent} event */
 const lastTimeOf = (event) => event.lastTimeMs ?? event.timeMs;

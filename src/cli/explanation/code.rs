@@ -1,7 +1,8 @@
 //! Quotes the code that a step of a JavaScript plug-in has run.
 
 use consensus_lab_engine::lab::Explanation;
-use consensus_lab_engine::lab::failure_step::{SourceLine, StepsKind};
+use consensus_lab_engine::lab::chain_statement::Remark;
+use consensus_lab_engine::lab::failure_step::{FailureStep, SourceLine, StepsKind};
 
 use crate::output::one_line;
 
@@ -9,26 +10,38 @@ use crate::output::one_line;
 const GAP_LINES_MAX: u32 = 4;
 const CODE_CHARS_MAX: usize = 140;
 
-/// The code of the failing step under a heading; empty if it is not known. A fault or a deadline runs no code, so then
-/// it is that of the last step that does. After a stall, the node that is stuck comes first.
-pub fn of_failing_step(explanation: &Explanation) -> Vec<String> {
-    let is_stall = explanation.steps_kind == StepsKind::Liveness;
-    let marked = explanation.steps.iter().rfind(|step| step.changes.iter().any(|change| change.is_violating));
-    let stuck = marked.map(|step| &step.node).or(explanation.nodes.first());
-    let traced = explanation.steps.iter().filter(|step| !step.source.is_empty());
-    let Some(step) = traced.max_by_key(|step| is_stall && stuck == Some(&step.node)) else {
-        return Vec::new();
-    };
+/// The code of the mistake, or else of the failing step, under a heading; empty if it is not known.
+pub fn of_decisive_step(explanation: &Explanation) -> Vec<String> {
+    let Some((step, which)) = mistake(explanation).or_else(|| last_handler(explanation)) else { return Vec::new() };
     let mut traced = Vec::from_iter(&step.source);
     traced.sort_by_key(|it| (it.file != step.source[0].file, &it.file, it.line));
     let mut lines = Vec::from_iter(traced.chunk_by(|one, other| one.file == other.file).flat_map(quote));
     if !lines.is_empty() {
-        let is_failing = step.frame == explanation.frame && !is_stall;
-        let which =
-            if is_failing { "the failing step".to_owned() } else { format!("the last handler at {}", step.node) };
         lines.insert(0, format!("The code of {which} ({}), with > where it acts:", explanation.place_of_step(step)));
     }
     lines
+}
+
+fn mistake(explanation: &Explanation) -> Option<(&FailureStep, String)> {
+    let mut remarks = explanation.statements.lines.iter().flat_map(|line| &line.remarks);
+    let frame = remarks.find_map(|remark| match remark {
+        Remark::Instead { frame, .. } => Some(*frame),
+        _ => None,
+    })?;
+    let step = explanation.steps.iter().find(|step| step.frame == frame && !step.source.is_empty())?;
+    Some((step, "the mistake".to_owned()))
+}
+
+/// A fault or a deadline runs no code, so this is the last step that does. After a stall, the node that is stuck comes
+/// first.
+fn last_handler(explanation: &Explanation) -> Option<(&FailureStep, String)> {
+    let is_stall = explanation.steps_kind == StepsKind::Liveness;
+    let marked = explanation.steps.iter().rfind(|step| step.changes.iter().any(|change| change.is_violating));
+    let stuck = marked.map(|step| &step.node).or(explanation.nodes.first());
+    let traced = explanation.steps.iter().filter(|step| !step.source.is_empty());
+    let step = traced.max_by_key(|step| is_stall && stuck == Some(&step.node))?;
+    let is_failing = step.frame == explanation.frame && !is_stall;
+    Some((step, if is_failing { "the failing step".to_owned() } else { format!("the last handler at {}", step.node) }))
 }
 
 /// `traced` are lines of one file, in ascending order.

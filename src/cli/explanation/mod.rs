@@ -64,7 +64,7 @@ pub fn remedies(Explanation { rules, needs, .. }: &Explanation) -> Vec<String> {
 /// The lines of a chain that its explanation's rows do not replace. A deadline is no step, so it keeps its line.
 pub fn lines_after_rows<'c>(explanation: &Explanation, chain: &'c [ChainEvent]) -> &'c [ChainEvent] {
     match explanation.steps_kind {
-        _ if explanation.steps.is_empty() => chain,
+        _ if rows::shown(explanation).is_empty() => chain,
         StepsKind::Liveness => &chain[chain.len().saturating_sub(1)..],
         StepsKind::Needed | StepsKind::Unreduced => &[],
     }
@@ -132,7 +132,7 @@ fn text_within(explanation: &Explanation, prefix: &str, columns: usize) -> Strin
     for event in detailed {
         write(&margin(' ', event), &event.detail);
     }
-    for line in code::of_failing_step(explanation) {
+    for line in code::of_decisive_step(explanation) {
         text += &format!("{prefix}{}\n", line.trim_end());
     }
     text

@@ -17,6 +17,11 @@ pub struct Row {
     pub is_failing: bool,
 }
 
+/// The steps that take the place of the chain. A rule that prevents the failure singles out a few, so then there are none.
+pub fn shown(explanation: &Explanation) -> &[FailureStep] {
+    if explanation.rules.is_empty() { &explanation.steps } else { &[] }
+}
+
 pub fn of(explanation: &Explanation) -> Vec<Row> {
     let row = |step: &FailureStep| Row {
         place: explanation.place_of_step(step),
@@ -24,7 +29,7 @@ pub fn of(explanation: &Explanation) -> Vec<Row> {
         details: details(step),
         is_failing: step.frame == explanation.frame && explanation.steps_kind != StepsKind::Liveness,
     };
-    explanation.steps.iter().map(row).collect()
+    shown(explanation).iter().map(row).collect()
 }
 
 fn heading(step: &FailureStep, start_frame: usize) -> String {

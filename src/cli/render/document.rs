@@ -106,7 +106,7 @@ pub fn svg(figure: &Figure, view: View) -> String {
     for capture in &figure.moments {
         let Some(explanation) = &capture.explanation else { continue };
         let turns = events(figure, explanation).iter().map(|event| !event.instead.is_empty());
-        let turns = explanation.steps.iter().map(|_| false).chain(turns);
+        let turns = rows::shown(explanation).iter().map(|_| false).chain(turns);
         let how = introduction(capture);
         drawing = drawing.with_list(&format!("{}.\n{how}", explanation.headline), chain(figure, capture).zip(turns));
         // A screen reader gets only the label of an image.
@@ -139,7 +139,8 @@ fn violations(capture: &Capture) -> impl Iterator<Item = &str> {
 
 /// What stands above the lines of a failure.
 fn introduction(capture: &Capture) -> String {
-    let summary = capture.explanation.as_ref().map_or("", |explanation| &explanation.steps_summary);
+    let with_rows = capture.explanation.as_ref().filter(|explanation| !rows::shown(explanation).is_empty());
+    let summary = with_rows.map_or("", |explanation| &explanation.steps_summary);
     format!("{summary} How it happened:").trim_start().to_owned()
 }
 

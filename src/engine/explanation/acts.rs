@@ -58,6 +58,44 @@ pub(super) fn importance_of(note: &Value) -> Importance {
     Erased::importance(note).unwrap_or(Importance::Key)
 }
 
+/// How much a step does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Activity {
+    /// Bookkeeping or a heartbeat.
+    Routine,
+    /// A small part of the story, such as a vote.
+    Detail,
+    /// It changes a cell or answers a client.
+    Change,
+    /// A key frame, a request or a fault.
+    Key,
+    /// A new leader, or the like.
+    Major,
+}
+
+pub(super) fn activity(record: &Record) -> Activity {
+    let step = &record.step;
+    let by_notes = match step.notes.iter().map(importance_of).max() {
+        Some(Importance::Major) => Activity::Major,
+        Some(Importance::Key) => Activity::Key,
+        Some(Importance::Detail) => Activity::Detail,
+        _ => Activity::Routine,
+    };
+    let is_described = step.notes.iter().any(|note| Erased::importance(note).is_some());
+    let otherwise = match record.kind {
+        Kind::Silent => return Activity::Routine,
+        Kind::Request | Kind::Start | Kind::Fault | Kind::Repair => Activity::Key,
+        Kind::Step if step.is_cut_short => Activity::Major,
+        Kind::Step if !step.replies.is_empty() => Activity::Change,
+        // A protocol that ranks its notes has said how much the step matters.
+        Kind::Step if is_described => Activity::Routine,
+        Kind::Step if step.key_fields.0 != step.key_fields.1 => Activity::Key,
+        Kind::Step if !record.changes().is_empty() => Activity::Change,
+        Kind::Step => Activity::Routine,
+    };
+    by_notes.max(otherwise)
+}
+
 /// Whether the protocol has no phrase for what a step does, so that its input and its cells have to be named.
 pub(super) fn is_bare(record: &Record, failure: &Failure) -> bool {
     let notes = main_notes(record, 1);

@@ -5,8 +5,7 @@ use super::failure::{Failure, Test};
 use super::record::{Kind, Past, Record, index_of};
 use super::remedy::Faults;
 use super::rerun::GoodRun;
-use super::rows::Rows;
-use super::select::{self, Known, Ranking};
+use super::select::{self, Known, Precedence};
 use super::statement::{Act, Line, Remark, StepFacts, Subject};
 use super::turning::Turn;
 use super::{liveness, remarks};
@@ -20,6 +19,10 @@ pub(super) struct Findings {
     pub other_run: Option<GoodRun>,
     /// Indices of records.
     pub witnesses: Vec<usize>,
+    /// If no step causes the failure: the first step of an exchange that repeats until then.
+    pub repeated: Option<usize>,
+    /// Likewise: a step after which its node stays in an old term.
+    pub left_behind: Option<usize>,
     pub faults: Faults,
 }
 
@@ -29,23 +32,26 @@ impl Findings {
     }
 }
 
-pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings, rows: &Rows) -> (Vec<Line>, Ranking) {
+/// `steps` are the frames of the failure's steps.
+pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings, steps: &[usize]) -> (Vec<Line>, Precedence) {
     let records = &past.records;
     let has_cause = failure.deadline_ms.is_none();
     let extra = earlier_assertion(failure).filter(|_| findings.turn.is_none());
-    let turn = findings.turn.as_ref().map(|turn| turn.index);
     let indices = |frames: &[usize]| frames.iter().filter_map(|frame| index_of(records, *frame)).collect();
     let known = Known {
         cause: has_cause.then(|| records.len() - 1),
-        turn,
+        turn: findings.turn.as_ref().map(|turn| turn.index),
         witnesses: findings.witnesses.clone(),
-        repeated: if has_cause { None } else { liveness::repeated(past, failure, turn) },
+        repeated: findings.repeated,
+        left_behind: findings.left_behind,
         needed_faults: indices(&findings.faults.needed),
-        spare_faults: indices(&findings.faults.spare),
-        needed_steps: rows.needed_frames().map(|frames| indices(&frames)),
+        steps: indices(steps),
         extra_line_after: extra.as_ref().map(|(after_frame, _)| *after_frame),
     };
-    let (mut groups, ranking) = select::choose(records, failure, &known);
+    // A deadline may be noticed only at the next step.
+    let in_time = records.partition_point(|record| record.step.at_ms <= failure.at_ms());
+    let (before, cause) = (&records[..known.cause.unwrap_or(in_time)], known.cause.map(|index| &records[index]));
+    let (mut groups, precedence) = select::choose(before, cause, &known);
     let earlier_len = groups.len();
     groups.extend(known.cause.map(|cause| vec![cause]));
     let listed = groups.concat();
@@ -56,7 +62,7 @@ pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings, rows: &
         lines.insert(place, line);
     }
     lines.extend(failure.deadline_ms.map(|at_ms| builder.deadline(at_ms)));
-    (lines, ranking)
+    (lines, precedence)
 }
 
 /// The line of an earlier assertion, with the frame that it follows.

@@ -8,7 +8,7 @@ use crate::info::{PropertyInfo, PropertyKind, ProtocolInfo};
 use crate::lab::key_frames::{FailedAssertion, KeyFrames};
 use crate::model::{Model, Presentation};
 use crate::node::{Finding, NodeId, Roster};
-use crate::scenario::{Amount, Claim, Expectation, Scenario, When, offending_cells};
+use crate::scenario::{Amount, Claim, Expectation, Operator, Scenario, When, offending_cells};
 use crate::timeline::{Cursor, KeyKind, Position, Timeline};
 use crate::view::{CellKind, Content};
 use crate::world::{Step, World};
@@ -188,6 +188,24 @@ impl Failure {
     /// Whether the nodes are a WASI program, which has to start again for each variation of the run.
     pub fn is_of_program(&self) -> bool {
         Erased::reads_clock(self.world.rules())
+    }
+
+    /// Whether something has failed to happen, which no set of steps can show.
+    pub fn is_missed_deadline(&self) -> bool {
+        match (self.found.property, &self.test) {
+            (Some(index), _) => self.info.properties[index].kind != PropertyKind::Safety,
+            (None, Test::Assertion(failed)) => match &failed.claim {
+                Claim::Property(_) => true,
+                // A stuck node may refuse at once. The few steps that suffice for a refusal do not show why it is stuck.
+                Claim::Answer { relation: Operator::Is, values, .. }
+                    if self.info.loaded.is_some() && values == &["done"] && !failed.is_negated =>
+                {
+                    true
+                }
+                _ => self.deadline_ms.is_some(),
+            },
+            (None, _) => true,
+        }
     }
 
     /// The explanation without its chain.

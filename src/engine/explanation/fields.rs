@@ -72,28 +72,6 @@ fn shown(json: &str) -> String {
     if is_nested { items.join(" ") } else { format!("({})", items.join(",")) }
 }
 
-/// The words and numbers of a value, in order.
-pub(super) fn parts(text: &str) -> Vec<&str> {
-    text.split(|sign: char| !sign.is_alphanumeric() && sign != '-').filter(|part| !part.is_empty()).collect()
-}
-
-fn is_number(part: &str) -> bool {
-    part.parse::<i64>().is_ok()
-}
-
-/// Whether one value is less than another, if both start with a number: a term, a tag such as `(2,a)`, or a log.
-pub(super) fn is_lower(one: &[&str], other: &[&str]) -> bool {
-    if ![one, other].iter().all(|parts| parts.first().is_some_and(|first| is_number(first))) {
-        return false;
-    }
-    let Some((own, its)) = one.iter().zip(other).find(|(own, its)| own != its) else { return one.len() < other.len() };
-    match (own.parse::<i64>(), its.parse::<i64>()) {
-        (Ok(own), Ok(its)) => own < its,
-        // A name breaks the tie in a tuple. In a set that grows, it means nothing.
-        _ => one.len() == other.len() && own < its,
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -112,13 +90,5 @@ mod tests {
     fn texts_do_not_end_a_field_and_what_would_be_misread_keeps_its_quotes() {
         assert_eq!(texts(r#"{"a":"x,[y","b":"\",\\","c":"","d":1}"#), ["a=x,[y", r#"b="\",\\""#, r#"c="""#, "d=1"]);
         assert!(texts("[1,2]").is_empty() && texts(r#"{"a":[1,…"#).is_empty() && texts("").is_empty());
-    }
-
-    #[test]
-    fn only_values_that_start_with_a_number_have_an_order() {
-        let is_less = |one, other| is_lower(&parts(one), &parts(other));
-        assert!(is_less("9", "10") && is_less("(1,a)", "(1,c)") && is_less("(1,x)", "(1,x) (1,y)"));
-        assert!(!is_less("(2,a)", "(1,c)") && !is_less("3", "3") && !is_less("v1", "v2") && !is_less("", "1"));
-        assert!(!is_less("9:[a,b,d]", "9:[b,d]"));
     }
 }

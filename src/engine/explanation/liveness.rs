@@ -1,11 +1,9 @@
 //! Says why nothing happened in time: the exchange that repeats, the messages that never arrive, and what is awaited.
 
-use super::acts::{has_event_of, is_bare};
+use super::acts::{Activity, activity, has_event_of, is_bare};
 use super::failure::Failure;
 use super::record::{Kind, Past, Record, WITH_CELLS_MAX};
 use super::rerun::GoodRun;
-use super::select::activity;
-use super::signals::Activity;
 use super::statement::Remark;
 use crate::erased::Erased;
 use crate::model::Presentation;

@@ -6,13 +6,12 @@
 //! 2. Variations of it (`rerun`) establish what prevents the failure (`remedy`) and where the run goes wrong
 //!    (`turning`, `contrast`). `witness` finds the steps that make the property fail. What a bounded replay cannot establish is left
 //!    out.
-//! 3. `select` chooses the steps, with the scores of `signals` and `values`, and `lines` groups them.
-//! 4. `chain` turns them into the typed claims of `statement`, with `acts`, `remarks` and `liveness`.
-//! 5. `outline` picks the lines of the short chain and the steps that get a table, and `scope` their rows and columns.
-//! 6. `wording`, `phrases` and `mistake` write the English of the lines, and `tables` that of the captions.
-//!
-//! If no rule prevents the failure, nothing tells which step is wrong, so `rows` shows all that matter: those that are
-//! `needed` in a `subrun`, or the last ones of a cluster that is `stuck`.
+//! 3. `rows` finds the steps of the failure: those that are `needed` in a `subrun`, or the last ones of a cluster that is
+//!    `stuck`. `source` adds their lines of code.
+//! 4. `select` abridges those steps to a chain, and `lines` groups them.
+//! 5. `chain` turns them into the typed claims of `statement`, with `acts`, `remarks` and `liveness`.
+//! 6. `outline` picks the lines of the short chain and the steps that get a table, and `scope` their rows and columns.
+//! 7. `wording`, `phrases` and `mistake` write the English of the lines, and `tables` that of the captions.
 //!
 //! Nothing here knows a protocol, and all work is bounded in steps, so the result is the same in the page and natively.
 
@@ -34,7 +33,6 @@ mod rerun;
 mod rows;
 mod scope;
 mod select;
-mod signals;
 mod source;
 pub mod statement;
 pub mod step;
@@ -43,7 +41,6 @@ mod subrun;
 mod tables;
 mod taken;
 mod turning;
-mod values;
 mod witness;
 mod wording;
 
@@ -105,9 +102,9 @@ pub struct Explanation {
     pub nodes: Vec<String>,
     /// The ids of the columns that it is about, the most important first.
     pub columns: Vec<&'static str>,
-    /// All frames that its events stand for, and those that sent their messages.
+    /// The frames of all steps that the failure needs, of its events, and of the steps that sent their messages.
     pub frames: Vec<usize>,
-    /// The steps that the failure needs, in order. Empty if a rule prevents it.
+    /// The steps that the failure needs, in order. The chain is drawn from them.
     #[doc(hidden)]
     pub steps: Vec<FailureStep>,
     /// How those steps were chosen.
@@ -354,17 +351,24 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
         other_run = reruns.good_run(variation).await;
     }
     let needs = faults.needs(&reruns);
-    let findings = Findings { turn, other_run, witnesses, faults };
+    let turn_index = turn.as_ref().map(|turn| turn.index);
+    let repeated = failure.deadline_ms.and_then(|_| liveness::repeated(&past, &failure, turn_index));
+    let left_behind = failure.deadline_ms.and_then(|_| liveness::left_behind(&past.records));
+    let findings = Findings { turn, other_run, witnesses, repeated, left_behind, faults };
     let mut rows = Rows::default();
-    // The steps of a WASI program cannot be reduced, so its own hints say more than rows would.
-    let has_hints = failure.is_of_program() && failure.info.note_kinds.contains(&select::HINT_KIND);
-    if fix.is_none() && !has_hints {
+    // The steps of a WASI program cannot be reduced. If it gives hints, they say more than rows would.
+    let steps: Vec<usize> = if failure.is_of_program() && failure.info.note_kinds.contains(&select::HINT_KIND) {
+        past.records.iter().map(|record| record.frame).collect()
+    } else {
         rows = rows::find(&scenario, &timeline, &past, &failure, &findings, &fuel).await;
-    }
+        rows.steps.iter().map(|step| step.frame).collect()
+    };
     let reads = source::annotate(&mut rows.steps, &timeline, &past, &failure, &fuel).await;
-    let (lines, ranking) = chain::lines(&past, &failure, &findings, &rows);
-    let outline = Outline::new(&lines, &ranking, &past.records);
-    let scope::Scope { nodes, columns, frames } = scope::of(&past.records, &failure, &findings, &lines, &outline);
+    let (lines, precedence) = chain::lines(&past, &failure, &findings, &steps);
+    let outline = Outline::new(&lines, &precedence, &past.records);
+    let story = scope::Story::new(&past.records, &findings, &lines, &outline);
+    let (nodes, columns, frames) =
+        (story.nodes(&failure), story.columns(&failure, &reads), story.frames(&failure, &rows));
     let statements =
         Statements { short_lines: outline.short_lines(&lines, &past.records), lines, fix, needs, pinned: Vec::new() };
     if let Some(good) = findings.good_run().filter(|good| good.roster.len() > failure.names.len()) {

@@ -14,19 +14,23 @@ use crate::world::{Action, World};
 
 /// Only this many of a run's last steps are examined.
 pub(super) const EXAMINED_MAX: usize = 10_000;
+/// Takes its place before the mistake of a missed deadline, whose steps only give the background.
+const BEFORE_STALL_MAX: usize = 500;
 /// The number of steps for all subruns after the first. A plug-in's steps are much slower.
 const PLAYED_MAX: usize = 30_000;
 const PLUGIN_PLAYED_MAX: usize = 15_000;
 
-/// The steps, with those that start the nodes, and whether each is known to be needed. `pinned` are frames.
+/// The steps, with those that start the nodes, and whether each is known to be needed. `pinned` are frames. The steps of
+/// a missed deadline only have to lead to the last of those.
 pub(super) async fn find(
     timeline: &Timeline<Erased>,
     pinned: &[usize],
     failure: &Failure,
     fuel: &Fuel,
 ) -> (Vec<Taken>, bool) {
-    let skipped = failure.frame.saturating_sub(EXAMINED_MAX);
-    let frames: Vec<usize> = (1..=failure.frame).filter(|frame| *frame > skipped || pinned.contains(frame)).collect();
+    let last = pinned.iter().copied().max().expect("the failure or the mistake is pinned");
+    let skipped = last.saturating_sub(if failure.is_missed_deadline() { BEFORE_STALL_MAX } else { EXAMINED_MAX });
+    let frames: Vec<usize> = (1..=last).filter(|frame| *frame > skipped || pinned.contains(frame)).collect();
     let mut steps = taken::replay(timeline, &frames, failure, fuel).await;
     let run = steps.split_off(frames.partition_point(|frame| *frame <= skipped));
     let pinned: Vec<usize> = pinned.iter().filter_map(|frame| frame.checked_sub(skipped + 1)).collect();

@@ -1,5 +1,5 @@
 //! Picks from the chain what a reader sees first: the lines of the short chain, and those that get a table. It goes by
-//! the order in which [`select`](super::select) has chosen the steps, and scores nothing itself.
+//! the order in which [`select`](super::select) has chosen the steps.
 //!
 //! The short chain prefers, in this order: the failure, the turning point, the witnesses, the set-up and the needed
 //! faults. It leaves out causes and minor notes, except at the turning point.
@@ -7,11 +7,11 @@
 use super::acts::importance_of;
 use super::record::{Kind, Record, index_of, record_at};
 use super::remarks::ends_of_fault;
-use super::select::Ranking;
+use super::select::Precedence;
 use super::statement::{Act, Difference, Line, Remark, StepFacts, Subject};
 use crate::node::NodeId;
 
-/// The number of lines that a short chain has at most, and up to which the likeliest causes fill it.
+/// The number of lines that a short chain has at most, and up to which the other steps fill it.
 const LINES_MAX: usize = 6;
 const LINES_MIN: usize = 4;
 /// The number of tables before the failure's own.
@@ -53,10 +53,10 @@ fn is_of_node(line: &Line) -> bool {
 }
 
 impl Outline {
-    pub fn new(lines: &[Line], ranking: &Ranking, records: &[Record]) -> Self {
+    pub fn new(lines: &[Line], precedence: &Precedence, records: &[Record]) -> Self {
         let line_of = |frame: &usize| lines.iter().position(|line| line.steps().iter().any(|it| it.frame == *frame));
-        let established: Vec<usize> = ranking.established.iter().filter_map(line_of).collect();
-        let likely: Vec<usize> = ranking.likely.iter().filter_map(line_of).collect();
+        let established: Vec<usize> = precedence.established.iter().filter_map(line_of).collect();
+        let others: Vec<usize> = precedence.others.iter().filter_map(line_of).collect();
         let last = lines.len() - 1;
         let mistake = lines.iter().position(is_mistake);
         let assertion = lines.iter().position(|line| matches!(line.subject, Subject::EarlierAssertion { .. }));
@@ -75,10 +75,10 @@ impl Outline {
         add(mistake.or(assertion).as_slice(), LINES_MAX);
         let (of_nodes, faults): (Vec<usize>, Vec<usize>) = established.iter().partition(|it| is_of_node(&lines[**it]));
         add(&of_nodes, LINES_MAX);
-        // Without a turning point, the best guess at it matters more than a table does.
-        add(if mistake.is_some() { &tables } else { &likely[..likely.len().min(1)] }, LINES_MAX);
+        // Without a turning point, the first of the other steps matters more than a table does.
+        add(if mistake.is_some() { &tables } else { &others[..others.len().min(1)] }, LINES_MAX);
         add(&faults, LINES_MAX);
-        add(&likely, LINES_MIN + usize::from(mistake.is_none()));
+        add(&others, LINES_MIN + usize::from(mistake.is_none()));
         Self { mistake, tables, short }
     }
 

@@ -63,6 +63,8 @@ pub(super) struct Record {
     pub sent: Vec<(&'static str, NodeId)>,
     /// `None` if the cells were not compared.
     pub changes: Option<Vec<Change>>,
+    /// Whether one of those is declared to survive a crash.
+    pub changes_durable_cell: bool,
     /// The state after it, if it has notes. Their phrases may name values from it.
     pub state: Option<Memory>,
     /// After a fault or a repair; otherwise empty.
@@ -186,6 +188,7 @@ impl Recorder {
             is_ordered: false,
             sent: sent_by(step, world),
             changes: None,
+            changes_durable_cell: false,
             state: None,
             network: NetworkFaults::default(),
             members_column: None,
@@ -210,6 +213,7 @@ impl Recorder {
                 None => _ = self.before_crash.insert(node, was),
             }
         }
+        record.changes_durable_cell = changes.iter().any(|change| failure.info.columns[change.column].is_durable);
         record.changes = Some(changes);
         if let Some(node) = step.node.filter(|_| record.changes_members()) {
             record.members_column = members_column(before, world, node, failure);

@@ -1,10 +1,9 @@
 //! What a reader needs to know about a chosen step beyond the step itself: that its message is old, that what it sends
 //! is lost, or when its fault ends.
 
+use super::acts::{Activity, activity};
 use super::failure::Failure;
 use super::record::{Kind, Past, Record};
-use super::select::activity;
-use super::signals::Activity;
 use super::statement::Remark;
 use crate::collections::sort_by_key;
 use crate::erased::Erased;

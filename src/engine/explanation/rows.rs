@@ -1,4 +1,5 @@
-//! The rows of a failure that no rule prevents. `needed` or `stuck` chooses their steps, and this writes them.
+//! The steps of a failure, from which all else in its explanation is drawn. `needed` or `stuck` chooses them, and this
+//! writes a row for each.
 
 use super::chain::Findings;
 use super::failure::{Failure, Test};
@@ -8,15 +9,14 @@ use super::statement::Remark;
 use super::step::{ColumnRead, FailureStep, Field, InputKind, StepChange, StepInput, StepMessage, StepsKind};
 use super::taken::{self, Taken};
 use super::{Explanation, Fuel, fields, needed, stuck, witness};
-use crate::collections::{SortedMap, sort_by_key};
+use crate::collections::SortedMap;
 use crate::erased::{Erased, Value};
-use crate::info::PropertyKind;
 use crate::lab::actions::{describe_step, request_text};
 use crate::lab::caption::sentences_of;
 use crate::model::{Model, Presentation};
 use crate::network::{Cause, Envelope, Payload};
 use crate::node::{Event, Importance, NodeId};
-use crate::scenario::{Claim, Operator, Scenario, envelope_kind, showing};
+use crate::scenario::{Scenario, envelope_kind, showing};
 use crate::timeline::Timeline;
 use crate::view::{Content, list_of};
 use crate::world::Action;
@@ -45,18 +45,27 @@ pub(super) async fn find(
     fuel: &Fuel,
 ) -> Rows {
     let records = &past.records;
-    let mut pinned: Vec<usize> = findings.witnesses.iter().map(|index| records[*index].frame).collect();
+    let turn = findings.turn.as_ref().map(|turn| &turn.index);
+    let singled_out = findings.witnesses.iter().chain(turn).chain(&findings.repeated).chain(&findings.left_behind);
+    let mut pinned: Vec<usize> = singled_out.map(|index| records[*index].frame).collect();
     let faults = faults(past, findings);
     pinned.extend(faults.iter().map(|index| records[*index].frame));
     let writer = RowWriter::new(records, failure);
-    if is_missed_deadline(failure) {
+    if failure.is_missed_deadline() {
         let (mut repeats, exchange_of) = stuck::find(scenario, past, failure);
+        if let Some(mistake) = turn.map(|index| records[*index].frame) {
+            let goal = Vec::from_iter(pinned.iter().copied().filter(|frame| *frame <= mistake));
+            let (steps, _) = needed::find(timeline, &goal, failure, fuel).await;
+            for frame in with_rows(&steps, &goal, records).map(Taken::frame) {
+                repeats.get_or_insert_with(frame, || 0);
+            }
+        }
         for remark in faults.iter().flat_map(|index| ends_of_fault(records, *index, &[])) {
             if let Remark::Ends { end_frame, .. } = remark {
                 pinned.push(end_frame);
             }
         }
-        if repeats.is_empty() {
+        if repeats.is_empty() || failure.deadline_ms.is_none() {
             pinned.push(failure.frame);
         }
         for frame in &pinned {
@@ -72,18 +81,7 @@ pub(super) async fn find(
         pinned.extend(witness::counted(records, failure, failed).map(|index| records[index].frame));
     }
     let (steps, is_minimal) = needed::find(timeline, &pinned, failure, fuel).await;
-    // A subrun starts all nodes. That is news only for one that joins later and then takes part.
-    let has_row = |taken: &&Taken| {
-        let joins = || index_of(records, taken.frame()).is_some_and(|index| records[index].kind == Kind::Start);
-        let follows = |it: &Taken| {
-            let nodes = [node_of(&it.step), it.step.envelope.as_ref().map(|envelope| envelope.from)];
-            it.frame() > taken.frame() && nodes.contains(&taken.step.node)
-        };
-        !matches!(taken.step.action, Action::Spawn { .. })
-            || pinned.contains(&taken.frame())
-            || (joins() && steps.iter().any(follows))
-    };
-    let steps = steps.iter().filter(has_row).map(|taken| writer.row(taken)).collect();
+    let steps = with_rows(&steps, &pinned, records).map(|taken| writer.row(taken)).collect();
     let is_established = is_minimal && !findings.faults.undecided.iter().any(|frame| pinned.contains(frame));
     Rows {
         steps,
@@ -93,21 +91,18 @@ pub(super) async fn find(
     }
 }
 
-fn is_missed_deadline(failure: &Failure) -> bool {
-    match (failure.found.property, &failure.test) {
-        (Some(index), _) => failure.info.properties[index].kind != PropertyKind::Safety,
-        (None, Test::Assertion(failed)) => match &failed.claim {
-            Claim::Property(_) => true,
-            // A stuck node may refuse at once. The few steps that suffice for a refusal do not show why it is stuck.
-            Claim::Answer { relation: Operator::Is, values, .. }
-                if failure.info.loaded.is_some() && values == &["done"] && !failed.is_negated =>
-            {
-                true
-            }
-            _ => failure.deadline_ms.is_some(),
-        },
-        (None, _) => true,
-    }
+/// A subrun starts all nodes. That is news only for one that joins later and then takes part.
+fn with_rows<'a>(steps: &'a [Taken], pinned: &'a [usize], records: &'a [Record]) -> impl Iterator<Item = &'a Taken> {
+    steps.iter().filter(|taken| {
+        let joins = || index_of(records, taken.frame()).is_some_and(|index| records[index].kind == Kind::Start);
+        let follows = |it: &Taken| {
+            let nodes = [node_of(&it.step), it.step.envelope.as_ref().map(|envelope| envelope.from)];
+            it.frame() > taken.frame() && nodes.contains(&taken.step.node)
+        };
+        !matches!(taken.step.action, Action::Spawn { .. })
+            || pinned.contains(&taken.frame())
+            || (joins() && steps.iter().any(follows))
+    })
 }
 
 /// The indices of the faults that the schedule needs, or may need. After the last scheduled step, a fault has nothing
@@ -135,28 +130,17 @@ pub(super) async fn at(
 }
 
 impl Rows {
-    /// `None` unless the rows include every step that the failure needs.
-    pub fn needed_frames(&self) -> Option<Vec<usize>> {
-        let is_known = !self.steps.is_empty() && self.kind != StepsKind::Liveness;
-        is_known.then(|| self.steps.iter().map(|step| step.frame).collect())
-    }
-
     /// Completes an explanation with the rows, and with the columns that its property is known to read.
     pub fn add_to(mut self, explanation: &mut Explanation, mut reads: Vec<ColumnRead>, failure: &Failure) {
         // A plug-in's property marks the first column if it names none.
         if reads.is_empty() && (failure.info.loaded.is_none() || failure.is_assertion) {
             reads = marked_columns(failure);
         }
-        if !self.steps.is_empty() {
-            self.mark_violations(&reads, failure);
-            let columns = reads.iter().filter_map(|read| failure.info.columns.iter().find(|it| it.id == read.column));
-            explanation.columns.retain(|id| reads.iter().all(|read| read.column != *id));
-            explanation.columns = columns.map(|column| column.id).chain(explanation.columns.iter().copied()).collect();
-            explanation.frames.extend(self.steps.iter().map(|step| step.frame));
-            sort_by_key(&mut explanation.frames, |frame| *frame);
-            explanation.frames.dedup();
-        }
+        self.mark_violations(&reads, failure);
         explanation.steps_summary = self.summary(&reads, failure);
+        if self.kind == StepsKind::Liveness && explanation.chain.iter().any(|event| !event.instead.is_empty()) {
+            explanation.steps_summary += " The steps that lead to the mistake are included.";
+        }
         let latency_ms = failure.world.network().options.latency_ms;
         if self.kind == StepsKind::Liveness && latency_ms > FAST_LATENCY_MS_MAX {
             explanation.steps_summary += &format!(" The network is slow: its latency is {latency_ms} ms.");

@@ -1,83 +1,96 @@
-//! The rows, columns and frames that an explanation is about. They come from the cells that the property marks and that
-//! the chain's steps change.
-
-use std::cmp::Reverse;
+//! The nodes, columns and frames that an explanation is about: first those that the property reads and the mistake
+//! changes, then those of the chain's other steps.
 
 use super::chain::Findings;
 use super::failure::Failure;
-use super::outline::{Outline, main_step};
+use super::outline::Outline;
 use super::record::{Change, Record, record_at};
+use super::rows::Rows;
 use super::statement::{Line, Remark};
+use super::step::ColumnRead;
 use crate::collections::sort_by_key;
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::node::NodeId;
 use crate::view::CellKind;
 
-/// The nodes and columns are in the order of their importance.
-pub(super) struct Scope {
-    pub nodes: Vec<NodeId>,
-    pub columns: Vec<&'static str>,
-    pub frames: Vec<usize>,
+/// The steps of a chain.
+pub(super) struct Story<'a> {
+    mistake: Option<Mistake<'a>>,
+    /// The witnesses, then the steps of the tables, of the short chain and of the whole; in each the latest first.
+    steps: Vec<&'a Record>,
+    lines: &'a [Line],
 }
 
-pub(super) fn of(
-    records: &[Record],
-    failure: &Failure,
-    findings: &Findings,
-    lines: &[Line],
-    outline: &Outline,
-) -> Scope {
-    let steps_of = |index: usize| lines[index].steps().iter().map(|step| record_at(records, step.frame));
-    let turn = findings.turn.as_ref();
-    let wrong = turn.map(|turn| &records[turn.index]);
-    let right = turn.map(|turn| record_at(&turn.good.records, records[turn.index].frame));
-    let witnesses = findings.witnesses.iter().rev().map(|index| &records[*index]);
-    let tabled = outline.tables.iter().rev().copied().flat_map(steps_of);
-    let main: Vec<&Record> = wrong.into_iter().chain(right).chain(witnesses).chain(tabled).collect();
-    let all: Vec<&Record> =
-        outline.short.iter().copied().rev().chain((0..lines.len()).rev()).flat_map(steps_of).collect();
+/// The turning point, as it is and as it would be with the rule.
+struct Mistake<'a> {
+    wrong: &'a Record,
+    right: &'a Record,
+    /// The column in which they are said to differ.
+    column: Option<usize>,
+}
 
-    let mut nodes = Vec::from_iter(failure.found.nodes.first().copied());
-    nodes.extend(outline.mistake.and_then(|index| main_step(&lines[index])?.node));
-    nodes.extend(failure.found.nodes.get(1));
-    nodes.extend(main.iter().filter_map(|record| record.node()));
-    nodes.extend(&failure.found.nodes);
-    nodes.extend(all.iter().filter_map(|record| record.node()));
-
-    // A narrow table has room for two columns: one that the property reads, and one that the mistake gets wrong.
-    let mut read = failure_columns(failure);
-    read.extend(columns_read(records, failure, &findings.witnesses));
-    let mut columns = Vec::from_iter(read.first().copied());
-    columns.extend(turn.and_then(|turn| turn.difference.column()));
-    let differs = |column: &usize| {
-        wrong.and_then(|record| record.change_of(*column)) != right.and_then(|record| record.change_of(*column))
-    };
-    let mistaken = wrong.into_iter().chain(right).flat_map(|record| changed_columns(record, failure));
-    columns.extend(mistaken.filter(differs).find(|column| !columns.contains(column)));
-    columns.extend(wrong.and_then(|it| declared_columns(it, it.step.main_note()?, failure).first().copied()));
-    columns.extend(all.iter().find_map(|record| record.members_column));
-    columns.extend(read);
-    // Each of the main steps gets one column before any gets a second. The rest go by how often they change.
-    columns.extend(main.iter().filter_map(|record| changed_columns(record, failure).first().copied()));
-    let changed: Vec<usize> = main.iter().chain(&all).flat_map(|record| changed_columns(record, failure)).collect();
-    let mut others = distinct(changed.clone());
-    sort_by_key(&mut others, |column| Reverse(changed.iter().filter(|other| *other == column).count()));
-    columns.extend(others);
-
-    let mut frames = vec![failure.frame];
-    for remark in lines.iter().flat_map(|line| &line.remarks) {
-        if let Remark::Ends { end_frame, .. } = remark {
-            frames.push(*end_frame);
+impl<'a> Story<'a> {
+    pub fn new(records: &'a [Record], findings: &'a Findings, lines: &'a [Line], outline: &Outline) -> Self {
+        let mistake = findings.turn.as_ref().map(|turn| Mistake {
+            wrong: &records[turn.index],
+            right: record_at(&turn.good.records, records[turn.index].frame),
+            column: turn.difference.column(),
+        });
+        let mut steps: Vec<&Record> = findings.witnesses.iter().rev().map(|index| &records[*index]).collect();
+        for index in
+            outline.tables.iter().rev().chain(outline.short.iter().rev()).copied().chain((0..lines.len()).rev())
+        {
+            steps.extend(lines[index].steps().iter().map(|step| record_at(records, step.frame)));
         }
+        Self { mistake, steps, lines }
     }
-    frames.extend(all.iter().flat_map(|record| [Some(record.frame), record.sender_frame()]).flatten());
-    sort_by_key(&mut frames, |frame| *frame);
-    frames.dedup();
-    Scope {
-        nodes: distinct(nodes),
-        columns: distinct(columns).into_iter().map(|column| failure.info.columns[column].id).collect(),
-        frames,
+
+    pub fn nodes(&self, failure: &Failure) -> Vec<NodeId> {
+        let marked = &failure.found.nodes;
+        let mut nodes = Vec::from_iter(marked.first().copied());
+        nodes.extend(self.mistake.as_ref().and_then(|mistake| mistake.wrong.node()));
+        nodes.extend(marked.get(1));
+        nodes.extend(self.steps.iter().filter_map(|record| record.node()));
+        nodes.extend(marked);
+        distinct(nodes)
+    }
+
+    /// `reads` are known only of a property in JavaScript.
+    pub fn columns(&self, failure: &Failure, reads: &[ColumnRead]) -> Vec<&'static str> {
+        let mut read = indices(&Vec::from_iter(reads.iter().map(|read| read.column.as_str())), failure);
+        read.extend(failure_columns(failure));
+        // A narrow table has room for two columns: one that the property reads, and one that the mistake gets wrong.
+        let mut columns = Vec::from_iter(read.first().copied());
+        if let Some(Mistake { wrong, right, column }) = self.mistake {
+            columns.extend(column);
+            let changed = [wrong, right].into_iter().flat_map(|record| changed_columns(record, failure));
+            let mut differing = changed.filter(|column| wrong.change_of(*column) != right.change_of(*column));
+            columns.extend(differing.find(|column| !columns.contains(column)));
+            let declared = wrong.step.main_note().map(|note| declared_columns(wrong, note, failure));
+            columns.extend(declared.and_then(|declared| declared.first().copied()));
+        }
+        columns.extend(self.steps.iter().find_map(|record| record.members_column));
+        columns.extend(read);
+        // Each step gets one column before any gets a second.
+        let steps = || self.mistake.iter().map(|mistake| &mistake.wrong).chain(&self.steps);
+        columns.extend(steps().filter_map(|record| changed_columns(record, failure).first().copied()));
+        columns.extend(steps().flat_map(|record| changed_columns(record, failure)));
+        distinct(columns).into_iter().map(|column| failure.info.columns[column].id).collect()
+    }
+
+    pub fn frames(&self, failure: &Failure, rows: &Rows) -> Vec<usize> {
+        let mut frames = vec![failure.frame];
+        for remark in self.lines.iter().flat_map(|line| &line.remarks) {
+            if let Remark::Ends { end_frame, .. } = remark {
+                frames.push(*end_frame);
+            }
+        }
+        frames.extend(self.steps.iter().flat_map(|record| [Some(record.frame), record.sender_frame()]).flatten());
+        frames.extend(rows.steps.iter().map(|step| step.frame));
+        sort_by_key(&mut frames, |frame| *frame);
+        frames.dedup();
+        frames
     }
 }
 
@@ -97,21 +110,6 @@ pub(super) fn declared_columns(record: &Record, note: usize, failure: &Failure) 
 
 fn indices(ids: &[&str], failure: &Failure) -> Vec<usize> {
     ids.iter().filter_map(|id| failure.info.columns.iter().position(|column| column.id == *id)).collect()
-}
-
-/// A plug-in's property need not name a column. It reads what its witnesses write: two columns of each, those that other
-/// steps seldom change. It cannot read one that changes while the watched state, and so the key fields, stay the same.
-fn columns_read(records: &[Record], failure: &Failure, witnesses: &[usize]) -> Vec<usize> {
-    let writers = |column: usize| records.iter().filter(move |record| record.change_of(column).is_some());
-    let mut columns = Vec::new();
-    for witness in witnesses.iter().rev().filter(|_| failure.info.loaded.is_some()) {
-        let mut written: Vec<&Change> = records[*witness].changes().iter().collect();
-        written.retain(|it| !it.now.values.is_empty() && !failure.is_of_nodes(&it.now));
-        written.retain(|it| writers(it.column).all(|record| record.step.key_fields.0 != record.step.key_fields.1));
-        sort_by_key(&mut written, |it| writers(it.column).count());
-        columns.extend(written.iter().take(2).map(|change| change.column));
-    }
-    columns
 }
 
 /// The columns that a step changes. Those that last come first, and one that it only clears comes last, unless that is

@@ -1,4 +1,4 @@
-//! The rows that show a failure which no rule prevents, as plain data.
+//! The steps of a failure, as plain data.
 
 use std::fmt;
 use std::sync::Arc;

@@ -9,7 +9,7 @@ use crate::info::ProtocolInfo;
 use crate::model::Presentation;
 use crate::module::Transport;
 use crate::node::{NodeId, fingerprint_of};
-use crate::scenario::{Claim, Expectation, Scenario};
+use crate::scenario::{Claim, Expectation, Scenario, envelope_kind};
 use crate::system_model::Target;
 use crate::world::Action;
 
@@ -142,8 +142,8 @@ fn pattern(record: &Record) -> u64 {
     };
     let mut sent = record.sent.clone();
     sent.dedup();
-    let from = record.step.envelope.as_ref().map(|it| it.from);
-    fingerprint_of(&(record.kind as u8, record.step.node, timer, from, record.received(), sent))
+    let received = record.step.envelope.as_ref().map(|it| (envelope_kind::<Erased>(it), it.from));
+    fingerprint_of(&(record.kind as u8, record.step.node, timer, received, sent))
 }
 
 /// The steps of each pattern that is still recurring at the deadline.

@@ -89,6 +89,8 @@ impl<'a> Subruns<'a> {
             }
         }
         let has_failure = match (self.failure.found.property, &self.failure.test) {
+            // Time does not pass by itself here, so it is enough that the pinned steps happen.
+            _ if self.failure.is_missed_deadline() => true,
             (Some(property), _) => self.violates(property, prefix, &mut stages).await,
             (None, Test::Assertion(failed)) => {
                 offending_cells(failed, &stages.last()?.world) == self.failure.found.cells

@@ -44,7 +44,9 @@ impl Taken {
 
 /// The cells of a node that differ between two worlds. A hidden column counts only if it shows the failure.
 pub(super) fn changes(before: &World<Erased>, after: &World<Erased>, node: NodeId, failure: &Failure) -> Vec<Change> {
-    let Some((before, after)) = showing(before, node).zip(showing(after, node)) else { return Vec::new() };
+    let Some((mut before, after)) = showing(before, node).zip(showing(after, node)) else { return Vec::new() };
+    // The earlier state may name nodes that have started only since.
+    before.roster = after.roster;
     let info = &failure.info;
     let is_shown = |column: &usize| !info.columns[*column].is_detail || failure.is_about(*column);
     let change = |column| Change { column, was: Erased::cell(&before, column), now: Erased::cell(&after, column) };

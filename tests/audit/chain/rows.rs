@@ -1,5 +1,5 @@
-//! Checks the rows of a failure that no rule prevents: each is true of the run, together they violate the property, and
-//! none can be left out. Necessity is not checked for a step that may matter only through the time at which a timer is due.
+//! Checks the rows of a failure: each is true of the run, together they violate the property, none can be left out, and
+//! the chain tells no other step of a node. Necessity is not checked for a step that may matter only through the time at which a timer is due.
 
 use consensus_lab::erased::{Erased, Value};
 use consensus_lab::lab::failure_step::{FailureStep, Field, InputKind, StepsKind};
@@ -48,7 +48,12 @@ fn list(chain: &Chain) -> Verdict {
     let rows = &explanation.steps;
     let has_hints =
         Erased::reads_clock(chain.history.world(0).rules()) && chain.run.info().note_kinds.contains(&"Hint");
-    ensure!(rows.is_empty() == (has_hints || !explanation.rules.is_empty()), "it has {} rows", rows.len());
+    ensure!(rows.is_empty() == has_hints, "it has {} rows", rows.len());
+    let told = explanation.statements.lines.iter().flat_map(|line| line.steps());
+    for step in told.filter(|step| !has_hints && step.node.is_some()) {
+        let is_scripted = chain.history.frame(step.frame)?.step.action.intervention(0).is_some();
+        ensure!(is_scripted || rows.iter().any(|row| row.frame == step.frame), "frame {} has no row", step.frame);
+    }
     ensure!(rows.is_sorted_by(|one, next| one.frame < next.frame), "the rows are out of order");
     let ends_with_failure = rows.last().is_none_or(|row| row.frame == explanation.frame);
     ensure!(ends_with_failure || explanation.steps_kind == StepsKind::Liveness, "the failure has no row");

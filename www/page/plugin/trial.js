@@ -8,6 +8,7 @@ import { whatRuns, withLine } from '../../engine/fallbacks.js';
 import { actionsIn } from '../../engine/script.js';
 import { replay, withJournal } from '../../run/journal.js';
 import { loadEngine } from '../../run/open.js';
+import { hasSteps } from '../../text/chain.js';
 import { findDifference, matchingFrames } from './difference.js';
 import { testOf } from './saved-test.js';
 import { failureOf } from './verdict.js';
@@ -95,7 +96,8 @@ function baselineOf(lab) {
   // The user may have played on to a later failure.
   if (earlier && (failure?.timeMs ?? 0) <= Math.max(earlier.failure.timeMs, lab.setup.endMs ?? 0)) return earlier;
   const plugin = /** @type {Plugin} */ (lab.setup.core);
-  const frames = explainedOn(lab, lab.status().branch)?.steps?.map(({ frame }) => frame) ?? [];
+  const explanation = explainedOn(lab, lab.status().branch);
+  const frames = explanation && hasSteps(explanation) ? explanation.steps.map(({ frame }) => frame) : [];
   return failure && { plugin, record: recordOf(lab), failure, test: testOf(lab, failure), frames };
 }
 
