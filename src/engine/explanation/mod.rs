@@ -368,7 +368,7 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     let outline = Outline::new(&lines, &precedence, &past.records);
     let story = scope::Story::new(&past.records, &findings, &lines, &outline);
     let (nodes, columns, frames) =
-        (story.nodes(&failure), story.columns(&failure, &reads), story.frames(&failure, &rows));
+        (story.nodes(&failure), story.columns(&failure, &reads, &rows), story.frames(&failure, &rows));
     let statements =
         Statements { short_lines: outline.short_lines(&lines, &past.records), lines, fix, needs, pinned: Vec::new() };
     if let Some(good) = findings.good_run().filter(|good| good.roster.len() > failure.names.len()) {

@@ -1,5 +1,5 @@
 //! The nodes, columns and frames that an explanation is about: first those that the property reads and the mistake
-//! changes, then those of the chain's other steps.
+//! changes, then those of the chain's other steps, and last those of all the failure's steps.
 
 use super::chain::Findings;
 use super::failure::Failure;
@@ -57,7 +57,7 @@ impl<'a> Story<'a> {
     }
 
     /// `reads` are known only of a property in JavaScript.
-    pub fn columns(&self, failure: &Failure, reads: &[ColumnRead]) -> Vec<&'static str> {
+    pub fn columns(&self, failure: &Failure, reads: &[ColumnRead], rows: &Rows) -> Vec<&'static str> {
         let mut read = indices(&Vec::from_iter(reads.iter().map(|read| read.column.as_str())), failure);
         read.extend(failure_columns(failure));
         // A narrow table has room for two columns: one that the property reads, and one that the mistake gets wrong.
@@ -76,6 +76,8 @@ impl<'a> Story<'a> {
         let steps = || self.mistake.iter().map(|mistake| &mistake.wrong).chain(&self.steps);
         columns.extend(steps().filter_map(|record| changed_columns(record, failure).first().copied()));
         columns.extend(steps().flat_map(|record| changed_columns(record, failure)));
+        let of_rows = rows.steps.iter().rev().flat_map(|step| &step.changes).map(|change| change.column.as_str());
+        columns.extend(indices(&Vec::from_iter(of_rows), failure));
         distinct(columns).into_iter().map(|column| failure.info.columns[column].id).collect()
     }
 

@@ -50,7 +50,7 @@ impl Judged {
         Self { script, outcome, events, sample: Sample::default(), is_minimal: false, note: None }
     }
 
-    /// If it has failed: the property that the failed expectation claims, or else [`PROOF`].
+    /// If it has failed: the property that the failed expectation claims, or else `PROOF`.
     pub fn violated(&self, registry: &Registry) -> Option<&'static str> {
         let expected = &self.outcome.violation()?.expected;
         let property = read_with(registry, &self.script, None).ok().and_then(|scenario| {
