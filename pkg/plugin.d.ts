@@ -256,6 +256,11 @@ export interface Protocol<State = any, Watched = any, History = any> {
   notes?: string[];
   /** Where searches begin; by default in a fresh cluster, with generated requests. */
   starts?: Record<string, string | Start>;
+  /**
+   * For a node that recovers its state from its peers. In real time, if its `role` still has this value after `timer`
+   * has fired three times, `onProblem` gets the `advice`.
+   */
+  recovery?: { role: string; timer: string; advice: string };
   /** What random runs do. The texts are templates of script lines. */
   workload?: {
     /**

@@ -8,7 +8,7 @@ use std::sync::{Mutex, PoisonError};
 
 use consensus_lab_api::node::{fingerprint_of, write_duration_ms};
 use consensus_lab_api::system_model::SystemModel;
-use consensus_lab_api::view::Down;
+use consensus_lab_api::view::{Down, Recovery};
 use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::failure::Failure;
@@ -73,7 +73,8 @@ parts! {
         timers: Vec<Timer>, requests: Vec<Request>, notes: Vec<String>, properties: Vec<Property>, observes: bool,
         starts: Vec<Start>, workload: Workload, proof: Proof, convergence_ms: Option<u32>, members: Members,
         observes_durable: bool, warns: bool, linearizable: Option<Linearizable>, timing: Option<Timing>,
-        has_health: bool, wasi: bool, links: Links, parts: Vec<Part>, #[serde(skip)] model: SystemModel,
+        has_health: bool, wasi: bool, links: Links, parts: Vec<Part>, recovery: Option<Recovery>,
+        #[serde(skip)] model: SystemModel,
     }
     Part { id: String, count: Option<u8>, requests: Vec<Text>, excluded_faults: Vec<Text> }
     Linearizable {

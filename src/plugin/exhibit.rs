@@ -6,7 +6,7 @@ use consensus_lab_api::loaded::{Gap, Gaps};
 use consensus_lab_api::node::{Answer, AnswerKind, ClusterView, NodeId, Roster, fingerprint_of};
 use consensus_lab_api::view::{
     Assessment, Column, Content, Drawing, Exhibit, InFlight, MessageShape, MessageStyle, NodeView, Phrase, RoundTrips,
-    Warning,
+    RuntimeTraits, Warning,
 };
 
 use crate::description::Shape;
@@ -16,6 +16,7 @@ use crate::limits::{COLUMNS_MAX, DISK_BYTES_MAX};
 use crate::phrase::{phrase, quotation};
 use crate::plugin::Outcome;
 use crate::protocol::{PROPERTY_SLOTS, Plugged, context_field, members};
+use crate::request_ids::MarkedState;
 use crate::text::plain;
 use crate::values::{Disk, Message, Note, Params, Rules, State, Timer};
 use crate::wire::{Shown, Warned, quoted};
@@ -180,6 +181,14 @@ impl Exhibit for Plugged {
 
     fn timer_title(timer: &Timer, _: &Roster) -> String {
         timer.key.0.as_ref().map_or_else(|| timer.title.0.to_owned(), |key| format!("{} ({key})", timer.title.0))
+    }
+
+    fn runtime_traits(params: &Params) -> RuntimeTraits {
+        RuntimeTraits { recovery: params.code.description().recovery.as_ref(), ..RuntimeTraits::default() }
+    }
+
+    fn keeps_request_ids(state: &State) -> bool {
+        !matches!(state.marked.0, MarkedState::GivenUp)
     }
 
     fn shorten_reply(request: &mut String, answer: &mut Answer) {

@@ -36,6 +36,7 @@ mod plugin;
 mod protocol;
 mod register;
 mod rehearsal;
+mod request_ids;
 mod runtime;
 mod sometimes;
 mod source_map;

@@ -535,6 +535,7 @@
       linearizable: describeModel(),
       timing: plugin.timing,
       links: plugin.links,
+      recovery: plugin.recovery,
       parts: list(plugin.parts, 'count', (id, part) => ({ id, ...part })),
       hasHealth: plugin.health === undefined ? undefined : true,
       warns: plugin.warnings !== undefined,
@@ -544,7 +545,7 @@
 
   const FIELDS = `name title summary source welcome state view rules params init on shapes termOf timers requests watch
     history observe observesDurable invariants liveness columns roles notes starts workload proof convergenceMs members
-    warnings linearizable timing links parts health`.split(/\s+/);
+    warnings linearizable timing links parts health recovery`.split(/\s+/);
 
   /** A cluster with the default rules and parameters, in which code can be tried. Parts decide its size themselves. */
   function sampleSettings(size) {

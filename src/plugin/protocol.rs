@@ -14,6 +14,7 @@ use crate::failure::{Failure, FailureKind};
 use crate::inspector::calls::{self, Call};
 use crate::limits::{DISK_BYTES_MAX, EFFECTS_MAX, PROPERTIES_MAX};
 use crate::plugin::{Outcome, Plugin, Reader};
+use crate::request_ids::{self, MarkedBody, without_marks};
 use crate::timers;
 use crate::values::{Disk, Extra, Message, Name, Note, NoteColumn, Observer, Params, Rules, State, Timer};
 use crate::wire::{self, ARRAY, Judged, OBJECT, Observed, Status, joined, push_joined, push_quoted, quoted};
@@ -27,9 +28,6 @@ pub const PROPERTY_SLOTS: usize = PROPERTIES_MAX + 1;
 
 /// Enough for most events, and for the names in a request.
 const SPARE_BYTES: usize = 256;
-
-/// Encloses the id that `www/runtime/tracer.js` appends to a request.
-const ID_MARK: char = '\u{fdd0}';
 
 fn names(roster: &Roster, nodes: impl Iterator<Item = NodeId>) -> String {
     joined(ARRAY, nodes.map(|node| quoted(roster.name(node))))
@@ -110,10 +108,6 @@ fn step(
             (plugin.step_memory(&inputs)?, inputs)
         }
     };
-    // Only the tracer's twin can fail here. Equal requests would share this key, so they have to take turns.
-    if plugin.serves_program() && stepped.state.0.split(ID_MARK).skip(1).any(|rest| rest.starts_with("\":")) {
-        return Err(Failure::malformed("a request with an id is the key of an object"));
-    }
     let effects = effects(plugin, ctx, &stepped.effects)?;
     state.keyed_timers = timers::keyed_after(&state.keyed_timers, &effects)?;
     for effect in effects {
@@ -159,7 +153,15 @@ fn effect(plugin: &Plugin, roster: &Roster, effect: &wire::Effect) -> Result<Eff
             let body = Arc::clone(&body.0);
             let label = label.as_ref().map(|label| label.0.clone());
             let text = Extra(text.as_ref().map(|text| text.0.as_str().into()));
-            let message = Message { kind: Name(&known.id), body, shape: known.shape, term: *term, label, text };
+            let message = Message {
+                kind: Name(&known.id),
+                body,
+                shape: known.shape,
+                term: *term,
+                label,
+                text,
+                marked_body: MarkedBody::default(),
+            };
             Effect::Send { to: roster.find(to).ok_or_else(|| unknown("node", to))?, over: None, message }
         }
         wire::Effect::SetTimer { min_ms, max_ms, .. } if *min_ms.min(max_ms) == 0 => {
@@ -236,9 +238,8 @@ fn push_event(json: &mut String, plugin: &Plugin, roster: &Roster, event: &Event
         Event::Timer(timer) => json.extend([r#"{"type":"timer","id":""#, &timer.word(), r#""}"#]),
         Event::Request(request) => {
             let write = || {
-                let marked = request.split_once(ID_MARK).filter(|_| plugin.serves_program());
-                let words = marked.map_or(request.as_str(), |(words, _)| words.trim_end());
-                handled_request_json(plugin.description, words, request).unwrap_or_default()
+                let words = if plugin.serves_program() { without_marks(request) } else { request.clone() };
+                handled_request_json(plugin.description, &words, request).unwrap_or_default()
             };
             let event = plugin.shared_text(fingerprint_of(&("request", request)), write);
             if event.is_empty() {
@@ -258,6 +259,37 @@ fn activity(roster: &Roster, event: &Event<Plugged>) -> String {
         Event::Timer(timer) => format!("handles the timer {}", timer.word()),
         Event::Request(request) => format!("handles “{request}”"),
         Event::Connected { .. } | Event::Disconnected { .. } => unreachable!("a plug-in does not get these"),
+    }
+}
+
+/// Passes an event to the plug-in's handler.
+pub fn handle(ctx: &Context<Plugged>, state: &mut State, event: Event<Plugged>, out: &mut Effects<Plugged>) {
+    let (Some(plugin), None) = (&ctx.rules.code.0, &state.failure) else { return };
+    if ctx.params.is_outsider(&state.name) {
+        if let Event::Request(request) = event {
+            out.refuse(request, "not a member");
+        }
+        return;
+    }
+    if let Event::Request(request) = &event
+        && let Some(part) = ctx.params.part_of(&state.name).filter(|part| !part.takes(request))
+    {
+        return out.refuse(request.clone(), format!("not for the part {}", part.id));
+    }
+    if let Event::Timer(timer) = &event {
+        timers::forget(&mut state.keyed_timers, timer);
+    }
+    let op = if plugin.wasi.is_some() && matches!(event, Event::Timer(_)) { WAKE_TIMER } else { "step" };
+    let mut fields = String::with_capacity(state.json.len() + SPARE_BYTES);
+    fields.push_str(r#""event":"#);
+    if push_event(&mut fields, plugin, &ctx.roster, &event).is_none() {
+        return;
+    }
+    if plugin.state_kind() == StateKind::Value {
+        fields.extend([r#","state":"#, separator(plugin), &state.json, separator(plugin)]);
+    }
+    if let Err(failure) = step(plugin, ctx, state, (op, &fields), out) {
+        stop(plugin, state, failure, &activity(&ctx.roster, &event), out);
     }
 }
 
@@ -470,33 +502,7 @@ impl Protocol for Plugged {
     }
 
     fn on_event(ctx: &Context<Self>, state: &mut State, event: Event<Self>, out: &mut Effects<Self>) {
-        let (Some(plugin), None) = (&ctx.rules.code.0, &state.failure) else { return };
-        if ctx.params.is_outsider(&state.name) {
-            if let Event::Request(request) = event {
-                out.refuse(request, "not a member");
-            }
-            return;
-        }
-        if let Event::Request(request) = &event
-            && let Some(part) = ctx.params.part_of(&state.name).filter(|part| !part.takes(request))
-        {
-            return out.refuse(request.clone(), format!("not for the part {}", part.id));
-        }
-        if let Event::Timer(timer) = &event {
-            timers::forget(&mut state.keyed_timers, timer);
-        }
-        let op = if plugin.wasi.is_some() && matches!(event, Event::Timer(_)) { WAKE_TIMER } else { "step" };
-        let mut fields = String::with_capacity(state.json.len() + SPARE_BYTES);
-        fields.push_str(r#""event":"#);
-        if push_event(&mut fields, plugin, &ctx.roster, &event).is_none() {
-            return;
-        }
-        if plugin.state_kind() == StateKind::Value {
-            fields.extend([r#","state":"#, separator(plugin), &state.json, separator(plugin)]);
-        }
-        if let Err(failure) = step(plugin, ctx, state, (op, &fields), out) {
-            stop(plugin, state, failure, &activity(&ctx.roster, &event), out);
-        }
+        request_ids::on_event(ctx, state, event, out);
     }
 
     fn key_fields(state: &State) -> KeyFields {

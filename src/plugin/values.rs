@@ -7,8 +7,8 @@ use std::sync::{Arc, LazyLock, OnceLock};
 use consensus_lab_api::collections::{SortedMap, SortedSet};
 use consensus_lab_api::loaded::{FOUNDERS_PARAM, Gap};
 use consensus_lab_api::node::{
-    self, ParamError, ParamInfo, ParamSet, Roster, RuleInfo, RuleSet, fingerprint_of, read_choice, read_number,
-    read_time_ms,
+    self, Ignored, ParamError, ParamInfo, ParamSet, Roster, RuleInfo, RuleSet, fingerprint_of, read_choice,
+    read_number, read_time_ms,
 };
 use consensus_lab_api::system_model::Part;
 use serde::de::Error;
@@ -19,6 +19,7 @@ use crate::description::{Description, Members, Shape, kept_name};
 use crate::limits::LIST_LEN_MAX;
 use crate::plugin::Plugin;
 use crate::register::tables;
+use crate::request_ids::{self, MarkedBody, MarkedState};
 use crate::timers::TimerKey;
 use crate::wasi::{Ledger, ProgramState};
 use crate::wire::{Importance, OBJECT, Write, joined, quoted};
@@ -198,6 +199,8 @@ data! {
         pub keyed_timers: Extra<SortedSet<Timer>>,
         /// Set once a step has failed. The node takes no more steps then.
         pub failure: Option<Arc<str>>,
+        #[serde(skip)]
+        pub marked: Ignored<MarkedState>,
     }
 
     /// JSON values by their keys.
@@ -213,6 +216,8 @@ data! {
         /// What is shown in place of the body. A receiver does not need it, so it adds no bytes to a socket.
         #[serde(skip)]
         pub text: Extra<Arc<str>>,
+        #[serde(default, with = "request_ids", skip_serializing_if = "request_ids::is_unmarked")]
+        pub marked_body: MarkedBody,
     }
 
     #[derive(Copy, PartialOrd, Ord)]

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createBus, memoryStore, runNode } from 'consensus-lab/runtime';
+import { loadProtocol } from 'consensus-lab/step';
 import { PATIENT, eventually, insist, sleep } from '../fixture/real-time.mjs';
 
 /** The nodes a and b. While `isHolding`, the packets to b that match go into `held`, as functions that deliver them. */
@@ -14,6 +15,7 @@ async function startPair(t, protocol, pattern, params = {}) {
     open(name, receive) {
       receivers[name] = receive;
       return bus.open(name, (packet) => {
+        pair.onPacket?.(packet);
         if (pair.isHolding && name === 'b' && pattern.test(packet)) pair.held.push(() => receivers.b(packet));
         else receive(packet);
       });
@@ -53,6 +55,12 @@ for (const [what, protocol] of Object.entries({
     'const key = ++s.last; s.open[key] = request',
     'const request = s.open[key]',
   ),
+  'a plug-in with its state in memory': {
+    js: counter('const key = ++s.last; s.open[key] = request', 'const request = s.open[key]').js.replace(
+      'init:',
+      "state: 'memory', init:",
+    ),
+  },
 })) {
   test(`in ${what}, each of several equal requests gets its own answer`, async (t) => {
     const pair = await startPair(t, protocol, /ClientResponse/, protocol === 'raft' ? RAFT : {});
@@ -65,6 +73,34 @@ for (const [what, protocol] of Object.entries({
     assert.deepEqual(await texts(answers), ['x=4', 'x=5', 'x=6']);
   });
 }
+
+test('equal Raft requests without a key are open together, and an answer settles only its own', async (t) => {
+  const pair = await startPair(t, 'raft', /ClientResponse/, RAFT);
+  await insist(() => pair.b.request(ADD, PATIENT));
+  pair.isHolding = true;
+  assert.equal((await pair.b.request('settle', { timeoutMs: 1 })).status, 'unknown');
+  const order = [];
+  const answers = [1, 2, 3].map((index) => pair.b.request('settle', PATIENT).then(() => order.push(index)));
+  await eventually(() => pair.held.length === 4);
+  for (const index of [3, 1, 2]) {
+    pair.held[index]();
+    await answers[index - 1];
+  }
+  assert.deepEqual(order, [3, 1, 2]);
+});
+
+test('a Raft leader gives each of several equal writes and reads its own answer', async (t) => {
+  const pair = await startPair(t, 'raft', /AppendEntries/, RAFT);
+  await insist(() => pair.a.request(ADD, PATIENT));
+  pair.isHolding = true;
+  for (const request of [ADD, 'read x'])
+    assert.equal((await pair.a.request(request, { timeoutMs: 1 })).status, 'unknown');
+  const writes = [3, 4, 5].map(() => pair.a.request(ADD, PATIENT));
+  const reads = [1, 2].map(() => pair.a.request('read x', PATIENT));
+  pair.isHolding = false;
+  assert.deepEqual(await texts(writes), ['x=3', 'x=4', 'x=5']);
+  for (const { status } of await Promise.all(reads)) assert.equal(status, 'done');
+});
 
 for (const protocol of ['raft', counter('const key = request', 'const request = key')]) {
   test(`no answer from before a lost store reaches a request of ${protocol.js ? 'a plug-in' : 'Raft'}`, async (t) => {
@@ -103,6 +139,33 @@ for (const [what, protocol, together] of [
     assert.deepEqual(await texts(answers), ['x=1', 'x=2', 'x=3']);
   });
 }
+
+test('a plug-in that sends the request over sockets answers equal ones that are made at different times', async (t) => {
+  const protocol = await loadProtocol(counter('const key = request', 'const request = key'), { sockets: true });
+  const pair = await startPair(t, protocol, /"type":"message"/);
+  pair.isHolding = true;
+  const answers = [];
+  for (const _ of [1, 2, 3]) {
+    answers.push(pair.b.request(ADD, PATIENT));
+    await sleep(20);
+  }
+  pair.isHolding = false;
+  for (const deliver of pair.held) deliver();
+  assert.deepEqual(await texts(answers), ['x=1', 'x=2', 'x=3']);
+});
+
+test('a plug-in’s ids travel beside its messages, where earlier versions expect them', async (t) => {
+  const pair = await startPair(t, counter('const key = request', 'const request = key'), /ClientResponse/);
+  const packets = [];
+  pair.onPacket = (packet) => packets.push(JSON.parse(packet));
+  await insist(() => pair.b.request(ADD, PATIENT));
+  const sent = packets.filter(({ type }) => type === 'message');
+  assert.equal(sent.length, 2);
+  for (const { message, traced } of sent) {
+    assert.match(JSON.parse(JSON.parse(traced).body).key, /^write x\+=1 \ufdd0\d+\ufdd0$/);
+    assert.equal(traced.replace(/ \ufdd0\d+\ufdd0/, ''), message);
+  }
+});
 
 test('WaterCraft answers each of several equal sets', async (t) => {
   const params = { step: '200ms' };

@@ -209,7 +209,7 @@ test('a node opens the stores of format 1', async (t) => {
 test('without ids, a client never gets the answer to an equal request that has timed out', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout', 'Date'] });
   t.mock.method(performance, 'now', () => Date.now());
-  const requests = new Requests(false);
+  const requests = new Requests();
   let submitted = 0;
   const read = (timeoutMs) =>
     requests.add('read x', timeoutMs, (call) => {

@@ -3,6 +3,8 @@
  * backlog takes longer, and the client would be told `unknown` of a write that is about to be applied.
  */
 
+import { hasVerb } from './traits.js';
+
 /** @import { Call } from './requests.js' */
 
 /** The request or its answer may also have been lost, so the wait ends after this many timeouts. */
@@ -20,12 +22,12 @@ export class Forwards {
 
   /** @param {import('../../pkg/step.js').Effect[]} effects @param {Call} [call] - the request that their step has handled */
   watch(effects, call) {
-    const { forwardTimer, reads = [] } = this.#traits;
+    const { forwardTimer, reads } = this.#traits;
     for (const effect of effects) {
       if (effect.type === 'cancelTimer') this.#waiting.delete(effect.timer);
-      if (effect.type !== 'setTimer' || !call || !forwardTimer?.test(effect.timer)) continue;
+      if (effect.type !== 'setTimer' || !call || !forwardTimer || !effect.timer.startsWith(forwardTimer)) continue;
       // A read is simply repeated.
-      if (reads.some((verb) => call.text.startsWith(`${verb} `))) continue;
+      if (hasVerb(call.text, reads)) continue;
       const leader = effects.find((other) => other.type === 'send')?.to;
       this.#waiting.set(effect.timer, { call, afterMs: effect.maxMs, count: 0, leader });
     }

@@ -13,14 +13,13 @@ import { Forwards } from './forwards.js';
 import { Inbox } from './inbox.js';
 import { listenersOf } from './listeners.js';
 import { Outbox } from './outbox.js';
-import { PACKET_FORMAT, hasMalformedBody, packetWriter, readPacket } from './packet.js';
+import { PACKET_FORMAT, hasMalformedBody, packMessage, packetWriter, readPacket, unpackMessage } from './packet.js';
 import { lostStoreMessage } from './peer-checks.js';
 import { plainRequest } from './request-text.js';
 import { Requests, refuse } from './requests.js';
 import { Retries } from './retries.js';
 import { Timers } from './timers.js';
-import { Tracer, markOf } from './tracer.js';
-import { traitsOf, valuesOf } from './traits.js';
+import { hasVerb, valuesOf } from './traits.js';
 import { watchedStore } from './watched-store.js';
 
 /** @import { Endpoint, NodeOptions, Problem, RequestOptions, RunningNode } from '../../pkg/runtime.js' */
@@ -110,11 +109,9 @@ class Runner {
   );
   #timers = new Timers((take) => this.#inbox.push(() => this.#fire(take())));
   #connections = new Connections((to, body) => this.#post(to, body), this.#timers);
-  #requests;
+  #requests = new Requests();
   #forwards;
-  /** @type {Tracer | undefined} */
-  #tracer;
-  #retries = new Retries(() => this.#obstacleOf(this.#outbox.latest));
+  #retries = new Retries(() => this.#outbox.latest.obstacle());
   /** @type {Outbox} */
   #outbox;
   /** @type {Awaited<ReturnType<typeof openDisk>>['disk'] | undefined} */
@@ -154,9 +151,8 @@ class Runner {
       onError: (error) => this.#fail(error),
     });
     this.#name = name;
-    this.#traits = traitsOf(protocol.program);
+    this.#traits = node.traits;
     this.#program = protocol.program;
-    this.#requests = new Requests(this.#traits.answersInOrder ?? false);
     this.#forwards = new Forwards(this.#traits);
     this.#clock = hosting.clock ?? new Clock();
     this.#hosting = hosting;
@@ -198,7 +194,7 @@ class Runner {
     const owner = { protocol: protocol.name, name, members, added: this.#hosting.seat?.added ?? [] };
     // A loss may go unnoticed. Only a new cluster has had none, and a recording has no generations.
     const isNew = this.#hosting.startMs !== undefined || this.#hosting.onReport !== undefined;
-    const mayBeLost = () => this.#admission.isStoreExpected || (!isNew && this.#traits.numbersRequests === true);
+    const mayBeLost = () => this.#admission.isStoreExpected || (!isNew && this.#traits.numbersRequests);
     // A node that has lost its store must not repeat the numbers of its last connections.
     const opening = openDisk(store, owner, this.#hosting.firstAttempt ?? between(0, 0xffff), mayBeLost);
     this.#closeStore = () => Promise.allSettled([opening]).then(() => store.close?.());
@@ -215,7 +211,6 @@ class Runner {
       this.#hosting.seat,
       { hasChecksums: Boolean(this.#hosting.onReport), hasNotes: Boolean(options.onStep), isInPlace: true },
     );
-    if (this.#program.plugin) this.#tracer = new Tracer(node);
     this.#commit(node, node.output(), { event: null, atMs: nowMs });
     await this.#outbox.flushed();
     if (this.#end) throw await this.stopped;
@@ -230,7 +225,7 @@ class Runner {
     if (!peers || valuesOf(this.cells(), peers.column).includes(peer)) return true;
     const request = `${peers.verb} ${peer}`;
     // A node that is joining is about to be introduced.
-    if (this.#obstacleOf(this.#outbox.latest) !== 'joining')
+    if (this.#outbox.latest.obstacle() !== 'joining')
       this.#submit(request, request, DIAL_TIMEOUT_MS).catch((error) => this.#fail(error));
     return false;
   }
@@ -250,7 +245,6 @@ class Runner {
   reconfigure(settings, added) {
     const change = (/** @type {WasmNode} */ node) => node.reconfigure({ ...settings, name: this.#name }, { added });
     const { node, output } = this.#outbox.take(change);
-    this.#tracer?.trace(output, change);
     for (const decided of this.#decide(output)) this.#updateTimer(decided);
     this.#outbox.add(node, null, () => {});
     this.#admission.setAdded(added);
@@ -286,20 +280,15 @@ class Runner {
 
   /** @param {string} text @param {RequestOptions} [options] @returns {Promise<Answer>} */
   async request(text, options = {}) {
-    const request = plainRequest(text, this.#program);
+    const request = plainRequest(text, this.#traits);
     const { timeoutMs, waitForLeader } = requestOptionsOf(options);
     const canonical = this.#outbox.latest.canonical(request);
-    const isRead = this.#traits.reads?.some((verb) => canonical.startsWith(`${verb} `)) ?? false;
+    const isRead = hasVerb(canonical, this.#traits.reads);
     return this.#retries.run((leftMs, ticket) => this.#submit(request, canonical, leftMs, ticket), {
       timeoutMs,
       waitForLeader,
       isRead,
     });
-  }
-
-  /** @param {WasmNode} node */
-  #obstacleOf(node) {
-    return this.#traits.obstacle?.(node.cells()) ?? null;
   }
 
   /** @param {string} request @param {string} canonical @param {number} timeoutMs @param {Call['ticket']} [ticket] */
@@ -324,7 +313,6 @@ class Runner {
     this.#outbox.close();
     this.#timers.cancelAll();
     this.#retries.close();
-    this.#tracer?.close();
     this.#requests.abandon(`${this.#name} has stopped`);
     if (error && this.#peers) this.#report('stopped', `${this.#name} has stopped. ${error.message}`);
     // The name stays taken until a write in progress has ended.
@@ -389,7 +377,7 @@ class Runner {
       for (const event of this.#connections.receive(packet)) this.#step(event);
       return;
     }
-    const event = this.#connections.receiveMessage(packet);
+    const event = this.#connections.receiveMessage({ ...packet, message: unpackMessage(packet) });
     if (!event) return this.#hosting.onLoss?.(packet.id, 'closed');
     this.#step(event, { packet });
   }
@@ -417,20 +405,17 @@ class Runner {
     event.nowMs = atMs;
     const input = { event, atMs, messageId: packet?.id, isForced };
     const forced = isForced && event.type === 'timer' ? event.timer : null;
-    const advance = (/** @type {WasmNode} */ node, given = event, mark = '') =>
-      forced === null ? node.advance(given, mark) : node.force(forced, atMs);
+    const advance = (/** @type {WasmNode} */ node) =>
+      forced === null ? node.advance(event, call?.id) : node.force(forced, atMs);
     let taken;
     try {
-      taken = this.#outbox.take(advance, Boolean(call && this.#tracer));
+      taken = this.#outbox.take(advance, Boolean(call && this.#program.plugin));
     } catch (error) {
       return this.#handleStepError(/** @type {StepError} */ (error), source, input);
     }
-    if (this.#tracer) {
-      const mark = call && markOf(`${this.#boot}.${call.serial}`);
-      const traced = packet?.traced ? { ...event, message: packet.traced } : event;
-      this.#tracer.trace(taken.output, (twin) => advance(twin, traced, mark), mark);
-      if (call && !taken.output.requestId && !this.#requests.admits(call, true)) return taken.node.free();
-    }
+    // A plug-in may turn out to lose the id only in the step. The step is then undone if the request has to wait.
+    if (call && this.#program.plugin && !taken.output.requestId && !this.#requests.admits(call, true))
+      return taken.node.free();
     if (forced !== null) this.#timers.cancel(forced);
     this.#commit(taken.node, taken.output, input, call);
   }
@@ -478,14 +463,14 @@ class Runner {
     this.#forwards.watch(effects, call);
     const answers = this.#requests.pair(output, call);
     const refused = answers.filter(([, { status }]) => status === 'failed');
-    const obstacle = refused.length > 0 ? this.#obstacleOf(next) : null;
+    const obstacle = refused.length > 0 ? next.obstacle() : null;
     for (const [{ ticket }] of refused) if (ticket) this.#retries.noteRefusal(ticket, obstacle);
     const { onStep } = this.#listeners;
     const step = onStep && { name: this.#name, event, effects, cells: next.cells() };
     this.#outbox.add(next, hasWrite ? records : null, () => {
       if (event?.type === 'connected' && event.connection.dialler !== this.#name)
         this.#post(event.peer, { type: 'accept', connection: event.connection });
-      for (const one of decided) if (!this.#end) this.#output(one, output.traced?.get(one.effect));
+      for (const one of decided) if (!this.#end) this.#output(one);
       for (const [answered, answer] of answers) this.#requests.settle(answered, answer);
       if (step && !this.#end) onStep(step);
     });
@@ -526,14 +511,14 @@ class Runner {
     this.#hosting.onReport({ ...input, sent, drawnMs, checksum, timerIndex, hasWrite });
   }
 
-  /** @param {Decided} decided @param {string} [traced] - its message with the ids of requests */
-  #output({ effect, chosen }, traced) {
+  /** @param {Decided} decided */
+  #output({ effect, chosen }) {
     switch (effect.type) {
       case 'send': {
         const { to, message, connection } = effect;
         const id = `${this.#boot}.${chosen}`;
         if (connection && !this.#connections.isOpen(to, connection)) return this.#hosting.onLoss?.(id, 'closed');
-        return this.#post(to, { type: 'message', id, message, traced, connection });
+        return this.#post(to, { type: 'message', id, ...packMessage(message), connection });
       }
       case 'connect': {
         const timeoutMs = DIAL_TIMEOUT_MS + (this.#hosting.roundTripMs ?? 0);

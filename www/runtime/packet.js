@@ -11,8 +11,8 @@
 
 /**
  * `about` is the boot of the node that is answered. `gone` says that the sender has stopped.
- * `expectsStore` says that the receiver had saved state in an earlier start. `traced` is the message with the ids of
- * its requests; see tracer.js.
+ * `expectsStore` says that the receiver had saved state in an earlier start. `traced` is a plug-in's message with the
+ * ids of its requests.
  * @typedef {{type: 'hello', isRunning?: boolean, settings?: string}
  *   | {type: 'welcome', about: string, isRunning: boolean, settings?: string, expectsStore?: boolean}
  *   | {type: 'refuse', about: string, reason: string}} Greeting
@@ -81,6 +81,27 @@ export function checkPacket(packet, me, types) {
       throw new Error('It has no valid connection.');
   }
   return packet;
+}
+
+/**
+ * The fields of a packet for a step's message. `src/plugin/request_ids.rs` puts a plug-in's ids into the message, but
+ * earlier versions expect them beside it.
+ * @param {string} message
+ */
+export function packMessage(message) {
+  if (!message.includes(',"marked_body":')) return { message };
+  const { marked_body: body, ...plain } = JSON.parse(message);
+  return { message: JSON.stringify(plain), traced: JSON.stringify({ ...plain, body }) };
+}
+
+/** The inverse of `packMessage`. Malformed ids are left out. @param {{message: string, traced?: string}} packet */
+export function unpackMessage({ message, traced }) {
+  if (!traced) return message;
+  try {
+    return JSON.stringify({ ...JSON.parse(message), marked_body: String(JSON.parse(traced).body) });
+  } catch {
+    return message;
+  }
 }
 
 /** A plug-in's message has its body as JSON text, which is only read in the plug-in's step. @param {string} message */

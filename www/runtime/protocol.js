@@ -17,6 +17,7 @@ import { readOutput } from './step-output.js';
  *   plugin?: {engine: WebAssembly.Module | null, code: Uint8Array}}} Program
  */
 /** @import { Output } from './step-output.js' */
+/** @import { Obstacle, Traits } from './traits.js' */
 /** `output` is that of a plug-in's failed step. @typedef {import('../../pkg/step.js').StepError & {output?: Output}} StepError */
 /** `src/wasm/step/wire.rs` explains these. @typedef {{hasChecksums: boolean, hasNotes: boolean, isInPlace: boolean, hasLongRequests?: boolean}} Mode */
 /** @typedef {Awaited<ReturnType<typeof instantiate>>} LoadedProtocol */
@@ -59,10 +60,8 @@ export async function instantiate(program) {
     /** @param {StartOptions} options @param {Seat} [seat] */
     start(options, seat = {}, mode = PUBLIC_MODE) {
       const config = configOf(options, seat, mode);
-      const node = new WasmNode(
-        inWasm(() => new glue.Step(key, config)),
-        program,
-      );
+      const binding = inWasm(() => new glue.Step(key, config));
+      const node = new WasmNode(binding, JSON.parse(binding.traits()));
       return { node, effects: node.output().effects };
     },
   };
@@ -145,11 +144,10 @@ function connectionOf(connection) {
 export class WasmNode {
   /** @type {Binding | null} */
   #binding;
-  #program;
 
-  /** @param {Binding} binding @param {Program} program */
-  constructor(binding, program) {
-    this.#program = program;
+  /** @param {Binding} binding @param {Traits} traits */
+  constructor(binding, traits) {
+    this.traits = traits;
     this.#binding = binding;
   }
 
@@ -165,13 +163,14 @@ export class WasmNode {
     checkObject('event', event);
     if (event.nowMs !== undefined) checkNumber('nowMs', event.nowMs, Number.MAX_SAFE_INTEGER);
     if (event.type !== 'request') return this.advance(event).effects;
-    return this.advance({ ...event, request: plainRequest(event.request, this.#program) }).effects;
+    return this.advance({ ...event, request: plainRequest(event.request, this.traits) }).effects;
   }
 
-  /** As `step`, with the whole output. A request must be plain, and `mark` becomes its last word. @param {NodeEvent} event */
-  advance(event, mark = '') {
-    const { text = '', peer = mark, dialler, attempt = 0 } = fieldsOf(event);
-    this.#call((binding) => binding.step(event.type, text, peer, dialler, attempt, event.nowMs));
+  /** As `step`, with the whole output. A request must be plain. @param {NodeEvent} event */
+  advance(event, requestId = 0) {
+    const { text = '', peer = '', dialler, attempt = 0 } = fieldsOf(event);
+    if (requestId) this.#call((binding) => binding.request(text, requestId, event.nowMs));
+    else this.#call((binding) => binding.step(event.type, text, peer, dialler, attempt, event.nowMs));
     return this.output();
   }
 
@@ -202,6 +201,10 @@ export class WasmNode {
     return Object.fromEntries(JSON.parse(this.#call((binding) => binding.cells())));
   }
 
+  obstacle() {
+    return /** @type {Obstacle | undefined} */ (this.#call((binding) => binding.obstacle())) ?? null;
+  }
+
   disk() {
     return [this.#call((binding) => binding.snapshot())];
   }
@@ -209,7 +212,7 @@ export class WasmNode {
   copy() {
     return new WasmNode(
       this.#call((binding) => binding.copy()),
-      this.#program,
+      this.traits,
     );
   }
 

@@ -2,21 +2,23 @@
  * Pairs a node's answers with its clients' promises, each of which settles by its timeout.
  *
  * A client that got the answer to an earlier, equal request could see a stale read. So an answer goes to the request
- * with its id, or to the oldest in a protocol that answers in order. Equal requests without ids take turns. If only the
- * answers lack them, the requests go in rounds: those that were all made before the first reached the node can take
- * each other's answers. Any other answers count only once all have come and agree.
+ * with its id.
+ *
+ * The fallback for a plug-in that loses the ids is to pass equal requests in rounds. Those that were all made before the
+ * first reached the node can take each other's answers, and a round has one request if the node cannot keep several
+ * apart. Any other answers count only once all have come and agree.
  */
 
 import { DELAY_MS_MAX } from './checks.js';
 
 /** @import { Answer } from '../../pkg/step.js' */
-/** @import { Output, RequestId } from './step-output.js' */
+/** @import { Output } from './step-output.js' */
 
 /**
  * @typedef {object} Call
  * @property {string} text
- * @property {number} serial
- * @property {RequestId} id
+ * @property {number} id - a later call has a greater one
+ * @property {boolean} hasKeptId - the node has got it, and can tell it from equal ones
  * @property {(call: Call) => void} submit
  * @property {(answer: Answer | Promise<never>) => void} resolve
  * @property {import('./retries.js').Ticket} [ticket] - while its client waits and may repeat it
@@ -28,7 +30,7 @@ import { DELAY_MS_MAX } from './checks.js';
  * The requests with one text.
  * @typedef {object} Line
  * @property {Call[]} open - those that the node has got and not answered, oldest first
- * @property {number} roundEnd - the latest serial at the time when the node got the first
+ * @property {number} roundEnd - the latest id at the time when the node got the first
  * @property {Call[]} held - those that wait for their turn or the next round
  * @property {Answer[]} unpaired
  */
@@ -64,16 +66,11 @@ export class Requests {
   #lines = new Map();
   /** The verbs that have had an answer without an id. @type {Set<string | undefined>} */
   #verbsInRounds = new Set();
-  #serial = 0;
+  /** An id may come back in a message from before a restart, so each start counts from a random number. */
+  #lastId = Math.floor(Math.random() * 2 ** 52);
   /** One timer serves all calls, because most end long before it. @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
   #wakeMs = Infinity;
-  #isInOrder;
-
-  /** @param {boolean} isInOrder - whether the node answers equal requests at once or oldest first */
-  constructor(isInOrder) {
-    this.#isInOrder = isInOrder;
-  }
 
   /**
    * @param {string} text - as the answer will name it
@@ -84,10 +81,10 @@ export class Requests {
    */
   add(text, timeoutMs, submit, ticket) {
     if (this.#calls.size >= REQUESTS_MAX) return refuse(TOO_MANY);
-    this.#serial += 1;
+    this.#lastId += 1;
     return new Promise((resolve) => {
       const dueMs = performance.now() + timeoutMs;
-      const call = { text, serial: this.#serial, id: 0, submit, resolve, ticket, isOverdue: false, dueMs };
+      const call = { text, id: this.#lastId, hasKeptId: false, submit, resolve, ticket, isOverdue: false, dueMs };
       this.#calls.set(call, timeoutMs);
       this.#wakeBy(dueMs);
       Object(this.#timer).ref?.();
@@ -104,9 +101,9 @@ export class Requests {
     if (!this.#calls.has(call)) return false;
     const line = this.#lines.get(call.text);
     const awaited = line?.open.find(isAwaited);
-    if (!line || !awaited || this.#isInOrder) return true;
-    const missesRound = call.serial > line.roundEnd && this.#verbsInRounds.has(verbOf(call.text));
-    if (awaited.id && !lacksId && !missesRound) return true;
+    if (!line || !awaited) return true;
+    const missesRound = call.id > line.roundEnd && this.#verbsInRounds.has(verbOf(call.text));
+    if (awaited.hasKeptId && !lacksId && !missesRound && line.held.length === 0) return true;
     line.held.push(call);
     return false;
   }
@@ -118,10 +115,9 @@ export class Requests {
    * @returns {[Call, Answer][]}
    */
   pair({ effects, requestId, replyIds }, own) {
-    if (own) this.#open(own, requestId);
+    if (own) this.#open(own, requestId !== 0);
     const replies = effects.filter((effect) => effect.type === 'reply');
     if (replies.length === 0) return [];
-    const ownReply = own && replies.findLast(({ request }) => request === own.text);
     /** @type {[Call, Answer][]} */
     const pairs = [];
     for (const [index, reply] of replies.entries()) {
@@ -129,15 +125,13 @@ export class Requests {
       const line = this.#lines.get(request);
       if (!line) continue;
       const id = replyIds[index];
-      let call;
-      // Raft reuses the id of a request that it has dropped.
-      if (id) call = line.open.findLast((other) => other.id === id);
-      else if (this.#isInOrder) call = reply === ownReply ? own : line.open[0];
-      else {
+      if (id) {
+        const call = line.open.find((other) => other.id === id);
+        if (call && remove(line.open, call)) pairs.push([call, { status, text }]);
+      } else {
         this.#verbsInRounds.add(verbOf(request));
         pairs.push(...pairInRound(line, { status, text }));
       }
-      if (call && remove(line.open, call)) pairs.push([call, { status, text }]);
       this.#review(request, line);
     }
     return pairs;
@@ -159,10 +153,10 @@ export class Requests {
     this.#lines.clear();
   }
 
-  /** @param {Call} call @param {RequestId} id */
-  #open(call, id) {
-    call.id = id;
-    const line = this.#lines.get(call.text) ?? { open: [], roundEnd: this.#serial, held: [], unpaired: [] };
+  /** @param {Call} call @param {boolean} hasKeptId */
+  #open(call, hasKeptId) {
+    call.hasKeptId = hasKeptId;
+    const line = this.#lines.get(call.text) ?? { open: [], roundEnd: this.#lastId, held: [], unpaired: [] };
     this.#lines.set(call.text, line);
     line.open.push(call);
   }
@@ -219,7 +213,7 @@ function remove(calls, call) {
 
 /** Takes the calls that an answer without an id settles. @param {Line} line @param {Answer} answer @returns {[Call, Answer][]} */
 function pairInRound({ open, roundEnd, unpaired }, answer) {
-  if (unpaired.length === 0 && open.every(({ serial }) => serial <= roundEnd))
+  if (unpaired.length === 0 && open.every(({ id }) => id <= roundEnd))
     return open.splice(open.findIndex(isAwaited), 1).map((call) => [call, answer]);
   unpaired.push(answer);
   if (unpaired.length < open.length) return [];

@@ -2,15 +2,13 @@
 
 /** @import { Answer, Connection, Effect } from '../../pkg/step.js' */
 
-/** Tells a node's equal requests apart; 0 for none. @typedef {number | string} RequestId */
 /**
  * @typedef {object} Output
  * @property {Effect[]} effects
  * @property {number} checksum
  * @property {number} timerIndex
- * @property {RequestId} requestId
- * @property {RequestId[]} replyIds - for each reply, the id of its request
- * @property {Map<Effect, string>} [traced] - the messages of the tracer's twin, where they differ
+ * @property {number} requestId - that of the step's request; 0 if the node does not keep it
+ * @property {number[]} replyIds - for each reply, the id of its request; 0 if the node cannot tell
  */
 
 /** Throws if the step has failed. @param {string} text */

@@ -32,7 +32,7 @@ const UNDER_LOAD = 'swarm --faults busy --seeds 2 --threads 1 --no-shrink';
 /** The declarations and fields that describe, show or judge a protocol, or prepare its searches. */
 const NO_HANDLERS = new Set(
   `name title summary source members welcome rules params shapes termOf help routine why watch history observe
-   observesDurable invariants liveness warnings roles columns starts workload proof remember chosenValues violation
+   observesDurable invariants liveness warnings roles columns starts workload proof recovery remember chosenValues violation
    PROPOSED UNPREPARED BEHIND DUEL FRESH WITHOUT_C late start script
    agreed committedAfter compact observeCommits observeClients`.split(/\s+/),
 );

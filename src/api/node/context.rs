@@ -7,7 +7,7 @@ use thiserror::Error;
 
 use crate::collections::sort_by_key;
 
-use super::{Buggify, NodeId, Protocol};
+use super::{Buggify, NodeId, Protocol, RequestId};
 use crate::model::Model;
 
 /// Maximum number of nodes in a world.
@@ -52,6 +52,14 @@ pub struct Context<P: Model> {
     /// What the node's own clock shows at that time.
     #[doc(hidden)]
     pub local_clock: LocalClock,
+    /// In real time, the id of the request that the step handles.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub request_id: RequestId,
+    /// Whether messages may carry request ids. Those of a wrapped protocol may not, because the wrapper encodes them.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub may_send_ids: bool,
 }
 
 /// A node's own clock. It starts at 0 with the run, keeps going through a crash, and may be fast or slow.
@@ -114,12 +122,14 @@ impl<P: Model> Context<P> {
             disk_generation: 0,
             clock: None,
             local_clock: LocalClock::EXACT,
+            request_id: RequestId::NONE,
+            may_send_ids: false,
         }
     }
 
     /// The same node's context for another protocol, such as one that this protocol wraps.
     pub fn for_protocol<Q: Model>(&self, rules: Q::Rules, params: Q::Params) -> Context<Q> {
-        let Self { me, contact, is_disk_slow, buggify, disk_generation, clock, local_clock, .. } = *self;
+        let Self { me, contact, is_disk_slow, buggify, disk_generation, clock, local_clock, request_id, .. } = *self;
         let (roster, cluster) = (Arc::clone(&self.roster), Arc::clone(&self.cluster));
         Context {
             me,
@@ -133,6 +143,8 @@ impl<P: Model> Context<P> {
             disk_generation,
             clock,
             local_clock,
+            request_id,
+            may_send_ids: false,
         }
     }
 

@@ -67,6 +67,8 @@ impl<P: Protocol> Driver<P> {
             let ctx = Context {
                 clock: None,
                 local_clock: super::LocalClock::EXACT,
+                request_id: super::RequestId::NONE,
+                may_send_ids: false,
                 me,
                 roster: Arc::clone(&roster),
                 cluster: Arc::clone(&cluster),

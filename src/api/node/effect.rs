@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Connection, NodeId};
+use super::{Connection, NodeId, RequestId, RequestIds};
 use crate::model::Model;
 
 /// The duration of a timer: an inclusive range from which the simulator picks at random.
@@ -198,8 +198,8 @@ const USUAL_COUNT: usize = 8;
 
 /// The effects of one step, in the order in which they were emitted.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(bound(serialize = "Effect<P>: Serialize", deserialize = "Effect<P>: Deserialize<'de>"))]
-pub struct Effects<P: Model>(pub(super) Vec<Effect<P>>);
+#[serde(transparent, bound(serialize = "Effect<P>: Serialize", deserialize = "Effect<P>: Deserialize<'de>"))]
+pub struct Effects<P: Model>(pub(super) Vec<Effect<P>>, #[serde(skip)] RequestIds<usize>);
 
 impl<P: Model> Default for Effects<P> {
     fn default() -> Self {
@@ -210,7 +210,7 @@ impl<P: Model> Default for Effects<P> {
 impl<P: Model> Effects<P> {
     /// Creates an empty list.
     pub fn new() -> Self {
-        Self(Vec::with_capacity(USUAL_COUNT))
+        Self(Vec::with_capacity(USUAL_COUNT), RequestIds::default())
     }
 
     /// Adds an effect.
@@ -267,6 +267,19 @@ impl<P: Model> Effects<P> {
     /// Answers a request.
     pub fn reply(&mut self, request: P::Request, answer: Answer) {
         self.0.push(Effect::Reply { request, answer });
+    }
+
+    /// Answers a request that an earlier step has received with this id.
+    #[doc(hidden)]
+    pub fn reply_to(&mut self, id: RequestId, request: P::Request, answer: Answer) {
+        self.1.keep(self.0.len(), id);
+        self.reply(request, answer);
+    }
+
+    /// Takes the ids that [`reply_to`](Self::reply_to) has got, by the positions of their effects.
+    #[doc(hidden)]
+    pub fn take_reply_ids(&mut self) -> RequestIds<usize> {
+        std::mem::take(&mut self.1)
     }
 
     /// Outputs the next decided value.

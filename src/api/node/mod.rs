@@ -17,6 +17,7 @@ mod id;
 mod marks;
 mod params;
 mod property;
+mod request_id;
 mod rules;
 
 use std::fmt::Debug;
@@ -41,6 +42,8 @@ pub use params::{
 pub use property::{
     ClusterView, Finding, Groups, Importance, KeyFields, Observation, Property, Requirement, Sometimes,
 };
+#[doc(hidden)]
+pub use request_id::{Ignored, RequestId, RequestIds};
 pub use rules::{
     RULES_MAX, RuleGroup, RuleInfo, RulePreset, RuleSet, groups_are_known, presets_are_known, rule_bits, rules_of_bits,
 };

@@ -11,6 +11,7 @@ mod frame;
 mod health;
 mod phrase;
 mod role;
+mod runtime;
 mod sheet;
 mod tolerance;
 mod verbs;
@@ -42,6 +43,8 @@ pub use health::{Assessment, HealthStatus, InFlight, Scheduled};
 pub use phrase::Missed;
 pub use phrase::{Arg, Phrase, ToArg, Voice, count_of, list_of, say};
 pub use role::RoleInfo;
+#[doc(hidden)]
+pub use runtime::{Obstacle, PeerDiscovery, Recovery, RuntimeTraits, TextLimit};
 pub use sheet::{Sheet, SheetColumn, SheetRow, SheetRows};
 #[doc(hidden)]
 pub use tolerance::{Churn, Down, Members, Reconfiguration, Tolerance};
@@ -532,11 +535,22 @@ pub trait Exhibit: Protocol {
         debug_text(request)
     }
 
-    /// The address of an allocation that a parsed request shares only with its own clones. It tells a real-time node
-    /// which of several equal requests a reply answers, without an id in the state.
+    /// What the real-time runtime has to know about the protocol.
     #[doc(hidden)]
-    fn request_address(_request: &Self::Request) -> Option<usize> {
+    fn runtime_traits(_params: &Self::Params) -> RuntimeTraits {
+        RuntimeTraits::default()
+    }
+
+    /// Why a node cannot serve requests yet. The real-time runtime repeats a refused one once that has passed.
+    #[doc(hidden)]
+    fn obstacle(_state: &Self::State) -> Option<Obstacle> {
         None
+    }
+
+    /// Whether a node returns [request ids](crate::node::RequestId) with its replies. If not, equal requests take turns.
+    #[doc(hidden)]
+    fn keeps_request_ids(_state: &Self::State) -> bool {
+        false
     }
 
     /// Shortens the reply of a real-time node to what the simulator keeps of it, so that their checksums agree.

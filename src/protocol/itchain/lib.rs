@@ -51,8 +51,9 @@ use crate::node::{
     Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, Sometimes,
 };
 use crate::view::{
-    Appearance, Column, Diagram, Domain, Drawing, Exhibit, FactForm, MessageStyle, NodeView, Pace, Phrase, Proof,
-    Relation, RequestForm, RoleInfo, RoundTrips, RunView, SearchStart, Sheet, Warning, Workload,
+    Appearance, Column, Diagram, Domain, Drawing, Exhibit, FactForm, MessageStyle, NodeView, Pace, PeerDiscovery,
+    Phrase, Proof, Relation, RequestForm, RoleInfo, RoundTrips, RunView, RuntimeTraits, SearchStart, Sheet, Warning,
+    Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -420,6 +421,16 @@ impl Exhibit for ItChain {
 
     fn read_request(words: &[&str], roster: &Roster) -> Result<Request, String> {
         script::read(words, roster)
+    }
+
+    fn runtime_traits(_: &Params) -> RuntimeTraits {
+        let peers = Some(PeerDiscovery { column: "peers", verb: "join" });
+        RuntimeTraits { peers, packet_format: Some(2), ..RuntimeTraits::default() }
+    }
+
+    /// It answers every request in the step that receives it.
+    fn keeps_request_ids(_: &State) -> bool {
+        true
     }
 
     fn request_in_words(request: &Request, roster: &Roster) -> Option<String> {

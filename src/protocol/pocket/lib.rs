@@ -53,8 +53,8 @@ use strum::VariantNames;
 use crate::node::{NodeId, Roster};
 use crate::view::{
     Appearance, Column, Content, Diagram, Domain, Drawing, Exhibit, FactForm, MessageShape, MessageStyle, NodeView,
-    Pace, Phrase, Proof, Relation, RequestForm, RoleInfo, RoundTrips, RunView, SearchStart, Sheet, Tolerance, Warning,
-    Workload,
+    Obstacle, Pace, Phrase, Proof, Relation, RequestForm, RoleInfo, RoundTrips, RunView, RuntimeTraits, SearchStart,
+    Sheet, TextLimit, Tolerance, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -291,11 +291,20 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
         }
     }
 
-    fn request_address(request: &Request<P>) -> Option<usize> {
-        match request {
-            Request::Net(_) => None,
-            Request::Inner(request) => P::request_address(request),
-        }
+    fn runtime_traits(params: &ParamsOf<P>) -> RuntimeTraits {
+        let mut traits = P::runtime_traits(&params.inner);
+        traits.text_verbs.extend(["send", "transmit", "ask", "broadcast"]);
+        // The response to `ask` repeats its text, and only this much of it is kept.
+        traits.text_limit = Some(TextLimit { verb: "ask", chars_max: net::SHOWN_CHARS_MAX });
+        traits
+    }
+
+    fn obstacle(state: &State<P>) -> Option<Obstacle> {
+        P::obstacle(&state.inner)
+    }
+
+    fn keeps_request_ids(state: &State<P>) -> bool {
+        P::keeps_request_ids(&state.inner)
     }
 
     fn shorten_reply(request: &mut Request<P>, answer: &mut node::Answer) {
@@ -489,6 +498,10 @@ impl Exhibit for NullSink {
 
     fn timer_title((): &(), _: &Roster) -> String {
         String::new()
+    }
+
+    fn keeps_request_ids(_: &Self::State) -> bool {
+        true
     }
 
     fn read_request(words: &[&str], roster: &Roster) -> Result<null_sink::Send, String> {

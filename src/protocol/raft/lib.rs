@@ -83,8 +83,8 @@ use crate::node::{
     fingerprint_of,
 };
 use crate::view::{
-    Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, NodeView, Pace, Phrase, Proof, Relation,
-    RequestForm, RoleInfo, RoundTrips, SearchStart, Warning, Workload,
+    Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, NodeView, Obstacle, Pace, Phrase, Proof,
+    Relation, RequestForm, RoleInfo, RoundTrips, RuntimeTraits, SearchStart, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -454,16 +454,21 @@ impl Exhibit for Raft {
         }
     }
 
-    fn request_address(request: &Request) -> Option<usize> {
-        match request {
-            Request::Write {
-                command: Command::Write { value: text, .. } | Command::Increase { key: text, .. },
-                ..
-            }
-            | Request::Read { key: text, .. }
-            | Request::CompareAndSet { key: text, .. } => Some(text.as_ptr().addr()),
-            _ => None,
+    fn runtime_traits(_: &Params) -> RuntimeTraits {
+        RuntimeTraits {
+            reads: &["read"],
+            forward_timer: Some("answer:"),
+            numbers_requests: true,
+            ..RuntimeTraits::default()
         }
+    }
+
+    fn obstacle(state: &State) -> Option<Obstacle> {
+        state.leader.is_none().then_some(Obstacle::Leaderless)
+    }
+
+    fn keeps_request_ids(_: &State) -> bool {
+        true
     }
 
     fn is_read(request: &Request) -> bool {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::collections::SortedMap;
-use crate::node::{Context, Effects, NodeId};
+use crate::node::{Context, Effects, NodeId, RequestIds};
 
 use super::Raft;
 use super::members::membership::Membership;
@@ -93,6 +93,19 @@ pub enum Origin {
         /// The forwarding node's id for the request, echoed in the response.
         ticket: u64,
     },
+}
+
+/// Where a client of this node waits for its answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Wait {
+    /// In `pending`, at this index.
+    Entry(Index),
+    /// In `reads`. Those with the same read index and round are answered together, oldest first.
+    Read { index: Index, round: u64 },
+    /// In `handed_on`, with this ticket.
+    Forwarded(u64),
+    /// In `changing`.
+    Change,
 }
 
 /// A proposed entry whose client has not been answered yet.
@@ -189,6 +202,9 @@ pub struct State {
     pub(crate) catching_up: SortedMap<NodeId, CatchUp>,
     /// With the rule `reuse_read_id`: the round that first confirmed each forwarded read, by node and ticket.
     pub(crate) read_rounds: SortedMap<(NodeId, u64), u64>,
+    /// In real time: the ids of the requests that this node's clients wait for.
+    #[serde(skip)]
+    pub(crate) request_ids: RequestIds<Wait>,
 }
 
 impl State {
@@ -233,6 +249,7 @@ impl State {
             changing: None,
             catching_up: SortedMap::new(),
             read_rounds: SortedMap::new(),
+            request_ids: RequestIds::default(),
         }
     }
 

@@ -56,8 +56,8 @@ use crate::node::{
     Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, Sometimes,
 };
 use crate::view::{
-    Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Pace, Phrase, Proof, Relation, RequestForm, RoleInfo,
-    RoundTrips, SearchStart, Warning, Workload,
+    Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Obstacle, Pace, PeerDiscovery, Phrase, Proof,
+    Relation, RequestForm, RoleInfo, RoundTrips, RuntimeTraits, SearchStart, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -341,6 +341,26 @@ impl Exhibit for WaterCraft {
 
     fn read_request(words: &[&str], roster: &Roster) -> Result<Request, String> {
         script::read(words, roster)
+    }
+
+    fn runtime_traits(_: &Params) -> RuntimeTraits {
+        RuntimeTraits {
+            text_verbs: vec!["send", "set"],
+            peers: Some(PeerDiscovery { column: "knows", verb: "dial" }),
+            packet_format: Some(2),
+            may_lose_store: true,
+            numbers_requests: true,
+            ..RuntimeTraits::default()
+        }
+    }
+
+    fn obstacle(state: &State) -> Option<Obstacle> {
+        let Some(host) = state.settled_host() else { return Some(Obstacle::Joining) };
+        state.peer(host).is_some_and(|host| host.connection.is_none()).then_some(Obstacle::Leaderless)
+    }
+
+    fn keeps_request_ids(_: &State) -> bool {
+        true
     }
 
     fn request_in_words(request: &Request, roster: &Roster) -> Option<String> {

@@ -47,7 +47,17 @@ macro_rules! export_step {
                 now_ms: Option<f64>,
             ) -> Result<(), String> {
                 let connection = dialler.as_deref().map(|dialler| (dialler, attempt));
-                let input = $crate::step::Input { kind, text, peer, connection, now_ms: now_ms.map(whole) };
+                let now_ms = now_ms.map(whole);
+                let input = $crate::step::Input { kind, text, peer, connection, request_id: 0, now_ms };
+                $crate::step::Stepped::step(&self.0, &input)
+            }
+
+            /// Handles a request whose reply is to have this id.
+            pub fn request(&self, text: &str, id: f64, now_ms: Option<f64>) -> Result<(), String> {
+                let request_id = whole(id);
+                let now_ms = now_ms.map(whole);
+                let input =
+                    $crate::step::Input { kind: "request", text, peer: "", connection: None, request_id, now_ms };
                 $crate::step::Stepped::step(&self.0, &input)
             }
 
@@ -74,6 +84,16 @@ macro_rules! export_step {
             /// All rules and parameters, as the lines of a script.
             pub fn settings(&self) -> String {
                 self.node().settings()
+            }
+
+            /// What the protocol declares to the runtime, as JSON.
+            pub fn traits(&self) -> String {
+                self.node().traits()
+            }
+
+            /// Why the node cannot serve requests yet.
+            pub fn obstacle(&self) -> Option<String> {
+                self.node().obstacle().map(str::to_owned)
             }
 
             /// A request as its answer will name it.

@@ -7,9 +7,9 @@ use consensus_lab_api::checksum::Checksum;
 use consensus_lab_api::info::ProtocolInfo;
 use consensus_lab_api::loaded::FAILURE_NOTE_KIND;
 use consensus_lab_api::node::{
-    self, AnswerKind, Connection, Context, Delay, Disk, Effect, Effects, Event, NodeId, Roster,
+    self, AnswerKind, Connection, Context, Delay, Disk, Effect, Effects, Event, NodeId, RequestId, Roster,
 };
-use consensus_lab_api::view::{Content, Exhibit, NodeView};
+use consensus_lab_api::view::{Content, Exhibit, NodeView, Obstacle};
 use consensus_lab_engine::scenario::LINE_BYTES_MAX;
 
 use super::output::Output;
@@ -24,6 +24,8 @@ pub trait Node {
     fn cells(&self) -> String;
     fn snapshot(&self) -> String;
     fn settings(&self) -> String;
+    fn traits(&self) -> String;
+    fn obstacle(&self) -> Option<&'static str>;
     fn canonical(&self, request: &str) -> Result<String, String>;
 }
 
@@ -79,7 +81,8 @@ struct Typed<P: Exhibit> {
 /// Starts a node from its configuration as JSON.
 pub fn start<P: Exhibit>(config: &str, plugin: PluginInfo<'_>) -> Result<Stepped, String> {
     let config: Config = from_json("The configuration", config)?;
-    let ctx = settings::context::<P>(&config, plugin)?;
+    let mut ctx = settings::context::<P>(&config, plugin)?;
+    ctx.may_send_ids = true;
     let mut disk = P::Durable::default();
     for (index, record) in config.disk.iter().enumerate() {
         match from_json(&format!("Record {} of the disk", index + 1), record)? {
@@ -113,7 +116,6 @@ struct Cause {
     is_start: bool,
     /// The position of the fired timer among the node's timers, by which a recording names it.
     timer_index: usize,
-    request_address: Option<usize>,
 }
 
 impl<P: Exhibit> Node for Typed<P> {
@@ -121,17 +123,14 @@ impl<P: Exhibit> Node for Typed<P> {
         if let (Some(now_ms), Some((shown_ms, _))) = (input.now_ms, &mut self.ctx.clock) {
             *shown_ms = now_ms;
         }
+        self.ctx.request_id = RequestId(input.request_id);
         let peer = || member(&self.ctx.roster, input.peer);
         let mut cause = Cause::default();
         let event = match (input.kind, self.connection(input)?) {
             ("message", over) => Event::Message { from: peer()?, over, message: from_json("The message", input.text)? },
             ("connected", Some(over)) => Event::Connected { peer: peer()?, over },
             ("disconnected", Some(over)) => Event::Disconnected { peer: peer()?, over },
-            ("request", _) => {
-                let request = self.request(input.text, input.peer)?;
-                cause.request_address = P::request_address(&request);
-                Event::Request(request)
-            }
+            ("request", _) => Event::Request(self.request(input.text)?),
             ("configure", _) => return self.reconfigure(input.text),
             ("timer" | "force", _) => {
                 let names: Vec<&str> = self.timers.iter().map(|(_, name, _)| name.as_str()).collect();
@@ -176,8 +175,19 @@ impl<P: Exhibit> Node for Typed<P> {
         settings::script_lines(&self.ctx, self.plugin.as_deref())
     }
 
+    fn traits(&self) -> String {
+        to_json(&P::runtime_traits(&self.ctx.params))
+    }
+
+    fn obstacle(&self) -> Option<&'static str> {
+        P::obstacle(&self.state).map(|obstacle| match obstacle {
+            Obstacle::Joining => "joining",
+            Obstacle::Leaderless => "leaderless",
+        })
+    }
+
     fn canonical(&self, request: &str) -> Result<String, String> {
-        Ok(P::write_request(&self.request(request, "")?, &self.ctx.roster))
+        Ok(P::write_request(&self.request(request)?, &self.ctx.roster))
     }
 }
 
@@ -210,20 +220,17 @@ impl<P: Exhibit> Typed<P> {
         Ok(Some(Connection { dialler: member(&self.ctx.roster, dialler)?, attempt }))
     }
 
-    fn request(&self, text: &str, mark: &str) -> Result<P::Request, String> {
+    fn request(&self, text: &str) -> Result<P::Request, String> {
         if text.len() > LINE_BYTES_MAX && !self.has_long_requests {
             return Err(format!("A request has at most {LINE_BYTES_MAX} bytes."));
         }
-        let mut words: Vec<&str> = text.split_whitespace().collect();
+        let words: Vec<&str> = text.split_whitespace().collect();
         let forms = self.plugin.as_ref().map_or(P::requests(), |info| info.requests);
         let mut verbs: Vec<&str> = forms.iter().map(|form| form.verb).collect();
         verbs.dedup();
         position("request", words.first().copied().unwrap_or_default(), &verbs)?;
         if let Some(info) = &self.plugin {
             info.check_request(&words, &self.ctx.roster)?;
-            if !mark.is_empty() {
-                words.push(mark);
-            }
         }
         P::read_request(&words, &self.ctx.roster)
     }
@@ -233,16 +240,23 @@ impl<P: Exhibit> Typed<P> {
         let roster = self.ctx.roster.clone();
         let mut output = Output::new();
         let mut failure = None;
-        for effect in effects.iter() {
+        let own_id = if P::keeps_request_ids(&self.state) { self.ctx.request_id } else { RequestId::NONE };
+        let mut reply_ids = effects.take_reply_ids();
+        for (position, effect) in effects.iter().enumerate() {
             if let (Effect::Note(note), Some(_)) = (effect, &self.plugin)
                 && P::note_kind(note) == FAILURE_NOTE_KIND
             {
                 failure = Some(("plugin", P::explain(note, self.ctx.me, &roster)));
             }
-            self.describe(effect, &roster, &mut output);
+            let reply_id = match reply_ids.take(&position) {
+                RequestId::NONE => own_id,
+                RequestId::UNKNOWN => RequestId::NONE,
+                id => id,
+            };
+            self.describe(effect, reply_id, &roster, &mut output);
         }
-        if let Some(address) = cause.request_address {
-            output.word("requestId").number(address as u64);
+        if own_id != RequestId::NONE {
+            output.word("requestId").number(own_id.0);
         }
         if self.has_checksums {
             effects = as_simulated(effects);
@@ -272,7 +286,7 @@ impl<P: Exhibit> Typed<P> {
     }
 
     /// Leaves out an effect that asks nothing of the caller: the peer does not exist, or the timer is idle or not set.
-    fn describe(&mut self, effect: &Effect<P>, roster: &Roster, output: &mut Output) {
+    fn describe(&mut self, effect: &Effect<P>, reply_id: RequestId, roster: &Roster, output: &mut Output) {
         let exists = |node: &NodeId| node.index() < roster.len();
         match effect {
             Effect::Send { to, over, message } if exists(to) => {
@@ -311,7 +325,7 @@ impl<P: Exhibit> Typed<P> {
                     AnswerKind::Unknown => "unknown",
                 };
                 output.word("reply").text(&P::write_request(request, roster));
-                output.word(status).text(answer.text()).number(P::request_address(request).unwrap_or(0) as u64);
+                output.word(status).text(answer.text()).number(reply_id.0);
             }
             Effect::Apply(value) if self.has_notes => {
                 output.word("apply").json(value);

@@ -43,10 +43,11 @@ pub enum DiskRecord<D, W> {
 pub struct Input<'a> {
     pub kind: &'a str,
     pub text: &'a str,
-    /// For a plug-in's request, the word that marks it with an id.
     pub peer: &'a str,
     /// The dialler's name and the attempt.
     pub connection: Option<(&'a str, u16)>,
+    /// 0 for none.
+    pub request_id: u64,
     pub now_ms: Option<u64>,
 }
 

@@ -248,9 +248,10 @@ impl<'a, P: Protocol> Step<'a, P> {
     }
 
     /// Routes the consensus layer's network effects to the network module and forwards its other effects.
-    fn pass_down(&mut self, net: &mut Net, effects: Effects<P>, acts: &mut Acts) {
+    fn pass_down(&mut self, net: &mut Net, mut effects: Effects<P>, acts: &mut Acts) {
         let env = env_of(self.ctx);
-        for effect in effects {
+        let mut reply_ids = effects.take_reply_ids();
+        for (position, effect) in effects.into_iter().enumerate() {
             match effect {
                 Effect::Send { to, over, message } => match postcard::to_allocvec(&message) {
                     Ok(bytes) => net.send(&env, to, over, bytes, acts),
@@ -261,7 +262,9 @@ impl<'a, P: Protocol> Step<'a, P> {
                 Effect::SetTimer { timer, after } => self.out.set_timer(Timer::Inner(timer), after),
                 Effect::CancelTimer(timer) => self.out.cancel_timer(Timer::Inner(timer)),
                 Effect::Save(write) => self.out.save(Write::Inner(write)),
-                Effect::Reply { request, answer } => self.out.reply(Request::Inner(request), answer),
+                Effect::Reply { request, answer } => {
+                    self.out.reply_to(reply_ids.take(&position), Request::Inner(request), answer)
+                }
                 Effect::Apply(decided) => self.out.apply(decided),
                 Effect::Note(note) => self.notes.push(Note::Inner(note)),
             }
@@ -275,7 +278,7 @@ impl<'a, P: Protocol> Step<'a, P> {
         }
         let mut left: VecDeque<Act> = acts.into();
         while let Some(act) = left.pop_front() {
-            if let Some(event) = self.execute(act) {
+            if let Some(event) = self.execute(net, act) {
                 let mut effects = Effects::new();
                 P::on_event(&self.inner, inner, event, &mut effects);
                 let mut acts = Acts::new();
@@ -286,7 +289,7 @@ impl<'a, P: Protocol> Step<'a, P> {
         }
     }
 
-    fn execute(&mut self, act: Act) -> Option<Event<P>> {
+    fn execute(&mut self, net: &mut Net, act: Act) -> Option<Event<P>> {
         let out = &mut *self.out;
         match act {
             Act::Connect(to) => out.connect(to),
@@ -295,7 +298,10 @@ impl<'a, P: Protocol> Step<'a, P> {
             Act::SetTimer(timer, after) => out.set_timer(Timer::Net(timer), after),
             Act::CancelTimer(timer) => out.cancel_timer(Timer::Net(timer)),
             Act::Note(note) => self.notes.push(Note::Net(note)),
-            Act::Reply(order, said) => out.reply(Request::Net(order), explain::answer(&said, &self.ctx.roster)),
+            Act::Reply(order, said) => {
+                let answer = explain::answer(&said, &self.ctx.roster);
+                out.reply_to(net.reply_ids.take(&()), Request::Net(order), answer);
+            }
             Act::Hand { from, over, bytes } => return self.deliver(from, over, &bytes),
             Act::HandText { from, text } => return self.deliver_text(from, text),
             Act::Opened { peer, over } => return Some(Event::Connected { peer, over }),
@@ -486,7 +492,7 @@ fn is_hang_up(error: SocketError) -> bool {
 
 fn env_of<P: Protocol>(ctx: &Context<Socketed<P>>) -> Env<'_> {
     let env = Env::new(ctx.me, &ctx.roster, &ctx.rules.net, &ctx.params.net);
-    Env { cluster: &ctx.cluster, buggify: ctx.buggify, ..env }
+    Env { cluster: &ctx.cluster, buggify: ctx.buggify, request_id: ctx.request_id, ..env }
 }
 
 fn inner_of<P: Protocol>(ctx: &Context<Socketed<P>>) -> Context<P> {

@@ -4,11 +4,13 @@ use super::super::broadcast::Sending;
 use super::super::request::Order;
 use super::super::socket::{Env, Packet, Socket, SocketId};
 use super::note::NetNote;
+use super::types::Tracked;
 use super::{
     Act, Acts, Arrived, KEPT_MAX, Net, NetTimer, OWED_BYTES_MAX, OWED_MAX, QueuedWrite, ReceivedPacket, Reply,
     SINK_BYTES_MAX, SINK_MAX, WriteReason,
 };
 use crate::bounded::push_bounded;
+use crate::node::RequestId;
 use crate::node::{Delay, NodeId};
 use crate::wire::domain_message::{DomainMessage, Payload};
 use crate::wire::summary::Summary;
@@ -157,10 +159,10 @@ impl Net {
 
     /// Handles the response to one of this node's requests.
     pub(super) fn answered(&mut self, env: &Env<'_>, request: (SocketId, u32), packet: &Packet, acts: &mut Acts) {
-        let Some(reason) = self.reasons.remove(&request) else { return };
+        let Some(Tracked(reason, request_id)) = self.reasons.remove(&request) else { return };
         match reason {
             WriteReason::Ping(order) => {
-                self.ping_ends(order, packet.body == PONG.as_bytes(), acts);
+                self.ping_ends(order, request_id.0, packet.body == PONG.as_bytes(), acts);
             }
             WriteReason::Ask(order) => {
                 let text: String = String::from_utf8_lossy(&packet.body).chars().take(SHOWN_CHARS_MAX).collect();
@@ -170,7 +172,7 @@ impl Net {
                 if is_long || text.len() < packet.body.len() {
                     self.discarded.responses.push((order.clone(), packet.body.clone()));
                 }
-                self.reply(order, Reply::Answered(text), acts);
+                self.reply(order, request_id.0, Reply::Answered(text), acts);
             }
             // A plain write has no response.
             WriteReason::Write(_) | WriteReason::Summary => {}
@@ -215,22 +217,23 @@ impl Net {
     }
 
     /// Reports a failed write or request to its originator.
-    pub(super) fn fail(&mut self, env: &Env<'_>, reason: WriteReason, why: Reply, acts: &mut Acts) {
+    pub(super) fn fail(&mut self, env: &Env<'_>, tracked: Tracked<WriteReason>, why: Reply, acts: &mut Acts) {
+        let Tracked(reason, request_id) = tracked;
         match reason {
-            WriteReason::Ping(order) => self.ping_ends(order, false, acts),
-            WriteReason::Ask(order) => self.reply(order, why, acts),
-            WriteReason::Write(order) => self.write_fails(order, why, acts),
+            WriteReason::Ping(order) => self.ping_ends(order, request_id.0, false, acts),
+            WriteReason::Ask(order) => self.reply(order, request_id.0, why, acts),
+            WriteReason::Write(order) => self.write_fails(order, request_id.0, why, acts),
             WriteReason::Broadcast(sending) => self.unacknowledged(env, sending, acts),
             WriteReason::Offer { id, neighbour } => self.offer_beyond(env, id, neighbour, acts),
             WriteReason::Summary => {}
         }
     }
 
-    fn ping_ends(&mut self, order: Order, is_alive: bool, acts: &mut Acts) {
+    fn ping_ends(&mut self, order: Order, request_id: RequestId, is_alive: bool, acts: &mut Acts) {
         if let Order::Ping { to: peer } = order {
             acts.push(Act::Note(NetNote::PingEnds { peer, is_alive }));
         }
-        self.reply(order, if is_alive { Reply::Alive } else { Reply::NotAlive }, acts);
+        self.reply(order, request_id, if is_alive { Reply::Alive } else { Reply::NotAlive }, acts);
     }
 
     pub(super) fn keep_closed(&mut self, socket: Socket) {

@@ -29,10 +29,10 @@ use super::socket::note::SocketNote;
 use super::socket::{Env, Fault, Output, Socket, SocketId, SocketTimer};
 use super::wire::Wire;
 use crate::collections::{SortedMap, SortedSet};
-use crate::node::{Delay, NodeId};
+use crate::node::{Delay, NodeId, RequestId, RequestIds};
 use discarded::Discarded;
 use note::NetNote;
-use types::Arrived;
+use types::{Arrived, Tracked};
 
 pub use consume::{SHOWN_CHARS_MAX, answer_to};
 pub use recent::{Outcome, Recent};
@@ -71,11 +71,11 @@ pub struct Net {
     uses: u64,
     sink: VecDeque<Arrived>,
     is_stalled: bool,
-    reasons: SortedMap<(SocketId, u32), WriteReason>,
+    reasons: SortedMap<(SocketId, u32), Tracked<WriteReason>>,
     /// Responses waiting for the configured response time.
     owed: SortedMap<(SocketId, u32), QueuedWrite>,
     /// Write commands waiting for the link to accept their bytes, by socket and receipt number.
-    writes: SortedMap<(SocketId, u32), Order>,
+    writes: SortedMap<(SocketId, u32), Tracked<Order>>,
     next_receipt: u32,
     /// The backoff level per peer: incremented when opening a socket times out, and decremented when it succeeds.
     late: SortedMap<NodeId, u8>,
@@ -93,6 +93,9 @@ pub struct Net {
     opened_count: u32,
     closed_count: u32,
     pub(super) discarded: Discarded,
+    /// The ids of the replies among the present step's actions, in order. The released [`Act`] cannot hold them.
+    #[serde(skip)]
+    pub(super) reply_ids: RequestIds<()>,
 }
 
 impl Net {
@@ -123,6 +126,7 @@ impl Net {
             opened_count: 0,
             closed_count: 0,
             discarded: Discarded::default(),
+            reply_ids: RequestIds::default(),
         };
         match missing {
             Some(field) => acts.push(Act::Note(NetNote::NotConfigured(field))),
@@ -161,8 +165,9 @@ impl Net {
     // ---- helpers ----
 
     /// Replies to a command.
-    pub(super) fn reply(&mut self, order: Order, reply: Reply, acts: &mut Acts) {
+    pub(super) fn reply(&mut self, order: Order, request_id: RequestId, reply: Reply, acts: &mut Acts) {
         self.recent.answers(&order, &reply);
+        self.reply_ids.keep((), request_id);
         acts.push(Act::Reply(order, reply));
     }
 

@@ -5,7 +5,7 @@ use super::super::socket::{CloseCause, Env, Fault, Kind, Output, Socket, SocketI
 use super::consume::PING;
 use super::note::NetNote;
 use super::{Act, Acts, Net, NetStatus, Owner, QueuedWrite, Reply, WriteReason};
-use crate::node::NodeId;
+use crate::node::{Ignored, NodeId};
 
 impl Net {
     /// Executes a command. The reply is immediate or follows when the command completes.
@@ -17,7 +17,7 @@ impl Net {
             NetStatus::Listening => self.execute(env, &order, acts),
         };
         if let Some(reply) = reply {
-            self.reply(order, reply, acts);
+            self.reply(order, env.request_id, reply, acts);
         }
     }
 
@@ -29,11 +29,21 @@ impl Net {
             Order::Cancel { to } => self.close_with(env, *to, CloseCause::ContextCancelled, acts),
             Order::Stop => self.stop(env, acts),
             Order::Transmit { to, text } => {
-                self.submit(env, *to, QueuedWrite::text(text.clone(), Some(WriteReason::Write(order.clone()))), acts);
+                self.submit_order(
+                    env,
+                    *to,
+                    QueuedWrite::text(text.clone(), Some(WriteReason::Write(order.clone()))),
+                    acts,
+                );
                 return None;
             }
             Order::Fill { to, bytes } => {
-                self.submit(env, *to, QueuedWrite::raw(filling(*bytes), Some(WriteReason::Write(order.clone()))), acts);
+                self.submit_order(
+                    env,
+                    *to,
+                    QueuedWrite::raw(filling(*bytes), Some(WriteReason::Write(order.clone()))),
+                    acts,
+                );
                 return None;
             }
             Order::Flood { to, count } => {
@@ -43,24 +53,31 @@ impl Net {
                     .find_map(|number| self.submit(env, *to, QueuedWrite::text(number.to_string(), None), acts));
                 if refused.is_none() && *count > 0 {
                     let last = QueuedWrite::text(count.to_string(), Some(WriteReason::Write(order.clone())));
-                    self.submit(env, *to, last, acts);
+                    self.submit_order(env, *to, last, acts);
                     return None;
                 }
                 refused.unwrap_or(Reply::Wrote(0))
             }
             Order::Ask { to, text } => {
-                self.submit(env, *to, QueuedWrite::text(text.clone(), Some(WriteReason::Ask(order.clone()))), acts);
+                self.submit_order(
+                    env,
+                    *to,
+                    QueuedWrite::text(text.clone(), Some(WriteReason::Ask(order.clone()))),
+                    acts,
+                );
                 return None;
             }
             Order::Ping { to } => {
                 acts.push(Act::Note(NetNote::Pings(*to)));
-                self.submit(env, *to, QueuedWrite::raw(PING, Some(WriteReason::Ping(order.clone()))), acts);
+                self.submit_order(env, *to, QueuedWrite::raw(PING, Some(WriteReason::Ping(order.clone()))), acts);
                 return None;
             }
             Order::Broadcast { text } => Reply::Told(self.start_broadcast(env, text.clone(), acts)),
             Order::Raw { to, bytes } => {
                 let Some(id) = self.best_with(env, *to) else { return Some(Reply::NoSocket) };
-                let Some(receipt) = self.expect_taken(id, order) else { return Some(Reply::TooMuchWaits) };
+                let Some(receipt) = self.expect_taken(id, order, env.request_id) else {
+                    return Some(Reply::TooMuchWaits);
+                };
                 let written = self.with(env, id, acts, |socket, out| socket.write_raw(env, bytes, Some(receipt), out));
                 if let Some(Err(error)) = written {
                     self.not_taken((id, receipt), Reply::Refused(error), acts);
@@ -88,6 +105,11 @@ impl Net {
                 Reply::Drained
             }
         })
+    }
+
+    /// Submits the write whose outcome answers this step's command.
+    fn submit_order(&mut self, env: &Env<'_>, to: NodeId, write: QueuedWrite, acts: &mut Acts) {
+        self.submit(env, to, QueuedWrite { request_id: Ignored(env.request_id), ..write }, acts);
     }
 
     /// Runs `act` on the preferred socket to a node, if there is one.

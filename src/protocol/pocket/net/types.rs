@@ -11,7 +11,7 @@ use super::super::request::Order;
 use super::super::socket::{Fault, Outgoing, Packet, Purpose, Socket, SocketId, SocketState, SocketTimer};
 use super::super::wire::{Encoding, Wire};
 use super::note::{BroadcastNote, NetNote};
-use crate::node::{Connection, Delay, NodeId};
+use crate::node::{Connection, Delay, Ignored, NodeId, RequestId};
 use crate::wire::domain_message::{BroadcastId, DomainMessage};
 
 /// Maximum number of payloads queued for a socket that is opening. `WAITING_BYTES_MAX` limits their total size.
@@ -181,12 +181,20 @@ pub struct QueuedWrite {
     pub encoding: Encoding,
     pub is_domain: bool,
     pub reason: Option<WriteReason>,
+    /// The id of the command in `reason`.
+    #[serde(skip)]
+    pub(crate) request_id: Ignored<RequestId>,
 }
+
+/// A submitted write or request, and the id of the command that waits for it.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(transparent)]
+pub(super) struct Tracked<T>(pub T, #[serde(skip)] pub Ignored<RequestId>);
 
 impl QueuedWrite {
     /// Raw bytes, which are not delivered to the consensus layer.
     pub fn raw(body: impl Into<Vec<u8>>, reason: Option<WriteReason>) -> Self {
-        Self { body: body.into(), encoding: Encoding::Binary, is_domain: false, reason }
+        Self { body: body.into(), encoding: Encoding::Binary, is_domain: false, reason, request_id: Ignored::default() }
     }
 
     /// The header flags for its chunks.
@@ -201,7 +209,7 @@ impl QueuedWrite {
 
     /// A domain message for the peer's network module.
     pub fn domain(domain: &DomainMessage, reason: Option<WriteReason>) -> Self {
-        Self { body: domain.to_bytes(), encoding: Encoding::Binary, is_domain: true, reason }
+        Self { is_domain: true, ..Self::raw(domain.to_bytes(), reason) }
     }
 }
 

@@ -3,8 +3,8 @@
 use super::super::request::Order;
 use super::super::socket::{Env, Purpose, SocketId, WRITERS_MAX};
 use super::note::NetNote;
-use super::{Act, Acts, Net, QueuedWrite, Reply, WRITES_MAX, WriteReason};
-use crate::node::{Connection, NodeId};
+use super::{Act, Acts, Net, QueuedWrite, Reply, Tracked, WRITES_MAX, WriteReason};
+use crate::node::{Connection, Ignored, NodeId, RequestId};
 use crate::wire::domain_message::{DomainMessage, Payload};
 
 impl Net {
@@ -101,7 +101,7 @@ impl Net {
         let is_ping = matches!(write.reason, Some(WriteReason::Ping(_)));
         let within_ms = if is_ping { env.params.limits.ping_ms } else { env.params.request_ms };
         if let Some(WriteReason::Write(order)) = &write.reason {
-            let Some(receipt) = self.expect_taken(id, order) else {
+            let Some(receipt) = self.expect_taken(id, order, write.request_id.0) else {
                 self.drop_write(env, to, write, Reply::TooMuchWaits, acts);
                 return Some(Reply::TooMuchWaits);
             };
@@ -121,7 +121,7 @@ impl Net {
         let why = match wrote {
             Ok(nonce) if self.waits_for(id, nonce) => {
                 if is_request && let Some(reason) = write.reason {
-                    self.reasons.insert((id, nonce), reason);
+                    self.reasons.insert((id, nonce), Tracked(reason, write.request_id));
                 }
                 return None;
             }
@@ -134,37 +134,37 @@ impl Net {
     }
 
     /// Tracks a write command until the link accepts its bytes. Returns its receipt, or `None` if too many are pending.
-    pub(super) fn expect_taken(&mut self, id: SocketId, order: &Order) -> Option<u32> {
+    pub(super) fn expect_taken(&mut self, id: SocketId, order: &Order, request_id: RequestId) -> Option<u32> {
         if self.writes.len() >= WRITES_MAX {
             return None;
         }
         self.next_receipt = self.next_receipt.wrapping_add(1);
-        self.writes.insert((id, self.next_receipt), order.clone());
+        self.writes.insert((id, self.next_receipt), Tracked(order.clone(), Ignored(request_id)));
         Some(self.next_receipt)
     }
 
     /// Completes a write command whose bytes the link has accepted.
     pub(super) fn taken(&mut self, write: (SocketId, u32), acts: &mut Acts) {
-        if let Some(order) = self.writes.remove(&write) {
+        if let Some(Tracked(order, request_id)) = self.writes.remove(&write) {
             let wrote = Reply::Wrote(order.size());
-            self.reply(order, wrote, acts);
+            self.reply(order, request_id.0, wrote, acts);
         }
     }
 
     /// Fails a tracked write command whose bytes the link will never fully accept.
     pub(super) fn not_taken(&mut self, write: (SocketId, u32), why: Reply, acts: &mut Acts) {
-        if let Some(order) = self.writes.remove(&write) {
-            self.write_fails(order, why, acts);
+        if let Some(Tracked(order, request_id)) = self.writes.remove(&write) {
+            self.write_fails(order, request_id.0, why, acts);
         }
     }
 
     /// Replies to a failed write command.
-    pub(super) fn write_fails(&mut self, order: Order, reply: Reply, acts: &mut Acts) {
+    pub(super) fn write_fails(&mut self, order: Order, request_id: RequestId, reply: Reply, acts: &mut Acts) {
         if let Some(to) = order.peer() {
             let why = if let Reply::Refused(error) = reply { Some(error) } else { None };
             acts.push(Act::Note(NetNote::NotWritten { to, why }));
         }
-        self.reply(order, reply, acts);
+        self.reply(order, request_id, reply, acts);
     }
 
     /// Whether the socket still exists and, for a nonzero nonce, that request is still pending.
@@ -176,7 +176,7 @@ impl Net {
     /// Drops a write that could not be sent, and notifies its originator.
     pub(super) fn drop_write(&mut self, env: &Env<'_>, to: NodeId, write: QueuedWrite, why: Reply, acts: &mut Acts) {
         match write.reason {
-            Some(reason) => self.fail(env, reason, why, acts),
+            Some(reason) => self.fail(env, Tracked(reason, write.request_id), why, acts),
             None => {
                 if write.is_domain {
                     self.lose(1);

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::node::{Buggify, NodeId, Roster};
+use crate::node::{Buggify, NodeId, RequestId, Roster};
 use crate::params::Params;
 use crate::rules::Rules;
 use crate::wire::Encoding;
@@ -28,12 +28,14 @@ pub struct Env<'a> {
     pub rules: &'a Rules,
     pub params: &'a Params,
     pub buggify: Buggify,
+    /// The id of the command that the step executes.
+    pub(crate) request_id: RequestId,
 }
 
 impl<'a> Env<'a> {
     /// Creates a context with an empty cluster and buggify disabled.
     pub fn new(me: NodeId, roster: &'a Roster, rules: &'a Rules, params: &'a Params) -> Self {
-        Self { me, roster, cluster: &[], rules, params, buggify: Buggify::default() }
+        Self { me, roster, cluster: &[], rules, params, buggify: Buggify::default(), request_id: RequestId::NONE }
     }
 }
 

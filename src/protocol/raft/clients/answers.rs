@@ -5,10 +5,10 @@
 
 use crate::Raft;
 use crate::message::{Message, Timer};
-use crate::node::{Answer, Context, Delay, Effects};
+use crate::node::{Answer, Context, Delay, Effects, RequestIds};
 use crate::note::Note;
 use crate::numbers::Index;
-use crate::state::{Origin, Pending, Role, State};
+use crate::state::{Origin, Pending, Role, State, Wait};
 use crate::storage::entry::{Command, Entry};
 use crate::storage::store::{CLIENTS_MAX, Outcome};
 
@@ -44,22 +44,34 @@ pub fn reply(origin: Origin, answer: Answer, out: &mut Out) {
     }
 }
 
+/// Replies to a client that has waited.
+pub fn reply_after(wait: Wait, ids: &mut RequestIds<Wait>, origin: Origin, answer: Answer, out: &mut Out) {
+    match origin {
+        Origin::Here(request) => out.reply_to(ids.take(&wait), request, answer),
+        Origin::There { .. } => reply(origin, answer, out),
+    }
+}
+
 /// Rejects an update. If it was forwarded, the network may have duplicated it, and only this copy is rejected.
 pub fn refuse(origin: Origin, why: &str, out: &mut Out) {
-    let answer = match origin {
-        Origin::Here(_) => Answer::failed(why),
-        Origin::There { .. } => Answer::unknown(&[why, " (a duplicate of the forwarded request may succeed)"].concat()),
-    };
+    let answer = refusal(&origin, why);
     reply(origin, answer, out);
 }
 
-/// Answers the client that waits for the index at which `entry` was applied.
-pub fn applied(Pending { term, origin }: Pending, entry: &Entry, outcome: Outcome, out: &mut Out) {
-    if term != entry.term {
-        return refuse(origin, "another entry was committed at its index", out);
+fn refusal(origin: &Origin, why: &str) -> Answer {
+    match origin {
+        Origin::Here(_) => Answer::failed(why),
+        Origin::There { .. } => Answer::unknown(&[why, " (a duplicate of the forwarded request may succeed)"].concat()),
+    }
+}
+
+/// The answer for the client that waits for the index at which `entry` was applied.
+pub fn applied(Pending { term, origin }: &Pending, entry: &Entry, outcome: Outcome) -> Answer {
+    if *term != entry.term {
+        return refusal(origin, "another entry was committed at its index");
     }
     // A refusal that the store repeats for every copy of the request is definite even if the request was forwarded.
-    let answer = match outcome {
+    match outcome {
         Outcome::Holds { key, value } => response::holds(&key, &value),
         Outcome::Nothing => match (&entry.command, entry.expected()) {
             (Command::Write { key: Some(key), .. }, Some(expected)) => response::mismatch(key, expected),
@@ -69,17 +81,16 @@ pub fn applied(Pending { term, origin }: Pending, entry: &Entry, outcome: Outcom
         Outcome::NoNumber { key } => {
             let why = format!("{key} is not a number that can be incremented");
             if entry.session.is_none() {
-                return refuse(origin, &why, out);
+                return refusal(origin, &why);
             }
             Answer::failed(&why)
         }
         Outcome::Overtaken => Answer::unknown("the client has already sent a later command"),
-        Outcome::NoSession => return refuse(origin, "unknown client: its first serial number must be 1", out),
+        Outcome::NoSession => refusal(origin, "unknown client: its first serial number must be 1"),
         Outcome::Crowded => Answer::failed(&format!(
             "{CLIENTS_MAX} client sessions exist, which is the limit: write without a serial number, or as an existing client"
         )),
-    };
-    reply(origin, answer, out);
+    }
 }
 
 /// A leader has stepped down. Its entries may still be committed, so it waits an election timeout for their outcome.
@@ -117,7 +128,7 @@ fn give_up(state: &mut State, matches: &dyn Fn(Index, &Pending) -> bool, why: &s
     state.pending.retain(|index, pending| {
         let is_match = matches(*index, pending);
         if is_match {
-            reply(pending.origin.clone(), Answer::unknown(why), out);
+            reply_after(Wait::Entry(*index), &mut state.request_ids, pending.origin.clone(), Answer::unknown(why), out);
         }
         !is_match
     });
@@ -131,6 +142,6 @@ fn give_up(state: &mut State, matches: &dyn Fn(Index, &Pending) -> bool, why: &s
 /// This node stops driving a membership change. Its first steps may be in the log, and a successor may complete it.
 pub fn give_up_change(state: &mut State, why: &str, out: &mut Out) {
     if let Some(changing) = state.changing.take() {
-        reply(changing.origin, Answer::unknown(why), out);
+        reply_after(Wait::Change, &mut state.request_ids, changing.origin, Answer::unknown(why), out);
     }
 }

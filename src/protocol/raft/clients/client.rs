@@ -11,7 +11,7 @@ use crate::note::Note;
 use crate::replication::commit::propose;
 use crate::replication::send::broadcast;
 use crate::replication::snapshot;
-use crate::state::{Origin, PENDING_MAX, Role, State};
+use crate::state::{Origin, PENDING_MAX, Role, State, Wait};
 use crate::storage::disk::Write;
 use crate::storage::entry::{ClientSession, Command, Entry, is_short};
 use crate::storage::log::LOG_ENTRIES_MAX;
@@ -97,7 +97,7 @@ fn write(ctx: &Ctx, state: &mut State, origin: Origin, entry: Entry, out: &mut O
     if state.log.len() as u64 >= LOG_ENTRIES_MAX || state.pending.len() >= PENDING_MAX {
         return refuse(origin, "the log is full, or too many requests are pending", out);
     }
-    propose(ctx, state, Some(origin), entry, out);
+    propose(ctx, state, Some((origin, ctx.request_id)), entry, out);
 }
 
 fn read(ctx: &Ctx, state: &mut State, origin: Origin, key: Arc<str>, out: &mut Out) {
@@ -120,8 +120,8 @@ fn transfer(ctx: &Ctx, state: &mut State, origin: Origin, to: NodeId, out: &mut 
 }
 
 fn change_members(ctx: &Ctx, state: &mut State, origin: Origin, change: Change, out: &mut Out) {
-    if let Some((origin, entry)) = changes::begin(ctx, state, origin, change, out) {
-        propose(ctx, state, origin, entry, out);
+    if let Some((client, entry)) = changes::begin(ctx, state, origin, change, out) {
+        propose(ctx, state, client, entry, out);
     }
 }
 
@@ -140,6 +140,7 @@ fn forward(ctx: &Ctx, state: &mut State, origin: Origin, request: Request, out: 
             let ticket = state.tickets;
             out.save(Write::Tickets(ticket));
             state.handed_on.insert(ticket, request.clone());
+            state.request_ids.keep(Wait::Forwarded(ticket), ctx.request_id);
             out.note(Note::HandsOn(leader));
             out.send(leader, Message::ClientRequest { ticket, request });
             out.set_timer(AnswerTimer::Forwarded(ticket).encode(), Delay::exactly(ctx.params.no_leader_ms));
@@ -166,7 +167,8 @@ pub fn handle_forward_timeout(state: &mut State, ticket: u64, out: &mut Out) {
 
 fn abandon_forwarded(state: &mut State, ticket: u64, out: &mut Out) {
     if let Some(request) = state.handed_on.remove(&ticket) {
-        out.reply(request, Answer::unknown("the leader did not answer in time"));
+        let id = state.request_ids.take(&Wait::Forwarded(ticket));
+        out.reply_to(id, request, Answer::unknown("the leader did not answer in time"));
     }
 }
 
@@ -176,7 +178,7 @@ pub fn handle_client_response(state: &mut State, from: NodeId, ticket: u64, answ
         Some(request) => {
             out.cancel_timer(AnswerTimer::Forwarded(ticket).encode());
             out.note(Note::BringsAnswer { leader: from });
-            reply(Origin::Here(request), answer, out);
+            out.reply_to(state.request_ids.take(&Wait::Forwarded(ticket)), request, answer);
         }
         None => out.note(Note::AnswerIsLate(from)),
     }

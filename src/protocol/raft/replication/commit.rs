@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use crate::Raft;
-use crate::clients::answers::{applied, reply, stop_waiting};
+use crate::clients::answers::{applied, reply, reply_after, stop_waiting};
 use crate::clients::{reads, response};
 use crate::members::changes;
 use crate::message::Timer;
-use crate::node::{Answer, Context, Delay, Effects};
+use crate::node::{Answer, Context, Delay, Effects, RequestId};
 use crate::note::Note;
 use crate::numbers::Index;
-use crate::state::{Origin, Pending, Role, State};
+use crate::state::{Origin, Pending, Role, State, Wait};
 use crate::storage::disk::Applied;
 use crate::storage::entry::Entry;
 
@@ -21,19 +21,21 @@ type Ctx = Context<Raft>;
 type Out = Effects<Raft>;
 
 /// Appends an entry to the leader's log and replicates it. The client is answered when the entry is applied.
-pub fn propose(ctx: &Ctx, state: &mut State, origin: Option<Origin>, entry: Entry, out: &mut Out) {
+pub fn propose(ctx: &Ctx, state: &mut State, client: Option<(Origin, RequestId)>, entry: Entry, out: &mut Out) {
     let term = entry.term;
     state.append(ctx, entry, out);
     let index = state.log.last_index();
     out.note(Note::Appends { index, term });
-    match origin {
-        Some(origin) if ctx.rules.commits() => {
+    match client {
+        Some((origin, id)) if ctx.rules.commits() => {
             if let Some(lost) = state.pending.insert(index, Pending { term, origin }) {
                 let why = "the entry was overwritten here, but may be committed elsewhere";
-                reply(lost.origin, Answer::unknown(why), out);
+                reply_after(Wait::Entry(index), &mut state.request_ids, lost.origin, Answer::unknown(why), out);
             }
+            state.request_ids.keep(Wait::Entry(index), id);
         }
-        Some(origin) => reply(origin, response::stored(), out),
+        Some((Origin::Here(request), id)) => out.reply_to(id, request, response::stored()),
+        Some((origin, _)) => reply(origin, response::stored(), out),
         None => {}
     }
     push(ctx, state, out);
@@ -107,7 +109,8 @@ fn apply_committed(state: &mut State, out: &mut Out) {
             None => store.apply_without_result(entry),
             Some(pending) => {
                 was_deposed |= state.role != Role::Leader || pending.term != state.current_term;
-                applied(pending, entry, store.apply(entry), out);
+                let answer = applied(&pending, entry, store.apply(entry));
+                reply_after(Wait::Entry(index), &mut state.request_ids, pending.origin, answer, out);
             }
         }
     }
@@ -118,8 +121,8 @@ fn apply_committed(state: &mut State, out: &mut Out) {
 
 /// Proposes the next entry of a membership change, if it is ready.
 pub fn advance_change(ctx: &Ctx, state: &mut State, out: &mut Out) {
-    if let Some((origin, entry)) = changes::advance(ctx, state, out) {
-        propose(ctx, state, origin, entry, out);
+    if let Some((client, entry)) = changes::advance(ctx, state, out) {
+        propose(ctx, state, client, entry, out);
     }
 }
 

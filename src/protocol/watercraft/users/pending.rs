@@ -6,7 +6,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::node::{Answer, Context, Effect, Effects, NodeId};
+use crate::node::{Answer, Context, Effects, Ignored, NodeId, RequestId};
 
 use super::register::set;
 use crate::WaterCraft;
@@ -28,6 +28,8 @@ pub const UNCONFIRMED: &str = "no host has confirmed the value";
 pub struct Pending {
     key: String,
     value: String,
+    #[serde(skip)]
+    request_id: Ignored<RequestId>,
     /// The host to which it was last sent.
     host: NodeId,
     /// Ticks since the client's request.
@@ -38,7 +40,7 @@ pub struct Pending {
 
 impl Pending {
     fn answer(self, answer: Answer, out: &mut Effects<WaterCraft>) {
-        out.push(Effect::Reply { request: Request::Set { key: self.key, value: self.value }, answer });
+        out.reply_to(self.request_id.0, Request::Set { key: self.key, value: self.value }, answer);
     }
 
     fn give_up(self, out: &mut Effects<WaterCraft>) {
@@ -48,8 +50,21 @@ impl Pending {
 }
 
 /// Sends a client's set to the host. Returns `false` if there is no connection to it.
-pub fn forward(state: &mut State, key: &str, value: &str, out: &mut Effects<WaterCraft>) -> bool {
-    let pending = Pending { key: key.to_owned(), value: value.to_owned(), host: state.host, age: 0, sent_at: 0 };
+pub fn forward(
+    ctx: &Context<WaterCraft>,
+    state: &mut State,
+    key: &str,
+    value: &str,
+    out: &mut Effects<WaterCraft>,
+) -> bool {
+    let pending = Pending {
+        key: key.to_owned(),
+        value: value.to_owned(),
+        request_id: Ignored(ctx.request_id),
+        host: state.host,
+        age: 0,
+        sent_at: 0,
+    };
     let is_sent = transmit(state, &pending, out);
     if is_sent {
         state.pending.push(pending);

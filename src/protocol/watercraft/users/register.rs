@@ -147,7 +147,7 @@ pub fn request_set(
         Role::Joining => Err(RequestError::NotIntroduced),
         Role::Member if is_full(state, key) => Err(RequestError::RegisterIsFull),
         Role::Member if state.pending.len() >= PENDING_MAX => Err(RequestError::TooManySets),
-        Role::Member if pending::forward(state, key, value, out) => Ok(None),
+        Role::Member if pending::forward(ctx, state, key, value, out) => Ok(None),
         Role::Member => Err(RequestError::NotConnected(state.host)),
         Role::Host if set(state, ctx.me, key.to_owned(), value.to_owned(), out) => {
             pending::supersede(state, key, out);

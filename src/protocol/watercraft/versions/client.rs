@@ -18,7 +18,7 @@ use super::{replication, wire};
 use crate::WaterCraft;
 use crate::explain::{RequestError, Success, success};
 use crate::message::{KEYS_MAX, Message, Register, Request};
-use crate::node::{Answer, Connection, Context, Effects, NodeId, fingerprint_of};
+use crate::node::{Answer, Connection, Context, Effects, Ignored, NodeId, RequestId, fingerprint_of};
 use crate::note::Note;
 use crate::peers::members::send;
 use crate::state::{Role, State};
@@ -48,6 +48,8 @@ pub struct Growth {
 struct Waiting {
     /// `None` if the change only removes hidden values.
     request: Option<Request>,
+    #[serde(skip)]
+    request_id: Ignored<RequestId>,
     change: Change,
     /// The serial of the request's first change.
     first_serial: u64,
@@ -137,6 +139,7 @@ pub fn submit(
     let change = Change { id: next_id(state), replaces, attempt: 0, key: key.to_owned(), value: value.map(Arc::from) };
     let waiting = Waiting {
         request: Some(request.clone()),
+        request_id: Ignored(ctx.request_id),
         first_serial: change.id.serial,
         change,
         missed: Vec::new(),
@@ -243,7 +246,7 @@ pub fn confirm(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<W
                 true => Success::Set,
                 false => Success::Deleted,
             };
-            out.done(request, success(done, ctx.me, &ctx.roster));
+            out.reply_to(waiting.request_id.0, request, Answer::Done(success(done, ctx.me, &ctx.roster)));
         }
         if !replaces.is_empty() {
             waiting.change = Change { id: next_id(state), replaces, attempt: 0, value: None, ..waiting.change };
@@ -297,10 +300,10 @@ pub fn tick(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<Wate
 
 /// Answers that the outcome of each waiting change is unknown.
 pub fn give_up_all(state: &mut State, out: &mut Effects<WaterCraft>) {
-    for Waiting { request, change, .. } in state.client.waiting.drain(..) {
+    for Waiting { request, request_id, change, .. } in state.client.waiting.drain(..) {
         let Some(request) = request else { continue };
         out.note(Note::GivesUpSet(change.key));
-        out.reply(request, Answer::unknown(UNCONFIRMED));
+        out.reply_to(request_id.0, request, Answer::unknown(UNCONFIRMED));
     }
 }
 

@@ -18,7 +18,7 @@ use super::{client, counted};
 use crate::WaterCraft;
 use crate::explain::{RequestError, Success, success};
 use crate::message::{Message, Request, VALUE_CHARS_MAX};
-use crate::node::{Answer, Connection, Context, Effects, NodeId, fingerprint_of};
+use crate::node::{Answer, Connection, Context, Effects, Ignored, NodeId, RequestId, fingerprint_of};
 use crate::note::Note;
 use crate::peers::members::{broadcast, send};
 use crate::state::{Role, State};
@@ -43,6 +43,8 @@ enum Progress {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct Open {
     request: Request,
+    #[serde(skip)]
+    request_id: Ignored<RequestId>,
     /// The latest one.
     proposal: Proposal,
     progress: Progress,
@@ -94,7 +96,9 @@ pub fn submit(
     };
     let proposal = propose(state, after, &last, key, value);
     state.client.updates.is_used = true;
-    state.client.updates.open.push(Open { request: request.clone(), proposal, progress: Progress::Unsent, age: 0 });
+    let request_id = Ignored(ctx.request_id);
+    let open = Open { request: request.clone(), request_id, proposal, progress: Progress::Unsent, age: 0 };
+    state.client.updates.open.push(open);
     Ok(())
 }
 
@@ -181,7 +185,7 @@ pub fn advance(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<W
         match advance_one(ctx, state, &mut open, may_decide, out) {
             Some(answer) => {
                 state.client.updates.idle.push(open.proposal.change.id);
-                out.reply(open.request, answer);
+                out.reply_to(open.request_id.0, open.request, answer);
             }
             None => state.client.updates.open.push(open),
         }
@@ -204,7 +208,7 @@ fn advance_one(
         if !open.proposal.has_seen(&state.register) {
             if is_of_group {
                 open.progress = Progress::Stale;
-                out.done(open.request.clone(), STALE.to_owned());
+                out.reply_to(open.request_id.0, open.request.clone(), Answer::Done(STALE.to_owned()));
                 return None;
             }
             let Ok(value) = value_of(state, &open.request) else { return Some(Answer::unknown(UNCONFIRMED)) };
@@ -276,5 +280,5 @@ pub fn give_up_all(state: &mut State, out: &mut Effects<WaterCraft>) {
 
 fn give_up(open: Open, out: &mut Effects<WaterCraft>) {
     out.note(Note::GivesUpSet(open.proposal.change.key));
-    out.reply(open.request, Answer::unknown(UNCONFIRMED));
+    out.reply_to(open.request_id.0, open.request, Answer::unknown(UNCONFIRMED));
 }

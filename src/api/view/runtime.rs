@@ -1,0 +1,67 @@
+//! What a protocol declares to the real-time runtime, which names no protocol. `www/runtime/traits.js` has the same types.
+
+use serde::{Deserialize, Serialize};
+
+/// How a protocol behaves, as far as the runtime has to know.
+#[derive(Clone, Debug, Default, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct RuntimeTraits {
+    /// The verbs of the requests that go to the leader and change nothing.
+    pub reads: &'static [&'static str],
+    /// The verbs whose text may have several words, so that its spaces are data.
+    pub text_verbs: Vec<&'static str>,
+    /// A request whose text is limited, because a longer one would be cut.
+    pub text_limit: Option<TextLimit>,
+    /// Set if a node does not know the members from its start.
+    pub peers: Option<PeerDiscovery>,
+    /// Set once the protocol's messages have changed. Only nodes with the same format work together.
+    pub packet_format: Option<u32>,
+    /// The prefix of the timers at which a node gives up on a request that it has sent to its leader.
+    pub forward_timer: Option<&'static str>,
+    /// Whether the protocol stays safe if a node loses its store.
+    pub may_lose_store: bool,
+    /// Whether the disk's generation affects only the numbers of forwarded requests.
+    pub numbers_requests: bool,
+    /// Set if a restarted node gets its state from its peers.
+    pub recovery: Option<&'static Recovery>,
+}
+
+/// The longest text in a request of the form `VERB TEXT PREPOSITION NODE`.
+#[derive(Clone, Copy, Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct TextLimit {
+    /// The request's first word.
+    pub verb: &'static str,
+    /// In Unicode scalar values.
+    pub chars_max: usize,
+}
+
+/// How a node gets to know its peers.
+#[derive(Clone, Copy, Debug, Serialize)]
+pub struct PeerDiscovery {
+    /// The column that lists the known ones.
+    pub column: &'static str,
+    /// The request that joins another.
+    pub verb: &'static str,
+}
+
+/// How to recognise a node that cannot recover.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Recovery {
+    /// Its value in the column `role` while it recovers.
+    pub role: String,
+    /// The timer at which it asks its peers again.
+    pub timer: String,
+    /// What the user can do about it.
+    pub advice: String,
+}
+
+/// A passing state in which a node refuses requests.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Obstacle {
+    /// It has not joined its cluster yet.
+    Joining,
+    /// It has no leader to forward them to.
+    Leaderless,
+}
