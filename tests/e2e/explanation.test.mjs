@@ -42,7 +42,7 @@ eachBrowser.short('x goes to the red table, and each line of the chain leads to 
   await untilChain(page);
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-failing[aria-current]'));
   assert.equal(await textOf(page, '.explanation h3'), 'a and b are both hosts');
-  assert.match(await textOf(page, '.causes .is-turn'), /c and d ignore a ping from b\..* With the rule on, d answers/);
+  assert.match(await textOf(page, '.causes .is-turn'), /d ignores a ping from b\..* With the rule on, d answers/);
   const table = await textOf(page, '.is-turn .chain-pin');
   await press(page, '.is-turn .chain-go');
   await settle(page);
