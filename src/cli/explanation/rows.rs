@@ -17,7 +17,7 @@ pub struct Row {
     pub is_failing: bool,
 }
 
-/// The steps that take the place of the chain. A rule that prevents the failure singles out a few, so then there are none.
+/// The steps that are printed in place of the chain. If a rule prevents the failure, the chain is printed and this is empty.
 pub fn shown(explanation: &Explanation) -> &[FailureStep] {
     if explanation.rules.is_empty() { &explanation.steps } else { &[] }
 }

@@ -21,7 +21,7 @@ pub(super) struct Findings {
     pub witnesses: Vec<usize>,
     /// If no step causes the failure: the first step of an exchange that repeats until then.
     pub repeated: Option<usize>,
-    /// Likewise: a step after which its node stays in an old term.
+    /// If no step causes the failure: a step after which its node stays in an old term.
     pub left_behind: Option<usize>,
     pub faults: Faults,
 }
@@ -50,7 +50,8 @@ pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings, steps: 
     };
     // A deadline may be noticed only at the next step.
     let in_time = records.partition_point(|record| record.step.at_ms <= failure.at_ms());
-    let (before, cause) = (&records[..known.cause.unwrap_or(in_time)], known.cause.map(|index| &records[index]));
+    let before = &records[..known.cause.unwrap_or(in_time)];
+    let cause = known.cause.map(|index| &records[index]);
     let (mut groups, precedence) = select::choose(before, cause, &known);
     let earlier_len = groups.len();
     groups.extend(known.cause.map(|cause| vec![cause]));

@@ -367,8 +367,9 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     let (lines, precedence) = chain::lines(&past, &failure, &findings, &steps);
     let outline = Outline::new(&lines, &precedence, &past.records);
     let story = scope::Story::new(&past.records, &findings, &lines, &outline);
-    let (nodes, columns, frames) =
-        (story.nodes(&failure), story.columns(&failure, &reads, &rows), story.frames(&failure, &rows));
+    let nodes = story.nodes(&failure);
+    let columns = story.columns(&failure, &reads, &rows);
+    let frames = story.frames(&failure, &rows);
     let statements =
         Statements { short_lines: outline.short_lines(&lines, &past.records), lines, fix, needs, pinned: Vec::new() };
     if let Some(good) = findings.good_run().filter(|good| good.roster.len() > failure.names.len()) {

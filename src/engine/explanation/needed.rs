@@ -14,7 +14,7 @@ use crate::world::{Action, World};
 
 /// Only this many of a run's last steps are examined.
 pub(super) const EXAMINED_MAX: usize = 10_000;
-/// Takes its place before the mistake of a missed deadline, whose steps only give the background.
+/// For a missed deadline, only this many steps up to its mistake are examined, because they only give the background.
 const BEFORE_STALL_MAX: usize = 500;
 /// The number of steps for all subruns after the first. A plug-in's steps are much slower.
 const PLAYED_MAX: usize = 30_000;
@@ -29,7 +29,8 @@ pub(super) async fn find(
     fuel: &Fuel,
 ) -> (Vec<Taken>, bool) {
     let last = pinned.iter().copied().max().expect("the failure or the mistake is pinned");
-    let skipped = last.saturating_sub(if failure.is_missed_deadline() { BEFORE_STALL_MAX } else { EXAMINED_MAX });
+    let examined_max = if failure.is_missed_deadline() { BEFORE_STALL_MAX } else { EXAMINED_MAX };
+    let skipped = last.saturating_sub(examined_max);
     let frames: Vec<usize> = (1..=last).filter(|frame| *frame > skipped || pinned.contains(frame)).collect();
     let mut steps = taken::replay(timeline, &frames, failure, fuel).await;
     let run = steps.split_off(frames.partition_point(|frame| *frame <= skipped));

@@ -63,7 +63,7 @@ pub(super) struct Record {
     pub sent: Vec<(&'static str, NodeId)>,
     /// `None` if the cells were not compared.
     pub changes: Option<Vec<Change>>,
-    /// Whether one of those is declared to survive a crash.
+    /// Whether it changes a cell that is declared to survive a crash.
     pub changes_durable_cell: bool,
     /// The state after it, if it has notes. Their phrases may name values from it.
     pub state: Option<Memory>,

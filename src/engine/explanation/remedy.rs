@@ -51,8 +51,6 @@ pub(super) async fn find_fix(reruns: &mut Reruns<'_>) -> Option<Variation> {
 pub(super) struct Faults {
     /// The frames of those that are known to be needed, in order.
     pub needed: Vec<usize>,
-    /// The frames of those without all of which the run still has the failure.
-    pub spare: Vec<usize>,
     /// The frames of those for which the replays ran out.
     pub undecided: Vec<usize>,
     /// Whether a reader who deletes any one fault gets a script that runs, and does not fail.
@@ -74,13 +72,15 @@ impl Faults {
 /// Leaves out one fault after the other, the latest first, as long as the run still has this failure.
 pub(super) async fn find_faults(reruns: &mut Reruns<'_>) -> Faults {
     let mut untried = reruns.faults();
-    let mut faults = Faults { needed: Vec::new(), spare: Vec::new(), undecided: Vec::new(), are_all_needed: true };
+    // The run still has the failure without all of these.
+    let mut spare = Vec::new();
+    let mut faults = Faults { needed: Vec::new(), undecided: Vec::new(), are_all_needed: true };
     while let Some(fault) = untried.pop() {
-        let outcome = reruns.outcome(&reruns.without([&faults.spare[..], &[fault]].concat())).await;
+        let outcome = reruns.outcome(&reruns.without([&spare[..], &[fault]].concat())).await;
         faults.are_all_needed &= matches!(outcome, Outcome::Holds { is_as_scripted: true, .. });
         match outcome {
             Outcome::Holds { .. } | Outcome::FailsOtherwise => faults.needed.insert(0, fault),
-            Outcome::Fails => faults.spare.push(fault),
+            Outcome::Fails => spare.push(fault),
             Outcome::Unknown => faults.undecided.push(fault),
         }
     }

@@ -102,8 +102,9 @@ fn weight(record: &Record) -> Activity {
     }
 }
 
-/// The steps in the order in which they get a line: the heart of a conflict, the mistake's last major consequence, the
-/// direct causes of the mistake and the failure, and the last requests. The rest go by their [`Activity`].
+/// The steps in the order in which they get a line: the replies of a node in both quorums, the mistake's last
+/// major consequence, the direct causes of the mistake and the failure, and the last requests. The rest
+/// go by their [`Activity`].
 fn in_order(records: &[Record], cause: Option<&Record>, steps: &[usize], known: &Known) -> Vec<usize> {
     let latest = || steps.iter().rev().copied().filter(|index| records[*index].kind != Kind::Silent);
     let mut order = Vec::from_iter(known.left_behind.filter(|index| steps.contains(index)));
