@@ -216,9 +216,18 @@ fn main_changes(record: &Record, failure: &Failure, telling: Telling, is_bare: b
 }
 
 /// Whether `record` does at the same node what would be told of `other`: one of its notes, or else its input.
-pub(super) fn has_event_of(record: &Record, other: &Record) -> bool {
+pub(super) fn has_event_of(record: &Record, other: &Record, failure: &Failure) -> bool {
     let Some(&main) = main_notes(other, 1).first() else { return record.has_input_of(other) };
-    record.step.node == other.step.node && record.step.notes.contains(&other.step.notes[main])
+    let Some(node) = other.step.node.filter(|node| record.step.node == Some(*node)) else { return false };
+    let sentence = |note: &Value| Erased::explain(note, node, failure.world.roster());
+    // Notes that differ only in a field that they do not show read the same.
+    let reads_alike = |index: &usize| {
+        let told = &other.step.notes[*index];
+        let is_alike = |note| Erased::note_kind(note) == Erased::note_kind(told) && sentence(note) == sentence(told);
+        record.step.notes.iter().any(is_alike)
+    };
+    record.step.notes.contains(&other.step.notes[main])
+        || main_notes(other, Telling::Brief.notes_max(other.kind)).iter().all(reads_alike)
 }
 
 /// How `good` differs from `own` in its notes, its answers, or the kinds and receivers of its messages. With a slow disk

@@ -45,6 +45,7 @@ pub(super) fn lines(past: &Past, failure: &Failure, findings: &Findings, steps: 
         repeated: findings.repeated,
         left_behind: findings.left_behind,
         needed_faults: indices(&findings.faults.needed),
+        sides: failure.sides(),
         steps: indices(steps),
         extra_line_after: extra.as_ref().map(|(after_frame, _)| *after_frame),
     };

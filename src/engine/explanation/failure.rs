@@ -180,6 +180,13 @@ impl Failure {
         self.deadline_ms.unwrap_or(self.world.now_ms())
     }
 
+    /// The two nodes whose cells show the violation of an invariant, or none if there are not exactly two.
+    pub fn sides(&self) -> Vec<NodeId> {
+        let is_safety = |index: usize| self.info.properties[index].kind == PropertyKind::Safety;
+        let nodes = &self.found.nodes;
+        if nodes.len() == 2 && self.found.property.is_some_and(is_safety) { nodes.clone() } else { Vec::new() }
+    }
+
     /// Whether it is a liveness failure of a WASI program. Such a run is long, and each of its steps and cells is slow.
     pub fn is_slow_wait(&self) -> bool {
         matches!(self.test, Test::Liveness(_)) && self.is_of_program()

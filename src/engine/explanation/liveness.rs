@@ -138,6 +138,6 @@ pub(super) fn awaited<'a>(good: &'a GoodRun, records: &[Record], failure: &Failu
         let writer = in_time.iter().rfind(|record| record.writes((node, column)))?;
         let written = &writer.changes().iter().find(|change| change.column == column)?.now;
         let is_shown = showing(&failure.world, node).is_some_and(|view| Erased::cell(&view, column) == *written);
-        (!is_shown && !records.iter().any(|record| has_event_of(record, writer))).then_some(writer)
+        (!is_shown && !records.iter().any(|record| has_event_of(record, writer, failure))).then_some(writer)
     })
 }

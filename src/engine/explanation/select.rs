@@ -10,6 +10,7 @@ use super::record::{Kind, Record, index_of};
 use crate::collections::sort_by_key;
 use crate::erased::Erased;
 use crate::model::Presentation;
+use crate::node::NodeId;
 use crate::world::Action;
 
 /// The number of lines of a chain, including that of the failure.
@@ -39,6 +40,8 @@ pub(super) struct Known {
     /// A step after which its node stays in an old term.
     pub left_behind: Option<usize>,
     pub needed_faults: Vec<usize>,
+    /// The two nodes whose cells show the violation of an invariant, if there are two.
+    pub sides: Vec<NodeId>,
     /// The steps of the failure, in order.
     pub steps: Vec<usize>,
     /// The frame after which a line goes to something other than a step, besides the failure's own.
@@ -75,9 +78,15 @@ pub(super) fn choose(records: &[Record], cause: Option<&Record>, known: &Known) 
         }
     }
     let established = std::mem::take(&mut chain.added);
-    for index in in_order(records, cause, steps, known) {
-        let is_news = weight(&records[index]) > Activity::Routine && !chain.has_said(&records[index]);
-        chain.add(index, if is_news { LINES_MAX } else { LINES_MIN });
+    let unfilled = chain.chosen.clone();
+    let order = in_order(records, cause, steps, known);
+    chain.fill(&order);
+    // If that leaves one side of the conflict without a line, its last step goes before the others.
+    if let Some(index) = chain.last_step_of_missing(&known.sides, steps) {
+        chain.chosen = unfilled;
+        chain.added.clear();
+        chain.add(index, LINES_MAX);
+        chain.fill(&order);
     }
     let others = std::mem::take(&mut chain.added);
     chain.add_companions(steps);
@@ -204,6 +213,23 @@ impl Chain<'_> {
                 self.added.push(self.records[index].frame);
             }
         }
+    }
+
+    /// Adds these steps in turn, as far as they fit.
+    fn fill(&mut self, order: &[usize]) {
+        for &index in order {
+            let record = &self.records[index];
+            let is_news = weight(record) > Activity::Routine && !self.has_said(record);
+            self.add(index, if is_news { LINES_MAX } else { LINES_MIN });
+        }
+    }
+
+    /// The last of `steps` that is taken by one of `nodes` that has no line.
+    fn last_step_of_missing(&self, nodes: &[NodeId], steps: &[usize]) -> Option<usize> {
+        let listed = || self.chosen.iter().map(|index| &self.records[*index]).chain(self.cause);
+        let missing = nodes.iter().find(|node| listed().all(|record| record.step.node != Some(**node)))?;
+        let is_own = |record: &Record| record.step.node == Some(*missing) && record.kind != Kind::Silent;
+        steps.iter().copied().rfind(|index| is_own(&self.records[*index]))
     }
 
     /// Whether the lines of its node say most of a step already.

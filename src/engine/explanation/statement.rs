@@ -122,7 +122,7 @@ pub struct StepFacts {
 #[derive(Clone, Debug, PartialEq)]
 #[expect(missing_docs, reason = "each variant's documentation covers its fields")]
 pub enum Act {
-    /// The step's action takes place: a fault, a repair, a start or a flush.
+    /// The step's action takes place: a fault, a repair, a start, a flush, or an event of a connection.
     Action,
     /// The node gets the request of the step's action.
     GetsRequest,

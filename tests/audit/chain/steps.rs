@@ -3,6 +3,7 @@
 use consensus_lab::erased::Erased;
 use consensus_lab::lab::chain_statement::{Act, StepFacts};
 use consensus_lab::model::Presentation;
+use consensus_lab::network::Payload;
 
 use crate::history::{Frame, History, Trigger, plain};
 use crate::report::Verdict;
@@ -31,7 +32,11 @@ impl Taken<'_> {
     pub fn does(self, act: &Act) -> Verdict {
         let step = &self.frame.step;
         let is_true = match act {
-            Act::Action => step.event.is_none(),
+            // A node handles the opening or closing of a connection, but that is no message.
+            Act::Action => {
+                step.event.is_none()
+                    || self.frame.received().is_some_and(|it| !matches!(it.content, Payload::Message(_)))
+            }
             Act::GetsRequest => matches!(self.frame.trigger(), Trigger::Request(_)),
             Act::Receives { kind, from } => self.frame.trigger() == Trigger::Message { kind, from: *from },
             Act::TimesOut => matches!(self.frame.trigger(), Trigger::Timer(_)),

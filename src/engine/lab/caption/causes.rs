@@ -276,7 +276,12 @@ fn sender_of(found: &Found, envelope: &Envelope<Value>) -> usize {
         return frame;
     }
     let is_writer = |item: &&Item| {
-        item.fact.frame < frame && item.fact.node == Some(envelope.from) && item.importance >= Importance::Detail
+        // An action such as a change of the disk's latency names the node too, but is no step of it.
+        let is_own_step = || found.step(item.fact.frame).is_some_and(|it| it.step.node == Some(envelope.from));
+        item.fact.frame < frame
+            && item.fact.node == Some(envelope.from)
+            && item.importance >= Importance::Detail
+            && is_own_step()
     };
     found.items.iter().rfind(is_writer).map_or(frame, |item| item.fact.frame)
 }
