@@ -7,12 +7,18 @@ export const TARGETS_MAX = 24;
 
 /** Waits for a table that has this text. @param {Page} page @param {string} text */
 export async function untilTable(page, text) {
-  await page.waitForFunction(
-    (wanted) =>
-      document.querySelector('#lab')?.shadowRoot?.querySelector('.strip-track')?.textContent?.includes(wanted),
-    { polling: 100 },
-    text,
-  );
+  try {
+    await page.waitForFunction(
+      (wanted) =>
+        document.querySelector('#lab')?.shadowRoot?.querySelector('.strip-track')?.textContent?.includes(wanted),
+      { polling: 100 },
+      text,
+    );
+  } catch (cause) {
+    // A real-time run cannot be repeated, so its script is the only evidence.
+    const script = await page.$eval('#lab', ({ lab }) => lab?.script()).catch(() => '');
+    throw new Error(`No table shows “${text}” in this run:\n${script}`, { cause });
+  }
 }
 
 /** Waits until the live card has this status, and returns its text. @param {Page} page @param {string} status */

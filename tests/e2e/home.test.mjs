@@ -222,8 +222,10 @@ eachBrowser('the course, a story and the workbench are one click away, and Back 
 
 eachBrowser('without workers the home screen is simulated, says so, and fits a phone', async ({ open }) => {
   const page = await open(`${PAGE}#home/watercraft`, { width: 360, height: 740, before: early(refuseWorkers) });
+  await untilHealth(page, 'working');
   await page.click(await offered(page, 0));
-  await untilTable(page, 'Fault: crash');
+  // A phone draws only the last table, so that of the crash may be gone before it is looked for.
+  await untilTable(page, 'Recovered in');
   assert.match(await textOf(page, '#home-lead'), /simulated/);
   assert.ok((await boxOf(page, '.table-back')).bottom < 740, 'Back is on the first screen');
   const { left, right } = await boxOf(page, '.live-card');
