@@ -232,6 +232,13 @@ eachBrowser('without workers the home screen is simulated, says so, and fits a p
   assert.ok(left >= 0 && right <= 360, 'the live card is the one in view');
   assert.ok(await page.$('#diagnostic[hidden]'));
   assert.equal(await pageOverflow(page), 0);
+  // Back leads to the table of the crash.
+  await until(page, ({ shadowRoot }) => {
+    const track = shadowRoot.querySelector('.strip-track');
+    if (track.textContent.includes('Fault: crash')) return true;
+    if (!track.querySelector('[aria-busy="true"]')) shadowRoot.querySelector('.table-back').click();
+    return false;
+  });
 });
 
 eachBrowser(
