@@ -1,6 +1,7 @@
 // Drives the home screen, for its tests and its benchmarks.
 
 /** @typedef {import('puppeteer-core').Page} Page */
+/** @typedef {import('../../www/element.js').ConsensusLab} ConsensusLab */
 
 /** The most controls that the home screen may have, apart from the nodes. */
 export const TARGETS_MAX = 24;
@@ -16,7 +17,9 @@ export async function untilTable(page, text) {
     );
   } catch (cause) {
     // A real-time run cannot be repeated, so its script is the only evidence.
-    const script = await page.$eval('#lab', ({ lab }) => lab?.script()).catch(() => '');
+    const script = await page
+      .$eval('#lab', (element) => /** @type {ConsensusLab} */ (element).lab?.script())
+      .catch(() => '');
     throw new Error(`No table shows “${text}” in this run:\n${script}`, { cause });
   }
 }
