@@ -408,8 +408,8 @@ fn summary(known: &SearchStatus, is_reach: bool, nodes: Option<usize>, has_timed
     match known.ending {
         Ending::Fewest if length == 0 => format!("{what} with no further fault or request."),
         Ending::Shortest => format!("{found} This is the shortest {noun} within the bounds."),
-        Ending::Fewest if has_timed_rows => format!("{found} No counterexample has fewer."),
-        Ending::Fewest => format!("{found} No counterexample has fewer injected steps."),
+        Ending::Fewest if has_timed_rows => format!("{found} No counterexample from its start state has fewer."),
+        Ending::Fewest => format!("{found} No counterexample from its start state has fewer injected steps."),
         Ending::Short => format!("{found} A shorter {noun} may exist."),
         Ending::None => match nodes {
             Some(nodes) => {

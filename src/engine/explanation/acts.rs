@@ -215,7 +215,8 @@ fn main_changes(record: &Record, failure: &Failure, telling: Telling, is_bare: b
     changes.into_iter().take(CHANGES_MAX).map(change_act).collect()
 }
 
-/// Whether `record` does at the same node what would be told of `other`: one of its notes, or else its input.
+/// Whether `record` does at the same node what would be told of `other`: it has its main note, or notes that read like
+/// all those told. If `other` has no note, their inputs are compared.
 pub(super) fn has_event_of(record: &Record, other: &Record, failure: &Failure) -> bool {
     let Some(&main) = main_notes(other, 1).first() else { return record.has_input_of(other) };
     let Some(node) = other.step.node.filter(|node| record.step.node == Some(*node)) else { return false };
