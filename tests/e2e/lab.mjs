@@ -280,7 +280,10 @@ export async function explore(page) {
 
 /** Selects a tab of the tool panel. @param {Page} page @param {'why' | 'faults' | 'clients' | 'rules' | 'check'} name */
 export async function tool(page, name) {
-  await press(page, `.tool-tabs [data-tool="${name}"]`);
+  const tab = `.tool-tabs [data-tool="${name}"]`;
+  await press(page, tab);
+  // An embed shows the tabs before it has loaded the code that draws their tools.
+  await poll(page, ({ shadowRoot }, part) => shadowRoot?.querySelector(part)?.ariaPressed === 'true', tab);
   await drawn(page);
 }
 
