@@ -167,7 +167,7 @@ for (const [name, site] of Object.entries(SITES)) {
     await assertPluginLive(page);
     await assertStyled(page);
     if (name === 'Starlight') await assertLive(await open(`${base}mdx/`));
-    assertCost(name === 'Docusaurus' ? 'the same in Docusaurus' : 'a static figure', kilobytes(figure));
+    assertCost('one in Astro, Starlight, VitePress or Docusaurus', kilobytes(figure));
   });
   if (name === 'VitePress')
     eachBrowser(`${name} keeps the script of a handwritten element`, async ({ open }) => {
