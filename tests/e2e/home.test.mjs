@@ -12,6 +12,7 @@ import {
   pageOverflow,
   refuseWorkers,
   reload,
+  resize,
   startCourse,
   textsOf,
   until,
@@ -199,6 +200,25 @@ eachBrowser('a tab and one action show each other system fail and recover', asyn
   }
   assert.equal((await page.$$('consensus-lab')).length, 3, 'only the untouched cluster is closed');
 });
+
+eachBrowser(
+  'the buttons stay in place when the home screen begins to scroll',
+  async ({ open }) => {
+    const page = await open(PAGE, { width: 1280, height: 1400 });
+    await untilHealth(page, 'working');
+    const layout = () =>
+      page.$eval('#home-again', (button) => ({
+        scrolls: document.documentElement.scrollHeight > innerHeight,
+        right: button.getBoundingClientRect().right,
+      }));
+    const tall = await layout();
+    assert.equal(tall.scrolls, false);
+    await resize(page, { width: 1280, height: 500 });
+    assert.deepEqual(await layout(), { scrolls: true, right: tall.right });
+  },
+  // Only Firefox's scrollbars take room in a headless window.
+  { browsers: ['firefox'] },
+);
 
 eachBrowser('the course, a story and the workbench are one click away, and Back returns', async ({ open }) => {
   const page = await open(PAGE, LAPTOP);
