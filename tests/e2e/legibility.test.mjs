@@ -12,6 +12,7 @@ const PHONE = { width: 390, height: 800 };
 const RUNS_PER_TEST = 25;
 const SAMPLE = [
   'raft/fig-8',
+  'itchain/i-39c-promises',
   'pocket/p-07c-at-the-writer',
   'pocket/p-31a-eight-all',
   'counterexamples/vr/keep_log.txt',
