@@ -21,6 +21,7 @@ import {
   untilHead,
   view,
 } from './lab.mjs';
+import { untilText } from './plugin-editor.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -46,7 +47,7 @@ eachBrowser.short('a tour is found in the library, and its button does what it s
   await page.locator('[data-id="tour raft/4-one-vote-each"]').click();
   const go = '.guide[aria-label="Lesson"] .guide-go[aria-disabled="false"]';
   await page.waitForSelector(go);
-  assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Michel and Jean-Pierre have timed/);
+  await untilText(page, '.guide-text', /^Michel and Jean-Pierre have timed/);
   await assertAccessible(page);
   await page.locator(go).click();
   await page.waitForSelector('#lab .guide-head ::-p-text(2 of 7)');
