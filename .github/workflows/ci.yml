@@ -132,7 +132,7 @@ jobs:
       - uses: actions/download-artifact@v7
         with:
           name: tarball
-      - run: node tests/package/smoke.mjs consensus-lab-*.tgz
+      - run: node tests/package/tarball/smoke.mjs consensus-lab-*.tgz
         shell: bash
         env:
           CONSENSUS_LAB_REQUIRE_GO: '1'

@@ -1,4 +1,4 @@
-//! The bodies of the fuzz targets. `tests/any_bytes.rs` also runs them, on the inputs in `corpus/` and on random ones.
+//! The bodies of the fuzz targets. `tests/protocols/any_bytes.rs` also runs them, on the inputs in `corpus/` and on random ones.
 
 pub mod anything;
 pub mod script;

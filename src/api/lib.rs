@@ -5,7 +5,7 @@
 //! compiled once, for [`erased::Erased`], which forwards to whichever registered protocol a script names.
 //!
 //! Most users depend on the crate `consensus-lab`, which re-exports all of this.
-#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 
 #[doc(hidden)]

@@ -10,7 +10,7 @@
 //! **What “shortest” means.** From that frame, no schedule with fewer steps violates the property within the [`Scope`],
 //! which limits timers, crashes, restarts, requests, duplicates and cuts, but not deliveries. States are identified by
 //! 64-bit fingerprints: among a million states, the probability of a collision is 3 in a hundred million.
-#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 
 use consensus_lab_api::{info, model, node, system_model};

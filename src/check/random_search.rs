@@ -7,7 +7,7 @@
 //! late message), of finishing one, of copying a message, and of staying at or cutting off the node that began the last
 //! episode. In a plug-in, most walks continue from a rare kind of cluster (`corpus.rs`).
 //!
-//! PCT and partial-order sampling do not find the classic bugs in `tests/planted` sooner.
+//! PCT and partial-order sampling do not find the classic bugs in `tests/data/planted` sooner.
 
 use super::CheckError;
 use super::corpus::{Corpus, Outlines};

@@ -2,7 +2,7 @@
 //!
 //! Each subcommand is a module with a clap `Args` struct and an `execute` method. No command names a protocol: they
 //! reach protocols only through the `Context`.
-#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 
 mod args;
 mod bundler;

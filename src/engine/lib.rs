@@ -3,7 +3,7 @@
 //! Functions that read a script take a `Registry`, and a [`Scenario`](scenario::Scenario) keeps the registry that it
 //! was read with. This crate holds the only instantiation of the simulator and the checker for `Erased`, so they are
 //! compiled once for all protocols. Its generic functions also accept a typed protocol.
-#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 
 use consensus_lab_api::{collections, erased, info, model, module, node, registry, remote, system_model, view};

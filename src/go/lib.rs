@@ -5,7 +5,7 @@
 //! for the course's tester. Nothing outside this crate knows of Go or of the course.
 //!
 //! This crate is a part of the command line, and has no stable API of its own.
-#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 
 mod align;
 mod clerks;

@@ -13,7 +13,7 @@
 //! - `monitored`: checking a file with the monitor, if it has too many orders for the checker
 //! - `model`: sequential specifications of a register and a key-value store
 //! - `edn`, `jepsen`, `json`, `calls`, `verdict`: a history file, from its syntax to its verdict
-#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 
 use consensus_lab_api::collections;

@@ -2,7 +2,7 @@
 //! programs, signals and the terminal. Each works in the native program and in the WASI build, whose host is `pkg/bin`.
 //!
 //! This crate is a part of the command line, and has no stable API of its own.
-#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 
 pub mod args;
 mod error;

@@ -8,7 +8,7 @@
 //! is bounded alike on every [`Runtime`]. The native program runs JavaScript in a linked QuickJS instead, under that
 //! engine's own limits. A step that fails stops its node and violates the invariant
 //! [`PLUGIN_RUNS`], whose explanation is the [`Failure`].
-#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 
 mod binary;

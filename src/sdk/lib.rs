@@ -5,7 +5,7 @@
 //!
 //! A step must depend only on the node and its event: no globals, and no iteration over a `HashMap` with the standard
 //! hasher. A panic stops the node, and the lab reports its message with the step that caused it.
-#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 
 mod cell;

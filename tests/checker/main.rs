@@ -1,13 +1,13 @@
 //! The model checker: the optimized search agrees with the reference search, and both match known state counts.
 //!
 //! Each of its many toy protocols has a typed copy of the checker. Those take longer to optimise than to run, so these
-//! tests are not in tests/long.
+//! tests are not in tests/protocols.
 #![cfg(not(target_arch = "wasm32"))]
 
-#[allow(dead_code, reason = "tests/native uses the rest")]
-#[path = "../native/shipped.rs"]
+#[allow(dead_code, reason = "tests/engine uses the rest")]
+#[path = "../support/shipped.rs"]
 mod shipped;
-#[path = "../native/tier.rs"]
+#[path = "../support/tier.rs"]
 #[expect(dead_code, reason = "these tests choose their own samples")]
 mod tier;
 

@@ -124,7 +124,7 @@ fn an_observer_that_throws_only_in_a_variation_of_the_run_has_not_failed() {
 fn chain_of_planted(plugin: &str, rule: &str) -> String {
     let read = |path: &str| std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{path}: {error}"));
     let code = read(plugin).replace(&format!("ctx.rules.{rule}"), "false");
-    let script = read(&format!("tests/audit/witnesses/{rule}.txt"));
+    let script = read(&format!("tests/data/explanations/witnesses/{rule}.txt"));
     let text = out(&super::plugins::with_plugin(rule, &code, &["run", "--explain", "-"], &script));
     assert!(!text.contains("It is prevented by"), "{text}");
     text
@@ -132,7 +132,7 @@ fn chain_of_planted(plugin: &str, rule: &str) -> String {
 
 #[test]
 fn a_chain_has_the_old_message_that_undoes_a_write() {
-    let text = chain_of_planted("tests/planted/abd.js", "newer_only");
+    let text = chain_of_planted("tests/data/planted/abd.js", "newer_only");
     assert!(text.contains("Tag: (1,a) → (0,)") && text.contains("a stores none"), "{text}");
 }
 
@@ -159,7 +159,7 @@ fn equal_votes_of_two_elections_do_not_share_a_line() {
     let steps: String = steps.split(", ").map(|step| format!("at 0s {step}\n")).collect();
     let script =
         format!("protocol myraft\nnodes a b c\nspacing 0s\nrun 0s\n{steps}expect property leader_completeness\n");
-    let code = std::fs::read_to_string("tests/planted/raft.js").expect("the plug-in exists");
+    let code = std::fs::read_to_string("tests/data/planted/raft.js").expect("the plug-in exists");
     let code = code.replace("ctx.rules.match_from_reply", "false");
     let text = out(&super::plugins::with_plugin("two-elections", &code, &["run", "--json", "-"], &script));
     assert!(text.contains("c wins term 3") && !text.contains("a and b vote"), "{text}");

@@ -1,11 +1,11 @@
-//! Files as users have them: the samples in `tests/inputs`, other encodings and line endings, and bad files among good.
+//! Files as users have them: the samples in `tests/data/inputs`, other encodings and line endings, and bad files among good.
 
 use std::fs;
 
 use super::{GOOD, call, call_with, errors, folder, out};
 
 fn sample(name: &str) -> String {
-    format!("{}/tests/inputs/{name}", env!("CARGO_MANIFEST_DIR"))
+    format!("{}/tests/data/inputs/{name}", env!("CARGO_MANIFEST_DIR"))
 }
 
 fn text_of(name: &str) -> String {
@@ -109,8 +109,8 @@ fn every_command_reads_every_encoding_and_line_ending() {
         (&["render"], GOOD),
         (&["render", "--blocks"], &document),
         (&["linearizability"], &text_of("history-stale.log")),
-        (&["trace"], include_str!("../traces/token-lock.itf.json")),
-        (&["trace"], include_str!("../traces/raft-election.ndjson")),
+        (&["trace"], include_str!("../data/traces/token-lock.itf.json")),
+        (&["trace"], include_str!("../data/traces/raft-election.ndjson")),
     ] {
         let result = |bytes: &[u8]| {
             fs::write(&path, bytes).expect("the file can be written");

@@ -172,10 +172,11 @@ fn the_tutorial_is_not_linearizable_if_any_node_answers_reads() {
 
 #[test]
 fn the_requests_of_a_conflict_are_found_among_thousands_of_steps() {
-    let script = include_str!("../fixture/clerks.txt");
+    let script = include_str!("../data/plugins/clerks.txt");
     let busy = script.replace("at 10ms ", "at 1ms busy at s0\nat 1ms busy at s1\nat 10ms ").replace("0ms  ", "00ms ");
     for script in [script, &busy.replace("45ms", "450ms").replace("run      100ms", "run 1s")] {
-        let text = out(&with_plugin("clerks", include_str!("../fixture/clerks.js"), &["run", "--json", "-"], script));
+        let text =
+            out(&with_plugin("clerks", include_str!("../data/plugins/clerks.js"), &["run", "--json", "-"], script));
         let report: serde_json::Value = serde_json::from_str(text.lines().next().unwrap_or_default()).expect("JSON");
         let requests = report["explanation"]["requests"].as_array().unwrap_or_else(|| panic!("no requests in {text}"));
         let words: Vec<_> = requests.iter().map(|it| (it["words"].as_str(), it["node"].as_str())).collect();

@@ -623,13 +623,13 @@ fn the_shards_of_a_sweep_merge_into_one_report() {
 
 #[test]
 fn a_trace_of_another_tool_is_printed_state_by_state() {
-    let output = call(&["trace", "tests/traces/token-lock.itf.json"]);
+    let output = call(&["trace", "tests/data/traces/token-lock.itf.json"]);
     assert_eq!(output.status.code(), Some(0));
     let text = out(&output);
     assert!(text.starts_with("Trace of TokenLock.tla\n"), "{text}");
     assert!(text.contains("jobs of queue becomes lint_OF_JOB test_OF_JOB;"), "{text}");
     assert!(text.contains("free → held\n"), "{text}");
-    let etcd = fs::read_to_string("tests/traces/raft-election.ndjson").expect("the log exists");
+    let etcd = fs::read_to_string("tests/data/traces/raft-election.ndjson").expect("the log exists");
     let forged = etcd.replacen("\"nid\":\"1\",\"state\":{\"term\":2", "\"nid\":\"1\",\"state\":{\"term\":0", 1);
     let output = call_with(&["trace", "-"], &forged);
     assert_eq!(output.status.code(), Some(1));

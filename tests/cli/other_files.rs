@@ -78,7 +78,7 @@ fn run_names_the_command_for_a_file_that_is_no_script() {
 #[test]
 fn a_closed_pipe_is_no_failure() {
     let long = ["run", "--tables", "--notes", "tests/scenarios/paxos"];
-    for args in [&long[..], &["rules"], &["trace", "tests/traces/cases/etcd-restart.ndjson"]] {
+    for args in [&long[..], &["rules"], &["trace", "tests/data/traces/cases/etcd-restart.ndjson"]] {
         let mut command = Command::new(env!("CARGO_BIN_EXE_consensus-lab"));
         let mut child = command.args(args).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("it starts");
         drop(child.stdout.take());

@@ -9,7 +9,7 @@ use super::recovery::{assert_status, copy_of, words};
 use super::{call, call_with, folder};
 
 fn code(name: &str) -> String {
-    fs::read_to_string(format!("tests/planted/outcomes/{name}.js")).expect("the plug-in exists")
+    fs::read_to_string(format!("tests/data/planted/outcomes/{name}.js")).expect("the plug-in exists")
 }
 
 pub fn json_lines(text: &str) -> Vec<Value> {
@@ -132,7 +132,7 @@ fn merge_counts_undecided_runs_apart_in_the_shards_of_any_release() {
     let file = folder("undecided-shard", &[("1.json", &printed)]).join("1.json");
     assert_eq!(assert_status(&call(&["merge", "--json", &file.to_string_lossy()]), 0), printed);
 
-    let earlier = "tests/fixture/earlier-sweep.jsonl";
+    let earlier = "tests/data/searches/earlier-sweep.jsonl";
     let before = json_lines(&fs::read_to_string(earlier).unwrap());
     let after = json_lines(&assert_status(&call(&["merge", "--json", earlier]), 0));
     assert_eq!((after.len(), &after[4]["undecided"]), (before.len(), &before[4]["vacuous"]));

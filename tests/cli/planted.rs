@@ -1,4 +1,4 @@
-//! Searches of the plug-ins in `tests/planted`, for which no start state is prepared. All limits are on work, not time.
+//! Searches of the plug-ins in `tests/data/planted`, for which no start state is prepared. All limits are on work, not time.
 //! How many of the bugs a long search finds is a benchmark: `npm run bench -- --only detection`.
 
 use std::fs;
@@ -8,12 +8,12 @@ use std::process::Output;
 use super::out;
 use super::plugins::{assert_fails_with, assert_passes, toy, with_plugin};
 
-const RAFT: &str = include_str!("../planted/raft.js");
-const ABD: &str = include_str!("../planted/abd.js");
-const LEASE: &str = include_str!("../planted/lease.js");
-const HANDOFF: &str = include_str!("../planted/stale/handoff.js");
-const MASTER_LEASE: &str = include_str!("../planted/stale/masterlease.js");
-const QUORUM_LEASE: &str = include_str!("../planted/stale/quorumlease.js");
+const RAFT: &str = include_str!("../data/planted/raft.js");
+const ABD: &str = include_str!("../data/planted/abd.js");
+const LEASE: &str = include_str!("../data/planted/lease.js");
+const HANDOFF: &str = include_str!("../data/planted/stale/handoff.js");
+const MASTER_LEASE: &str = include_str!("../data/planted/stale/masterlease.js");
+const QUORUM_LEASE: &str = include_str!("../data/planted/stale/quorumlease.js");
 const PAXOS: &str = include_str!("../../src/plugin/protocols/paxos.js");
 const TIMING: &str = "timing: { driftPercent: 10 },";
 const SHORT: &str = "--states 500 --moves 5000 --events 3000";
@@ -39,7 +39,7 @@ fn text(output: &Output) -> String {
 #[test]
 #[ignore = "slow: plays many runs"]
 fn each_witness_fails_with_its_bug_and_not_without() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/planted");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/planted");
     let read = |path: &Path| fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     let mut replayed = 0;
     for list in ["bugs.json", "deep.json", "published/bugs.json", "stale/bugs.json"].map(|name| folder.join(name)) {
@@ -98,7 +98,7 @@ fn duplicated_and_stale_messages_are_tried_on_small_clusters() {
 #[test]
 #[ignore = "slow: searches"]
 fn a_request_is_overtaken_and_then_retried() {
-    let code = include_str!("../planted/published/lwt.js").replace("ctx.rules.no_blind_retry", "false");
+    let code = include_str!("../data/planted/published/lwt.js").replace("ctx.rules.no_blind_retry", "false");
     let find = "find --protocol lwt --threads 1 --states 0 --events 0";
     let found = out(&command("overtaken", &code, find));
     assert!(found.contains(" force retry at "), "{found}");

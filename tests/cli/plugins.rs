@@ -392,7 +392,7 @@ fn observes_durable_hides_a_state_until_it_is_on_disk() {
 
 #[test]
 fn at_a_violation_a_log_that_is_too_long_begins_where_the_rows_differ() {
-    let (code, script) = (include_str!("../fixture/long-logs.js"), include_str!("../fixture/long-logs.txt"));
+    let (code, script) = (include_str!("../data/plugins/long-logs.js"), include_str!("../data/plugins/long-logs.txt"));
     let text = out(&with_plugin("long-logs", code, &["run", "--tables", "-"], script));
     let (before, at_failure) = text.split_once("  failure\n").expect("the invariant is violated");
     assert!(!before.contains("#9"), "{before}");

@@ -12,14 +12,14 @@ const UNTIL_FOUND: &str = "test mine.js --threads 1 --time-limit 600s";
 const STARTER: &str = include_str!("../../src/plugin/starter.js");
 
 fn code(name: &str) -> String {
-    fs::read_to_string(format!("tests/planted/progress/{name}.js")).expect("the plug-in exists")
+    fs::read_to_string(format!("tests/data/planted/progress/{name}.js")).expect("the plug-in exists")
 }
 
-/// `plugin-editor.test.mjs` and `random-faults.test.mjs` in `tests/unit` give the same table to the page's searches.
+/// `plugin-editor.test.mjs` and `random-faults.test.mjs` in `tests/page/node` give the same table to the page's searches.
 #[test]
 #[ignore = "slow: searches"]
 fn all_searches_agree() {
-    let rows: Vec<Value> = serde_json::from_str(include_str!("../planted/progress/verdicts.json")).unwrap();
+    let rows: Vec<Value> = serde_json::from_str(include_str!("../data/planted/progress/verdicts.json")).unwrap();
     for row in rows {
         let name = row["name"].as_str().unwrap();
         let edits: Vec<(String, String)> = serde_json::from_value(row["edits"].clone()).unwrap();
@@ -92,7 +92,7 @@ fn a_race_fails_only_if_asking_again_does_not_help() {
 
 #[test]
 fn a_retry_timer_that_is_never_set_is_shown() {
-    let code = include_str!("../planted/stalls/abd.js").replacen("ctx.setTimer('retry', 400);", "", 1);
+    let code = include_str!("../data/planted/stalls/abd.js").replacen("ctx.setTimer('retry', 400);", "", 1);
     let swarm = "swarm --plugin mine.js --protocol abd --transport direct --threads 1 --seed 4";
     assert_ends(&call_in(&project("unset", &code, None), swarm), 0, &["whose messages were lost", "Lines: handler"]);
 }
@@ -120,7 +120,7 @@ fn a_slow_network_is_named_and_fails_only_where_it_was_asked_for() {
 
 #[test]
 fn timing_is_suggested_only_if_a_timer_has_to_overtake_another() {
-    let lease = include_str!("../planted/lease.js").replace("timing:", "// timing:");
+    let lease = include_str!("../data/planted/lease.js").replace("timing:", "// timing:");
     for (code, is_suggested) in [(lease, true), (STARTER.replace("ctx.rules.vote_once", "false"), false)] {
         let text = out(&call_in(&project("advice", &code, None), UNTIL_FOUND));
         assert!(text.contains("Timing: "), "{text}");

@@ -209,7 +209,9 @@ fn competing_paxos_proposers_back_off_until_a_whole_ballot_fits() {
     let args = words("sweep --faults recovery --protocol copy --transport direct --seed 697");
     assert_status(&with_plugin("recovery-reject", copy_of("paxos", &[SEEDS_SIZES]), &args, ""), 0);
     assert_finds("recovery-reject", &deaf, "--seed 697", "Its deadline has passed");
-    for script in [include_str!("../fixture/paxos-duel-3553.txt"), include_str!("../fixture/paxos-duel-6030.txt")] {
+    for script in
+        [include_str!("../data/searches/paxos-duel-3553.txt"), include_str!("../data/searches/paxos-duel-6030.txt")]
+    {
         assert_status(&call_with(&["run", "-"], script), 0);
         assert_status(&with_plugin("recovery-reject", &deaf, &["run", "-"], &script.replace("paxos", "copy")), 1);
     }

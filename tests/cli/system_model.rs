@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::plugins::{assert_fails_with, assert_passes, with_plugin};
 use super::{errors, out};
 
-const SPY: &str = include_str!("../planted/spy.js");
+const SPY: &str = include_str!("../data/planted/spy.js");
 /// Each leaves one strategy, or one and its walks, most of the work.
 const STRATEGIES: [&str; 3] =
     ["--states 3000 --moves 0 --events 0", "--states 0 --moves 1000 --events 0", "--states 0 --moves 0 --events 600"];

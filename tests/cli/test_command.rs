@@ -139,7 +139,7 @@ fn only_properties_that_held_pass() {
         (toy("", "s.n++", ""), 1, "undecided", "There is no property"),
         (STARTER.replace("< ctx.majority", "< 99"), 1, "undecided", "some node leads"),
         (STARTER.replace("s.voters.push", "s.votes.push"), 2, "violated", "TypeError"),
-        (include_str!("../planted/outcomes/sour.js").to_owned(), 1, "violated", "proof-1.txt"),
+        (include_str!("../data/planted/outcomes/sour.js").to_owned(), 1, "violated", "proof-1.txt"),
         ("export default {".to_owned(), 2, "undecided", "SyntaxError"),
     ] {
         let output = call_in(&project("outcomes", &code, None), &format!("{BRIEFLY} --json"));

@@ -101,7 +101,7 @@ fn the_verdict_is_the_error_of_tlc_also_with_tool() {
 #[test]
 fn states_have_the_numbers_that_their_tool_gives_them() {
     let first = |text: String| text.lines().find(|line| line.starts_with("state ")).map(|line| line.trim().to_owned());
-    let of_case = |case: &str| first(out(&call(&["trace", &format!("tests/traces/cases/{case}")])));
+    let of_case = |case: &str| first(out(&call(&["trace", &format!("tests/data/traces/cases/{case}")])));
     assert_eq!(first(trace(&plain("Deadlock reached.", "")).1).as_deref(), Some("state 1"));
     assert_eq!(of_case("tlc-dump.json").as_deref(), Some("state 1"));
     assert_eq!(of_case("itf-unit.itf.json").as_deref(), Some("state 0"));

@@ -1,10 +1,10 @@
-//! `trace` on the files in `tests/traces/cases`, `run --itf`, and control characters in any command's output.
+//! `trace` on the files in `tests/data/traces/cases`, `run --itf`, and control characters in any command's output.
 
 use super::*;
 
 /// The exit status and the output of `trace`.
 fn trace(case: &str) -> (Option<i32>, String) {
-    let output = call(&["trace", &format!("tests/traces/cases/{case}")]);
+    let output = call(&["trace", &format!("tests/data/traces/cases/{case}")]);
     (output.status.code(), out(&output))
 }
 
@@ -49,7 +49,7 @@ fn itf_and_tlc_files_show_what_they_contain() {
 
 #[test]
 fn the_change_at_the_end_of_a_long_cell_is_printed() {
-    let file = fs::read_to_string("tests/traces/cases/itf-long-cell.itf.json").expect("the test case exists");
+    let file = fs::read_to_string("tests/data/traces/cases/itf-long-cell.itf.json").expect("the test case exists");
     let json: serde_json::Value = serde_json::from_str(&file).expect("it is JSON");
     let new = json["states"][1]["log"].as_array().and_then(|log| log.last()?.as_str()).expect("it has a last entry");
     let (_, text) = trace("itf-long-cell.itf.json");
@@ -66,7 +66,7 @@ fn export(name: &str, options: &[&str], script: &str) -> PathBuf {
 
 #[test]
 fn the_seed_option_overrides_the_script_in_an_export() {
-    let script = include_str!("../traces/cases/itf-seed.txt");
+    let script = include_str!("../data/traces/cases/itf-seed.txt");
     let states = |name, options, script: &str| {
         let text = fs::read_to_string(export(name, options, script)).expect("the file was written");
         text.split_once("\"states\"").expect("the trace has states").1.to_owned()
@@ -79,8 +79,8 @@ fn the_seed_option_overrides_the_script_in_an_export() {
 #[test]
 fn the_export_of_every_protocol_and_transport_opens_with_a_row_per_node() {
     let mut scripts = vec![
-        include_str!("../traces/cases/itf-twice.txt").to_owned(),
-        include_str!("../traces/cases/export-signs.txt").to_owned(),
+        include_str!("../data/traces/cases/itf-twice.txt").to_owned(),
+        include_str!("../data/traces/cases/export-signs.txt").to_owned(),
         "protocol pocket\nnodes a b\nrun 2s\n".to_owned(),
     ];
     for protocol in ["raft", "watercraft", "itchain"] {

@@ -27,7 +27,7 @@ fn assert_agrees(code: &str, protocol: &str, more: &str) {
 #[test]
 #[ignore = "slow: searches"]
 fn walks_in_place_agree_with_the_simulator_step_by_step() {
-    let planted = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/planted");
+    let planted = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/data/planted");
     let read = |file: &str| fs::read_to_string(planted.join(file)).expect("the file exists");
     // Observers, `tell`, ordered links, parts, lost disks, clocks, keyed timers, models and a state in memory.
     for (file, protocol) in [

@@ -1,5 +1,5 @@
 // The npm package keeps its released exports and ids, and its cores their methods and JSON keys. The element itself
-// needs a browser: tests/e2e/released-element.test.mjs.
+// needs a browser: tests/page/browser/released-element.test.mjs.
 
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';

@@ -10,7 +10,7 @@ import { releases } from '../../xtask/release/releases.mjs';
 import { protocolOf, restartFromRecords, restartFromStore, stepThrough } from '../../xtask/release/runtime.mjs';
 import { shownBy } from '../../xtask/release/stored-runs.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
-import { openLab } from '../fixture/core.mjs';
+import { openLab } from '../support/core.mjs';
 
 const HANG_MS = 300_000;
 const TSC = 'node_modules/typescript/bin/tsc --noEmit --strict --allowJs --checkJs --module nodenext --types node';
@@ -57,7 +57,7 @@ function testProgram(release, file) {
   });
 }
 
-testProgram('the next release', 'tests/fixture/runtime-program.mjs');
+testProgram('the next release', 'tests/support/runtime-program.mjs');
 
 for (const release of releases().filter((one) => one.has('runtime'))) {
   const folder = path.join(release.folder, 'runtime');

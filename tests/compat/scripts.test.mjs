@@ -16,7 +16,7 @@ import { assertOnlyExceptions } from './exceptions.mjs';
 const essence = (text) => text.replace(/^(#|title\s).*\n/gm, '');
 
 const program = await commandLine();
-/** tests/native/scenarios.rs plays these. */
+/** tests/engine/scenarios.rs plays these. */
 const played = new Set(currentScripts().map(([, text]) => essence(text)));
 
 for (const release of releases()) {

@@ -6,8 +6,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { createBus, joinGroup, startCluster } from 'consensus-lab/runtime';
 import { releases } from '../../xtask/release/releases.mjs';
 import { protocolOf } from '../../xtask/release/runtime.mjs';
-import { eventually } from '../fixture/real-time.mjs';
-import { blockWatcher, keptStores, running, serve, untilAll } from '../fixture/serving.mjs';
+import { eventually } from '../support/real-time.mjs';
+import { blockWatcher, keptStores, running, serve, untilAll } from '../support/serving.mjs';
 
 /** `kept` has, by node and column, the values with which it has to start. */
 async function assertContinues(t, { key, members, added = [], left = [], kept, stores }) {

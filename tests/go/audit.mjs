@@ -1,4 +1,4 @@
-// Hands the failures that tests have found to tests/audit, which checks their chains and captions against the run.
+// Hands the failures that tests have found to tests/explanations, which checks their chains and captions against the run.
 
 import assert from 'node:assert/strict';
 import { copyFileSync, mkdirSync } from 'node:fs';

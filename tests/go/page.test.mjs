@@ -9,7 +9,7 @@ import test from 'node:test';
 import { inflateRawSync } from 'node:zlib';
 import { ROOT } from '../../xtask/shell.mjs';
 import { BROWSER_NAMES, UNWATCHED, launch } from '../../xtask/test/browsers.mjs';
-import { untilInShadow } from '../e2e/lab.mjs';
+import { untilInShadow } from '../support/browser/lab.mjs';
 import { check, inHandler, lab, placeOf, scratch, student } from './student.mjs';
 
 // The loop uses so much fuel that going back needs snapshots.

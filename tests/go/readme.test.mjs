@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { assertPrints, sessionOf } from '../fixture/readme.mjs';
+import { assertPrints, sessionOf } from '../support/readme.mjs';
 import { UNORDERED, lab, student } from './student.mjs';
 
 test('go prints what the README shows', () => {

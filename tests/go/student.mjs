@@ -14,7 +14,7 @@ export const ENV = { ...process.env, CONSENSUS_LAB_CACHE: path.join(scratch, 'ca
 
 /** One of the toy's files. Each edit is a text and its replacement. */
 export function toy(name, ...edits) {
-  let text = readFileSync(new URL(`toy/${name}`, import.meta.url), 'utf8');
+  let text = readFileSync(new URL(`../data/go-toy/${name}`, import.meta.url), 'utf8');
   for (const [from, to] of edits) {
     assert.ok(text.includes(from), `${name} lacks ${from}`);
     text = text.replaceAll(from, to);

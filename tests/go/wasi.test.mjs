@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { poller, waiter } from '../fixture/wasm-plugins.mjs';
+import { poller, waiter } from '../support/wasm-plugins.mjs';
 import { lab, scratch } from './student.mjs';
 
 const module = await poller(scratch);

@@ -1,4 +1,4 @@
-// How soon `find` ends with a counterexample for the bugs in tests/planted, on one thread, against a plain random
+// How soon `find` ends with a counterexample for the bugs in tests/data/planted, on one thread, against a plain random
 // scheduler; and `swarm` natively against the npm package.
 //
 // Each search has a limit of 30 s. docs/performance.md has the main figures.
@@ -14,7 +14,7 @@ import { ROOT, Stop, must, run, say } from '../shell.mjs';
 /** @typedef {import('./index.mjs').Row} Row */
 /** @typedef {{plugin: string, protocol: string, rule: string}} Bug */
 
-const PLANTED = path.join(ROOT, 'tests', 'planted');
+const PLANTED = path.join(ROOT, 'tests', 'data', 'planted');
 const LIMIT_S = 30;
 
 /** @param {number[]} all */

@@ -1,9 +1,9 @@
-// Whether `find` finds each bug of tests/planted within limits on work, and nothing in the correct versions. The results
+// Whether `find` finds each bug of tests/data/planted within limits on work, and nothing in the correct versions. The results
 // depend on the seed, and not on the machine. The release job `runs` calls this with a fresh one.
 //
 // The npm program searches with `--trust`. A protocol that declares `timing` needs the simulator's timed runs, so the
 // native program searches that. The counterexamples are left in target/tmp/witnesses; the tests replay those of
-// tests/planted/witnesses. stalls.mjs has the bugs that only stop progress.
+// tests/data/planted/witnesses. stalls.mjs has the bugs that only stop progress.
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -15,7 +15,7 @@ import { ROOT, Stop, inParallel, run, say, seconds } from '../shell.mjs';
 /** @typedef {import('./index.mjs').Row} Row */
 /** @typedef {{protocol: string, code: string, rule?: string}} Subject  without a rule, the correct version */
 
-const PLANTED = path.join(ROOT, 'tests', 'planted');
+const PLANTED = path.join(ROOT, 'tests', 'data', 'planted');
 const LISTS = ['bugs.json', 'deep.json', ...['deep', 'published', 'stale', 'declared'].map((it) => `${it}/bugs.json`)];
 /** The limits for a bug are many times what it usually takes, so that no seed has to be lucky. */
 const LIMITS = {

@@ -16,7 +16,7 @@ const COPY_BYTES = 300_000;
 /** All traffic until three peers agree. The newcomer becomes host, and the values do not repeat. */
 async function copiesForNewcomer() {
   const { joinGroup } = await runtime();
-  const transport = (await load('tests/fixture/slow-network.mjs')).slowNetwork();
+  const transport = (await load('tests/support/slow-network.mjs')).slowNetwork();
   const join = (/** @type {string} */ name) => joinGroup('bench', { name, transport });
   const all = [await join('b'), await join('c')];
   try {

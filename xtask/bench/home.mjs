@@ -2,7 +2,14 @@
 // alternate with those of that checkout's bare address.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { TARGETS_MAX, chooseTab, clickTargets, offered, untilHealth, untilTable } from '../../tests/e2e/home.mjs';
+import {
+  TARGETS_MAX,
+  chooseTab,
+  clickTargets,
+  offered,
+  untilHealth,
+  untilTable,
+} from '../../tests/support/browser/home.mjs';
 import { allHomes } from '../build/homes.mjs';
 import { serve } from '../serve.mjs';
 import { launch } from '../test/browsers.mjs';

@@ -35,7 +35,7 @@ export async function pluginRows(quick) {
   try {
     const page = await browser.newPage();
     page.setDefaultTimeout(0);
-    await page.goto(`${server.url}/tests/fixture/blank.html`);
+    await page.goto(`${server.url}/tests/data/pages/blank.html`);
     const rows = [...(await stepRows(page, quick)), ...(await searchRows(page))];
     await page.goto(`${server.url}/pkg/page/#live`);
     return [...rows, await editRow(page, quick)];

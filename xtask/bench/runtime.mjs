@@ -31,7 +31,7 @@ export async function inBlankPage(work) {
   const browser = await launch('chromium');
   try {
     const page = await browser.newPage();
-    await page.goto(`${server.url}/tests/fixture/blank.html`);
+    await page.goto(`${server.url}/tests/data/pages/blank.html`);
     return await work(page);
   } finally {
     await browser.close();

@@ -1,4 +1,4 @@
-// The sizes of the package as last built. tests/package/sizes.test.mjs enforces the budgets.
+// The sizes of the package as last built. tests/package/tarball/sizes.test.mjs enforces the budgets.
 //
 // Every module contains the engine, and npm's gzip shares nothing between files. The modules under `wasm/`, the single
 // file and the command line are each at a path that programs rely on.

@@ -19,7 +19,7 @@ import { Stop, say } from '../shell.mjs';
 const LINE = { download: 200_000, upload: 93_750, latency: 150 };
 const CPU_SLOWER = 4;
 const LOADS = 5;
-const FAR = '/tests/fixture/far.html';
+const FAR = '/tests/data/pages/far.html';
 export const TABLE_MAX_MS = 2000;
 export const LIVE_MAX_MS = 3000;
 

@@ -122,7 +122,7 @@ function thousands(rate) {
  * @template T
  * @param {(onPage: OnPage) => Promise<T>} work
  */
-export async function withPages(work, address = '/tests/fixture/blank.html') {
+export async function withPages(work, address = '/tests/data/pages/blank.html') {
   const [server, browser] = [await serve(), await launch('chromium')];
   try {
     return await work(async (measure, argument) => {

@@ -1,4 +1,4 @@
-// Whether `test` shows each mutant of tests/planted/stalls, all of which only stop progress, as a run with lines of
+// Whether `test` shows each mutant of tests/data/planted/stalls, all of which only stop progress, as a run with lines of
 // code, and whether it blames any of the correct protocols there. `test` has only a time limit, so use an idle machine.
 
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { ROOT, Stop, run, say } from '../shell.mjs';
 /** @typedef {{name: string, bug: string, needs: string, edit: [string, string]}} Mutant */
 /** @typedef {{explanation: {steps: {lines: number[]}[]} | null} | null} Finding */
 
-const STALLS = path.join(ROOT, 'tests', 'planted', 'stalls');
+const STALLS = path.join(ROOT, 'tests', 'data', 'planted', 'stalls');
 /** A warning does not end a search, so a mutant gets a longer one only if a shorter one has missed it. */
 const LIMITS = ['1ms', '3s', '20s'];
 const CORRECT_LIMIT = '20s';

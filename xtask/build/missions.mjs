@@ -1,5 +1,5 @@
 // Reads the missions in tests/scenarios/<protocol>/*.mission and writes pkg/missions.json for the page's library.
-// tests/unit/missions.test.mjs plays them and verifies each par with the checker.
+// tests/docs/missions.test.mjs plays them and verifies each par with the checker.
 //
 //   mission   Make d forget e
 //   text      What the reader has to achieve.

@@ -1,4 +1,4 @@
-// Reads the tours in tests/scenarios/<protocol>/*.tour and writes pkg/tours.json. tests/unit/tours.test.mjs plays them.
+// Reads the tours in tests/scenarios/<protocol>/*.tour and writes pkg/tours.json. tests/docs/tours.test.mjs plays them.
 //
 //   tour      One vote each             # then level first | regular | deep | talk, minutes N, next ID
 //   course    Raft                      # optional: makes it a lesson, with the number that its file's name begins with

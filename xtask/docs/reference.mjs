@@ -147,7 +147,7 @@ function pageOf({ protocol, params, timers, messages, columns, requests, propert
 
 /** @param {string} key @returns {Promise<Described>} */
 async function describeBuiltIn(key) {
-  const { openLab } = await import('../../tests/fixture/core.mjs');
+  const { openLab } = await import('../../tests/support/core.mjs');
   const lab = await openLab(`protocol ${key}\nnodes a b c\n`);
   const [{ setup }, { params }] = [lab, await lab.frame({ frame: 0 })];
   lab.dispose();

@@ -54,7 +54,7 @@ export async function writeBrowserStore(folder) {
       await page.close();
     }
     const page = await browser.newPage();
-    await page.goto(`${site.url}/tests/fixture/blank.html`);
+    await page.goto(`${site.url}/tests/data/pages/blank.html`);
     const stored = await page.evaluate(dumpStorage);
     writeFileSync(path.join(folder, 'store.json'), `${JSON.stringify({ ...stored, shows })}\n`);
   } finally {

@@ -12,7 +12,7 @@ import { releases } from './releases.mjs';
 import { jsonLines } from './rustc.mjs';
 import { inScratch } from './scratch.mjs';
 
-const TOY = path.join(ROOT, 'tests', 'go', 'toy');
+const TOY = path.join(ROOT, 'tests', 'data', 'go-toy');
 /** The bug of docs/handbook/go.md. */
 const CORRECT = 'applyCh <- message';
 const BUGGY = 'go func() { applyCh <- message }()';

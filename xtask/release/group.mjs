@@ -12,8 +12,8 @@ const VALUES = { 'oat milk': { count: 2, tags: ['é', null] }, 'a=b %': 'two\nli
 /** a leaves first, so its store has a replaced and a deleted value, which must not come back. */
 async function recordPeers() {
   const { createBus, joinGroup } = await runtime();
-  const { eventually } = await load('tests/fixture/real-time.mjs');
-  const { store, dump } = (await load('tests/fixture/serving.mjs')).keptStores();
+  const { eventually } = await load('tests/support/real-time.mjs');
+  const { store, dump } = (await load('tests/support/serving.mjs')).keptStores();
   const options = { members: ['a', 'b', 'c'], transport: createBus(), store };
   const a = await joinGroup(ID, { ...options, name: 'a' });
   const b = await joinGroup(ID, { ...options, name: 'b' });
@@ -47,7 +47,7 @@ async function dumpDatabases() {
 
 /** Two visits leave an outdated store, the latest one, and one whose values were taken over. @param {() => Promise<import('puppeteer-core').Page>} open */
 async function recordTabs(open) {
-  const { eventually } = await load('tests/fixture/real-time.mjs');
+  const { eventually } = await load('tests/support/real-time.mjs');
   const join = async () => (await open()).evaluateHandle(joinInTab, ID);
   const first = await join();
   const visitors = [first, await join(), await join()];
@@ -74,7 +74,7 @@ export async function writeGroup(folder) {
   try {
     const tabs = await recordTabs(async () => {
       const page = await browser.newPage();
-      await page.goto(`${site.url}/tests/fixture/blank.html`);
+      await page.goto(`${site.url}/tests/data/pages/blank.html`);
       return page;
     });
     writeFileSync(path.join(folder, 'group.json'), `${JSON.stringify({ peers, tabs })}\n`);

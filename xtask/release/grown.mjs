@@ -26,8 +26,8 @@ const SETTLE_MS = 2000;
 /** @param {(typeof CLUSTERS)[string]} plan */
 async function grow({ key, founders, rule, durable, afterAdd }) {
   const { startCluster } = await runtime();
-  const { insist, sleep } = await load('tests/fixture/real-time.mjs');
-  const { keptStores, serve } = await load('tests/fixture/serving.mjs');
+  const { insist, sleep } = await load('tests/support/real-time.mjs');
+  const { keptStores, serve } = await load('tests/support/serving.mjs');
   const members = NAMES.slice(0, founders);
   const added = NAMES.slice(founders);
   const { store, dump } = keptStores();

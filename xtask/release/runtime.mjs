@@ -37,7 +37,7 @@ function valuesOf(cells) {
  * @param {Protocol} protocol @param {string[]} members @param {string} request
  */
 export async function stepThrough(protocol, members, request) {
-  const { StepNetwork } = await load('tests/fixture/step-network.mjs');
+  const { StepNetwork } = await load('tests/support/step-network.mjs');
   /** @type {Record<string, Effect[]>} */
   const byType = {};
   const collect = (/** @type {StepNode} */ node, /** @type {NodeEvent} */ event) => {
@@ -83,7 +83,7 @@ export async function restartFromStore(protocol, members, name, entries) {
 /** Runs real workers through a request, a crash and a restart. @param {Protocol} protocol @param {string} request */
 async function runCluster(protocol, request) {
   const { memoryStore, startCluster } = await runtime();
-  const { insist, sleep } = await load('tests/fixture/real-time.mjs');
+  const { insist, sleep } = await load('tests/support/real-time.mjs');
   /** @type {Map<string, import('../../pkg/runtime.js').Store>} */
   const opened = new Map();
   const store = (/** @type {string} */ name) => {
@@ -112,10 +112,10 @@ async function runCluster(protocol, request) {
  * @returns {Promise<Record<string, string>>} each protocol's recording
  */
 export async function writeRuntime(folder) {
-  const { REQUESTS } = await load('tests/fixture/step-network.mjs');
+  const { REQUESTS } = await load('tests/support/step-network.mjs');
   const target = path.join(folder, 'runtime');
   mkdirSync(target);
-  copyFileSync(path.join(ROOT, 'tests', 'fixture', 'runtime-program.mjs'), path.join(target, 'program.mjs'));
+  copyFileSync(path.join(ROOT, 'tests', 'support', 'runtime-program.mjs'), path.join(target, 'program.mjs'));
   /** @type {Record<string, string>} */
   const recordings = {};
   for (const key of [...Object.keys(REQUESTS), ...OVER_SOCKETS.map((name) => `${name}-sockets`)]) {

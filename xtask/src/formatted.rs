@@ -22,9 +22,9 @@ mod fuzz_socket;
 mod fuzz_step;
 #[path = "../../fuzz/fuzz_targets/trace.rs"]
 mod fuzz_trace;
-#[path = "../../tests/go/poller.rs"]
+#[path = "../../tests/data/wasi/poller.rs"]
 mod tests_go_poller;
-#[path = "../../tests/go/waiter.rs"]
+#[path = "../../tests/data/wasi/waiter.rs"]
 mod tests_go_waiter;
 #[path = "../../xtask/release/vocabulary.rs"]
 mod xtask_release_vocabulary;

@@ -7,7 +7,7 @@ import { apiChecks } from '../release/rust-api.mjs';
 import { rustdocJson } from '../release/rustdoc.mjs';
 import { ROOT, say } from '../shell.mjs';
 
-const NEXT = 'tests/fixture/next-rust-api.txt';
+const NEXT = 'tests/data/lists/next-rust-api.txt';
 
 /** @returns {Promise<import('./results.mjs').Count>} */
 export async function apiGrowth() {

@@ -1,4 +1,4 @@
-// Writes the generated fixtures in tests/histories and tests/traces. A unit test checks that they are up to date.
+// Writes the generated fixtures in tests/data/histories and tests/data/traces. A unit test checks that they are up to date.
 
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -11,8 +11,8 @@ import { ROOT, say } from '../shell.mjs';
  * @returns {Map<string, string>}
  */
 export function fixtures() {
-  const files = new Map([['tests/traces/raft-election.ndjson', raftLog()]]);
-  for (const [name, text] of histories()) files.set(`tests/histories/${name}`, text);
+  const files = new Map([['tests/data/traces/raft-election.ndjson', raftLog()]]);
+  for (const [name, text] of histories()) files.set(`tests/data/histories/${name}`, text);
   return files;
 }
 

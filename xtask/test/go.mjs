@@ -9,7 +9,7 @@ import { runsLong, runsShort } from './tier.mjs';
 
 const MINOR_MIN = 24;
 const ADAPTER = path.join(ROOT, 'src', 'go', 'adapter');
-const FIXTURE = path.join(ROOT, 'tests', 'go', 'toy');
+const FIXTURE = path.join(ROOT, 'tests', 'data', 'go-toy');
 /** What `npm test` runs of tests/go. */
 const SHORT_FILES = ['readme.test.mjs', 'wasi.test.mjs'];
 export const NO_GO = `Go 1.${MINOR_MIN} or newer is missing, and neither micromamba, mamba nor conda could install it (https://go.dev/dl/)`;

@@ -13,11 +13,11 @@ const PREFIX = 'consensus-lab-';
 /** The scenario folders whose name differs from their protocol's crate. @type {Record<string, string>} */
 const SCENARIO_FOLDERS = { sockets: 'pocket' };
 
-/** The module of tests/native that the browser tests depend on. */
+/** The module of tests/engine that the browser tests depend on. */
 const FRAMES = 'same_everywhere::';
 
 /** All tests of these programs are ignored, so the short tier need not compile them. */
-const LONG_PROGRAMS = ['long', 'checker'];
+const LONG_PROGRAMS = ['protocols', 'checker'];
 
 /** Most test programs take less time to run than to optimise. Windows cannot run the wrapper, and a user's own stays. */
 const UNOPTIMISED =
@@ -71,19 +71,28 @@ export async function nativeTests() {
   return sum(counts);
 }
 
-/** Names the test program tests/audit once the test runner has built it. */
+/** Names the test program tests/explanations once the test runner has built it. */
 export const AUDIT_VARIABLE = 'CONSENSUS_LAB_AUDIT_PROGRAM';
 
-/** Builds the test program tests/audit if it is stale, and returns its path. */
+/** Builds the test program tests/explanations if it is stale, and returns its path. */
 export async function auditProgram() {
   const built = process.env[AUDIT_VARIABLE];
   if (built) return built;
-  const args = [...CARGO_TEST, '--quiet', '--no-run', '--message-format', 'json', ...TEST_FEATURES, '--test', 'audit'];
+  const args = [
+    ...CARGO_TEST,
+    '--quiet',
+    '--no-run',
+    '--message-format',
+    'json',
+    ...TEST_FEATURES,
+    '--test',
+    'explanations',
+  ];
   const { output } = await must('Compiling the audit', 'cargo', args, { mode: 'quiet', env: UNOPTIMISED });
   const messages = output.split('\n').filter((line) => line.startsWith('{'));
   const artifact = messages
     .map((line) => JSON.parse(line))
-    .find((one) => one.executable && one.target.name === 'audit');
+    .find((one) => one.executable && one.target.name === 'explanations');
   return /** @type {string} */ (artifact.executable);
 }
 
@@ -92,7 +101,7 @@ let framesWritten;
 
 /** Runs the native test that writes the reference frames for the browser tests, once. */
 export function writeNativeFrames() {
-  return (framesWritten ??= cargoTest([...TEST_FEATURES, '--test', 'native', FRAMES]));
+  return (framesWritten ??= cargoTest([...TEST_FEATURES, '--test', 'engine', FRAMES]));
 }
 
 /**

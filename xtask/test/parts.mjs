@@ -11,7 +11,7 @@ import { clippy, lint, modules, rustdoc, types } from './lint.mjs';
 import { crateTests, nativeTests, scenarioTests } from './native.mjs';
 import { handbook } from './needs.mjs';
 import { nodeTests } from './node-tests.mjs';
-import { countExit } from './results.mjs';
+import { countExit, sum } from './results.mjs';
 import { swarmTests } from './swarm.mjs';
 import { wasmPackTests } from './wasm-pack.mjs';
 import { wasmTests } from './wasm-tests.mjs';
@@ -58,21 +58,26 @@ export const PARTS = {
     tiers: ['short', 'long'],
     needs: ['bundle', 'handbook', 'example', 'frames', 'browsers'],
     lock: 'processors',
-    run: () => nodeTests('tests/e2e', { entry: 'all.mjs' }),
+    run: () => nodeTests('tests/page/browser', { entry: '../../support/browser/all.mjs' }),
   },
   // Its tests run one at a time, so a processor would be idle if it were the last to end.
   package: {
     title: 'The tarball, installed and run with npx',
     tiers: ['long'],
     needs: ['tarball', 'packages', 'program', 'browsers', 'go'],
-    run: () => nodeTests('tests/package', { entry: 'all.mjs' }),
+    run: () => nodeTests('tests/package/tarball', { entry: 'all.mjs' }),
   },
   unit: {
     title: 'The page’s unit tests',
     tiers: ['short'],
     needs: ['bundle', 'handbook', 'program', 'target'],
     lock: 'processors',
-    run: () => nodeTests('tests/unit'),
+    run: async () => {
+      const counts = [];
+      for (const folder of ['page/node', 'runtime/node', 'plugins', 'docs', 'tooling'])
+        counts.push(await nodeTests(`tests/${folder}`));
+      return sum(counts);
+    },
   },
   go: {
     title: 'WASI programs and the command go',
@@ -92,7 +97,7 @@ export const PARTS = {
     title: 'The README’s commands in the checkout',
     tiers: ['long'],
     needs: ['tarball', 'browsers'],
-    run: () => nodeTests('tests/checkout'),
+    run: () => nodeTests('tests/package/checkout'),
   },
   wasmtime: {
     title: 'The program with Wasmtime, against the interpreter',
@@ -138,7 +143,7 @@ export const PARTS = {
     title: 'Installing from git, with npm and with cargo',
     tiers: [],
     needs: ['target', 'packages', 'browsers'],
-    run: () => nodeTests('tests/install', { entry: 'all.mjs', isFull: true }),
+    run: () => nodeTests('tests/package/install', { entry: 'all.mjs', isFull: true }),
   },
   audit: { title: 'Licences and known vulnerabilities', tiers: [], needs: ['rust'], run: audit },
   fuzz: { title: 'A minute of fuzzing', tiers: [], needs: ['rust'], run: () => fuzz() },
@@ -146,13 +151,13 @@ export const PARTS = {
     title: 'axe in every view and size',
     tiers: [],
     needs: ['bundle', 'browsers'],
-    run: () => nodeTests('tests/access', { isFull: true }),
+    run: () => nodeTests('tests/page/access', { isFull: true }),
   },
   libraries: {
     title: 'The plug-ins that wrap real libraries, and the Rust starter',
     tiers: [],
     needs: ['program', 'target'],
-    run: () => nodeTests('tests/libraries'),
+    run: () => nodeTests('tests/plugins/libraries'),
   },
   hosts: {
     title: 'The element in frameworks, bundlers and sites',
@@ -183,7 +188,7 @@ export function publicDataPart(folder) {
 
 /** @returns {Promise<Count>} */
 async function hosts() {
-  const folder = path.join(ROOT, 'tests', 'hosts');
+  const folder = path.join(ROOT, 'tests', 'package', 'hosts');
   await must('Fetching the frameworks', 'npm', ['ci', '--no-audit', '--no-fund'], { mode: 'quiet', cwd: folder });
-  return nodeTests('tests/hosts', { isFull: true });
+  return nodeTests('tests/package/hosts', { isFull: true });
 }

@@ -8,7 +8,7 @@ import { inParallel, run } from '../shell.mjs';
 import { sum } from './results.mjs';
 
 /** A failure is saved here, where the native tests replay it from then on. */
-const KEPT = path.join('tests', 'swarm', 'kept');
+const KEPT = path.join('tests', 'data', 'swarm', 'kept');
 /** Beyond the seeds of the native tests. */
 const FIRST_SEED = 1_000_000;
 const BUILT_IN = ['raft', 'watercraft', 'itchain', 'pocket'];

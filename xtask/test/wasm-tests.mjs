@@ -53,13 +53,13 @@ export async function wasmTests() {
   } finally {
     await Promise.all([...browsers.values()].map((browser) => browser.close()));
   }
-  if (inBrowsers === 0) throw new Stop('There are no browser tests: tests/web*.rs are missing.');
+  if (inBrowsers === 0) throw new Stop('There are no browser tests: tests/bindings are missing.');
   return sum(results);
 }
 
 /** @returns {Promise<{name: string, file: string}[]>} the test programs, each with its source's name */
 async function compile() {
-  // The library's own tests and those of scenarios have run natively. Tests for browsers belong in tests/web*.rs.
+  // The library's own tests and those of scenarios have run natively. Tests for browsers belong in tests/bindings.
   const args = [
     'test',
     ...ROOT_PACKAGE,

@@ -16,5 +16,5 @@ export async function wasmtimeTests() {
   /** @type {Artifact[]} */
   const artifacts = jsonLines(output).filter(({ reason }) => reason === 'compiler-artifact');
   const program = artifacts.find(({ target }) => target.name === 'consensus-lab')?.executable ?? '';
-  return nodeTests('tests/wasmtime', { env: { CONSENSUS_LAB_WITH_WASMTIME: program } });
+  return nodeTests('tests/plugins/wasmtime', { env: { CONSENSUS_LAB_WITH_WASMTIME: program } });
 }

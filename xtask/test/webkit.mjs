@@ -1,4 +1,4 @@
-// Finds or installs WebKitGTK's WebDriver and a virtual display, and runs the journey in tests/webkit.
+// Finds or installs WebKitGTK's WebDriver and a virtual display, and runs the journey in tests/page/webkit.
 
 import { ensureWithApt, findOnPath } from './browsers.mjs';
 import { nodeTests } from './node-tests.mjs';
@@ -16,5 +16,5 @@ export function ensureWebkit() {
 /** @returns {Promise<import('./results.mjs').Count>} */
 export async function webkitTests() {
   if (!(await ensureWebkit())) return { passed: 0, failed: 0, notRun: NO_WEBKIT };
-  return nodeTests('tests/webkit');
+  return nodeTests('tests/page/webkit');
 }

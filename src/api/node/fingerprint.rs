@@ -132,7 +132,7 @@ mod tests {
 
     #[test]
     fn a_fingerprint_is_a_fixed_number_on_every_platform() {
-        // tests/web.rs asserts the same value in a browser.
+        // tests/bindings/web.rs asserts the same value in a browser.
         let value = (Some(3_u16), vec!["b", "c"], [1_u64, 2]);
         assert_eq!(fingerprint_of(&value), 0x1cb9_d543_ebde_0089);
     }

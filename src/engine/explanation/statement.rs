@@ -1,5 +1,5 @@
 //! What an explanation claims about a run, as plain data. Its sentences are written from this alone, and the audit in
-//! `tests/audit` checks each claim against the run.
+//! `tests/explanations` checks each claim against the run.
 
 use crate::network::Cause;
 use crate::node::NodeId;

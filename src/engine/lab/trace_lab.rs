@@ -487,18 +487,18 @@ mod tests {
     }
 
     fn etcd() -> Box<dyn Lab> {
-        opened(include_str!("../../../tests/traces/raft-election.ndjson"))
+        opened(include_str!("../../../tests/data/traces/raft-election.ndjson"))
     }
 
     #[test]
     fn opening_a_trace_again_allocates_no_new_names() {
-        let id = || opened(include_str!("../../../tests/traces/token-lock.itf.json")).setup().columns[0].id;
+        let id = || opened(include_str!("../../../tests/data/traces/token-lock.itf.json")).setup().columns[0].id;
         assert!(std::ptr::eq(id(), id()));
     }
 
     #[test]
     fn a_trace_is_navigated_like_a_run() {
-        let mut lab = opened(include_str!("../../../tests/traces/token-lock.itf.json"));
+        let mut lab = opened(include_str!("../../../tests/data/traces/token-lock.itf.json"));
         assert_eq!((lab.status().frames, lab.status().keys), (4, 4));
         lab.seek(2, None).expect("there is one branch");
         let frame = lab.frame(None);

@@ -9,7 +9,7 @@
 //! An event goes to `peers::gateway`, to `api` or to the component that owns the timer. `bus` then dispatches the
 //! published topics to the components in `peers`, `ledger` and `agreement` until its queue is empty. Switchable
 //! behaviour is in `rules`. `narration` turns each `note` into text, and `table` displays the state.
-#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 
 use consensus_lab_api::{collections, node, view};

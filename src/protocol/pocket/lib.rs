@@ -7,7 +7,7 @@
 //! An incoming message passes through [`Socketed`] → [`net`] → [`socket`] → [`wire::chunk_reader`] and becomes a packet
 //! for the consensus layer, a broadcast or a pending request. [`wire`] defines the wire format. Switchable behaviour is
 //! in `rules`, `narration` turns notes into text, and `table` adds the sockets' columns to those of the protocol.
-#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 
 use consensus_lab_api::{collections, node, view};

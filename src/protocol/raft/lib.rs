@@ -41,7 +41,7 @@
 //! assert_eq!(nodes.take_applied().iter().filter(|(node, _)| *node == NodeId(0)).count(), 2, "no-op and write");
 //! # Ok::<(), consensus_lab::node::RosterError>(())
 //! ```
-#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 
 use consensus_lab_api::{collections, node, view};

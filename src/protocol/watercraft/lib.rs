@@ -16,7 +16,7 @@
 //! the host go through `peers::members`. `addresses` redials lost nodes, and `hosts` ranks and replaces hosts. Handlers
 //! consult `rules` and record their decisions as notes, which `narration` renders as text. `table` displays the state.
 //! `versions` replicates the register, and `group` adapts the protocol for `joinGroup`.
-#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/web*.rs.
+#![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 
 use consensus_lab_api::{collections, node, view};

@@ -7,7 +7,7 @@ use super::*;
 mod formats;
 mod invariants;
 
-const ETCD: &str = include_str!("../../../tests/traces/raft-election.ndjson");
+const ETCD: &str = include_str!("../../../tests/data/traces/raft-election.ndjson");
 
 /// The cells of a row at a state, with their headings.
 fn row(trace: &Trace, moment: usize, name: &str) -> String {
@@ -62,11 +62,11 @@ fn fields_of_a_nested_map_of_records_become_columns() {
 
 #[test]
 fn traces_in_the_style_of_quint_are_read() {
-    let trace = read(include_str!("../../../tests/traces/acceptor.itf.json")).expect("it is a trace");
+    let trace = read(include_str!("../../../tests/data/traces/acceptor.itf.json")).expect("it is a trace");
     assert_eq!((&*trace.title, trace.moments.len()), ("Trace of acceptor.qnt", 6));
     assert_eq!(trace.rows, ["north", "world"]);
     assert_eq!(row(&trace, 5, "north"), "promised=4 | votedBallot=1 | votedValue=tea");
-    let sum = read(include_str!("../../../tests/traces/lease.itf.json")).expect("it is a trace");
+    let sum = read(include_str!("../../../tests/data/traces/lease.itf.json")).expect("it is a trace");
     assert_eq!([0, 1].map(|moment| row(&sum, moment, "world")), ["lease=Vacant", "lease=Until(1500)"]);
 }
 
@@ -214,8 +214,8 @@ proptest! {
     /// Reading never panics, whatever is deleted from or inserted into a trace.
     #[test]
     fn a_damaged_trace_is_read_or_refused(at in 0usize..4_000, cut in 0usize..40, put in "[\\[\\]{}\",:#a-z0-9é\\\\-]{0,12}", format in 0usize..3) {
-        const ITF: &str = include_str!("../../../tests/traces/token-lock.itf.json");
-        let text: Vec<char> = [ETCD, ITF, include_str!("../../../tests/traces/cases/tlc-dump.json")][format].chars().take(6_000).collect();
+        const ITF: &str = include_str!("../../../tests/data/traces/token-lock.itf.json");
+        let text: Vec<char> = [ETCD, ITF, include_str!("../../../tests/data/traces/cases/tlc-dump.json")][format].chars().take(6_000).collect();
         let at = at % text.len();
         let (before, after) = (&text[..at], &text[(at + cut).min(text.len())..]);
         let damaged: String = before.iter().copied().chain(put.chars()).chain(after.iter().copied()).collect();

@@ -1,4 +1,4 @@
-//! Tests of copies and of the observer, without a network. `tests/native/register.rs` has whole runs.
+//! Tests of copies and of the observer, without a network. `tests/engine/register.rs` has whole runs.
 
 use super::history::{Change, ChangeId, WRITERS_MAX, ids_of};
 use super::undone::{Changes, RECORDS_MAX};

@@ -1,0 +1,134 @@
+// The stories that the library opens on: they work, “Break it” breaks them, and a search finds each topic.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { cards } from '../../www/engine/cores.js';
+import { emptyCatalog, groupsOf, storiesIn } from '../../www/page/catalog.js';
+import { filterGroups } from '../../www/page/picker.js';
+import { brokenScript } from '../../www/page/stories.js';
+import { replayWith } from '../../www/run/replay.js';
+import { allScenarios } from '../../xtask/build/scenarios.mjs';
+import { allTours } from '../../xtask/build/tours.mjs';
+import { openLab } from '../support/core.mjs';
+
+const listed = allScenarios();
+const tours = allTours();
+
+async function play(script) {
+  const lab = await openLab(script, { seed: '1' });
+  const { standing } = (await lab.finish()).outcome;
+  const played = { setup: lab.setup, result: { standing, isMarked: lab.mainFailure() !== undefined } };
+  lab.dispose();
+  return played;
+}
+
+for (const { key } of cards) {
+  test(`each story of ${key} works until it is broken, or is marked as a failure`, async () => {
+    const stories = storiesIn(listed, key);
+    assert.ok(stories.length >= 6 && stories.length <= 14, `${stories.length} stories`);
+    for (const scenario of stories) {
+      let script = scenario.text;
+      if (scenario.story.breaks.length > 0) {
+        const { result, setup } = await play(script);
+        assert.deepEqual(result, { standing: 'holds', isMarked: false }, scenario.id);
+        script = brokenScript(scenario, setup);
+      }
+      assert.deepEqual((await play(script)).result, { standing: 'broken', isMarked: true }, scenario.id);
+    }
+  });
+}
+
+test('each story of a Rust protocol writes four to eight tables, and none once it is broken', async () => {
+  for (const story of ['raft', 'watercraft', 'itchain', 'pocket'].flatMap((key) => storiesIn(listed, key))) {
+    const lab = await openLab(story.text);
+    const tables = lab.writtenTables();
+    assert.ok(tables.length >= 4 && tables.length <= 8, story.id);
+    assert.ok(
+      tables.every(({ text, columns }) => text !== '' && columns.length > 0),
+      story.id,
+    );
+    assert.doesNotMatch(brokenScript(story, lab.setup), /^(table|when|columns|show|text) /m);
+    lab.dispose();
+  }
+});
+
+test('the script of a link keeps the tables only while the run is the author’s', async () => {
+  const tablesOf = async (script, options) => {
+    const opened = await openLab(script, options);
+    const tables = opened.writtenTables();
+    opened.dispose();
+    return tables;
+  };
+  const { text } = listed.find(({ id }) => id === 'raft/story-crash');
+  const lab = await openLab(text);
+  await lab.finish();
+  assert.equal(lab.writtenTables().length, 3);
+  assert.deepEqual(await tablesOf(lab.script(), { transport: 'direct' }), lab.writtenTables());
+  assert.deepEqual(await tablesOf(text, { transport: 'sockets' }), []);
+  await lab.act('crash Bob');
+  assert.deepEqual(await tablesOf(lab.script()), []);
+  lab.dispose();
+});
+
+test('each of WaterCraft’s fourteen rules is named by a story that fails without it', async () => {
+  const rules = `remove_silent ping_peers leave_silent_host hear_pings answer_pings learn_lists drop_unlisted take_over
+    yield_to_newcomer greet_with_list keep_one_network announce_take_over yield_to_ping spread_contacts`.split(/\s+/);
+  for (const [at, rule] of rules.entries()) {
+    const { text } = storiesIn(listed, 'watercraft').find(({ story }) =>
+      story.summary.match(/\d+/g)?.includes(`${at + 1}`),
+    );
+    const lab = await openLab(text, { seed: '1' });
+    await lab.finish();
+    await replayWith(lab, [`rule ${rule} off`], rule);
+    assert.equal((await lab.finish()).outcome.standing, 'broken', rule);
+    lab.dispose();
+  }
+});
+
+test('a search for a topic finds its story first, and once', () => {
+  const setup = { protocol: cards[0], protocols: cards, rules: [] };
+  const groups = groupsOf({ ...emptyCatalog(), listed, tours, homes: ['raft'] }, setup, [], []);
+  const wanted = {
+    'peer table': 'itchain/story-peer-tables',
+    'real time': 'real-time raft',
+    talk: 'tour raft/10-the-talk',
+    'joining networks': 'watercraft/story-networks-join',
+    'fourteen rules': 'watercraft/story-group',
+    'rule 11': 'watercraft/story-keep-first',
+    'it-chain start': 'itchain/story-start',
+    'it-chain election': 'itchain/story-election',
+    disconnection: 'itchain/story-disconnection',
+    blocks: 'itchain/story-block',
+    lifecycle: 'pocket/story-life-cycle',
+    'corrupt chunk': 'pocket/story-corrupt-chunk',
+    PLTable: 'itchain/story-peer-tables',
+    'Synchronization of peer table and leader': 'itchain/story-peer-tables',
+    'Leader election when leader node is disconnected': 'itchain/story-election',
+    'boot node': 'itchain/story-boot-node',
+    'two existing networks': 'watercraft/story-keep-first',
+    VoteLeaderProtocol: 'itchain/story-election',
+    NodeDeletedEvent: 'itchain/story-disconnection',
+    AMQP: 'itchain/story-transaction',
+    WC_PING: 'watercraft/story-group',
+    '11 routines': 'pocket/story-routines',
+    readChunk: 'pocket/story-corrupt-chunk',
+    broadcast: 'pocket/story-broadcast',
+  };
+  const firstHit = (query) => {
+    const ids = filterGroups(groups, query)[0].entries.map(({ id }) => id);
+    assert.equal(new Set(ids).size, ids.length, query);
+    return [query, ids[0]];
+  };
+  assert.deepEqual(Object.fromEntries(Object.keys(wanted).map(firstHit)), wanted);
+});
+
+test('the talk has each of its scenes once', () => {
+  const { chapters } = tours.find(({ level }) => level === 'talk');
+  assert.deepEqual(
+    chapters.map(({ scenario }) => scenario).sort(),
+    listed
+      .map(({ id }) => id)
+      .filter((id) => id.startsWith('raft/a-'))
+      .sort(),
+  );
+});

@@ -1,0 +1,62 @@
+// `--trust` of the npm program: the random walks leave the sandbox, and nothing else does.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, test } from 'node:test';
+import { ROOT } from '../../../xtask/shell.mjs';
+import { toy } from '../../support/plugins.mjs';
+import { call, publishedProject, writeFiles } from '../install/projects.mjs';
+
+const ONLY_WALKS = ['--states=0', '--events=0'];
+
+async function find(protocol, code, ...args) {
+  const project = await publishedProject();
+  const cwd = path.join(project, 'trusted');
+  writeFiles(cwd, { 'mine.js': code });
+  const launcher = path.join(project, 'node_modules', 'consensus-lab', 'bin', 'consensus-lab.js');
+  const command = ['find', '--plugin=mine.js', `--protocol=${protocol}`, ...ONLY_WALKS, ...args];
+  return call([process.execPath, launcher, ...command], { cwd });
+}
+
+describe('--trust', () => {
+  test('finds a bug with the same kind of script as the sandbox', async () => {
+    const raft = readFileSync(path.join(ROOT, 'tests', 'data', 'planted', 'raft.js'), 'utf8');
+    const { status, stdout, stderr } = await find('myraft', raft, '--trust', '--threads=2', '--off=compare_last_term');
+    assert.deepEqual([status, stderr], [0, '']);
+    assert.match(stdout, /^verdict +broken/m);
+  });
+
+  test('is the only way out of the sandbox, and a failure out there is no verdict', async () => {
+    const code = toy("if (globalThis.process) throw new Error('this is Node.js')");
+    const sandboxed = await find('toy', code, '--threads=1', '--moves=1000');
+    assert.deepEqual([sandboxed.status, sandboxed.stderr], [1, '']);
+    const trusted = await find('toy', code, '--threads=1', '--moves=1000', '--trust');
+    assert.equal(trusted.status, 1);
+    assert.match(trusted.stderr, /a fast random walk differs from the simulator/);
+  });
+
+  test('keeps its engine while test plays long runs, which search too', async () => {
+    const project = await publishedProject();
+    const cwd = path.join(project, 'trusted');
+    writeFiles(cwd, {
+      'kvraft.js': readFileSync(path.join(ROOT, 'tests', 'data', 'planted', 'deep', 'kvraft.js'), 'utf8'),
+    });
+    const launcher = path.join(project, 'node_modules', 'consensus-lab', 'bin', 'consensus-lab.js');
+    const command = ['test', 'kvraft.js', '--trust', '--threads=1', '--time-limit=8s'];
+    const { stdout, stderr } = await call([process.execPath, launcher, ...command], { cwd });
+    assert.doesNotMatch(stdout, /^FAILED/m);
+    assert.doesNotMatch(stderr, /warning/);
+  });
+
+  for (const [body, message] of [
+    ['for (;;);', /out of fuel/],
+    ['for (const all = []; ; ) all.push(new Array(1e5).fill(0.5))', /out of (memory|fuel)/],
+  ]) {
+    test(`ends “${body}” with an error`, async () => {
+      const { status, stderr } = await find('toy', toy(`if (++s.n === 3) { ${body} }`), '--threads=1', '--trust');
+      assert.equal(status, 2, stderr);
+      assert.match(stderr, message);
+    });
+  }
+});

@@ -1,0 +1,159 @@
+// Going back, acting again, and comparing the branches that result.
+
+import assert from 'node:assert/strict';
+import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
+import {
+  ask,
+  drawn,
+  pauseLed,
+  press,
+  replayWithRule,
+  runOn,
+  settle,
+  textOf,
+  textsOf,
+  until,
+} from '../../support/browser/lab.mjs';
+
+eachBrowser.main('going back and acting makes a branch, and both can be compared', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  await runOn(page, 3000);
+  const before = await ask(page, (element) => ({
+    frames: element.status?.frames ?? 0,
+    fingerprint: element.lab?.frame().fingerprint,
+  }));
+  await ask(page, (element) => element.seek('50%'));
+  await press(page, '.try');
+  await until(page, (element) => element.branch === 1);
+  await settle(page);
+  assert.match(await textOf(page, '.branched'), /You changed the past, so this is a new branch.*“main” is unchanged/);
+  assert.equal((await textsOf(page, '.lane')).length, 2);
+  await runOn(page, 3000);
+  const found = await ask(page, (element) => element.compare(0, 1));
+  assert.ok(found?.frame !== null && found !== null && found.frame > 0, JSON.stringify(found));
+  assert.match(await textOf(page, '.compare'), /main/);
+  // Selecting main's lane shows main unchanged.
+  await press(page, '.lane .lane-name');
+  await until(page, (element) => element.branch === 0);
+  const after = await ask(page, (element) => ({
+    frames: element.status?.frames ?? 0,
+    fingerprint: element.lab?.frame().fingerprint,
+  }));
+  assert.deepEqual(after, before);
+});
+
+eachBrowser(
+  'a comparison lists differences in links, rules and parameters right after the branch point',
+  async ({ open }) => {
+    const page = await open();
+    await pauseLed(page);
+    await runOn(page, 1000);
+    await ask(page, async (element) => {
+      await element.seek('70%');
+      const [one, two] = element.lab?.frame().rows.map((row) => row.name) ?? [];
+      await element.act(`cut ${one} -> ${two}`);
+      await element.act(`rule ${element.lab?.setup.rules[0]?.id} off`);
+      await element.act('network loss=5%');
+      await element.compare(0, 1);
+    });
+    await press(page, '[aria-label="last moment of both runs"]');
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts li:last-child[aria-current]'));
+    const rows = await textsOf(page, '.differences dt');
+    for (const kind of ['Links', 'Rules', 'Network'])
+      assert.ok(
+        rows.some((row) => row.startsWith(kind)),
+        `${kind}: ${rows.join('\n')}`,
+      );
+    await press(page, '.compare-head button');
+    // A slider configures the network and shows the current branch's value.
+    const latency = () => textOf(page, '.range:has([name="latency"]) > :last-child');
+    await page.keyboard.press('Escape');
+    await press(page, '.panel-delays summary');
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.range input')?.checkVisibility());
+    const before = await latency();
+    await page.focus('consensus-lab >>> .range [name="latency"]');
+    await page.keyboard.press('End');
+    await until(page, (element) => /latency=(2s|2000ms)/.test(element.script));
+    await settle(page);
+    assert.equal(await latency(), '2 s');
+    await ask(page, (element) => element.show(0));
+    assert.equal(await latency(), before);
+  },
+);
+
+eachBrowser('replaying without an action creates a new branch', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  await press(page, '.try');
+  await until(page, (element) => element.shadowRoot?.querySelector('.state tr.crashed'));
+  const struck = await ask(page, (element) => ({ frame: element.frame, timeMs: element.status?.timeMs ?? 0 }));
+  await runOn(page, 4000);
+  await ask(page, (element, frame) => element.seek(frame), struck.frame);
+  await press(page, '.story .strike button');
+  await until(page, (element) => element.branch === 1 && !element.shadowRoot?.querySelector('.state tr.crashed'));
+  // The view stays at that moment, although the replay without the action continues.
+  const here = await ask(page, (element) => ({
+    timeMs: element.status?.timeMs ?? 0,
+    endMs: element.status?.endMs ?? 0,
+    name: element.status?.branches[1]?.name ?? '',
+  }));
+  assert.ok(
+    here.timeMs <= struck.timeMs && here.timeMs > struck.timeMs - 1000 && here.endMs > struck.timeMs + 1000,
+    JSON.stringify({ here, struck }),
+  );
+  assert.match(here.name, /^without crash \S+, \d+\.\d\d s$/);
+  // After returning to that branch the action can still be undone, because the run that contains it is kept.
+  await ask(page, (element) => element.show(0));
+  await ask(page, (element) => element.show(1));
+  assert.match(await textOf(page, '.story .struck'), /^Left out in this branch: “crash \S+”\. Put it back$/);
+  await press(page, '.story .struck button');
+  await until(page, (element) => element.branch === 0 && element.shadowRoot?.querySelector('.state tr.crashed'));
+  assert.equal(await ask(page, (element) => element.frame), struck.frame);
+});
+
+eachBrowser('stepping back and forward shows identical frames', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  await runOn(page, 5000);
+  const isSame = await ask(page, async (element) => {
+    const picture = () =>
+      `${element.frame}: ${element.lab?.frame().fingerprint} ${element.shadowRoot?.querySelector('.state tbody')?.textContent}`;
+    const there = [];
+    const back = [];
+    for (let at = 0; at < 15; at += 1) {
+      there.push(picture());
+      await element.step(-1, { key: false });
+    }
+    for (let at = 0; at < 15; at += 1) {
+      await element.step(1, { key: false });
+      back.unshift(picture());
+    }
+    return (
+      JSON.stringify(there.map((text) => text.replace(/\d+\.\d+ s/g, ''))) ===
+      JSON.stringify(back.map((text) => text.replace(/\d+\.\d+ s/g, '')))
+    );
+  });
+  assert.ok(isSame);
+});
+
+eachBrowser('the scenario’s verdict follows the shown branch', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`);
+  await ask(page, (element) => element.seek('100%'));
+  const said = async () => {
+    await drawn(page);
+    return (await textsOf(page, '.about :is(.description, .ruled)')).join(' | ');
+  };
+  const before = await said();
+  assert.match(before, /^Aïcha votes .*\| .* without “[^”]*” and “[^”]*”\.$/);
+  await replayWithRule(page);
+  await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
+  await ask(page, (element) => element.seek('100%'));
+  assert.match(await said(), /^In the original run: Aïcha votes .*\| .* without “[^”]*”\.$/);
+  const { hash } = new URL(await ask(page, (element) => element.toURL()));
+  await ask(page, (element) => element.show(0));
+  assert.equal(await said(), before);
+  const linked = await open(PAGE + hash);
+  await drawn(linked);
+  assert.match(await textOf(linked, '.about .description'), /^In the original run: Aïcha votes/);
+});

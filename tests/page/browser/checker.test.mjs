@@ -1,0 +1,173 @@
+// The model checker in the page: with a rule turned off, it finds and plays the shortest counterexample.
+
+import assert from 'node:assert/strict';
+import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import {
+  ask,
+  explore,
+  openChecker,
+  press,
+  reload,
+  settle,
+  textOf,
+  textsOf,
+  tool,
+  until,
+  view,
+} from '../../support/browser/lab.mjs';
+
+/**
+ * Opens the lab page with the checker panel and turns off a rule there.
+ * @param {import('../../support/browser/harness.mjs').Scene['open']} open
+ * @param {string} rule - its id, '' for none
+ */
+async function openPanel(open, rule) {
+  const page = await open(LESSON_ONE);
+  await openChecker(page);
+  await page.waitForSelector(`#checker-rule option[value="${rule}"]`);
+  await page.select('#checker-rule', rule);
+  return page;
+}
+
+/** The panel's text after the search. @param {import('puppeteer-core').Page} page */
+async function search(page) {
+  await page.click('#checker .main-button');
+  await page.waitForSelector('.checker-result:not([hidden])');
+  return page.$eval('.checker-result', (result) => result.textContent ?? '');
+}
+
+eachBrowser.short(
+  'the shortest counterexample without a rule is found, played, and fixed by the rule',
+  async ({ open }) => {
+    const page = await openPanel(open, 'vote_once');
+    await page.click('#checker .main-button');
+    await page.waitForSelector('.checker-result li');
+    await page.waitForSelector('.checker-form .main-button:not([disabled])');
+    const lines = await page.$$eval('.checker-lines li', (items) => items.map((item) => item.textContent ?? ''));
+    assert.equal(lines.length, 6, lines.join('\n'));
+    assert.match(
+      await page.$eval('.checker-result', (result) => result.textContent ?? ''),
+      /Shortest counterexample: 6 steps[\s\S]*“.+” is violated after 6 steps\..*Start state: .*Bounds: .*Requests: .*Invariants: /s,
+    );
+    assert.match(lines[1] ?? '', /b votes for a/);
+    assert.doesNotMatch(lines.join('\n'), /no_leader|->/);
+    await page.waitForSelector('.checker-chain .is-turn');
+    assert.match(
+      await page.$eval('.checker-chain', (chain) => chain.textContent),
+      /both led in term.*With the rule on/,
+    );
+    await page.click('.checker-lines li:nth-child(2) button');
+    await page.waitForSelector('.checker-roads li:nth-child(5)');
+    assert.match(
+      await page.$eval('.checker-roads p', (line) => line.textContent ?? ''),
+      /^Of 5 things .*, 4 still fail/,
+    );
+    await assertAccessible(page);
+
+    await page.click('.checker-result .main-button');
+    await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
+    await settle(page);
+    const broken = await ask(page, async (element) => {
+      const status = await /** @type {import('../../../www/engine/messages.js').Lab} */ (element.lab).finish();
+      return status.outcome.standing;
+    });
+    assert.equal(broken, 'broken');
+
+    // The knowledge query follows the shown frame: first a has just won, then c.
+    await settle(page);
+    await view(page, 'relations');
+    await page.locator('#lab .knowledge summary').click();
+    for (const [frame, words] of /** @type {const} */ ([
+      [6, 'a and b know that term 1 has begun; c does not.'],
+      [9, 'c knows that c leads; a and b do not.'],
+    ])) {
+      await ask(page, (element, to) => element.seek(to), frame);
+      await page.waitForFunction(
+        (wanted) => document.querySelector('#lab .knowledge')?.textContent?.includes(wanted),
+        {},
+        words,
+      );
+    }
+    await assertAccessible(page);
+  },
+);
+
+eachBrowser.slow('a counterexample can be compared with the fixed run and turned into a mission', async ({ open }) => {
+  const page = await openPanel(open, 'vote_once');
+  await search(page);
+  await page.waitForSelector('.checker-form .main-button:not([disabled])');
+  const compare = await page.waitForSelector('.checker-buttons button:nth-child(2)');
+  await compare?.click();
+  await until(page, (element) => (element.lab?.status().branches.length ?? 0) > 1);
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts [aria-current]'));
+  assert.equal(await textOf(page, '.compare h3'), '6 steps violate Election safety');
+  assert.deepEqual(await textsOf(page, '.compare-place'), Array(2).fill('Step 5 · first difference'));
+  assert.deepEqual(await textsOf(page, '.place > span'), ['Step 5', 'of 6']);
+  assert.match(await textOf(page, '.differences'), /Searched[\d,]+ states.*Search limitstimers: \d/);
+  const [off, on] = await textsOf(page, '.compare .caption .sentence');
+  assert.ok(/^b votes for c/.test(off) && /^b refuses/.test(on), `${off} | ${on}`);
+  assert.deepEqual(await textsOf(page, '.compare .darts .is-labelled'), ['✓ yes', '✕ no']);
+  assert.deepEqual(await textsOf(page, '.compare-later .role'), ['leader', 'leader', 'leader', 'candidate']);
+  await assertAccessible(page);
+  const seen = (/** @type {typeof page} */ one) =>
+    textsOf(one, '.compare h3, .compare-place, .place, .differences, .rules-off b');
+  const recipient = await open(PAGE + new URL(await ask(page, (element) => element.toURL())).hash);
+  for (const visit of ['link', 'reload']) {
+    if (visit === 'reload') await reload(recipient);
+    await until(recipient, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts [aria-current]'));
+    await settle(recipient);
+    assert.deepEqual(await seen(recipient), await seen(page), visit);
+  }
+  await press(recipient, '.compare-head button');
+  await until(recipient, () => location.hash.startsWith('#v2.'));
+  assert.deepEqual(await textsOf(recipient, '.place > span'), ['Step 5', 'of 6']);
+  assert.match(await textOf(recipient, '.outcome-room .outcome'), /fails at step 6/);
+  await recipient.close();
+  // The player moves both sides.
+  await ask(page, (element) => element.step(1));
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts .is-violated[aria-current]'));
+  // The comparison hides the tool panel.
+  await page.focus('#lab >>> .play');
+  await page.keyboard.press('Escape');
+  await openChecker(page);
+  await page.locator('.checker-buttons ::-p-text(Find it yourself)').click();
+  await page.waitForSelector('#lab .mission ::-p-text(0 actions · par 6)');
+  await press(page, '.choose[title="force no_leader at a"]');
+  await page.waitForSelector('#lab .mission ::-p-text(1 action · par 6)');
+});
+
+eachBrowser('a run in which something happens is found from the moment that is shown', async ({ open }) => {
+  const page = await openPanel(open, '');
+  await page.select('#checker-goal', '?');
+  await page.select('#checker-from', 'here');
+  await page.type('#checker-reach', 'term everyone is 99');
+  await page.select('#checker-scope', 'small');
+  assert.match(await search(page), /None/);
+});
+
+eachBrowser('a rule’s card says what breaks without it, and shows it', async ({ open }) => {
+  const page = await open(LESSON_ONE);
+  await explore(page);
+  await tool(page, 'rules');
+  const card = await page.evaluateHandle(async () => {
+    const root = document.getElementById('lab')?.shadowRoot;
+    for (;;) {
+      const items = [...(root?.querySelectorAll('.rules li') ?? [])];
+      const found = items
+        .find((item) => /One vote per term/.test(item.textContent ?? ''))
+        ?.querySelector('.rule-result:not([hidden])');
+      if (found) return found;
+      await new Promise((resolve) => setTimeout(resolve, 50));
+    }
+  });
+  assert.match(
+    await card.evaluate((line) => line.textContent ?? ''),
+    /Without it: “.+” is violated in 6 steps, and no fewer\./,
+  );
+  await card.evaluate((line) => line.querySelector('button')?.click());
+  await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
+  await settle(page);
+  await tool(page, 'rules');
+  await press(page, '[data-search^="durable_vote "] .toured button');
+  await page.waitForSelector('#lab .guide-head ::-p-text(Lesson 4 · 1 of 7)');
+});

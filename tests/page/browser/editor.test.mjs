@@ -1,0 +1,220 @@
+// The script editor: diagnostics, completions, and the fallback to a plain text field.
+
+import assert from 'node:assert/strict';
+import { LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import { choose, early, pauseLed, reload, until, untilHead, write, untilInShadow } from '../../support/browser/lab.mjs';
+
+/** The modifier of the editor's standard keys. */
+const MOD = process.platform === 'darwin' ? 'Meta' : 'Control';
+
+/** @typedef {import('puppeteer-core').Page} Page */
+
+const FIVE = `title Five mistakes
+protocol raft
+noeds Jean Michel Zoé
+params hartbeat=1s
+at 4 s crash Jean
+at 5s crahs Jean
+run 9s
+expect role some is leader
+expect rol some is leader
+`;
+
+/** Opens the editor and waits for CodeMirror. @param {Page} page */
+async function openEditor(page) {
+  await pauseLed(page);
+  await page.locator('#edit').click();
+  await untilInShadow(page, '#code >>> .cm-content');
+}
+
+/** The listed diagnostics. @param {Page} page @param {number} wanted */
+async function problems(page, wanted) {
+  await page.waitForFunction((count) => document.querySelectorAll('#problems li').length === count, {}, wanted);
+  return page.$$eval('#problems li', (all) => all.map((one) => one.textContent?.replace(/: expected.*?\./, '') ?? ''));
+}
+
+const scriptOf = (/** @type {Page} */ page) =>
+  page.$eval('#script', (field) => /** @type {HTMLTextAreaElement} */ (field).value);
+
+/** Presses keys together. @param {Page} page @param {...import('puppeteer-core').KeyInput} keys */
+async function chord(page, ...keys) {
+  for (const key of keys) await page.keyboard.down(key);
+  for (const key of keys.toReversed()) await page.keyboard.up(key);
+}
+
+eachBrowser.short('five errors are shown at once, and each has a one-click fix', async ({ open }) => {
+  const page = await open();
+  await openEditor(page);
+  await write(page, FIVE);
+  assert.deepEqual(await problems(page, 5), [
+    'Line 3: No line starts with “noeds” → nodes',
+    'Line 4: There is no parameter “hartbeat” → heartbeat',
+    'Line 5: Write the time without a space before its unit. → 4s',
+    'Line 6: There is no action “crahs”. → crash',
+    'Line 9: There is no column “rol” → role',
+  ]);
+  assert.equal(await page.$eval('#problems [role="status"]', (element) => element.textContent), '5 problems');
+  const marked = await page.$$eval('#code >>> .cm-line .error', (all) => all.map((one) => one.textContent));
+  assert.deepEqual(marked, ['noeds', 'hartbeat', '4 s', 'crahs', 'rol']);
+  assert.equal((await page.$$('#code >>> .signs .error')).length, 5);
+  await assertAccessible(page);
+  for (let left = 5; left > 0; left -= 1) {
+    await problems(page, left);
+    const fix = '#problems li button:nth-of-type(2)';
+    // Firefox's driver does not scroll to a button that its panel hides, as long as that lies within the window.
+    await page.$eval(fix, (button) => button.scrollIntoView({ block: 'center' }));
+    await page.locator(fix).click();
+  }
+  await problems(page, 0);
+  await chord(page, 'Control', 'Enter');
+  await until(page, (element) => element.lab?.setup.title === 'Five mistakes');
+});
+
+eachBrowser('F8 goes from problem to problem, and Tab leaves the field', async ({ open }) => {
+  const page = await open();
+  await openEditor(page);
+  await write(page, FIVE);
+  await problems(page, 5);
+  const selected = () => page.evaluate(() => String(document.getSelection()));
+  await page.locator('#problems li button').click();
+  assert.equal(await selected(), 'noeds');
+  await page.keyboard.press('F8');
+  assert.equal(await selected(), 'hartbeat');
+  await page.keyboard.press('Tab');
+  assert.equal(await page.evaluate(() => document.activeElement?.id), 'run');
+});
+
+eachBrowser('completions are offered while typing, and every edit can be undone', async ({ open }) => {
+  const page = await open();
+  await openEditor(page);
+  await write(page, 'protocol raft\nnodes Jean Michel\n');
+  await page.locator('#code >>> .cm-content').click();
+  await chord(page, MOD, 'End');
+  await page.keyboard.type('at 4s cras');
+  await page.waitForSelector('#code >>> .cm-tooltip-autocomplete li', { visible: true });
+  await page.keyboard.press('ArrowDown');
+  await page.waitForSelector('#code >>> .cm-tooltip-autocomplete li[aria-selected]', { visible: true });
+  await page.keyboard.press('Enter');
+  assert.equal(await scriptOf(page), 'protocol raft\nnodes Jean Michel\nat 4s crash');
+  await page.locator('#recorded').click();
+  await page.waitForFunction(() => !(/** @type {any} */ (document.querySelector('#script')).value.endsWith('crash')));
+  await page.locator('#code >>> .cm-content').click();
+  await chord(page, MOD, 'z');
+  assert.equal(await scriptOf(page), 'protocol raft\nnodes Jean Michel\nat 4s crash');
+});
+
+eachBrowser('touch devices get a plain field, which also shows diagnostics', async ({ open }) => {
+  const page = await open(LIVE, {
+    before: early(() => {
+      const ask = window.matchMedia.bind(window);
+      window.matchMedia = (query) => ask(query === '(pointer: coarse)' ? 'all' : query);
+    }),
+  });
+  await pauseLed(page);
+  await page.locator('#edit').click();
+  await write(page, FIVE);
+  await problems(page, 5);
+  await page.locator('#problems li button:nth-of-type(2)').click();
+  await problems(page, 4);
+  assert.match(await scriptOf(page), /^nodes Jean/m);
+  await page.locator('#put-back').click();
+  await problems(page, 5);
+  assert.equal(await page.$eval('#script', (field) => field.checkVisibility()), true);
+});
+
+eachBrowser('the editor works under a policy that forbids inline styles', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  await page.evaluate(() => {
+    const policy = document.createElement('meta');
+    policy.httpEquiv = 'Content-Security-Policy';
+    policy.content = "style-src 'self'; img-src 'self'";
+    document.head.append(policy);
+  });
+  await page.locator('#edit').click();
+  await untilInShadow(page, '#code >>> .cm-content');
+  await write(page, FIVE);
+  await problems(page, 5);
+  const line = await page.$eval('#code >>> .cm-line .error', (word) => getComputedStyle(word).textDecorationStyle);
+  assert.equal(line, 'wavy');
+});
+
+eachBrowser(
+  'a line links to the frame that it caused, and the script can be run up to the current line',
+  async ({ open }) => {
+    const page = await open();
+    await openEditor(page);
+    await write(page, 'protocol raft\nnodes Jean Michel Zoé\nat 2s crash Jean\nat 4s restart Jean\nrun 6s\n');
+    await untilInShadow(page, '#code >>> .cm-line:nth-of-type(3)');
+    await page.locator('#code >>> .cm-line:nth-of-type(3)').click();
+    await chord(page, 'Control', 'Shift', 'Enter');
+    await until(page, (element) => element.lab?.setup.endMs === 6000 && element.frame > 0);
+    const where = () =>
+      page.$eval('#lab', (element) => {
+        const { sentence, timeMs } = /** @type {any} */ (element).lab.frame();
+        return [timeMs, sentence];
+      });
+    assert.deepEqual(await where(), [2000, 'Jean crashes. Whatever it has not written to disk is lost.']);
+    const untilShown = (/** @type {string} */ line) =>
+      page.waitForFunction(
+        (text) => document.querySelector('#code')?.shadowRoot?.querySelector('.cm-line.shown')?.textContent === text,
+        {},
+        line,
+      );
+    await untilShown('at 2s crash Jean');
+    // A node's start is also caused by a line, and nothing runs beyond that line.
+    const frames = () => page.$$eval('#code >>> .frames .cm-gutterElement span', (all) => all.length - 1);
+    assert.equal(await frames(), 2);
+    await untilInShadow(page, '#code >>> .frames .cm-gutterElement:nth-of-type(2)');
+    await page.locator('#code >>> .frames .cm-gutterElement:nth-of-type(2)').click();
+    await until(page, (element) => element.frame === 1);
+    await untilShown('nodes Jean Michel Zoé');
+    // Edited text has not been run yet.
+    await page.locator('#code >>> .cm-line:nth-of-type(3)').click();
+    await page.keyboard.type(' ');
+    assert.equal(await frames(), 0);
+  },
+);
+
+eachBrowser.slow(
+  'a script that is being edited survives a reload, whether or not it has run',
+  async ({ open, url }) => {
+    const page = await open();
+    const reloaded = async () => {
+      await reload(page);
+      await untilInShadow(page, '#editor:not([hidden]) #code >>> .cm-content');
+      return scriptOf(page);
+    };
+    await openEditor(page);
+    await write(page, FIVE);
+    assert.equal(await reloaded(), FIVE);
+    await page.keyboard.type('# ');
+    const typed = await scriptOf(page);
+    assert.notEqual(typed, FIVE);
+    assert.equal(await reloaded(), typed);
+
+    // With saving turned off, only the URL describes the run, and it contains no comments.
+    await page.$eval('#keep', (box) => box.click());
+    const valid = 'title Mine\nprotocol raft\nnodes a b # two are enough\n';
+    await write(page, valid);
+    await page.locator('#run').click();
+    await until(page, (element) => element.lab?.setup.title === 'Mine');
+    assert.equal(await reloaded(), valid);
+    assert.equal(await reloaded(), valid);
+
+    await choose(page, 'raft/fig-8');
+    await until(page, () => document.querySelector('#script').value.includes('Figure 8'));
+    await page.goto('about:blank');
+    await page.goto(url + LIVE);
+    await untilHead(page);
+    assert.equal(await page.$eval('#editor', (editor) => editor.hidden), true, 'an unmodified scenario is not a draft');
+    await page.locator('#edit').click();
+    await page.locator('#restore-draft').click();
+    assert.equal(await scriptOf(page), valid, 'the last script is still offered');
+
+    await page.goto('about:blank');
+    await page.goto(`${url}${PAGE}#raft/fig-8`);
+    await untilHead(page);
+    assert.match(await scriptOf(page), /Figure 8/, 'a draft does not attach itself to another address');
+  },
+);

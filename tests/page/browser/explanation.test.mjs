@@ -1,0 +1,264 @@
+// How a failure happened: the Why tab beside Now and Over time, Space-time, an embed, a slide and a phone.
+
+import assert from 'node:assert/strict';
+import { sampled } from '../../../xtask/test/tier.mjs';
+import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import { ask, drawn, explore, press, settle, textOf, textsOf, tool, until, view } from '../../support/browser/lab.mjs';
+
+const untilChain = (page) => until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes'));
+
+const LAPTOP = { width: 1366, height: 768 };
+
+const boxesOf = (page, selectors) =>
+  ask(
+    page,
+    ({ shadowRoot }, all) => all.map((one) => shadowRoot.querySelector(one).getBoundingClientRect().toJSON()),
+    selectors,
+  );
+
+/** The first class of each part that scrolls vertically by itself. */
+async function scrollersOf(page) {
+  await drawn(page);
+  return ask(page, ({ shadowRoot }) =>
+    [...shadowRoot.querySelectorAll('*')]
+      .filter((part) => getComputedStyle(part).overflowY === 'auto' && part.scrollHeight > part.clientHeight + 4)
+      .map((part) => part.classList[0]),
+  );
+}
+
+/** Opens a scenario in a view, and presses `x`. */
+async function atFailure(open, scenario, tab, size = { width: 1440, height: 900 }) {
+  const page = await open(`${PAGE}#${scenario}`, size);
+  await explore(page);
+  await ask(page, (element) => element.pause());
+  await view(page, tab);
+  await page.keyboard.press('x');
+  await until(page, (element) => element.lab?.frame().mark === 'failure');
+  return page;
+}
+
+eachBrowser.short('x goes to the red table, and each line of the chain leads to its table', async ({ open }) => {
+  const page = await atFailure(open, 'watercraft/w-09-old-host-asks', 'over-time');
+  await untilChain(page);
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-failing[aria-current]'));
+  assert.equal(await textOf(page, '.explanation h3'), 'a and b are both hosts');
+  assert.match(await textOf(page, '.causes .is-turn'), /d ignores a ping from b\..* With the rule on, d answers/);
+  const table = await textOf(page, '.is-turn .chain-pin');
+  await press(page, '.is-turn .chain-go');
+  await settle(page);
+  assert.equal(`Table ${await textOf(page, '.moment[aria-current] .moment-number')}`, table);
+  assert.equal(await textOf(page, '.moment[aria-current] .status'), 'The mistake');
+  assert.equal(await textOf(page, '.explanation h3'), 'a and b are both hosts');
+});
+
+eachBrowser('beside the current table the chain stays while it is followed, and dims Space-time', async ({ open }) => {
+  const page = await atFailure(open, 'raft/r-vote-once', 'state');
+  await untilChain(page);
+  await assertAccessible(page, 'consensus-lab');
+  const link = await ask(page, ({ shadowRoot }) =>
+    shadowRoot.querySelector('.chain-go').getBoundingClientRect().toJSON(),
+  );
+  assert.ok(link.width >= 24 && link.height >= 24, 'the minimum target size of WCAG 2.2');
+  await press(page, '.is-turn .chain-go');
+  await until(page, (element) => element.lab.frame().sentence.startsWith('Aïcha votes for Jean-Pierre'));
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.is-turn .chain-go[aria-current]'));
+
+  await press(page, '.explanation-details summary');
+  await press(page, '.explanation-details .link');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.space-time-frames .is-dim'));
+  const [bright, dim] = [await textsOf(page, '.space-time-frames li:not(.is-dim)'), await textsOf(page, 'li.is-dim')];
+  assert.match(bright.join(), /Aïcha votes for Jean-Pierre/);
+  assert.match(dim.join(), /receives a refusal/);
+  await press(page, '.dim-toggle');
+  await until(page, ({ shadowRoot }) => !shadowRoot.querySelector('.is-dim'));
+});
+
+eachBrowser('an embed shows the chain on request, and keeps its table and caption in view', async ({ open }) => {
+  const embed = await open('/tests/data/pages/blank.html', { width: 600, height: 700 });
+  await embed.evaluate(async () => {
+    await import('/pkg/element.js');
+    document.body.innerHTML = '<consensus-lab scenario="raft/r-vote-once" start-at="first-failure"></consensus-lab>';
+  });
+  await until(embed, ({ shadowRoot }) => shadowRoot?.querySelector('.violation .link:nth-of-type(2)'));
+  assert.deepEqual(await textsOf(embed, '.causes'), []);
+  await press(embed, '.violation .link:nth-of-type(2)');
+  await untilChain(embed);
+  const [table, caption, line, bar] = await boxesOf(embed, ['.pane-state tbody', '.caption p', '.chain-go', '.bar']);
+  assert.ok(table.top >= 0 && caption.height > 0 && caption.bottom <= line.top && line.bottom <= bar.top);
+  assert.deepEqual(await scrollersOf(embed), ['main']);
+  await press(embed, '.explanation-close');
+  await until(embed, ({ shadowRoot }) => shadowRoot.querySelector('.violation:not([hidden])'));
+  await view(embed, 'over-time');
+  await until(embed, ({ shadowRoot }) => shadowRoot.querySelector('.explanation').checkVisibility());
+});
+
+eachBrowser('on a phone the page scrolls as one, to the chain and back to the table', async ({ open }) => {
+  const page = await atFailure(open, 'itchain/i-29d-tables-shrink', 'state', { width: 360, height: 740 });
+  await untilChain(page);
+  assert.deepEqual(await scrollersOf(page), []);
+  await press(page, '.violation .link:nth-of-type(2)');
+  await until(page, ({ shadowRoot }) => {
+    const [chain, bar] = ['.causes', '.bar'].map((part) => shadowRoot.querySelector(part).getBoundingClientRect());
+    return chain.top > 0 && chain.bottom < bar.top;
+  });
+  await press(page, '.chain-go');
+  await until(page, ({ shadowRoot }) => Math.abs(shadowRoot.querySelector('.main').getBoundingClientRect().top) < 2);
+});
+
+eachBrowser('with many nodes the page scrolls as one, and the title and description are whole', async ({ open }) => {
+  const page = await atFailure(open, 'itchain/i-29d-tables-shrink', 'state', LAPTOP);
+  await untilChain(page);
+  const cut = (await scrollersOf(page)).filter((name) => name !== 'explanation-body');
+  assert.deepEqual(cut, []);
+  const about = await ask(page, ({ shadowRoot, lab }) => {
+    const description = shadowRoot.querySelector('.description');
+    const { content } = getComputedStyle(description.parentElement, '::before');
+    const hasTitle = content.includes(lab.setup.title) || content.includes('data-title');
+    return { hasTitle, isWhole: description.scrollHeight <= description.clientHeight + 2 };
+  });
+  assert.deepEqual(about, { hasTitle: true, isWhole: true });
+  await page.evaluate(() => scrollTo(0, 300));
+  const [headline, bar] = await boxesOf(page, ['.explanation h3', '.bar']);
+  assert.ok(headline.top > 0 && bar.bottom <= LAPTOP.height + 1, 'the panel and the player stay in view');
+});
+
+eachBrowser.slow('x scrolls a long table to its red cell', async ({ open }) => {
+  const page = await atFailure(open, 'pocket/p-32d-all-but-clean-up', 'state', { width: 1366, height: 500 });
+  await untilChain(page);
+  await page.evaluate(() => scrollTo(0, 1e5));
+  await page.keyboard.press('x');
+  await until(page, ({ shadowRoot }) => {
+    const [cell, bar] = ['td.failed', '.bar'].map((part) => shadowRoot.querySelector(part).getBoundingClientRect());
+    return cell.top >= 0 && cell.bottom <= bar.top;
+  });
+});
+
+eachBrowser('Why gives way to another tab until x is pressed, and has the only replay button', async ({ open }) => {
+  const page = await atFailure(open, 'raft/b-11b-two-leaders', 'state', LAPTOP);
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.show-steps'));
+  const replays = async () =>
+    (await textsOf(page, 'button')).filter((words) => /replay (with |$)|and replay/i.test(words));
+  assert.equal((await replays()).length, 1);
+  // On a ladder the panel keeps to the script's rule, and does not claim that it prevents this earlier violation.
+  assert.equal(await textOf(page, '.explanation-remedy .label'), 'The rule that the script names');
+  assert.equal(await textOf(page, '.explanation-remedy p'), 'A leader steps down on a higher term.');
+  assert.deepEqual(await textsOf(page, '.explanation details[open], .causes'), []);
+
+  await tool(page, 'faults');
+  await ask(page, (element) => element.step(1));
+  assert.equal(await textOf(page, '.tool-tabs [aria-pressed="true"]'), 'Cluster');
+  await page.keyboard.press('x');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('[data-tool="why"][aria-pressed="true"]'));
+});
+
+eachBrowser('a slide has the explanation beside its table and picture', async ({ open }) => {
+  const page = await atFailure(open, 'raft/b-11b-two-leaders', 'state', LAPTOP);
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.show-steps'));
+  await page.keyboard.press('p');
+  await page.waitForSelector('#lab[data-present]');
+  await drawn(page);
+  const [table, picture, explanation] = await boxesOf(page, ['.table-card', '.pane-picture', '.explanation']);
+  assert.ok(picture.width > 200 && table.right <= picture.left && picture.right <= explanation.left);
+  await press(page, '.explanation-close');
+  await until(page, ({ shadowRoot }) => !shadowRoot.querySelector('.panels').checkVisibility());
+});
+
+/** Two small clusters, and those that need wider cards, fewer rows, and a tree. */
+const MEASURED = [
+  'paxos/r-adopt-highest',
+  'raft/fig-8',
+  'watercraft/c-30-host-in-a-sleeping-tab',
+  'itchain/i-29b-some-stored',
+  'pocket/p-32d-all-but-clean-up',
+];
+
+for (const scenario of sampled(MEASURED, (_, index) => index > 0 && index < 4))
+  eachBrowser(`at 1366 × 768 Over time shows the pictures and whole captions of ${scenario}`, async ({ open }) => {
+    const page = await atFailure(open, scenario, 'over-time', LAPTOP);
+    await untilChain(page);
+    await until(page, ({ shadowRoot, lab }) => {
+      const box = (part) => part.getBoundingClientRect();
+      const [strip, bar] = ['.strip-view', '.bar'].map((part) => box(shadowRoot.querySelector(part)));
+      const cards = [...shadowRoot.querySelectorAll('.moment')].filter(
+        (card) => box(card).left >= strip.left && box(card).right <= strip.right,
+      );
+      const isWhole = (card) => box(card.querySelector('.caption p')).bottom <= Math.min(strip.bottom, bar.top);
+      const isPictured = (card) =>
+        box(card.querySelector('.moment-picture')).height > 90 || lab.frame().rows.length > 5;
+      return (
+        cards.some((card) => card.matches('.is-failing')) &&
+        cards.length > 1 &&
+        cards.every(isWhole) &&
+        cards.every(isPictured)
+      );
+    });
+  });
+
+eachBrowser(
+  'the real cuts are told apart from a proposed partition, and a one-way cut has an arrow',
+  async ({ open }) => {
+    const page = await atFailure(open, 'raft/fig-8', 'state', LAPTOP);
+    await untilChain(page);
+    await tool(page, 'faults');
+    await ask(page, (element) => element.seek(element.lab.frameAt(6350, 'all')));
+    assert.match(await textOf(page, '.real-cuts'), /^s5 is cut off from s1, s2, s3 and s4; s1 is cut off from s4\.$/);
+    assert.equal((await textsOf(page, '.side.is-proposed, .proposal:not([hidden])')).length, 3);
+    assert.deepEqual(await textsOf(page, '.cut-arrow'), []);
+    await ask(page, (element) => element.act('cut s2 -> s3'));
+    assert.equal((await textsOf(page, '.cut-arrow')).length, 1);
+  },
+);
+
+const STALE = `export default {
+  name: 'toy',
+  init: () => ({ n: 0 }),
+  requests: { poke(ctx, s) { s.n += 1; } },
+  invariants: { fresh: (states) => Object.values(states).every((s) => s.n === 0) || 'a stale read' },
+};`;
+
+eachBrowser('a violation that names no cell marks its node, and its value once it is explained', async ({ open }) => {
+  const page = await open('/tests/data/pages/blank.html');
+  await page.evaluate(async (js) => {
+    await import('/pkg/element.js');
+    const element = Object.assign(document.createElement('consensus-lab'), {
+      pluginCode: { js },
+      startAt: 'first-failure',
+    });
+    element.script = 'protocol toy\nnodes a b\nat 1s poke at b\nrun 2s';
+    document.body.append(element);
+  }, STALE);
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.violation:not([hidden])'));
+  assert.deepEqual(await textsOf(page, '.state .failed'), ['b (violation)']);
+  assert.equal((await textsOf(page, '.cluster-node.failed')).length, 1);
+  await press(page, '.violation .link:nth-of-type(2)');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('td.failed'));
+  assert.deepEqual(await textsOf(page, 'tr:has(td.failed) th'), ['b']);
+});
+
+for (const [head, condition, folder] of [
+  ['protocol raft', 'role a is follower', 'checker'],
+  ['protocol raft\ntransport sockets', 'role a is follower', 'checker'],
+  ['protocol paxos', 'chosen a is x', 'plugin-tools'],
+])
+  eachBrowser(
+    `without the module “${folder}” an embed of ${head.replace('\n', ', ')} says what is wrong, and can try again`,
+    async ({ open, intercept }) => {
+      intercept((file) => (file.startsWith(`/pkg/${folder}/`) ? { status: 503, body: '' } : undefined));
+      const page = await open('/tests/data/pages/blank.html');
+      await page.evaluate(async (script) => {
+        await import('/pkg/element.js');
+        document.body.innerHTML = '<consensus-lab start-at="first-failure" view="over-time"></consensus-lab>';
+        document.body.firstChild.script = script;
+      }, `${head}\nnodes a b\nat 1s crash a\nrun 2s\nexpect ${condition} else "a is down"`);
+      await until(page, ({ shadowRoot }) =>
+        /not explained/.test(shadowRoot?.querySelector('.explanation')?.textContent),
+      );
+      assert.equal(await textOf(page, '.explanation h3'), 'a is down');
+      intercept(() => undefined);
+      await press(page, '.explanation-how .link');
+      // The tables that were shown meanwhile stay, until the steps are asked for.
+      await press(page, '.show-steps');
+      await until(page, ({ shadowRoot }) => /a crashes/.test(shadowRoot.querySelector('.steps-rows')?.textContent));
+    },
+    { allowed: [/503|Loading/] },
+  );

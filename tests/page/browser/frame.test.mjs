@@ -1,0 +1,233 @@
+// The frame around the views: workbench, tour mode, tool panel, history, timeline, phone and embed.
+
+import assert from 'node:assert/strict';
+import { LESSON_ONE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import {
+  ask,
+  drawn,
+  explore,
+  press,
+  resize,
+  settle,
+  textOf,
+  textsOf,
+  tool,
+  until,
+  untilHead,
+} from '../../support/browser/lab.mjs';
+
+/** @typedef {import('puppeteer-core').Page} Page */
+
+const PARTITION = `title Partition 2 | 3
+protocol raft
+nodes Aïcha Jean Michel Noé Zoé
+seed 42
+spacing 0ms
+network latency=500ms
+params heartbeat=2s no_leader=5s election=3s spread=4s
+rules ladder paper
+at 1s force no_leader at Aïcha
+at 5s write x=1 to Aïcha
+at 9.2s partition Aïcha Jean | Michel Noé Zoé
+at 11s write x=2 to Aïcha
+at 18s write x=3 to Noé
+at 24s merge
+run 30s
+`;
+
+/** Records a script to its end and seeks to a fraction of its length. @param {Page} page */
+function show(page, script = PARTITION, share = '65%') {
+  return ask(
+    page,
+    async (element, text, at) => {
+      element.removeAttribute('autoplay');
+      element.script = text;
+      await (await element.ready).finish();
+      await element.seek(at);
+    },
+    script,
+    share,
+  );
+}
+
+/** Returns the parts that are clipped, covered or outside the window. @param {Page} page @param {string[]} parts */
+async function outOfSight(page, parts) {
+  await drawn(page);
+  return ask(
+    page,
+    ({ shadowRoot }, selectors) =>
+      selectors.filter((selector) => {
+        const part = shadowRoot?.querySelector(selector);
+        const { left, width, top, bottom } = part?.getBoundingClientRect() ?? new DOMRect();
+        return ![top + 3, bottom - 3].every((y) =>
+          part?.contains(shadowRoot?.elementFromPoint(left + width / 2, y) ?? null),
+        );
+      }),
+    parts,
+  );
+}
+
+const scrolls = (/** @type {Page} */ page) => page.evaluate(() => document.documentElement.scrollHeight > innerHeight);
+const ROWS = ['.state tbody tr:has(.node-name)', '.state tbody tr:last-child'];
+
+eachBrowser.main('the workbench fills the window, and the history keeps its current row in view', async ({ open }) => {
+  const page = await open();
+  await show(page);
+  for (const size of [
+    { width: 1440, height: 900 },
+    { width: 1366, height: 700 },
+  ]) {
+    await resize(page, size);
+    for (const share of ['100%', '10%', '65%']) {
+      await ask(page, (element, at) => element.seek(at), share);
+      await until(page, (element) => {
+        const time = element.shadowRoot?.querySelector('.history [aria-current] .history-time')?.textContent;
+        // A step between two key moments has a row of its own while it is shown.
+        return Number.parseFloat(time ?? '').toFixed(2) === (Number(element.lab?.frame().timeMs) / 1000).toFixed(2);
+      });
+      const parts = [...ROWS, '.story', '.pane-picture', '.history [aria-current]', '.invariants h3', '.play'];
+      assert.deepEqual(await outOfSight(page, parts), [], `${size.width} px at ${share}`);
+    }
+    assert.equal(await scrolls(page), false);
+  }
+  assert.deepEqual(await textsOf(page, '.history .card-head .node-lanes i'), ['A', 'J', 'M', 'N', 'Z']);
+  assert.equal((await page.$$('#lab >>> .history [aria-current] .lead')).length, 2, 'each side has a leader');
+  assert.ok(await page.$('#lab >>> .rules-off[hidden]'), 'a named rule set does not count as a change');
+  await assertAccessible(page);
+});
+
+eachBrowser(
+  'the Cluster tab partitions, heals, crashes and restarts; a badge shows disabled rules',
+  async ({ open }) => {
+    const page = await open();
+    await show(page);
+    assert.deepEqual(await textsOf(page, '.side'), ['AJ', 'MNZ']);
+    await press(page, '.heal');
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.heal[hidden]'));
+    await press(page, '.choose-sides');
+    await press(page, '[aria-label="Move Jean to the other side"]');
+    await press(page, '.split');
+    await until(page, (element) => element.script.includes('partition Aïcha | Jean Michel Noé Zoé'));
+    await (await page.$('#lab >>> .panel-node select'))?.select('Zoé');
+    await press(page, '[aria-label="Crash Zoé"]');
+    await press(page, '[aria-label="Restart Zoé"]');
+    await until(page, (element) => /crash Zoé\n.*restart Zoé/s.test(element.script));
+    await ask(page, (element) => element.act('rule vote_once off'));
+    assert.equal(await textOf(page, '.rules-off b'), '1 rule off');
+    await press(page, '.rules-off');
+    await press(page, '.unusual li button');
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.rules-off[hidden]'));
+    for (const name of /** @type {const} */ (['clients', 'rules', 'check'])) {
+      await tool(page, name);
+      await assertAccessible(page, { include: { fromShadowDom: ['consensus-lab', '.panels'] } });
+    }
+  },
+);
+
+eachBrowser('a tour has at most 14 controls beside the nodes and answers, until it is left', async ({ open }) => {
+  const page = await open(LESSON_ONE, { width: 1366, height: 700 });
+  await untilHead(page);
+  await ask(page, (element) => element.seek('50%'));
+  await drawn(page);
+  const controls = await ask(page, ({ shadowRoot }) =>
+    [document, shadowRoot]
+      .flatMap((root) => [...(root?.querySelectorAll('a, button, input, select, summary') ?? [])])
+      .filter(
+        (one) =>
+          one.checkVisibility({ visibilityProperty: true }) && !one.closest('[data-node], .cluster, .guide-question'),
+      )
+      .map((one) => one.getAttribute('aria-label') ?? one.textContent),
+  );
+  assert.ok(controls.length <= 14 && controls.includes('Handbook'), controls.join(' | '));
+  assert.deepEqual(await outOfSight(page, [...ROWS, '.story', '.pane-picture', '.tool-tabs']), ['.tool-tabs']);
+  assert.equal(await scrolls(page), false);
+  await page.locator('#all-tools').click();
+  await explore(page);
+  assert.deepEqual(await outOfSight(page, ['.tool-tabs', '.view-tabs', '.history']), []);
+});
+
+eachBrowser('a phone shows picture, all rows, caption and controls without scrolling', async ({ open }) => {
+  const page = await open(LESSON_ONE, { width: 390, height: 800 });
+  await untilHead(page);
+  for (const share of ['0%', '30%', '55%', '100%']) {
+    await ask(page, (element, at) => element.seek(at), share);
+    // From its question on, the card takes the caption's place.
+    const caption = ['0%', '30%'].includes(share) ? ['.story'] : [];
+    assert.deepEqual(await outOfSight(page, [...ROWS, ...caption, '.pane-picture', '.rail input']), [], share);
+    assert.equal(await scrolls(page), false, share);
+  }
+  await assertAccessible(page);
+});
+
+eachBrowser('the timeline shows terms and non-overlapping labels, and seeks to its pins', async ({ open }) => {
+  const page = await open();
+  await show(page);
+  await drawn(page);
+  assert.ok(await page.$('#lab >>> .track .t1 + .t2'));
+  assert.equal((await page.$$('#lab >>> .parted-span')).length, 1);
+  const labels = await page.$$eval('#lab >>> .marks .tick', (all) =>
+    all.map((one) => {
+      const { left, right, top } = one.getBoundingClientRect();
+      return { left, right, top, frame: Number(one.getAttribute('data-frame')) };
+    }),
+  );
+  labels.sort((a, b) => a.left - b.left);
+  assert.ok(labels.length >= 4, `${labels.length} labels`);
+  assert.ok(labels.every(({ left }, index) => left >= (labels[index - 1]?.right ?? 0)));
+  const { left = 0, right = 0, top = 0, frame } = labels[1] ?? {};
+  await page.mouse.click((left + right) / 2 - 3, top - 15);
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.tick.now'));
+  await settle(page);
+  assert.equal(await ask(page, (element) => element.frame), frame);
+});
+
+eachBrowser('in an untimed run the slider and the clock count steps', async ({ open }) => {
+  const page = await open();
+  const steps = ['force no_leader at a', 'deliver RequestVote a -> b', 'deliver RequestVoteResponse b -> a'];
+  const lines = steps.map((step) => `at 0s ${step}\n`).join('');
+  await show(page, `protocol raft\nnodes a b c\nspacing 0ms\nrules ladder paper\n${lines}run 0s\n`, '100%');
+  assert.deepEqual(await textsOf(page, '.place > *'), ['Step 6', 'of 6']);
+  const rail = await (await page.$('#lab >>> .rail'))?.boundingBox();
+  assert.ok(rail);
+  await page.mouse.click(rail.x + (rail.width * 4) / 6, rail.y + 16);
+  await until(page, (element) => element.frame === 4);
+});
+
+eachBrowser('the embed dialog leaves the run as it is, and says what to host', async ({ open }) => {
+  const page = await open(LESSON_ONE);
+  await explore(page);
+  await ask(page, (element) => element.seek('30%'));
+  const state = () => ask(page, (element) => [element.frame, element.status?.frames]);
+  const [before, caption] = [await state(), await textOf(page, '.story .sentence')];
+  await page.locator('#share-more').click();
+  await page.locator('#share-menu ::-p-text(Embed)').click();
+  const preview = await page.waitForSelector('.embed consensus-lab[ready]');
+  assert.equal(await preview?.$eval('>>> .story .sentence', (text) => text.textContent?.replace(/\s+/g, ' ')), caption);
+  assert.match(await page.$eval('.embed-hosting', (note) => note.textContent ?? ''), /\/pkg\/.*CORS.*host a copy/);
+  await page.locator('.embed ::-p-text(Use the main tables)').click();
+  await page.waitForSelector('.embed consensus-lab[frames]');
+  assert.deepEqual(await state(), before);
+});
+
+eachBrowser('an embed follows a dark background, and loads the tool panel only if it shows it', async (scene) => {
+  const page = await scene.open('/tests/data/pages/blank.html', { width: 800 });
+  await page.evaluate(
+    async (file, script) => {
+      await import(file);
+      document.body.style.background = 'oklch(20% 0.02 260)';
+      document.body.append(Object.assign(document.createElement('consensus-lab'), { script, startAt: '25s' }));
+    },
+    '/www/element.js',
+    PARTITION,
+  );
+  const scheme = () => ask(page, ({ shadowRoot }) => getComputedStyle(shadowRoot?.children[0]).colorScheme);
+  assert.equal(await scheme(), 'dark');
+  assert.deepEqual(await outOfSight(page, [...ROWS, '.story', '.pane-picture', '.play']), []);
+  await page.evaluate(() => document.body.removeAttribute('style'));
+  assert.equal(await scheme(), 'normal');
+  const hasTools = () => scene.asked.some((path) => /panels|history/.test(path));
+  assert.equal(hasTools(), false);
+  await ask(page, (element) => element.setAttribute('controls', 'full'));
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.invariants li'));
+  assert.equal(hasTools(), true);
+});

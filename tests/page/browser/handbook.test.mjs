@@ -1,0 +1,158 @@
+// The built handbook: search, navigation without JavaScript, the phone layout, and its links.
+// To run this file alone, first run `npm run handbook`.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { addressOf, chapters } from '../../../xtask/docs/chapters.mjs';
+import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import { ask, drawn, pageOverflow, untilInShadow } from '../../support/browser/lab.mjs';
+
+const BOOK = '/pkg/handbook/';
+const PHONE = { width: 390, height: 800 };
+/** Puppeteer can turn JavaScript off only in Chromium. */
+const WITHOUT_SCRIPTS = { browsers: ['chromium'] };
+const before = (page) => page.setJavaScriptEnabled(false);
+
+const follow = (page, selector) => Promise.all([page.waitForNavigation(), page.click(selector)]);
+const heading = (page) => page.$eval('h1', (h1) => h1.textContent);
+
+eachBrowser('the handbook’s search is loaded on demand, and finds a section', async ({ open, asked }) => {
+  const page = await open(`${BOOK}handbook/troubleshooting.html`);
+  await page.waitForSelector('#open-search', { visible: true });
+  await assertAccessible(page);
+  assert.deepEqual(
+    asked.filter((path) => path.includes('search')),
+    [],
+  );
+  await page.click('#open-search');
+  await page.keyboard.type('<b>xyzzy');
+  await page.waitForFunction(() => document.querySelector('#search p').textContent === 'Nothing found for “<b>xyzzy”.');
+  await page.$eval('#search input', (input) => input.select());
+  await page.keyboard.type('joint consen');
+  await Promise.all([page.waitForNavigation(), page.keyboard.press('Enter')]);
+  assert.match(page.url(), /\/pkg\/handbook\/handbook\/raft-membership\.html#joint-consensus$/);
+});
+
+eachBrowser(
+  'without JavaScript, a phone can navigate the handbook and read figures and answers',
+  async ({ open }) => {
+    const page = await open(`${BOOK}handbook/first-minute.html`, { ...PHONE, before });
+    const isVisible = (selector) => page.$eval(selector, (element) => element.checkVisibility());
+    assert.deepEqual([await isVisible('#open-search'), await isVisible('#contents')], [false, false]);
+    await page.click('#open-contents');
+    await follow(page, '#contents a[href="raft-commit.html"]');
+    assert.equal(await heading(page), 'Commit');
+    await follow(page, 'a[rel=next]');
+    assert.equal(await heading(page), 'Figures 7 and 8');
+    const hidden = await page.$$eval('consensus-lab', (all) => all.map((lab) => lab.scrollHeight - lab.clientHeight));
+    assert.deepEqual(new Set(hidden), new Set([0]), 'each static figure is shown at its full height');
+    assert.equal(await isVisible('main > details p'), false);
+    await page.click('main > details summary');
+    assert.equal(await isVisible('main > details p'), true);
+    await follow(page, 'a[rel=prev]');
+    assert.equal(await heading(page), 'Commit');
+  },
+  WITHOUT_SCRIPTS,
+);
+
+eachBrowser.slow(
+  'every page of the handbook fits a phone, and its links lead to existing pages and anchors',
+  async ({ open, url }) => {
+    const page = await open(`${BOOK}glossary.html`, { ...PHONE, before });
+    const runs = ['scenarios', 'tours'].flatMap((list) =>
+      JSON.parse(readFileSync(new URL(`../../../pkg/${list}.json`, import.meta.url), 'utf8')),
+    );
+    const places = ['', 'course.html', ...runs.map(({ id }) => `#${id}`)];
+    const targets = new Set(places.map((place) => `${url}/pkg/page/${place}`));
+    const links = new Set();
+    for (const { file } of chapters()) {
+      const address = url + BOOK + addressOf(file);
+      await page.goto(address);
+      assert.equal(await pageOverflow(page), 0, file);
+      targets.add(address);
+      for (const id of await page.$$eval('[id]', (all) => all.map(({ id }) => id))) targets.add(`${address}#${id}`);
+      for (const href of await page.$$eval('a', (all) => all.map(({ href }) => href))) links.add(decodeURI(href));
+    }
+    // The links that carry a script for the handbook's plug-in have a test of their own.
+    const internal = [...links].filter((href) => href.startsWith(url) && !href.includes('?plugin='));
+    assert.ok(internal.length > chapters().length);
+    for (const href of internal.filter((one) => one.startsWith(`${url}/pkg/examples/`))) {
+      if ((await fetch(href, { method: 'HEAD' })).ok) targets.add(href);
+    }
+    assert.deepEqual(
+      internal.filter((href) => !targets.has(href)),
+      [],
+    );
+  },
+  WITHOUT_SCRIPTS,
+);
+
+eachBrowser.short(
+  'a figure of the handbook becomes live on a phone, and steps through its moments',
+  async ({ open }) => {
+    const page = await open(`${BOOK}handbook/first-minute.html`, PHONE);
+    const lab = await page.$('consensus-lab');
+    await lab.scrollIntoView();
+    const [first, second] = await lab.evaluate((element) => element.getAttribute('frames').split(',').map(Number));
+    await page.waitForFunction((element, frame) => element.lab && element.frame === frame, {}, lab, first);
+    await page.click('consensus-lab >>> .clock');
+    await page.keyboard.press('ArrowRight');
+    await page.waitForFunction((element, frame) => element.frame === frame, {}, lab, second);
+    assert.equal(await pageOverflow(page), 0);
+  },
+);
+
+eachBrowser('the sentences above a figure follow its frames, and lead to them', async ({ open }) => {
+  const page = await open(`${BOOK}handbook/raft-commit.html`);
+  const lab = await page.$('consensus-lab');
+  await lab.scrollIntoView();
+  const frames = await lab.evaluate((element) => element.getAttribute('frames').split(',').map(Number));
+  const isAt = (index) =>
+    page.waitForFunction(
+      (element, frame, at) => {
+        const marks = [...document.querySelector('.moments').children].map((item) => item.ariaCurrent);
+        return element.frame === frame && marks.every((mark, place) => (mark === 'step') === (place === at));
+      },
+      {},
+      lab,
+      frames[index],
+      index,
+    );
+  await isAt(0);
+  await untilInShadow(page, 'consensus-lab >>> [part~=cell-failed]');
+  await page.click('.moments li:nth-child(3)');
+  await isAt(2);
+  await lab.evaluate((element) => element.step(-1));
+  await isAt(1);
+  await page.focus('.moments button');
+  await page.keyboard.press('Enter');
+  await isAt(0);
+  await assertAccessible(page, '.moments');
+});
+
+eachBrowser('a line of the algorithm opens the run that fails without it', async ({ open }) => {
+  const page = await open(`${BOOK}handbook/raft-algorithm.html`);
+  const links = new Map(await page.$$eval('main a', (all) => all.map(({ textContent, href }) => [textContent, href])));
+  for (const [words, protocol, violated] of [
+    ['A long but stale log wins', 'raft', 'leader_completeness'],
+    ['Two candidates vote for each other', 'figure_2', 'election_safety'],
+  ]) {
+    await page.goto(links.get(words));
+    await drawn(page);
+    assert.equal(await ask(page, ({ lab }) => lab.frame().rows.length), 3);
+    await page.keyboard.press('x');
+    await untilInShadow(page, 'consensus-lab >>> [part~=cell-failed]');
+    const shown = await ask(page, ({ lab }) => [
+      lab.setup.protocol.key,
+      lab.frame().properties.find(({ standing }) => standing === 'broken')?.id,
+    ]);
+    assert.deepEqual(shown, [protocol, violated]);
+  }
+});
+
+eachBrowser('the handbook’s folder leads to its first chapter', async ({ open }) => {
+  const page = await open(BOOK);
+  await page.waitForSelector('h1');
+  // In Firefox, `page.url()` can still be the address before the redirect.
+  assert.equal(await page.evaluate(() => location.pathname), BOOK + addressOf(chapters()[0].file));
+});

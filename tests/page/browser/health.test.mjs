@@ -1,0 +1,27 @@
+// The cluster's status in the workbench and in embeds.
+
+import assert from 'node:assert/strict';
+import { eachBrowser } from '../../support/browser/harness.mjs';
+import { ask, textOf, until } from '../../support/browser/lab.mjs';
+
+const SCRIPT = 'protocol raft\nnodes a b c\nat 20s crash a\nat 20s crash b\nat 30s restart a\nrun 60s';
+
+for (const controls of ['full', 'mini']) {
+  eachBrowser(`with ${controls} controls, a cluster without a majority says so until it is back`, async ({ open }) => {
+    const page = await open('/tests/data/pages/blank.html');
+    await page.evaluate(
+      async (given) => {
+        await import('/pkg/element.js');
+        document.body.append(Object.assign(document.createElement('consensus-lab'), given));
+      },
+      { script: SCRIPT, controls, engine: 'in-page', seed: '1', startAt: '25s' },
+    );
+    await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.story .health-reason')?.checkVisibility());
+    assert.equal(await textOf(page, '.health-badge'), 'Unavailable');
+    assert.match(await textOf(page, '.story .health-reason'), /majority is 2/);
+
+    await ask(page, (element) => element.lab.finish().then(({ frames }) => element.seek(frames)));
+    assert.equal(await textOf(page, '.health-badge'), 'Working');
+    assert.ok(await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.story .health-reason').hidden));
+  });
+}

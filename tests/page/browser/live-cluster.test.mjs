@@ -1,0 +1,111 @@
+// The live cluster that the page opens with: its nodes, faults and size.
+
+import assert from 'node:assert/strict';
+import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import {
+  ask,
+  choose,
+  pauseLed,
+  press,
+  runOn,
+  textOf,
+  textsOf,
+  until,
+  untilLed,
+  view,
+} from '../../support/browser/lab.mjs';
+
+eachBrowser.main('the page opens with a live cluster of five named nodes in workers', async ({ open }) => {
+  const page = await open();
+  await until(page, (element) => (element.status?.frames ?? 0) > 20);
+  const found = await ask(page, (element) => ({
+    paused: element.paused,
+    engine: element.lab?.engine,
+    workers: /** @type {any} */ (element.lab).alive(),
+  }));
+  assert.deepEqual(found, { paused: false, engine: 'workers', workers: 5 });
+  // The table updates on the next animation frame.
+  await until(page, (element) => element.shadowRoot?.querySelectorAll('.state tbody th .node-name').length === 5);
+  assert.match(await textOf(page, '.story .sentence'), /\S+ .*\./);
+});
+
+eachBrowser.main('the host is removed with one press, and the page tells what follows', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  await runOn(page, 3000);
+  const title = await textOf(page, '.try');
+  assert.match(title, /^Crash \S+, the host$/);
+  const host = title.split(/[ ,]+/)[1] ?? '';
+  await press(page, '.try');
+  await until(page, (element) => element.shadowRoot?.querySelector('.state tr.crashed'));
+  await runOn(page, 8000);
+  await untilLed(page);
+  const next = await textOf(page, '.state tr:has(.tone-leader) .node-name');
+  assert.notEqual(next, host);
+  await view(page, 'over-time');
+  const moments = await textsOf(page, '.moment .caption');
+  assert.ok(
+    moments.some((sentence) => sentence.includes(host)),
+    moments.join('\n'),
+  );
+});
+
+eachBrowser('the live cluster keeps the protocol', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/a-s12-late-node-wins`);
+  await until(page, (element) => element.lab?.setup.endMs);
+  await choose(page, '');
+  await until(page, (element) => element.lab?.setup.protocol.key === 'raft' && element.isFree);
+});
+
+eachBrowser('the number of nodes can be set, and an invalid one is reported', async ({ open }) => {
+  const page = await open();
+  await ask(page, () => undefined);
+  /** @param {string} count */
+  const chooseCount = (count) =>
+    page.$eval(
+      '#nodes',
+      (field, value) => {
+        /** @type {HTMLInputElement} */ (field).value = value;
+        field.dispatchEvent(new Event('change'));
+      },
+      count,
+    );
+  for (const senseless of ['0', '10000', '-3', 'many']) {
+    await page.$eval('#diagnostic', (element) => {
+      element.textContent = '';
+    });
+    await chooseCount(senseless);
+    await page.waitForFunction(() => document.querySelector('#diagnostic')?.textContent !== '');
+    assert.match(await page.$eval('#diagnostic', (element) => element.textContent ?? ''), /^[A-Z].*\.$/);
+  }
+  // Add nodes one at a time: existing names are not reused.
+  for (const count of [6, 7, 8]) {
+    await chooseCount(String(count));
+    await page.waitForFunction(
+      (wanted) => /** @type {any} */ (document.querySelector('consensus-lab')).lab?.frame().rows.length === wanted,
+      {},
+      count,
+    );
+  }
+});
+
+eachBrowser(
+  'an active fault is listed with its line, appears in the script, and can be healed with one click',
+  async ({ open }) => {
+    const page = await open();
+    await choose(page, 'watercraft/w-03-crossed-dials');
+    await until(page, (element) => element.lab?.setup.protocol.key === 'watercraft' && element.lab.setup.endMs);
+    await ask(page, (element) => element.pause());
+    await press(page, '.panel-faults summary');
+    await until(page, (element) => element.shadowRoot?.querySelector('.fault-forms form'));
+    await assertAccessible(page);
+    await press(page, '[aria-label="Clock: apply"]');
+    await until(page, (element) => element.shadowRoot?.querySelector('.standing-faults code'));
+    const line = await textOf(page, '.standing-faults code');
+    assert.match(line ?? '', /^clock \S+ 150%$/);
+    const script = await ask(page, (element) => element.lab?.script() ?? '');
+    assert.ok(script.includes(` ${line}\n`), script);
+    await press(page, '.standing-faults button');
+    await until(page, (element) => element.shadowRoot?.querySelectorAll('.standing-faults li').length === 0);
+  },
+);

@@ -1,0 +1,85 @@
+// Moving between the runs of the lab page: by address, from the list, through a tour and out of it.
+
+import assert from 'node:assert/strict';
+import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
+import { ask, choose, reload, textOf, until, untilHead } from '../../support/browser/lab.mjs';
+
+const diagnostic = (page) =>
+  page.waitForSelector('#diagnostic:not([hidden])').then((one) => one.evaluate((line) => line.textContent));
+
+eachBrowser.short('an address opens a scenario of any protocol, and an unknown name is reported', async ({ open }) => {
+  const page = await open(`${PAGE}#2pc/r-never-alone`);
+  assert.equal(await ask(page, ({ lab }) => lab.setup.protocol.key), '2pc');
+  await untilHead(page);
+  await page.evaluate(() => location.assign('#r-vote-once'));
+  assert.equal(await diagnostic(page), 'There is no scenario “r-vote-once”. Did you mean “raft/r-vote-once”?');
+  assert.equal(await ask(page, ({ lab }) => lab.setup.protocol.key), '2pc');
+  assert.match(await diagnostic(await open(`${PAGE}#r-vote-once`)), /^There is no scenario “r-vote-once”/);
+});
+
+eachBrowser('exploring drops the tour’s script, survives a reload, and Back returns to the tour', async ({ open }) => {
+  const page = await open(LESSON_ONE);
+  await untilHead(page);
+  const moment = (element) => [element.frame, element.lab.frame().fingerprint];
+  await ask(page, (element) => element.seek('34%'));
+  const before = await ask(page, moment);
+  const assertFree = async () => {
+    await until(page, (element) => element.isFree && !element.querySelector(':scope > .guide'));
+    assert.deepEqual(await ask(page, moment), before);
+    assert.doesNotMatch(await ask(page, (element) => element.script), /crash|expect/);
+  };
+  await page.click('#all-tools');
+  await assertFree();
+  await page.evaluate(() => history.back());
+  await page.waitForSelector('#lab > .guide');
+  await page.evaluate(() => history.forward());
+  await assertFree();
+  await reload(page);
+  await untilHead(page);
+  await assertFree();
+});
+
+eachBrowser('a chapter stays in view until the next has opened', async ({ open }) => {
+  const page = await open();
+  await choose(page, 'tour raft/4-one-vote-each');
+  await page.waitForSelector('#lab .guide-skip[aria-disabled="false"]');
+  const seen = await page.evaluate(async () => {
+    const first = document.querySelector('#lab');
+    const states = new Set();
+    const look = () => {
+      const visible = [...document.querySelectorAll('consensus-lab')].filter((one) =>
+        one.checkVisibility({ visibilityProperty: true }),
+      );
+      states.add(visible.map((one) => `${one.hasAttribute('ready')} ${one.querySelector('.guide') !== null}`).join());
+    };
+    new MutationObserver(look).observe(document.querySelector('main'), { childList: true });
+    first.querySelector('.guide-skip').click();
+    await new Promise((done) => document.addEventListener('lab-ready', done));
+    look();
+    return [...states];
+  });
+  assert.deepEqual(seen, ['true true']);
+});
+
+eachBrowser('keys reach a run that was just picked, and Home leads to the first slide', async ({ open }) => {
+  const page = await open();
+  await choose(page, 'raft/r-no-op');
+  await until(page, (element) => element.lab?.setup.endMs && !element.paused);
+  await page.keyboard.press(' ');
+  await until(page, (element) => element.paused);
+  await ask(page, (element) => element.seek('90%'));
+  await page.keyboard.press('p');
+  await page.waitForSelector('#lab[data-present]');
+  await page.keyboard.press('Home');
+  await until(page, (element) => element.frame === element.lab.opening());
+  assert.doesNotMatch(await textOf(page, '.story'), /No node has started/);
+  await page.keyboard.press('Escape');
+
+  await choose(page, 'tour raft/4-one-vote-each');
+  await page.locator('#lab .guide-skip[aria-disabled="false"]').click();
+  await page.waitForSelector('#lab[ready] .guide-head ::-p-text(2 of)');
+  await page.keyboard.press('p');
+  await page.waitForSelector('#lab[data-present]');
+  await page.keyboard.press('Home');
+  await page.waitForSelector('#lab[ready][data-present] .guide-head ::-p-text(1 of)');
+});

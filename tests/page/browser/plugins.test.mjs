@@ -1,0 +1,472 @@
+// Protocol plug-ins in the page: shipped ones, the editor, links that carry code, and code that misbehaves.
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { readLink, writeLink } from '../../../www/run/link.js';
+import { commandLine, targetFolder } from '../../../xtask/build/index.mjs';
+import { ROOT } from '../../../xtask/shell.mjs';
+import { FAILURES, toy, wasmToy } from '../../support/plugins.mjs';
+import { HANG_MS, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import {
+  ask,
+  choose,
+  drawn,
+  openChecker,
+  press,
+  reload,
+  textOf,
+  until,
+  untilHead,
+  untilStoredRun,
+  untilInShadow,
+} from '../../support/browser/lab.mjs';
+import { edit, untilText } from '../../support/browser/plugin-editor.mjs';
+
+/** @typedef {import('puppeteer-core').Page} Page */
+
+const STARTER = readFileSync(new URL('../../../src/plugin/starter.js', import.meta.url), 'utf8');
+const POKE = 'protocol toy\nnodes a b\nseed 1\nat 1s poke at a\nrun 3s\n';
+
+/** @param {Page} page @param {string} name @param {string | number[]} content */
+async function dropFile(page, name, content) {
+  await untilHead(page);
+  await page.evaluate(
+    (file, data) => {
+      const dataTransfer = new DataTransfer();
+      dataTransfer.items.add(new File([typeof data === 'string' ? data : new Uint8Array(data)], file));
+      document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+    },
+    name,
+    content,
+  );
+}
+
+/** Waits for a run of this protocol. @param {Page} page @param {string} key */
+const untilProtocol = (page, key) =>
+  until(
+    page,
+    new Function('element', `return element.hasAttribute('ready') && element.lab.setup.protocol.key === '${key}'`),
+  );
+
+/** Pauses at the last frame of the first ten seconds. @param {Page} page */
+const runOut = (page) =>
+  ask(page, async (element) => {
+    await element.pause();
+    await element.lab.advance({ untilMs: 10_000, eventsMax: 1000 });
+    await element.seek(Number.MAX_SAFE_INTEGER);
+    return element.frame;
+  });
+
+/** A link to the end of `POKE`. @param {string} js */
+function linkWith(js, script = POKE) {
+  const seen = { frames: 3, isEnded: true, branch: '', tab: '' };
+  const unverified = { settings: '', columns: [], fingerprint: '', trail: null };
+  return writeLink({
+    version: '0',
+    script,
+    frame: 3,
+    unit: 'key',
+    isFree: false,
+    seen,
+    ...unverified,
+    plugin: { name: 'toy', js },
+  });
+}
+
+eachBrowser.main('a shipped plug-in is loaded when it is chosen, and runs in workers', async ({ open, asked }) => {
+  const page = await open();
+  await untilHead(page);
+  assert.deepEqual(
+    asked.filter((file) => /plugin|quickjs/.test(file)),
+    [],
+  );
+  await page.select('#protocol', 'paxos');
+  await untilProtocol(page, 'paxos');
+  await runOut(page);
+  assert.match(await textOf(page, '.state'), /Chosen.*x/);
+  const run = await ask(page, async (element) => [element.lab.engine, element.lab.alive() > 1, await element.toURL()]);
+  assert.deepEqual(run.slice(0, 2), ['workers', true]);
+  assert.match(run[2], /#v2\./);
+});
+
+eachBrowser('a misspelled name of a shipped plug-in gets a suggestion', async ({ open }) => {
+  const page = await open('/tests/data/pages/blank.html');
+  const diagnostics = await page.evaluate(async (script) => {
+    const [{ openLab }, { diagnose }] = await Promise.all([
+      import('/www/engine/lab.js'),
+      import('/www/engine/editor.js'),
+    ]);
+    return [await openLab(script, { engine: 'in-page' }).catch(({ detail }) => detail), (await diagnose(script))[0]];
+  }, 'protocol paxso\nnodes a b c\n');
+  for (const { message, nearest } of diagnostics) {
+    assert.match(message, /expected watercraft, raft, itchain, pocket, paxos, 2pc or vr\.$/);
+    assert.equal(nearest, 'paxos');
+  }
+});
+
+eachBrowser('a new protocol is edited, replayed, kept on an error, and saved', async ({ open }) => {
+  const page = await open();
+  await choose(page, 'New protocol');
+  await untilProtocol(page, 'mine');
+  assert.equal(await page.$eval('#plugin-source', (field) => field.value), STARTER);
+  await runOut(page);
+  await ask(page, (element) => element.act('crash a'));
+  const frame = await ask(page, (element) => element.frame);
+  await assertAccessible(page, '#plugin-editor');
+
+  const good = STARTER.replace("s.role = 'leader'", "s.role = 'chief'");
+  await edit(page, good);
+  await until(page, (element) => element.hasAttribute('ready') && element.lab.setup.core.js.includes('chief'));
+  const shown = () => ask(page, ({ lab }) => [lab.status().frame, lab.frame().rows[0].status, lab.setup.core.js]);
+  assert.deepEqual(await shown(), [frame, 'crashed', good]);
+
+  // The seed is random, and a split vote has no Vote message. Every run has a RequestVote.
+  const bad = good.replace('if (s.vote &&', 'if (s.votes.length &&');
+  const line = bad.split('\n').findIndex((one) => one.includes('s.votes')) + 1;
+  await edit(page, bad);
+  await untilText(
+    page,
+    '#plugin-status',
+    new RegExp(`^line ${line}: TypeError.*when . handles RequestVote from .*kept`),
+  );
+  await page.click('#plugin-line');
+  const marked = await untilInShadow(page, '#plugin-code >>> .cm-line .error');
+  assert.equal(await marked.evaluate((one) => one.textContent), bad.split('\n')[line - 1].trim());
+  await edit(page, `${good}\n}`);
+  await untilText(page, '#plugin-status', /line \d+: SyntaxError/);
+  assert.deepEqual(await shown(), [frame, 'crashed', good]);
+
+  await untilStoredRun(page, (text) => text.includes('chief'));
+  await reload(page);
+  await untilHead(page);
+  assert.deepEqual(await shown(), [frame, 'crashed', good]);
+  assert.equal(await textOf(page, '.foreign-code'), '');
+  await choose(page, 'New protocol');
+  await untilText(page, '#plugin-status', /SyntaxError/);
+});
+
+eachBrowser('a counterexample’s link carries the code, which is marked and replaces nothing', async (scene) => {
+  const author = await scene.open();
+  await dropFile(author, 'mine.js', STARTER);
+  await untilProtocol(author, 'mine');
+  await ask(author, (element) => element.act('rule vote_once off'));
+  await author.click('#plugin-close');
+  await openChecker(author);
+  await author.locator('#checker button[type=submit]').click();
+  await author.evaluate(() => {
+    navigator.clipboard.writeText = async (text) => void Object.assign(window, { copied: text });
+  });
+  await author.locator('#checker .checker-buttons ::-p-text(Copy its link)').click();
+  const { hash } = new URL(await (await author.waitForFunction(() => window.copied)).jsonValue());
+  assert.match(hash, /^#v3\./);
+  assert.equal((await readLink(hash)).kept.plugin.js, STARTER);
+
+  const reader = await scene.open();
+  const own = toy('s.n += 1');
+  await dropFile(reader, 'toy.js', own);
+  await untilProtocol(reader, 'toy');
+  await untilStoredRun(reader, (text) => text.includes('"name":"toy"'));
+  scene.asked.length = 0;
+  await reader.evaluate((fragment) => location.assign(fragment), hash);
+  await untilProtocol(reader, 'mine');
+  await until(reader, (element) => element.hasAttribute('failed'));
+  assert.equal(await ask(reader, (element) => element.lab.frame().mark), 'failure', 'the link opens at the violation');
+  assert.equal(await textOf(reader, '.foreign-code'), 'code from this link');
+  await reader.waitForSelector('#plugin-editor:not([hidden])');
+  await untilText(reader, '#plugin-editor label', /^Code from this link$/);
+  await edit(reader, `${STARTER}// edited`);
+  await until(reader, (element) => element.hasAttribute('ready') && element.lab.setup.core.js.endsWith('edited'));
+  assert.equal(await textOf(reader, '.foreign-code'), 'code from this link');
+  assert.equal(await reader.evaluate(() => localStorage.getItem('consensus-lab.plugin')), own);
+  assert.deepEqual(
+    scene.asked.filter((file) => file.includes('checker')),
+    [],
+  );
+  await reload(reader);
+  await untilHead(reader);
+  assert.equal(await textOf(reader, '.foreign-code'), 'code from this link');
+  await untilStoredRun(reader, (text) => text.includes('"name":"toy"'));
+  await reader.goto(`${scene.url}/tests/data/pages/blank.html`);
+  await reader.goto(scene.url + PAGE);
+  assert.equal(await textOf(reader, '.foreign-code'), '', 'the next visit does not run the link’s code');
+});
+
+eachBrowser(
+  'a link’s code is text, cannot pose as a shipped protocol, and needs a page’s consent',
+  async ({ open }) => {
+    const markup = '<img src=x onerror=alert(1)>';
+    const js = toy(`s.n = '${markup}'; ctx.note(s.n)`).replace("'toy',", `'toy', title: 'Raft', summary: '${markup}',`);
+    const page = await open(PAGE + (await linkWith(js)));
+    await untilHead(page);
+    assert.ok((await textOf(page, '.state')).includes(markup));
+    assert.equal(await page.$('>>> img'), null);
+    await untilText(page, '#protocol-name', /^toy \(code from this link\)$/);
+
+    /** Opens a fragment in an element of its own, and returns the error or the mark. */
+    const embedded = (/** @type {string} */ fragment, /** @type {boolean} */ linkCode) =>
+      page.evaluate(
+        async (hash, properties) => {
+          history.replaceState(null, '', hash);
+          const element = Object.assign(document.createElement('consensus-lab'), properties);
+          document.body.replaceChildren(element);
+          const mark = () => element.shadowRoot.querySelector('.foreign-code').textContent;
+          return element.ready.then(mark, ({ message }) => message);
+        },
+        fragment,
+        { hash: 'own', linkCode },
+      );
+    await page.goto(page.url().replace(/\/pkg.*/, '/tests/data/pages/blank.html'));
+    await page.evaluate(() => import('/pkg/element.js').then(() => {}));
+    assert.match(await embedded(await linkWith(js), false), /does not run code from links/);
+    assert.equal(await embedded(await linkWith(js), true), 'code from this link');
+    const posing = await linkWith(js.replace("'toy'", "'Paxos'"), POKE.replace('toy', 'Paxos'));
+    assert.match(await embedded(posing, true), /already a protocol “Paxos”/);
+  },
+);
+
+eachBrowser.main('code that misbehaves ends in a message, and its run is kept', async ({ open }) => {
+  const page = await open();
+  await dropFile(page, 'toy.js', toy('s.n += 1'));
+  await untilProtocol(page, 'toy');
+  await runOut(page);
+  await ask(page, (element) => element.act('poke at a'));
+  for (const [body, cause] of FAILURES) {
+    await edit(page, toy(body));
+    await untilText(page, '#plugin-status', new RegExp(`${cause.source}.*when a handles “poke”.*kept`));
+    await page.$eval('#plugin-status', (status) => status.replaceChildren());
+  }
+  assert.deepEqual(await ask(page, ({ lab }) => [lab.setup.core.js, lab.frame().rows[0].status]), [
+    toy('s.n += 1'),
+    'running',
+  ]);
+
+  // A link has no earlier run to keep, so it shows the failure, which a worker meets as well.
+  const [[endless, cause]] = FAILURES;
+  await page.evaluate((hash) => location.assign(hash), await linkWith(toy(endless)));
+  await until(page, (element) => element.hasAttribute('failed'));
+  const words = await ask(page, ({ lab }) => [lab.engine, lab.frame().properties.at(-1).words]);
+  assert.equal(words[0], 'workers');
+  assert.match(words[1], cause);
+});
+
+eachBrowser('code that is slow in every call cannot block the page', async ({ open }) => {
+  const page = await open('/tests/data/pages/blank.html');
+  const js = toy('s.n += 1; for (let i = 0; i < 1e5; i += 1);');
+  const failure = await page.evaluate(
+    async (core) => {
+      const { openLab } = await import('/www/engine/lab.js');
+      const { pluginFor } = await import('/www/engine/plugins.js');
+      const script = 'protocol toy\nnodes a\nevery 1ms poke at a\n';
+      const lab = await openLab(script, { engine: 'in-page', core });
+      // One call into the core, without time slices.
+      new (await pluginFor(script, core)).glue.Core(script, '1', false).run(1e9, 1e4);
+      return lab.pluginFailure();
+    },
+    { js },
+  );
+  assert.match(failure.message, /^out of fuel/);
+});
+
+eachBrowser(
+  'the element takes a plug-in by URL or as a child, and the page a wasm file',
+  async (scene) => {
+    scene.intercept(async (file) =>
+      file === '/tests/toy.js' ? { status: 200, contentType: 'text/javascript', body: toy('s.n += 41') } : undefined,
+    );
+    const page = await scene.open('/tests/data/pages/blank.html');
+    const script = `<script type="text/consensus-lab">${POKE}</script>`;
+    const cells = await page.evaluate(
+      async (html) => {
+        document.body.innerHTML = html;
+        await import('/pkg/element.js');
+        const labs = await Promise.all([...document.body.children].map((one) => one.seek('100%').then(() => one.lab)));
+        return labs.map((lab) => lab.frame({ frame: 3 }).rows[0].cells[0].text);
+      },
+      `<consensus-lab plugin="/tests/toy.js" frame="3">${script}</consensus-lab>
+     <consensus-lab frame="3">${script}<script type="text/consensus-lab-plugin">${toy('s.n += 42')}</script></consensus-lab>`,
+    );
+    assert.deepEqual(cells, ['41', '42']);
+
+    await page.goto(`${scene.url}${PAGE}?plugin=/tests/toy.js`);
+    await untilProtocol(page, 'toy');
+    await dropFile(page, 'still.wasm', [...wasmToy()]);
+    await untilProtocol(page, 'still');
+    assert.ok((await runOut(page)) > 0);
+    assert.equal(await ask(page, ({ lab }) => lab.pluginFailure()), null);
+  },
+  { allowed: [/404: \/tests\/toy\.js/] },
+);
+
+eachBrowser.main('the terminal replays the page’s run of a plug-in with the same frames', async (scene) => {
+  // JavaScript engines differ in the last digits of these functions.
+  const js = STARTER.replace('voters: [] }', 'voters: [], sum: 1 }').replace(
+    's.voters.push(from);',
+    '$& s.sum = Math.sin(s.sum * 1e22) + Math.pow(1.1, 30.3) + Math.expm1(s.sum);',
+  );
+  const script = 'protocol mine\nnodes a b c d e\ntransport sockets\nnetwork jitter=20ms\nrun 5s\n';
+  const page = await scene.open('/tests/data/pages/blank.html');
+  const saved = await page.evaluate(
+    async (text, core) => {
+      const files = ['engine/lab', 'run/journal', 'run/capture'].map((name) => import(`/www/${name}.js`));
+      const [{ openLab }, { withJournal }, { captureRun }] = await Promise.all(files);
+      const lab = withJournal(await openLab(text, { core, seed: '7' }));
+      await lab.finish();
+      return { ...captureRun(lab, { isFree: false, address: '' }), shown: JSON.stringify(lab.frame().rows) };
+    },
+    script,
+    { js },
+  );
+  assert.match(saved.shown, /\d\.\d{6}/);
+
+  // The program compares the fingerprint of every frame.
+  const program = await commandLine();
+  const target = await targetFolder();
+  const folder = path.join(target, 'tmp', `plugin-${scene.browserName}`);
+  mkdirSync(folder, { recursive: true });
+  const replay = (/** @type {string} */ source) => {
+    const [run, plugin] = ['run.txt', 'mine.js'].map((name) => path.join(folder, name));
+    writeFileSync(run, saved.text);
+    writeFileSync(plugin, source);
+    const args = ['run', ...(source ? ['--plugin', plugin] : []), run];
+    const { status, stdout, stderr } = spawnSync(program, args, {
+      cwd: ROOT,
+      timeout: HANG_MS,
+    });
+    return `${status} ${stdout}${stderr}`;
+  };
+  assert.match(replay(js), /^0 passed/);
+  assert.match(replay(js.replace('30.3', '30.3000001')), /^1 .*differs/s);
+  assert.match(replay(''), /^2 .*needs the plug-in “mine”: add --plugin FILE/s);
+});
+
+eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep the plug-in', async ({ open }) => {
+  const page = await open();
+  // Without the disk, a restarted node votes again.
+  const js = STARTER.replaceAll(/ctx\.save\(.*\);/g, '');
+  await dropFile(page, 'mine.js', js);
+  await untilProtocol(page, 'mine');
+  await page.click('#plugin-close');
+  await runOut(page);
+  await press(page, '.panel-shake summary');
+  const go = (/** @type {string} */ words) =>
+    page.waitForFunction(
+      (text) => {
+        const buttons = document.querySelector('consensus-lab').shadowRoot.querySelectorAll('.panel-shake button');
+        const button = [...buttons].find((one) => one.textContent === text && one.checkVisibility() && !one.disabled);
+        button?.click();
+        return Boolean(button);
+      },
+      { polling: 50 },
+      words,
+    );
+  await go('Find a failing seed');
+  await until(page, ({ shadowRoot }) =>
+    shadowRoot.querySelector('.panel-shake').textContent.includes('Violated after'),
+  );
+  await drawn(page);
+  assert.equal(await textOf(page, '.tool-tabs [aria-pressed="true"]'), 'Cluster', 'Minimise stays in view');
+  await go('Minimise');
+  await go('Open the minimal run');
+  await until(page, (element) => element.hasAttribute('ready') && element.lab.setup.title.includes('violated by'));
+  assert.equal(await ask(page, async ({ lab }) => (await lab.finish()).outcome.standing), 'broken');
+
+  await page.locator('#share-more').click();
+  await page.locator('#share-menu button::-p-text(Embed)').click();
+  const snippet = await (await page.waitForSelector('dialog.embed textarea')).evaluate((field) => field.value);
+  assert.ok(snippet.includes(js.trim()));
+  assert.equal(await page.$eval('dialog consensus-lab', async (one) => (await one.ready).setup.protocol.key), 'mine');
+
+  const saved = await ask(page, async ({ lab }) => {
+    const { captureRun } = await import('/www/run/capture.js');
+    return captureRun(lab, { isFree: false, address: '' }).text;
+  });
+  const other = await open();
+  await dropFile(other, 'run.txt', saved);
+  await untilProtocol(other, 'mine');
+  assert.equal(await textOf(other, '.foreign-code'), 'code from this file');
+});
+
+eachBrowser.slow('a plug-in without styles is legible, and is searched as it is', async ({ open, url, intercept }) => {
+  const page = await open(undefined, { width: 1440 });
+  await dropFile(
+    page,
+    'plain.js',
+    `export default {
+      name: 'plain',
+      rules: { spare: { title: 'A spare rule' } },
+      init: () => ({ ready: true, n: 0, op: { request: 'write', phase: 'query', heard: 'nobody', value: 'none' } }),
+      requests: { poke(ctx, s) { s.n += 1; } },
+      invariants: { untouched: (states) => states.every(({ n }) => n === 0) },
+    };`,
+  );
+  await untilProtocol(page, 'plain');
+  await page.click('#plugin-close');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.node-role'));
+  assert.match(await textOf(page, '.node-role'), /^ready, n \d$/);
+  // Closing the editor resizes the table.
+  await drawn(page);
+  const height = await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.pane-state tbody tr').offsetHeight);
+  assert.ok(height < 45, `the object makes its row ${height} px high`);
+  await openChecker(page);
+  await page.waitForSelector('#checker-rule option[value=spare]');
+  assert.equal(await page.$eval('#checker-rule', ({ value }) => value), '');
+  await page.locator('#checker button[type=submit]').click();
+  await page.locator('#checker .checker-buttons .main-button').click();
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.outcome-room .outcome.broken'));
+  assert.match(await textOf(page, '.outcome-room .outcome.broken'), /^an (assertion|invariant) fails at step \d+$/);
+  assert.match(await page.title(), /^“Untouched” is violated/);
+
+  await untilStoredRun(page, (text) => text.includes('"name":"plain"'));
+  intercept((file) => (file.endsWith('plugins.mjs') ? { status: 200, body: STARTER } : undefined));
+  await page.goto(`${url}${PAGE}?plugin=/tests/support/plugins.mjs`);
+  assert.equal(await ask(page, ({ lab }) => lab.setup.protocol.key), 'mine', 'the address outranks the last run');
+});
+
+eachBrowser('a plug-in logs with its step, and is searched on all cores without fixed bounds', async ({ open }) => {
+  const page = await open();
+  await dropFile(
+    page,
+    'mine.js',
+    STARTER.replace('init(ctx, disk) {', "$& console.log('hello', { from: ctx.me }); ctx.rules.nope;"),
+  );
+  await untilProtocol(page, 'mine');
+  await untilText(page, '#plugin-editor', /Warning: line \d+: rules.nope is undefined/);
+  await page.click('#plugin-close');
+  await ask(page, async (element) => {
+    await element.pause();
+    await element.seek(1);
+  });
+  await until(page, ({ shadowRoot }) => /hello {"from":"a"}/.test(shadowRoot.querySelector('.story').textContent));
+  await page.evaluate(() => {
+    Object.defineProperty(navigator, 'hardwareConcurrency', { value: 2 });
+    const { postMessage } = Worker.prototype;
+    window.posted = [];
+    Worker.prototype.postMessage = function (message, ...rest) {
+      window.posted.push(message);
+      postMessage.call(this, message, ...rest);
+    };
+  });
+  await openChecker(page);
+  await page.locator('#checker button[type=submit]').click();
+  await page.waitForFunction(() => window.posted.filter(({ report }) => report).length > 2);
+  const { asked } = await page.evaluate(() => window.posted.find(({ lane }) => lane === 1));
+  assert.deepEqual([asked.steps, asked.requests], [[], undefined]);
+  await page.locator('#checker ::-p-text(Stop and keep)').click();
+  await untilText(page, '.checker-result', /^. None.*\nBounds: /);
+});
+
+eachBrowser('the defaults of Random faults leave out what a plug-in excludes', async ({ open }) => {
+  const page = await open();
+  await dropFile(page, 'nocrash.js', readFileSync(path.join(ROOT, 'tests/data/planted/outcomes/nocrash.js'), 'utf8'));
+  await untilProtocol(page, 'nocrash');
+  await page.click('#plugin-close');
+  await runOut(page);
+  await press(page, '.panel-shake summary');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.panel-shake select'));
+  const amounts = await ask(page, ({ shadowRoot }) =>
+    [...shadowRoot.querySelectorAll('.panel-shake select')].map(({ value }) => value),
+  );
+  assert.deepEqual(amounts, ['none', 'some', 'none']);
+});

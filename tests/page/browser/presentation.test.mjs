@@ -1,0 +1,143 @@
+// Guided presentations in an embedded element: a tour, or selected frames.
+
+import assert from 'node:assert/strict';
+import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import { ask, drawn, focused, press, textOf, textsOf, until } from '../../support/browser/lab.mjs';
+
+/**
+ * A page with nothing but the packaged element.
+ * @param {import('../../support/browser/harness.mjs').Scene['open']} open
+ * @param {Record<string, string>} properties
+ * @param {number} width
+ */
+async function openWith(open, properties, width) {
+  const page = await open('/tests/data/pages/blank.html', { width, height: 740 });
+  await page.evaluate(
+    async (given, code) => {
+      await import(code);
+      document.body.append(Object.assign(document.createElement('consensus-lab'), { engine: 'in-page', ...given }));
+    },
+    properties,
+    '/pkg/element.js',
+  );
+  return page;
+}
+
+const GO = '.guide-go[aria-disabled="false"]';
+
+eachBrowser.short('an element runs a tour and continues to the next, also on a phone', async ({ open }) => {
+  const page = await openWith(open, { tour: '4-one-vote-each/2' }, 360);
+  const untilAt = (/** @type {string} */ words) =>
+    page.waitForFunction(
+      (wanted, go) => {
+        const root = document.querySelector('consensus-lab')?.shadowRoot;
+        return root?.querySelector(go) && root.querySelector('.guide')?.textContent?.includes(wanted);
+      },
+      {},
+      words,
+      GO,
+    );
+  await untilAt('Aïcha voted twice');
+  await assertAccessible(page, 'consensus-lab');
+  const isApart = await ask(page, ({ shadowRoot }) => {
+    const [walks, tabs] = ['.walks', '.view-tabs'].map((part) =>
+      shadowRoot?.querySelector(part)?.getBoundingClientRect(),
+    );
+    return walks && tabs && walks.right <= tabs.left + 1;
+  });
+  assert.ok(isApart, 'the views cover no button of the player');
+  await press(page, GO);
+  await untilAt('Aïcha refuses the second');
+  assert.equal(await ask(page, (element) => element.branch), 1);
+  await press(page, GO);
+  await untilAt('3 of 7');
+  assert.match(await focused(page), /^button: Crash Aïcha/, 'Enter would continue');
+  for (const place of ['4 of 7', '5 of 7', '6 of 7', '7 of 7']) {
+    await press(page, '.guide-skip');
+    await untilAt(place);
+  }
+  await press(page, GO);
+  await untilAt('Next lesson');
+  await press(page, GO);
+  await untilAt('1 of 8');
+  assert.equal(await ask(page, (element) => element.getAttribute('tour')), 'raft/5-yesterdays-leader');
+});
+
+eachBrowser('selected frames are stepped through like slides, and all are printed', async ({ open, browserName }) => {
+  // The printable width of A4.
+  const page = await openWith(open, { scenario: 'raft/story-first-minute', frames: '5,13,39', speed: 'top' }, 700);
+  await ask(page, (element) => element.setAttribute('columns', 'term,role'));
+  await drawn(page);
+  assert.match(
+    (await textsOf(page, '.state thead th')).join().replace(',Election timeout', ''),
+    /^Node,Term[^,]*,Role$/,
+  );
+  await ask(page, (element) => element.removeAttribute('columns'));
+  assert.deepEqual(await textsOf(page, '.place > *'), ['0.00 s', 'slide 1 of 3']);
+  await press(page, '.play');
+  await until(page, (element) => element.frame > 5 && element.hasAttribute('paused'));
+  assert.match(await textOf(page, '.state caption'), /^step 13 .*\(step 5\)$/);
+  await page.keyboard.press('PageDown');
+  await until(page, (element) => element.frame !== 13);
+  assert.equal(await ask(page, (element) => element.frame), 39);
+  // Only Chromium can emulate print media.
+  if (browserName !== 'chromium') return;
+  await ask(page, async (element) => {
+    element.frames = '5,6,12,20,30,39,59,60,66,90,108,130';
+    await element.ready;
+  });
+  const pdf = Buffer.from(await page.pdf({ format: 'A4' })).toString('latin1');
+  const pages = pdf.match(/\/Type \/Page\b/g)?.length ?? 0;
+  assert.ok(pages > 1 && pages <= 12, `${pages} pages`);
+  assert.equal((await textsOf(page, '.handout tbody tr')).length, 12 * 5);
+  await page.emulateMediaType('print');
+  const cut = await ask(page, ({ shadowRoot }) =>
+    [...(shadowRoot?.querySelectorAll('.handout td') ?? [])]
+      .filter((cell) => !cell.checkVisibility() || cell.getBoundingClientRect().right > innerWidth)
+      .map((cell) => cell.textContent),
+  );
+  assert.deepEqual(cut, []);
+});
+
+/** Waits until the tour's card is idle and has this title. */
+const untilTitled = (page, title) =>
+  page.waitForFunction(
+    (go, wanted) => {
+      const root = document.querySelector('consensus-lab')?.shadowRoot;
+      return root?.querySelector(go) && root.querySelector('.guide-title')?.textContent === wanted;
+    },
+    {},
+    GO,
+    title,
+  );
+
+eachBrowser('a tour’s card follows a reader who moves through the run without its button', async ({ open }) => {
+  const page = await openWith(open, { tour: '7-figure-8' });
+  await untilTitled(page, 'An entry on two nodes');
+  const start = await ask(page, (element) => element.frame);
+  await ask(page, async (element) => {
+    await element.lab.advance({ untilMs: 7900, eventsMax: 1000 });
+    await element.seek(element.lab.frameAt(7900, 'all'));
+  });
+  await untilTitled(page, 'An old entry on a majority');
+  await page.$eval('consensus-lab', (element, frame) => element.seek(frame), start);
+  await untilTitled(page, 'An entry on two nodes');
+});
+
+eachBrowser('a tour’s card describes a fix only while its branch is shown', async ({ open }) => {
+  const page = await openWith(open, { tour: '3-why-more-than-half/4' });
+  const [problem, fix] = ['A confirmed write has vanished', 'The client has to wait'];
+  await untilTitled(page, problem);
+  // The fix is replayed to the chapter's moment, wherever the reader has gone.
+  await ask(page, (element) => element.seek('100%'));
+  await press(page, GO);
+  await untilTitled(page, fix);
+  await ask(page, (element) => element.show(0));
+  await untilTitled(page, problem);
+  await press(page, GO);
+  await untilTitled(page, fix);
+  assert.deepEqual(
+    await ask(page, ({ status }) => [status.branch, status.branches.length, status.timeMs]),
+    [1, 2, 4020],
+  );
+});

@@ -1,0 +1,134 @@
+// Switching protocols and transports, and which modules the page loads for them.
+
+import assert from 'node:assert/strict';
+import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
+import { ask, choose, until, untilHead } from '../../support/browser/lab.mjs';
+
+eachBrowser.main(
+  'the page loads the core of the protocol that is shown, and of another when that is chosen',
+  async ({ open }) => {
+    const page = await open();
+    await untilHead(page);
+    const { cards } = await page.evaluate(() => import(/** @type {string} */ ('/www/engine/cores.js')));
+    const modules = () =>
+      page.evaluate(() =>
+        performance
+          .getEntriesByType('resource')
+          .map(({ name }) => /pkg\/wasm\/(.*)\/core_bg\.wasm$/.exec(name)?.[1])
+          .filter((key) => key),
+      );
+    const [first, second] = /** @type {{key: string}[]} */ (cards).map(({ key }) => key);
+    assert.deepEqual(await modules(), [first]);
+    assert.deepEqual(
+      await page.$$eval('#protocol option', (options) => options.map((option) => option.value)),
+      cards.map((/** @type {{key: string}} */ { key }) => key),
+    );
+    await page.select('#protocol', second ?? '');
+    await page.waitForFunction(
+      (key) => /** @type {any} */ (document.querySelector('consensus-lab'))?.lab?.setup.protocol.key === key,
+      {},
+      second,
+    );
+    await until(page, (element) => (element.status?.frames ?? 0) > 20);
+    assert.equal(await ask(page, (element) => element.lab?.engine), 'workers');
+    assert.deepEqual(await modules(), [first, second]);
+  },
+);
+
+eachBrowser('switching to sockets and back keeps the seed, and updates the link and the script', async ({ open }) => {
+  const page = await open();
+  const id = 'raft/a-s03-replication';
+  await until(page, (element) => (element.status?.frames ?? 0) > 2);
+  await choose(page, id);
+  await until(page, (element) => element.lab?.setup.protocol.key === 'raft' && element.lab.setup.endMs);
+  const toTransport = async (/** @type {string} */ word) => {
+    await page.waitForFunction(
+      (value) => /** @type {HTMLSelectElement} */ (document.querySelector('#transport')).value !== value,
+      {},
+      word,
+    );
+    await page.select('#transport', word);
+    await page.waitForFunction(
+      (value) => /** @type {any} */ (document.querySelector('#lab'))?.lab?.setup.transport === value,
+      {},
+      word,
+    );
+    return ask(page, async (element) => {
+      await element.pause();
+      await element.lab?.finish();
+      const { setup, engine } = element.lab ?? {};
+      return {
+        seed: setup?.seed,
+        module: setup?.module,
+        engine,
+        standing: element.outcome?.standing,
+        kinds: element.lab?.messages(50).some(({ kind }) => kind === 'HELLO'),
+      };
+    });
+  };
+  const seed = await ask(page, (element) => element.lab?.setup.seed);
+  assert.deepEqual(await toTransport('sockets'), {
+    seed,
+    module: 'raft-sockets',
+    engine: 'workers',
+    standing: 'holds',
+    kinds: true,
+  });
+  assert.match(
+    await page.$eval('#script', (field) => /** @type {HTMLTextAreaElement} */ (field).value),
+    /^protocol +raft\ntransport +sockets$/m,
+  );
+  assert.match(await ask(page, (element) => element.script), /^transport +sockets$/m);
+  assert.equal(await page.$eval('#protocol-name', (name) => name.textContent), 'Raft over sockets');
+  const url = await ask(page, (element) => element.toURL());
+  assert.deepEqual(
+    await page.$$eval('#protocol option', (options) =>
+      options.map((option) => option.value).filter((key) => key.includes('-')),
+    ),
+    [],
+  );
+
+  assert.deepEqual(await toTransport('direct'), {
+    seed,
+    module: 'raft',
+    engine: 'workers',
+    standing: 'holds',
+    kinds: false,
+  });
+  assert.doesNotMatch(
+    await page.$eval('#script', (field) => /** @type {HTMLTextAreaElement} */ (field).value),
+    /transport/,
+  );
+  const linked = await open(url.slice(url.indexOf(PAGE)));
+  await until(linked, (element) => element.lab?.setup.module === 'raft-sockets');
+});
+
+eachBrowser('the live cluster stays live over sockets', async ({ open }) => {
+  const page = await open();
+  await until(page, (element) => element.isFree && (element.status?.frames ?? 0) > 2);
+  await untilHead(page);
+  await page.select('#transport', 'sockets');
+  await until(page, (element) => element.lab?.setup.module === 'watercraft-sockets' && element.isFree);
+  await page.waitForFunction(
+    () => /** @type {HTMLInputElement} */ (document.querySelector('#scenario')).value === 'Free play',
+  );
+  assert.equal(await ask(page, (element) => element.lab?.setup.endMs), null);
+});
+
+eachBrowser.slow(
+  'an attribute selects sockets, and a protocol with one transport offers no choice',
+  async ({ open }) => {
+    const page = await open();
+    await until(page, (element) => (element.status?.frames ?? 0) > 2);
+    await ask(page, (element) => element.setAttribute('transport', 'sockets'));
+    await until(
+      page,
+      (element) => element.lab?.setup.module === 'watercraft-sockets' && (element.status?.frames ?? 0) > 5,
+    );
+    assert.equal(await ask(page, (element) => element.lab?.engine), 'workers');
+    await untilHead(page);
+    await page.select('#protocol', 'pocket');
+    await until(page, (element) => element.lab?.setup.protocol.key === 'pocket');
+    await page.waitForFunction(() => /** @type {HTMLElement} */ (document.querySelector('#transport-tool')).hidden);
+  },
+);

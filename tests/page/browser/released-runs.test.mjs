@@ -1,0 +1,156 @@
+// The links and saved runs of every release, in the real page.
+
+import assert from 'node:assert/strict';
+import { joinInTab } from '../../../xtask/release/group.mjs';
+import { releases as fixtures } from '../../../xtask/release/releases.mjs';
+import { sampled } from '../../../xtask/test/tier.mjs';
+import { assertShows, releases, shownBy } from '../../support/stored-runs.mjs';
+import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
+import { continueStored, drop, textsOf, until, untilHead } from '../../support/browser/lab.mjs';
+
+/** The unit tests open all of them, without a browser. */
+const isInSample = (_, index) => index % 12 === 0;
+
+/** What the page says about the stored trace, as about any such file. */
+const WITHOUT_STATUS =
+  'This file does not say whether it is a counterexample: it has no known “status”. Apalache and “quint verify” write none.';
+
+async function assertOpens(page, fixture) {
+  await until(page, (element) => element.lab && element.lab !== window.before);
+  assertShows(await page.evaluate(`(${shownBy})(window.before = document.querySelector('#lab').lab)`), fixture);
+  const notices = /\/trace(-itf)?$/.test(fixture.name) ? [WITHOUT_STATUS] : fixture.notices;
+  assert.deepEqual(await textsOf(page, '.notice span'), notices, fixture.name);
+}
+
+/** These builds have no format that 2f2802f5 lacks. */
+const isSuperseded = ({ release }) => ['0.2.0', '2d1ef95b'].includes(release);
+
+for (const { release, links, records } of sampled(releases, (one) => !isSuperseded(one))) {
+  eachBrowser(`the links and downloaded runs of ${release} open as they were`, async ({ open }) => {
+    const [first, ...others] = sampled(links, isInSample);
+    const page = await open(PAGE + first.fragment);
+    await assertOpens(page, first);
+    for (const link of others) {
+      await page.evaluate((fragment) => void location.assign(fragment), link.fragment);
+      await assertOpens(page, link);
+    }
+    for (const record of sampled(records, isInSample)) {
+      await drop(page, record.text);
+      await assertOpens(page, record);
+    }
+  });
+}
+
+// These open the same records as above, from the store.
+for (const { release, records } of sampled(releases, (one) => ['10e1b73', '605524bd'].includes(one.release))) {
+  eachBrowser(`a run that ${release} left in the browser is continued`, async ({ open, url }) => {
+    const record = records.find(({ shows }) => shows.branches.length > 1);
+    const page = await open('/tests/data/pages/blank.html');
+    await page.evaluate(async (text) => {
+      const { createStore, set } = await import('/pkg/lib/idb-keyval.js');
+      await set('run', text, createStore('consensus-lab', 'runs'));
+      localStorage.setItem('consensus-lab.stored', 'yes');
+    }, record.text);
+    await page.goto(url + PAGE);
+    await continueStored(page);
+    await assertOpens(page, record);
+    await untilHead(page);
+    assert.equal(await page.$eval('#kept', (offer) => offer.hidden), true);
+  });
+
+  eachBrowser(`the runs that ${release} had set aside are offered`, async ({ open, url }) => {
+    const [aside, refused] = records.filter(({ name }) => /raft|watercraft/.test(name));
+    const page = await open('/tests/data/pages/blank.html');
+    await page.evaluate(
+      async (values) => {
+        const { createStore, setMany } = await import('/pkg/lib/idb-keyval.js');
+        await setMany(Object.entries(values), createStore('consensus-lab', 'runs'));
+        localStorage.setItem('consensus-lab.stored', 'yes');
+      },
+      { run: null, aside: aside.text, refused: { thing: refused.text, words: 'It was refused.' } },
+    );
+    await page.goto(url + PAGE);
+    await untilHead(page);
+    await page.evaluate(() => void (window.before = document.querySelector('#lab').lab));
+    assert.equal(await page.$eval('#kept-words', (words) => words.textContent), 'It was refused.');
+    await page.locator('#kept-go-on').click();
+    await assertOpens(page, refused);
+    await page.locator('#scenario').click();
+    await page.locator('[data-shelf="runs"]').click();
+    await page.locator('#scenarios [data-id="stored aside"]').click();
+    await assertOpens(page, aside);
+  });
+}
+
+for (const release of fixtures().filter((one) => one.has('store.json'))) {
+  eachBrowser.short(`the store of ${release.name} is continued, and lists its other run`, async ({ open, url }) => {
+    const { shows, ...stored } = release.json('store.json');
+    const [other, last] = shows.map((one) => ({ name: `${release.name}/store`, shows: one, notices: [] }));
+    const page = await open('/tests/data/pages/blank.html');
+    await page.evaluate(async ({ runs, localStorage: settings }) => {
+      const { createStore, setMany } = await import('/pkg/lib/idb-keyval.js');
+      await setMany(Object.entries(runs), createStore('consensus-lab', 'runs'));
+      Object.assign(localStorage, settings);
+    }, stored);
+    await page.goto(url + PAGE);
+    await continueStored(page);
+    await assertOpens(page, last);
+    await untilHead(page);
+    await page.locator('#scenario').click();
+    await page.locator('[data-shelf="runs"]').click();
+    await page.locator('#scenarios [data-id^="stored "]').click();
+    await assertOpens(page, other);
+  });
+
+  eachBrowser(`a link of ${release.name} to a comparison shows both branches`, async ({ open }) => {
+    const link = releases.find((one) => one.release === release.name).links.find((one) => one.comparison);
+    assert.match(link.fragment, /^#v4\./);
+    const page = await open(PAGE + link.fragment);
+    await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.compare .contrasts'));
+    const [shown] = await textsOf(page, '.compare');
+    for (const side of [link.comparison.a, link.comparison.b])
+      assert.ok(shown.includes(link.shows.branches[side].name), shown);
+  });
+}
+
+/** Runs in a page: lays out databases as the released `indexedDbStore` did. */
+async function fillDatabases(stores) {
+  for (const { name, entries } of stores) {
+    const opening = indexedDB.open(name, 1);
+    opening.onupgradeneeded = () => {
+      const list = opening.result.createObjectStore('entries', { autoIncrement: true });
+      for (const entry of entries) list.add(entry);
+    };
+    await new Promise((resolve) => opening.addEventListener('success', resolve));
+    opening.result.close();
+  }
+}
+
+for (const release of fixtures().filter((one) => one.has('runtime'))) {
+  eachBrowser(`a cluster continues from what ${release.name} left in IndexedDB`, async ({ open }) => {
+    const page = await open('/tests/data/pages/blank.html');
+    await page.evaluate(fillDatabases, release.json('runtime/raft.json').stores);
+    const value = await page.evaluate(async ({ members }) => {
+      const { indexedDbStore, startCluster } = await import('/pkg/runtime/index.js');
+      const { insist } = await import('/tests/support/real-time.mjs');
+      const cluster = await startCluster({ protocol: 'raft', members, store: indexedDbStore });
+      return insist(() => cluster.request('b', 'read x'));
+    }, release.json('runtime/raft.json'));
+    assert.equal(value, '1');
+  });
+}
+
+for (const release of fixtures().filter((one) => one.has('group.json'))) {
+  eachBrowser.both(`a group continues from what the tabs of ${release.name} left in IndexedDB`, async ({ open }) => {
+    const { id, stores, entries } = release.json('group.json').tabs;
+    const page = await open('/tests/data/pages/blank.html');
+    await page.evaluate(fillDatabases, stores);
+    const first = await page.evaluateHandle(joinInTab, id);
+    assert.deepEqual(await first.evaluate((group) => group.entries()), entries);
+    const [[key], ...others] = entries;
+    await first.evaluate((group, changed) => group.set(changed, 'new').then(group.leave), key);
+    await page.reload();
+    const second = await page.evaluateHandle(joinInTab, id);
+    assert.deepEqual(await second.evaluate((group) => group.entries()), [[key, 'new'], ...others]);
+  });
+}

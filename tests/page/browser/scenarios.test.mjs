@@ -1,0 +1,339 @@
+// Finding, opening and playing scenarios, and their descriptions in the page.
+
+import assert from 'node:assert/strict';
+import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import {
+  ask,
+  choose,
+  pauseLed,
+  press,
+  replayWithRule,
+  runOn,
+  settle,
+  textOf,
+  textsOf,
+  tool,
+  until,
+  write,
+  untilInShadow,
+} from '../../support/browser/lab.mjs';
+
+eachBrowser('an invalid script is reported with line and column, and the run is kept', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  const before = await ask(page, (element) => element.lab?.setup.seed);
+  await page.locator('#edit').click();
+  await untilInShadow(page, '#code >>> .cm-content');
+  await write(page, 'protocol watercraft\nnodes a b c\nat 1s crsh a\n');
+  await page.locator('#run').click();
+  await page.waitForFunction(() => document.querySelector('#diagnostic')?.textContent !== '');
+  const diagnostic = await page.$eval('#diagnostic', (element) => element.textContent ?? '');
+  assert.match(diagnostic, /Line 3, column \d+/);
+  assert.match(diagnostic, /crash/);
+  assert.equal(await ask(page, (element) => element.lab?.setup.seed), before);
+  await write(page, 'title Three\nprotocol watercraft\nnodes a b c\nat 1s crash a\n');
+  await page.locator('#run').click();
+  await until(page, (element) => element.lab?.setup.title === 'Three');
+});
+
+eachBrowser.short('a scenario that breaks is marked where it breaks, and one press repairs it', async ({ open }) => {
+  const page = await open();
+  await choose(page, 'watercraft/w-03-crossed-dials');
+  // Each scenario starts at the default speed.
+  await until(page, (element) => element.lab?.setup.endMs);
+  await ask(page, (element) => element.setAttribute('speed', 'top'));
+  await until(page, (element) => element.shadowRoot?.querySelector('.outcome.broken'));
+  await until(page, (element) => element.paused);
+  await settle(page);
+  assert.match(await textOf(page, '.outcome-room .outcome'), /^an invariant fails at step \d+, as intended/);
+  assert.ok((await textsOf(page, '.marks .mark-failure')).length > 0);
+  const first = Number(/\d+/.exec(await textOf(page, '.outcome-room .outcome'))?.[0]);
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes'));
+  await tool(page, 'faults');
+  await press(page, '.outcome-room .outcome');
+  assert.equal(
+    await ask(page, (element) => element.seek({ marker: 'failure' }).then(() => element.frame)),
+    first,
+    'heading and key lead to the same frame',
+  );
+  await tool(page, 'check');
+  await until(page, (element) => element.shadowRoot?.querySelector('.checks .broken .link'));
+  const linked = await ask(page, async (element) => {
+    const frames = [];
+    for (const link of element.shadowRoot.querySelectorAll('.checks .broken .link')) {
+      link.click();
+      frames.push(await element.pause().then(() => element.frame));
+    }
+    return frames;
+  });
+  assert.ok(linked.includes(first), 'the list of expectations leads to the same frame');
+  await replayWithRule(page);
+  await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
+  await ask(page, (element) => element.seek('100%'));
+  assert.equal(await textOf(page, '.outcome-room .outcome'), 'works now; the original script fails');
+  assert.match(await textOf(page, '.try'), /^Crash /, 'after the end the user controls the cluster');
+  await ask(page, (element) => element.seek(5));
+  assert.equal(await textOf(page, '.try'), '');
+});
+
+eachBrowser.slow(
+  'a scenario is found by words of its title, its id or its rule, with the keyboard alone',
+  async ({ open }) => {
+    const page = await open();
+    await pauseLed(page);
+    await page.waitForSelector('#scenario:not([disabled])');
+    await page.focus('#scenario');
+    await page.keyboard.press('ArrowDown');
+    // Tours load later, and the list is then rebuilt.
+    await page.waitForSelector('#scenarios [data-id^="tour "]');
+    const look = () =>
+      page.evaluate(() => {
+        const field = /** @type {HTMLInputElement} */ (document.querySelector('#scenario'));
+        const options = [...document.querySelectorAll('#scenarios [role="option"]')];
+        return {
+          isOpen: field.getAttribute('aria-expanded'),
+          value: field.value,
+          options: options.map((option) => option.textContent ?? ''),
+          count: document.querySelector('.picker-count')?.textContent ?? '',
+          groups: [...document.querySelectorAll('#scenarios .picker-group')].map((group) => group.textContent),
+          active: document.getElementById(field.getAttribute('aria-activedescendant') ?? '')?.textContent ?? '',
+        };
+      });
+    assert.ok((await look()).options.includes('The Raft talk'));
+    await page.keyboard.press('ArrowRight');
+    assert.equal((await look()).groups.at(-1), 'Cause the failure yourself');
+    await page.keyboard.press('ArrowRight');
+    const all = await look();
+    assert.deepEqual([all.isOpen, all.active, all.value], ['true', '', 'Free play']);
+    assert.ok(all.options.length > 150 && all.groups.includes('Raft: the scenes of the talk'), all.groups.join());
+    await assertAccessible(page);
+    await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
+    await page.keyboard.type('leader zebra');
+    assert.equal((await look()).options.length, 0, 'no title has these words');
+    await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
+    await page.keyboard.type('log_term_vote long stale');
+    const few = await look();
+    assert.deepEqual(few.options, [few.active, '6. Logs that disagree · 9 min'], 'the hit, and its tour');
+    assert.equal(few.active, '✗ fig-2 · A long log of stale entries wins the election');
+    assert.match(few.count, /^2 found/);
+    // Previewing an entry does not select it.
+    await page.keyboard.press('Escape');
+    assert.deepEqual([(await look()).isOpen, (await look()).value], ['false', 'Free play']);
+    await page.keyboard.press('ArrowDown');
+    await page.keyboard.press('ArrowDown');
+    const tour = await look();
+    assert.equal(tour.active, tour.options[0]);
+    await page.keyboard.press('ArrowRight');
+    await page.keyboard.press('ArrowRight');
+    for (let { active } = tour; !/^[✗✓]/.test(active); { active } = await look())
+      await page.keyboard.press('ArrowDown');
+    const second = await look();
+    await page.keyboard.press('Enter');
+    await until(page, (element) => element.lab?.setup.endMs);
+    await page.waitForFunction(() => !/^[✗✓]/.test(document.querySelector('input#scenario')?.value ?? ''));
+    assert.equal((await look()).isOpen, 'false');
+    assert.ok(second.active.endsWith((await look()).value), second.active);
+    assert.equal(await page.evaluate(() => document.activeElement?.localName), 'body', 'keys go to the run');
+    // A protocol's rule descriptions are searchable once it has been loaded.
+    await choose(page, 'raft/a-s13-late-node-refused');
+    await until(page, (element) => element.lab?.setup.protocol.key === 'raft');
+    await page.waitForFunction(() => document.title.startsWith('A candidate with a shorter log gets no votes'));
+    await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
+    await page.keyboard.type('no vote for a candidate with a shorter log');
+    await page.waitForFunction(() =>
+      [...document.querySelectorAll('#scenarios [role="option"]')].some((option) =>
+        option.textContent?.includes('a-s12'),
+      ),
+    );
+  },
+);
+
+eachBrowser(
+  'a scenario shows its description, plays to its end at once, and reports the outcome with and without the rule',
+  async ({ open }) => {
+    const page = await open();
+    await choose(page, 'raft/a-s12-late-node-wins');
+    await until(page, (element) => element.lab?.setup.endMs);
+    await settle(page);
+    assert.match(await textOf(page, '.about .description'), /Entries 2 and 3 are lost/);
+    assert.match(
+      await textOf(page, '.about .claim'),
+      /^Fails without “No vote for a candidate with a shorter log”, works with it\. Rule set A5 \(“Candidates ask for votes”\)\. Skip to the end$/,
+    );
+    assert.equal(
+      await page.evaluate(() =>
+        document.querySelector('consensus-lab')?.shadowRoot?.querySelector('.about .unfold')?.checkVisibility(),
+      ),
+      true,
+      'long text is collapsed',
+    );
+    await press(page, '.about .unfold');
+    await press(page, '.about .finish-now');
+    await until(page, (element) => element.shadowRoot?.querySelector('.about .outcome'));
+    assert.match(await textOf(page, '.about .measured'), /^Result: fails$/);
+    assert.equal(await textOf(page, '.place .clock'), '20.00 s');
+    await replayWithRule(page);
+    await until(page, (element) => element.shadowRoot?.querySelectorAll('.about .outcome').length === 2);
+    assert.deepEqual(
+      (await textsOf(page, '.about .outcome')).map((words) => words.replace('Result: ', '').split(' ')[0]),
+      ['fails', 'passes'],
+    );
+    // The comparison with the run without the rule is based on the nodes' behaviour.
+    await press(page, '.lane-actions [aria-label^="Compare"]');
+    await until(page, (element) => element.shadowRoot?.querySelector('.compare .differences'));
+    assert.match(
+      await textOf(page, '.compare p'),
+      /^Different settings from the start; the nodes first act differently at step \d+ of “main” and step \d+ of /,
+    );
+    assert.match(await textOf(page, '.compare-place'), /^\d.* · first difference$/);
+    const [, frame = ''] = /at step (\d+) of “main”/.exec(await textOf(page, '.compare p')) ?? [];
+    assert.equal((await textsOf(page, '.compare .differs')).length, 2, 'one cell differs, on each side');
+    await press(page, '.compare-place');
+    await until(page, (element) => element.branch === 0);
+    assert.equal(String(await ask(page, (element) => element.frame)), frame);
+    await press(page, '[aria-label="next difference"]');
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts li:nth-child(2)[aria-current]'));
+    assert.match((await textsOf(page, '.compare tbody tr:last-child .differs')).join(), /leader.*candidate/);
+    assert.equal(await ask(page, (element) => element.status?.timeMs), 10_020, 'the shown run follows');
+    await assertAccessible(page);
+    await press(page, '.compare-head button');
+    await ask(page, (element) => element.show(1));
+    // A link includes the description.
+    const link = await ask(page, (element) => element.toURL());
+    await page.goto('about:blank');
+    await page.goto(link);
+    assert.match(await textOf(page, '.about .description'), /Entries 2 and 3 are lost/);
+  },
+);
+
+eachBrowser('opening another run keeps the previous one, which Back and the list restore', async ({ open }) => {
+  const page = await open();
+  await pauseLed(page);
+  await runOn(page, 3000);
+  await ask(page, (element) => element.seek('50%'));
+  const left = await ask(page, (element) => element.frame);
+  await press(page, '.try');
+  await until(page, (element) => element.branch === 1);
+  await runOn(page, 1000);
+  await page.locator('#edit').click();
+  await untilInShadow(page, '#code >>> .cm-content');
+  await write(page, 'title A draft\nprotocol watercraft\nnodes a b\n');
+  const state = () =>
+    ask(page, (element) => ({
+      branches: element.status?.branches.map(({ name, frames }) => `${name}: ${frames}`),
+      branch: element.branch,
+      frame: element.frame,
+      chain: element.lab?.chain(),
+      seed: element.lab?.setup.seed,
+    }));
+  const before = await state();
+  await page.locator('#run').click();
+  await until(page, (element) => element.lab?.setup.title === 'A draft');
+  await choose(page, 'raft/a-s12-late-node-wins');
+  await until(page, (element) => element.lab?.setup.endMs);
+  // Going back twice restores the first run at its frame; going forward undoes that.
+  await page.evaluate(() => history.back());
+  await until(page, (element) => element.lab?.setup.title === 'A draft');
+  await page.evaluate(() => history.back());
+  await until(page, (element) => (element.status?.branches.length ?? 0) === 2);
+  assert.deepEqual(await state(), before);
+  // The previous entry is the parent branch.
+  await page.evaluate(() => history.back());
+  await until(page, (element) => element.branch === 0);
+  assert.equal(await ask(page, (element) => element.frame), left);
+  await page.evaluate(() => history.forward());
+  await until(page, (element) => element.branch === 1);
+  assert.deepEqual(await state(), before);
+  await page.evaluate(() => history.forward());
+  await until(page, (element) => element.lab?.setup.title === 'A draft');
+  // The list also shows them, with their contents, and lets the user discard them.
+  await page.locator('#scenario').click();
+  await page.locator('[data-shelf="runs"]').click();
+  const listedRuns = () =>
+    page.$$eval('#scenarios [data-id^="run "]', (all) => all.map((one) => one.textContent ?? ''));
+  const listed = await listedRuns();
+  assert.equal(listed.length, 2);
+  assert.match(listed[1] ?? '', /^Five nodes.* · paused at .*, 2 branches.*Discard$/);
+  await page.locator('#scenarios [data-id^="run "] .discard').click();
+  await page.waitForFunction(() => document.querySelectorAll('consensus-lab').length === 2);
+  assert.equal((await listedRuns()).length, 1);
+  await page.locator('#scenarios [data-id^="run "]').click();
+  await until(page, (element) => (element.status?.branches.length ?? 0) === 2);
+  assert.deepEqual(await state(), before);
+});
+
+eachBrowser.slow('a scenario without a seed runs the same for every user, and can be reseeded', async ({ open }) => {
+  const id = 'watercraft/w-01-remove-silent';
+  const seeds = [];
+  for (const reader of ['one', 'other']) {
+    const page = await open();
+    await choose(page, id);
+    await until(page, (element) => element.lab?.setup.endMs);
+    await page.waitForFunction(() => document.querySelector('#seed')?.textContent === '1');
+    seeds.push(
+      await ask(page, async (element) => {
+        await element.pause();
+        const end = await element.lab?.finish();
+        return [element.lab?.setup.seedWasDrawn, end?.frames, element.lab?.chain()];
+      }),
+    );
+    if (reader === 'one') {
+      await page.close();
+      continue;
+    }
+    assert.match(
+      await page.$eval('#seed', (element) => /** @type {HTMLElement} */ (element).title),
+      /same for everyone/,
+    );
+    await page.locator('#set-up').click();
+    await page.locator('#reroll').click();
+    await until(page, (element) => element.lab?.setup.seedWasDrawn);
+    await page.waitForFunction(() => document.querySelector('#seed')?.textContent !== '1');
+    assert.equal(await page.$eval('#scenario', (menu) => /** @type {HTMLElement} */ (menu).dataset['id']), id);
+  }
+  assert.equal(seeds[0]?.[0], false);
+  assert.deepEqual(seeds[0], seeds[1]);
+});
+
+eachBrowser.slow('rules are grouped and searchable, with non-default ones first', async ({ open }) => {
+  const page = await open();
+  await choose(page, 'raft/b-15b-committed-and-lost');
+  await until(page, (element) => element.lab?.setup.endMs);
+  await ask(page, (element) => element.pause());
+  await tool(page, 'rules');
+  await until(page, (element) => element.shadowRoot?.querySelector('.rules li'));
+  const seen = (/** @type {string} */ selector) =>
+    ask(
+      page,
+      (element, selector) =>
+        [...(element.shadowRoot?.querySelectorAll(selector) ?? [])]
+          .filter((one) => one.checkVisibility())
+          .map((one) => one.textContent?.trim() ?? ''),
+      selector,
+    );
+  assert.equal(await textOf(page, '.rules-words'), 'Rule set B15 (“Commit entries stored on a majority”).');
+  assert.ok((await seen('.rule-groups h4')).includes('Snapshots'));
+  const all = (await seen('.rules li')).length;
+  await untilInShadow(page, 'consensus-lab >>> .rules-filter input');
+  await page.locator('consensus-lab >>> .rules-filter input').fill('log vote shorter');
+  assert.deepEqual(await seen('.rule-groups h4'), ['Election restriction']);
+  assert.deepEqual(await seen('.rule-title'), ['No vote for a candidate with a shorter log']);
+  await page.locator('consensus-lab >>> .rules-filter input').fill('zebra');
+  assert.equal((await seen('.rules li')).length, 0);
+  assert.match((await seen('.panel-rules [role="status"]')).join(), /No rule/);
+  await page.focus('consensus-lab >>> .rules-filter input');
+  for (const _ of 'zebra') await page.keyboard.press('Backspace');
+  assert.equal((await seen('.rules li')).length, all);
+  await assertAccessible(page);
+  // A few non-default rules are listed individually, with a way to reset them.
+  await choose(page, 'watercraft/w-03-crossed-dials');
+  await until(page, (element) => element.lab?.setup.protocol.key === 'watercraft' && element.lab.setup.endMs);
+  await ask(page, (element) => element.pause());
+  await tool(page, 'rules');
+  await until(page, (element) => element.shadowRoot?.querySelector('.unusual li'));
+  const before = await seen('.unusual li');
+  assert.equal(before.length, 2);
+  await press(page, '.unusual li button');
+  await until(page, (element) => element.shadowRoot?.querySelectorAll('.unusual li').length === 1);
+  assert.deepEqual(await seen('.unusual li'), before.slice(1));
+});

@@ -1,0 +1,68 @@
+// Links that the page writes, opened by another user.
+
+import assert from 'node:assert/strict';
+import { eachBrowser } from '../../support/browser/harness.mjs';
+import { ask, choose, pauseLed, press, runOn, textsOf, until, view, untilToast } from '../../support/browser/lab.mjs';
+
+eachBrowser.main('a link leads another reader to the same moment', async ({ open, url }) => {
+  const page = await open();
+  await pauseLed(page);
+  await press(page, '.try');
+  await runOn(page, 2000);
+  await ask(page, (element) => element.seek('70%'));
+  const link = await ask(page, (element) => element.toURL());
+  const moment = () => ({
+    frame: /** @type {any} */ (document.querySelector('consensus-lab')).frame,
+    fingerprint: /** @type {any} */ (document.querySelector('consensus-lab')).lab.frame().fingerprint,
+  });
+  const here = await page.evaluate(moment);
+  const other = await open(link.slice(url.length));
+  await ask(other, () => undefined);
+  assert.deepEqual(await other.evaluate(moment), here);
+  assert.deepEqual(await textsOf(other, '.notice'), []);
+  // The URL remains shareable.
+  assert.match(other.url(), /#v2\./);
+});
+
+eachBrowser('a link restores the verdict, branch, view and recorded length', async ({ open, url }) => {
+  const page = await open();
+  await choose(page, 'watercraft/w-03-crossed-dials');
+  await until(page, (element) => element.lab?.setup.endMs);
+  await ask(page, async (element) => {
+    await element.pause();
+    await element.lab?.finish();
+    await element.seek({ marker: 'failure' });
+    await element.act(`crash ${element.lab?.frame().rows[0]?.name}`);
+    await element.lab?.finish();
+    await element.seek('40%');
+  });
+  await view(page, 'over-time');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment[aria-current]'));
+  const picture = (of) =>
+    ask(of, (element) => ({
+      outcome: element.shadowRoot?.querySelector('.outcome')?.className,
+      verdict: element.outcome?.words,
+      expectations: element.outcome?.expectations.map((one) => one.standing),
+      frame: element.frame,
+      frames: element.status?.frames,
+      name: element.status?.branches.find((one) => one.id === element.branch)?.name,
+      tab: element.shadowRoot?.querySelector('.tab[aria-pressed="true"]')?.textContent,
+      place: element.shadowRoot?.querySelector('.place .where')?.textContent?.split(' · ')[0],
+    }));
+  const here = await picture(page);
+  assert.match(here.verdict ?? '', /broken|holds/);
+  await page.locator('#share-more').click();
+  await page.locator('#share').click();
+  await untilToast(page, /^(Copied|Not copied).* contains only the shown branch/);
+  const link = await ask(page, (element) => element.toURL());
+  // The sender's own browser would continue its stored run instead of reading the link.
+  const reader = await open(link.slice(url.length));
+  assert.deepEqual(await picture(reader), here);
+  // The header stays empty until it can show the right run.
+  const head = await reader.waitForFunction(() => {
+    const nodes = /** @type {HTMLInputElement} */ (document.querySelector('#nodes'));
+    const menu = /** @type {HTMLInputElement} */ (document.querySelector('#scenario'));
+    return nodes.value === '' && menu.value === '' ? null : [nodes.value, menu.value];
+  });
+  assert.deepEqual(await head.jsonValue(), ['3', await ask(page, (element) => element.lab?.setup.title)]);
+});

@@ -1,0 +1,105 @@
+// What all screens of the page share: the header, the addresses, and the visitor's run behind them.
+
+import assert from 'node:assert/strict';
+import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
+import { chooseTab, clickTargets, offered, untilHealth, untilTable } from '../../support/browser/home.mjs';
+import { ask, early, reload, until, untilHead, view } from '../../support/browser/lab.mjs';
+
+const STORY = '#raft/story-failover';
+const untilStory = (page) => page.waitForSelector('#lab[data-story][ready]');
+const goBack = (page) => page.evaluate(() => history.back());
+
+eachBrowser.both('a changed cluster survives a story, a tab, the workbench and a reload', async ({ open }) => {
+  const page = await open(`${PAGE}#home/watercraft`);
+  await untilHealth(page, 'working');
+  await page.click(await offered(page, 0));
+  await untilTable(page, 'Fault: crash');
+  await ask(page, ({ lab }) => void (window.mine = lab));
+  const untilBack = async () => {
+    await until(page, ({ lab, paused, dataset }) => lab === window.mine && dataset.home && !paused);
+    assert.ok(await ask(page, ({ lab }) => lab.realTime.isRunning));
+  };
+  await page.click('#home-stories a');
+  await untilStory(page);
+  await page.click('#logo');
+  await untilBack();
+  await page.click('#all-tools');
+  await page.waitForSelector('#edit', { visible: true });
+  await goBack(page);
+  await untilBack();
+  await chooseTab(page, 'raft');
+  await goBack(page);
+  await untilBack();
+
+  await chooseTab(page, 'raft');
+  await reload(page);
+  await untilHead(page);
+  await chooseTab(page, 'watercraft');
+  await until(page, ({ lab }) => lab?.frame().rows[0].status === 'crashed');
+  await page.waitForSelector('#home-lead::-p-text(continues in the simulator)');
+  await untilHealth(page, 'working');
+  await page.click(await offered(page, 1));
+  await until(page, ({ lab }) => lab.frame().rows[0].status === 'running');
+  await reload(page);
+  assert.match(await ask(page, ({ script }) => script), /restart a/);
+  await page.click('#home-again');
+  await until(page, ({ lab }) => lab?.realTime);
+  await reload(page);
+  assert.ok(await ask(page, ({ lab }) => lab.realTime.isRunning), 'the kept cluster is forgotten');
+});
+
+eachBrowser('a damaged kept cluster is reported, and a new one starts', async ({ open }) => {
+  const page = await open(PAGE, { before: early(() => sessionStorage.setItem('consensus-lab.home.raft', 'x')) });
+  await page.waitForSelector('#warning-words::-p-text(cannot be continued)');
+  assert.ok(await ask(page, ({ lab }) => lab.realTime.isRunning));
+});
+
+eachBrowser('a story opens the same from a click and from outside, and takes home’s actions', async ({ open }) => {
+  const look = async (page) => {
+    await untilStory(page);
+    await page.waitForSelector('#story-next', { visible: true });
+    await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment[aria-current] table'));
+    return ask(page, ({ frame, paused, shownView, lab }) => [frame, paused, shownView, lab.setup.seed, location.hash]);
+  };
+  const page = await open(PAGE);
+  await untilHead(page);
+  await page.click(`[href="${STORY}"]`);
+  const first = await look(page);
+  assert.deepEqual(first, await look(await open(PAGE + STORY)));
+  assert.equal(first.at(-1), STORY);
+  await page.bringToFront();
+  await page.click(await offered(page, 2));
+  await untilTable(page, 'Fault: partition');
+  await reload(page);
+  await untilStory(page);
+  assert.match(await ask(page, ({ script }) => script), /partition/);
+  await page.locator('#story-other::-p-text(Start again)').click();
+  await until(page, ({ lab, hasActions }) => lab && !hasActions);
+  assert.deepEqual(await look(page), first);
+  const broken = await open(`${PAGE}${STORY}/broken`);
+  assert.equal(await ask(broken, ({ outcome }) => outcome.standing), 'broken');
+});
+
+eachBrowser('every screen has the same header, and one control that goes back', async ({ open }) => {
+  const page = await open(PAGE);
+  for (const address of [
+    '#home',
+    STORY,
+    '#raft/1-first-steps/2',
+    '#raft/1-two-leaders',
+    '#raft/10-the-talk/2',
+    '#live',
+  ]) {
+    await untilHead(page);
+    await page.evaluate((hash) => {
+      window.before = hash !== '#home' && document.querySelector('#lab');
+      location.assign(hash);
+    }, address);
+    await until(page, (element) => element !== window.before && element.lab && !document.querySelector('[inert]'));
+    if (address === '#live') await view(page, 'over-time');
+    const names = await clickTargets(page);
+    const header = ['Consensus Lab', 'Raft', 'WaterCraft', 'it-chain', 'Sockets', '', 'Handbook'];
+    assert.deepEqual(names.slice(0, header.length), header, address);
+    assert.equal(names.filter((name) => /^(Back|Previous table)$/.test(name)).length, 1, address);
+  }
+});

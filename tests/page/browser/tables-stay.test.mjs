@@ -1,0 +1,165 @@
+// Over time: tables stay put, the clock is at the selected one, and the reader and the author have their way.
+
+import assert from 'node:assert/strict';
+import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
+import { ask, choose, drawn, explore, press, textOf, textsOf, until, view } from '../../support/browser/lab.mjs';
+
+const untilSelected = (page) => until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment[aria-current]'));
+
+/** Opens an element in Over time. Its `versions` lists every number of tables and every card that it has shown. */
+async function embed(open, width, properties) {
+  const page = await open('/tests/data/pages/blank.html', { width, height: 900 });
+  await page.evaluate(async (given) => {
+    await import('/pkg/element.js');
+    const versions = { totals: [], cards: {} };
+    const element = Object.assign(document.createElement('consensus-lab'), { view: 'over-time', versions }, given);
+    const root = element.shadowRoot;
+    new MutationObserver(() => {
+      const total = root.querySelector('.table-range')?.textContent.split(' ').at(-1);
+      if (total && versions.totals.at(-1) !== total) versions.totals.push(total);
+      for (const card of root.querySelectorAll('.moment')) {
+        const [number, ...texts] = [
+          ...card.querySelectorAll('.moment-number, .moment-head b, thead th > span, h3'),
+        ].map(({ textContent }) => textContent);
+        versions.cards[number] = [...new Set([...(versions.cards[number] ?? []), texts.join()])];
+      }
+    }).observe(root, { subtree: true, childList: true, characterData: true });
+    document.body.append(element);
+  }, properties);
+  await untilSelected(page);
+  return page;
+}
+
+async function assertNoneChanged(page) {
+  const cards = Object.values(await ask(page, ({ versions }) => versions.cards));
+  assert.ok(cards.length > 1);
+  for (const versions of cards) assert.deepEqual(versions, versions.slice(0, 1));
+}
+
+eachBrowser.short(
+  'an embed’s first tables are final, and the selected one is whole and has the clock',
+  async ({ open }) => {
+    const page = await embed(open, 656, { scenario: 'raft/fig-8' });
+    for (const number of ['1', '2', '3']) {
+      assert.equal(await textOf(page, '.moment[aria-current] .moment-number'), number);
+      assert.equal(await textOf(page, '.clock'), await textOf(page, '.moment[aria-current] .moment-head b'));
+      await until(page, ({ shadowRoot }) => {
+        const box = (part) => shadowRoot.querySelector(part).getBoundingClientRect();
+        const [caption, strip, bar] = ['.moment[aria-current] .caption', '.strip-view', '.bar'].map(box);
+        const bottom = Math.min(strip.bottom, bar.top) + 1;
+        return caption.left >= strip.left && caption.right <= strip.right && caption.bottom <= bottom;
+      });
+      await ask(page, (element) => element.step(1));
+    }
+    assert.equal((await ask(page, ({ versions }) => versions.totals)).length, 1);
+    await assertNoneChanged(page);
+  },
+);
+
+eachBrowser('an embed that is too short for its caption grows', async ({ open }) => {
+  const page = await embed(open, 656, { scenario: 'raft/fig-8', controls: 'none', style: 'font-size: 12px' });
+  await until(page, (element) => {
+    const caption = element.shadowRoot.querySelector('.moment[aria-current] .caption');
+    return element.clientHeight > 28 * 12 && caption.getBoundingClientRect().bottom <= element.clientHeight;
+  });
+});
+
+eachBrowser('the author’s frames are the tables, and a column that the reader ticks is in all', async ({ open }) => {
+  const page = await embed(open, 1200, { scenario: 'raft/r-vote-once', frames: '4,7,11' });
+  const frames = await ask(page, ({ shadowRoot }) =>
+    [...shadowRoot.querySelectorAll('.moment')].map(({ dataset }) => dataset.table),
+  );
+  assert.deepEqual(frames, ['4', '7', '11']);
+  await press(page, '.strip-columns');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.column-choices input'));
+  await ask(page, ({ shadowRoot, lab }) =>
+    shadowRoot
+      .querySelectorAll('.column-choices input')
+      [lab.setup.columns.findIndex(({ id }) => id === 'store')].click(),
+  );
+  await until(page, ({ shadowRoot }) => {
+    const heads = [...shadowRoot.querySelectorAll('.moment thead')];
+    return heads.length > 1 && heads.every(({ textContent }) => textContent.includes('Store'));
+  });
+});
+
+const STORY = `protocol watercraft\nnodes a b c\nat 5s crash a
+table Pings\nwhen count WC_PING a -> any is 2\ncolumns knows role\nshow WC_PING\ntext <i>#1</i>
+table Successor\nwhen host everyone is b`;
+
+eachBrowser('a script’s own tables are shown until the reader acts or switches a rule', async ({ open }) => {
+  const page = await embed(open, 1400, { script: STORY, view: '' });
+  const untilHeadlines = (pattern) =>
+    page.waitForFunction(
+      (source) => {
+        const headlines = document.querySelector('consensus-lab').shadowRoot.querySelectorAll('.moment h3');
+        return new RegExp(source).test([...headlines].map(({ textContent }) => textContent).join());
+      },
+      {},
+      pattern.source,
+    );
+  await untilHeadlines(/^Pings,Successor$/);
+  assert.equal(await textOf(page, '.moment[aria-current] .caption p'), '<i>#1</i>');
+  assert.match(await textOf(page, '.moment thead'), /Knows\s*Role$/);
+  assert.match(await textOf(page, '.moment-picture'), /ping/i);
+  await ask(page, (element) => element.act('crash b'));
+  await untilHeadlines(/^Pings,(?!.*Successor).*b crashes/);
+  await ask(page, (element) => element.setAttribute('view', 'over-time'));
+  await ask(page, (element) => element.setAttribute('rules', 'take_over:off'));
+  await untilHeadlines(/^(?!.*(Pings|Successor))./);
+
+  await page.evaluate(
+    (script) => {
+      Object.assign(document.querySelector('consensus-lab'), { rules: '', script });
+    },
+    STORY.replace('everyone is b', 'everyone is c'),
+  );
+  await page.waitForFunction(() =>
+    /Line 10.*never comes/.test(document.querySelector('consensus-lab').shadowRoot.textContent),
+  );
+});
+
+eachBrowser('the README’s story has its pictures, its fault and its recovery within 700 px', async ({ open }) => {
+  const page = await embed(open, 700, { scenario: 'raft/story-crash', controls: 'none' });
+  assert.match((await textsOf(page, '.moment-head .status')).join(), /^Fault: crash,Recovered/);
+  await until(page, (element) => {
+    const { right, bottom } = element.getBoundingClientRect();
+    const parts = [...element.shadowRoot.querySelectorAll('.moment-picture, .moment table, .moment .caption')];
+    const boxes = parts.map((part) => part.getBoundingClientRect());
+    return boxes.length === 9 && boxes.every((box) => box.height > 60 && box.right <= right && box.bottom <= bottom);
+  });
+});
+
+eachBrowser('a fault from a card, a violation and its explanation only append tables', async ({ open }) => {
+  const script = 'protocol raft\nnodes a b c\nspacing 0ms\nrules -vote_once\nparams no_leader=10min';
+  const page = await embed(open, 1366, { script, controls: 'full', engine: 'in-page', seed: '1', startAt: '1s' });
+  assert.deepEqual(await textsOf(page, '.moment-head .status'), []);
+  await press(page, '.moment[aria-current] .node-name');
+  await press(page, '.menu .offers button');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-fault[aria-current]'));
+  assert.equal(await textOf(page, '.is-fault .status'), 'Fault: crash');
+  await press(page, '.strip-actions button');
+  await ask(page, async (element) => {
+    for (const node of 'ab') await element.act(`force no_leader at ${node}`);
+    await element.lab.advance({ untilMs: 2000, eventsMax: 200 });
+    await element.seek({ marker: 'failure' });
+  });
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.causes') && shadowRoot.querySelector('.is-failing'));
+  await ask(page, (element) => element.seek(0));
+  await drawn(page);
+  await assertNoneChanged(page);
+  assert.equal(await textOf(page, '.all-tables'), 'Main tables');
+});
+
+eachBrowser('the library opens a scenario in the same view, and an address in its own', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`);
+  await explore(page);
+  await view(page, 'over-time');
+  await untilSelected(page);
+  await choose(page, 'watercraft/w-08-take-over');
+  await until(page, ({ lab }) => lab?.setup.protocol.key === 'watercraft');
+  await untilSelected(page);
+  assert.equal(await textOf(page, '.moment[aria-current] .moment-number'), '1');
+  await page.evaluate(() => location.assign('#w-02'));
+  await until(page, ({ scenario, shownView }) => scenario === 'w-02' && shownView?.tab === 'state');
+});

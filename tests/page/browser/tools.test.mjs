@@ -1,0 +1,574 @@
+// Tools for teachers and engineers: tours, search, ladders, link settings and exports.
+
+import assert from 'node:assert/strict';
+import { readLink } from '../../../www/run/link.js';
+import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import {
+  ask,
+  choose,
+  drawn,
+  explore,
+  openExports,
+  pageOverflow,
+  press,
+  pressDuring,
+  runOn,
+  settle,
+  textOf,
+  textsOf,
+  tool,
+  until,
+  untilHead,
+  view,
+} from '../../support/browser/lab.mjs';
+import { untilText } from '../../support/browser/plugin-editor.mjs';
+
+/** @typedef {import('puppeteer-core').Page} Page */
+
+/** Opens a scenario, played to its end and shown at a frame. @param {Page} page @param {number} frame */
+async function standAt(page, frame) {
+  await explore(page);
+  await ask(
+    page,
+    async (element, at) => {
+      await element.pause();
+      await element.lab?.finish();
+      await element.seek(at);
+    },
+    frame,
+  );
+}
+
+eachBrowser.short('a tour is found in the library, and its button does what it says', async ({ open }) => {
+  const page = await open(LESSON_ONE);
+  await page.waitForSelector('#scenario:not([disabled])');
+  await page.locator('#scenario').click();
+  // From a cold start the third press is inside a tour.
+  await page.locator('[data-id="tour raft/4-one-vote-each"]').click();
+  const go = '.guide[aria-label="Lesson"] .guide-go[aria-disabled="false"]';
+  await page.waitForSelector(go);
+  await untilText(page, '.guide-text', /^Michel and Jean-Pierre have timed/);
+  await assertAccessible(page);
+  await page.locator(go).click();
+  await page.waitForSelector('#lab .guide-head ::-p-text(2 of 7)');
+  assert.ok(await ask(page, (element) => element.hasAttribute('failed')));
+  await page.locator(go).click();
+  await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Next');
+  assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Aïcha refuses the second/);
+  assert.equal(await ask(page, (element) => element.branch), 1, 'the original run is kept as a branch');
+  assert.equal(await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.branched')?.checkVisibility()), false);
+  await page.locator(go).click();
+  await page.waitForSelector('#lab[ready] .guide-head ::-p-text(3 of 7)');
+  await page.waitForSelector(`#lab ${go}`);
+  assert.ok(await page.$eval(go, (button) => button === document.activeElement), 'Enter would continue');
+  await page.locator('.guide-back').click();
+  await page.waitForSelector('#lab[ready] .guide-head ::-p-text(2 of 7)');
+  await page.locator('#scenario').click();
+  assert.match(
+    await page.$eval('[data-id="tour raft/4-one-vote-each"]', (one) => one.textContent ?? ''),
+    /2 of 7 done/,
+  );
+  await page.keyboard.press('Escape');
+  await page.evaluate(() => location.assign('#raft/4-one-vote-each/7'));
+  await page.waitForSelector('#lab[ready] .guide-head ::-p-text(7 of 7)');
+  await page.locator(`#lab ${go}`).click();
+  await page.waitForSelector('#lab .guide-go[data-leaves]');
+  await page.click('#all-tools');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try')?.checkVisibility());
+  assert.match(await textOf(page, '.try'), /^Crash /);
+});
+
+/** The mission's status. @param {Page} page @param {string} words */
+async function untilScore(page, words) {
+  await page.waitForFunction(
+    (expected) => document.querySelector('.mission .guide-head span')?.textContent === expected,
+    {},
+    words,
+  );
+}
+
+eachBrowser.slow('a mission counts actions, gives hints, and compares with par', async ({ open }) => {
+  const page = await open(LESSON_ONE, { width: 360, height: 740 });
+  await page.waitForSelector('#scenario:not([disabled])');
+  await page.locator('#scenario').click();
+  await page.locator('[data-shelf="tours"]').click();
+  await page.waitForSelector('[role="option"][data-id^="mission "]');
+  await choose(page, 'mission raft/1-two-leaders');
+  await untilScore(page, '0 actions · par 6');
+  await settle(page);
+  await drawn(page);
+  const pressIn = (/** @type {string} */ words) => page.locator(`.mission button::-p-text(${words})`).click();
+  await pressIn('Hint');
+  await pressIn('Next hint (2 of 3)');
+  await pressIn('Next hint (3 of 3)');
+  assert.equal(await page.$eval('.guide-hint', (hint) => hint.textContent), 'Begin with a timeout at Michel.');
+  await assertAccessible(page, '.mission');
+  assert.equal(await pageOverflow(page), 0);
+  const lines = [
+    'force no_leader at Michel',
+    'deliver RequestVote Michel -> Jean-Pierre',
+    'deliver RequestVoteResponse Jean-Pierre -> Michel',
+    'force no_leader at Aïcha',
+    'deliver RequestVote Aïcha -> Jean-Pierre',
+    'deliver RequestVoteResponse Jean-Pierre -> Aïcha',
+  ];
+  for (const [index, line] of lines.entries()) {
+    // The panel with the choices opens automatically.
+    await press(page, `.choose[title="${line}"]`);
+    const actions = index === 0 ? '1 action' : `${index + 1} actions`;
+    await untilScore(page, `${index === 5 ? '★★★ ' : ''}${actions} · par 6`);
+  }
+  assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Done with 6 actions\. The checker/);
+  // “Show me” plays the next mission’s solution, which earns no star.
+  await pressIn('Next lesson');
+  await untilScore(page, '0 actions · par 8');
+  await settle(page);
+  await drawn(page);
+  await pressIn('Show me');
+  await untilScore(page, '8 actions · par 8');
+  await page.locator('#scenario').click();
+  await page.waitForFunction(() =>
+    [...document.querySelectorAll('[role="option"]')].some((one) =>
+      one.textContent?.startsWith('★★★ Elect two leaders in one term'),
+    ),
+  );
+  const stars = await page.$$eval('[role="option"]', (all) => all.filter((one) => one.textContent?.startsWith('★')));
+  assert.equal(stars.length, 1);
+});
+
+eachBrowser('a condition becomes a column with each node’s previous and current value', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/story-first-minute`);
+  await untilHead(page);
+  await ask(page, (element) => element.pause());
+  await press(page, '.more-columns button');
+  await press(page, '.own-column input');
+  await page.keyboard.type('rol is leader');
+  await page.keyboard.press('Enter');
+  await until(page, (element) =>
+    element.shadowRoot?.querySelector('#column-error')?.textContent?.endsWith('Did you mean “role”?'),
+  );
+  await assertAccessible(page);
+  await ask(page, (element) => {
+    const field = element.shadowRoot?.querySelector('.own-column input');
+    /** @type {HTMLInputElement} */ (field).value = 'role is leader';
+  });
+  await page.keyboard.press('Enter');
+  await until(
+    page,
+    (element) => element.shadowRoot?.querySelector('.state thead th:nth-child(2)')?.textContent === 'role is leader',
+  );
+  await page.keyboard.press('Escape');
+  const answers = () => textsOf(page, '.state tbody td:nth-child(2)');
+  // Aïcha becomes leader with one frame, Noé with the other.
+  await ask(page, (element) => element.seek(12));
+  assert.deepEqual(await answers(), ['✗ → is now ✓', '✗', '✗', '✗', '✗']);
+  await ask(page, (element) => element.seek(66));
+  // A crashed node matches no condition.
+  assert.deepEqual(await answers(), ['(lost)', '✗', '✗', '✗ → is now ✓', '✗']);
+  await ask(page, (element) => element.seek(12));
+  assert.deepEqual(await answers(), ['✗ → is now ✓', '✗', '✗', '✗', '✗']);
+  await press(page, '.more-columns button');
+  await press(page, '.own-columns li button');
+  await until(
+    page,
+    (element) => element.shadowRoot?.querySelector('.state thead th:nth-child(2)')?.textContent !== 'role is leader',
+  );
+});
+
+eachBrowser('any expectation can be searched for, run to, and paused at', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/story-first-minute`);
+  await standAt(page, 0);
+  await page.keyboard.press('/');
+  await until(page, (element) => element.shadowRoot?.querySelector('.find:popover-open'));
+  await page.keyboard.type('role some is leader');
+  await until(page, (element) => element.shadowRoot?.querySelector('.find-words')?.textContent === '2 matches');
+  await until(page, (element) => element.shadowRoot?.querySelectorAll('.hit-line').length === 2);
+  await page.keyboard.press('Enter');
+  await until(page, (element) => element.status?.timeMs === 2000);
+  await press(page, '.find-row .quiet:not([aria-label])');
+  await until(page, (element) => element.status?.timeMs === 14_613);
+  await until(page, (element) => element.shadowRoot?.querySelector('.notice')?.textContent?.startsWith('Found at'));
+  await assertAccessible(page);
+  // A second press stops the running search.
+  await ask(page, ({ shadowRoot }) => {
+    const run = /** @type {HTMLElement} */ (shadowRoot?.querySelector('.find-row .quiet:not([aria-label])'));
+    run.click();
+    run.click();
+  });
+  await until(page, (element) => element.shadowRoot?.querySelector('.notice')?.textContent === 'Stopped.');
+  // A run that is not yet recorded, such as a branch from the start, also stops at the match.
+  await ask(page, async (element) => {
+    await element.seek(0);
+    await element.act('network latency=500ms');
+  });
+  // The box may be ticked before there is a query.
+  const field = await page.waitForSelector('consensus-lab >>> .find input[type="search"]', { visible: true });
+  await field?.click({ count: 3 });
+  await page.keyboard.press('Backspace');
+  await until(page, (element) => element.shadowRoot?.querySelector('.find-words')?.textContent === '');
+  await press(page, '.find input[type="checkbox"]');
+  await field?.type('store some has x=1');
+  // Playing immediately uses the query currently in the field.
+  await ask(page, async (element) => {
+    element.setAttribute('speed', 'top');
+    await element.play();
+  });
+  await until(page, (element) => element.paused && element.status?.timeMs === 6000);
+  // The player's menu has the most common options.
+  await press(page, '.find input[type="checkbox"]');
+  await press(page, '.pauses');
+  await press(page, '.pause-menu [name="leader"]');
+  await assertAccessible(page, { exclude: { fromShadowDom: ['consensus-lab', '.panels'] } });
+  await page.keyboard.press('Escape');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.pauses.is-set'));
+  await ask(page, (element) => element.play());
+  await until(page, (element) => element.paused);
+  // `paused` turns true before the last frame is drawn.
+  await settle(page);
+  assert.match(await textOf(page, '.story .sentence'), /becomes leader of term 2/);
+});
+
+eachBrowser('client responses are listed in order, with the non-linearizable one and its cause', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/f-read-index`);
+  await standAt(page, 1);
+  await view(page, 'clients');
+  await until(page, (element) => element.shadowRoot?.querySelector('.call'));
+  assert.deepEqual(await textsOf(page, '.call b'), ['1', '2']);
+  assert.deepEqual(await textsOf(page, '.call.misfit'), ['read x → 1, which no order explains']);
+  // The explanation may move the list, and a further step replaces its buttons.
+  await until(page, (element) => element.shadowRoot?.querySelector('.call.conflict'));
+  await pressDuring(page, '.client-fault-list button', async () => {
+    await ask(page, (element) => element.seek(element.status.frames).then(() => element.act('merge')));
+    await drawn(page);
+  });
+  await until(page, (element) => element.lab?.frame().mark === 'fault');
+});
+
+eachBrowser('playback follows messages beside the picture, and on request in Over time', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/story-first-minute`);
+  const speed = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.speed :checked')?.textContent);
+  await standAt(page, 6);
+  assert.equal(await speed(), 'follow messages');
+  assert.equal(await textOf(page, '.cluster-flights'), '4 × RequestVote');
+  await view(page, 'over-time');
+  assert.equal(await speed(), '1×');
+  await page.keyboard.press('s');
+  await until(
+    page,
+    ({ shadowRoot }) => shadowRoot?.querySelector('.speed :checked')?.textContent === 'follow messages',
+  );
+});
+
+eachBrowser('a large cluster starts at once and runs in the page', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`);
+  await page.waitForSelector('#nodes:not([disabled])');
+  await page.$eval('input#nodes', (field) => {
+    field.value = '101';
+    field.dispatchEvent(new Event('change'));
+  });
+  await until(page, (element) => element.shadowRoot?.querySelectorAll('.state tbody tr').length === 101);
+  assert.equal(await ask(page, (element) => element.lab?.engine), 'in-page');
+});
+
+eachBrowser('the next step of a ladder replays the same inputs', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/a-s12-late-node-wins`);
+  await standAt(page, 20);
+  await tool(page, 'rules');
+  assert.equal(await textOf(page, '.ladder-next'), 'Next rule set: “No vote for a candidate with a shorter log”');
+  await press(page, '.ladder-next');
+  await until(
+    page,
+    (element) => element.branch === 1 && /First difference/.test(element.shadowRoot?.textContent ?? ''),
+  );
+  const cards = await ask(page, (element) =>
+    [...(element.shadowRoot?.querySelectorAll('.rung') ?? [])].map((card) => card.textContent),
+  );
+  assert.deepEqual(cards.slice(4, 6), ['A5, fails', 'A6, passes']);
+});
+
+eachBrowser('each direction of a link has its own latency and loss', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/story-first-minute`);
+  await standAt(page, 39);
+  await ask(page, (element) => {
+    const panel = /** @type {HTMLDetailsElement} */ (element.shadowRoot?.querySelector('.panel-links'));
+    panel.open = true;
+  });
+  await until(page, (element) => element.shadowRoot?.querySelector('[data-way="Aïcha -> Jean"]'));
+  await press(page, '[data-way="Aïcha -> Jean"]');
+  await ask(page, (element) => {
+    const form = /** @type {HTMLFormElement} */ (element.shadowRoot?.querySelector('.link-form'));
+    /** @type {HTMLInputElement} */ (form.elements.namedItem('latency')).value = '2s';
+    /** @type {HTMLInputElement} */ (form.elements.namedItem('loss')).value = '10%';
+    form.requestSubmit();
+  });
+  await until(page, (element) => element.shadowRoot?.querySelector('.way.own')?.textContent === '2s 10%');
+  assert.equal(await textOf(page, '[data-way="Jean -> Aïcha"]'), '500ms');
+});
+
+eachBrowser.slow('a snippet shows the same cells before and after scripts', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`);
+  await standAt(page, 13);
+  await page.evaluate(() => {
+    /** @type {string[]} */
+    const copied = [];
+    Object.assign(window, { copied });
+    // Not every browser lets a test read its clipboard.
+    Object.defineProperty(navigator, 'clipboard', {
+      value: { writeText: async (/** @type {string} */ text) => copied.push(text) },
+    });
+  });
+  await page.locator('#share-more').click();
+  await page.waitForSelector('#share-menu button');
+  await assertAccessible(page);
+  await page.locator('#share-menu button:nth-of-type(2)').click();
+  const chooseFrames = async (/** @type {string} */ frames) => {
+    await page.locator('.embed input').fill(frames);
+    await page.keyboard.press('Tab');
+  };
+  await page.waitForSelector('.embed consensus-lab[frame="13"]');
+  const [frame = '', sentence = ''] = await page.$eval('.embed [name="frame"] :nth-child(2)', ({ textContent }) =>
+    (/^Step (\d+): (.*)/.exec(textContent ?? '') ?? []).slice(1),
+  );
+  await page.select('.embed [name="frame"]', frame);
+  await page.waitForSelector(`.embed consensus-lab[frame="${frame}"]`);
+  const earlier = await page.$eval('.embed textarea', ({ value }) => value);
+  assert.ok(Number(frame) < 13 && earlier.includes(` frame="${frame}"`) && earlier.includes(sentence), earlier);
+  const linked = await readLink(/#v2[^"]*/.exec(earlier)?.[0] ?? '');
+  assert.equal(linked && 'kept' in linked && linked.kept.frame, Number(frame));
+  await chooseFrames('9,9999');
+  await page.waitForSelector('.embed .main-button:disabled');
+  await chooseFrames('11, 13');
+  await page.select('.embed [name="theme"]', 'dark');
+  await page.waitForSelector('.embed consensus-lab[ready][theme="dark"][frames="11,13"]');
+  await assertAccessible(page, '.embed');
+  await page.locator('.embed .main-button').click();
+  await page.waitForFunction(() => /** @type {any} */ (window).copied.length === 1);
+  const snippet = await page.evaluate(() => /** @type {string} */ (/** @type {any} */ (window).copied[0]));
+  assert.match(
+    snippet,
+    /<consensus-lab scenario="raft\/r-vote-once" controls="mini" frames="11,13" theme="dark" lab-page="http[^"#]*\/pkg\/page\/">/,
+  );
+  await page.keyboard.press('Escape');
+  await page.waitForFunction(() => document.querySelector('.embed') === null);
+  assert.equal(await ask(page, (element) => element.frame), 13, 'the position is unchanged');
+  const other = await open('/tests/data/pages/blank.html');
+  const before = await other.evaluate((text) => {
+    const parsed = new DOMParser().parseFromString(text, 'text/html');
+    const cells = [...parsed.querySelectorAll('tr')].map((row) => [...row.children].map((cell) => cell.textContent));
+    const element = /** @type {Element} */ (parsed.querySelector('consensus-lab'));
+    document.body.append(document.importNode(element, true));
+    const script = document.createElement('script');
+    Object.assign(script, { type: 'module', src: parsed.querySelector('script')?.src });
+    document.body.append(script);
+    return cells;
+  }, snippet);
+  await until(other, (element) => element.shadowRoot?.querySelectorAll('.state tbody tr').length === 3);
+  const after = await ask(other, (element) =>
+    element.lab?.frame().rows.map((row) => row.cells.map((cell) => cell.text)),
+  );
+  for (const [index, [, ...cells]] of before.slice(1).entries())
+    for (const cell of cells) assert.ok(after?.[index]?.includes(cell ?? ''), `${cell}`);
+  // Its link opens the lab, including later actions.
+  const moment = await ask(other, async (element) => {
+    window.open = (url) => Object.assign(window, { opened: url });
+    await element.act('crash Aïcha');
+    return [element.frame, element.lab.fingerprints.at(1, element.frame), element.status?.branches[1]?.name];
+  });
+  await press(other, '.lab-link');
+  await until(other, () => 'opened' in window);
+  const [address, fragment = ''] = (await other.evaluate(() => `${/** @type {any} */ (window).opened}`)).split('#');
+  const reading = await readLink(fragment);
+  assert.ok(reading && 'kept' in reading && address?.endsWith(PAGE), address);
+  assert.deepEqual([reading.kept.frame, reading.kept.fingerprint, reading.kept.seen.branch], moment);
+});
+
+eachBrowser('random faults find a violation, which is shrunk to a few faults', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/story-first-minute`);
+  await standAt(page, 20);
+  await ask(page, (element) => element.act('rule vote_once off'));
+  await press(page, '.panel-shake summary');
+  await until(page, (element) => element.shadowRoot?.querySelector('.panel-shake form'));
+  await assertAccessible(page);
+  const go = async (/** @type {string} */ words) => {
+    await ask(
+      page,
+      (element, text) => {
+        const buttons = element.shadowRoot?.querySelectorAll('.panel-shake button') ?? [];
+        const button = [...buttons].find((one) => one.textContent === text);
+        if (button instanceof HTMLButtonElement) button.click();
+      },
+      words,
+    );
+  };
+  await go('Find a failing seed');
+  await until(page, (element) =>
+    element.shadowRoot?.querySelector('.panel-shake [role="status"]')?.textContent?.startsWith('✕ Violated after'),
+  );
+  assert.equal(await ask(page, (element) => element.branch), 1, 'the original run is kept as a branch');
+  await go('Minimise');
+  await until(page, (element) =>
+    element.shadowRoot?.querySelector('.panel-shake [role="status"]')?.textContent?.endsWith('Each is needed.'),
+  );
+  await assertAccessible(page);
+  await go('Open the minimal run');
+  await page.waitForFunction(() =>
+    /** @type {any} */ (document.querySelector('consensus-lab'))?.lab?.setup.title.includes('violated by'),
+  );
+  await settle(page);
+  await ask(page, (element) => element.lab?.finish());
+  assert.equal(await ask(page, (element) => element.lab?.status().outcome.standing), 'broken');
+});
+
+eachBrowser.slow('key moments are exported as offline slides with keyboard navigation', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`);
+  await standAt(page, 13);
+  await page.evaluate(() => {
+    // Capture downloads for the test.
+    const make = URL.createObjectURL.bind(URL);
+    URL.createObjectURL = (blob) => {
+      Object.assign(window, { saved: /** @type {Blob} */ (blob).text() });
+      return make(blob);
+    };
+  });
+  const inMenu = async (/** @type {string} */ words) => {
+    await page.waitForSelector('#share-menu button');
+    await page.$$eval(
+      '#share-menu button',
+      (all, text) => all.find((one) => one.textContent?.startsWith(text))?.click(),
+      words,
+    );
+  };
+  await openExports(page);
+  await inMenu('Slides');
+  await page.waitForSelector('#share-menu form');
+  await assertAccessible(page);
+  const chosen = await page.$$eval('#share-menu input:checked', (all) => all.length);
+  assert.ok(chosen > 2 && chosen <= 20, `${chosen} moments are chosen`);
+  await page.locator('#share-menu li input').click();
+  await inMenu(`Save ${chosen - 1} slide`);
+  await page.waitForFunction(() => 'saved' in window);
+  const text = await page.evaluate(() => /** @type {Promise<string>} */ (/** @type {any} */ (window).saved));
+  assert.equal(await ask(page, (element) => element.frame), 13, 'the position is unchanged');
+  assert.doesNotMatch(text, /\ssrc=|@import|url\(/, 'nothing is fetched');
+  await openExports(page);
+  await page.locator('#share-menu ::-p-text(PNG)').click();
+  await until(page, async () => /^.PNG/.test(await /** @type {any} */ (window).saved));
+  const exported = async (/** @type {string} */ part) => {
+    await page.evaluate(() => {
+      const writeText = async (/** @type {string} */ saved) => Object.assign(window, { saved });
+      Object.defineProperty(navigator, 'clipboard', { value: { writeText }, configurable: true });
+      Object.assign(window, { saved: null });
+    });
+    await openExports(page);
+    await page.locator(`#share-menu:popover-open ${part}`).click();
+    await until(page, () => /** @type {any} */ (window).saved);
+    return page.evaluate(() => /** @type {string} */ (/** @type {any} */ (window).saved));
+  };
+  assert.match(await exported('::-p-text(Markdown)'), /\| Node \| Role \|.*\| Michel \| ♛ leader \|.*\(http.*#v2\./s);
+  assert.match(
+    await exported('::-p-text(CSV)'),
+    /^frame,time_ms,what happened,node,status,role,.*,Michel,running,♛ leader,/s,
+  );
+  for (const drawing of ['picture', 'space-time diagram', 'over time'])
+    assert.match(await exported(`[aria-label$="${drawing}"] button`), /^<svg.*<title>.*>Jean-Pierre</s, drawing);
+  const history = await page.evaluate(async () => {
+    const svg = new DOMParser().parseFromString(await /** @type {any} */ (window).saved, 'image/svg+xml');
+    return [...svg.querySelectorAll('text')].map((one) => one.textContent).join('|');
+  });
+  assert.match(history, /What happened\|Michel\|Jean-Pierre\|Aïcha\|.*\|leader\|candidate\|follower\|/);
+  assert.match(history, /✗\|[^✗]*\|leader\|leader\|follower\|Tables 1 to \d+, up to step 13.*#raft\/r-vote-once$/);
+
+  const slides = await open('/tests/data/pages/blank.html');
+  await slides.setContent(text);
+  const shown = () =>
+    slides.$$eval('section', (all) =>
+      all.flatMap((one, place) => (one.checkVisibility() ? [`${place}: ${one.querySelector('h1')?.textContent}`] : [])),
+    );
+  const [first, ...others] = await shown();
+  assert.match(first ?? '', /^0: /);
+  assert.deepEqual(others, []);
+  await slides.keyboard.press('PageDown');
+  assert.match((await shown()).join(), /^1: /);
+  await slides.keyboard.press('End');
+  assert.match((await shown()).join(), new RegExp(`^${chosen}: `), 'the failure has a second slide');
+  assert.match(text, /How it happened.*With the rule on/s);
+  assert.match(await slides.$eval('.end a', (link) => /** @type {HTMLAnchorElement} */ (link).href), /#/);
+  await slides.keyboard.press('Home');
+  await slides.keyboard.press('n');
+  assert.ok(await slides.$eval('aside', (notes) => notes.checkVisibility()));
+  await assertAccessible(slides);
+});
+
+eachBrowser(
+  'a wide table is printed in landscape, and the Share menu starts a presentation',
+  async ({ open, browserName }) => {
+    const page = await open(`${PAGE}#raft/story-first-minute`);
+    await standAt(page, 13);
+    // Only Chromium can emulate print media.
+    for (const columns of browserName === 'chromium' ? ['role,term', 'role,term,log,commit,leader,votes,store'] : []) {
+      await ask(page, (element, words) => element.setAttribute('columns', words), columns);
+      await drawn(page);
+      const pdf = Buffer.from(await page.pdf({ preferCSSPageSize: true })).toString('latin1');
+      const [, width, height] = /\/MediaBox \[0 0 ([\d.]+) ([\d.]+)/.exec(pdf) ?? [];
+      assert.equal(Number(width) > Number(height), columns !== 'role,term', `${width} × ${height}`);
+    }
+    await page.locator('#share-more').click();
+    await page.locator('#share-menu ::-p-text(Present)').click();
+    await page.waitForSelector('html[data-present]');
+    await drawn(page);
+    await page.keyboard.press(' ');
+    await until(page, (element) => element.frame > 13 && element.hasAttribute('data-present'));
+    await page.keyboard.press('Escape');
+    await page.waitForFunction(() => document.activeElement?.id === 'share-more');
+  },
+);
+
+eachBrowser('the presenter’s notes open in a separate window', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/r-vote-once`);
+  await standAt(page, 13);
+  await page.evaluate(async () => {
+    // Substitute a window that the test can reach in every browser.
+    const frame = document.createElement('iframe');
+    await new Promise((done) => {
+      frame.addEventListener('load', done, { once: true });
+      document.body.append(frame);
+    });
+    window.open = () => frame.contentWindow;
+    Object.assign(/** @type {Window} */ (frame.contentWindow), { close: () => frame.remove() });
+  });
+  const notes = () => page.$eval('iframe', (frame) => frame.contentDocument?.body.textContent ?? '');
+  await page.evaluate(() => document.body.focus());
+  await page.keyboard.press('p');
+  await page.waitForSelector(':root[data-present]');
+  await page.keyboard.press('n');
+  const sentence = await ask(page, (element) => element.lab?.frame().sentence ?? '');
+  assert.ok((await notes()).includes(sentence), await notes());
+  assert.match(await notes(), /^\d:\d\d/);
+  const next = /Next: (.*)$/.exec(await notes())?.[1];
+  await page.$eval('iframe', (frame) => {
+    frame.contentDocument?.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }));
+  });
+  await until(page, (element) => element.frame > 13);
+  assert.equal(await ask(page, (element) => element.lab?.frame().sentence), next);
+  // Browsers leave full screen when a second window opens; the presentation must continue.
+  await page.evaluate(() => (document.fullscreenElement ? document.exitFullscreen() : undefined));
+  assert.ok(await page.$(':root[data-present]'));
+  await page.keyboard.press('Escape');
+  await page.waitForFunction(() => document.querySelector('iframe') === null);
+});
+
+eachBrowser('a manual compare-and-set shows distinct outcomes in the Clients view', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/f-read-empty`);
+  await standAt(page, 21);
+  await tool(page, 'clients');
+  await ask(page, ({ shadowRoot }) => {
+    const fields = shadowRoot?.querySelectorAll('input[aria-label^="Compare and set"]') ?? [];
+    for (const [index, field] of [...fields].entries()) Object.assign(field, { value: ['x', '1', '2'][index] });
+  });
+  await press(page, '[aria-label="Send: Compare and set"]');
+  await drawn(page);
+  await runOn(page, 1000);
+  await view(page, 'clients');
+  await until(page, (element) => element.shadowRoot?.querySelector('.call.refused'));
+  assert.deepEqual(await textsOf(page, '.call-words'), ['read x → empty value', 'cas x 1 2 → refused: x is not 1']);
+});

@@ -1,0 +1,151 @@
+import assert from 'node:assert/strict';
+import { readFile, readdir } from 'node:fs/promises';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { cards, coreOf, overTransport, version, outlineOf } from '../../../www/engine/cores.js';
+import { plugins, protocols, traces } from '../../../pkg/wasm/protocols.js';
+
+const ROOT = new URL('../../../', import.meta.url);
+const read = (/** @type {string} */ file) => readFile(new URL(file, ROOT), 'utf8');
+/** The protocols that have modules of their own. */
+const keys = cards.filter((card) => !plugins.includes(card)).map(({ key }) => key);
+
+/** @param {() => unknown} call @returns {{message: string, line: number, column: number, nearest: string | null}} */
+function thrownBy(call) {
+  try {
+    call();
+  } catch (thrown) {
+    return /** @type {any} */ (thrown);
+  }
+  throw new Error('Nothing was thrown.');
+}
+
+test('the module list matches the registry, in order', async () => {
+  const registry = await read('src/protocol/mod.rs');
+  const lines = [...registry.matchAll(/^ {4}"([\w-]+)": "(\w+)" (?:Direct|Sockets) /gm)];
+  assert.ok(lines.length > 1);
+  assert.deepEqual(keys, [...new Set(lines.map(([, , protocol]) => protocol))]);
+  const modules = lines.map(([, key]) => key);
+  assert.deepEqual(
+    protocols.map(({ key }) => key),
+    modules,
+  );
+  assert.equal(version, /^version = "(.*)"$/m.exec(await read('Cargo.toml'))?.[1]);
+  const folders = (await readdir(new URL('pkg/wasm/', ROOT), { withFileTypes: true })).filter((entry) =>
+    entry.isDirectory(),
+  );
+  assert.deepEqual(
+    folders.map(({ name }) => name).sort(),
+    [...modules, traces.key].sort(),
+    'no module remains for a removed protocol',
+  );
+});
+
+for (const { key, transport, card, glue, module } of protocols) {
+  const load = async () => {
+    const core = await glue();
+    core.initSync({ module: await readFile(fileURLToPath(module)) });
+    return core;
+  };
+  const [usual] = cards.find((one) => one.key === card.key)?.transports ?? [];
+  const head = `protocol ${card.key}\n${transport === usual ? '' : `transport ${transport}\n`}`;
+
+  test(`the module ${key} has its protocol over its transport and no other`, async () => {
+    const { Core, NodeHost } = await load();
+    const { protocol, transport: carrier, module: made } = new Core('', '1', false).setup();
+    assert.deepEqual(
+      [{ key: protocol.key, title: protocol.title, summary: protocol.summary, live: card.live }, carrier, made],
+      [card, transport, key],
+    );
+    assert.equal(new Core(`${head}nodes a b\n`, '1', false).setup().module, key);
+    new NodeHost(key).free();
+    const here = transport === usual ? card.key : `${card.key} over ${transport}`;
+    const others = protocols.filter((one) => one.key !== key);
+    assert.ok(others.length > 0);
+    for (const {
+      key: other,
+      card: { key: named },
+      transport: over,
+    } of others) {
+      const [first] = cards.find((one) => one.key === named)?.transports ?? [];
+      const [words, line] = over === first ? [named, ''] : [`${named} over ${over}`, `transport ${over}\n`];
+      const thrown = thrownBy(() => new Core(`\nprotocol ${named}\n${line}nodes a b\n`, '1', false));
+      assert.deepEqual(
+        [thrown.message, thrown.line, thrown.column],
+        [`The protocol “${words}” is not in this build, which has ${here}.`, 2, 10],
+      );
+      assert.throws(() => new NodeHost(other));
+    }
+  });
+
+  test(`the module ${key} knows the names of all protocols and transports`, async () => {
+    const { Core } = await load();
+    for (const known of keys) {
+      const { message, line, column, nearest } = thrownBy(
+        () => new Core(`protocol ${known}x\nnodes a b\n`, '1', false),
+      );
+      assert.match(message, new RegExp(`^There is no protocol “${known}x”: expected ${keys.join('( or |, )')}\\.`));
+      assert.deepEqual([line, column, nearest], [1, 10, known]);
+    }
+    const { message, line, column, nearest } = thrownBy(
+      () => new Core(`protocol ${card.key}\ntransport ${transport}x\nnodes a b\n`, '1', false),
+    );
+    assert.match(message, new RegExp(`^There is no transport “${transport}x”: expected `));
+    assert.deepEqual([line, column, nearest], [2, 11, transport]);
+  });
+
+  test(`a script of ${key} is read by its module`, () => {
+    for (const script of [
+      head,
+      `\ufefftitle protocol x\r\n\t protocol \t${card.key}  # another\r\n transport ${transport}\r\nnodes a`,
+    ]) {
+      assert.equal(coreOf(script), key);
+      assert.equal(coreOf(overTransport(script, transport)), key);
+    }
+    assert.equal(
+      overTransport(`protocol ${card.key}\nnodes a`, transport),
+      `${head.replace('transport ', 'transport  ')}nodes a`,
+    );
+  });
+}
+
+test('a script with no protocol or an unknown one is parsed by the first module', () => {
+  for (const script of [
+    '',
+    `# protocol ${keys[1]}\nnodes a b`,
+    'protocol',
+    'protocol nonsense',
+    `protocol #${keys[1]}`,
+    `title protocol ${keys[1]}`,
+  ]) {
+    assert.equal(coreOf(script), keys[0]);
+  }
+});
+
+test('a script with an unsupported transport is parsed by a module of its protocol', () => {
+  for (const key of keys) assert.equal(coreOf(`protocol ${key}\ntransport nonsense`), key);
+  for (const { key, transport } of protocols.filter(({ card }) => card.key === keys[0]))
+    assert.equal(coreOf('', transport), key);
+});
+
+test('names are Unicode-normalized', async () => {
+  const [first] = protocols;
+  assert.ok(first);
+  const { Core, initSync } = await first.glue();
+  initSync({ module: await readFile(fileURLToPath(first.module)) });
+  const [whole, inParts] = ['Aïcha'.normalize('NFC'), 'Aïcha'.normalize('NFD')];
+  assert.notEqual(whole, inParts);
+  const core = new Core(`protocol ${first.card.key}\nnodes ${inParts} b\n`, '1', false);
+  core.run(1e4, 50);
+  assert.equal(core.frame(undefined).rows[0].name, whole);
+  core.enqueue(`crash ${inParts}`, undefined);
+  core.run(0, 0);
+  assert.equal(core.frame(undefined).rows[0].status, 'crashed');
+});
+
+test('an outline has the title and the first nodes of a script, however it is padded', () => {
+  const script = `${'()\n'.repeat(500_000)}title No#1 (new) # why\nprotocol raft\n nodes a | b (c) # three`;
+  const { title, heads, nodes } = outlineOf(script) ?? {};
+  assert.deepEqual([title, heads?.slice(0, 2), nodes], ['No#1 (new)', ['Node', 'Role'], ['a', 'b']]);
+  assert.deepEqual(['protocol paxos\nnodes a', '{"vars": []}'].map(outlineOf), [null, null]);
+});

@@ -1,0 +1,54 @@
+// Opening a link to a distant moment reports progress and can be cancelled.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { writeLink } from '../../../www/run/link.js';
+import { openWanted } from '../../../www/run/open.js';
+import { RAFT, openLab } from '../../support/core.mjs';
+
+/** @param {number} frame @param {import('../../../www/run/journal.js').Watcher} watcher */
+async function openLink(frame, watcher) {
+  const script = `${RAFT}nodes b c d\n`;
+  const seen = { frames: frame, isEnded: true, branch: '', tab: '' };
+  const unverified = { settings: '', columns: [], fingerprint: '', trail: null };
+  const fragment = await writeLink({ version: '1', script, frame, ...unverified, unit: 'all', isFree: true, seen });
+  const nothing = { text: null, scenario: null, src: null, seed: null, transport: null, engine: null, past: null };
+  const wanted = { ...nothing, rules: '', frame: null, startAt: '', fragment, opener: { openLab }, watcher };
+  return openWanted(wanted, new AbortController().signal);
+}
+
+test('progress is reported, and cancelling shows the frame reached so far', async () => {
+  /** @type {number[][]} */
+  const reports = [];
+  const watcher = {
+    onProgress: (/** @type {number} */ ...way) => void reports.push(way),
+    isCancelled: () => reports.length === 3,
+  };
+  const { lab, notices } = await openLink(1_000_000, watcher);
+  const { frame } = lab.status();
+  assert.deepEqual(
+    reports.map(([, target]) => target),
+    [1_000_000, 1_000_000, 1_000_000],
+  );
+  assert.ok(frame > 0 && frame < 1_000, `frame ${frame}`);
+  assert.deepEqual(notices, [`The link leads to step 1000000, but this run was stopped at step ${frame}.`]);
+});
+
+test('without cancelling, the linked moment is reached', async () => {
+  const { lab, notices } = await openLink(30, { onProgress: () => {}, isCancelled: () => false });
+  assert.deepEqual([lab.status().frame, notices], [30, []]);
+});
+
+test('start-at takes every kind of moment, and a number without a unit is in seconds', async () => {
+  const text = `${RAFT}nodes b c d\nat 3s crash b\nrun 5s\n`;
+  const nothing = { scenario: null, src: null, seed: null, transport: null, engine: null, past: null, frame: null };
+  const frameAt = async (/** @type {string} */ startAt) => {
+    const wanted = { ...nothing, text, rules: '', startAt, fragment: '', opener: { openLab } };
+    return (await openWanted(wanted, new AbortController().signal)).lab.status().frame;
+  };
+  const atThree = await frameAt('3s');
+  assert.deepEqual([await frameAt('3'), await frameAt('3000ms'), await frameAt('frame 7')], [atThree, atThree, 7]);
+  assert.equal(await frameAt('when role some is leader'), await frameAt('opening'));
+  assert.ok((await frameAt('opening')) < atThree && atThree < (await frameAt('end')));
+  await assert.rejects(frameAt('3y'), /Invalid start-at “3y”/);
+});

@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createMarks, eachAction } from '../../../www/run/marks.js';
+import { appended, nextTable, tablesToEnd } from '../../../www/run/tables.js';
+import { cardsInView } from '../../../www/view/over-time.js';
+import { proseParts } from '../../../www/view/parts/prose.js';
+import { throughHubs } from '../../../www/view/picture/ground.js';
+import { openLab } from '../../support/core.mjs';
+
+test('only the cards in view and their neighbours are built, however many tables there are', () => {
+  assert.deepEqual(cardsInView({ left: 0, width: 1200, pitch: 400 }, 100_000), [0, 1, 2, 3]);
+  assert.deepEqual(cardsInView({ left: 4000, width: 390, pitch: 400 }, 100_000), [9, 10, 11]);
+  assert.deepEqual(cardsInView({ left: 0, width: 1200, pitch: 400 }, 2), [0, 1]);
+  assert.deepEqual(cardsInView({ left: 0, width: 1200, pitch: 400 }, 0), []);
+});
+
+test('Back and Forward go from table to table, also from a frame between two', () => {
+  const tables = [3, 8, 20];
+  const from = (frame) => [-2, -1, 1, 5].map((by) => nextTable(tables, frame, by));
+  assert.deepEqual(from(10), [3, 8, 20, 20]);
+  assert.deepEqual(from(3), [undefined, undefined, 8, 20]);
+  assert.deepEqual(from(20), [3, 8, undefined, undefined]);
+});
+
+test('the last frame is a table only if it shows a change', () => {
+  const frame = ({ since }) => ({ rows: [{ statusWas: '', cells: [{ isChanged: since < 10 }] }] });
+  const lab = { tables: () => [3, 8], frame, setup: { columns: [{}] } };
+  assert.deepEqual(tablesToEnd(lab, { frames: 12 }), [3, 8, 12]);
+  assert.deepEqual(tablesToEnd(lab, { frames: 12 }, 10), [3, 8]);
+  assert.deepEqual(tablesToEnd(lab, { frames: 8 }), [3, 8]);
+});
+
+test('tables are only appended, even if an older core changes its choice', () => {
+  const tables = appended(appended([], [3, 8]), [2, 5, 9]);
+  assert.equal(tables.map(({ since, frame }) => `${since}-${frame}`).join(), '0-3,3-8,8-9');
+});
+
+test('the picture shows that traffic goes through a hub, also one that has crashed', () => {
+  const mesh = ['01', '02', '12'].map(([a, b]) => ({ a: Number(a), b: Number(b), look: 'open' }));
+  const looks = (status, column) => {
+    const rows = [...'abc'].map((name, at) => ({ name, status: at ? 'running' : status, cells: [{ values: ['a'] }] }));
+    return throughHubs(mesh, rows, column).map(({ look }) => look);
+  };
+  assert.deepEqual(looks('running', 0), ['open', 'open', 'idle']);
+  assert.deepEqual(looks('crashed', 0), ['lost', 'lost', 'idle']);
+  assert.deepEqual(looks('running', -1), ['open', 'open', 'open']);
+});
+
+test('a short node name is set apart, but not the article or a quotation', () => {
+  const marked = (text) =>
+    proseParts(text, ['a', 'b', 'Michel'])
+      .map((part) => (part.kind === '' ? part.text : `[${part.text}]`))
+      .join('');
+  assert.equal(marked('a sends a heartbeat to b and Michel'), '[a] sends a heartbeat to [b] and Michel');
+  assert.equal(marked('b votes for a in term 2.'), '[b] votes for [a] in [term 2].');
+  assert.equal(marked('a client sent “write a=1” to a.'), 'a client sent “write a=1” to [a].');
+  assert.equal(marked('a heard no heartbeat, so a got a vote'), '[a] heard no heartbeat, so [a] got a vote');
+});
+
+test('cuts at one instant share a mark, which keeps every action', async () => {
+  const lab = await openLab('protocol raft\nnodes a b c\nrun 1s', { seed: '1' });
+  await lab.finish();
+  const marksAt = createMarks(lab);
+  const before = marksAt(lab.status());
+  assert.equal(marksAt(lab.status()), before, 'unchanged marks are the same array');
+  await lab.act('cut a - b');
+  marksAt(lab.status());
+  await lab.act('cut a - c');
+  const added = marksAt(lab.status()).slice(before.length);
+  assert.deepEqual([added.length, added[0].frame, eachAction(added).length], [1, lab.status().frame, 2]);
+  const { headline, label } = lab.caption({ since: added[0].frame - 2, frame: added[0].frame });
+  assert.deepEqual([headline, label], ['a is cut off from b and c', 'a cut off']);
+  lab.dispose();
+});
+
+test('a failed assertion is a key moment, even between others', async () => {
+  const lab = await openLab('protocol raft\nnodes a b c\nrun 9s\nexpect at 8s role everyone is leader', { seed: '1' });
+  await lab.finish();
+  const failures = lab.marks(0).filter(({ kind }) => kind === 'failure');
+  assert.deepEqual(
+    failures.map(({ label }) => label),
+    ['Assertion fails'],
+  );
+  assert.ok(lab.tables().includes(failures[0].frame));
+  lab.dispose();
+});

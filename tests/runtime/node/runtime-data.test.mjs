@@ -1,0 +1,110 @@
+// What a program gives a real-time node arrives whole and lasts, or is refused.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createBus, memoryStore, runNode } from 'consensus-lab/runtime';
+import { MEMBERS, PATIENT, QUICK_RAFT, eventually, insist } from '../../support/real-time.mjs';
+
+async function start(t, options) {
+  const usual = { name: 'a', members: ['a'], transport: createBus(), store: memoryStore(), joinMs: 0, onProblem() {} };
+  const node = await runNode({ ...usual, ...options });
+  t.after(node.stop);
+  return node;
+}
+
+test('a plug-in’s requests, answers and values are whole, and a failed request changes nothing', async (t) => {
+  const js = `export default { name: 'echo', init: () => ({ last: '' }), requests: {
+    'echo {times} {word}'(ctx, s, { times, word }, request) {
+      s.last = decodeURIComponent(word).repeat(times);
+      ctx.reply(request, s.last);
+    } } };`;
+  const kinds = [];
+  const node = await start(t, { protocol: { js }, onProblem: ({ kind }) => kinds.push(kind) });
+  const text = 'a\n\t\0  e\u0301\u2028"😀'.repeat(60);
+  assert.deepEqual(await node.request(`echo 1 ${encodeURIComponent(text)}`, PATIENT), { status: 'done', text });
+  await assert.rejects(node.request('echo 300000 x', PATIENT), /the limit is 262144/);
+  await assert.rejects(node.request('echo 1 %', PATIENT), /URIError/);
+  assert.deepEqual([node.cells().last.values, kinds], [[text], ['plugin', 'plugin']]);
+});
+
+test('a request that would be changed is refused', async (t) => {
+  const node = await start(t, { protocol: 'watercraft', params: { step: '100ms' } });
+  for (const value of ['a  b', 'a\nb', 'a ', ' a', 'a\u00a0b', 'a\u0085b', 'e\u0301'])
+    await assert.rejects(node.request(`set key ${value}`), /Invalid request/);
+  await node.request('set key é "b" #c', PATIENT);
+  assert.deepEqual(node.cells().register.values, ['key=é "b" #c']);
+  const sockets = await start(t, { protocol: 'pocket', members: MEMBERS });
+  await assert.rejects(sockets.request(`ask ${'x'.repeat(41)} of b`), /at most 40 characters/);
+});
+
+test('the first “=” ends a key of Raft', async (t) => {
+  const node = await start(t, { protocol: 'raft', params: QUICK_RAFT });
+  for (const value of ['i+=1', 'a+=b', '=']) {
+    await insist(() => node.request(`write code=${value}`));
+    assert.equal(await insist(() => node.request(' read  code\n')), value);
+  }
+});
+
+test('a write that would overfill a plug-in’s disk fails, and an overfull store opens', async (t) => {
+  const js = `export default { name: 'journal', init: (ctx, disk) => ({ count: Object.keys(disk).length }), requests: {
+    put(ctx, s, _, request) { ctx.save({ ['e' + s.count++]: 'x'.repeat(220000) }); ctx.reply(request); } } };`;
+  const options = { protocol: { js }, store: memoryStore() };
+  const node = await start(t, options);
+  for (const status of ['done', 'done', 'done', 'done', 'failed'])
+    assert.equal((await node.request('put', PATIENT)).status, status);
+  await node.stop();
+  const record = JSON.stringify({ write: [['old', JSON.stringify('x'.repeat(220_000))]] });
+  options.store.append(JSON.stringify({ dials: [0], records: [record] }));
+  assert.deepEqual((await start(t, options)).cells().count.values, ['5']);
+});
+
+test('the generation of a disk lasts over restarts', async (t) => {
+  const js = `export default { name: 'born', on: { Hello() {} },
+    init(ctx) { ctx.save({ n: 1 }); ctx.broadcast('Hello'); return { generation: ctx.diskGeneration }; } };`;
+  const options = { protocol: { js }, members: ['a', 'b'], transport: createBus(), joinMs: 5 };
+  await start(t, options);
+  const generationWith = async (store) => {
+    const node = await start(t, { ...options, name: 'b', store });
+    await node.stop();
+    return Number(node.cells().generation.text);
+  };
+  assert.equal(await generationWith(memoryStore()), 0);
+  const store = memoryStore();
+  const second = await generationWith(store);
+  assert.ok(second > 0);
+  assert.equal(await generationWith(store), second);
+  assert.ok((await generationWith(memoryStore())) > second);
+});
+
+test('a node of VR reports that it cannot recover', async (t) => {
+  const options = { protocol: 'vr', members: MEMBERS, params: { timeout: '10ms' }, store: memoryStore() };
+  await (await start(t, options)).stop();
+  const problems = [];
+  await start(t, { ...options, onProblem: (problem) => problems.push(problem) });
+  const { kind, message } = await eventually(() => problems[0]);
+  assert.equal(kind, 'store');
+  assert.match(message, /a has not recovered yet.*empty stores/);
+});
+
+test('a store of an earlier format gets format 3 with its first write, and a later one is left alone', async (t) => {
+  const store = memoryStore();
+  const options = { protocol: 'raft', params: QUICK_RAFT, store };
+  const relabel = (format) => {
+    const [first, ...rest] = store.read();
+    store.replace(JSON.stringify({ ...JSON.parse(first), format }));
+    for (const entry of rest) store.append(entry);
+  };
+  let value = 'nothing';
+  for (const format of [1, 2, 4]) {
+    const node = await start(t, options);
+    assert.equal(await insist(() => node.request('read x')), value);
+    value = String(format);
+    await insist(() => node.request(`write x=${value}`));
+    await node.stop();
+    assert.equal(JSON.parse(store.read()[0]).format, 3);
+    relabel(format);
+  }
+  const before = store.read();
+  await assert.rejects(start(t, options), /format 4, which needs a newer version/);
+  assert.deepEqual(store.read(), before);
+});

@@ -1,0 +1,59 @@
+// Drives the home screen, for its tests and its benchmarks.
+
+/** @typedef {import('puppeteer-core').Page} Page */
+/** @typedef {import('../../../www/element.js').ConsensusLab} ConsensusLab */
+
+/** The most controls that the home screen may have, apart from the nodes. */
+export const TARGETS_MAX = 24;
+
+/** Waits for a table that has this text. @param {Page} page @param {string} text */
+export async function untilTable(page, text) {
+  try {
+    await page.waitForFunction(
+      (wanted) =>
+        document.querySelector('#lab')?.shadowRoot?.querySelector('.strip-track')?.textContent?.includes(wanted),
+      { polling: 100 },
+      text,
+    );
+  } catch (cause) {
+    // A real-time run cannot be repeated, so its script is the only evidence.
+    const script = await page
+      .$eval('#lab', (element) => /** @type {ConsensusLab} */ (element).lab?.script())
+      .catch(() => '');
+    throw new Error(`No table shows “${text}” in this run:\n${script}`, { cause });
+  }
+}
+
+/** Waits until the live card has this status, and returns its text. @param {Page} page @param {string} status */
+export async function untilHealth(page, status) {
+  const text = await page.waitForFunction(
+    (wanted) =>
+      document.querySelector('#lab')?.shadowRoot?.querySelector(`.live-card[data-health="${wanted}"]`)?.textContent,
+    { polling: 100 },
+    status,
+  );
+  return text.jsonValue();
+}
+
+/** Waits until an action is offered, and returns its selector. @param {Page} page @param {number} index */
+export async function offered(page, index) {
+  const selector = `#home-actions > :nth-child(${index + 1})`;
+  await page.waitForSelector(`${selector}[aria-disabled="false"]`);
+  return selector;
+}
+
+/** @param {Page} page @param {string} key - the protocol's */
+export async function chooseTab(page, key) {
+  await page.click(`#home-tabs [href="#home/${key}"]`);
+  await page.waitForSelector(`#home-tabs [href="#home/${key}"][aria-current]`);
+}
+
+/** The names of the controls that can be clicked, apart from the nodes. @param {Page} page */
+export function clickTargets(page) {
+  return page.$eval('#lab', ({ shadowRoot }) =>
+    [document, shadowRoot]
+      .flatMap((root) => [...(root?.querySelectorAll('a, button:enabled, input, select, summary') ?? [])])
+      .filter((one) => one.checkVisibility({ visibilityProperty: true }) && !one.closest('[data-node], .cluster'))
+      .map((one) => one.getAttribute('aria-label') ?? one.textContent),
+  );
+}

@@ -1,0 +1,40 @@
+// `consensus-lab serve` on a plug-in and a scenario, with or without a sources.json beside them.
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { ROOT } from '../../xtask/shell.mjs';
+
+/**
+ * Serves copies of two fixtures while `use` runs.
+ * @param {string} name - of the fixtures NAME.js and NAME.txt
+ * @param {string | Uint8Array | undefined} sources - the contents of sources.json
+ * @param {(url: string) => Promise<void>} use
+ * @returns {Promise<string>} what the server has printed to its standard error
+ */
+export async function withServed(name, sources, use) {
+  const folder = mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-served-'));
+  const [plugin, script] = ['js', 'txt'].map((ending) => {
+    copyFileSync(new URL(`../data/plugins/${name}.${ending}`, import.meta.url), path.join(folder, `${name}.${ending}`));
+    return path.join(folder, `${name}.${ending}`);
+  });
+  if (sources !== undefined) writeFileSync(path.join(folder, 'sources.json'), sources);
+  const launcher = path.join(ROOT, 'pkg', 'bin', 'consensus-lab.js');
+  const server = spawn(process.execPath, [launcher, 'serve', '--port', '0', '--plugin', plugin, script]);
+  let errors = '';
+  server.stderr.on('data', (text) => (errors += text));
+  const closed = once(server, 'close');
+  try {
+    const [printed] = await Promise.race([once(server.stdout, 'data'), closed]);
+    const [url] = /http\S+/.exec(String(printed)) ?? [];
+    if (!url) throw new Error(`The server has not started: ${errors}`);
+    await use(url);
+  } finally {
+    server.kill();
+    await closed;
+    rmSync(folder, { recursive: true });
+  }
+  return errors;
+}
