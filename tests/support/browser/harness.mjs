@@ -13,6 +13,7 @@ import { isFull, runsLong, runsShort } from '../../../xtask/test/tier.mjs';
 import { BROWSER_NAMES, FRAME_RATE, UNWATCHED, findHeadlessShell, launch } from '../../../xtask/test/browsers.mjs';
 import { resolve, serve } from '../../../xtask/serve.mjs';
 import { ROOT } from '../../../xtask/shell.mjs';
+import { HANG_MS, testSignal } from '../poll.mjs';
 import { limitFrameRate } from './frame-rate.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -50,11 +51,7 @@ export const LIVE = `${PAGE}#live`;
 const WIDTH = 1280;
 const HEIGHT = 900;
 
-/**
- * A generous timeout, so that even on a busy machine it expires only for something that never happens. Tests assert
- * results, never timing.
- */
-export const HANG_MS = 300_000;
+export { HANG_MS };
 
 /** Timeout of one test in one browser. */
 const TEST_HANG_MS = 2 * HANG_MS;
@@ -67,6 +64,9 @@ const SHELL_FLAGS = [...UNWATCHED.chromium.args, '--force-gpu-mem-available-mb=0
 
 /** Delays every script and style, to expose a test that does not wait for code that is loaded on first use. */
 const LATENCY_MS = Number(process.env['CONSENSUS_LAB_LATENCY_MS'] ?? 0);
+
+/** Slows Chromium's pages by this factor, to expose a test that reads a page before it has reacted. */
+const THROTTLE = Number(process.env['CONSENSUS_LAB_THROTTLE'] ?? 1);
 
 /** All launched browsers, closed at the end. @type {Browser[]} */
 const browsers = [];
@@ -165,6 +165,7 @@ async function play(program, body, allowed, signal) {
     watch(page, errors);
     await page.setViewport({ width, height });
     if (browserName === 'chromium') await page.evaluateOnNewDocument(limitFrameRate, FRAME_RATE);
+    if (browserName === 'chromium' && THROTTLE > 1) await page.emulateCPUThrottling(THROTTLE);
     await page.evaluateOnNewDocument(recordToasts);
     await before?.(page);
     await page.goto(site.url + path, { waitUntil: 'load' });
@@ -172,7 +173,7 @@ async function play(program, body, allowed, signal) {
   };
 
   try {
-    await body({ browserName, browser, open, ...site });
+    await testSignal.run(signal, () => body({ browserName, browser, open, ...site }));
   } catch (error) {
     // The page's errors usually explain the failed assertion.
     if (errors.length > 0 && error instanceof Error) error.message += `\nThe page said:\n  ${errors.join('\n  ')}`;

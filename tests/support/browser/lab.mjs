@@ -1,6 +1,7 @@
 // Helpers that query and drive the element in end-to-end tests.
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import assert from 'node:assert/strict';
+import { poll } from '../poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../../www/element.js').ConsensusLab} ConsensusLab */
@@ -35,27 +36,7 @@ export async function ask(page, ask, ...args) {
  * @param {(element: ConsensusLab) => unknown} question
  */
 export async function until(page, question) {
-  await poll(page, question);
-}
-
-/**
- * Repeats an attempt until its result is truthy, and returns that. Fails after the page's default timeout.
- * @param {Page} page
- * @param {() => Promise<any>} attempt
- * @param {string} awaited  for the error's message
- */
-async function retry(page, attempt, awaited) {
-  const endMs = Date.now() + page.getDefaultTimeout();
-  let cause;
-  while (Date.now() < endMs && !page.isClosed()) {
-    // The page may be navigating, or the queried part may not exist yet.
-    const result = await attempt().catch((error) => {
-      cause = error;
-    });
-    if (result) return result;
-    await sleep(100);
-  }
-  throw new Error(`Timed out waiting for: ${awaited}`, { cause });
+  await answerOf(page, question);
 }
 
 /**
@@ -65,7 +46,7 @@ async function retry(page, attempt, awaited) {
  * @param {string} [word]
  * @returns {Promise<any>}
  */
-async function poll(page, question, word = '') {
+async function answerOf(page, question, word = '') {
   const asking = `(async () => {
     for (let turn = 0; turn < 20; turn += 1) {
       const element = document.querySelector('consensus-lab');
@@ -74,7 +55,7 @@ async function poll(page, question, word = '') {
       await new Promise((again) => setTimeout(again, 50));
     }
   })()`;
-  return retry(page, () => page.evaluate(asking), `${word} ${question}`);
+  return poll(() => page.evaluate(asking)).ok(`Waiting for: ${word} ${question}`);
 }
 
 /**
@@ -84,7 +65,7 @@ async function poll(page, question, word = '') {
  * @param {string} selector  with `>>>`
  */
 export async function untilInShadow(page, selector) {
-  return retry(page, () => page.$(selector), selector);
+  return poll(() => page.$(selector)).ok(`Waiting for: ${selector}`);
 }
 
 /**
@@ -117,7 +98,7 @@ export async function startCourse(page) {
 
 /** Waits until the page has shown a toast, which may have gone again. @param {Page} page @param {RegExp} pattern */
 export async function untilToast(page, pattern) {
-  await poll(page, (_, source) => window.toasts.some((text) => new RegExp(source).test(text)), pattern.source);
+  await answerOf(page, (_, source) => window.toasts.some((text) => new RegExp(source).test(text)), pattern.source);
 }
 
 /** Pauses and waits until pending work is finished and rendered; the status changes before that. @param {Page} page */
@@ -142,7 +123,7 @@ export async function drawn(page) {
  */
 export async function resize(page, size) {
   await page.setViewport(size);
-  await poll(page, (_, width) => innerWidth === Number(width), String(size.width));
+  await answerOf(page, (_, width) => innerWidth === Number(width), String(size.width));
   await drawn(page);
 }
 
@@ -221,7 +202,7 @@ export function textsOf(page, selector) {
 
 /** Clicks a part of the element with the pointer. @param {Page} page @param {string} selector */
 export async function press(page, selector) {
-  const { x, y } = await poll(page, aimAt, selector);
+  const { x, y } = await answerOf(page, aimAt, selector);
   await page.mouse.click(x, y);
 }
 
@@ -232,7 +213,7 @@ export async function press(page, selector) {
  * @param {() => Promise<unknown>} meanwhile
  */
 export async function pressDuring(page, selector, meanwhile) {
-  const { x, y } = await poll(page, aimAt, selector);
+  const { x, y } = await answerOf(page, aimAt, selector);
   await page.mouse.move(x, y);
   await page.mouse.down();
   await meanwhile();
@@ -283,7 +264,7 @@ export async function tool(page, name) {
   const tab = `.tool-tabs [data-tool="${name}"]`;
   await press(page, tab);
   // An embed shows the tabs before it has loaded the code that draws their tools.
-  await poll(page, ({ shadowRoot }, part) => shadowRoot?.querySelector(part)?.ariaPressed === 'true', tab);
+  await answerOf(page, ({ shadowRoot }, part) => shadowRoot?.querySelector(part)?.ariaPressed === 'true', tab);
   await drawn(page);
 }
 
@@ -396,13 +377,8 @@ export function storedRuns(page) {
  * @param {(text: string, index: number, all: string[]) => boolean} isWanted
  */
 export async function untilStoredRun(page, isWanted) {
-  const endMs = Date.now() + page.getDefaultTimeout();
-  while (Date.now() < endMs) {
-    const found = (await storedRuns(page)).find(isWanted);
-    if (found !== undefined) return found;
-    await sleep(50);
-  }
-  throw new Error(`Timed out waiting for a stored run: ${isWanted}`);
+  const runs = await poll(() => storedRuns(page)).satisfies((all) => assert.ok(all.some(isWanted), `${isWanted}`));
+  return runs.find(isWanted);
 }
 
 /**
