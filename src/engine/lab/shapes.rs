@@ -30,8 +30,7 @@ use crate::view::{
 /// The page's copy of the declarations.
 const FILE: &str = "../../www/engine/shapes.d.ts";
 /// The command that regenerates the file.
-const UPDATE: &str =
-    "CONSENSUS_LAB_UPDATE=1 cargo test -p consensus-lab-engine --features typescript shapes && npm run format";
+const UPDATE: &str = "CONSENSUS_LAB_UPDATE=1 cargo test -p consensus-lab-engine shapes && npm run format";
 
 fn declaration<T: TS>() -> String {
     let config = Config::new().with_large_int("number");
