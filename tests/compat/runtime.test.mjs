@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { brokenKeys } from '../../xtask/release/json-keys.mjs';
-import { releases } from '../../xtask/release/releases.mjs';
+import { releases, releasesSince } from '../../xtask/release/releases.mjs';
 import { protocolOf, restartFromRecords, restartFromStore, stepThrough } from '../../xtask/release/runtime.mjs';
 import { shownBy } from '../../xtask/release/stored-runs.mjs';
 import { ROOT } from '../../xtask/shell.mjs';
@@ -50,14 +50,18 @@ async function follow(recording) {
   return rows;
 }
 
-function testProgram(release, file) {
-  test(`the program of ${release} for the step and the runtime compiles and runs`, () => {
+function testProgram(release, file, subject = 'the step and the runtime') {
+  test(`the program of ${release} for ${subject} compiles and runs`, () => {
     node([...TSC.split(' '), file]);
     assert.equal(node([file]), 'finished\n');
   });
 }
 
 testProgram('the next release', 'tests/support/runtime-program.mjs');
+testProgram('the next release', 'tests/support/group-program.mjs', 'groups');
+
+for (const release of releasesSince('0.2.2'))
+  testProgram(release.name, path.join(release.folder, 'group', 'program.mjs'), 'groups');
 
 for (const release of releases().filter((one) => one.has('runtime'))) {
   const folder = path.join(release.folder, 'runtime');

@@ -14,6 +14,7 @@ import { ITF_SCRIPT, SAMPLES } from './cli-samples.mjs';
 import { SAMPLE_SCRIPTS, coreKeys, loadCore } from './cores.mjs';
 import { elementNames } from './element.mjs';
 import { writeGoFailure } from './go-failure.mjs';
+import { writeGroupPeer } from './group-peer.mjs';
 import { writeGroup } from './group.mjs';
 import { writeGrown } from './grown.mjs';
 import { RELEASED, releases } from './releases.mjs';
@@ -24,7 +25,9 @@ import { rustdocJson } from './rustdoc.mjs';
 import { inScratch } from './scratch.mjs';
 import { currentScripts } from './scripts.mjs';
 import { writeStoredRuns } from './stored-runs.mjs';
+import { writeTables } from './tables.mjs';
 import { writeTestCommand } from './test-command.mjs';
+import { writeTrust } from './trust.mjs';
 
 /** @param {import('../main.mjs').Arguments} args */
 export async function main({ positionals: [name = '', ...rest] }) {
@@ -45,10 +48,13 @@ export async function main({ positionals: [name = '', ...rest] }) {
     const recordings = await announced('Recording the step and the runtime', () => writeRuntime(folder));
     const grown = await announced('Recording clusters that grow', () => writeGrown(folder));
     await announced('Recording groups', () => writeGroup(folder));
+    await announced('Recording a group’s peer', async () => writeGroupPeer(folder));
+    await announced('Recording written tables', () => writeTables(folder));
     await announced('Recording links and saved runs', () => writeStoredRuns(folder, { ...recordings, ...grown }));
     await announced('Recording the browser’s store', () => writeBrowserStore(folder));
     await announced('Recording a saved failure of go', () => writeGoFailure(folder));
     await announced('Recording a saved failure of test', () => writeTestCommand(folder));
+    await announced('Recording --trust', () => writeTrust(folder));
     await announced('Recording the command line', () => writeCli(folder));
     await announced('Recording the Rust API', () => writeRust(folder));
     mkdirSync(target);

@@ -9,8 +9,8 @@ export const RELEASED = path.join(ROOT, 'tests', 'released');
 /**
  * What a release promised and a later one broke on purpose: reasons, each with the ids that it explains. This is the
  * only file of a release that is edited by hand.
- * @typedef {Partial<Record<'files' | 'scripts' | 'vocabulary' | 'element' | 'core' | 'cli' | 'rust' | 'runtime',
- *   Record<string, string[]>>>} Exceptions
+ * @typedef {Partial<Record<'files' | 'scripts' | 'vocabulary' | 'element' | 'core' | 'cli' | 'rust' | 'runtime'
+ *   | 'tables', Record<string, string[]>>>} Exceptions
  */
 
 /** The fixtures of one release. */
@@ -58,4 +58,17 @@ export function releases() {
   return readdirSync(RELEASED, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map((entry) => new Release(entry.name));
+}
+
+/**
+ * The releases of this version and of later ones, for a file that earlier ones lack. The version decides, so a file
+ * that is merely missing fails the test that reads it.
+ * @param {string} version
+ */
+export function releasesSince(version) {
+  const found = releases().filter(
+    (release) => release.json('element.json').version.localeCompare(version, 'en', { numeric: true }) >= 0,
+  );
+  if (found.length === 0) throw new Error(`tests/released has no release of version ${version} or later.`);
+  return found;
 }

@@ -4,6 +4,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
+import { releasesSince } from '../../../xtask/release/releases.mjs';
+import { promisedResult } from '../../../xtask/release/trust.mjs';
 import { ROOT } from '../../../xtask/shell.mjs';
 import { toy } from '../../support/plugins.mjs';
 import { call, publishedProject, writeFiles } from '../install/projects.mjs';
@@ -58,5 +60,20 @@ describe('--trust', () => {
       assert.equal(status, 2, stderr);
       assert.match(stderr, message);
     });
+  }
+
+  for (const release of releasesSince('0.2.2')) {
+    for (const [index, sample] of release.json('trust.json').entries()) {
+      test(`${sample.name} ends as in ${release.name}`, async () => {
+        const project = await publishedProject();
+        // In a shared folder, `test` would replay the failure that another sample has saved.
+        const cwd = path.join(project, `trusted-${release.name}-${index}`);
+        writeFiles(cwd, { 'mine.js': sample.code });
+        const launcher = path.join(project, 'node_modules', 'consensus-lab', 'bin', 'consensus-lab.js');
+        const ended = await call([process.execPath, launcher, ...sample.args], { cwd });
+        assert.deepEqual(promisedResult(sample, ended), sample.result);
+        assert.doesNotMatch(ended.stderr, /Only the npm program has --trust/);
+      });
+    }
   }
 });
