@@ -82,7 +82,7 @@ fn text_of(path: &Path) -> String {
 /// The Markdown files in the root, in `docs` and in the package.
 fn documents() -> Vec<PathBuf> {
     let mut folders = vec![root().join("docs")];
-    let mut documents = vec![root().join("pkg/README.md")];
+    let mut documents = vec![root().join("xtask/build/package-readme.md")];
     documents.extend(markdown_in(&root()));
     while let Some(folder) = folders.pop() {
         documents.extend(markdown_in(&folder));
