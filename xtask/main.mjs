@@ -16,7 +16,10 @@ import { Stop, command } from './shell.mjs';
  *   the exit status
  */
 
-const TARBALL_OPTION = { 'tarball FILE': 'test this tarball and the pkg/ that it was packed from, and build neither' };
+const RUN_OPTIONS = {
+  'tarball FILE': 'test this tarball and the pkg/ that it was packed from, and build neither',
+  resume: 'continue this command’s last run, if no file has changed since',
+};
 
 /** @type {Record<string, Command>} */
 const COMMANDS = {
@@ -42,21 +45,21 @@ const COMMANDS = {
     load: () => import('./build/libraries.mjs'),
   },
   test: {
-    about: 'Run the tests, or the named parts of them',
-    operands: '[PART…]',
+    about: 'Run the tests, or the named parts, files or folders of them',
+    operands: '[PART… | PATH…]',
     options: {
       quick: 'the edit loop: unit tests and scenarios; the operands are crates, like raft',
       long: 'the second tier',
       ci: 'both tiers, in one queue',
       'public FOLDER': 'also the checks on public data',
-      ...TARBALL_OPTION,
+      ...RUN_OPTIONS,
     },
     load: () => import('./test/index.mjs'),
   },
   'release-job': {
     about: 'Run the tests that a release needs beyond CI',
     operands: 'JOB…',
-    options: { 'seed N': 'of the random tests; the default is a fresh one', ...TARBALL_OPTION },
+    options: { 'seed N': 'of the random tests; the default is a fresh one', ...RUN_OPTIONS },
     load: () => import('./test/release-jobs.mjs'),
   },
   fuzz: {

@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { constants, setPriority } from 'node:os';
 import path from 'node:path';
+import { createInterface } from 'node:readline';
 import { UsageError } from '../pkg/bin/usage-error.js';
 
 /** The repository's root, which is the default working directory of subprocesses. */
@@ -28,6 +29,11 @@ export function print(text) {
   const held = heldBack.getStore();
   if (held) held.push(text);
   else process.stdout.write(text);
+}
+
+/** Prints a failure at once, even while its task's output is held back. @param {string} text */
+export function printFailure(text) {
+  process.stderr.write(`\n✖ ${text.trimEnd()}\n`);
 }
 
 /**
@@ -77,21 +83,24 @@ function invocation(program, args) {
  * @param {string} program
  * @param {string[]} args
  * @param {{mode?: 'inherit' | 'capture' | 'tee' | 'quiet', env?: Record<string, string>, cwd?: string,
- *   isBackground?: boolean}} [options]
+ *   isBackground?: boolean, isErrorLive?: boolean, onLine?: (line: string) => void}} [options]
  *   `capture` captures both streams; `quiet` captures stdout and shows stderr; `tee` shows both and also captures
- *   stdout. `isBackground` runs the program at a low priority.
+ *   stdout. `isBackground` runs the program at a low priority. `isErrorLive` never holds stderr back. `onLine` gets
+ *   each line of a captured stdout as it is printed.
  * @returns {Promise<Outcome>}
  */
-export function run(program, args, { mode = 'inherit', env = {}, cwd = ROOT, isBackground = false } = {}) {
+export function run(program, args, options = {}) {
+  const { mode = 'inherit', env = {}, cwd = ROOT, isBackground = false, isErrorLive = false, onLine } = options;
   const held = heldBack.getStore();
   const show = (/** @type {string} */ text) => (held ? held.push(text) : process.stdout.write(text));
   const isBuild = program === 'cargo' && args[0] !== 'bench';
   const shown = held ? 'pipe' : 'inherit';
+  const errors = isErrorLive ? 'inherit' : shown;
   return new Promise((resolve) => {
     const child = spawn(...invocation(program, args), {
       cwd,
       env: { ...(isBuild && HUGE_PAGES), ...process.env, ...env },
-      stdio: ['ignore', mode === 'inherit' ? shown : 'pipe', mode === 'capture' ? 'pipe' : shown],
+      stdio: ['ignore', mode === 'inherit' ? shown : 'pipe', mode === 'capture' ? 'pipe' : errors],
     });
     try {
       const { PRIORITY_LOW, PRIORITY_BELOW_NORMAL } = constants.priority;
@@ -106,6 +115,7 @@ export function run(program, args, { mode = 'inherit', env = {}, cwd = ROOT, isB
       if (mode !== 'inherit') output += text;
       if (mode === 'inherit' || mode === 'tee') show(text);
     });
+    if (onLine && child.stdout) createInterface({ input: child.stdout }).on('line', onLine);
     child.stderr?.setEncoding('utf8').on('data', (text) => {
       if (mode === 'capture') output += text;
       else show(text);

@@ -25,8 +25,8 @@ jobs:
           - name: lints
             parts: lint clippy rustdoc workflows
           - name: native
-            parts: rust swarm wasmtime
-    # This image has rustup, Chrome, Firefox, and conda, which installs actionlint.
+            parts: rust swarm wasmtime wasm
+    # This image has rustup, Chrome, Firefox, and conda, which installs actionlint, wasm-pack and geckodriver.
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -37,6 +37,19 @@ jobs:
         with:
           cache: ${{ matrix.name }}
       - run: npm test -- ${{ matrix.parts }}
+
+  # What a contributor types, with nothing built. It builds less than the jobs above and below.
+  fresh:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/tools
+        with:
+          cache: fresh
+      - run: npm test
 
   # What a Rust developer types, with nothing built or installed by npm.
   cargo:
@@ -64,7 +77,7 @@ jobs:
           cache: dist
       - run: npm pack ./pkg
       # These parts need the compiler's files too.
-      - run: npm test -- modules wasm checkout
+      - run: npm test -- modules checkout
       - uses: actions/upload-artifact@v6
         with:
           name: tarball
@@ -93,7 +106,7 @@ jobs:
           - name: browsers
             parts: e2e webkit
           - name: package
-            parts: types handbook unit compat go package
+            parts: types handbook node compat go package
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:

@@ -10,7 +10,8 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { commandLine, targetFolder } from '../build/cargo.mjs';
 import { LAUNCHER, buildProgram } from '../build/program.mjs';
-import { ROOT, Stop, inParallel, run, say, seconds } from '../shell.mjs';
+import { ROOT, Stop, inParallel, printFailure, run, say, seconds } from '../shell.mjs';
+import { resumable } from '../test/progress.mjs';
 
 /** @typedef {import('./index.mjs').Row} Row */
 /** @typedef {{protocol: string, code: string, rule?: string}} Subject  without a rule, the correct version */
@@ -77,7 +78,9 @@ export async function detectionRows(seed) {
   /** @type {Row[]} */
   const rows = [];
   await inParallel([...subjects().entries()], availableParallelism(), async ([index, subject]) => {
-    rows[index] = await search(subject, seed, folder);
+    const row = await resumable(`detection ${index}`, () => search(subject, seed, folder));
+    if (!row.holds) printFailure(`${row.what}: ${row.measured}`);
+    rows[index] = row;
   });
   return rows;
 }

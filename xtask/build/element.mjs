@@ -1,6 +1,7 @@
-// Bundles the element into the npm package, with its types and the scenarios' previews. It needs every module.
+// Bundles the element into the npm package, with its types and the scenarios' previews. It needs the glue of the trace
+// reader and of the runtime, and covers the protocols whose modules are built.
 
-import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { ensureNodeModules } from '../setup.mjs';
 import { ROOT, announced } from '../shell.mjs';
@@ -11,15 +12,13 @@ import { writeCores, writeTypes } from './extras.mjs';
 import { LIST, MODULES, PKG, WWW, isUpToDate, readText } from './files.mjs';
 import { gathered } from './gathered.mjs';
 import { TRACE } from './module-list.mjs';
-import { ALL, moduleOf } from './modules.mjs';
+import { WASM_PACK_NAME } from './manifest.mjs';
+import { folderOf, moduleOf } from './modules.mjs';
 import { PLUGIN } from './plugins.mjs';
-import { PREVIEWS, writePreviews } from './previews.mjs';
+import { PREVIEWS, buildPreviews } from './previews.mjs';
 import { buildRuntime } from './runtime.mjs';
 import { LIST as SCENARIOS } from './scenarios.mjs';
-import { filesInside } from './single.mjs';
 
-/** The whole package in one file. */
-export const SINGLE = path.join(PKG, 'consensus-lab.js');
 /** Written last. */
 const CHANGELOG = path.join(PKG, 'CHANGELOG.md');
 
@@ -48,26 +47,14 @@ const BASES = {
   'real-time': 'stage',
 };
 
-/** The code that decides what a preview shows. */
-const PREVIEW_SOURCES = [
-  'xtask/build/previews.mjs',
-  'www/run/open.js',
-  'www/run/verdict.js',
-  'www/element/columns.js',
-  'www/text/tables.js',
-];
-
 export async function buildElement() {
   await buildRuntime();
   const keys = await moduleKeys();
-  const inRoot = (/** @type {string} */ name) => path.join(ROOT, name);
-  const played = [SCENARIOS, ...[...keys, PLUGIN].map(moduleOf)];
-  if (!isUpToDate([PREVIEWS], [...played, ...PREVIEW_SOURCES.map(inRoot)])) {
-    await announced('Writing the first table of each scenario', writePreviews);
-  }
-  const others = ['CHANGELOG.md', 'pkg/harms.json', 'pkg/tours.json'].map(inRoot);
-  const outputs = [path.join(PKG, 'element.js'), path.join(PKG, 'worker.js'), SINGLE, CHANGELOG];
-  if (isUpToDate(outputs, [...bundleInputs(), ...played, LIST, moduleOf(TRACE), moduleOf(ALL), ...others])) return;
+  await buildPreviews(new Map([...keys, PLUGIN].map((key) => [key, moduleOf(key)])));
+  const others = ['CHANGELOG.md', 'pkg/harms.json', 'pkg/tours.json'].map((name) => path.join(ROOT, name));
+  const outputs = [path.join(PKG, 'element.js'), path.join(PKG, 'worker.js'), CHANGELOG];
+  const traceGlue = path.join(folderOf(TRACE), 'glue.js');
+  if (isUpToDate(outputs, [...bundleInputs(), PREVIEWS, SCENARIOS, LIST, traceGlue, ...others])) return;
   await ensureNodeModules();
   await announced('Bundling the package', () => bundleElement(keys));
 }
@@ -75,12 +62,11 @@ export async function buildElement() {
 /** @param {string[]} keys - of the protocols' modules */
 async function bundleElement(keys) {
   for (const file of readdirSync(PKG)) {
-    if (file.endsWith('.js')) rmSync(path.join(PKG, file));
+    if (file.endsWith('.js') && !file.startsWith(WASM_PACK_NAME)) rmSync(path.join(PKG, file));
   }
-  const entryPoints = [path.join(WWW, 'element.js')];
   // The element's shell stays small: what it imports lazily becomes separate files.
   const metafile = await bundle({
-    entryPoints,
+    entryPoints: [path.join(WWW, 'element.js')],
     outdir: PKG,
     splitting: true,
     chunkNames: '[name]-[hash]',
@@ -95,19 +81,9 @@ async function bundleElement(keys) {
   writeSingleProtocolEntries(keys);
   await bundleWorker(PKG);
   await bundlePluginHost(PKG);
-  await bundle({
-    format: 'iife',
-    entryPoints,
-    outfile: SINGLE,
-    plugins: [filesInside(), moduleBesideIt({ glue: 'inside', pkg: './' })],
-  });
-  // A local page may declare no encoding, and esbuild does not escape non-ASCII characters in regular expressions.
-  const escaped = (/** @type {string} */ sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  const ascii = readFileSync(SINGLE, 'utf8').replace(/[\x80-\uffff]/g, escaped);
-  // This is how esbuild writes an inlined `import()`. Parcel would replace it with the preceding `import(variable)`.
-  writeFileSync(SINGLE, ascii.replaceAll('Promise.resolve().then(', 'Promise.resolve(0).then('));
   await writeTypes(PKG);
-  writeCores(PKG, [...keys, TRACE]);
+  const built = [...keys, TRACE].filter((key) => existsSync(folderOf(key)));
+  writeCores(PKG, built);
   for (const name of ['LICENSE-MIT', 'LICENSE-APACHE']) {
     writeFileSync(path.join(PKG, name), readText(path.join(ROOT, name)));
   }

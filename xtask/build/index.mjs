@@ -12,6 +12,7 @@ import { buildWasm } from './modules.mjs';
 import { thirdPartyNotices } from './notices.mjs';
 import { buildPage } from './page.mjs';
 import { LAUNCHER, buildProgram } from './program.mjs';
+import { buildSingleFile } from './single.mjs';
 
 export { commandLine, moduleKeys, targetFolder, toolProgram } from './cargo.mjs';
 export { filesUnder, sizeOf } from './files.mjs';
@@ -21,6 +22,7 @@ export { buildProgram };
 /** Bundles www/ into the element, the runtime and the page. It needs the modules. */
 export async function buildBundles() {
   await buildElement();
+  await buildSingleFile();
   await buildPage();
   writeAdapters(path.join(PKG, 'adapters'));
 }

@@ -13,6 +13,7 @@ import { MODULES, PKG, RUNTIME, modifiedMs, newest } from './files.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listHomes } from './homes.mjs';
 import { listRuleResults } from './rule-results.mjs';
+import { writeManifest } from './manifest.mjs';
 import { TRACE, writeModuleList } from './module-list.mjs';
 import { PLUGIN, PLUGIN_TOOLS, completePluginModule } from './plugins.mjs';
 import { workQueue } from './queue.mjs';
@@ -31,9 +32,24 @@ import { SHRINK_SOURCES, shrink } from './shrink.mjs';
  * @property {string} warnings
  */
 
+/**
+ * How far a module is optimised. `release` is what users get. `test` differs only for the modules with LTO, which it
+ * links without. `edit` also compiles the engine incrementally, and rewrites no module.
+ * @typedef {'release' | 'test' | 'edit'} Mode
+ */
+
+/** A module that was built in one of these modes serves the later ones too. @type {Mode[]} */
+const MODES = ['release', 'test', 'edit'];
+/** The engine and the crates above it. With many units, rustc generates code again only for those that have changed. */
+const INCREMENTAL = ['consensus-lab-engine', 'consensus-lab-wasm', 'consensus-lab']
+  .flatMap((name) =>
+    ['incremental=true', 'codegen-units=256'].map((one) => `profile.${PROFILE}.package.${name}.${one}`),
+  )
+  .flatMap((setting) => ['--config', setting]);
+
 /** The module of the home screen's first tab. It is built first. */
 export const OPENING = 'raft';
-const EDITOR = 'editor';
+export const EDITOR = 'editor';
 /** One core for all protocols and for traces. Without it, the single file would have the engine once for each. */
 export const ALL = 'all-protocols';
 /** Searches the runs of every built-in protocol, and computes the chain of a failure. */
@@ -51,7 +67,7 @@ const WITH_LTO = [CHECKER, PLUGIN_TOOLS, EDITOR, `${STEP}raft`, `${STEP}watercra
 const SETTINGS = ['Cargo.lock', '.cargo/config.toml', 'xtask/src/main.rs', 'xtask/build/glue.mjs'];
 
 /** Every module, with the rarely used ones last. @param {Workspace} workspace */
-function buildOrder({ modules }) {
+export function buildOrder({ modules }) {
   // A real-time node's worker is bundled with the glue of both kinds of step module.
   const home = [OPENING, STEP + OPENING, STEP + PLUGIN];
   return [...new Set([...home, ...modules, TRACE, ...OTHERS, ...modules.map((key) => STEP + key)])];
@@ -69,12 +85,18 @@ function featuresOf(key, { modules }) {
   return [key];
 }
 
-/** @param {string} key @param {Workspace} workspace */
-function cargoArguments(key, workspace) {
+/** @param {string} key @param {Workspace} workspace @param {Mode} mode */
+function cargoArguments(key, workspace, mode) {
   const args = ['rustc', '--quiet', '--profile', PROFILE, '--target', WASM_TARGET, '--lib', '--crate-type', 'cdylib'];
   args.push(...ROOT_PACKAGE, '--no-default-features', '--features', featuresOf(key, workspace).join());
-  if (WITH_LTO.includes(key)) args.push('--', '-Clto=fat');
+  if (mode === 'edit') args.push(...INCREMENTAL);
+  if (mode === 'release' && WITH_LTO.includes(key)) args.push('--', '-Clto=fat');
   return args;
+}
+
+/** @param {Stamp} stamp @param {string} key @param {Workspace} workspace @param {Mode} mode */
+function isBuiltIn(stamp, key, workspace, mode) {
+  return stamp.command === cargoArguments(key, workspace, mode).join(' ');
 }
 
 /** @param {string} key */
@@ -103,11 +125,12 @@ function stampOf(key, workspace) {
   return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
 }
 
-/** @param {string} key @param {Workspace} workspace */
-function isFresh(key, workspace) {
+/** @param {string} key @param {Workspace} workspace @param {Mode} mode */
+function isFresh(key, workspace, mode) {
   const stamp = stampOf(key, workspace);
   if (!stamp || stamp.writtenMs !== modifiedMs(moduleOf(key))) return false;
-  if (stamp.command !== cargoArguments(key, workspace).join(' ')) return false;
+  const sufficient = MODES.slice(0, MODES.indexOf(mode) + 1);
+  if (!sufficient.some((one) => isBuiltIn(stamp, key, workspace, one))) return false;
   const manifests = workspace.packages.map((one) => one.manifest_path);
   const settings = SETTINGS.map((name) => path.join(ROOT, name));
   return newest([...stamp.sources, ...manifests, ...settings, ...SHRINK_SOURCES]) < stamp.beganMs;
@@ -122,15 +145,22 @@ export async function moduleWarnings() {
   });
 }
 
-/** Brings all modules, their list and the list of scenarios up to date. */
-export async function buildWasm() {
-  const { queue, writeList } = await startModules();
+/**
+ * @typedef {object} Choice
+ * @property {string[]} [keys]  the modules to build; by default, all
+ * @property {Mode} [mode]
+ */
+
+/** Brings modules, their list and the list of scenarios up to date. @param {Choice} [choice] */
+export async function buildWasm(choice) {
+  const { queue, writeList } = await startModules(choice);
   await queue.done;
   await writeList();
 }
 
-/** Starts to build the stale modules. */
-export async function startModules() {
+/** Starts to build the chosen modules that are stale. @param {Choice} [choice] */
+export async function startModules({ keys, mode = 'release' } = {}) {
+  writeManifest();
   listScenarios();
   listHomes();
   listRuleResults();
@@ -138,19 +168,27 @@ export async function startModules() {
   await ensureWasmTarget();
   const all = await workspace();
   removeStrays(all);
-  const stale = buildOrder(all).filter((key) => !isFresh(key, all));
+  const chosen = buildOrder(all).filter((key) => !keys || keys.includes(key));
+  const stale = chosen.filter((key) => !isFresh(key, all, mode));
+  const outdated = buildOrder(all).filter((key) => !chosen.includes(key) && !isFresh(key, all, 'edit'));
+  // A test that loads one of these after all must fail, and not pass on old code. Their glue stays, for the bundles.
+  for (const key of outdated) {
+    rmSync(moduleOf(key), { force: true });
+    rmSync(`${keptAt(key, all)}.json`, { force: true });
+  }
   // The glue writer is in another profile's directory, so it compiles while the first module does.
   const tool = stale.length > 0 ? toolProgram('xtask') : Promise.resolve('');
   tool.catch(() => {});
   /** @type {import('./queue.mjs').Queue} */
   const queue = workQueue(
     stale,
-    (key) => compile(key, all, { isBackground: key !== OPENING && queue.pending.has(OPENING) }),
+    (key) => compile(key, all, { mode, isBackground: key !== OPENING && queue.pending.has(OPENING) }),
     async (key, stamp) => bind(key, all, stamp, await tool),
   );
-  const writeList = () => {
-    const built = all.modules.filter((key) => !queue.pending.has(key));
-    return writeModuleList(all, new Map(built.map((key) => [key, readFileSync(`${keptAt(key, all)}.js`, 'utf8')])));
+  const writeList = async () => {
+    const built = all.modules.filter((key) => !queue.pending.has(key) && !outdated.includes(key));
+    if (built.length === 0) return;
+    await writeModuleList(all, new Map(built.map((key) => [key, readFileSync(`${keptAt(key, all)}.js`, 'utf8')])));
   };
   return { queue, writeList };
 }
@@ -166,12 +204,12 @@ function removeStrays({ modules }) {
 /**
  * @param {string} key
  * @param {Workspace} workspace
- * @param {{isBackground: boolean}} options  `isBackground`: at a low priority
+ * @param {{mode: Mode, isBackground: boolean}} options  `isBackground`: at a low priority
  * @returns {Promise<Stamp>}
  */
-async function compile(key, workspace, { isBackground }) {
+async function compile(key, workspace, { mode, isBackground }) {
   const beganMs = Date.now();
-  const args = cargoArguments(key, workspace);
+  const args = cargoArguments(key, workspace, mode);
   const what = `Compiling ${key} to WebAssembly`;
   const { output } = await announced(what, () =>
     must(what, 'cargo', args, { mode: 'capture', env: { ...WASM_ENV, CARGO_TERM_COLOR: 'never' }, isBackground }),
@@ -208,7 +246,9 @@ async function bind(key, workspace, stamp, tool) {
   const glue = readFileSync(script, 'utf8');
   // Plug-ins run in QuickJS, which is an npm package.
   if (key === PLUGIN) await ensureNodeModules();
-  await shrink(moduleOf(key), moduleOf(key), [...workspace.modules, PLUGIN].includes(key) ? glue : undefined);
+  if (isBuiltIn(stamp, key, workspace, 'release')) {
+    await shrink(moduleOf(key), moduleOf(key), [...workspace.modules, PLUGIN].includes(key) ? glue : undefined);
+  }
   writeFileSync(`${kept}.js`, glue);
   if (key === TRACE) {
     // This module imports no source of randomness, so its glue may differ from the protocols'.

@@ -2,13 +2,14 @@
 // playing the scenario on the built cores, and omit timers and change marks. Each file also contains the script, so
 // that a bundler has only one file per scenario to copy.
 
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { openShipped } from './plugins.mjs';
+import { isUpToDate, modifiedMs, writeList } from './files.mjs';
+import { PLUGIN, openShipped } from './plugins.mjs';
 import { LIST } from './scenarios.mjs';
-import { ROOT } from '../shell.mjs';
+import { ROOT, announced } from '../shell.mjs';
 import { columnsAt } from '../../www/element/columns.js';
 import { parserOf } from '../../www/engine/script.js';
 import { CATALOGUE_SEED } from '../../www/run/open.js';
@@ -24,7 +25,29 @@ const FRAMES_MAX = 2000;
 /** Vite inlines smaller files into the bundle, so previews are padded with spaces, which compress to nothing. */
 const BYTES_MIN = 4096;
 
-export async function writePreviews() {
+/** The code that decides what a preview shows. */
+const SOURCES = [
+  'xtask/build/previews.mjs',
+  'www/run/open.js',
+  'www/run/verdict.js',
+  'www/element/columns.js',
+  'www/text/tables.js',
+].map((name) => path.join(ROOT, name));
+
+/** Lists the modules that the previews come from, so that one which is added or removed makes them stale too. */
+const STAMP = path.join(ROOT, 'pkg', '.previews');
+
+/** Brings the previews up to date. @param {Map<string, string>} modules - the file of each, by its key */
+export async function buildPreviews(modules) {
+  const built = [...modules].filter(([, file]) => existsSync(file));
+  const times = built.map(([key, file]) => [key, modifiedMs(file)]);
+  writeList(STAMP, times);
+  if (isUpToDate([PREVIEWS], [STAMP, LIST, ...SOURCES])) return;
+  await announced('Writing the first table of each scenario', () => writePreviews(built.map(([key]) => key)));
+}
+
+/** @param {string[]} keys - of the modules that are built */
+async function writePreviews(keys) {
   // Imported late, because it depends on files that the build has just written.
   const { coreOf, isShipped } = await import('../../www/engine/cores.js');
   /** @type {Record<string, Awaited<ReturnType<typeof openShipped>>>} */
@@ -34,6 +57,7 @@ export async function writePreviews() {
   /** @type {Map<string, string>} */
   const files = new Map();
   for (const { id, protocol, text } of scenarios) {
+    if (!keys.includes(isShipped(protocol) ? PLUGIN : coreOf(text))) continue;
     // Under `npm start` this process also serves the page.
     await setImmediate();
     const plugin = isShipped(protocol) && (plugins[protocol] ??= await openShipped(protocol));
@@ -48,6 +72,7 @@ export async function writePreviews() {
     }
   }
   rmSync(PREVIEWS, { recursive: true, force: true });
+  mkdirSync(PREVIEWS);
   for (const [id, text] of files) {
     mkdirSync(path.join(PREVIEWS, path.dirname(id)), { recursive: true });
     writeFileSync(path.join(PREVIEWS, `${id}.json`), text);

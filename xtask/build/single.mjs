@@ -1,17 +1,39 @@
 // Builds the lab as a single file with the element, the workers, a core for all protocols and traces, and all scenarios. That file works from
 // file: URLs, from any origin, and with bundlers that do not copy assets.
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { PKG } from './files.mjs';
+import { announced } from '../shell.mjs';
+import { bundle, moduleBesideIt } from './bundler.mjs';
+import { PKG, WWW, isUpToDate } from './files.mjs';
 import { ALL, moduleOf } from './modules.mjs';
+
+const SINGLE = path.join(PKG, 'consensus-lab.js');
+
+/** It needs the element's bundle, whose inputs it shares, and the core for all protocols. */
+export async function buildSingleFile() {
+  if (isUpToDate([SINGLE], [path.join(PKG, 'element.js'), moduleOf(ALL)])) return;
+  await announced('Bundling the single file', () =>
+    bundle({
+      format: 'iife',
+      entryPoints: [path.join(WWW, 'element.js')],
+      outfile: SINGLE,
+      plugins: [filesInside(), moduleBesideIt({ glue: 'inside', pkg: './' })],
+    }),
+  );
+  // A local page may declare no encoding, and esbuild does not escape non-ASCII characters in regular expressions.
+  const escaped = (/** @type {string} */ sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  const ascii = readFileSync(SINGLE, 'utf8').replace(/[\x80-\uffff]/g, escaped);
+  // This is how esbuild writes an inlined `import()`. Parcel would replace it with the preceding `import(variable)`.
+  writeFileSync(SINGLE, ascii.replaceAll('Promise.resolve().then(', 'Promise.resolve(0).then('));
+}
 
 /**
  * Replaces the modules that hold the URLs of the lab's assets with versions that embed the assets.
  * @returns {import('esbuild').Plugin}
  */
-export function filesInside() {
+function filesInside() {
   const read = (/** @type {string[]} */ ...name) => readFileSync(path.join(PKG, ...name));
   return {
     name: 'files-inside',

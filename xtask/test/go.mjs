@@ -1,17 +1,14 @@
 // Finds or installs Go, lints the Go sources, and runs their own tests and those in tests/go.
 
 import path from 'node:path';
-import { ROOT, Stop, run, say } from '../shell.mjs';
+import { ROOT, Stop, printFailure, run, say } from '../shell.mjs';
 import { ensureProgram } from './conda.mjs';
 import { nodeTests } from './node-tests.mjs';
 import { countExit, sum } from './results.mjs';
-import { runsLong, runsShort } from './tier.mjs';
 
 const MINOR_MIN = 24;
 const ADAPTER = path.join(ROOT, 'src', 'go', 'adapter');
 const FIXTURE = path.join(ROOT, 'tests', 'data', 'go-toy');
-/** What `npm test` runs of tests/go. */
-const SHORT_FILES = ['readme.test.mjs', 'wasi.test.mjs'];
 export const NO_GO = `Go 1.${MINOR_MIN} or newer is missing, and neither micromamba, mamba nor conda could install it (https://go.dev/dl/)`;
 
 async function hasGo() {
@@ -24,15 +21,15 @@ export function ensureGo() {
   return ensureProgram({ name: 'Go', spec: `go-nocgo>=1.${MINOR_MIN}`, works: hasGo });
 }
 
-/** @returns {Promise<import('./results.mjs').Count>} */
-export async function goTests() {
+/** @param {string[]} files @returns {Promise<import('./results.mjs').Count>} */
+export async function goTests(files) {
   if (!(await ensureGo())) {
     if (process.env['CONSENSUS_LAB_REQUIRE_GO']) throw new Stop(NO_GO);
     return { passed: 0, failed: 0, notRun: NO_GO };
   }
-  const counts = runsLong() ? [await lintGo(), await adapterTests()] : [];
-  const isChosen = (/** @type {string} */ name) => (SHORT_FILES.includes(name) ? runsShort() : runsLong());
-  return sum([...counts, await nodeTests('tests/go', { isChosen })]);
+  const own = [await lintGo(), await adapterTests()];
+  if (sum(own).failed > 0) printFailure('The Go sources fail their lints or their own tests.');
+  return sum([...own, await nodeTests(files)]);
 }
 
 /** @returns {Promise<import('./results.mjs').Count>} */

@@ -1,15 +1,19 @@
-// Runs a tier of the tests, or some named parts of them, and sums up.
+// Runs a tier of the tests, or some named parts or files of them, and sums up.
 
 import path from 'node:path';
+import { ensureRust } from '../setup.mjs';
 import { Stop, collected, heading, say, seconds } from '../shell.mjs';
+import { isPath, testFilesIn } from './files.mjs';
 import { prepare } from './needs.mjs';
-import { PARTS, publicDataPart, quickParts } from './parts.mjs';
+import { PARTS, PART_ALIASES, partsAt, publicDataPart, quickParts } from './parts.mjs';
+import { resumable, savedResult, startProgress } from './progress.mjs';
 import { runQueue } from './queue.mjs';
 import { slowest, summary } from './results.mjs';
+import { runsLong } from './tier.mjs';
 
 /** @typedef {import('./parts.mjs').Part} Part */
 /** @typedef {import('./parts.mjs').Tier} Tier */
-/** @typedef {ReturnType<typeof prepare>} Ready */
+/** @typedef {Awaited<ReturnType<typeof prepare>>} Ready */
 
 /** A part uses every processor when it can. The second part fills the times when the first cannot. */
 const PARTS_AT_ONCE = 2;
@@ -17,10 +21,10 @@ const PARTS_AT_ONCE = 2;
 const rows = Object.entries(PARTS).map(
   ([name, { title, tiers }]) => `  ${name.padEnd(12)}${(tiers.join(', ') || 'release').padEnd(14)}${title}\n`,
 );
-export const help = `\nParts, with their tiers. A named part runs its tests of both tiers.\n${rows.join('')}`;
+export const help = `\nParts, with their tiers. A named part or file runs its tests of both tiers.\n${rows.join('')}`;
 
 /** @param {import('../main.mjs').Arguments} args */
-export async function main({ values: { quick, long, ci, public: folder, tarball }, positionals }) {
+export async function main({ values: { quick, long, ci, public: folder, tarball, resume }, positionals }) {
   if ([quick, long, ci].filter(Boolean).length > 1) throw new Stop('Choose one of --quick, --long and --ci.');
   /** @type {Tier | undefined} */
   let tier;
@@ -28,31 +32,43 @@ export async function main({ values: { quick, long, ci, public: folder, tarball 
   else if (!quick && !ci && positionals.length === 0) tier = 'short';
   if (tier) process.env['CONSENSUS_LAB_TESTS'] = tier;
 
-  const parts = quick ? quickParts(positionals) : chosenParts(positionals, tier);
+  const areFiles = !quick && positionals.some(isPath);
+  if (areFiles && !positionals.every(isPath)) throw new Stop('Name either parts or files.');
+  /** @type {Record<string, Part>} */
+  let parts;
+  if (quick) parts = quickParts(positionals);
+  else if (areFiles) parts = partsAt(positionals);
+  else parts = chosenParts(positionals, tier);
   if (folder) parts['public'] = publicDataPart(folder);
-  return runParts(parts, leftOut(parts, tier), tarball);
+
+  await ensureRust();
+  await startProgress([...Object.keys(parts), ...positionals], { isResumed: Boolean(resume) });
+  const notRun = areFiles ? ['the other files (npm test)'] : leftOut(parts, tier);
+  return runParts(parts, { notRun, tarball, mode: areFiles ? 'edit' : 'test' });
 }
 
 /**
  * @param {Record<string, Part>} parts
- * @param {string[]} notRun  for the summary
- * @param {string} [tarball]  to test in place of a new build
+ * @param {object} options
+ * @param {string[]} options.notRun  for the summary
+ * @param {string} [options.tarball]  to test in place of a new build
+ * @param {import('../build/modules.mjs').Mode} options.mode  of the modules, unless the parts need them all
  * @returns {Promise<number>} the exit status
  */
-export async function runParts(parts, notRun, tarball) {
+export async function runParts(parts, { notRun, tarball, mode }) {
   const began = Date.now();
-  const ready = prepare(new Set(Object.values(parts).flatMap(({ needs }) => needs)), tarball && path.resolve(tarball));
+  const unfinished = Object.entries(parts).filter(([name]) => !savedResult(`part ${name}`));
+  const needs = unfinished.flatMap(([, part]) => needsOf(part));
+  const ready = await prepare(needs, { mode, givenTarball: tarball && path.resolve(tarball) });
   const isAlone = Object.keys(parts).length === 1;
   /** @type {import('./results.mjs').Result[]} */
-  const results = [];
-  const jobs = Object.entries(parts).map(([name, part]) => ({
-    ready: Promise.allSettled(part.needs.map(ready)),
+  const results = Object.keys(parts).flatMap((name) => savedResult(`part ${name}`) ?? []);
+  const jobs = unfinished.map(([name, part]) => ({
+    ready: Promise.allSettled(needsOf(part).map(ready)),
     lock: part.lock,
     async run() {
-      const partBegan = Date.now();
       say(`Running the part ${name}, after ${seconds(began)} …`);
-      const count = await (isAlone ? outcomeOf(part, ready) : collected(() => outcomeOf(part, ready)));
-      results.push({ name, count, time: seconds(partBegan) });
+      results.push(await (isAlone ? resultOf(name, part, ready) : collected(() => resultOf(name, part, ready))));
     },
   }));
   await runQueue(jobs, PARTS_AT_ONCE);
@@ -61,7 +77,7 @@ export async function runParts(parts, notRun, tarball) {
   if (slow) heading('The slowest tests');
   process.stdout.write(slow);
   // A part's own output may be thousands of lines back, and a CI service may keep only the end.
-  const reports = isAlone ? [] : results.flatMap(({ count }) => count.reports ?? []);
+  const reports = results.flatMap(({ count }) => count.reports ?? []);
   if (reports.length > 0) heading('The failed tests');
   for (const report of reports) process.stdout.write(`${report}\n`);
   heading(`Total (${seconds(began)})`);
@@ -70,12 +86,18 @@ export async function runParts(parts, notRun, tarball) {
   return status;
 }
 
+/** @param {Part} part */
+function needsOf({ needs, shortNeeds }) {
+  return shortNeeds && !runsLong() ? shortNeeds() : needs;
+}
+
 /**
- * @param {string[]} names
+ * @param {string[]} given - the names of parts
  * @param {Tier} [tier]  both if undefined
  * @returns {Record<string, Part>}
  */
-export function chosenParts(names, tier) {
+export function chosenParts(given, tier) {
+  const names = given.map((name) => PART_ALIASES[name] ?? name);
   const unknown = names.find((name) => !Object.hasOwn(PARTS, name));
   if (unknown) throw new Stop(`Unknown part "${unknown}": expected one of ${Object.keys(PARTS).join(', ')}.`);
   const chosen = Object.entries(PARTS).filter(([name, { tiers }]) => {
@@ -111,19 +133,25 @@ function leftOut(parts, tier) {
 }
 
 /**
- * Runs one part. A `Stop` counts as one failure, and the next part still runs.
+ * Runs one part. A `Stop` counts as one failure, and the next part still runs. It is no test's result, so a resumed run
+ * starts that part again.
+ * @param {string} name
  * @param {Part} part
  * @param {Ready} ready
- * @returns {Promise<import('./results.mjs').Count>}
+ * @returns {Promise<import('./results.mjs').Result>}
  */
-async function outcomeOf(part, ready) {
+async function resultOf(name, part, ready) {
+  const began = Date.now();
   heading(part.title);
   try {
-    await Promise.all(part.needs.map(ready));
-    return await part.run();
+    await Promise.all(needsOf(part).map(ready));
+    return await resumable(`part ${name}`, async () => {
+      const count = await part.run(testFilesIn(part.folders ?? []));
+      return { name, count, time: seconds(began) };
+    });
   } catch (error) {
     if (!(error instanceof Stop)) throw error;
     say(`This part failed: ${error.message.trimEnd()}`);
-    return { passed: 0, failed: 1 };
+    return { name, count: { passed: 0, failed: 1 }, time: seconds(began) };
   }
 }

@@ -3,7 +3,8 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { ROOT_PACKAGE, TEST_FEATURES, commandLine, workspace } from '../build/cargo.mjs';
-import { ROOT, Stop, must, run } from '../shell.mjs';
+import { ROOT, Stop, must, printFailure, run } from '../shell.mjs';
+import { resumable } from './progress.mjs';
 import { countExit, countLibtest, sum } from './results.mjs';
 import { runsLong, runsShort } from './tier.mjs';
 
@@ -16,8 +17,8 @@ const SCENARIO_FOLDERS = { sockets: 'pocket' };
 /** The module of tests/engine that the browser tests depend on. */
 const FRAMES = 'same_everywhere::';
 
-/** All tests of these programs are ignored, so the short tier need not compile them. */
-const LONG_PROGRAMS = ['protocols', 'checker'];
+/** The root's test programs that `npm test` runs, besides the crates' unit tests. The long tier has the others whole. */
+const SHORT_PROGRAMS = ['engine'];
 
 /** Most test programs take less time to run than to optimise. Windows cannot run the wrapper, and a user's own stays. */
 const UNOPTIMISED =
@@ -45,30 +46,48 @@ async function cargoTest(args) {
   const { status, output } = await run('cargo', [...CARGO_TEST, '--no-fail-fast', ...args], {
     mode: 'tee',
     env: UNOPTIMISED,
+    onLine(line) {
+      if (/^test \S+ \.\.\. FAILED/.test(line)) printFailure(line);
+    },
   });
-  return countLibtest(output, status, { mayIgnore: !runsLong() });
+  const count = countLibtest(output, status, { mayIgnore: !runsLong() });
+  // libtest prints why a test has failed only when its program ends.
+  if (count.failed > 0) printFailure(count.reports?.join('') || `cargo test ${args.join(' ')}`);
+  return count;
 }
 
-/** The short tier has the tests of a plain `cargo test`, and the long tier those that it ignores. @returns {Promise<Count>} */
+/**
+ * The short tier has the quick tests of the crates and of the engine. The long tier has those that they ignore, and the
+ * other programs.
+ * @returns {Promise<Count>}
+ */
 export async function nativeTests() {
-  const filter = ['--skip', FRAMES];
-  if (runsLong()) filter.push(runsShort() ? '--include-ignored' : '--ignored');
   const root = (await workspace()).packages.find(({ name }) => name === 'consensus-lab');
-  const programs = (root?.targets ?? [])
-    .filter(({ kind, name }) => kind.includes('test') && (runsLong() || !LONG_PROGRAMS.includes(name)))
-    .flatMap(({ name }) => ['--test', name]);
-  const counts = [
-    await cargoTest([...TEST_FEATURES, '--lib', '--bins', '--examples', ...programs, ...TIMED, ...filter]),
+  const programs = (root?.targets ?? []).filter(({ kind }) => kind.includes('test')).map(({ name }) => name);
+  const longPrograms = [...programs.filter((name) => !SHORT_PROGRAMS.includes(name)), 'shared_build'];
+  const ofBoth = [['--lib'], ...SHORT_PROGRAMS.map((name) => ['--test', name])];
+  const ofLong = runsLong() ? [['--bins', '--examples'], ...longPrograms.map((name) => ['--test', name])] : [];
+  // Together, so that they compile in parallel. Each then runs by itself, and a resumed run need not repeat it.
+  const build = [...CARGO_TEST, '--no-run', ...TEST_FEATURES, ...ofBoth.flat(), ...ofLong.flat()];
+  await must('Compiling the native tests', 'cargo', build, { env: UNOPTIMISED });
+
+  const runs = [
+    ...ofBoth.map((targets) => [...targets, ...TIMED, '--skip', FRAMES, ...ignoredTestsOfTier()]),
+    ...ofLong.map((targets) => [...targets, ...TIMED, '--include-ignored']),
   ];
-  if (runsShort()) {
-    counts.push(await writeNativeFrames());
+  if (runsLong()) {
     // Naming the root package gives it the features that it has above, so it is compiled once.
-    counts.push(
-      await cargoTest([...TEST_FEATURES, ...ROOT_PACKAGE, '--package', 'own-protocol', '--test', 'commands']),
-    );
+    runs.push([...ROOT_PACKAGE, '--package', 'own-protocol', '--test', 'commands'], ['--doc']);
   }
-  if (runsLong()) counts.push(await cargoTest([...TEST_FEATURES, '--doc']));
+  const counts = runsShort() ? [await writeNativeFrames()] : [];
+  for (const args of runs) counts.push(await resumable(args.join(' '), () => cargoTest([...TEST_FEATURES, ...args])));
   return sum(counts);
+}
+
+/** libtest's options for a program that has tests in both tiers. */
+function ignoredTestsOfTier() {
+  if (!runsLong()) return [];
+  return [runsShort() ? '--include-ignored' : '--ignored'];
 }
 
 /** Names the test program tests/explanations once the test runner has built it. */
@@ -119,7 +138,8 @@ async function packagesOf(names) {
 /** @param {string[]} names @returns {Promise<Count>} */
 export async function crateTests(names) {
   const packages = (await packagesOf(names)).flatMap((name) => ['--package', name]);
-  return cargoTest(['--quiet', '--lib', ...packages]);
+  // With this package, dependencies get the features that they have in every other native command.
+  return cargoTest(['--quiet', '--lib', ...packages, '--package', 'shared-build']);
 }
 
 /**

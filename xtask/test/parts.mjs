@@ -1,20 +1,22 @@
 // The parts of the tests: what each runs, what has to be built for it, and the tiers in which it runs.
 
+import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { detectionTests } from '../bench/detection.mjs';
-import { ROOT, must, run } from '../shell.mjs';
+import { ROOT, run } from '../shell.mjs';
 import { apiGrowth } from './api-growth.mjs';
 import { audit } from './audit.mjs';
+import { headerOf, testFilesAt, testFilesIn } from './files.mjs';
 import { fuzz } from './fuzz.mjs';
 import { goTests } from './go.mjs';
 import { clippy, lint, modules, rustdoc, types } from './lint.mjs';
 import { crateTests, nativeTests, scenarioTests } from './native.mjs';
 import { handbook } from './needs.mjs';
 import { nodeTests } from './node-tests.mjs';
-import { countExit, sum } from './results.mjs';
+import { countExit } from './results.mjs';
 import { swarmTests } from './swarm.mjs';
+import { isFull, runsLong, runsShort } from './tier.mjs';
 import { wasmPackTests } from './wasm-pack.mjs';
-import { wasmTests } from './wasm-tests.mjs';
 import { wasmtimeTests } from './wasmtime.mjs';
 import { webkitTests } from './webkit.mjs';
 import { lintWorkflows } from './workflows.mjs';
@@ -26,20 +28,40 @@ import { lintWorkflows } from './workflows.mjs';
  * @typedef {object} Part
  * @property {string} title
  * @property {Tier[]} tiers  a part in both has other tests in each; a part in neither runs only in a release job
- * @property {import('./needs.mjs').Need[]} needs
+ * @property {string[]} needs  needs.mjs lists them
+ * @property {() => string[]} [shortNeeds]  what is enough for its short tier
+ * @property {string[]} [folders]  those of its JavaScript test files
+ * @property {boolean} [hasHeaders]  each of those files declares its own needs
  * @property {'cargo' | 'processors'} [lock]  `cargo`: it compiles in target/debug, where cargo keeps only one build of
  *   the root crate. `processors`: it keeps them all busy, and its live clusters do more work the longer it takes
- * @property {() => Promise<Count>} run
+ * @property {(files: string[]) => Promise<Count>} run  gets the files of its folders, or the chosen ones among them
  */
+
+const NODE_FOLDERS = ['tests/page/node', 'tests/runtime/node', 'tests/plugins', 'tests/docs', 'tests/tooling'];
+
+/** A page keeps playing while its test waits for a processor, so more tests than processors only add work. */
+const PAGES_AT_ONCE = Math.min(4, availableParallelism());
+
+/** The modules from whose glue the page takes types. */
+const TYPED = ['raft', 'checker', 'editor', 'plugin', 'plugin-tools', 'step-raft', 'step-plugin'];
+
+/** The modules of the four protocols: their cores and their real-time steps, without sockets beneath. */
+const FOUR_PROTOCOLS = ['raft', 'watercraft', 'itchain', 'pocket'].flatMap((key) => [key, `step-${key}`]);
 
 /**
  * In the queue's order: quick checks that often fail, then the longest parts, so that short ones fill the end.
  * @type {Record<string, Part>}
  */
 export const PARTS = {
-  lint: { title: 'Biome and rustfmt', tiers: ['short'], needs: ['rust', 'packages'], run: lint },
-  modules: { title: 'The wasm modules compile without warnings', tiers: ['short'], needs: ['modules'], run: modules },
-  types: { title: 'The types of the JavaScript', tiers: ['short'], needs: ['modules', 'packages'], run: types },
+  lint: { title: 'Biome and rustfmt', tiers: ['short'], needs: ['packages'], run: lint },
+  modules: {
+    title: 'The wasm modules compile without warnings',
+    tiers: ['short', 'long'],
+    needs: ['modules'],
+    shortNeeds: () => FOUR_PROTOCOLS,
+    run: modules,
+  },
+  types: { title: 'The types of the JavaScript', tiers: ['short'], needs: [...TYPED, 'packages'], run: types },
   handbook: {
     title: 'The handbook and its figures',
     tiers: ['short'],
@@ -54,41 +76,44 @@ export const PARTS = {
     run: nativeTests,
   },
   e2e: {
-    title: 'The page in a browser',
+    title: 'The page and the runtime in a browser',
     tiers: ['short', 'long'],
     needs: ['bundle', 'handbook', 'example', 'frames', 'browsers'],
+    shortNeeds: () => [...FOUR_PROTOCOLS, ...TYPED, 'trace', 'page', 'element', 'handbook', 'frames', 'browsers'],
+    folders: ['tests/page/browser', 'tests/runtime/browser'],
+    hasHeaders: true,
     lock: 'processors',
-    run: () => nodeTests('tests/page/browser', { entry: '../../support/browser/all.mjs' }),
+    run: (files) => nodeTests(files, { together: PAGES_AT_ONCE }),
   },
   // Its tests run one at a time, so a processor would be idle if it were the last to end.
   package: {
     title: 'The tarball, installed and run with npx',
     tiers: ['long'],
     needs: ['tarball', 'packages', 'program', 'browsers', 'go'],
-    run: () => nodeTests('tests/package/tarball', { entry: 'all.mjs' }),
+    folders: ['tests/package/tarball'],
+    run: (files) => nodeTests(files, { together: 1 }),
   },
-  unit: {
-    title: 'The page’s unit tests',
-    tiers: ['short'],
-    needs: ['bundle', 'handbook', 'program', 'target'],
+  node: {
+    title: 'The JavaScript under Node.js',
+    tiers: ['short', 'long'],
+    needs: ['bundle', 'handbook', 'program'],
+    shortNeeds: () => ['packages', ...ofTier(testFilesIn(NODE_FOLDERS)).flatMap((file) => headerOf(file).needs)],
+    folders: NODE_FOLDERS,
+    hasHeaders: true,
     lock: 'processors',
-    run: async () => {
-      const counts = [];
-      for (const folder of ['page/node', 'runtime/node', 'plugins', 'docs', 'tooling'])
-        counts.push(await nodeTests(`tests/${folder}`));
-      return sum(counts);
-    },
+    run: (files) => nodeTests(ofTier(files)),
   },
   go: {
     title: 'WASI programs and the command go',
-    tiers: ['short', 'long'],
-    needs: ['bundle', 'program', 'auditor', 'browsers', 'go', 'target'],
+    tiers: ['long'],
+    needs: ['bundle', 'program', 'auditor', 'browsers', 'go'],
+    folders: ['tests/go'],
     lock: 'processors',
     run: goTests,
   },
-  'wasm-pack': {
-    title: 'The README’s command of wasm-pack',
-    tiers: [],
+  wasm: {
+    title: 'The bindings, with wasm-pack in Chromium and Firefox',
+    tiers: ['long'],
     needs: ['target', 'runner', 'browsers'],
     lock: 'cargo',
     run: wasmPackTests,
@@ -97,32 +122,34 @@ export const PARTS = {
     title: 'The README’s commands in the checkout',
     tiers: ['long'],
     needs: ['tarball', 'browsers'],
-    run: () => nodeTests('tests/package/checkout'),
+    folders: ['tests/package/checkout'],
+    run: nodeTests,
   },
   wasmtime: {
     title: 'The program with Wasmtime, against the interpreter',
     tiers: ['long'],
     needs: ['program', 'target'],
+    folders: ['tests/plugins/wasmtime'],
     lock: 'cargo',
     run: wasmtimeTests,
   },
   clippy: { title: 'Clippy', tiers: ['long'], needs: ['target'], lock: 'cargo', run: clippy },
-  wasm: {
-    title: 'The wasm tests in Chromium and Firefox',
-    tiers: ['long'],
-    // It compiles where the modules do, and must not replace their build of the root crate meanwhile.
-    needs: ['runner', 'modules', 'packages', 'browsers'],
-    run: wasmTests,
-  },
   compat: {
     title: 'Compatibility with earlier releases',
     tiers: ['long'],
     needs: ['program', 'bundle'],
+    folders: ['tests/compat'],
     lock: 'cargo',
-    run: () => nodeTests('tests/compat'),
+    run: nodeTests,
   },
-  rustdoc: { title: 'rustdoc', tiers: ['long'], needs: ['rust'], lock: 'cargo', run: rustdoc },
-  webkit: { title: 'A journey in WebKit', tiers: ['long'], needs: ['bundle'], run: webkitTests },
+  rustdoc: { title: 'rustdoc', tiers: ['long'], needs: [], lock: 'cargo', run: rustdoc },
+  webkit: {
+    title: 'A journey in WebKit',
+    tiers: ['long'],
+    needs: ['bundle'],
+    folders: ['tests/page/webkit'],
+    run: webkitTests,
+  },
   swarm: { title: 'Random runs of every protocol', tiers: ['long'], needs: ['program'], run: swarmTests },
   detection: {
     title: 'The planted bugs are found',
@@ -131,47 +158,82 @@ export const PARTS = {
     lock: 'processors',
     run: detectionTests,
   },
-  workflows: { title: 'actionlint', tiers: ['long'], needs: ['rust'], run: lintWorkflows },
+  workflows: { title: 'actionlint', tiers: ['long'], needs: [], run: lintWorkflows },
   sweep: {
     title: 'The job files for GNU parallel, Slurm and Kubernetes',
     tiers: [],
     needs: ['program'],
     run: () => run(process.execPath, [path.join(ROOT, 'xtask', 'test', 'sweep-jobs.mjs')]).then(countExit),
   },
-  api: { title: 'The Rust API has grown only on purpose', tiers: [], needs: ['rust'], run: apiGrowth },
+  api: { title: 'The Rust API has grown only on purpose', tiers: [], needs: [], run: apiGrowth },
   install: {
-    title: 'Installing from git, with npm and with cargo',
+    title: 'Building from git, with npm, cargo and wasm-pack',
     tiers: [],
     needs: ['target', 'packages', 'browsers'],
-    run: () => nodeTests('tests/package/install', { entry: 'all.mjs', isFull: true }),
+    folders: ['tests/package/install'],
+    run: (files) => nodeTests(files, { together: 1, isFull: true }),
   },
-  audit: { title: 'Licences and known vulnerabilities', tiers: [], needs: ['rust'], run: audit },
-  fuzz: { title: 'A minute of fuzzing', tiers: [], needs: ['rust'], run: () => fuzz() },
+  audit: { title: 'Licences and known vulnerabilities', tiers: [], needs: [], run: audit },
+  fuzz: { title: 'A minute of fuzzing', tiers: [], needs: [], run: () => fuzz() },
   access: {
     title: 'axe in every view and size',
     tiers: [],
     needs: ['bundle', 'browsers'],
-    run: () => nodeTests('tests/page/access', { isFull: true }),
+    folders: ['tests/page/access'],
+    lock: 'processors',
+    run: (files) => nodeTests(files, { isFull: true }),
   },
   libraries: {
     title: 'The plug-ins that wrap real libraries, and the Rust starter',
     tiers: [],
     needs: ['program', 'target'],
-    run: () => nodeTests('tests/plugins/libraries'),
+    folders: ['tests/plugins/libraries'],
+    run: nodeTests,
   },
   hosts: {
     title: 'The element in frameworks, bundlers and sites',
     tiers: [],
-    needs: ['tarball', 'packages', 'browsers'],
-    run: hosts,
+    needs: ['tarball', 'packages', 'browsers', 'frameworks'],
+    folders: ['tests/package/hosts'],
+    run: (files) => nodeTests(files, { isFull: true }),
   },
 };
+
+/** Former names of parts. @type {Record<string, string>} */
+export const PART_ALIASES = { unit: 'node', 'wasm-pack': 'wasm' };
+
+/** The files whose header puts them in the running tier. @param {string[]} files */
+function ofTier(files) {
+  return files.filter((file) => (headerOf(file).isLong ? runsLong() : runsShort()));
+}
+
+/**
+ * The parts that have the test files at these paths, narrowed to those files and to what they need.
+ * @param {string[]} operands
+ * @returns {Record<string, Part>}
+ */
+export function partsAt(operands) {
+  const known = testFilesIn(Object.values(PARTS).flatMap(({ folders }) => folders ?? []));
+  const chosen = operands.flatMap((operand) => testFilesAt(operand, known));
+  /** @type {Record<string, Part>} */
+  const parts = {};
+  for (const [name, part] of Object.entries(PARTS)) {
+    const files = testFilesIn(part.folders ?? []).filter((file) => chosen.includes(file));
+    if (files.length === 0) continue;
+    const tools = part.needs.includes('browsers') ? ['packages', 'browsers'] : ['packages'];
+    // A header leaves out what only the tests of a release job load.
+    const isDeclared = part.hasHeaders && !isFull();
+    const needs = isDeclared ? [...tools, ...files.flatMap((file) => headerOf(file).needs)] : part.needs;
+    parts[name] = { ...part, needs, shortNeeds: () => needs, run: () => part.run(files) };
+  }
+  return parts;
+}
 
 /** The parts of the edit loop. @param {string[]} crates @returns {Record<string, Part>} */
 export function quickParts(crates) {
   return {
-    crates: { title: 'The crates’ own tests', tiers: [], needs: ['rust'], run: () => crateTests(crates) },
-    scenarios: { title: 'The scenarios', tiers: [], needs: ['rust', 'packages'], run: () => scenarioTests(crates) },
+    crates: { title: 'The crates’ own tests', tiers: [], needs: [], run: () => crateTests(crates) },
+    scenarios: { title: 'The scenarios', tiers: [], needs: ['packages'], run: () => scenarioTests(crates) },
   };
 }
 
@@ -184,11 +246,4 @@ export function publicDataPart(folder) {
     needs: ['program', 'modules'],
     run: () => run(process.execPath, args).then(countExit),
   };
-}
-
-/** @returns {Promise<Count>} */
-async function hosts() {
-  const folder = path.join(ROOT, 'tests', 'package', 'hosts');
-  await must('Fetching the frameworks', 'npm', ['ci', '--no-audit', '--no-fund'], { mode: 'quiet', cwd: folder });
-  return nodeTests('tests/package/hosts', { isFull: true });
 }

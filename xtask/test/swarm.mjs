@@ -4,7 +4,7 @@
 import os from 'node:os';
 import path from 'node:path';
 import { commandLine } from '../build/cargo.mjs';
-import { inParallel, run } from '../shell.mjs';
+import { inParallel, printFailure, run } from '../shell.mjs';
 import { sum } from './results.mjs';
 
 /** A failure is saved here, where the native tests replay it from then on. */
@@ -38,6 +38,7 @@ export async function swarmTests() {
       },
     );
     const [, passed = 0, failed = 0] = (/^# (\d+) passed, (\d+) failed/m.exec(output) ?? []).map(Number);
+    if (status !== 0) printFailure(`swarm ${batch.join(' ')}\n${output}`);
     counts.push({ passed, failed: failed === 0 && status !== 0 ? 1 : failed });
   });
   return sum(counts);

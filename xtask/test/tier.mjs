@@ -2,7 +2,7 @@
 //
 //   short    `npm test`
 //   long     `npm run test:long`, which has what CI runs beyond `npm test`
-//   (unset)  both of those, as in CI, or when a part is named or a file is given to `node --test`
+//   (unset)  both of those, when a part or a file is named
 //   all      `npm run test:release`: both, and every case in both browsers
 
 // Functions, because the runner sets the variable after its modules have loaded.

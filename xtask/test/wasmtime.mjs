@@ -7,8 +7,8 @@ import { nodeTests } from './node-tests.mjs';
 /** @typedef {import('./results.mjs').Count} Count */
 /** @typedef {{target: {name: string}, executable: string | null}} Artifact */
 
-/** @returns {Promise<Count>} */
-export async function wasmtimeTests() {
+/** @param {string[]} files @returns {Promise<Count>} */
+export async function wasmtimeTests(files) {
   // With an example, dependencies get the features that they have in tests, so the engine is not compiled again.
   const targets = ['--features', 'cli', '--bin', 'consensus-lab', '--example', 'raft_step'];
   const build = ['build', '--quiet', ...targets, '--message-format=json-render-diagnostics'];
@@ -16,5 +16,5 @@ export async function wasmtimeTests() {
   /** @type {Artifact[]} */
   const artifacts = jsonLines(output).filter(({ reason }) => reason === 'compiler-artifact');
   const program = artifacts.find(({ target }) => target.name === 'consensus-lab')?.executable ?? '';
-  return nodeTests('tests/plugins/wasmtime', { env: { CONSENSUS_LAB_WITH_WASMTIME: program } });
+  return nodeTests(files, { env: { CONSENSUS_LAB_WITH_WASMTIME: program } });
 }

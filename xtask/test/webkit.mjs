@@ -13,8 +13,8 @@ export function ensureWebkit() {
   return ensureWithApt({ title: 'WebKitGTK', alternatives: [PACKAGES], isInstalled });
 }
 
-/** @returns {Promise<import('./results.mjs').Count>} */
-export async function webkitTests() {
+/** @param {string[]} files @returns {Promise<import('./results.mjs').Count>} */
+export async function webkitTests(files) {
   if (!(await ensureWebkit())) return { passed: 0, failed: 0, notRun: NO_WEBKIT };
-  return nodeTests('tests/page/webkit');
+  return nodeTests(files);
 }

@@ -9,6 +9,8 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { inspect } from 'node:util';
+import { resumable } from '../../../xtask/test/progress.mjs';
 import { isFull, runsLong, runsShort } from '../../../xtask/test/tier.mjs';
 import { BROWSER_NAMES, FRAME_RATE, UNWATCHED, findHeadlessShell, launch } from '../../../xtask/test/browsers.mjs';
 import { resolve, serve } from '../../../xtask/serve.mjs';
@@ -77,6 +79,12 @@ const browsers = [];
  */
 const idle = { chromium: [], shell: [], firefox: [] };
 
+/** How many tests have had each name. @type {Map<string, number>} */
+const occurrences = new Map();
+
+// Puppeteer would only close the browsers, and the remaining tests would be saved as failed.
+for (const signal of ['SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(1));
+
 after(async () => {
   for (const browser of browsers) await browser.close();
 });
@@ -132,9 +140,32 @@ function register(
   describe(name, { concurrency: names.length }, () => {
     for (const browserName of names) {
       const program = browserName === 'chromium' && !needsFullBrowser && findHeadlessShell() ? 'shell' : browserName;
-      it(program, { timeout: TEST_HANG_MS + takesMs }, ({ signal }) => play(program, body, allowed, signal));
+      const id = `${name} in ${program}`;
+      const occurrence = (occurrences.get(id) ?? 0) + 1;
+      occurrences.set(id, occurrence);
+      it(program, { timeout: TEST_HANG_MS + takesMs }, ({ signal }) =>
+        once(`${id} ${occurrence}`, name, () => play(program, body, allowed, signal)),
+      );
     }
   });
+}
+
+/**
+ * Runs a test, unless it has ended in the run that this one resumes. Then it has the same result.
+ * @param {string} id
+ * @param {string} name
+ * @param {() => Promise<void>} test
+ */
+async function once(id, name, test) {
+  const { failure } = await resumable(id, async () => {
+    try {
+      await test();
+      return {};
+    } catch (error) {
+      return { failure: inspect(error) };
+    }
+  });
+  if (failure) throw Object.assign(new Error(`${name}\n${failure}`), { stack: `${name}\n${failure}` });
 }
 
 /**
@@ -202,7 +233,8 @@ async function newSite(errors) {
     async intercept(pathname) {
       asked.push(pathname);
       const answer = resolve(ROOT, pathname);
-      if ('status' in answer && !FAVICON.test(pathname)) errors.push(`${answer.status}: ${pathname}`);
+      if ('status' in answer && !FAVICON.test(pathname))
+        errors.push(`${answer.status}: ${pathname}${hintFor(pathname)}`);
       if (LATENCY_MS > 0 && /\.(js|css)$/.test(pathname)) await sleep(LATENCY_MS);
       return interceptor?.(pathname);
     },
@@ -215,6 +247,11 @@ async function newSite(errors) {
       interceptor = given;
     },
   };
+}
+
+/** @param {string} pathname  of a missing file */
+function hintFor(pathname) {
+  return pathname.startsWith('/pkg/') ? ' (is it among the needs of this test? See tests/README.md)' : '';
 }
 
 /** Runs in the page: keeps the text of every toast, which a busy machine may not poll for before it goes. */
