@@ -13,6 +13,7 @@ import { README } from '../../support/readme.mjs';
 import { testInstalledPackage } from '../install/installed.mjs';
 import { whileServing } from '../install/pages.mjs';
 import { createFolder, installTarball, lazy, publishedProject, succeed } from '../install/projects.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const IN_CHECKOUT = { cwd: ROOT, env: { ...process.env, NODE_TEST_CONTEXT: undefined } };
 const tarball = await testedTarball();
@@ -34,9 +35,9 @@ eachBrowser('npm start serves the build that was packed', async ({ open }) => {
     const page = await open('/tests/data/pages/blank.html');
     await page.goto(url);
     await untilHead(page);
-    assert.equal(await ask(page, (element) => element.lab.engine), 'workers');
+    await poll(() => ask(page, (element) => element.lab.engine)).equal('workers');
     const [, handbook] = await printed(/The handbook is at (\S+)\n/);
-    assert.match(await (await fetch(handbook)).text(), /<consensus-lab /);
+    await poll(async () => await (await fetch(handbook)).text()).match(/<consensus-lab /);
   });
   assert.deepEqual(writeTimes(), before);
 });

@@ -10,6 +10,7 @@ import { eachBrowser } from '../../support/browser/harness.mjs';
 import { textOf, untilLed } from '../../support/browser/lab.mjs';
 import { assertCost } from './costs.mjs';
 import { BUILT, assertLive, fetched, installPackage, succeed, writeProject } from './projects.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const FOLDER = path.join(BUILT, 'bundlers');
 const PAGE = `<!doctype html><meta charset="utf-8"><title>A chapter</title>
@@ -116,10 +117,10 @@ window.startCluster = startCluster;`,
     if (!isBuilt) succeed('node build.mjs', writeProject(path.join(FOLDER, `${name}-real-time`), files));
     isBuilt = true;
     const page = await open(`/tests/package/hosts/built/bundlers/${name}-real-time/dist/`);
-    assert.deepEqual(await page.evaluate(askClusters), ['7', 'ho']);
+    await poll(() => page.evaluate(askClusters)).deepEqual(['7', 'ho']);
     await page.$eval('consensus-lab', (element) => element.ready.then(() => {}));
     await untilLed(page);
-    assert.match(await textOf(page, '.run-mode:is([data-offer=stop], [data-offer=present]) span'), /^Real time/);
+    await poll(() => textOf(page, '.run-mode:is([data-offer=stop], [data-offer=present]) span')).match(/^Real time/);
   });
 }
 

@@ -1,13 +1,13 @@
 // The element in React 19, Vue 3 and Svelte 5, which set its properties before it is connected and on every change. It
 // must behave the same in all three and never crash the page.
 
-import assert from 'node:assert/strict';
 import { before } from 'node:test';
 import { readFileSync } from 'node:fs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { PACKAGE, buildApps } from './build.mjs';
 import { assertCost, kilobytes } from './costs.mjs';
 import { fetched } from './projects.mjs';
+import { poll } from '../../support/poll.mjs';
 
 before(buildApps);
 
@@ -53,24 +53,24 @@ for (const name of ['react', 'vue', 'svelte']) {
         votesOnce: false,
         controls: '',
       };
-      assert.deepEqual(await page.evaluate(look), first);
+      await poll(() => page.evaluate(look)).deepEqual(first);
 
       await change({ frame: 9 });
-      assert.deepEqual(await page.evaluate(look), { ...first, frame: 9 });
+      await poll(() => page.evaluate(look)).deepEqual({ ...first, frame: 9 });
       await change({ rules: 'vote_once:on' });
-      assert.deepEqual(await page.evaluate(look), { ...first, frame: 9, votesOnce: true });
+      await poll(() => page.evaluate(look)).deepEqual({ ...first, frame: 9, votesOnce: true });
       await change({ seed: 8, controls: 'none', frame: 3 });
       const again = { ...first, seed: '8', frame: 3, votesOnce: true, controls: 'none' };
-      assert.deepEqual(await page.evaluate(look), again);
+      await poll(() => page.evaluate(look)).deepEqual(again);
       // Its script sets its own seed.
       await change({ scenario: 'raft/fig-8' });
-      assert.deepEqual(await page.evaluate(look), { ...again, title: FIG_8, seed: '1' });
+      await poll(() => page.evaluate(look)).deepEqual({ ...again, title: FIG_8, seed: '1' });
 
       await change({ shown: false });
-      assert.equal(await page.$('consensus-lab'), null);
+      await poll(() => page.$('consensus-lab')).equal(null);
       await change({ shown: true });
       await page.waitForSelector('consensus-lab[ready]');
-      assert.equal((await page.evaluate(look)).title, FIG_8);
+      await poll(async () => (await page.evaluate(look)).title).equal(FIG_8);
     });
   }
 }

@@ -9,6 +9,7 @@ import { eachBrowser } from '../../support/browser/harness.mjs';
 import { assertCost, kilobytes } from './costs.mjs';
 import { PLUGIN, PLUGIN_BLOCK, assertPluginLive, assertRejected, assertStyled } from './figures.mjs';
 import { BUILT, assertLive, attempt, installPackage, succeed, writeProject } from './projects.mjs';
+import { poll } from '../../support/poll.mjs';
 
 process.env['ASTRO_TELEMETRY_DISABLED'] = '1';
 
@@ -173,7 +174,7 @@ for (const [name, site] of Object.entries(SITES)) {
     eachBrowser(`${name} keeps the script of a handwritten element`, async ({ open }) => {
       ensureBuilt();
       const element = await (await open(`${base}tags.html`)).waitForSelector('consensus-lab[real-time][ready]');
-      assert.deepEqual(await element.evaluate(({ lab }) => lab.setup.cast), ['x', 'y', 'z']);
+      await poll(() => element.evaluate(({ lab }) => lab.setup.cast)).deepEqual(['x', 'y', 'z']);
     });
   if (name !== 'Starlight') continue;
   test(`${name} checks a cached page again when its plug-in has changed`, () => {

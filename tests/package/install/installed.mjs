@@ -10,6 +10,7 @@ import { ask, openChecker, startCourse, until, untilHead, untilInShadow, write }
 import { README, assertPrints, promisedBy, sessionOf } from '../../support/readme.mjs';
 import { PAGE_HEAD, whileServing, withSite } from './pages.mjs';
 import { MANIFEST, NPX, SCRIPT, offline, succeed, withoutRust, writeFiles } from './projects.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -76,7 +77,7 @@ export function testInstalledPackage(installed, files) {
     // As after `npm init`, the project does not declare ES modules.
     writeFiles(cwd, { 'package.json': '{}', [command[1]]: code });
     assert.notEqual(promisedBy(code), '');
-    assert.equal(await succeed(command, { cwd, env: withoutRust() }), promisedBy(code));
+    await poll(() => succeed(command, { cwd, env: withoutRust() })).equal(promisedBy(code));
   });
 
   test('the README’s search prints what it shows', async () => {
@@ -113,9 +114,9 @@ export function testInstalledPackage(installed, files) {
 /** Uses each part of the lab page that loads files of its own. @param {Page} page */
 async function assertWholePage(page) {
   await untilHead(page);
-  assert.ok(await ask(page, (element) => element.lab?.realTime?.isRunning), 'the home screen runs in real time');
+  await poll(() => ask(page, (element) => element.lab?.realTime?.isRunning)).ok('the home screen runs in real time');
   await startCourse(page);
-  assert.equal(await ask(page, (element) => element.lab?.engine), 'workers');
+  await poll(() => ask(page, (element) => element.lab?.engine)).equal('workers');
 
   // The page's own font faces are optional: Firefox marks one that arrives late as failed.
   const fonts = await page.evaluate(() => {

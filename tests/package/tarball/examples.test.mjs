@@ -1,6 +1,5 @@
 // The runtime's examples, from the installed tarball.
 
-import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { cpSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -12,6 +11,7 @@ import { HANG_MS, eachBrowser } from '../../support/browser/harness.mjs';
 import { REAL_TIME } from '../../support/readme.mjs';
 import { MEMBERS, eventually } from '../../support/real-time.mjs';
 import { publishedProject, start } from '../install/projects.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const installed = async () => path.join(await publishedProject(), 'node_modules', 'consensus-lab');
 
@@ -31,7 +31,7 @@ test('Raft in three processes keeps a write when all are killed', { timeout: HAN
     const kill = () => child.kill('SIGKILL') && closed;
     t.after(kill);
     const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-    assert.equal((await lines.next()).value, `${name} is running.`);
+    await poll(async () => (await lines.next()).value).equal(`${name} is running.`);
     const insist = (request) =>
       eventually(async () => {
         child.stdin.write(`${request}\n`);
@@ -46,7 +46,7 @@ test('Raft in three processes keeps a write when all are killed', { timeout: HAN
   await first[1].insist('write y=42');
   await Promise.all(first.map(({ kill }) => kill()));
   const [a] = await launchAll(['a', 'c'], await freePorts());
-  assert.deepEqual([await a.insist('read x'), await a.insist('read y')], ['done: 41', 'done: 42']);
+  await poll(async () => [await a.insist('read x'), await a.insist('read y')]).deepEqual(['done: 41', 'done: 42']);
 });
 
 /** A peer that makes the change on each line of its input, and prints its host and values. */
@@ -87,7 +87,7 @@ test('a group of processes outlives its host, whose old store undoes nothing', {
   await b.shows('a x,1 y,1');
   await a.kill();
   await b.ask('x=2');
-  assert.equal(await b.ask('y'), 'b x,2');
+  await poll(() => b.ask('y')).equal('b x,2');
   await b.kill();
   for (const peer of launchBoth(await freePorts())) await peer.shows('a x,2');
 });

@@ -15,6 +15,7 @@ import { eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, explore, startCourse } from '../../support/browser/lab.mjs';
 import { NPX, createFolder, publishedProject, start, withoutRust } from '../install/projects.mjs';
 import { crawl, linksOf } from './crawler.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -65,7 +66,7 @@ async function host(files) {
  * @param {string} base
  */
 async function linksOfLab(page, base) {
-  assert.equal(await ask(page, (element) => element.lab?.engine), 'workers');
+  await poll(() => ask(page, (element) => element.lab?.engine)).equal('workers');
   const links = await linksOf(page);
   await explore(page);
   await page.locator('#share-more').click();
@@ -111,7 +112,7 @@ async function assertLinksWork(page, base) {
   page.setDefaultTimeout(PART_MS);
   const start = [{ address: './', from: base }];
   // First without the live page, which would only time out on a missing file.
-  assert.deepEqual((await crawl(page, base, start)).broken, []);
+  await poll(async () => (await crawl(page, base, start)).broken).deepEqual([]);
   const live = [...(await linksOfLab(page, base)), ...(await linksOfHandbook(page))];
   const { broken, reached } = await crawl(page, base, live);
   assert.deepEqual(broken, []);

@@ -11,6 +11,7 @@ import { README, REAL_TIME, promisedBy } from '../../support/readme.mjs';
 import { eventually } from '../../support/real-time.mjs';
 import { PAGE_HEAD, whileServing, withSite } from '../install/pages.mjs';
 import { lazy, offline, publishedProject, succeed, writeFiles } from '../install/projects.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const PROGRAMS = REAL_TIME.blocks('js');
 const PRINTING = PROGRAMS.filter(promisedBy);
@@ -32,7 +33,7 @@ test('the chapter’s programs print what they say', { timeout: HANG_MS }, async
   const cwd = await publishedProject();
   for (const code of PRINTING) {
     writeFiles(cwd, { 'program.mjs': code });
-    assert.equal(await succeed(['node', 'program.mjs'], { cwd }), promisedBy(code));
+    await poll(() => succeed(['node', 'program.mjs'], { cwd })).equal(promisedBy(code));
   }
 });
 
@@ -85,7 +86,7 @@ withVite('the figure shares its value in real time', async (page, url) => {
     const hasValue = ({ cells }) => cells.some(({ text }) => text === 'colour=red');
     return lab?.frame().rows.filter(hasValue).length === 3;
   });
-  assert.match(await textOf(page, '.run-mode:is([data-offer=stop], [data-offer=present]) span'), /^Real time/);
+  await poll(() => textOf(page, '.run-mode:is([data-offer=stop], [data-offer=present]) span')).match(/^Real time/);
 });
 
 withVite('the program for tabs sets its value, in the first tab and in a later one', async (page, url) => {

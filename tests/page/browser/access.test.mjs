@@ -22,6 +22,7 @@ import {
   untilInShadow,
 } from '../../support/browser/lab.mjs';
 import { countTimers, untilIdle } from '../../support/browser/timers.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -133,11 +134,11 @@ eachBrowser('a node’s menu opens and closes with the keyboard', async ({ open 
   const name = await focused(page);
   await page.keyboard.press('Enter');
   await until(page, (element) => element.shadowRoot?.querySelector('.menu')?.matches(':popover-open'));
-  assert.match(await focused(page), /Crash/);
+  await poll(() => focused(page)).match(/Crash/);
   await page.keyboard.press('Escape');
   await until(page, (element) => !element.shadowRoot?.querySelector('.menu')?.matches(':popover-open'));
   await until(page, (element) => element.shadowRoot?.activeElement?.matches('.node-name'));
-  assert.equal(await focused(page), name);
+  await poll(() => focused(page)).equal(name);
 });
 
 eachBrowser('focus survives playback, and moves on when its element is removed', async ({ open }) => {
@@ -171,7 +172,7 @@ eachBrowser('focus survives playback, and moves on when its element is removed',
     return [...new Set(lost)];
   });
   assert.deepEqual(lost, []);
-  assert.equal(await textOf(page, '.pause-menu .help-button'), 'Keyboard shortcuts');
+  await poll(() => textOf(page, '.pause-menu .help-button')).equal('Keyboard shortcuts');
 });
 
 eachBrowser('keys pressed outside the element are ignored', async ({ open }) => {
@@ -183,10 +184,10 @@ eachBrowser('keys pressed outside the element are ignored', async ({ open }) => 
   await page.focus('#outside');
   await page.keyboard.type(' k.');
   await page.keyboard.press('ArrowRight');
-  assert.equal(await ask(page, (element) => element.paused), true);
+  await poll(() => ask(page, (element) => element.paused)).equal(true);
   await settle(page);
-  assert.equal(await ask(page, (element) => element.frame), frame);
-  assert.equal(await page.$eval('#outside', (field) => /** @type {HTMLInputElement} */ (field).value), ' k.');
+  await poll(() => ask(page, (element) => element.frame)).equal(frame);
+  await poll(() => page.$eval('#outside', (field) => /** @type {HTMLInputElement} */ (field).value)).equal(' k.');
 });
 
 eachBrowser('a frame change is announced once, with its caption and the number of changes', async ({ open }) => {
@@ -205,7 +206,7 @@ eachBrowser('a frame change is announced once, with its caption and the number o
   await untilIdle(page);
   const said = /** @type {string[]} */ (await page.evaluate(() => /** @type {any} */ (window).said));
   assert.equal(said.length, 1, JSON.stringify(said));
-  assert.ok(said[0]?.startsWith(await textOf(page, '.story .sentence')));
+  await poll(async () => said[0]?.startsWith(await textOf(page, '.story .sentence'))).ok();
   assert.match(said[0] ?? '', /(No cell|\d+ cells?) changed\.$/);
 });
 
@@ -320,7 +321,7 @@ for (const [text, prepare] of Object.entries(TEXTS)) {
       assert.equal(story.sentences.length, 1);
       await page.focus('#lab >>> .try');
       await page.keyboard.press('Tab');
-      assert.ok((await inView(page)).story.suggestions.length >= 2, 'what to try follows the caption');
+      await poll(async () => (await inView(page)).story.suggestions.length >= 2).ok('what to try follows the caption');
       await setStage(page);
       for (const tab of ['state', 'over-time', 'relations', 'messages', 'picture', 'space-time', 'logs']) {
         await view(page, tab);
@@ -449,26 +450,24 @@ eachBrowser(
     const folded = await inView(page);
     assert.ok(folded.rows >= 5, `${folded.rows} rows are in view`);
     assert.equal(folded.story.failures.length, 1);
-    assert.match(await textOf(page, '.explanation-remedy'), /Only commit entries from the current term\.Replay with/);
-    assert.equal(await page.$eval('#lab >>> .reasons', (reasons) => reasons.checkVisibility()), false);
-    await press(page, '.story .unfold');
-    assert.equal(await page.$eval('#lab >>> .reasons', (reasons) => reasons.checkVisibility()), true);
-    assert.equal(
-      await ask(page, (element) => element.shadowRoot?.querySelector('.story .unfold')?.getAttribute('aria-expanded')),
-      'true',
+    await poll(() => textOf(page, '.explanation-remedy')).match(
+      /Only commit entries from the current term\.Replay with/,
     );
+    await poll(() => page.$eval('#lab >>> .reasons', (reasons) => reasons.checkVisibility())).equal(false);
+    await press(page, '.story .unfold');
+    await poll(() => page.$eval('#lab >>> .reasons', (reasons) => reasons.checkVisibility())).equal(true);
+    await poll(() =>
+      ask(page, (element) => element.shadowRoot?.querySelector('.story .unfold')?.getAttribute('aria-expanded')),
+    ).equal('true');
     // Rotating the phone keeps the focus and the unfolded reasons.
     await ask(page, ({ shadowRoot }) => {
       /** @type {HTMLElement} */ (/** @type {ShadowRoot} */ (shadowRoot).querySelector('.explanation .button')).focus();
     });
     await page.setViewport({ width: 740, height: 360 });
     await drawn(page);
-    assert.equal(await ask(page, (element) => element.shadowRoot?.activeElement?.className), 'button primary');
-    assert.ok(
-      await ask(
-        page,
-        (element) => (element.shadowRoot?.querySelector('.story .reasons')?.getClientRects().length ?? 0) > 0,
-      ),
-    );
+    await poll(() => ask(page, (element) => element.shadowRoot?.activeElement?.className)).equal('button primary');
+    await poll(() =>
+      ask(page, (element) => (element.shadowRoot?.querySelector('.story .reasons')?.getClientRects().length ?? 0) > 0),
+    ).ok();
   },
 );

@@ -20,6 +20,7 @@ import {
   untilStoredRun,
   untilToast,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -136,7 +137,7 @@ async function untilNotice(page, words) {
     new RegExp(source).test(document.querySelector('#kept')?.textContent ?? '');
   // On a timeout, the assertion reports the actual text.
   await page.waitForFunction(isSaid, {}, words.source).catch(() => undefined);
-  assert.match(await noticeText(page), words);
+  await poll(() => noticeText(page)).match(words);
 }
 
 for (const protocol of sampled(['watercraft', 'itchain', 'raft'], (one) => one === 'raft')) {
@@ -158,12 +159,12 @@ for (const protocol of sampled(['watercraft', 'itchain', 'raft'], (one) => one =
     assert.equal(before.branches.length, 3);
     await untilStored(page);
     await reload(page);
-    assert.deepEqual(await standing(page), before);
-    assert.equal(await noticeText(page), '');
+    await poll(() => standing(page)).deepEqual(before);
+    await poll(() => noticeText(page)).equal('');
     // Open without the fragment, as from a bookmark.
     await comeBack(page, `${url}${PAGE}`);
     await continueStored(page);
-    assert.deepEqual(await standing(page), before);
+    await poll(() => standing(page)).deepEqual(before);
   });
 }
 
@@ -173,7 +174,7 @@ eachBrowser('the page as it stands in www/, not bundled, is live and goes on wit
   const before = await standing(page);
   await untilStored(page);
   await reload(page);
-  assert.deepEqual(await standing(page), before);
+  await poll(() => standing(page)).deepEqual(before);
 });
 
 eachBrowser('a corrupt saved run is rejected with an error, and can be downloaded', async ({ open, url }) => {
@@ -199,7 +200,7 @@ eachBrowser('a corrupt saved run is rejected with an error, and can be downloade
   });
   await page.locator('#kept-download').click();
   await page.waitForFunction(() => 'downloaded' in window);
-  assert.equal(await page.evaluate(() => /** @type {any} */ (window).downloaded), run.replace('crash', 'smash'));
+  await poll(() => page.evaluate(() => /** @type {any} */ (window).downloaded)).equal(run.replace('crash', 'smash'));
   await reload(page);
   // It stays until it is discarded.
   await untilNotice(page, /cannot be continued/);
@@ -207,7 +208,7 @@ eachBrowser('a corrupt saved run is rejected with an error, and can be downloade
   await page.waitForFunction(() => document.querySelector('#kept')?.checkVisibility() === false);
   await reload(page);
   await untilHead(page);
-  assert.equal(await noticeText(page), '');
+  await poll(() => noticeText(page)).equal('');
 });
 
 eachBrowser('a saved run that diverges opens, reports where, and keeps the original', async ({ open, url }) => {
@@ -227,10 +228,10 @@ eachBrowser('a saved run that diverges opens, reports where, and keeps the origi
   await page.goto(`${url}${PAGE}`, { waitUntil: 'load' });
   await continueStored(page);
   await until(page, (element) => element.status?.branches.length === 3);
-  assert.match(await textOf(page, '.notice'), /differs from the saved one from step 16 on/);
+  await poll(() => textOf(page, '.notice')).match(/differs from the saved one from step 16 on/);
   await untilNotice(page, /The original can be downloaded/);
   await untilStored(page);
-  assert.ok((await storedRuns(page)).includes(forged));
+  await poll(async () => (await storedRuns(page)).includes(forged)).ok();
 });
 
 eachBrowser.main(
@@ -257,7 +258,7 @@ eachBrowser.main(
     assert.match(refusal, /^This saved run cannot be opened: it is incomplete/);
     await drop(other, `\ufeff${text.replace('\n', '\r\n')}\r\n`);
     await until(other, (element) => element.status?.branches.length === 3);
-    assert.deepEqual(await standing(other), before);
+    await poll(() => standing(other)).deepEqual(before);
   },
 );
 
@@ -272,13 +273,13 @@ eachBrowser('a link takes precedence over the saved run, which can still be rest
   await ask(page, (element) => element.show(1, 16));
   await untilStored(page);
   await comeBack(page, link);
-  assert.equal((await standing(page)).frame, 5);
-  assert.equal(await noticeText(page), '');
+  await poll(async () => (await standing(page)).frame).equal(5);
+  await poll(() => noticeText(page)).equal('');
   await listed(page, 1);
   await openListed(page, '3 branches');
   await until(page, (element) => element.status?.branches.length === 3);
-  assert.deepEqual(await standing(page), before);
-  assert.equal(await noticeText(page), '');
+  await poll(() => standing(page)).deepEqual(before);
+  await poll(() => noticeText(page)).equal('');
   assert.match(link, new RegExp(`^${url}`));
 });
 
@@ -289,10 +290,10 @@ eachBrowser('an edited run behind the shown one survives a reload, until it is d
   await choose(page, 'raft/fig-8');
   await until(page, (element) => element.lab?.setup.title.includes('Figure 8'));
   await reload(page);
-  assert.match(await ask(page, ({ lab }) => lab.setup.title), /Figure 8/);
-  assert.match((await listed(page, 1))[0], /3 branches, 4 actions/);
+  await poll(() => ask(page, ({ lab }) => lab.setup.title)).match(/Figure 8/);
+  await poll(async () => (await listed(page, 1))[0]).match(/3 branches, 4 actions/);
   await openListed(page, '3 branches');
-  assert.deepEqual(await standing(page), before);
+  await poll(() => standing(page)).deepEqual(before);
   await choose(page, 'raft/fig-8');
   await until(page, (element) => element.lab?.setup.title.includes('Figure 8'));
   await reload(page);
@@ -311,10 +312,10 @@ eachBrowser.slow('an edited run that makes room for newer ones stays in the list
     await choose(page, 'raft/fig-8');
     await ask(page, (element) => element.pause());
   }
-  assert.equal(await page.$$eval('consensus-lab', (all) => all.length), 8);
+  await poll(() => page.$$eval('consensus-lab', (all) => all.length)).equal(8);
   await listed(page, 8);
   await openListed(page, '3 branches');
-  assert.deepEqual(await standing(page), before);
+  await poll(() => standing(page)).deepEqual(before);
 });
 
 eachBrowser.slow(
@@ -326,26 +327,26 @@ eachBrowser.slow(
     await untilStored(first);
     const second = await newTab(first, url + PAGE);
     await untilHead(second);
-    assert.ok(await second.$('#home-continue[hidden]'), 'the other tab’s run stays there');
+    await poll(() => second.$('#home-continue[hidden]')).ok('the other tab’s run stays there');
     await startCourse(second);
     await ask(second, (element) => element.seek(30).then(() => element.act('crash Tom')));
     const ofSecond = await standing(second);
     await reload(second);
-    assert.deepEqual(await standing(second), ofSecond);
+    await poll(() => standing(second)).deepEqual(ofSecond);
     await listed(second, 0);
     await first.bringToFront();
     await reload(first);
-    assert.deepEqual(await standing(first), ofFirst);
+    await poll(() => standing(first)).deepEqual(ofFirst);
 
     await untilStored(first);
     for (const tab of [first, second]) await tab.goto(`${url}/tests/data/pages/blank.html`);
     const third = await newTab(first, `${url}${PAGE}#raft/fig-8`);
     await listed(third, 2);
     await openListed(third, 'First steps');
-    assert.deepEqual(await standing(third), ofSecond);
+    await poll(() => standing(third)).deepEqual(ofSecond);
     await listed(third, 2);
     await openListed(third, '3 branches');
-    assert.deepEqual(await standing(third), ofFirst);
+    await poll(() => standing(third)).deepEqual(ofFirst);
   },
 );
 
@@ -355,7 +356,7 @@ eachBrowser('an unedited run leaves no notice and no entry in the list', async (
   await untilStored(page);
   await comeBack(page, `${url}${PAGE}#raft/r-no-op`);
   await listed(page, 0);
-  assert.equal(await noticeText(page), '');
+  await poll(() => noticeText(page)).equal('');
 });
 
 eachBrowser('a slow lock or a failed write does not end the saving', async ({ open }) => {
@@ -388,7 +389,7 @@ eachBrowser.slow(
     const assertKept = async () => {
       const before = await place();
       await reload(page);
-      assert.deepEqual(await place(), before);
+      await poll(() => place()).deepEqual(before);
       return before.card;
     };
     await choose(page, 'tour raft/4-one-vote-each');
@@ -430,12 +431,12 @@ eachBrowser.slow('turning saving off deletes the saved run and saves nothing mor
   await page.locator('#set-up').click();
   await page.locator('#keep').click();
   await untilToast(page, /^Saving is off; the stored runs were deleted\.$/);
-  assert.deepEqual(await storedRuns(page), []);
+  await poll(() => storedRuns(page)).deepEqual([]);
   await comeBack(page, `${url}${LIVE}`);
-  assert.equal(await page.$eval('#keep', (box) => /** @type {HTMLInputElement} */ (box).checked), false);
+  await poll(() => page.$eval('#keep', (box) => /** @type {HTMLInputElement} */ (box).checked)).equal(false);
   await actByHand(page);
   await comeBack(page, `${url}/tests/data/pages/blank.html`);
-  assert.deepEqual(await storedRuns(page), []);
+  await poll(() => storedRuns(page)).deepEqual([]);
 });
 
 eachBrowser('an embedded element saves nothing', async ({ open, url }) => {
@@ -445,10 +446,9 @@ eachBrowser('an embedded element saves nothing', async ({ open, url }) => {
     await element.act(`crash ${element.lab?.frame().rows[0]?.name}`);
   });
   await comeBack(page, `${url}/tests/data/pages/blank.html`);
-  assert.deepEqual(
-    await page.evaluate(async () => ({ bases: await indexedDB.databases(), settings: Object.keys(localStorage) })),
-    { bases: [], settings: [] },
-  );
+  await poll(() =>
+    page.evaluate(async () => ({ bases: await indexedDB.databases(), settings: Object.keys(localStorage) })),
+  ).deepEqual({ bases: [], settings: [] });
 });
 
 eachBrowser('without browser storage the page shows a notice and keeps working', async ({ open }) => {
@@ -468,8 +468,7 @@ eachBrowser('without browser storage the page shows a notice and keeps working',
   await page.locator('#share').click();
   await untilToast(page, /^(Copied|Not copied)/);
   await page.waitForSelector('#said:empty');
-  assert.equal(
-    await page.$eval('#warning:not([hidden]) span', (words) => words.textContent),
+  await poll(() => page.$eval('#warning:not([hidden]) span', (words) => words.textContent)).equal(
     'Runs cannot be saved here: the browser does not allow it (SecurityError: not here).',
   );
   await page.locator('#warning-dismiss').click();
@@ -494,5 +493,5 @@ eachBrowser('a reload straight after an action keeps it', async ({ open }) => {
     return element.lab.script();
   });
   await reload(page);
-  assert.equal((await standing(page)).script, script);
+  await poll(async () => (await standing(page)).script).equal(script);
 });

@@ -14,6 +14,7 @@ import {
   textsOf,
   until,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 eachBrowser.main('going back and acting makes a branch, and both can be compared', async ({ open }) => {
   const page = await open();
@@ -27,12 +28,14 @@ eachBrowser.main('going back and acting makes a branch, and both can be compared
   await press(page, '.try');
   await until(page, (element) => element.branch === 1);
   await settle(page);
-  assert.match(await textOf(page, '.branched'), /You changed the past, so this is a new branch.*“main” is unchanged/);
-  assert.equal((await textsOf(page, '.lane')).length, 2);
+  await poll(() => textOf(page, '.branched')).match(
+    /You changed the past, so this is a new branch.*“main” is unchanged/,
+  );
+  await poll(async () => (await textsOf(page, '.lane')).length).equal(2);
   await runOn(page, 3000);
   const found = await ask(page, (element) => element.compare(0, 1));
   assert.ok(found?.frame !== null && found !== null && found.frame > 0, JSON.stringify(found));
-  assert.match(await textOf(page, '.compare'), /main/);
+  await poll(() => textOf(page, '.compare')).match(/main/);
   // Selecting main's lane shows main unchanged.
   await press(page, '.lane .lane-name');
   await until(page, (element) => element.branch === 0);
@@ -76,9 +79,9 @@ eachBrowser(
     await page.keyboard.press('End');
     await until(page, (element) => /latency=(2s|2000ms)/.test(element.script));
     await settle(page);
-    assert.equal(await latency(), '2 s');
+    await poll(() => latency()).equal('2 s');
     await ask(page, (element) => element.show(0));
-    assert.equal(await latency(), before);
+    await poll(() => latency()).equal(before);
   },
 );
 
@@ -106,10 +109,10 @@ eachBrowser('replaying without an action creates a new branch', async ({ open })
   // After returning to that branch the action can still be undone, because the run that contains it is kept.
   await ask(page, (element) => element.show(0));
   await ask(page, (element) => element.show(1));
-  assert.match(await textOf(page, '.story .struck'), /^Left out in this branch: “crash \S+”\. Put it back$/);
+  await poll(() => textOf(page, '.story .struck')).match(/^Left out in this branch: “crash \S+”\. Put it back$/);
   await press(page, '.story .struck button');
   await until(page, (element) => element.branch === 0 && element.shadowRoot?.querySelector('.state tr.crashed'));
-  assert.equal(await ask(page, (element) => element.frame), struck.frame);
+  await poll(() => ask(page, (element) => element.frame)).equal(struck.frame);
 });
 
 eachBrowser('stepping back and forward shows identical frames', async ({ open }) => {
@@ -149,11 +152,11 @@ eachBrowser('the scenario’s verdict follows the shown branch', async ({ open }
   await replayWithRule(page);
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
   await ask(page, (element) => element.seek('100%'));
-  assert.match(await said(), /^In the original run: Aïcha votes .*\| .* without “[^”]*”\.$/);
+  await poll(() => said()).match(/^In the original run: Aïcha votes .*\| .* without “[^”]*”\.$/);
   const { hash } = new URL(await ask(page, (element) => element.toURL()));
   await ask(page, (element) => element.show(0));
-  assert.equal(await said(), before);
+  await poll(() => said()).equal(before);
   const linked = await open(PAGE + hash);
   await drawn(linked);
-  assert.match(await textOf(linked, '.about .description'), /^In the original run: Aïcha votes/);
+  await poll(() => textOf(linked, '.about .description')).match(/^In the original run: Aïcha votes/);
 });

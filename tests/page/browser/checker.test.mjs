@@ -15,6 +15,7 @@ import {
   until,
   view,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /**
  * Opens the lab page with the checker panel and turns off a rule there.
@@ -45,21 +46,18 @@ eachBrowser.short(
     await page.waitForSelector('.checker-form .main-button:not([disabled])');
     const lines = await page.$$eval('.checker-lines li', (items) => items.map((item) => item.textContent ?? ''));
     assert.equal(lines.length, 6, lines.join('\n'));
-    assert.match(
-      await page.$eval('.checker-result', (result) => result.textContent ?? ''),
+    await poll(() => page.$eval('.checker-result', (result) => result.textContent ?? '')).match(
       /Shortest counterexample: 6 steps[\s\S]*“.+” is violated after 6 steps\..*Start state: .*Bounds: .*Requests: .*Invariants: /s,
     );
     assert.match(lines[1] ?? '', /b votes for a/);
     assert.doesNotMatch(lines.join('\n'), /no_leader|->/);
     await page.waitForSelector('.checker-chain .is-turn');
-    assert.match(
-      await page.$eval('.checker-chain', (chain) => chain.textContent),
+    await poll(() => page.$eval('.checker-chain', (chain) => chain.textContent)).match(
       /both led in term.*With the rule on/,
     );
     await page.click('.checker-lines li:nth-child(2) button');
     await page.waitForSelector('.checker-roads li:nth-child(5)');
-    assert.match(
-      await page.$eval('.checker-roads p', (line) => line.textContent ?? ''),
+    await poll(() => page.$eval('.checker-roads p', (line) => line.textContent ?? '')).match(
       /^Of 5 things .*, 4 still fail/,
     );
     await assertAccessible(page);
@@ -100,14 +98,14 @@ eachBrowser.slow('a counterexample can be compared with the fixed run and turned
   await compare?.click();
   await until(page, (element) => (element.lab?.status().branches.length ?? 0) > 1);
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts [aria-current]'));
-  assert.equal(await textOf(page, '.compare h3'), '6 steps violate Election safety');
-  assert.deepEqual(await textsOf(page, '.compare-place'), Array(2).fill('Step 5 · first difference'));
-  assert.deepEqual(await textsOf(page, '.place > span'), ['Step 5', 'of 6']);
-  assert.match(await textOf(page, '.differences'), /Searched[\d,]+ states.*Search limitstimers: \d/);
+  await poll(() => textOf(page, '.compare h3')).equal('6 steps violate Election safety');
+  await poll(() => textsOf(page, '.compare-place')).deepEqual(Array(2).fill('Step 5 · first difference'));
+  await poll(() => textsOf(page, '.place > span')).deepEqual(['Step 5', 'of 6']);
+  await poll(() => textOf(page, '.differences')).match(/Searched[\d,]+ states.*Search limitstimers: \d/);
   const [off, on] = await textsOf(page, '.compare .caption .sentence');
   assert.ok(/^b votes for c/.test(off) && /^b refuses/.test(on), `${off} | ${on}`);
-  assert.deepEqual(await textsOf(page, '.compare .darts .is-labelled'), ['✓ yes', '✕ no']);
-  assert.deepEqual(await textsOf(page, '.compare-later .role'), ['leader', 'leader', 'leader', 'candidate']);
+  await poll(() => textsOf(page, '.compare .darts .is-labelled')).deepEqual(['✓ yes', '✕ no']);
+  await poll(() => textsOf(page, '.compare-later .role')).deepEqual(['leader', 'leader', 'leader', 'candidate']);
   await assertAccessible(page);
   const seen = (/** @type {typeof page} */ one) =>
     textsOf(one, '.compare h3, .compare-place, .place, .differences, .rules-off b');
@@ -120,8 +118,8 @@ eachBrowser.slow('a counterexample can be compared with the fixed run and turned
   }
   await press(recipient, '.compare-head button');
   await until(recipient, () => location.hash.startsWith('#v2.'));
-  assert.deepEqual(await textsOf(recipient, '.place > span'), ['Step 5', 'of 6']);
-  assert.match(await textOf(recipient, '.outcome-room .outcome'), /fails at step 6/);
+  await poll(() => textsOf(recipient, '.place > span')).deepEqual(['Step 5', 'of 6']);
+  await poll(() => textOf(recipient, '.outcome-room .outcome')).match(/fails at step 6/);
   await recipient.close();
   // The player moves both sides.
   await ask(page, (element) => element.step(1));
@@ -142,7 +140,7 @@ eachBrowser('a run in which something happens is found from the moment that is s
   await page.select('#checker-from', 'here');
   await page.type('#checker-reach', 'term everyone is 99');
   await page.select('#checker-scope', 'small');
-  assert.match(await search(page), /None/);
+  await poll(() => search(page)).match(/None/);
 });
 
 eachBrowser('a rule’s card says what breaks without it, and shows it', async ({ open }) => {
@@ -160,8 +158,7 @@ eachBrowser('a rule’s card says what breaks without it, and shows it', async (
       await new Promise((resolve) => setTimeout(resolve, 50));
     }
   });
-  assert.match(
-    await card.evaluate((line) => line.textContent ?? ''),
+  await poll(() => card.evaluate((line) => line.textContent ?? '')).match(
     /Without it: “.+” is violated in 6 steps, and no fewer\./,
   );
   await card.evaluate((line) => line.querySelector('button')?.click());

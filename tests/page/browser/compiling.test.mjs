@@ -6,6 +6,7 @@ import { Stop } from '../../../xtask/shell.mjs';
 import { whileCompiling } from '../../../xtask/start/compiling.mjs';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, explore, until, untilHead } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** The harness reports the build status response as a missing file. */
 const STATUS = /404: \/compiling\.json/;
@@ -22,7 +23,7 @@ async function openWhileCompiling({ open, intercept }, key, address = LESSON_ONE
   intercept(whileCompiling(workQueue([key], compile, async () => {})));
   const page = await open(address);
   await untilHead(page);
-  if (address === LESSON_ONE) assert.equal(await page.$('#compiling'), null);
+  if (address === LESSON_ONE) await poll(() => page.$('#compiling')).equal(null);
   return { page, build };
 }
 
@@ -37,7 +38,7 @@ eachBrowser.short(
   async (scene) => {
     const { page, build } = await openWhileCompiling(scene, 'watercraft');
     await page.evaluate(() => location.assign('#live'));
-    assert.match(await noticeOf(page), /“watercraft” is still compiling/);
+    await poll(() => noticeOf(page)).match(/“watercraft” is still compiling/);
     // The wait must not count towards the timeout of the download, so that has not started.
     assert.equal(scene.asked.filter((file) => file.includes('/watercraft/')).length, 1);
     build.finish();
@@ -51,7 +52,7 @@ eachBrowser(
   'the home screen is simulated until its real-time module is built',
   async (scene) => {
     const { page, build } = await openWhileCompiling(scene, 'step-raft', PAGE);
-    assert.match(await page.$eval('#home-lead', (lead) => lead.textContent), /simulated until/);
+    await poll(() => page.$eval('#home-lead', (lead) => lead.textContent)).match(/simulated until/);
     await noticeOf(page);
     build.finish();
     await until(page, (element) => element.lab?.realTime?.isRunning);
@@ -68,9 +69,9 @@ eachBrowser(
       const asked = { protocol: 'raft', off: ['vote_once'] };
       return new Promise((hear, fail) => startSearch('hunt', asked, { hear, fail }));
     });
-    assert.match(await noticeOf(page), /The checker is still compiling/);
+    await poll(() => noticeOf(page)).match(/The checker is still compiling/);
     build.finish();
-    assert.ok('isOver' in (await known));
+    await poll(async () => 'isOver' in (await known)).ok();
   },
   { allowed: [STATUS] },
 );
@@ -81,7 +82,7 @@ eachBrowser(
     const { page, build } = await openWhileCompiling(scene, 'editor');
     await explore(page);
     await page.locator('#edit').click();
-    assert.match(await noticeOf(page), /still compiling/);
+    await poll(() => noticeOf(page)).match(/still compiling/);
     build.fail();
     await until(page, () => document.querySelector('#compiling')?.textContent?.includes('could not be built'));
   },

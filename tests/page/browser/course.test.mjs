@@ -8,6 +8,7 @@ import { sampled } from '../../../xtask/test/tier.mjs';
 import { publishedAddresses } from '../../support/addresses.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drop, press, reload, until, untilHead, untilToast, untilInShadow } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const [tours, missions] = [allTours(), allMissions()];
 const LESSON = '#raft/4-one-vote-each';
@@ -87,16 +88,16 @@ eachBrowser.main('a lesson is completed by keyboard, and the contents page remem
   };
   await answer('Neither', ' ');
   await untilCard(page, 'Two leaders in one term', `${LESSON}/2`);
-  assert.match(await verdict(page), /^Not quite\. You chose “Neither”\. Its own vote and Aïcha’s/);
+  await poll(() => verdict(page)).match(/^Not quite\. You chose “Neither”\. Its own vote and Aïcha’s/);
   await assertAccessible(page);
   await goOn('One vote, one winner', 2);
   await goOn('A voter is about to crash', 3);
   await goOn('Aïcha is back', 4);
-  assert.equal(await focused(page), 'What will Aïcha do?', 'a new question gets the focus');
+  await poll(() => focused(page)).equal('What will Aïcha do?', 'a new question gets the focus');
   asked.length = 0;
   await answer('Vote again');
   await untilCard(page, 'Two leaders again', `${LESSON}/5`);
-  assert.equal(await verdict(page), 'Right: Vote again.');
+  await poll(() => verdict(page)).equal('Right: Vote again.');
   assert.deepEqual(
     asked.filter((path) => !path.endsWith('/worker.js')),
     [],
@@ -104,7 +105,7 @@ eachBrowser.main('a lesson is completed by keyboard, and the contents page remem
   );
   await answer('Just show me');
   await untilCard(page, 'The vote is saved before it is sent', `${LESSON}/5`);
-  assert.equal(await verdict(page), 'The answer: Its term and vote.');
+  await poll(() => verdict(page)).equal('The answer: Its term and vote.');
   await goOn('Three equal timeouts', 6);
   await answer('Nobody');
   await untilCard(page, 'A tie in every term', `${LESSON}/7`);
@@ -114,9 +115,10 @@ eachBrowser.main('a lesson is completed by keyboard, and the contents page remem
   await page.keyboard.up('Shift');
   await Promise.all([page.waitForNavigation(), page.keyboard.press('Enter')]);
   await page.waitForSelector('.is-done');
-  assert.deepEqual(await page.$$eval('.is-done .name', (all) => all.map((one) => one.textContent)), ['One vote each']);
-  assert.equal(
-    await page.$eval('.start', (link) => `${link.textContent} ${link.hash}`),
+  await poll(() => page.$$eval('.is-done .name', (all) => all.map((one) => one.textContent))).deepEqual([
+    'One vote each',
+  ]);
+  await poll(() => page.$eval('.start', (link) => `${link.textContent} ${link.hash}`)).equal(
     'Continue #raft/1-first-steps',
   );
 });
@@ -131,7 +133,7 @@ eachBrowser('Back, Forward and a reload keep to the chapters, and a wrong addres
   await untilCard(page, ...cards[0]);
   await press(page, '.cluster-node');
   await untilCard(page, ...cards[1]);
-  assert.match(await verdict(page), /You chose “Michel”/, 'a node in the picture is an answer');
+  await poll(() => verdict(page)).match(/You chose “Michel”/, 'a node in the picture is an answer');
   await page.locator('#lab .guide-go').click();
   await untilCard(page, 'One vote, one winner', `${LESSON}/2`);
   await page.locator('#lab .guide-go').click();
@@ -151,9 +153,11 @@ eachBrowser('Back, Forward and a reload keep to the chapters, and a wrong addres
   const warning = (one) =>
     one.waitForSelector('#warning:not([hidden])').then((line) => line.evaluate((p) => p.textContent));
   await page.evaluate(() => location.assign('#raft/4-one-vote-eahc'));
-  assert.match(await warning(page), /There is no tour “raft\/4-one-vote-eahc”\. Did you mean “raft\/4-one-vote-each”/);
+  await poll(() => warning(page)).match(
+    /There is no tour “raft\/4-one-vote-eahc”\. Did you mean “raft\/4-one-vote-each”/,
+  );
   const beyond = await open(`${PAGE}${LESSON}/99`);
-  assert.match(await warning(beyond), /has no chapter “99”: expected 1 to 7/);
+  await poll(() => warning(beyond)).match(/has no chapter “99”: expected 1 to 7/);
   await untilCard(beyond, ...cards[0]);
 });
 
@@ -161,7 +165,7 @@ eachBrowser('a link and an embed keep the card, until the reader changes the run
   const address = '#raft/3-why-more-than-half/6';
   const page = await open(PAGE + address, STILL);
   await untilCard(page, 'A leader on each side', address);
-  assert.equal(await copiedAddress(page), address);
+  await poll(() => copiedAddress(page)).equal(address);
   await page.locator('#share-more').click();
   await page.waitForSelector('#share-menu:popover-open');
   const offered = await page.$$eval('#share-menu :is(button, summary)', (all) =>
@@ -170,27 +174,31 @@ eachBrowser('a link and an embed keep the card, until the reader changes the run
   assert.deepEqual(offered, ['Copy link', 'Embed …', 'Present (p)', 'Export']);
   await page.locator('#share-menu ::-p-text(Embed)').click();
   await untilInShadow(page, '.embed consensus-lab >>> .guide-choice');
-  assert.match(await page.$eval('.embed textarea', ({ value }) => value), /<consensus-lab tour="raft\/3-[\w-]+\/6" /);
+  await poll(() => page.$eval('.embed textarea', ({ value }) => value)).match(
+    /<consensus-lab tour="raft\/3-[\w-]+\/6" /,
+  );
   await page.keyboard.press('Escape');
   await page.waitForSelector('.embed', { hidden: true });
   await press(page, '.state tr:has([data-node="2"]) > .kind-sequence');
   await untilCard(page, 'Only the majority commits', '#raft/3-why-more-than-half/7');
-  assert.equal(await verdict(page), 'Right: Aïcha’s x=3.', 'a cell is an answer');
+  await poll(() => verdict(page)).equal('Right: Aïcha’s x=3.', 'a cell is an answer');
   await ask(page, (element) => element.act('crash Tom'));
-  assert.match(await copiedAddress(page), /^#v2\./);
-  assert.equal(await verdict(page), '', 'the answer was about another run');
+  await poll(() => copiedAddress(page)).match(/^#v2\./);
+  await poll(() => verdict(page)).equal('', 'the answer was about another run');
   await page.locator('#lab .guide-go::-p-text(Back to the lesson)').click();
   await untilCard(page, 'Only the majority commits', '#raft/3-why-more-than-half/7');
-  assert.equal(await ask(page, (element) => element.hasActions), false);
+  await poll(() => ask(page, (element) => element.hasActions)).equal(false);
   await page.waitForSelector('#lab .guide-clients ::-p-text(nothing yet)');
 
   const mission = await open(`${PAGE}#raft/1-two-leaders`);
   await untilCard(mission, 'Elect two leaders in one term', '#raft/1-two-leaders');
-  assert.equal(await copiedAddress(mission), '#raft/1-two-leaders');
+  await poll(() => copiedAddress(mission)).equal('#raft/1-two-leaders');
   await mission.locator('#share-more').click();
   await mission.locator('#share-menu ::-p-text(Embed)').click();
   await mission.waitForSelector('.embed[open]');
-  assert.match(await mission.$eval('.embed textarea', ({ value }) => value), /^<iframe src=".*#raft\/1-two-leaders"/);
+  await poll(() => mission.$eval('.embed textarea', ({ value }) => value)).match(
+    /^<iframe src=".*#raft\/1-two-leaders"/,
+  );
 });
 
 eachBrowser('on a slide a question waits for the class, and the arrow keys move text and table', async ({ open }) => {
@@ -201,10 +209,10 @@ eachBrowser('on a slide a question waits for the class, and the arrow keys move 
   await page.keyboard.press('3');
   await page.waitForSelector('#lab .guide-choice[aria-pressed="true"]');
   await untilCard(page, 'Two candidates at once', LESSON);
-  assert.equal(await ask(page, ({ status }) => status.timeMs), 100);
+  await poll(() => ask(page, ({ status }) => status.timeMs)).equal(100);
   await page.keyboard.press('ArrowRight');
   await untilCard(page, 'Two leaders in one term', `${LESSON}/2`);
-  assert.equal(await verdict(page), 'Right: Both.');
+  await poll(() => verdict(page)).equal('Right: Both.');
   await page.keyboard.press('ArrowLeft');
   await untilCard(page, 'Two candidates at once', LESSON);
 });
@@ -236,6 +244,6 @@ at 100ms force no_leader at a\nat 100ms force no_leader at b\nrun 1h`;
     page,
     (element) => element.lab?.setup.title === 'Dropped' && element.paused && element.hasAttribute('failed'),
   );
-  assert.equal(await ask(page, ({ status }) => status.timeMs), 120);
-  assert.equal(await page.evaluate(() => document.activeElement.localName), 'body');
+  await poll(() => ask(page, ({ status }) => status.timeMs)).equal(120);
+  await poll(() => page.evaluate(() => document.activeElement.localName)).equal('body');
 });

@@ -15,6 +15,7 @@ import {
   view,
 } from '../../support/browser/lab.mjs';
 import { edit, untilText } from '../../support/browser/plugin-editor.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -66,11 +67,11 @@ eachBrowser('a bug is found, shown at its lines, fixed, saved as a test, and sea
   await untilVerdict(page, /This run now holds/);
   await untilText(page, '#plugin-difference', /differs at step \d/);
   await page.waitForFunction(() => document.title.startsWith('Replay'));
-  assert.doesNotMatch(await textOf(page, '.about'), /violated|promised/);
+  await poll(() => textOf(page, '.about')).doesNotMatch(/violated|promised/);
   await until(page, ({ shadowRoot }) => /with your edit/.test(shadowRoot.querySelector('.steps-head')?.textContent));
-  assert.equal(await ask(page, ({ shadowRoot }) => shadowRoot.querySelectorAll('.step.is-failure').length), 0);
+  await poll(() => ask(page, ({ shadowRoot }) => shadowRoot.querySelectorAll('.step.is-failure').length)).equal(0);
   await untilLine(page, 'if (s.given)');
-  assert.equal(await page.$('#lab[failed]'), null);
+  await poll(() => page.$('#lab[failed]')).equal(null);
   const saved = await page.evaluate(async () => {
     let url;
     HTMLAnchorElement.prototype.click = function () {
@@ -129,7 +130,7 @@ eachBrowser(
 
     await page.evaluate(() => history.back());
     await untilVerdict(page, /Run of older code/);
-    assert.equal(await codeOf(page), LOCK);
+    await poll(() => codeOf(page)).equal(LOCK);
     await page.locator('#plugin-replay').click();
     await untilVerdict(page, /now holds/);
 
@@ -141,7 +142,7 @@ eachBrowser(
     await untilStoredRun(page, (text) => text.includes('if (s.given)'));
     await reload(page);
     await untilVerdict(page, /Run of older code/);
-    assert.equal(await codeOf(page), `${LOCK}}`);
+    await poll(() => codeOf(page)).equal(`${LOCK}}`);
     await edit(page, GENEROUS);
     await untilVerdict(page, /This run fails/);
   },

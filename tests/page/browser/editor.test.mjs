@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { choose, early, pauseLed, reload, until, untilHead, write, untilInShadow } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** The modifier of the editor's standard keys. */
 const MOD = process.platform === 'darwin' ? 'Meta' : 'Control';
@@ -46,17 +47,17 @@ eachBrowser.short('five errors are shown at once, and each has a one-click fix',
   const page = await open();
   await openEditor(page);
   await write(page, FIVE);
-  assert.deepEqual(await problems(page, 5), [
+  await poll(() => problems(page, 5)).deepEqual([
     'Line 3: No line starts with “noeds” → nodes',
     'Line 4: There is no parameter “hartbeat” → heartbeat',
     'Line 5: Write the time without a space before its unit. → 4s',
     'Line 6: There is no action “crahs”. → crash',
     'Line 9: There is no column “rol” → role',
   ]);
-  assert.equal(await page.$eval('#problems [role="status"]', (element) => element.textContent), '5 problems');
+  await poll(() => page.$eval('#problems [role="status"]', (element) => element.textContent)).equal('5 problems');
   const marked = await page.$$eval('#code >>> .cm-line .error', (all) => all.map((one) => one.textContent));
   assert.deepEqual(marked, ['noeds', 'hartbeat', '4 s', 'crahs', 'rol']);
-  assert.equal((await page.$$('#code >>> .signs .error')).length, 5);
+  await poll(async () => (await page.$$('#code >>> .signs .error')).length).equal(5);
   await assertAccessible(page);
   for (let left = 5; left > 0; left -= 1) {
     await problems(page, left);
@@ -77,11 +78,11 @@ eachBrowser('F8 goes from problem to problem, and Tab leaves the field', async (
   await problems(page, 5);
   const selected = () => page.evaluate(() => String(document.getSelection()));
   await page.locator('#problems li button').click();
-  assert.equal(await selected(), 'noeds');
+  await poll(() => selected()).equal('noeds');
   await page.keyboard.press('F8');
-  assert.equal(await selected(), 'hartbeat');
+  await poll(() => selected()).equal('hartbeat');
   await page.keyboard.press('Tab');
-  assert.equal(await page.evaluate(() => document.activeElement?.id), 'run');
+  await poll(() => page.evaluate(() => document.activeElement?.id)).equal('run');
 });
 
 eachBrowser('completions are offered while typing, and every edit can be undone', async ({ open }) => {
@@ -95,12 +96,12 @@ eachBrowser('completions are offered while typing, and every edit can be undone'
   await page.keyboard.press('ArrowDown');
   await page.waitForSelector('#code >>> .cm-tooltip-autocomplete li[aria-selected]', { visible: true });
   await page.keyboard.press('Enter');
-  assert.equal(await scriptOf(page), 'protocol raft\nnodes Jean Michel\nat 4s crash');
+  await poll(() => scriptOf(page)).equal('protocol raft\nnodes Jean Michel\nat 4s crash');
   await page.locator('#recorded').click();
   await page.waitForFunction(() => !(/** @type {any} */ (document.querySelector('#script')).value.endsWith('crash')));
   await page.locator('#code >>> .cm-content').click();
   await chord(page, MOD, 'z');
-  assert.equal(await scriptOf(page), 'protocol raft\nnodes Jean Michel\nat 4s crash');
+  await poll(() => scriptOf(page)).equal('protocol raft\nnodes Jean Michel\nat 4s crash');
 });
 
 eachBrowser('touch devices get a plain field, which also shows diagnostics', async ({ open }) => {
@@ -116,10 +117,10 @@ eachBrowser('touch devices get a plain field, which also shows diagnostics', asy
   await problems(page, 5);
   await page.locator('#problems li button:nth-of-type(2)').click();
   await problems(page, 4);
-  assert.match(await scriptOf(page), /^nodes Jean/m);
+  await poll(() => scriptOf(page)).match(/^nodes Jean/m);
   await page.locator('#put-back').click();
   await problems(page, 5);
-  assert.equal(await page.$eval('#script', (field) => field.checkVisibility()), true);
+  await poll(() => page.$eval('#script', (field) => field.checkVisibility())).equal(true);
 });
 
 eachBrowser('the editor works under a policy that forbids inline styles', async ({ open }) => {
@@ -154,7 +155,7 @@ eachBrowser(
         const { sentence, timeMs } = /** @type {any} */ (element).lab.frame();
         return [timeMs, sentence];
       });
-    assert.deepEqual(await where(), [2000, 'Jean crashes. Whatever it has not written to disk is lost.']);
+    await poll(() => where()).deepEqual([2000, 'Jean crashes. Whatever it has not written to disk is lost.']);
     const untilShown = (/** @type {string} */ line) =>
       page.waitForFunction(
         (text) => document.querySelector('#code')?.shadowRoot?.querySelector('.cm-line.shown')?.textContent === text,
@@ -164,7 +165,7 @@ eachBrowser(
     await untilShown('at 2s crash Jean');
     // A node's start is also caused by a line, and nothing runs beyond that line.
     const frames = () => page.$$eval('#code >>> .frames .cm-gutterElement span', (all) => all.length - 1);
-    assert.equal(await frames(), 2);
+    await poll(() => frames()).equal(2);
     await untilInShadow(page, '#code >>> .frames .cm-gutterElement:nth-of-type(2)');
     await page.locator('#code >>> .frames .cm-gutterElement:nth-of-type(2)').click();
     await until(page, (element) => element.frame === 1);
@@ -172,7 +173,7 @@ eachBrowser(
     // Edited text has not been run yet.
     await page.locator('#code >>> .cm-line:nth-of-type(3)').click();
     await page.keyboard.type(' ');
-    assert.equal(await frames(), 0);
+    await poll(() => frames()).equal(0);
   },
 );
 
@@ -187,11 +188,11 @@ eachBrowser.slow(
     };
     await openEditor(page);
     await write(page, FIVE);
-    assert.equal(await reloaded(), FIVE);
+    await poll(() => reloaded()).equal(FIVE);
     await page.keyboard.type('# ');
     const typed = await scriptOf(page);
     assert.notEqual(typed, FIVE);
-    assert.equal(await reloaded(), typed);
+    await poll(() => reloaded()).equal(typed);
 
     // With saving turned off, only the URL describes the run, and it contains no comments.
     await page.$eval('#keep', (box) => box.click());
@@ -199,22 +200,25 @@ eachBrowser.slow(
     await write(page, valid);
     await page.locator('#run').click();
     await until(page, (element) => element.lab?.setup.title === 'Mine');
-    assert.equal(await reloaded(), valid);
-    assert.equal(await reloaded(), valid);
+    await poll(() => reloaded()).equal(valid);
+    await poll(() => reloaded()).equal(valid);
 
     await choose(page, 'raft/fig-8');
     await until(page, () => document.querySelector('#script').value.includes('Figure 8'));
     await page.goto('about:blank');
     await page.goto(url + LIVE);
     await untilHead(page);
-    assert.equal(await page.$eval('#editor', (editor) => editor.hidden), true, 'an unmodified scenario is not a draft');
+    await poll(() => page.$eval('#editor', (editor) => editor.hidden)).equal(
+      true,
+      'an unmodified scenario is not a draft',
+    );
     await page.locator('#edit').click();
     await page.locator('#restore-draft').click();
-    assert.equal(await scriptOf(page), valid, 'the last script is still offered');
+    await poll(() => scriptOf(page)).equal(valid, 'the last script is still offered');
 
     await page.goto('about:blank');
     await page.goto(`${url}${PAGE}#raft/fig-8`);
     await untilHead(page);
-    assert.match(await scriptOf(page), /Figure 8/, 'a draft does not attach itself to another address');
+    await poll(() => scriptOf(page)).match(/Figure 8/, 'a draft does not attach itself to another address');
   },
 );

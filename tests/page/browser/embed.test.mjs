@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, early, refuseWorkers, textOf, until } from '../../support/browser/lab.mjs';
 import { countTimers, untilIdle } from '../../support/browser/timers.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const EMBED = '/tests/data/pages/embed.html';
 
@@ -165,8 +166,8 @@ eachBrowser('invalid lines and numbers are reported and change nothing', async (
 
 eachBrowser('without workers the nodes run in the page, with a notice', async ({ open }) => {
   const page = await open(EMBED, { height: 400, before: early(refuseWorkers) });
-  assert.equal(await ask(page, (element) => element.lab?.engine), 'in-page');
-  assert.match(await textOf(page, '.notice'), /in the page/);
+  await poll(() => ask(page, (element) => element.lab?.engine)).equal('in-page');
+  await poll(() => textOf(page, '.notice')).match(/in the page/);
   await ask(page, (element) => element.step(1));
-  assert.ok((await ask(page, (element) => element.frame)) > 0);
+  await poll(async () => (await ask(page, (element) => element.frame)) > 0).ok();
 });

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, until } from '../../support/browser/lab.mjs';
 import { writeLink } from '../../../www/run/link.js';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -54,7 +55,7 @@ for (const [what, response] of /** @type {[string, {status: number, contentType:
       const page = await open(PLAIN);
       const isCutOff = response.contentType === 'application/wasm';
       const cause = isCutOff ? 'Check your connection' : 'The site did not send its module';
-      assert.match(await panelOf(page), new RegExp(`^Raft could not be loaded\\. ${cause}\\. ?Try again Details`));
+      await poll(() => panelOf(page)).match(new RegExp(`^Raft could not be loaded\\. ${cause}\\. ?Try again Details`));
       restore();
       await choose(page, 'Try again');
       await until(page, (element) => (element.status?.frames ?? 0) > 0);
@@ -69,8 +70,7 @@ eachBrowser(
     const restore = failResponse(intercept, 'page/runs.js', { status: 404 });
     const page = await open(PLAIN);
     const panel = await page.waitForSelector('#diagnostic', { visible: true });
-    assert.equal(
-      await panel?.evaluate((element) => element.textContent),
+    await poll(() => panel?.evaluate((element) => element.textContent)).equal(
       'A part of this page could not be loaded. Try again',
     );
     restore();
@@ -85,7 +85,7 @@ eachBrowser(
   async ({ open, intercept }) => {
     const restore = failResponse(intercept, 'style/player.css', { status: 404 });
     const page = await open(PLAIN);
-    assert.match(await panelOf(page), /^The lab could not be loaded\..*player\.css answered 404/);
+    await poll(() => panelOf(page)).match(/^The lab could not be loaded\..*player\.css answered 404/);
     restore();
     await choose(page, 'Try again');
     const position = await ask(page, ({ shadowRoot }) => getComputedStyle(shadowRoot.querySelector('.bar')).position);
@@ -113,7 +113,7 @@ eachBrowser(
     restore();
     await page.locator('#scenarios [data-id=again]').click();
     await page.waitForFunction(() => document.querySelectorAll('#scenarios [role=option]').length > 100);
-    assert.equal(await page.$('#scenarios [data-id=again]'), null);
+    await poll(() => page.$('#scenarios [data-id=again]')).equal(null);
   },
   { allowed: [/404/] },
 );
@@ -134,7 +134,7 @@ eachBrowser.short('a link to a distant frame shows progress, and can be stopped'
     seen,
   });
   const page = await open(`${PLAIN}${link}`);
-  assert.match(await panelOf(page), /^Replaying: step \d+ of 1000000\. ?Stop here/);
+  await poll(() => panelOf(page)).match(/^Replaying: step \d+ of 1000000\. ?Stop here/);
   await choose(page, 'Stop here');
   const { frame, frames } = await ask(page, (element) => element.lab?.status() ?? { frame: 0, frames: 0 });
   assert.ok(frame > 0 && frames < 1_000_000, `frame ${frame} of ${frames}`);
@@ -177,8 +177,7 @@ eachBrowser('after running out of memory a fresh core resumes the run where it w
     element.setAttribute('speed', 'top');
     void element.play();
   });
-  assert.match(
-    await panelOf(page),
+  await poll(() => panelOf(page)).match(
     /^The lab has run out of memory and cannot continue\. The run so far is not lost\./,
   );
   await choose(page, 'Resume from step');

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drawn, explore, press, settle, textOf, textsOf, tool, until, view } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const untilChain = (page) => until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes'));
 
@@ -41,14 +42,14 @@ eachBrowser.short('x goes to the red table, and each line of the chain leads to 
   const page = await atFailure(open, 'watercraft/w-09-old-host-asks', 'over-time');
   await untilChain(page);
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-failing[aria-current]'));
-  assert.equal(await textOf(page, '.explanation h3'), 'a and b are both hosts');
-  assert.match(await textOf(page, '.causes .is-turn'), /d ignores a ping from b\..* With the rule on, d answers/);
+  await poll(() => textOf(page, '.explanation h3')).equal('a and b are both hosts');
+  await poll(() => textOf(page, '.causes .is-turn')).match(/d ignores a ping from b\..* With the rule on, d answers/);
   const table = await textOf(page, '.is-turn .chain-pin');
   await press(page, '.is-turn .chain-go');
   await settle(page);
-  assert.equal(`Table ${await textOf(page, '.moment[aria-current] .moment-number')}`, table);
-  assert.equal(await textOf(page, '.moment[aria-current] .status'), 'The mistake');
-  assert.equal(await textOf(page, '.explanation h3'), 'a and b are both hosts');
+  await poll(async () => `Table ${await textOf(page, '.moment[aria-current] .moment-number')}`).equal(table);
+  await poll(() => textOf(page, '.moment[aria-current] .status')).equal('The mistake');
+  await poll(() => textOf(page, '.explanation h3')).equal('a and b are both hosts');
 });
 
 eachBrowser('beside the current table the chain stays while it is followed, and dims Space-time', async ({ open }) => {
@@ -80,12 +81,12 @@ eachBrowser('an embed shows the chain on request, and keeps its table and captio
     document.body.innerHTML = '<consensus-lab scenario="raft/r-vote-once" start-at="first-failure"></consensus-lab>';
   });
   await until(embed, ({ shadowRoot }) => shadowRoot?.querySelector('.violation .link:nth-of-type(2)'));
-  assert.deepEqual(await textsOf(embed, '.causes'), []);
+  await poll(() => textsOf(embed, '.causes')).deepEqual([]);
   await press(embed, '.violation .link:nth-of-type(2)');
   await untilChain(embed);
   const [table, caption, line, bar] = await boxesOf(embed, ['.pane-state tbody', '.caption p', '.chain-go', '.bar']);
   assert.ok(table.top >= 0 && caption.height > 0 && caption.bottom <= line.top && line.bottom <= bar.top);
-  assert.deepEqual(await scrollersOf(embed), ['main']);
+  await poll(() => scrollersOf(embed)).deepEqual(['main']);
   await press(embed, '.explanation-close');
   await until(embed, ({ shadowRoot }) => shadowRoot.querySelector('.violation:not([hidden])'));
   await view(embed, 'over-time');
@@ -95,7 +96,7 @@ eachBrowser('an embed shows the chain on request, and keeps its table and captio
 eachBrowser('on a phone the page scrolls as one, to the chain and back to the table', async ({ open }) => {
   const page = await atFailure(open, 'itchain/i-29d-tables-shrink', 'state', { width: 360, height: 740 });
   await untilChain(page);
-  assert.deepEqual(await scrollersOf(page), []);
+  await poll(() => scrollersOf(page)).deepEqual([]);
   await press(page, '.violation .link:nth-of-type(2)');
   await until(page, ({ shadowRoot }) => {
     const [chain, bar] = ['.causes', '.bar'].map((part) => shadowRoot.querySelector(part).getBoundingClientRect());
@@ -138,15 +139,15 @@ eachBrowser('Why gives way to another tab until x is pressed, and has the only r
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.show-steps'));
   const replays = async () =>
     (await textsOf(page, 'button')).filter((words) => /replay (with |$)|and replay/i.test(words));
-  assert.equal((await replays()).length, 1);
+  await poll(async () => (await replays()).length).equal(1);
   // On a ladder the panel keeps to the script's rule, and does not claim that it prevents this earlier violation.
-  assert.equal(await textOf(page, '.explanation-remedy .label'), 'The rule that the script names');
-  assert.equal(await textOf(page, '.explanation-remedy p'), 'A leader steps down on a higher term.');
-  assert.deepEqual(await textsOf(page, '.explanation details[open], .causes'), []);
+  await poll(() => textOf(page, '.explanation-remedy .label')).equal('The rule that the script names');
+  await poll(() => textOf(page, '.explanation-remedy p')).equal('A leader steps down on a higher term.');
+  await poll(() => textsOf(page, '.explanation details[open], .causes')).deepEqual([]);
 
   await tool(page, 'faults');
   await ask(page, (element) => element.step(1));
-  assert.equal(await textOf(page, '.tool-tabs [aria-pressed="true"]'), 'Cluster');
+  await poll(() => textOf(page, '.tool-tabs [aria-pressed="true"]')).equal('Cluster');
   await page.keyboard.press('x');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('[data-tool="why"][aria-pressed="true"]'));
 });
@@ -201,11 +202,13 @@ eachBrowser(
     await untilChain(page);
     await tool(page, 'faults');
     await ask(page, (element) => element.seek(element.lab.frameAt(6350, 'all')));
-    assert.match(await textOf(page, '.real-cuts'), /^s5 is cut off from s1, s2, s3 and s4; s1 is cut off from s4\.$/);
-    assert.equal((await textsOf(page, '.side.is-proposed, .proposal:not([hidden])')).length, 3);
-    assert.deepEqual(await textsOf(page, '.cut-arrow'), []);
+    await poll(() => textOf(page, '.real-cuts')).match(
+      /^s5 is cut off from s1, s2, s3 and s4; s1 is cut off from s4\.$/,
+    );
+    await poll(async () => (await textsOf(page, '.side.is-proposed, .proposal:not([hidden])')).length).equal(3);
+    await poll(() => textsOf(page, '.cut-arrow')).deepEqual([]);
     await ask(page, (element) => element.act('cut s2 -> s3'));
-    assert.equal((await textsOf(page, '.cut-arrow')).length, 1);
+    await poll(async () => (await textsOf(page, '.cut-arrow')).length).equal(1);
   },
 );
 
@@ -228,11 +231,11 @@ eachBrowser('a violation that names no cell marks its node, and its value once i
     document.body.append(element);
   }, STALE);
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.violation:not([hidden])'));
-  assert.deepEqual(await textsOf(page, '.state .failed'), ['b (violation)']);
-  assert.equal((await textsOf(page, '.cluster-node.failed')).length, 1);
+  await poll(() => textsOf(page, '.state .failed')).deepEqual(['b (violation)']);
+  await poll(async () => (await textsOf(page, '.cluster-node.failed')).length).equal(1);
   await press(page, '.violation .link:nth-of-type(2)');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('td.failed'));
-  assert.deepEqual(await textsOf(page, 'tr:has(td.failed) th'), ['b']);
+  await poll(() => textsOf(page, 'tr:has(td.failed) th')).deepEqual(['b']);
 });
 
 for (const [head, condition, folder] of [
@@ -253,7 +256,7 @@ for (const [head, condition, folder] of [
       await until(page, ({ shadowRoot }) =>
         /not explained/.test(shadowRoot?.querySelector('.explanation')?.textContent),
       );
-      assert.equal(await textOf(page, '.explanation h3'), 'a is down');
+      await poll(() => textOf(page, '.explanation h3')).equal('a is down');
       intercept(() => undefined);
       await press(page, '.explanation-how .link');
       // The tables that were shown meanwhile stay, until the steps are asked for.

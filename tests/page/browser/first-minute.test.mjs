@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { LESSON_ONE, LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drawn, explore, press, runOn, textOf, textsOf, until } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -91,38 +92,40 @@ eachBrowser(
 eachBrowser.short('one button drives the story: an election, a write, a crash and a branch', async ({ open }) => {
   const page = await open(LESSON_ONE);
   await until(page, (element) => element.paused && element.lab);
-  assert.deepEqual((await guide(page)).buttons, ['Watch an election']);
+  await poll(async () => (await guide(page)).buttons).deepEqual(['Watch an election']);
   await assertAccessible(page);
   await follow(page, 'Watch an election');
-  assert.match((await row(page, 'Michel')).join(), /candidate/);
-  assert.ok((await textsOf(page, '.marks .tick')).includes('Michel crashes'), 'the timeline shows what is to come');
-  assert.doesNotMatch(await textOf(page, '.marks'), /Inès/, 'but not the answer to the question');
+  await poll(async () => (await row(page, 'Michel')).join()).match(/candidate/);
+  await poll(async () => (await textsOf(page, '.marks .tick')).includes('Michel crashes')).ok(
+    'the timeline shows what is to come',
+  );
+  await poll(() => textOf(page, '.marks')).doesNotMatch(/Inès/, 'but not the answer to the question');
   await follow(page, 'Finish the election');
   await follow(page, 'Send a write');
-  assert.match((await row(page, 'Michel')).join(), /leader.*x=1/);
+  await poll(async () => (await row(page, 'Michel')).join()).match(/leader.*x=1/);
   await page.click('.guide-back');
   await follow(page, 'Send a write');
   await follow(page, 'Crash the leader');
   await follow(page, 'Just show me');
-  assert.match((await row(page, 'Inès')).join(), /leader.*x=1/);
+  await poll(async () => (await row(page, 'Inès')).join()).match(/leader.*x=1/);
   await follow(page, 'Restart Michel');
-  assert.match((await row(page, 'Michel')).join(), /follower.*x=2/);
+  await poll(async () => (await row(page, 'Michel')).join()).match(/follower.*x=2/);
   await follow(page, 'What if two crash?');
   await until(page, ({ shadowRoot }) => {
     const pane = shadowRoot?.querySelector('.pane-over-time');
     return pane?.checkVisibility() && pane.textContent.includes('Inès becomes leader');
   });
-  assert.equal(await ask(page, (element) => element.status?.branches.length), 2);
-  assert.deepEqual((await guide(page)).buttons, ['Back', 'Contents', 'Next lesson']);
+  await poll(() => ask(page, (element) => element.status?.branches.length)).equal(2);
+  await poll(async () => (await guide(page)).buttons).deepEqual(['Back', 'Contents', 'Next lesson']);
   // Moving the slider shows the text for that moment.
   await ask(page, (element) => element.show(0, 5));
   await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Watch an election');
   await page.click('#all-tools');
-  assert.equal(await page.$('#lab > [slot="guide"]'), null);
+  await poll(() => page.$('#lab > [slot="guide"]')).equal(null);
   // The cluster has no leader yet, so it plays on, and a write is suggested once it has one.
   await until(page, (element) => element.isFree && !element.paused);
   await runOn(page, 8000);
-  assert.deepEqual(await textsOf(page, '.try'), ['Crash Michel, the leader', 'Write x=1 through Michel']);
+  await poll(() => textsOf(page, '.try')).deepEqual(['Crash Michel, the leader', 'Write x=1 through Michel']);
 });
 
 for (const [width, height] of [
@@ -137,11 +140,11 @@ for (const [width, height] of [
         before: (one) => one.emulateMediaFeatures([{ name: 'prefers-reduced-motion', value: 'reduce' }]),
       });
       await until(page, (element) => element.shadowRoot?.querySelectorAll('.state .node-name').length === 5);
-      assert.equal(await textOf(page, '.play'), 'Next event');
-      assert.doesNotMatch(await textOf(page, '.lab'), /step 0 of 0/);
+      await poll(() => textOf(page, '.play')).equal('Next event');
+      await poll(() => textOf(page, '.lab')).doesNotMatch(/step 0 of 0/);
       await follow(page, 'Watch an election');
-      assert.match((await row(page, 'Michel')).join(), /candidate/);
-      assert.ok(await ask(page, (element) => element.paused));
+      await poll(async () => (await row(page, 'Michel')).join()).match(/candidate/);
+      await poll(() => ask(page, (element) => element.paused)).ok();
       // Four requests leave at 5.93 s and take over 200 ms. They are drawn, and stay where they are.
       const [sent, later] = await ask(page, async (element) => {
         const darts = () => [...(element.shadowRoot?.querySelectorAll('.darts li') ?? [])];
@@ -173,7 +176,7 @@ eachBrowser(
     await until(page, (element) => element.shadowRoot?.querySelector('.state .tone-leader'));
     const found = await ask(page, (element) => [element.lab?.frame().rows.length, element.paused]);
     assert.deepEqual(found, [5, true]);
-    assert.doesNotMatch(await textOf(page, '.lab'), /step 0 of/);
+    await poll(() => textOf(page, '.lab')).doesNotMatch(/step 0 of/);
   },
   { browsers: ['chromium'] },
 ); // only Chromium can emulate this
@@ -255,7 +258,7 @@ eachBrowser('the story stops once the user changes the run', async ({ open }) =>
     await element.act('partition Michel Jean-Pierre | Aïcha Inès Tom');
     await element.seek('100%');
   });
-  assert.deepEqual((await guide(page)).buttons, ['Back to the lesson']);
+  await poll(async () => (await guide(page)).buttons).deepEqual(['Back to the lesson']);
   const verdict = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.outcome-room .outcome')?.textContent);
   assert.match(verdict ?? '', /^nothing broken so far|: not yet$/);
   await page.click('#lab > .guide .guide-go');

@@ -15,6 +15,7 @@ import {
   until,
   untilHead,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -86,13 +87,16 @@ eachBrowser.main('the workbench fills the window, and the history keeps its curr
         return Number.parseFloat(time ?? '').toFixed(2) === (Number(element.lab?.frame().timeMs) / 1000).toFixed(2);
       });
       const parts = [...ROWS, '.story', '.pane-picture', '.history [aria-current]', '.invariants h3', '.play'];
-      assert.deepEqual(await outOfSight(page, parts), [], `${size.width} px at ${share}`);
+      await poll(() => outOfSight(page, parts)).deepEqual([], `${size.width} px at ${share}`);
     }
-    assert.equal(await scrolls(page), false);
+    await poll(() => scrolls(page)).equal(false);
   }
-  assert.deepEqual(await textsOf(page, '.history .card-head .node-lanes i'), ['A', 'J', 'M', 'N', 'Z']);
-  assert.equal((await page.$$('#lab >>> .history [aria-current] .lead')).length, 2, 'each side has a leader');
-  assert.ok(await page.$('#lab >>> .rules-off[hidden]'), 'a named rule set does not count as a change');
+  await poll(() => textsOf(page, '.history .card-head .node-lanes i')).deepEqual(['A', 'J', 'M', 'N', 'Z']);
+  await poll(async () => (await page.$$('#lab >>> .history [aria-current] .lead')).length).equal(
+    2,
+    'each side has a leader',
+  );
+  await poll(() => page.$('#lab >>> .rules-off[hidden]')).ok('a named rule set does not count as a change');
   await assertAccessible(page);
 });
 
@@ -101,7 +105,7 @@ eachBrowser(
   async ({ open }) => {
     const page = await open();
     await show(page);
-    assert.deepEqual(await textsOf(page, '.side'), ['AJ', 'MNZ']);
+    await poll(() => textsOf(page, '.side')).deepEqual(['AJ', 'MNZ']);
     await press(page, '.heal');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.heal[hidden]'));
     await press(page, '.choose-sides');
@@ -113,7 +117,7 @@ eachBrowser(
     await press(page, '[aria-label="Restart Zoé"]');
     await until(page, (element) => /crash Zoé\n.*restart Zoé/s.test(element.script));
     await ask(page, (element) => element.act('rule vote_once off'));
-    assert.equal(await textOf(page, '.rules-off b'), '1 rule off');
+    await poll(() => textOf(page, '.rules-off b')).equal('1 rule off');
     await press(page, '.rules-off');
     await press(page, '.unusual li button');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.rules-off[hidden]'));
@@ -139,11 +143,11 @@ eachBrowser('a tour has at most 14 controls beside the nodes and answers, until 
       .map((one) => one.getAttribute('aria-label') ?? one.textContent),
   );
   assert.ok(controls.length <= 14 && controls.includes('Handbook'), controls.join(' | '));
-  assert.deepEqual(await outOfSight(page, [...ROWS, '.story', '.pane-picture', '.tool-tabs']), ['.tool-tabs']);
-  assert.equal(await scrolls(page), false);
+  await poll(() => outOfSight(page, [...ROWS, '.story', '.pane-picture', '.tool-tabs'])).deepEqual(['.tool-tabs']);
+  await poll(() => scrolls(page)).equal(false);
   await page.locator('#all-tools').click();
   await explore(page);
-  assert.deepEqual(await outOfSight(page, ['.tool-tabs', '.view-tabs', '.history']), []);
+  await poll(() => outOfSight(page, ['.tool-tabs', '.view-tabs', '.history'])).deepEqual([]);
 });
 
 eachBrowser('a phone shows picture, all rows, caption and controls without scrolling', async ({ open }) => {
@@ -153,8 +157,8 @@ eachBrowser('a phone shows picture, all rows, caption and controls without scrol
     await ask(page, (element, at) => element.seek(at), share);
     // From its question on, the card takes the caption's place.
     const caption = ['0%', '30%'].includes(share) ? ['.story'] : [];
-    assert.deepEqual(await outOfSight(page, [...ROWS, ...caption, '.pane-picture', '.rail input']), [], share);
-    assert.equal(await scrolls(page), false, share);
+    await poll(() => outOfSight(page, [...ROWS, ...caption, '.pane-picture', '.rail input'])).deepEqual([], share);
+    await poll(() => scrolls(page)).equal(false, share);
   }
   await assertAccessible(page);
 });
@@ -163,8 +167,8 @@ eachBrowser('the timeline shows terms and non-overlapping labels, and seeks to i
   const page = await open();
   await show(page);
   await drawn(page);
-  assert.ok(await page.$('#lab >>> .track .t1 + .t2'));
-  assert.equal((await page.$$('#lab >>> .parted-span')).length, 1);
+  await poll(() => page.$('#lab >>> .track .t1 + .t2')).ok();
+  await poll(async () => (await page.$$('#lab >>> .parted-span')).length).equal(1);
   const labels = await page.$$eval('#lab >>> .marks .tick', (all) =>
     all.map((one) => {
       const { left, right, top } = one.getBoundingClientRect();
@@ -178,7 +182,7 @@ eachBrowser('the timeline shows terms and non-overlapping labels, and seeks to i
   await page.mouse.click((left + right) / 2 - 3, top - 15);
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.tick.now'));
   await settle(page);
-  assert.equal(await ask(page, (element) => element.frame), frame);
+  await poll(() => ask(page, (element) => element.frame)).equal(frame);
 });
 
 eachBrowser('in an untimed run the slider and the clock count steps', async ({ open }) => {
@@ -186,7 +190,7 @@ eachBrowser('in an untimed run the slider and the clock count steps', async ({ o
   const steps = ['force no_leader at a', 'deliver RequestVote a -> b', 'deliver RequestVoteResponse b -> a'];
   const lines = steps.map((step) => `at 0s ${step}\n`).join('');
   await show(page, `protocol raft\nnodes a b c\nspacing 0ms\nrules ladder paper\n${lines}run 0s\n`, '100%');
-  assert.deepEqual(await textsOf(page, '.place > *'), ['Step 6', 'of 6']);
+  await poll(() => textsOf(page, '.place > *')).deepEqual(['Step 6', 'of 6']);
   const rail = await (await page.$('#lab >>> .rail'))?.boundingBox();
   assert.ok(rail);
   await page.mouse.click(rail.x + (rail.width * 4) / 6, rail.y + 16);
@@ -202,11 +206,13 @@ eachBrowser('the embed dialog leaves the run as it is, and says what to host', a
   await page.locator('#share-more').click();
   await page.locator('#share-menu ::-p-text(Embed)').click();
   const preview = await page.waitForSelector('.embed consensus-lab[ready]');
-  assert.equal(await preview?.$eval('>>> .story .sentence', (text) => text.textContent?.replace(/\s+/g, ' ')), caption);
-  assert.match(await page.$eval('.embed-hosting', (note) => note.textContent ?? ''), /\/pkg\/.*CORS.*host a copy/);
+  await poll(() => preview?.$eval('>>> .story .sentence', (text) => text.textContent?.replace(/\s+/g, ' '))).equal(
+    caption,
+  );
+  await poll(() => page.$eval('.embed-hosting', (note) => note.textContent ?? '')).match(/\/pkg\/.*CORS.*host a copy/);
   await page.locator('.embed ::-p-text(Use the main tables)').click();
   await page.waitForSelector('.embed consensus-lab[frames]');
-  assert.deepEqual(await state(), before);
+  await poll(() => state()).deepEqual(before);
 });
 
 eachBrowser('an embed follows a dark background, and loads the tool panel only if it shows it', async (scene) => {
@@ -221,10 +227,10 @@ eachBrowser('an embed follows a dark background, and loads the tool panel only i
     PARTITION,
   );
   const scheme = () => ask(page, ({ shadowRoot }) => getComputedStyle(shadowRoot?.children[0]).colorScheme);
-  assert.equal(await scheme(), 'dark');
-  assert.deepEqual(await outOfSight(page, [...ROWS, '.story', '.pane-picture', '.play']), []);
+  await poll(() => scheme()).equal('dark');
+  await poll(() => outOfSight(page, [...ROWS, '.story', '.pane-picture', '.play'])).deepEqual([]);
   await page.evaluate(() => document.body.removeAttribute('style'));
-  assert.equal(await scheme(), 'normal');
+  await poll(() => scheme()).equal('normal');
   const hasTools = () => scene.asked.some((path) => /panels|history/.test(path));
   assert.equal(hasTools(), false);
   await ask(page, (element) => element.setAttribute('controls', 'full'));

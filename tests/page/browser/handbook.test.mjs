@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { addressOf, chapters } from '../../../xtask/docs/chapters.mjs';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drawn, pageOverflow, untilInShadow } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const BOOK = '/pkg/handbook/';
 const PHONE = { width: 390, height: 800 };
@@ -38,19 +39,19 @@ eachBrowser(
   async ({ open }) => {
     const page = await open(`${BOOK}handbook/first-minute.html`, { ...PHONE, before });
     const isVisible = (selector) => page.$eval(selector, (element) => element.checkVisibility());
-    assert.deepEqual([await isVisible('#open-search'), await isVisible('#contents')], [false, false]);
+    await poll(async () => [await isVisible('#open-search'), await isVisible('#contents')]).deepEqual([false, false]);
     await page.click('#open-contents');
     await follow(page, '#contents a[href="raft-commit.html"]');
-    assert.equal(await heading(page), 'Commit');
+    await poll(() => heading(page)).equal('Commit');
     await follow(page, 'a[rel=next]');
-    assert.equal(await heading(page), 'Figures 7 and 8');
+    await poll(() => heading(page)).equal('Figures 7 and 8');
     const hidden = await page.$$eval('consensus-lab', (all) => all.map((lab) => lab.scrollHeight - lab.clientHeight));
     assert.deepEqual(new Set(hidden), new Set([0]), 'each static figure is shown at its full height');
-    assert.equal(await isVisible('main > details p'), false);
+    await poll(() => isVisible('main > details p')).equal(false);
     await page.click('main > details summary');
-    assert.equal(await isVisible('main > details p'), true);
+    await poll(() => isVisible('main > details p')).equal(true);
     await follow(page, 'a[rel=prev]');
-    assert.equal(await heading(page), 'Commit');
+    await poll(() => heading(page)).equal('Commit');
   },
   WITHOUT_SCRIPTS,
 );
@@ -68,7 +69,7 @@ eachBrowser.slow(
     for (const { file } of chapters()) {
       const address = url + BOOK + addressOf(file);
       await page.goto(address);
-      assert.equal(await pageOverflow(page), 0, file);
+      await poll(() => pageOverflow(page)).equal(0, file);
       targets.add(address);
       for (const id of await page.$$eval('[id]', (all) => all.map(({ id }) => id))) targets.add(`${address}#${id}`);
       for (const href of await page.$$eval('a', (all) => all.map(({ href }) => href))) links.add(decodeURI(href));
@@ -98,7 +99,7 @@ eachBrowser.short(
     await page.click('consensus-lab >>> .clock');
     await page.keyboard.press('ArrowRight');
     await page.waitForFunction((element, frame) => element.frame === frame, {}, lab, second);
-    assert.equal(await pageOverflow(page), 0);
+    await poll(() => pageOverflow(page)).equal(0);
   },
 );
 
@@ -139,7 +140,7 @@ eachBrowser('a line of the algorithm opens the run that fails without it', async
   ]) {
     await page.goto(links.get(words));
     await drawn(page);
-    assert.equal(await ask(page, ({ lab }) => lab.frame().rows.length), 3);
+    await poll(() => ask(page, ({ lab }) => lab.frame().rows.length)).equal(3);
     await page.keyboard.press('x');
     await untilInShadow(page, 'consensus-lab >>> [part~=cell-failed]');
     const shown = await ask(page, ({ lab }) => [
@@ -154,5 +155,5 @@ eachBrowser('the handbook’s folder leads to its first chapter', async ({ open 
   const page = await open(BOOK);
   await page.waitForSelector('h1');
   // In Firefox, `page.url()` can still be the address before the redirect.
-  assert.equal(await page.evaluate(() => location.pathname), BOOK + addressOf(chapters()[0].file));
+  await poll(() => page.evaluate(() => location.pathname)).equal(BOOK + addressOf(chapters()[0].file));
 });

@@ -1,8 +1,8 @@
 // The cluster's status in the workbench and in embeds.
 
-import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, textOf, until } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const SCRIPT = 'protocol raft\nnodes a b c\nat 20s crash a\nat 20s crash b\nat 30s restart a\nrun 60s';
 
@@ -17,11 +17,11 @@ for (const controls of ['full', 'mini']) {
       { script: SCRIPT, controls, engine: 'in-page', seed: '1', startAt: '25s' },
     );
     await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.story .health-reason')?.checkVisibility());
-    assert.equal(await textOf(page, '.health-badge'), 'Unavailable');
-    assert.match(await textOf(page, '.story .health-reason'), /majority is 2/);
+    await poll(() => textOf(page, '.health-badge')).equal('Unavailable');
+    await poll(() => textOf(page, '.story .health-reason')).match(/majority is 2/);
 
     await ask(page, (element) => element.lab.finish().then(({ frames }) => element.seek(frames)));
-    assert.equal(await textOf(page, '.health-badge'), 'Working');
-    assert.ok(await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.story .health-reason').hidden));
+    await poll(() => textOf(page, '.health-badge')).equal('Working');
+    await poll(() => ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.story .health-reason').hidden)).ok();
   });
 }

@@ -1,8 +1,8 @@
 // Users' files in the page: Jepsen's histories, and scripts in other encodings.
 
-import assert from 'node:assert/strict';
 import { LESSON_ONE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drop, textOf, textsOf, until } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 eachBrowser.short(
   'a dropped history opens in the Clients view at the answer that no order explains',
@@ -13,13 +13,13 @@ eachBrowser.short(
     const writes = Array.from({ length: 100 }, (_, value) => call(value % 2, `:write\t${value}`));
     await drop(page, [...writes, call(2, ':read\t7'), ...writes].join(''));
     await until(page, (element) => element.shadowRoot?.querySelector('.call.misfit')?.checkVisibility());
-    assert.equal(await ask(page, (element) => element.frame), 202);
-    assert.match(await textOf(page, '.call.misfit'), /read → 7, which no order explains/);
-    assert.ok((await textsOf(page, '.client-node')).includes('process 2'));
-    assert.ok((await textsOf(page, '.call')).length <= 21, 'only a part is drawn');
+    await poll(() => ask(page, (element) => element.frame)).equal(202);
+    await poll(() => textOf(page, '.call.misfit')).match(/read → 7, which no order explains/);
+    await poll(async () => (await textsOf(page, '.client-node')).includes('process 2')).ok();
+    await poll(async () => (await textsOf(page, '.call')).length <= 21).ok('only a part is drawn');
     await drop(page, '{:process 0, :type :invoke, :f :txn, :value []}');
     await page.waitForSelector('#diagnostic:not([hidden])');
-    assert.match(await page.$eval('#diagnostic', (said) => said.textContent), /Line 1.*:txn is not supported/);
+    await poll(() => page.$eval('#diagnostic', (said) => said.textContent)).match(/Line 1.*:txn is not supported/);
   },
 );
 

@@ -18,6 +18,7 @@ import {
   until,
   untilHead,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const LAPTOP = { width: 1366, height: 768 };
 
@@ -57,19 +58,19 @@ function setHidden(page, isHidden) {
 
 eachBrowser.main('the bare address runs Raft on workers, and one key crashes its leader', async ({ open, url }) => {
   const page = await open(PAGE, LAPTOP);
-  assert.deepEqual(await ask(page, ({ lab }) => [lab.setup.protocol.key, lab.realTime.isRunning]), ['raft', true]);
+  await poll(() => ask(page, ({ lab }) => [lab.setup.protocol.key, lab.realTime.isRunning])).deepEqual(['raft', true]);
   await crash(page);
   await untilTable(page, 'Recovered in');
-  assert.match(await textOf(page, await offered(page, 1)), /^Restart [a-e]$/);
+  await poll(async () => await textOf(page, await offered(page, 1))).match(/^Restart [a-e]$/);
   const targets = await clickTargets(page);
   assert.ok(targets.length <= TARGETS_MAX, targets.join(' | '));
 
   await assertAccessible(page);
   await page.click(await offered(page, 1));
   await page.waitForSelector('#home-actions > :nth-child(2)[aria-disabled="true"]');
-  assert.equal(await ask(page, ({ status }) => status.branches.length), 1, 'an action goes to the present');
+  await poll(() => ask(page, ({ status }) => status.branches.length)).equal(1, 'an action goes to the present');
   assert.equal(page.url(), url + PAGE);
-  assert.equal(await page.evaluate(() => localStorage.getItem('consensus-lab.stored')), null);
+  await poll(() => page.evaluate(() => localStorage.getItem('consensus-lab.stored'))).equal(null);
 });
 
 eachBrowser.both('every node can be crashed, the page says why, and its main button leads out', async ({ open }) => {
@@ -77,7 +78,7 @@ eachBrowser.both('every node can be crashed, the page says why, and its main but
   await untilHealth(page, 'working');
   await clickAtOnce(page, 0, 3);
   await untilCrashed(page, 3);
-  assert.match(await untilHealth(page, 'unavailable'), /Unavailable for .*majority is 3/);
+  await poll(() => untilHealth(page, 'unavailable')).match(/Unavailable for .*majority is 3/);
   await clickAtOnce(page, 0, 2);
   await untilCrashed(page, 5);
   for (const crashed of [4, 3, 2]) {
@@ -95,7 +96,7 @@ eachBrowser('the live card moves, stays in view while one goes back, and has the
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.live-card .dart'));
   const heads = await textsOf(page, '.live-card thead th > :first-child');
   assert.deepEqual(heads, ['Node', 'Role', 'Term', 'Voted for', 'Votes', 'Timeout', 'Log']);
-  assert.ok((await boxOf(page, '.live-card')).right > LAPTOP.width - 50, 'it fills the free width');
+  await poll(async () => (await boxOf(page, '.live-card')).right > LAPTOP.width - 50).ok('it fills the free width');
   await clickAtOnce(page, 0, 5);
   await untilCrashed(page, 5);
   const place = await boxOf(page, '.live-card');
@@ -103,12 +104,12 @@ eachBrowser('the live card moves, stays in view while one goes back, and has the
   const first = await firstInView();
   await page.keyboard.press('ArrowLeft');
   await eventually(async () => (await firstInView()) === first - 1);
-  assert.ok(Math.abs((await boxOf(page, '.live-card')).left - place.left) < 2);
+  await poll(async () => Math.abs((await boxOf(page, '.live-card')).left - place.left) < 2).ok();
 
   await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.live-card .cluster-node').focus());
   await page.keyboard.press('Enter');
   await until(page, ({ shadowRoot }) => shadowRoot.activeElement?.matches('.offer'));
-  assert.deepEqual(await textsOf(page, '.offers > .offer > :first-child'), ['Restart']);
+  await poll(() => textsOf(page, '.offers > .offer > :first-child')).deepEqual(['Restart']);
   await page.keyboard.press('Enter');
   await untilCrashed(page, 4);
   await eventually(async () => (await firstInView()) > first);
@@ -153,7 +154,7 @@ eachBrowser('all tables have the same columns and places, and the first marks no
     shadowRoot.querySelector('.table-back').click();
     return shadowRoot.querySelector('[aria-label="Table 1"] td');
   });
-  assert.deepEqual(await textsOf(page, '[aria-label="Table 1"] .changed'), []);
+  await poll(() => textsOf(page, '[aria-label="Table 1"] .changed')).deepEqual([]);
 });
 
 eachBrowser(
@@ -184,10 +185,10 @@ eachBrowser('the longest captions fit on a laptop without scrolling', async ({ o
   await untilHealth(page, 'working');
   await page.click(await offered(page, 2));
   await untilTable(page, 'Recovered in');
-  assert.equal(await overflow(), 0, 'an election behind a partition');
+  await poll(() => overflow()).equal(0, 'an election behind a partition');
   await page.click(await offered(page, 0));
   await untilTable(page, 'No leader can be elected');
-  assert.equal(await overflow(), 0, 'a fault, its reason and the advice');
+  await poll(() => overflow()).equal(0, 'a fault, its reason and the advice');
 });
 
 eachBrowser('a tab and one action show each other system fail and recover', async ({ open }) => {
@@ -198,7 +199,7 @@ eachBrowser('a tab and one action show each other system fail and recover', asyn
     await crash(page);
     await untilTable(page, 'Recovered in');
   }
-  assert.equal((await page.$$('consensus-lab')).length, 3, 'only the untouched cluster is closed');
+  await poll(async () => (await page.$$('consensus-lab')).length).equal(3, 'only the untouched cluster is closed');
 });
 
 eachBrowser(
@@ -214,7 +215,7 @@ eachBrowser(
     const tall = await layout();
     assert.equal(tall.scrolls, false);
     await resize(page, { width: 1280, height: 500 });
-    assert.deepEqual(await layout(), { scrolls: true, right: tall.right });
+    await poll(() => layout()).deepEqual({ scrolls: true, right: tall.right });
   },
   // Only Firefox's scrollbars take room in a headless window.
   { browsers: ['firefox'] },
@@ -227,17 +228,17 @@ eachBrowser('the course, a story and the workbench are one click away, and Back 
     await page.waitForSelector(':root[data-home] #lab[data-home][ready]');
   };
   await startCourse(page);
-  assert.equal(await ask(page, ({ shownView }) => shownView.tab), 'state');
+  await poll(() => ask(page, ({ shownView }) => shownView.tab)).equal('state');
   await goBack();
   await page.click('#home-stories a');
   await page.waitForSelector('#lab[data-story][ready]');
-  assert.equal(await ask(page, ({ shownView }) => shownView.tab), 'over-time');
+  await poll(() => ask(page, ({ shownView }) => shownView.tab)).equal('over-time');
   await goBack();
   await page.click('#all-tools');
   await until(page, ({ lab, shadowRoot }) => lab.realTime && shadowRoot.querySelector('.tool-tabs').checkVisibility());
   await reload(page);
   await page.waitForSelector(':root:not([data-home]) #lab[ready]');
-  assert.equal(await ask(page, ({ lab }) => lab.setup.title), 'A Raft cluster');
+  await poll(() => ask(page, ({ lab }) => lab.setup.title)).equal('A Raft cluster');
 });
 
 eachBrowser('without workers the home screen is simulated, says so, and fits a phone', async ({ open }) => {
@@ -246,12 +247,12 @@ eachBrowser('without workers the home screen is simulated, says so, and fits a p
   await page.click(await offered(page, 0));
   // A phone draws only the last table, so that of the crash may be gone before it is looked for.
   await untilTable(page, 'Recovered in');
-  assert.match(await textOf(page, '#home-lead'), /simulated/);
-  assert.ok((await boxOf(page, '.table-back')).bottom < 740, 'Back is on the first screen');
+  await poll(() => textOf(page, '#home-lead')).match(/simulated/);
+  await poll(async () => (await boxOf(page, '.table-back')).bottom < 740).ok('Back is on the first screen');
   const { left, right } = await boxOf(page, '.live-card');
   assert.ok(left >= 0 && right <= 360, 'the live card is the one in view');
-  assert.ok(await page.$('#diagnostic[hidden]'));
-  assert.equal(await pageOverflow(page), 0);
+  await poll(() => page.$('#diagnostic[hidden]')).ok();
+  await poll(() => pageOverflow(page)).equal(0);
   // Back leads to the table of the crash.
   await until(page, ({ shadowRoot }) => {
     const track = shadowRoot.querySelector('.strip-track');

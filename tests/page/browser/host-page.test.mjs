@@ -8,6 +8,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { temporaryFolderFor } from '../../../xtask/test/browsers.mjs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, early, until } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const MANY = '/tests/data/pages/many.html';
 
@@ -100,7 +101,7 @@ eachBrowser(
       rows[0]?.slice(1) ?? [],
     );
     assert.deepEqual(rows.slice(1), live);
-    assert.equal(await page.$('consensus-lab >>> .preview'), null);
+    await poll(() => page.$('consensus-lab >>> .preview')).equal(null);
   },
 );
 
@@ -113,12 +114,12 @@ eachBrowser('any run shows its table header and nodes before its core loads', as
     return page.$$eval(named, (all) => all.map((part) => part.textContent));
   };
   const script = 'title <b>Mine</b> (new)\nprotocol raft\nnodes x y (z)';
-  assert.deepEqual(await outlineOf({ script }), ['<b>Mine</b> (new)', 'Role', 'x', 'y']);
+  await poll(() => outlineOf({ script })).deepEqual(['<b>Mine</b> (new)', 'Role', 'x', 'y']);
   const toured = await outlineOf({ tour: '1-first-steps' });
   await page.evaluate(() => /** @type {any} */ (window).letCoresIn());
   const live = await ask(page, ({ lab }) => [lab?.setup.title, 'Role', lab?.frame().rows.map(({ name }) => name)]);
   assert.deepEqual(toured, live.flat());
-  assert.equal(await page.$('consensus-lab >>> .preview'), null);
+  await poll(() => page.$('consensus-lab >>> .preview')).equal(null);
 });
 
 eachBrowser('a lab is prefetched, and any run shows its table before the rendering code loads', async (scene) => {
@@ -206,8 +207,8 @@ eachBrowser(
       );
       return String(await alert.jsonValue());
     };
-    assert.match(await words('start-at', 'frist-failure'), /Invalid start-at “frist-failure”.*first-failure/);
-    assert.match(await words('scenario', 'raft/fig8'), /no scenario “raft\/fig8”. Did you mean “raft\/fig-8”\?/);
+    await poll(() => words('start-at', 'frist-failure')).match(/Invalid start-at “frist-failure”.*first-failure/);
+    await poll(() => words('scenario', 'raft/fig8')).match(/no scenario “raft\/fig8”. Did you mean “raft\/fig-8”\?/);
   },
   { allowed: [/404/] },
 );

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { LIVE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, press, settle, textOf, textsOf, until, view } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -68,9 +69,9 @@ eachBrowser.short('a stored block is marked as a new row of its node for one ste
   await ask(page, (element) => element.step(1, { key: false }));
   const fresh = await textsOf(page, '.sheet tr.is-new');
   assert.equal(fresh.filter((row) => row.startsWith('B2 new')).length, 1, fresh.join('\n'));
-  assert.match(await textOf(page, '.sheet caption'), /^Blocks · step \d+ of \d+.* row/);
+  await poll(() => textOf(page, '.sheet caption')).match(/^Blocks · step \d+ of \d+.* row/);
   await goTo(page, 'E stores block 2', 40);
-  assert.ok((await rows(page)).some((row) => row.startsWith('B2') && !row.includes('new')));
+  await poll(async () => (await rows(page)).some((row) => row.startsWith('B2') && !row.includes('new'))).ok();
 });
 
 eachBrowser('a changed cell shows its old value, and a node that leaves loses its rows', async ({ open }) => {
@@ -90,7 +91,7 @@ eachBrowser('a changed cell shows its old value, and a node that leaves loses it
   const gone = await textsOf(page, '.sheet tr.is-gone');
   assert.equal(gone.length, 3, gone.join('\n'));
   await ask(page, (element) => element.step(1, { key: false }));
-  assert.match((await rows(page)).at(-1) ?? '', /^E *left *no blocks$/);
+  await poll(async () => (await rows(page)).at(-1) ?? '').match(/^E *left *no blocks$/);
 });
 
 eachBrowser('the node filter persists across frames', async ({ open }) => {
@@ -151,7 +152,7 @@ eachBrowser('a protocol without sheets has no Inside tab, even if it is requeste
       tab.getAttribute('aria-pressed'),
     ]),
   );
-  assert.ok(await page.$('#lab >>> .view-menu [data-view="inside"][hidden]'));
+  await poll(() => page.$('#lab >>> .view-menu [data-view="inside"][hidden]')).ok();
   assert.deepEqual(
     tabs.find(([, pressed]) => pressed === 'true'),
     ['state', 'true'],

@@ -1,9 +1,9 @@
 // Keyboard handling in host pages that navigate with the same keys: mdBook with arrows, Material for MkDocs with `.`
 // and `,`, slides with the space bar.
 
-import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, until } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -36,26 +36,25 @@ eachBrowser.short('keys that the lab handles do not reach the host page, and oth
 
   await page.focus('#outside');
   const all = ['ArrowRight', '.', 'x'];
-  assert.deepEqual(await heardOf(page, all), all, 'outside the element all keys reach the page');
+  await poll(() => heardOf(page, all)).deepEqual(all, 'outside the element all keys reach the page');
 
   await page.focus('consensus-lab >>> .lab');
   const used = ['ArrowRight', 'ArrowLeft', 'Home', 'End', ...',.[]5<>xvkns  '];
-  assert.deepEqual(await heardOf(page, used), []);
+  await poll(() => heardOf(page, used)).deepEqual([]);
   // Not `/`: it opens Firefox's quick find, which takes the focus.
   const unused = ['a', 'd', 'p', 'Enter', 'Escape', 'PageDown'];
-  assert.deepEqual(await heardOf(page, unused), unused);
+  await poll(() => heardOf(page, unused)).deepEqual(unused);
 
   await page.focus('consensus-lab >>> .play');
-  assert.deepEqual(
-    await heardOf(page, [' ', ' ', 'Enter', 'Enter']),
+  await poll(() => heardOf(page, [' ', ' ', 'Enter', 'Enter'])).deepEqual(
     [],
     'keys that activate a button do not reach the page',
   );
 
-  assert.deepEqual(await heardOf(page, ['?']), []);
+  await poll(() => heardOf(page, ['?'])).deepEqual([]);
   await until(page, (element) => element.shadowRoot.querySelector('.help-panel:popover-open'));
-  assert.deepEqual(await heardOf(page, ['Escape']), [], 'Escape closes the list, and not what the host has open');
-  assert.deepEqual(await heardOf(page, ['Escape']), ['Escape']);
+  await poll(() => heardOf(page, ['Escape'])).deepEqual([], 'Escape closes the list, and not what the host has open');
+  await poll(() => heardOf(page, ['Escape'])).deepEqual(['Escape']);
 });
 
 eachBrowser('with nohotkeys the page keeps its keys while the element has the focus', async ({ open }) => {
@@ -66,7 +65,7 @@ eachBrowser('with nohotkeys the page keeps its keys while the element has the fo
   await listen(page);
   await page.focus('consensus-lab >>> .lab');
   const keys = ['ArrowRight', '.', 'x'];
-  assert.deepEqual(await heardOf(page, keys), keys);
+  await poll(() => heardOf(page, keys)).deepEqual(keys);
   await page.focus('consensus-lab >>> .play');
-  assert.deepEqual(await heardOf(page, [' ', ' ']), []);
+  await poll(() => heardOf(page, [' ', ' '])).deepEqual([]);
 });

@@ -17,6 +17,7 @@ import {
   view,
   untilInShadow,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -98,7 +99,7 @@ for (const budget of BUDGETS) {
       assert.ok(found.player <= player, `${look}: the player is ${found.player} px high, ${player} at most`);
       assert.ok(found.rows >= rows, `${look}: ${found.rows} of 5 rows are in sight, ${rows} at least`);
       assert.ok(found.hasSentence, 'the caption is visible');
-      if (isLarge) assert.deepEqual(await faintColours(page), [], `${look}: a projector needs a contrast of 7:1`);
+      if (isLarge) await poll(() => faintColours(page)).deepEqual([], `${look}: a projector needs a contrast of 7:1`);
       if (width >= 480) assert.ok(found.isOneRow, 'the player is one row');
     }
   });
@@ -108,15 +109,15 @@ eachBrowser.short('a small element meets its layout budget', async ({ open }) =>
   const page = await open('/tests/data/pages/embed.html', SMALL);
   await ask(page, (element) => element.step(1));
   const hasLink = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab-link')?.checkVisibility());
-  assert.equal(await hasLink(), false, 'no lab URL is configured');
+  await poll(() => hasLink()).equal(false, 'no lab URL is configured');
   for (const address of [PAGE, ' javascript:alert(1)//', PAGE]) {
     await ask(page, (element, value) => element.setAttribute('lab-page', value), address);
     await drawn(page);
     const href = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab-link')?.getAttribute('href'));
     assert.equal(href, address === PAGE ? PAGE : null, 'only a web page is linked to');
   }
-  assert.equal(await hasLink(), true);
-  assert.ok(await page.$('#one >>> .story[tabindex="0"]'), 'a scrollable region is reachable with Tab');
+  await poll(() => hasLink()).equal(true);
+  await poll(() => page.$('#one >>> .story[tabindex="0"]')).ok('a scrollable region is reachable with Tab');
   await drawn(page);
   for (const look of ['light', 'dark', 'wide font']) {
     if (look === 'wide font') await page.addStyleTag({ content: WIDE_FONT });
@@ -153,10 +154,10 @@ eachBrowser.slow('no popover leaves the window, at any width', async ({ open }) 
   for (const width of widths) {
     await resize(page, { width, height: 700 });
     await page.locator('#scenario').click();
-    assert.equal(await isInside('#scenarios'), 'inside', `the list of scenarios at ${width} px`);
+    await poll(() => isInside('#scenarios')).equal('inside', `the list of scenarios at ${width} px`);
     await page.keyboard.press('Escape');
     await page.locator('#set-up').click();
-    assert.equal(await isInside('#more-tools'), 'inside', `the settings at ${width} px`);
+    await poll(() => isInside('#more-tools')).equal('inside', `the settings at ${width} px`);
     await page.keyboard.press('Escape');
     for (const [opener, menu] of [
       ['.state .node-name', '.menu'],
@@ -165,7 +166,7 @@ eachBrowser.slow('no popover leaves the window, at any width', async ({ open }) 
     ]) {
       await press(page, opener ?? '');
       await page.waitForSelector(`#lab >>> ${menu}`, { visible: true });
-      assert.equal(await isInside(menu ?? ''), 'inside', `${menu} at ${width} px`);
+      await poll(() => isInside(menu ?? '')).equal('inside', `${menu} at ${width} px`);
       await page.keyboard.press('Escape');
     }
     for (const [key, menu] of /** @type {const} */ ([
@@ -175,13 +176,13 @@ eachBrowser.slow('no popover leaves the window, at any width', async ({ open }) 
       await page.focus('#lab >>> .play');
       await page.keyboard.press(key);
       await page.waitForSelector(`#lab >>> ${menu}`, { visible: true });
-      assert.equal(await isInside(menu), 'inside', `${menu} at ${width} px`);
+      await poll(() => isInside(menu)).equal('inside', `${menu} at ${width} px`);
       await page.keyboard.press('Escape');
     }
     // In a narrow window its button is in the sheet.
     await page.$eval('button#share-more', (button) => button.click());
     await page.waitForSelector('#share-menu:popover-open');
-    assert.equal(await isInside('#share-menu'), 'inside', `the share menu at ${width} px`);
+    await poll(() => isInside('#share-menu')).equal('inside', `the share menu at ${width} px`);
     await page.keyboard.press('Escape');
     const over = await pageOverflow(page);
     assert.equal(over, 0, `${width} px`);
@@ -192,8 +193,8 @@ eachBrowser.slow('no popover leaves the window, at any width', async ({ open }) 
   await page.waitForSelector('.embed[open]');
   for (const width of widths) {
     await resize(page, { width, height: 700 });
-    assert.equal(await isInside('.embed'), 'inside', `the embed dialog at ${width} px`);
-    assert.ok(await page.$eval('.embed', (dialog) => dialog.scrollWidth <= dialog.clientWidth), `${width} px`);
+    await poll(() => isInside('.embed')).equal('inside', `the embed dialog at ${width} px`);
+    await poll(() => page.$eval('.embed', (dialog) => dialog.scrollWidth <= dialog.clientWidth)).ok(`${width} px`);
   }
   await page.keyboard.press('Escape');
   await page.locator('#set-up').click();
@@ -226,10 +227,13 @@ eachBrowser('the sticky column does not cover a button that is scrolled or tabbe
     });
   await scrollAway();
   await fold?.evaluate((one) => one.scrollIntoView({ block: 'center', inline: 'nearest' }));
-  assert.equal(await isCovered(), false);
+  await poll(() => isCovered()).equal(false);
   await scrollAway();
   await page.keyboard.press('Tab');
-  assert.deepEqual([await fold?.evaluate((one) => one.matches(':focus')), await isCovered()], [true, false]);
+  await poll(async () => [await fold?.evaluate((one) => one.matches(':focus')), await isCovered()]).deepEqual([
+    true,
+    false,
+  ]);
 });
 
 eachBrowser('a scenario’s verdict does not widen a narrow window', async ({ open }) => {
@@ -272,12 +276,12 @@ eachBrowser('on the lab page keys work at once, and deleting a branch can be und
     await element.show(0);
   });
   const lanes = () => ask(page, (element) => element.shadowRoot?.querySelectorAll('.lane').length);
-  assert.equal(await lanes(), 2);
+  await poll(() => lanes()).equal(2);
   await press(page, '.lane-actions [aria-label^="Delete"]');
   await until(page, (element) => element.shadowRoot?.querySelector('.lanes')?.checkVisibility() === false);
   await press(page, '.notice .link');
   await until(page, (element) => element.shadowRoot?.querySelector('.lanes')?.checkVisibility());
-  assert.equal(await lanes(), 2);
+  await poll(() => lanes()).equal(2);
 });
 
 eachBrowser('a phone shows all nodes in fewer columns; a wide screen lists ten moments', async ({ open }) => {
@@ -285,7 +289,7 @@ eachBrowser('a phone shows all nodes in fewer columns; a wide screen lists ten m
   await untilHead(page);
   await ask(page, (element) => element.seek(66));
   await drawn(page);
-  assert.deepEqual(await textsOf(page, '.state .role'), ['crashed', 'follower', 'follower', 'leader', 'follower']);
+  await poll(() => textsOf(page, '.state .role')).deepEqual(['crashed', 'follower', 'follower', 'leader', 'follower']);
   const right = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.state')?.getBoundingClientRect().right);
   assert.ok(Number(right) <= 360, `the table ends at ${right} px`);
   await resize(page, { width: 1920, height: 1080 });
@@ -356,7 +360,7 @@ eachBrowser(
       sizes.map((all) => Math.min(...all)),
       [16, 16],
     );
-    assert.equal(await pageOverflow(page), 0);
+    await poll(() => pageOverflow(page)).equal(0);
   },
   // Puppeteer emulates a coarse pointer only in Chromium.
   { browsers: ['chromium'] },

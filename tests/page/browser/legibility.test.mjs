@@ -5,6 +5,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drawn, explore, resize, untilHead } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const LAPTOP = { width: 1366, height: 700 };
 const PHONE = { width: 390, height: 800 };
@@ -108,7 +109,7 @@ eachBrowser(
     await explore(page);
     await showFailure(page, read('docs/counterexamples/itchain/durable_pool.txt'));
     for (const view of ['table', 'over-time']) await showView(page, view);
-    assert.deepEqual(await illegibleTexts(page), []);
+    await poll(() => illegibleTexts(page)).deepEqual([]);
   },
   // Only Firefox's scrollbars take room in a headless window.
   { browsers: ['firefox'] },
@@ -128,7 +129,7 @@ eachBrowser('the search for illegible text finds each kind, and accepts a cue', 
       <div>under<p style="margin-top: -18px">over</p></div>`;
   });
   await drawn(page);
-  assert.deepEqual(await illegibleTexts(page), [
+  await poll(() => illegibleTexts(page)).deepEqual([
     '“cut at its end” in p is clipped at the right of p',
     '“scrolls without a cue” in p is clipped at the bottom of p',
     '“wider than its ground” in p spills over the right of p',
@@ -150,7 +151,7 @@ eachBrowser.short('the first tour is legible at each of its tables', async ({ op
     for (const frame of tables) {
       await ask(page, (element, at) => element.seek(at), frame);
       await drawn(page);
-      assert.deepEqual(await illegibleTexts(page), [], `step ${frame}, ${size.width} px`);
+      await poll(() => illegibleTexts(page)).deepEqual([], `step ${frame}, ${size.width} px`);
     }
   }
 });
@@ -161,7 +162,7 @@ eachBrowser('a long title leaves room for the header’s controls, and the setti
   await page.click('#all-tools');
   await explore(page);
   await showView(page, 'table');
-  assert.deepEqual(await illegibleTexts(page), []);
+  await poll(() => illegibleTexts(page)).deepEqual([]);
   const overflow = await page.$eval('.sheet', (sheet) => {
     sheet.showPopover();
     return sheet.scrollWidth - sheet.clientWidth;

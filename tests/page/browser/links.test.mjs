@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { readLink, writeLink } from '../../../www/run/link.js';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, choose, early, refuseWorkers, textOf, until } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 async function linkOfFigure8(page) {
   const url = await ask(page, async (element) => {
@@ -40,7 +41,7 @@ eachBrowser.short('an invalid link shows an error instead of a run, and keeps th
       await until(page, (element) => element !== window.before);
     }
     await until(page, (element) => element.shadowRoot.querySelector('.trouble'));
-    assert.match(await page.$eval('#lab >>> .trouble', (panel) => panel.textContent), words);
+    await poll(() => page.$eval('#lab >>> .trouble', (panel) => panel.textContent)).match(words);
     const state = await page.evaluate(() => ({
       address: location.hash,
       lab: document.querySelector('#lab').lab,
@@ -57,27 +58,26 @@ eachBrowser.short('an invalid link shows an error instead of a run, and keeps th
 eachBrowser('a link whose run differs opens, and says from which frame on', async ({ open }) => {
   const link = await linkOfFigure8(await open(`${PAGE}#raft/fig-8`));
   const page = await open(PAGE + (await changed(link, 'at frame 12 pause s4\n')));
-  assert.match(
-    await textOf(page, '.notice span'),
+  await poll(() => textOf(page, '.notice span')).match(
     /^This run differs from the linked one from step 12 on\. The script’s own tables are left out/,
   );
-  assert.equal(await ask(page, (element) => element.frame), 60);
+  await poll(() => ask(page, (element) => element.frame)).equal(60);
 });
 
 eachBrowser('a notice about workers does not hide that a linked run differs', async ({ open }) => {
   const link = await linkOfFigure8(await open(`${PAGE}#raft/fig-8`));
   const page = await open(PAGE + (await changed(link, 'at frame 12 pause s4\n')), { before: early(refuseWorkers) });
-  assert.match(await textOf(page, '.notice span'), /^This run differs .* 12 on\. .* The nodes run in the page/);
+  await poll(() => textOf(page, '.notice span')).match(/^This run differs .* 12 on\. .* The nodes run in the page/);
 });
 
 eachBrowser('theme and size can be set after the first run has failed to open', async ({ open }) => {
   const page = await open(`${PAGE}#v9.abc`);
   await page.waitForSelector('#edit:not([disabled])');
   await page.click('#set-up');
-  assert.ok(await page.$eval('#theme', (menu) => menu.checkVisibility()), 'the Setup sheet is open');
+  await poll(() => page.$eval('#theme', (menu) => menu.checkVisibility())).ok('the Setup sheet is open');
   await page.select('#theme', 'dark');
   await page.select('#size', 'large');
-  assert.ok(await page.$('#lab[theme="dark"][large]'));
+  await poll(() => page.$('#lab[theme="dark"][large]')).ok();
 });
 
 eachBrowser('a link pasted into an open page opens, and Back returns to the run before', async ({ open }) => {

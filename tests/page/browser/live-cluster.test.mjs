@@ -14,6 +14,7 @@ import {
   untilLed,
   view,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 eachBrowser.main('the page opens with a live cluster of five named nodes in workers', async ({ open }) => {
   const page = await open();
@@ -26,7 +27,7 @@ eachBrowser.main('the page opens with a live cluster of five named nodes in work
   assert.deepEqual(found, { paused: false, engine: 'workers', workers: 5 });
   // The table updates on the next animation frame.
   await until(page, (element) => element.shadowRoot?.querySelectorAll('.state tbody th .node-name').length === 5);
-  assert.match(await textOf(page, '.story .sentence'), /\S+ .*\./);
+  await poll(() => textOf(page, '.story .sentence')).match(/\S+ .*\./);
 });
 
 eachBrowser.main('the host is removed with one press, and the page tells what follows', async ({ open }) => {
@@ -76,7 +77,7 @@ eachBrowser('the number of nodes can be set, and an invalid one is reported', as
     });
     await chooseCount(senseless);
     await page.waitForFunction(() => document.querySelector('#diagnostic')?.textContent !== '');
-    assert.match(await page.$eval('#diagnostic', (element) => element.textContent ?? ''), /^[A-Z].*\.$/);
+    await poll(() => page.$eval('#diagnostic', (element) => element.textContent ?? '')).match(/^[A-Z].*\.$/);
   }
   // Add nodes one at a time: existing names are not reused.
   for (const count of [6, 7, 8]) {

@@ -17,6 +17,7 @@ import {
   until,
   view,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -36,11 +37,10 @@ eachBrowser.short(
   async ({ open }) => {
     const page = await open(`${PAGE}#watercraft/w-03-crossed-dials`, { width: 1440, height: 900 });
     await showFailure(page);
-    assert.match(await textOf(page, '.moment.is-failing .caption'), /c and d do not use the same connection/);
-    assert.match(await textOf(page, '.table-range'), /^Tables 1–3 of/);
-    assert.equal(await textOf(page, '.explanation h3'), 'Messages between c and d may never arrive');
-    assert.match(
-      await textOf(page, '.explanation'),
+    await poll(() => textOf(page, '.moment.is-failing .caption')).match(/c and d do not use the same connection/);
+    await poll(() => textOf(page, '.table-range')).match(/^Tables 1–3 of/);
+    await poll(() => textOf(page, '.explanation h3')).equal('Messages between c and d may never arrive');
+    await poll(() => textOf(page, '.explanation')).match(
       /“No deaf pair” is violated.*do not use the same connection.*How it happened.*The rule that prevents it/,
     );
     await assertAccessible(page, 'consensus-lab');
@@ -57,13 +57,13 @@ eachBrowser.short(
 
     await press(page, '.walk:first-child');
     await settle(page);
-    assert.match(await textOf(page, '.moment[aria-current] .sentence'), /^c ignores a new connection with d/);
+    await poll(() => textOf(page, '.moment[aria-current] .sentence')).match(/^c ignores a new connection with d/);
     await press(page, '.walk:last-child');
     await until(page, (element) => element.lab?.frame().mark === 'failure');
 
     await view(page, 'state');
     await tool(page, 'faults');
-    assert.match(await textOf(page, '.story .violation'), /^“No deaf pair” is violated\. c and d/);
+    await poll(() => textOf(page, '.story .violation')).match(/^“No deaf pair” is violated\. c and d/);
     await view(page, 'over-time');
     await tool(page, 'why');
     await press(page, '.explanation .button');
@@ -76,23 +76,23 @@ eachBrowser('three tables tell a failure, each line has its own, and a replay ke
   await showFailure(page);
   const firstThree = async (selector) => (await textsOf(page, `.moment ${selector}`)).slice(0, 3);
   const times = await firstThree('.moment-head > b');
-  assert.deepEqual(await firstThree('.sentence'), [
+  await poll(() => firstThree('.sentence')).deepEqual([
     'Michel starts an election for term 1',
     'Aïcha does not save its “Voted for” (Michel)',
     'Michel and Jean-Pierre both led in term 1',
   ]);
-  assert.equal((await textsOf(page, '.causes li')).length, 6);
+  await poll(async () => (await textsOf(page, '.causes li')).length).equal(6);
   await press(page, '.whole-chain');
   await press(page, '.causes li:nth-child(7) .chain-go');
   await settle(page);
-  assert.equal(await textOf(page, '.moment[aria-current] .caption p'), 'Aïcha votes for Jean-Pierre in term 1.');
-  assert.deepEqual(await textsOf(page, '.moment[aria-current] tr:has(td.changed.kind-node) th'), ['Aïcha']);
+  await poll(() => textOf(page, '.moment[aria-current] .caption p')).equal('Aïcha votes for Jean-Pierre in term 1.');
+  await poll(() => textsOf(page, '.moment[aria-current] tr:has(td.changed.kind-node) th')).deepEqual(['Aïcha']);
 
   await press(page, '.explanation-remedy .button');
   await until(page, (element) => element.branch === 1 && element.status.outcome.standing === 'holds');
   await settle(page);
-  assert.deepEqual(await firstThree('.moment-head > b'), times);
-  assert.match(await textOf(page, '.moment thead'), /Term.*Voted for/);
+  await poll(() => firstThree('.moment-head > b')).deepEqual(times);
+  await poll(() => textOf(page, '.moment thead')).match(/Term.*Voted for/);
 });
 
 const PARTS = `export default {
@@ -110,11 +110,11 @@ eachBrowser('each part has its own rows and columns, and a form offers only thos
     const properties = { pluginCode: { js }, script, startAt: 'end' };
     document.body.append(Object.assign(document.createElement('consensus-lab'), properties));
   }, PARTS);
-  assert.deepEqual(await textsOf(page, '.state th'), ['server', 'Value', 's1', 's2', 'client', 'Sent', 'c']);
+  await poll(() => textsOf(page, '.state th')).deepEqual(['server', 'Value', 's1', 's2', 'client', 'Sent', 'c']);
   await ask(page, (element) => element.setAttribute('controls', 'full'));
   await tool(page, 'clients');
-  assert.deepEqual(await textsOf(page, '[aria-label="Put: at"] option'), ['c']);
-  assert.deepEqual(await textsOf(page, '.request-title'), ['Put']);
+  await poll(() => textsOf(page, '[aria-label="Put: at"] option')).deepEqual(['c']);
+  await poll(() => textsOf(page, '.request-title')).deepEqual(['Put']);
   await assertAccessible(page, 'consensus-lab');
 });
 
@@ -130,13 +130,13 @@ eachBrowser(
       return element.toURL();
     });
     const opened = await open(PAGE + link.slice(link.indexOf('#')), { width: 1900, height: 900 });
-    assert.match(await textOf(opened, '.pane-state thead'), /Deaf to/);
+    await poll(() => textOf(opened, '.pane-state thead')).match(/Deaf to/);
 
     const script = readFileSync('docs/counterexamples/raft/vote_once.txt', 'utf8');
     await ask(page, (element, text) => Object.assign(element, { script: text }).ready.then(() => {}), script);
     await settle(page);
-    assert.equal(await textOf(page, '.description'), 'election_safety is violated after 6 steps.');
-    assert.match(await textOf(page, '.claim'), /Bounds: /);
+    await poll(() => textOf(page, '.description')).equal('election_safety is violated after 6 steps.');
+    await poll(() => textOf(page, '.claim')).match(/Bounds: /);
   },
 );
 
@@ -145,10 +145,10 @@ eachBrowser('a long run builds only the tables in view, and fits a phone', async
   await showFailure(page);
   await press(page, '.all-tables');
   await settle(page);
-  assert.match(await textOf(page, '.table-range'), /^Table \d+ of \d\d$/);
+  await poll(() => textOf(page, '.table-range')).match(/^Table \d+ of \d\d$/);
   const cards = await textsOf(page, '.moment');
   assert.ok(cards.length <= 4, `${cards.length} cards are built`);
-  assert.equal(await pageOverflow(page), 0);
+  await poll(() => pageOverflow(page)).equal(0);
 });
 
 eachBrowser('a step between key moments has a row in the history while it is shown', async ({ open }) => {
@@ -182,7 +182,7 @@ eachBrowser('a failed assertion is said once, in plain words; a late violation n
   const story = await storyAtFailure('watercraft/w-08-take-over');
   assert.match(story, /c and d are both hosts\..*An assertion fails\. “Knows” should be “c e” at d from 8\.5 s on\./);
   assert.doesNotMatch(story, /knows d is|both hosts.*both hosts/);
-  assert.match(await storyAtFailure('pocket/p-31a-eight-who'), /stopped holding at step 9 and did not recover/);
+  await poll(() => storyAtFailure('pocket/p-31a-eight-who')).match(/stopped holding at step 9 and did not recover/);
 });
 
 eachBrowser('an embed’s verdict covers no node, and its violation is not clipped', async ({ open }) => {
@@ -230,11 +230,11 @@ expect at 1s role n19 is leader\nrun 1s\nverdict broken`;
     await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.step.is-failure[aria-current]'));
     await press(page, '.all-tables');
     await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-failing[aria-current] table'));
-    assert.match(await textOf(page, '.moment.is-failing tr:has(.tone-leader) th'), /^n24/);
-    assert.ok((await textsOf(page, '.moment.is-failing tbody th')).includes('n19'));
-    assert.match(await textOf(page, '.moment.is-failing .more-rows'), /^\d+ more nodes$/);
+    await poll(() => textOf(page, '.moment.is-failing tr:has(.tone-leader) th')).match(/^n24/);
+    await poll(async () => (await textsOf(page, '.moment.is-failing tbody th')).includes('n19')).ok();
+    await poll(() => textOf(page, '.moment.is-failing .more-rows')).match(/^\d+ more nodes$/);
     await press(page, '.moment.is-failing .more-rows');
-    assert.equal((await textsOf(page, '.moment.is-failing tbody th')).length, 25);
+    await poll(async () => (await textsOf(page, '.moment.is-failing tbody th')).length).equal(25);
   },
 );
 
@@ -249,5 +249,7 @@ eachBrowser.slow('the cards of a broadcast draw its tree, and their rows line up
     lab.diagrams().flatMap(({ body }) => (body.kind === 'tree' ? body.nodes.filter((node) => node.parent) : [])),
   );
   assert.ok(reached.length > 8);
-  assert.equal((await textsOf(page, '.is-failing[aria-current] .connection.is-tree')).length, reached.length);
+  await poll(async () => (await textsOf(page, '.is-failing[aria-current] .connection.is-tree')).length).equal(
+    reached.length,
+  );
 });

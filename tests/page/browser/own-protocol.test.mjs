@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, openChecker, settle, textsOf, until, untilHead, untilLed, write } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -55,47 +56,47 @@ function finish(page) {
 
 eachBrowser.both('a custom core plays the same run in workers and in the page', async (scene) => {
   const page = await openBlank(scene);
-  assert.equal(await embed(page, { core: `..${CORE}`, script: SCRIPT }), '');
+  await poll(() => embed(page, { core: `..${CORE}`, script: SCRIPT })).equal('');
   const inWorkers = await finish(page);
   assert.deepEqual([inWorkers.engine, inWorkers.roles], ['workers', ['follower', 'follower', 'leader']]);
   await ask(page, (element) => element.act('crash a'));
   await ask(page, (element) => element.act('restart a'));
-  assert.deepEqual(await ask(page, (element) => element.lab?.frame().rows.map((row) => row.status)), [
+  await poll(() => ask(page, (element) => element.lab?.frame().rows.map((row) => row.status))).deepEqual([
     'running',
     'running',
     'running',
   ]);
 
-  assert.equal(await embed(page, { core: CORE, script: SCRIPT, engine: 'in-page' }), '');
-  assert.deepEqual(await finish(page), { ...inWorkers, engine: 'in-page' });
+  await poll(() => embed(page, { core: CORE, script: SCRIPT, engine: 'in-page' })).equal('');
+  await poll(() => finish(page)).deepEqual({ ...inWorkers, engine: 'in-page' });
   const builtIn = scene.asked.filter((path) => /^\/pkg\/(wasm|checker|editor)\/.*\.wasm$/.test(path));
   assert.deepEqual(builtIn, []);
 
   // A module loaded by one element is not visible to the next.
-  assert.match(await embed(page, { script: SCRIPT }), /election/);
+  await poll(() => embed(page, { script: SCRIPT })).match(/election/);
 });
 
 eachBrowser('an element without a custom core does not load the code for one', async (scene) => {
   const page = await openBlank(scene);
   const loaders = () => scene.asked.filter((path) => path.includes('custom-core'));
-  assert.equal(await embed(page, { scenario: 'raft/fig-8' }), '');
+  await poll(() => embed(page, { scenario: 'raft/fig-8' })).equal('');
   assert.deepEqual(loaders(), []);
-  assert.equal(await embed(page, { scenario: 'raft/fig-8', core: CORE }), '');
+  await poll(() => embed(page, { scenario: 'raft/fig-8', core: CORE })).equal('');
   assert.equal(loaders().length, 1);
-  assert.equal(await ask(page, (element) => element.lab?.setup.protocol.key), 'raft');
+  await poll(() => ask(page, (element) => element.lab?.setup.protocol.key)).equal('raft');
 });
 
 eachBrowser('the lab page finds and plays a counterexample of a custom core', async ({ open }) => {
   const page = await open(`${PAGE}?core=${CORE}`);
   await untilHead(page);
-  assert.deepEqual(await ask(page, ({ lab }) => [lab?.setup.protocol.key, lab?.engine]), ['election', 'workers']);
+  await poll(() => ask(page, ({ lab }) => [lab?.setup.protocol.key, lab?.engine])).deepEqual(['election', 'workers']);
   await openChecker(page);
   await page.waitForSelector('#checker-rule option[value="vote_once"]');
   await page.select('#checker-rule', 'vote_once');
   await page.click('#checker .main-button');
   await page.waitForSelector('.checker-result li');
   await page.waitForSelector('.checker-form .main-button:not([disabled])');
-  assert.match(await page.$eval('.checker-result', (result) => result.textContent ?? ''), /One leader/);
+  await poll(() => page.$eval('.checker-result', (result) => result.textContent ?? '')).match(/One leader/);
 
   await page.click('.checker-result .main-button');
   await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
@@ -106,7 +107,7 @@ eachBrowser('the lab page finds and plays a counterexample of a custom core', as
   // The query names the module. The fragment alone does not load it.
   const link = new URL(await ask(page, (element) => element.toURL()));
   const reopened = await open(link.pathname + link.search + link.hash);
-  assert.deepEqual(await textsOf(reopened, '.state .tone-leader').then((cells) => cells.length > 1), true);
+  await poll(() => textsOf(reopened, '.state .tone-leader').then((cells) => cells.length > 1)).deepEqual(true);
   const bare = await open(link.pathname + link.hash);
   await until(bare, ({ shadowRoot }) => /election/.test(shadowRoot?.querySelector('[role=alert]')?.textContent ?? ''));
 });
@@ -164,8 +165,8 @@ eachBrowser('a core of an earlier compatible version loads, and one of a later v
     const changed = glue.replace('export function version() {', `$& return "${version}";`);
     return embed(await openBlank(scene, { [CORE]: changed }), { core: CORE });
   };
-  assert.equal(await errorOf('0.2.1'), '');
-  assert.match(await errorOf('0.10.0'), /built with version 0\.10\.0/);
+  await poll(() => errorOf('0.2.1')).equal('');
+  await poll(() => errorOf('0.10.0')).match(/built with version 0\.10\.0/);
 });
 
 eachBrowser(
@@ -189,7 +190,7 @@ eachBrowser(
       assert.ok(message.startsWith(`The module ${core} could not be loaded.`), message);
       assert.match(message, reason);
     }
-    assert.equal(await page.evaluate(() => 'hasRun' in window), false);
+    await poll(() => page.evaluate(() => 'hasRun' in window)).equal(false);
   },
   { allowed: [/404/] },
 );

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
+import { poll } from '../../support/poll.mjs';
 
 eachBrowser.main(
   'the packaged element runs, and one out of sight loads nothing but its shell',
@@ -15,7 +16,7 @@ eachBrowser.main(
       return element.shadowRoot.querySelectorAll('tbody tr').length;
     });
     assert.ok(rows > 0, 'there is a table with rows');
-    assert.equal(await page.evaluate(() => document.querySelector('#unseen')?.hasAttribute('ready')), false);
+    await poll(() => page.evaluate(() => document.querySelector('#unseen')?.hasAttribute('ready'))).equal(false);
     assert.deepEqual(
       asked.filter((path) => path.startsWith('/www/')),
       [],
@@ -79,13 +80,13 @@ eachBrowser('an embed downloads the other views only when one is shown', async (
     page.$eval('consensus-lab', ({ shadowRoot }, name) => shadowRoot.querySelector(`.pane-${name}`).textContent, name);
   const askedForViews = () => asked.some((path) => path.startsWith('/pkg/panes-'));
   await page.waitForSelector('consensus-lab[ready]');
-  assert.notEqual(await paneText('state'), '');
+  await poll(() => paneText('state')).notEqual('');
   assert.equal(askedForViews(), false);
 
   await page.$eval('consensus-lab', (element) => element.setAttribute('view', 'over-time'));
   const table = await page.waitForFunction(() => document.querySelector('#seen').shadowRoot.querySelector('.moment'));
   assert.equal(askedForViews(), true);
-  assert.equal(await table.evaluate((element) => getComputedStyle(element).display), 'grid');
+  await poll(() => table.evaluate((element) => getComputedStyle(element).display)).equal('grid');
 
   const askedForDetails = () => asked.some((path) => path.startsWith('/pkg/details-'));
   assert.equal(askedForDetails(), false);

@@ -3,18 +3,21 @@
 import assert from 'node:assert/strict';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, choose, reload, textOf, until, untilHead } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const diagnostic = (page) =>
   page.waitForSelector('#diagnostic:not([hidden])').then((one) => one.evaluate((line) => line.textContent));
 
 eachBrowser.short('an address opens a scenario of any protocol, and an unknown name is reported', async ({ open }) => {
   const page = await open(`${PAGE}#2pc/r-never-alone`);
-  assert.equal(await ask(page, ({ lab }) => lab.setup.protocol.key), '2pc');
+  await poll(() => ask(page, ({ lab }) => lab.setup.protocol.key)).equal('2pc');
   await untilHead(page);
   await page.evaluate(() => location.assign('#r-vote-once'));
-  assert.equal(await diagnostic(page), 'There is no scenario “r-vote-once”. Did you mean “raft/r-vote-once”?');
-  assert.equal(await ask(page, ({ lab }) => lab.setup.protocol.key), '2pc');
-  assert.match(await diagnostic(await open(`${PAGE}#r-vote-once`)), /^There is no scenario “r-vote-once”/);
+  await poll(() => diagnostic(page)).equal('There is no scenario “r-vote-once”. Did you mean “raft/r-vote-once”?');
+  await poll(() => ask(page, ({ lab }) => lab.setup.protocol.key)).equal('2pc');
+  await poll(async () => await diagnostic(await open(`${PAGE}#r-vote-once`))).match(
+    /^There is no scenario “r-vote-once”/,
+  );
 });
 
 eachBrowser('exploring drops the tour’s script, survives a reload, and Back returns to the tour', async ({ open }) => {
@@ -25,8 +28,8 @@ eachBrowser('exploring drops the tour’s script, survives a reload, and Back re
   const before = await ask(page, moment);
   const assertFree = async () => {
     await until(page, (element) => element.isFree && !element.querySelector(':scope > .guide'));
-    assert.deepEqual(await ask(page, moment), before);
-    assert.doesNotMatch(await ask(page, (element) => element.script), /crash|expect/);
+    await poll(() => ask(page, moment)).deepEqual(before);
+    await poll(() => ask(page, (element) => element.script)).doesNotMatch(/crash|expect/);
   };
   await page.click('#all-tools');
   await assertFree();
@@ -72,7 +75,7 @@ eachBrowser('keys reach a run that was just picked, and Home leads to the first 
   await page.waitForSelector('#lab[data-present]');
   await page.keyboard.press('Home');
   await until(page, (element) => element.frame === element.lab.opening());
-  assert.doesNotMatch(await textOf(page, '.story'), /No node has started/);
+  await poll(() => textOf(page, '.story')).doesNotMatch(/No node has started/);
   await page.keyboard.press('Escape');
 
   await choose(page, 'tour raft/4-one-vote-each');

@@ -14,6 +14,7 @@ import {
   until,
   view,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../../www/engine/messages.js').Lab} Lab */
@@ -101,7 +102,7 @@ for (const [protocol, id] of /** @type {const} */ ([
       await showAt(page, 'state', frame);
       const wanted = await tableOf(page);
       await showAt(page, 'picture', frame);
-      assert.deepEqual(await pictureOf(page), wanted, `frame ${frame}`);
+      await poll(() => pictureOf(page)).deepEqual(wanted, `frame ${frame}`);
       for (const { role } of wanted) roles.add(role);
     }
     assert.ok(roles.has('crashed') && roles.size >= 3, [...roles].join());
@@ -150,7 +151,7 @@ eachBrowser(
     await until(page, (element) => element.shadowRoot?.querySelector('.menu:popover-open'));
     await page.keyboard.press('Escape');
     await until(page, (element) => element.shadowRoot?.activeElement?.matches('.cluster-node'));
-    assert.match(await focused(page), /^button: Michel, /);
+    await poll(() => focused(page)).match(/^button: Michel, /);
     const untilFrame = (/** @type {number} */ at) =>
       page.waitForFunction(
         (wanted) => /** @type {any} */ (document.querySelector('consensus-lab')).frame === wanted,
@@ -164,7 +165,7 @@ eachBrowser(
     for (const name of found.wanted) {
       do await page.keyboard.press('Tab');
       while (await ask(page, ({ shadowRoot }) => shadowRoot.activeElement.matches('.dart.lost')));
-      assert.match(await textOf(page, '.cluster-said:not([hidden])'), new RegExp(`^${name}: arrives in `));
+      await poll(() => textOf(page, '.cluster-said:not([hidden])')).match(new RegExp(`^${name}: arrives in `));
     }
     // A tap shows the description without seeking; its button seeks to where the message was sent.
     await resize(page, { width: 360, height: 660 });
@@ -176,8 +177,8 @@ eachBrowser(
     await page.touchscreen.tap(x, y);
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.is-chosen > .under-way'));
     await settle(page);
-    assert.match(await textOf(page, '.cluster-said:not([hidden])'), new RegExp(`^${found.wanted[0]}: `));
-    assert.equal(await ask(page, (element) => element.frame), frame);
+    await poll(() => textOf(page, '.cluster-said:not([hidden])')).match(new RegExp(`^${found.wanted[0]}: `));
+    await poll(() => ask(page, (element) => element.frame)).equal(frame);
     const [said = 0, bar = 0] = await ask(page, ({ shadowRoot }) => [
       shadowRoot?.querySelector('.cluster-said')?.getBoundingClientRect().bottom,
       shadowRoot?.querySelector('.bar')?.getBoundingClientRect().top,
@@ -237,10 +238,9 @@ eachBrowser('a cluster too large for the picture falls back to the table, with a
   await until(page, (element) =>
     element.shadowRoot?.querySelector('.cluster-notice')?.textContent?.includes('up to 50 nodes. The table has all 51'),
   );
-  assert.equal(
-    await ask(page, (element) => element.shadowRoot?.querySelector('.cluster-nodes')?.checkVisibility()),
-    false,
-  );
+  await poll(() =>
+    ask(page, (element) => element.shadowRoot?.querySelector('.cluster-nodes')?.checkVisibility()),
+  ).equal(false);
 });
 
 eachBrowser('animating a message matches a full redraw, and its label covers no node', async ({ open }) => {

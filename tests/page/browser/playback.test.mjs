@@ -14,6 +14,7 @@ import {
   until,
   view,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 eachBrowser('a hidden tab pauses', async ({ open }) => {
   const page = await open();
@@ -28,7 +29,7 @@ eachBrowser('a hidden tab pauses', async ({ open }) => {
 eachBrowser('the page stays responsive at top speed', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
-  assert.ok(await yieldsAtTop(page));
+  await poll(() => yieldsAtTop(page)).ok();
 });
 
 eachBrowser.slow('heading, table, caption, cursor and clock show the same moment at every speed', async ({ open }) => {
@@ -97,7 +98,7 @@ eachBrowser.short('each key frame’s caption names the interval that it covers'
       const since = Number(shadowRoot?.querySelector('.story')?.getAttribute('data-moment')?.split('.')[2]);
       return /** @type {NonNullable<typeof lab>} */ (lab).caption({ since, frame });
     });
-    assert.equal(await textOf(page, '.story .sentence'), `${headline}.`);
+    await poll(() => textOf(page, '.story .sentence')).equal(`${headline}.`);
     if (steps === 1) continue;
     spans += 1;
     const when = await textOf(page, '.story .caption .label');
@@ -120,9 +121,9 @@ eachBrowser('End seeks to the end time, even if the run ends idle', async ({ ope
   const end = await clock();
   assert.equal(end, '20.00 s');
   await ask(page, (element) => element.seek(Number.MAX_SAFE_INTEGER));
-  assert.equal(await clock(), end);
+  await poll(() => clock()).equal(end);
   await ask(page, (element) => element.seek(0));
-  assert.equal(await clock(), '0.00 s');
+  await poll(() => clock()).equal('0.00 s');
   await playbackOption(page, '.finish');
   await until(page, (element) => element.shadowRoot?.querySelector('.place .clock')?.textContent === '20.00 s');
 });

@@ -23,6 +23,7 @@ import {
   untilInShadow,
 } from '../../support/browser/lab.mjs';
 import { edit, untilText } from '../../support/browser/plugin-editor.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -85,7 +86,7 @@ eachBrowser.main('a shipped plug-in is loaded when it is chosen, and runs in wor
   await page.select('#protocol', 'paxos');
   await untilProtocol(page, 'paxos');
   await runOut(page);
-  assert.match(await textOf(page, '.state'), /Chosen.*x/);
+  await poll(() => textOf(page, '.state')).match(/Chosen.*x/);
   const run = await ask(page, async (element) => [element.lab.engine, element.lab.alive() > 1, await element.toURL()]);
   assert.deepEqual(run.slice(0, 2), ['workers', true]);
   assert.match(run[2], /#v2\./);
@@ -110,7 +111,7 @@ eachBrowser('a new protocol is edited, replayed, kept on an error, and saved', a
   const page = await open();
   await choose(page, 'New protocol');
   await untilProtocol(page, 'mine');
-  assert.equal(await page.$eval('#plugin-source', (field) => field.value), STARTER);
+  await poll(() => page.$eval('#plugin-source', (field) => field.value)).equal(STARTER);
   await runOut(page);
   await ask(page, (element) => element.act('crash a'));
   const frame = await ask(page, (element) => element.frame);
@@ -120,7 +121,7 @@ eachBrowser('a new protocol is edited, replayed, kept on an error, and saved', a
   await edit(page, good);
   await until(page, (element) => element.hasAttribute('ready') && element.lab.setup.core.js.includes('chief'));
   const shown = () => ask(page, ({ lab }) => [lab.status().frame, lab.frame().rows[0].status, lab.setup.core.js]);
-  assert.deepEqual(await shown(), [frame, 'crashed', good]);
+  await poll(() => shown()).deepEqual([frame, 'crashed', good]);
 
   // The seed is random, and a split vote has no Vote message. Every run has a RequestVote.
   const bad = good.replace('if (s.vote &&', 'if (s.votes.length &&');
@@ -133,16 +134,16 @@ eachBrowser('a new protocol is edited, replayed, kept on an error, and saved', a
   );
   await page.click('#plugin-line');
   const marked = await untilInShadow(page, '#plugin-code >>> .cm-line .error');
-  assert.equal(await marked.evaluate((one) => one.textContent), bad.split('\n')[line - 1].trim());
+  await poll(() => marked.evaluate((one) => one.textContent)).equal(bad.split('\n')[line - 1].trim());
   await edit(page, `${good}\n}`);
   await untilText(page, '#plugin-status', /line \d+: SyntaxError/);
-  assert.deepEqual(await shown(), [frame, 'crashed', good]);
+  await poll(() => shown()).deepEqual([frame, 'crashed', good]);
 
   await untilStoredRun(page, (text) => text.includes('chief'));
   await reload(page);
   await untilHead(page);
-  assert.deepEqual(await shown(), [frame, 'crashed', good]);
-  assert.equal(await textOf(page, '.foreign-code'), '');
+  await poll(() => shown()).deepEqual([frame, 'crashed', good]);
+  await poll(() => textOf(page, '.foreign-code')).equal('');
   await choose(page, 'New protocol');
   await untilText(page, '#plugin-status', /SyntaxError/);
 });
@@ -161,7 +162,7 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
   await author.locator('#checker .checker-buttons ::-p-text(Copy its link)').click();
   const { hash } = new URL(await (await author.waitForFunction(() => window.copied)).jsonValue());
   assert.match(hash, /^#v3\./);
-  assert.equal((await readLink(hash)).kept.plugin.js, STARTER);
+  await poll(async () => (await readLink(hash)).kept.plugin.js).equal(STARTER);
 
   const reader = await scene.open();
   const own = toy('s.n += 1');
@@ -172,25 +173,28 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
   await reader.evaluate((fragment) => location.assign(fragment), hash);
   await untilProtocol(reader, 'mine');
   await until(reader, (element) => element.hasAttribute('failed'));
-  assert.equal(await ask(reader, (element) => element.lab.frame().mark), 'failure', 'the link opens at the violation');
-  assert.equal(await textOf(reader, '.foreign-code'), 'code from this link');
+  await poll(() => ask(reader, (element) => element.lab.frame().mark)).equal(
+    'failure',
+    'the link opens at the violation',
+  );
+  await poll(() => textOf(reader, '.foreign-code')).equal('code from this link');
   await reader.waitForSelector('#plugin-editor:not([hidden])');
   await untilText(reader, '#plugin-editor label', /^Code from this link$/);
   await edit(reader, `${STARTER}// edited`);
   await until(reader, (element) => element.hasAttribute('ready') && element.lab.setup.core.js.endsWith('edited'));
-  assert.equal(await textOf(reader, '.foreign-code'), 'code from this link');
-  assert.equal(await reader.evaluate(() => localStorage.getItem('consensus-lab.plugin')), own);
+  await poll(() => textOf(reader, '.foreign-code')).equal('code from this link');
+  await poll(() => reader.evaluate(() => localStorage.getItem('consensus-lab.plugin'))).equal(own);
   assert.deepEqual(
     scene.asked.filter((file) => file.includes('checker')),
     [],
   );
   await reload(reader);
   await untilHead(reader);
-  assert.equal(await textOf(reader, '.foreign-code'), 'code from this link');
+  await poll(() => textOf(reader, '.foreign-code')).equal('code from this link');
   await untilStoredRun(reader, (text) => text.includes('"name":"toy"'));
   await reader.goto(`${scene.url}/tests/data/pages/blank.html`);
   await reader.goto(scene.url + PAGE);
-  assert.equal(await textOf(reader, '.foreign-code'), '', 'the next visit does not run the link’s code');
+  await poll(() => textOf(reader, '.foreign-code')).equal('', 'the next visit does not run the link’s code');
 });
 
 eachBrowser(
@@ -200,8 +204,8 @@ eachBrowser(
     const js = toy(`s.n = '${markup}'; ctx.note(s.n)`).replace("'toy',", `'toy', title: 'Raft', summary: '${markup}',`);
     const page = await open(PAGE + (await linkWith(js)));
     await untilHead(page);
-    assert.ok((await textOf(page, '.state')).includes(markup));
-    assert.equal(await page.$('>>> img'), null);
+    await poll(async () => (await textOf(page, '.state')).includes(markup)).ok();
+    await poll(() => page.$('>>> img')).equal(null);
     await untilText(page, '#protocol-name', /^toy \(code from this link\)$/);
 
     /** Opens a fragment in an element of its own, and returns the error or the mark. */
@@ -219,10 +223,10 @@ eachBrowser(
       );
     await page.goto(page.url().replace(/\/pkg.*/, '/tests/data/pages/blank.html'));
     await page.evaluate(() => import('/pkg/element.js').then(() => {}));
-    assert.match(await embedded(await linkWith(js), false), /does not run code from links/);
-    assert.equal(await embedded(await linkWith(js), true), 'code from this link');
+    await poll(async () => await embedded(await linkWith(js), false)).match(/does not run code from links/);
+    await poll(async () => await embedded(await linkWith(js), true)).equal('code from this link');
     const posing = await linkWith(js.replace("'toy'", "'Paxos'"), POKE.replace('toy', 'Paxos'));
-    assert.match(await embedded(posing, true), /already a protocol “Paxos”/);
+    await poll(() => embedded(posing, true)).match(/already a protocol “Paxos”/);
   },
 );
 
@@ -237,7 +241,7 @@ eachBrowser.main('code that misbehaves ends in a message, and its run is kept', 
     await untilText(page, '#plugin-status', new RegExp(`${cause.source}.*when a handles “poke”.*kept`));
     await page.$eval('#plugin-status', (status) => status.replaceChildren());
   }
-  assert.deepEqual(await ask(page, ({ lab }) => [lab.setup.core.js, lab.frame().rows[0].status]), [
+  await poll(() => ask(page, ({ lab }) => [lab.setup.core.js, lab.frame().rows[0].status])).deepEqual([
     toy('s.n += 1'),
     'running',
   ]);
@@ -293,8 +297,8 @@ eachBrowser(
     await untilProtocol(page, 'toy');
     await dropFile(page, 'still.wasm', [...wasmToy()]);
     await untilProtocol(page, 'still');
-    assert.ok((await runOut(page)) > 0);
-    assert.equal(await ask(page, ({ lab }) => lab.pluginFailure()), null);
+    await poll(async () => (await runOut(page)) > 0).ok();
+    await poll(() => ask(page, ({ lab }) => lab.pluginFailure())).equal(null);
   },
   { allowed: [/404: \/tests\/toy\.js/] },
 );
@@ -366,17 +370,19 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
     shadowRoot.querySelector('.panel-shake').textContent.includes('Violated after'),
   );
   await drawn(page);
-  assert.equal(await textOf(page, '.tool-tabs [aria-pressed="true"]'), 'Cluster', 'Minimise stays in view');
+  await poll(() => textOf(page, '.tool-tabs [aria-pressed="true"]')).equal('Cluster', 'Minimise stays in view');
   await go('Minimise');
   await go('Open the minimal run');
   await until(page, (element) => element.hasAttribute('ready') && element.lab.setup.title.includes('violated by'));
-  assert.equal(await ask(page, async ({ lab }) => (await lab.finish()).outcome.standing), 'broken');
+  await poll(() => ask(page, async ({ lab }) => (await lab.finish()).outcome.standing)).equal('broken');
 
   await page.locator('#share-more').click();
   await page.locator('#share-menu button::-p-text(Embed)').click();
   const snippet = await (await page.waitForSelector('dialog.embed textarea')).evaluate((field) => field.value);
   assert.ok(snippet.includes(js.trim()));
-  assert.equal(await page.$eval('dialog consensus-lab', async (one) => (await one.ready).setup.protocol.key), 'mine');
+  await poll(() => page.$eval('dialog consensus-lab', async (one) => (await one.ready).setup.protocol.key)).equal(
+    'mine',
+  );
 
   const saved = await ask(page, async ({ lab }) => {
     const { captureRun } = await import('/www/run/capture.js');
@@ -385,7 +391,7 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
   const other = await open();
   await dropFile(other, 'run.txt', saved);
   await untilProtocol(other, 'mine');
-  assert.equal(await textOf(other, '.foreign-code'), 'code from this file');
+  await poll(() => textOf(other, '.foreign-code')).equal('code from this file');
 });
 
 eachBrowser.slow('a plug-in without styles is legible, and is searched as it is', async ({ open, url, intercept }) => {
@@ -404,24 +410,24 @@ eachBrowser.slow('a plug-in without styles is legible, and is searched as it is'
   await untilProtocol(page, 'plain');
   await page.click('#plugin-close');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.node-role'));
-  assert.match(await textOf(page, '.node-role'), /^ready, n \d$/);
+  await poll(() => textOf(page, '.node-role')).match(/^ready, n \d$/);
   // Closing the editor resizes the table.
   await drawn(page);
   const height = await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.pane-state tbody tr').offsetHeight);
   assert.ok(height < 45, `the object makes its row ${height} px high`);
   await openChecker(page);
   await page.waitForSelector('#checker-rule option[value=spare]');
-  assert.equal(await page.$eval('#checker-rule', ({ value }) => value), '');
+  await poll(() => page.$eval('#checker-rule', ({ value }) => value)).equal('');
   await page.locator('#checker button[type=submit]').click();
   await page.locator('#checker .checker-buttons .main-button').click();
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.outcome-room .outcome.broken'));
-  assert.match(await textOf(page, '.outcome-room .outcome.broken'), /^an (assertion|invariant) fails at step \d+$/);
-  assert.match(await page.title(), /^“Untouched” is violated/);
+  await poll(() => textOf(page, '.outcome-room .outcome.broken')).match(/^an (assertion|invariant) fails at step \d+$/);
+  await poll(() => page.title()).match(/^“Untouched” is violated/);
 
   await untilStoredRun(page, (text) => text.includes('"name":"plain"'));
   intercept((file) => (file.endsWith('plugins.mjs') ? { status: 200, body: STARTER } : undefined));
   await page.goto(`${url}${PAGE}?plugin=/tests/support/plugins.mjs`);
-  assert.equal(await ask(page, ({ lab }) => lab.setup.protocol.key), 'mine', 'the address outranks the last run');
+  await poll(() => ask(page, ({ lab }) => lab.setup.protocol.key)).equal('mine', 'the address outranks the last run');
 });
 
 eachBrowser('a plug-in logs with its step, and is searched on all cores without fixed bounds', async ({ open }) => {

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drawn, focused, press, textOf, textsOf, until } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /**
  * A page with nothing but the packaged element.
@@ -48,10 +49,10 @@ eachBrowser.short('an element runs a tour and continues to the next, also on a p
   assert.ok(isApart, 'the views cover no button of the player');
   await press(page, GO);
   await untilAt('Aïcha refuses the second');
-  assert.equal(await ask(page, (element) => element.branch), 1);
+  await poll(() => ask(page, (element) => element.branch)).equal(1);
   await press(page, GO);
   await untilAt('3 of 7');
-  assert.match(await focused(page), /^button: Crash Aïcha/, 'Enter would continue');
+  await poll(() => focused(page)).match(/^button: Crash Aïcha/, 'Enter would continue');
   for (const place of ['4 of 7', '5 of 7', '6 of 7', '7 of 7']) {
     await press(page, '.guide-skip');
     await untilAt(place);
@@ -60,7 +61,7 @@ eachBrowser.short('an element runs a tour and continues to the next, also on a p
   await untilAt('Next lesson');
   await press(page, GO);
   await untilAt('1 of 8');
-  assert.equal(await ask(page, (element) => element.getAttribute('tour')), 'raft/5-yesterdays-leader');
+  await poll(() => ask(page, (element) => element.getAttribute('tour'))).equal('raft/5-yesterdays-leader');
 });
 
 eachBrowser('selected frames are stepped through like slides, and all are printed', async ({ open, browserName }) => {
@@ -68,18 +69,17 @@ eachBrowser('selected frames are stepped through like slides, and all are printe
   const page = await openWith(open, { scenario: 'raft/story-first-minute', frames: '5,13,39', speed: 'top' }, 700);
   await ask(page, (element) => element.setAttribute('columns', 'term,role'));
   await drawn(page);
-  assert.match(
-    (await textsOf(page, '.state thead th')).join().replace(',Election timeout', ''),
+  await poll(async () => (await textsOf(page, '.state thead th')).join().replace(',Election timeout', '')).match(
     /^Node,Term[^,]*,Role$/,
   );
   await ask(page, (element) => element.removeAttribute('columns'));
-  assert.deepEqual(await textsOf(page, '.place > *'), ['0.00 s', 'slide 1 of 3']);
+  await poll(() => textsOf(page, '.place > *')).deepEqual(['0.00 s', 'slide 1 of 3']);
   await press(page, '.play');
   await until(page, (element) => element.frame > 5 && element.hasAttribute('paused'));
-  assert.match(await textOf(page, '.state caption'), /^step 13 .*\(step 5\)$/);
+  await poll(() => textOf(page, '.state caption')).match(/^step 13 .*\(step 5\)$/);
   await page.keyboard.press('PageDown');
   await until(page, (element) => element.frame !== 13);
-  assert.equal(await ask(page, (element) => element.frame), 39);
+  await poll(() => ask(page, (element) => element.frame)).equal(39);
   // Only Chromium can emulate print media.
   if (browserName !== 'chromium') return;
   await ask(page, async (element) => {
@@ -89,7 +89,7 @@ eachBrowser('selected frames are stepped through like slides, and all are printe
   const pdf = Buffer.from(await page.pdf({ format: 'A4' })).toString('latin1');
   const pages = pdf.match(/\/Type \/Page\b/g)?.length ?? 0;
   assert.ok(pages > 1 && pages <= 12, `${pages} pages`);
-  assert.equal((await textsOf(page, '.handout tbody tr')).length, 12 * 5);
+  await poll(async () => (await textsOf(page, '.handout tbody tr')).length).equal(12 * 5);
   await page.emulateMediaType('print');
   const cut = await ask(page, ({ shadowRoot }) =>
     [...(shadowRoot?.querySelectorAll('.handout td') ?? [])]
@@ -136,8 +136,7 @@ eachBrowser('a tour’s card describes a fix only while its branch is shown', as
   await untilTitled(page, problem);
   await press(page, GO);
   await untilTitled(page, fix);
-  assert.deepEqual(
-    await ask(page, ({ status }) => [status.branch, status.branches.length, status.timeMs]),
-    [1, 2, 4020],
-  );
+  await poll(() => ask(page, ({ status }) => [status.branch, status.branches.length, status.timeMs])).deepEqual([
+    1, 2, 4020,
+  ]);
 });

@@ -1,8 +1,8 @@
 // Switching protocols and transports, and which modules the page loads for them.
 
-import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, choose, until, untilHead } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 eachBrowser.main(
   'the page loads the core of the protocol that is shown, and of another when that is chosen',
@@ -18,9 +18,8 @@ eachBrowser.main(
           .filter((key) => key),
       );
     const [first, second] = /** @type {{key: string}[]} */ (cards).map(({ key }) => key);
-    assert.deepEqual(await modules(), [first]);
-    assert.deepEqual(
-      await page.$$eval('#protocol option', (options) => options.map((option) => option.value)),
+    await poll(() => modules()).deepEqual([first]);
+    await poll(() => page.$$eval('#protocol option', (options) => options.map((option) => option.value))).deepEqual(
       cards.map((/** @type {{key: string}} */ { key }) => key),
     );
     await page.select('#protocol', second ?? '');
@@ -30,8 +29,8 @@ eachBrowser.main(
       second,
     );
     await until(page, (element) => (element.status?.frames ?? 0) > 20);
-    assert.equal(await ask(page, (element) => element.lab?.engine), 'workers');
-    assert.deepEqual(await modules(), [first, second]);
+    await poll(() => ask(page, (element) => element.lab?.engine)).equal('workers');
+    await poll(() => modules()).deepEqual([first, second]);
   },
 );
 
@@ -67,36 +66,33 @@ eachBrowser('switching to sockets and back keeps the seed, and updates the link 
     });
   };
   const seed = await ask(page, (element) => element.lab?.setup.seed);
-  assert.deepEqual(await toTransport('sockets'), {
+  await poll(() => toTransport('sockets')).deepEqual({
     seed,
     module: 'raft-sockets',
     engine: 'workers',
     standing: 'holds',
     kinds: true,
   });
-  assert.match(
-    await page.$eval('#script', (field) => /** @type {HTMLTextAreaElement} */ (field).value),
+  await poll(() => page.$eval('#script', (field) => /** @type {HTMLTextAreaElement} */ (field).value)).match(
     /^protocol +raft\ntransport +sockets$/m,
   );
-  assert.match(await ask(page, (element) => element.script), /^transport +sockets$/m);
-  assert.equal(await page.$eval('#protocol-name', (name) => name.textContent), 'Raft over sockets');
+  await poll(() => ask(page, (element) => element.script)).match(/^transport +sockets$/m);
+  await poll(() => page.$eval('#protocol-name', (name) => name.textContent)).equal('Raft over sockets');
   const url = await ask(page, (element) => element.toURL());
-  assert.deepEqual(
-    await page.$$eval('#protocol option', (options) =>
+  await poll(() =>
+    page.$$eval('#protocol option', (options) =>
       options.map((option) => option.value).filter((key) => key.includes('-')),
     ),
-    [],
-  );
+  ).deepEqual([]);
 
-  assert.deepEqual(await toTransport('direct'), {
+  await poll(() => toTransport('direct')).deepEqual({
     seed,
     module: 'raft',
     engine: 'workers',
     standing: 'holds',
     kinds: false,
   });
-  assert.doesNotMatch(
-    await page.$eval('#script', (field) => /** @type {HTMLTextAreaElement} */ (field).value),
+  await poll(() => page.$eval('#script', (field) => /** @type {HTMLTextAreaElement} */ (field).value)).doesNotMatch(
     /transport/,
   );
   const linked = await open(url.slice(url.indexOf(PAGE)));
@@ -112,7 +108,7 @@ eachBrowser('the live cluster stays live over sockets', async ({ open }) => {
   await page.waitForFunction(
     () => /** @type {HTMLInputElement} */ (document.querySelector('#scenario')).value === 'Free play',
   );
-  assert.equal(await ask(page, (element) => element.lab?.setup.endMs), null);
+  await poll(() => ask(page, (element) => element.lab?.setup.endMs)).equal(null);
 });
 
 eachBrowser.slow(
@@ -125,7 +121,7 @@ eachBrowser.slow(
       page,
       (element) => element.lab?.setup.module === 'watercraft-sockets' && (element.status?.frames ?? 0) > 5,
     );
-    assert.equal(await ask(page, (element) => element.lab?.engine), 'workers');
+    await poll(() => ask(page, (element) => element.lab?.engine)).equal('workers');
     await untilHead(page);
     await page.select('#protocol', 'pocket');
     await until(page, (element) => element.lab?.setup.protocol.key === 'pocket');

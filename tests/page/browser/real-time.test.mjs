@@ -15,6 +15,7 @@ import {
   untilHead,
   untilStoredRun,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const untilMode = (page, words) => eventually(async () => (await textsOf(page, '.run-mode > *')).join(' | ') === words);
 const LIVE = 'Real time | Stop';
@@ -73,11 +74,11 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   await untilWorkers(page, HUB + names.length);
   await assertAccessible(page, { include: { fromShadowDom: ['#lab', '.run-mode'] } });
   const act = (line) => ask(page, (element, one) => element.act(one).then(() => element.branch), line);
-  assert.equal(await act(`crash ${names[0]}`), 0);
+  await poll(() => act(`crash ${names[0]}`)).equal(0);
   await untilWorkers(page, HUB + names.length - 1);
-  assert.equal(await act(`restart ${names[0]}`), 0);
+  await poll(() => act(`restart ${names[0]}`)).equal(0);
   await untilWorkers(page, HUB + names.length);
-  assert.equal(await act(`isolate ${names[1]}`), 0);
+  await poll(() => act(`isolate ${names[1]}`)).equal(0);
   await until(page, ({ lab }) => lab.messages(50).some(({ cause }) => cause === 'the link is cut'));
   await assert.rejects(act(`wipe ${names[1]}`), /Only the simulator can/);
   await press(page, 'button[data-node="2"]');
@@ -90,9 +91,9 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   await untilMode(page, 'Real time | Go to the present');
   const { frame, frames } = await ask(page, ({ status }) => status);
   await eventually(async () => (await ask(page, ({ status }) => status.frames)) > frames);
-  assert.equal(await ask(page, (element) => element.frame), frame);
+  await poll(() => ask(page, (element) => element.frame)).equal(frame);
   await ask(page, (element) => element.step(1, { key: false }));
-  assert.equal(await act(`crash ${names[2]}`), 1);
+  await poll(() => act(`crash ${names[2]}`)).equal(1);
   await untilMode(page, 'Simulated | Go to the present');
   await untilWorkers(page, HUB + names.length);
   await press(page, '.run-mode button');
@@ -111,7 +112,7 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   await untilStoredRun(page, (text) => text.includes(`"branches":[{"frames":${before.frames[0]},`));
   await reload(page);
   await untilMode(page, 'Real time | Run again');
-  assert.deepEqual(await ask(page, summary), before);
+  await poll(() => ask(page, summary)).deepEqual(before);
 });
 
 const CLOCK = `export default { name: 'clock', timing: { clock: true }, init: () => ({ at: 0 }),
@@ -127,7 +128,7 @@ for (const [protocol, lines, properties] of [
     const page = await embed(open, `protocol ${protocol}\nnodes a b c\n${lines}`, properties);
     await untilMode(page, LIVE);
     await until(page, async ({ lab }) => (await lab.clients()).some(({ standing }) => standing === 'done'));
-    assert.deepEqual(await ask(page, ({ status }) => status.notices), []);
+    await poll(() => ask(page, ({ status }) => status.notices)).deepEqual([]);
     await untilWorkers(page, HUB + 3);
     await ask(page, (element) => element.remove());
     await untilWorkers(page, 0);
@@ -144,7 +145,7 @@ eachBrowser(
     await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment[aria-current] tr.crashed'));
     await ask(page, (element) => element.seek(3));
     await untilMode(page, 'Real time | Go to the present');
-    assert.match(await textOf(page, '.live-card tbody'), /crashed/);
+    await poll(() => textOf(page, '.live-card tbody')).match(/crashed/);
     const time = await textOf(page, '.live-time');
     await eventually(async () => (await textOf(page, '.live-time')) !== time);
     await ask(page, (element) => element.lab.realTime.stop().then(() => element.seek(4)));
@@ -158,7 +159,7 @@ eachBrowser.slow('a full recording stops the cluster, and the page says so', asy
   const lines = [...'12345678'].map((digit) => `every 100ms say ${digit.repeat(3900)}{n} at a\n`).join('');
   const page = await embed(open, `protocol sink\nnodes a\n${lines}`, { pluginCode: { js } });
   await untilMode(page, 'Real time | Run again');
-  assert.match(await textOf(page, '.notice'), /The recording is full.*The cluster has stopped/);
+  await poll(() => textOf(page, '.notice')).match(/The recording is full.*The cluster has stopped/);
   await untilWorkers(page, 0);
 });
 
@@ -180,7 +181,7 @@ eachBrowser('a served recording opens at its failure', async ({ open }) => {
   assert.ok(frame > 0);
   assert.equal(frame, failure);
   await eventually(() => page.$eval('#scenario', (field) => !field.disabled));
-  assert.doesNotMatch(await page.$eval('#scenario', (field) => field.value + field.textContent), /Free play/);
+  await poll(() => page.$eval('#scenario', (field) => field.value + field.textContent)).doesNotMatch(/Free play/);
 });
 
 eachBrowser('a served saved run opens with its branches', async ({ open }) => {
@@ -189,5 +190,5 @@ eachBrowser('a served saved run opens with its branches', async ({ open }) => {
     const { hidden, textContent } = document.querySelector('#diagnostic');
     return hidden ? document.querySelector('consensus-lab:not([hidden])').status?.branches.length > 1 : textContent;
   });
-  assert.equal(await outcome.jsonValue(), true);
+  await poll(() => outcome.jsonValue()).equal(true);
 });

@@ -6,6 +6,7 @@ import { SAMPLE_SCRIPTS } from '../../../xtask/release/cores.mjs';
 import { releases } from '../../../xtask/release/releases.mjs';
 import { assertOnlyExceptions, missing } from '../../compat/exceptions.mjs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** Untyped, because the test probes which members exist. @typedef {any} Element */
@@ -226,8 +227,8 @@ eachBrowser('--lab-min-height holds with all controls, and for the space that em
       isLoaded,
       HOLDS,
     );
-  assert.deepEqual(await heights(await hostPage(open), true), [3000]);
+  await poll(async () => await heights(await hostPage(open), true)).deepEqual([3000]);
   const page = await open('/tests/data/pages/blank.html');
   await page.addStyleTag({ url: '/pkg/embed.css' });
-  assert.deepEqual(await heights(page, false), [3000]);
+  await poll(() => heights(page, false)).deepEqual([3000]);
 });

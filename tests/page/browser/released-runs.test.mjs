@@ -7,6 +7,7 @@ import { sampled } from '../../../xtask/test/tier.mjs';
 import { assertShows, releases, shownBy } from '../../support/stored-runs.mjs';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { continueStored, drop, textsOf, until, untilHead } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** The unit tests open all of them, without a browser. */
 const isInSample = (_, index) => index % 12 === 0;
@@ -19,7 +20,7 @@ async function assertOpens(page, fixture) {
   await until(page, (element) => element.lab && element.lab !== window.before);
   assertShows(await page.evaluate(`(${shownBy})(window.before = document.querySelector('#lab').lab)`), fixture);
   const notices = /\/trace(-itf)?$/.test(fixture.name) ? [WITHOUT_STATUS] : fixture.notices;
-  assert.deepEqual(await textsOf(page, '.notice span'), notices, fixture.name);
+  await poll(() => textsOf(page, '.notice span')).deepEqual(notices, fixture.name);
 }
 
 /** These builds have no format that 2f2802f5 lacks. */
@@ -55,7 +56,7 @@ for (const { release, records } of sampled(releases, (one) => ['10e1b73', '60552
     await continueStored(page);
     await assertOpens(page, record);
     await untilHead(page);
-    assert.equal(await page.$eval('#kept', (offer) => offer.hidden), true);
+    await poll(() => page.$eval('#kept', (offer) => offer.hidden)).equal(true);
   });
 
   eachBrowser(`the runs that ${release} had set aside are offered`, async ({ open, url }) => {
@@ -72,7 +73,7 @@ for (const { release, records } of sampled(releases, (one) => ['10e1b73', '60552
     await page.goto(url + PAGE);
     await untilHead(page);
     await page.evaluate(() => void (window.before = document.querySelector('#lab').lab));
-    assert.equal(await page.$eval('#kept-words', (words) => words.textContent), 'It was refused.');
+    await poll(() => page.$eval('#kept-words', (words) => words.textContent)).equal('It was refused.');
     await page.locator('#kept-go-on').click();
     await assertOpens(page, refused);
     await page.locator('#scenario').click();
@@ -146,11 +147,11 @@ for (const release of fixtures().filter((one) => one.has('group.json'))) {
     const page = await open('/tests/data/pages/blank.html');
     await page.evaluate(fillDatabases, stores);
     const first = await page.evaluateHandle(joinInTab, id);
-    assert.deepEqual(await first.evaluate((group) => group.entries()), entries);
+    await poll(() => first.evaluate((group) => group.entries())).deepEqual(entries);
     const [[key], ...others] = entries;
     await first.evaluate((group, changed) => group.set(changed, 'new').then(group.leave), key);
     await page.reload();
     const second = await page.evaluateHandle(joinInTab, id);
-    assert.deepEqual(await second.evaluate((group) => group.entries()), [[key, 'new'], ...others]);
+    await poll(() => second.evaluate((group) => group.entries())).deepEqual([[key, 'new'], ...others]);
   });
 }

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, choose, press, runOn, settle, textOf, tool, until, untilHead } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -49,7 +50,7 @@ eachBrowser.short(
     await press(page, '.repeating button');
     await until(page, (element) => !element.shadowRoot?.querySelector('.repeating button'));
     const expected = ['every 500ms read x at leader', 'crash follower', 'cancel every 500ms read x at leader'];
-    assert.deepEqual(await actionsOf(page), expected);
+    await poll(() => actionsOf(page)).deepEqual(expected);
 
     const fingerprintOf = (/** @type {Page} */ one) => ask(one, (element) => element.lab?.frame().fingerprint);
     const again = await open();
@@ -57,7 +58,7 @@ eachBrowser.short(
     await again.goto(await ask(page, (element) => element.toURL()));
     await untilHead(again);
     await settle(again);
-    assert.deepEqual(await actionsOf(again), expected);
+    await poll(() => actionsOf(again)).deepEqual(expected);
     assert.equal(await fingerprintOf(again), await fingerprintOf(page));
   },
 );
@@ -71,7 +72,7 @@ eachBrowser('a form works as it is, and its answer and its column appear', async
   await press(page, '[aria-label="Send: Send to one node"]');
   await runOn(page, 1000);
   await until(page, ({ shadowRoot }) => /done|refused/.test(shadowRoot.querySelector('.latest-answer').textContent));
-  assert.match(await textOf(page, '.latest-answer'), /^send hello to Zoé at Aïcha: done/);
+  await poll(() => textOf(page, '.latest-answer')).match(/^send hello to Zoé at Aïcha: done/);
   await settle(page);
-  assert.match(await textOf(page, '.state'), /hello/);
+  await poll(() => textOf(page, '.state')).match(/hello/);
 });

@@ -17,6 +17,7 @@ import {
   write,
   untilInShadow,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 eachBrowser('an invalid script is reported with line and column, and the run is kept', async ({ open }) => {
   const page = await open();
@@ -30,7 +31,7 @@ eachBrowser('an invalid script is reported with line and column, and the run is 
   const diagnostic = await page.$eval('#diagnostic', (element) => element.textContent ?? '');
   assert.match(diagnostic, /Line 3, column \d+/);
   assert.match(diagnostic, /crash/);
-  assert.equal(await ask(page, (element) => element.lab?.setup.seed), before);
+  await poll(() => ask(page, (element) => element.lab?.setup.seed)).equal(before);
   await write(page, 'title Three\nprotocol watercraft\nnodes a b c\nat 1s crash a\n');
   await page.locator('#run').click();
   await until(page, (element) => element.lab?.setup.title === 'Three');
@@ -45,14 +46,13 @@ eachBrowser.short('a scenario that breaks is marked where it breaks, and one pre
   await until(page, (element) => element.shadowRoot?.querySelector('.outcome.broken'));
   await until(page, (element) => element.paused);
   await settle(page);
-  assert.match(await textOf(page, '.outcome-room .outcome'), /^an invariant fails at step \d+, as intended/);
-  assert.ok((await textsOf(page, '.marks .mark-failure')).length > 0);
+  await poll(() => textOf(page, '.outcome-room .outcome')).match(/^an invariant fails at step \d+, as intended/);
+  await poll(async () => (await textsOf(page, '.marks .mark-failure')).length > 0).ok();
   const first = Number(/\d+/.exec(await textOf(page, '.outcome-room .outcome'))?.[0]);
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes'));
   await tool(page, 'faults');
   await press(page, '.outcome-room .outcome');
-  assert.equal(
-    await ask(page, (element) => element.seek({ marker: 'failure' }).then(() => element.frame)),
+  await poll(() => ask(page, (element) => element.seek({ marker: 'failure' }).then(() => element.frame))).equal(
     first,
     'heading and key lead to the same frame',
   );
@@ -70,10 +70,10 @@ eachBrowser.short('a scenario that breaks is marked where it breaks, and one pre
   await replayWithRule(page);
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
   await ask(page, (element) => element.seek('100%'));
-  assert.equal(await textOf(page, '.outcome-room .outcome'), 'works now; the original script fails');
-  assert.match(await textOf(page, '.try'), /^Crash /, 'after the end the user controls the cluster');
+  await poll(() => textOf(page, '.outcome-room .outcome')).equal('works now; the original script fails');
+  await poll(() => textOf(page, '.try')).match(/^Crash /, 'after the end the user controls the cluster');
   await ask(page, (element) => element.seek(5));
-  assert.equal(await textOf(page, '.try'), '');
+  await poll(() => textOf(page, '.try')).equal('');
 });
 
 eachBrowser.slow(
@@ -99,9 +99,9 @@ eachBrowser.slow(
           active: document.getElementById(field.getAttribute('aria-activedescendant') ?? '')?.textContent ?? '',
         };
       });
-    assert.ok((await look()).options.includes('The Raft talk'));
+    await poll(async () => (await look()).options.includes('The Raft talk')).ok();
     await page.keyboard.press('ArrowRight');
-    assert.equal((await look()).groups.at(-1), 'Cause the failure yourself');
+    await poll(async () => (await look()).groups.at(-1)).equal('Cause the failure yourself');
     await page.keyboard.press('ArrowRight');
     const all = await look();
     assert.deepEqual([all.isOpen, all.active, all.value], ['true', '', 'Free play']);
@@ -109,7 +109,7 @@ eachBrowser.slow(
     await assertAccessible(page);
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
     await page.keyboard.type('leader zebra');
-    assert.equal((await look()).options.length, 0, 'no title has these words');
+    await poll(async () => (await look()).options.length).equal(0, 'no title has these words');
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
     await page.keyboard.type('log_term_vote long stale');
     const few = await look();
@@ -118,7 +118,7 @@ eachBrowser.slow(
     assert.match(few.count, /^2 found/);
     // Previewing an entry does not select it.
     await page.keyboard.press('Escape');
-    assert.deepEqual([(await look()).isOpen, (await look()).value], ['false', 'Free play']);
+    await poll(async () => [(await look()).isOpen, (await look()).value]).deepEqual(['false', 'Free play']);
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('ArrowDown');
     const tour = await look();
@@ -131,9 +131,9 @@ eachBrowser.slow(
     await page.keyboard.press('Enter');
     await until(page, (element) => element.lab?.setup.endMs);
     await page.waitForFunction(() => !/^[✗✓]/.test(document.querySelector('input#scenario')?.value ?? ''));
-    assert.equal((await look()).isOpen, 'false');
-    assert.ok(second.active.endsWith((await look()).value), second.active);
-    assert.equal(await page.evaluate(() => document.activeElement?.localName), 'body', 'keys go to the run');
+    await poll(async () => (await look()).isOpen).equal('false');
+    await poll(async () => second.active.endsWith((await look()).value)).ok(second.active);
+    await poll(() => page.evaluate(() => document.activeElement?.localName)).equal('body', 'keys go to the run');
     // A protocol's rule descriptions are searchable once it has been loaded.
     await choose(page, 'raft/a-s13-late-node-refused');
     await until(page, (element) => element.lab?.setup.protocol.key === 'raft');
@@ -155,46 +155,46 @@ eachBrowser(
     await choose(page, 'raft/a-s12-late-node-wins');
     await until(page, (element) => element.lab?.setup.endMs);
     await settle(page);
-    assert.match(await textOf(page, '.about .description'), /Entries 2 and 3 are lost/);
-    assert.match(
-      await textOf(page, '.about .claim'),
+    await poll(() => textOf(page, '.about .description')).match(/Entries 2 and 3 are lost/);
+    await poll(() => textOf(page, '.about .claim')).match(
       /^Fails without “No vote for a candidate with a shorter log”, works with it\. Rule set A5 \(“Candidates ask for votes”\)\. Skip to the end$/,
     );
-    assert.equal(
-      await page.evaluate(() =>
+    await poll(() =>
+      page.evaluate(() =>
         document.querySelector('consensus-lab')?.shadowRoot?.querySelector('.about .unfold')?.checkVisibility(),
       ),
-      true,
-      'long text is collapsed',
-    );
+    ).equal(true, 'long text is collapsed');
     await press(page, '.about .unfold');
     await press(page, '.about .finish-now');
     await until(page, (element) => element.shadowRoot?.querySelector('.about .outcome'));
-    assert.match(await textOf(page, '.about .measured'), /^Result: fails$/);
-    assert.equal(await textOf(page, '.place .clock'), '20.00 s');
+    await poll(() => textOf(page, '.about .measured')).match(/^Result: fails$/);
+    await poll(() => textOf(page, '.place .clock')).equal('20.00 s');
     await replayWithRule(page);
     await until(page, (element) => element.shadowRoot?.querySelectorAll('.about .outcome').length === 2);
-    assert.deepEqual(
+    await poll(async () =>
       (await textsOf(page, '.about .outcome')).map((words) => words.replace('Result: ', '').split(' ')[0]),
-      ['fails', 'passes'],
-    );
+    ).deepEqual(['fails', 'passes']);
     // The comparison with the run without the rule is based on the nodes' behaviour.
     await press(page, '.lane-actions [aria-label^="Compare"]');
     await until(page, (element) => element.shadowRoot?.querySelector('.compare .differences'));
-    assert.match(
-      await textOf(page, '.compare p'),
+    await poll(() => textOf(page, '.compare p')).match(
       /^Different settings from the start; the nodes first act differently at step \d+ of “main” and step \d+ of /,
     );
-    assert.match(await textOf(page, '.compare-place'), /^\d.* · first difference$/);
+    await poll(() => textOf(page, '.compare-place')).match(/^\d.* · first difference$/);
     const [, frame = ''] = /at step (\d+) of “main”/.exec(await textOf(page, '.compare p')) ?? [];
-    assert.equal((await textsOf(page, '.compare .differs')).length, 2, 'one cell differs, on each side');
+    await poll(async () => (await textsOf(page, '.compare .differs')).length).equal(
+      2,
+      'one cell differs, on each side',
+    );
     await press(page, '.compare-place');
     await until(page, (element) => element.branch === 0);
-    assert.equal(String(await ask(page, (element) => element.frame)), frame);
+    await poll(async () => String(await ask(page, (element) => element.frame))).equal(frame);
     await press(page, '[aria-label="next difference"]');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts li:nth-child(2)[aria-current]'));
-    assert.match((await textsOf(page, '.compare tbody tr:last-child .differs')).join(), /leader.*candidate/);
-    assert.equal(await ask(page, (element) => element.status?.timeMs), 10_020, 'the shown run follows');
+    await poll(async () => (await textsOf(page, '.compare tbody tr:last-child .differs')).join()).match(
+      /leader.*candidate/,
+    );
+    await poll(() => ask(page, (element) => element.status?.timeMs)).equal(10_020, 'the shown run follows');
     await assertAccessible(page);
     await press(page, '.compare-head button');
     await ask(page, (element) => element.show(1));
@@ -202,7 +202,7 @@ eachBrowser(
     const link = await ask(page, (element) => element.toURL());
     await page.goto('about:blank');
     await page.goto(link);
-    assert.match(await textOf(page, '.about .description'), /Entries 2 and 3 are lost/);
+    await poll(() => textOf(page, '.about .description')).match(/Entries 2 and 3 are lost/);
   },
 );
 
@@ -236,14 +236,14 @@ eachBrowser('opening another run keeps the previous one, which Back and the list
   await until(page, (element) => element.lab?.setup.title === 'A draft');
   await page.evaluate(() => history.back());
   await until(page, (element) => (element.status?.branches.length ?? 0) === 2);
-  assert.deepEqual(await state(), before);
+  await poll(() => state()).deepEqual(before);
   // The previous entry is the parent branch.
   await page.evaluate(() => history.back());
   await until(page, (element) => element.branch === 0);
-  assert.equal(await ask(page, (element) => element.frame), left);
+  await poll(() => ask(page, (element) => element.frame)).equal(left);
   await page.evaluate(() => history.forward());
   await until(page, (element) => element.branch === 1);
-  assert.deepEqual(await state(), before);
+  await poll(() => state()).deepEqual(before);
   await page.evaluate(() => history.forward());
   await until(page, (element) => element.lab?.setup.title === 'A draft');
   // The list also shows them, with their contents, and lets the user discard them.
@@ -256,10 +256,10 @@ eachBrowser('opening another run keeps the previous one, which Back and the list
   assert.match(listed[1] ?? '', /^Five nodes.* · paused at .*, 2 branches.*Discard$/);
   await page.locator('#scenarios [data-id^="run "] .discard').click();
   await page.waitForFunction(() => document.querySelectorAll('consensus-lab').length === 2);
-  assert.equal((await listedRuns()).length, 1);
+  await poll(async () => (await listedRuns()).length).equal(1);
   await page.locator('#scenarios [data-id^="run "]').click();
   await until(page, (element) => (element.status?.branches.length ?? 0) === 2);
-  assert.deepEqual(await state(), before);
+  await poll(() => state()).deepEqual(before);
 });
 
 eachBrowser.slow('a scenario without a seed runs the same for every user, and can be reseeded', async ({ open }) => {
@@ -281,15 +281,14 @@ eachBrowser.slow('a scenario without a seed runs the same for every user, and ca
       await page.close();
       continue;
     }
-    assert.match(
-      await page.$eval('#seed', (element) => /** @type {HTMLElement} */ (element).title),
+    await poll(() => page.$eval('#seed', (element) => /** @type {HTMLElement} */ (element).title)).match(
       /same for everyone/,
     );
     await page.locator('#set-up').click();
     await page.locator('#reroll').click();
     await until(page, (element) => element.lab?.setup.seedWasDrawn);
     await page.waitForFunction(() => document.querySelector('#seed')?.textContent !== '1');
-    assert.equal(await page.$eval('#scenario', (menu) => /** @type {HTMLElement} */ (menu).dataset['id']), id);
+    await poll(() => page.$eval('#scenario', (menu) => /** @type {HTMLElement} */ (menu).dataset['id'])).equal(id);
   }
   assert.equal(seeds[0]?.[0], false);
   assert.deepEqual(seeds[0], seeds[1]);
@@ -311,19 +310,19 @@ eachBrowser.slow('rules are grouped and searchable, with non-default ones first'
           .map((one) => one.textContent?.trim() ?? ''),
       selector,
     );
-  assert.equal(await textOf(page, '.rules-words'), 'Rule set B15 (“Commit entries stored on a majority”).');
-  assert.ok((await seen('.rule-groups h4')).includes('Snapshots'));
+  await poll(() => textOf(page, '.rules-words')).equal('Rule set B15 (“Commit entries stored on a majority”).');
+  await poll(async () => (await seen('.rule-groups h4')).includes('Snapshots')).ok();
   const all = (await seen('.rules li')).length;
   await untilInShadow(page, 'consensus-lab >>> .rules-filter input');
   await page.locator('consensus-lab >>> .rules-filter input').fill('log vote shorter');
-  assert.deepEqual(await seen('.rule-groups h4'), ['Election restriction']);
-  assert.deepEqual(await seen('.rule-title'), ['No vote for a candidate with a shorter log']);
+  await poll(() => seen('.rule-groups h4')).deepEqual(['Election restriction']);
+  await poll(() => seen('.rule-title')).deepEqual(['No vote for a candidate with a shorter log']);
   await page.locator('consensus-lab >>> .rules-filter input').fill('zebra');
-  assert.equal((await seen('.rules li')).length, 0);
-  assert.match((await seen('.panel-rules [role="status"]')).join(), /No rule/);
+  await poll(async () => (await seen('.rules li')).length).equal(0);
+  await poll(async () => (await seen('.panel-rules [role="status"]')).join()).match(/No rule/);
   await page.focus('consensus-lab >>> .rules-filter input');
   for (const _ of 'zebra') await page.keyboard.press('Backspace');
-  assert.equal((await seen('.rules li')).length, all);
+  await poll(async () => (await seen('.rules li')).length).equal(all);
   await assertAccessible(page);
   // A few non-default rules are listed individually, with a way to reset them.
   await choose(page, 'watercraft/w-03-crossed-dials');
@@ -335,5 +334,5 @@ eachBrowser.slow('rules are grouped and searchable, with non-default ones first'
   assert.equal(before.length, 2);
   await press(page, '.unusual li button');
   await until(page, (element) => element.shadowRoot?.querySelectorAll('.unusual li').length === 1);
-  assert.deepEqual(await seen('.unusual li'), before.slice(1));
+  await poll(() => seen('.unusual li')).deepEqual(before.slice(1));
 });

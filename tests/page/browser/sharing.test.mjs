@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, choose, pauseLed, press, runOn, textsOf, until, view, untilToast } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 eachBrowser.main('a link leads another reader to the same moment', async ({ open, url }) => {
   const page = await open();
@@ -18,8 +19,8 @@ eachBrowser.main('a link leads another reader to the same moment', async ({ open
   const here = await page.evaluate(moment);
   const other = await open(link.slice(url.length));
   await ask(other, () => undefined);
-  assert.deepEqual(await other.evaluate(moment), here);
-  assert.deepEqual(await textsOf(other, '.notice'), []);
+  await poll(() => other.evaluate(moment)).deepEqual(here);
+  await poll(() => textsOf(other, '.notice')).deepEqual([]);
   // The URL remains shareable.
   assert.match(other.url(), /#v2\./);
 });
@@ -57,7 +58,7 @@ eachBrowser('a link restores the verdict, branch, view and recorded length', asy
   const link = await ask(page, (element) => element.toURL());
   // The sender's own browser would continue its stored run instead of reading the link.
   const reader = await open(link.slice(url.length));
-  assert.deepEqual(await picture(reader), here);
+  await poll(() => picture(reader)).deepEqual(here);
   // The header stays empty until it can show the right run.
   const head = await reader.waitForFunction(() => {
     const nodes = /** @type {HTMLInputElement} */ (document.querySelector('#nodes'));

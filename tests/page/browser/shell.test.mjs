@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { chooseTab, clickTargets, offered, untilHealth, untilTable } from '../../support/browser/home.mjs';
 import { ask, early, reload, until, untilHead, view } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const STORY = '#raft/story-failover';
 const untilStory = (page) => page.waitForSelector('#lab[data-story][ready]');
@@ -17,7 +18,7 @@ eachBrowser.both('a changed cluster survives a story, a tab, the workbench and a
   await ask(page, ({ lab }) => void (window.mine = lab));
   const untilBack = async () => {
     await until(page, ({ lab, paused, dataset }) => lab === window.mine && dataset.home && !paused);
-    assert.ok(await ask(page, ({ lab }) => lab.realTime.isRunning));
+    await poll(() => ask(page, ({ lab }) => lab.realTime.isRunning)).ok();
   };
   await page.click('#home-stories a');
   await untilStory(page);
@@ -41,17 +42,17 @@ eachBrowser.both('a changed cluster survives a story, a tab, the workbench and a
   await page.click(await offered(page, 1));
   await until(page, ({ lab }) => lab.frame().rows[0].status === 'running');
   await reload(page);
-  assert.match(await ask(page, ({ script }) => script), /restart a/);
+  await poll(() => ask(page, ({ script }) => script)).match(/restart a/);
   await page.click('#home-again');
   await until(page, ({ lab }) => lab?.realTime);
   await reload(page);
-  assert.ok(await ask(page, ({ lab }) => lab.realTime.isRunning), 'the kept cluster is forgotten');
+  await poll(() => ask(page, ({ lab }) => lab.realTime.isRunning)).ok('the kept cluster is forgotten');
 });
 
 eachBrowser('a damaged kept cluster is reported, and a new one starts', async ({ open }) => {
   const page = await open(PAGE, { before: early(() => sessionStorage.setItem('consensus-lab.home.raft', 'x')) });
   await page.waitForSelector('#warning-words::-p-text(cannot be continued)');
-  assert.ok(await ask(page, ({ lab }) => lab.realTime.isRunning));
+  await poll(() => ask(page, ({ lab }) => lab.realTime.isRunning)).ok();
 });
 
 eachBrowser('a story opens the same from a click and from outside, and takes home’s actions', async ({ open }) => {
@@ -72,12 +73,12 @@ eachBrowser('a story opens the same from a click and from outside, and takes hom
   await untilTable(page, 'Fault: partition');
   await reload(page);
   await untilStory(page);
-  assert.match(await ask(page, ({ script }) => script), /partition/);
+  await poll(() => ask(page, ({ script }) => script)).match(/partition/);
   await page.locator('#story-other::-p-text(Start again)').click();
   await until(page, ({ lab, hasActions }) => lab && !hasActions);
-  assert.deepEqual(await look(page), first);
+  await poll(() => look(page)).deepEqual(first);
   const broken = await open(`${PAGE}${STORY}/broken`);
-  assert.equal(await ask(broken, ({ outcome }) => outcome.standing), 'broken');
+  await poll(() => ask(broken, ({ outcome }) => outcome.standing)).equal('broken');
 });
 
 eachBrowser('every screen has the same header, and one control that goes back', async ({ open }) => {

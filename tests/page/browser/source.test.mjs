@@ -17,6 +17,7 @@ import {
   until,
   view,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -58,7 +59,7 @@ eachBrowser.short('a place opens the source beside the table, with the lines of 
   await withServed('clerks', SOURCES, async (url) => {
     const page = await openFailure(open, url);
     await untilLine(page, 'client.go:7');
-    assert.equal(await textOf(page, '.source [aria-current] code'), `<b>${SECRET}</b> client.go 7`);
+    await poll(() => textOf(page, '.source [aria-current] code')).equal(`<b>${SECRET}</b> client.go 7`);
     const [table, source] = await ask(page, ({ shadowRoot }) =>
       ['table.state', '.source'].map((part) => shadowRoot?.querySelector(part)?.getBoundingClientRect().toJSON()),
     );
@@ -67,12 +68,12 @@ eachBrowser.short('a place opens the source beside the table, with the lines of 
     await press(page, placeIn('.causes', 40));
     await untilLine(page, 'server.go:40');
     await until(page, ({ shadowRoot }) => shadowRoot?.activeElement?.matches('.source-code'));
-    assert.match(await ask(page, ({ lab }) => lab?.frame().sentence), /s0 writes/);
-    assert.deepEqual(await textsOf(page, '.is-caller .source-note'), ['The caller of kv/store.go:90']);
+    await poll(() => ask(page, ({ lab }) => lab?.frame().sentence)).match(/s0 writes/);
+    await poll(() => textsOf(page, '.is-caller .source-note')).deepEqual(['The caller of kv/store.go:90']);
     await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.is-caller button')?.focus());
     await page.keyboard.press('Enter');
     await untilLine(page, 'kv/store.go:90');
-    assert.deepEqual(await textsOf(page, '.is-named .source-number'), ['90', '93']);
+    await poll(() => textsOf(page, '.is-named .source-number')).deepEqual(['90', '93']);
     await assertAccessible(page, '#lab');
 
     await page.keyboard.press('x');
@@ -82,7 +83,7 @@ eachBrowser.short('a place opens the source beside the table, with the lines of 
     await press(page, placeIn('.story .caption', 7));
     await untilLine(page, 'client.go:7');
     await press(page, '.source-head button');
-    assert.equal(await focused(page), 'button: client.go:7');
+    await poll(() => focused(page)).equal('button: client.go:7');
 
     await view(page, 'over-time');
     await press(page, placeIn('.moment', 90));
@@ -105,7 +106,7 @@ eachBrowser('the source does not take the focus from a user who has moved on', a
       shadowRoot.querySelector('.source-head button').focus();
     });
     await drawn(page);
-    assert.equal(await focused(page), 'button: Close the source');
+    await poll(() => focused(page)).equal('button: Close the source');
   });
 });
 
@@ -114,7 +115,7 @@ eachBrowser('on a phone, a place of the chain scrolls to its line', async ({ ope
     const page = await openFailure(open, url, { width: 360, height: 740 });
     await press(page, placeIn('.causes', 90));
     await untilLine(page, 'kv/store.go:90');
-    assert.equal(await pageOverflow(page), 0);
+    await poll(() => pageOverflow(page)).equal(0);
   });
 });
 
@@ -164,7 +165,7 @@ eachBrowser('the source is in no link, store, export or print, and in no other r
     const isVisible = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.source')?.checkVisibility());
     if (!(await page.browser().version()).includes('irefox')) {
       await page.emulateMediaType('print');
-      assert.equal(await isVisible(), false);
+      await poll(() => isVisible()).equal(false);
       await page.emulateMediaType('screen');
     }
 
@@ -175,7 +176,7 @@ eachBrowser('the source is in no link, store, export or print, and in no other r
     );
     await drop(page, 'protocol paxos\ntitle Other code\nnodes a b c\nrun 1s\n');
     await until(page, ({ lab }) => lab?.setup.title === 'Other code' && document.title.startsWith('Other code'));
-    assert.equal(await isVisible(), undefined);
+    await poll(() => isVisible()).equal(undefined);
   });
 });
 
@@ -184,13 +185,13 @@ eachBrowser('a failure without sources loads no code for them, and leads to its 
     const page = await openFailure(open, url);
     // Without sources, the plug-in's own code opens in the place of the explanation.
     await page.locator('#edit-plugin[aria-expanded="true"]').click();
-    assert.deepEqual(await textsOf(page, '.source, .source-place, div.chain-go'), []);
+    await poll(() => textsOf(page, '.source, .source-place, div.chain-go')).deepEqual([]);
     const loaded = await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
     assert.doesNotMatch(loaded.join(' '), /\/source-/);
 
     await press(page, '.explanation .to-clients');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.call.conflict'));
-    assert.deepEqual(await textsOf(page, '.call.misfit'), ['get x → a1, which no order explains']);
-    assert.deepEqual(await textsOf(page, '.call.conflict .call-words'), ['put x=a1 → OK', 'append x+=b2 → OK']);
+    await poll(() => textsOf(page, '.call.misfit')).deepEqual(['get x → a1, which no order explains']);
+    await poll(() => textsOf(page, '.call.conflict .call-words')).deepEqual(['put x=a1 → OK', 'append x+=b2 → OK']);
   });
 });

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, choose, drawn, settle, textOf, textsOf, untilHead } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {typeof import('../../support/browser/state-view.js').stage} Stage */
 
@@ -158,25 +159,28 @@ eachBrowser.slow('it-chain and the sockets have diagrams, and Raft does not load
     return page;
   };
   const chain = await at('itchain/story-first-block', 106);
-  assert.deepEqual(await textsOf(chain, '.diagram figcaption b'), ['Bora’s chain', 'Phases of block 2']);
-  assert.match(await textOf(chain, '.block.changed'), /^Block 2 .*alice 70, bob 30$/);
-  assert.deepEqual(await textsOf(chain, '.phases .here td'), ['ACD', 'B']);
+  await poll(() => textsOf(chain, '.diagram figcaption b')).deepEqual(['Bora’s chain', 'Phases of block 2']);
+  await poll(() => textOf(chain, '.block.changed')).match(/^Block 2 .*alice 70, bob 30$/);
+  await poll(() => textsOf(chain, '.phases .here td')).deepEqual(['ACD', 'B']);
   await assertAccessible(chain);
 
   const wire = await at('pocket/p-08-pieces', 16);
-  assert.equal((await textsOf(wire, '.record .byte.read b')).join(''), 'Hello');
-  assert.equal((await textsOf(wire, '.pipe .byte b')).join(''), '␣World');
-  assert.equal((await textsOf(wire, '.record .byte.awaited')).length, 6);
+  await poll(async () => (await textsOf(wire, '.record .byte.read b')).join('')).equal('Hello');
+  await poll(async () => (await textsOf(wire, '.pipe .byte b')).join('')).equal('␣World');
+  await poll(async () => (await textsOf(wire, '.record .byte.awaited')).length).equal(6);
   await assertAccessible(wire);
 
   const tree = await at('pocket/p-30-09-nodes', Number.MAX_SAFE_INTEGER);
-  assert.equal((await textsOf(tree, '.tree .reached')).length, 8);
+  await poll(async () => (await textsOf(tree, '.tree .reached')).length).equal(8);
 
   await choose(tree, 'Telling everybody');
   await tree.waitForSelector('#lab[ready] > .guide .guide-go:not([aria-disabled="true"])');
   await settle(tree);
-  assert.deepEqual(await textsOf(tree, '.diagram figcaption b'), ['Broadcast n01#1'], 'a tour shows only the tree');
-  assert.match(await textOf(tree, '.story .sentence'), /receive broadcast/, 'its caption is about the last key moment');
+  await poll(() => textsOf(tree, '.diagram figcaption b')).deepEqual(['Broadcast n01#1'], 'a tour shows only the tree');
+  await poll(() => textOf(tree, '.story .sentence')).match(
+    /receive broadcast/,
+    'its caption is about the last key moment',
+  );
 
   const raft = await at('raft/fig-8', 9);
   const loaded = await raft.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
@@ -184,5 +188,5 @@ eachBrowser.slow('it-chain and the sockets have diagrams, and Raft does not load
     loaded.filter((name) => name.includes('diagrams')),
     [],
   );
-  assert.deepEqual(await textsOf(raft, '.diagram'), []);
+  await poll(() => textsOf(raft, '.diagram')).deepEqual([]);
 });

@@ -1,6 +1,5 @@
 // The steps of a failure that no rule prevents, in Over time.
 
-import assert from 'node:assert/strict';
 import { relay } from '../../support/relay.mjs';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import {
@@ -14,6 +13,7 @@ import {
   textsOf,
   until,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** Opens the relay at its failure. */
 async function openRelay(open, hops, properties) {
@@ -43,27 +43,27 @@ eachBrowser('the rows of a failure replace its chain, and follow the run in both
   const page = await openRelay(open, 3, { controls: 'full' });
   await press(page, '.show-steps');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.step.is-failure[aria-current]'));
-  assert.equal(await textOf(page, '.steps h3'), '“Fresh” is violated at step 8');
-  assert.match(await textOf(page, '.steps-summary'), /^The property reads /);
-  assert.deepEqual(await textsOf(page, '.step-go'), ['4', '6', '7', '8']);
-  assert.deepEqual(await textsOf(page, '.causes, .moment, .explanation:not([hidden])'), []);
-  assert.match(await textOf(page, '.steps-state tr:has(td.failed)'), /^a.*30 \(violation\)/);
+  await poll(() => textOf(page, '.steps h3')).equal('“Fresh” is violated at step 8');
+  await poll(() => textOf(page, '.steps-summary')).match(/^The property reads /);
+  await poll(() => textsOf(page, '.step-go')).deepEqual(['4', '6', '7', '8']);
+  await poll(() => textsOf(page, '.causes, .moment, .explanation:not([hidden])')).deepEqual([]);
+  await poll(() => textOf(page, '.steps-state tr:has(td.failed)')).match(/^a.*30 \(violation\)/);
   await assertAccessible(page, 'consensus-lab');
 
   // biome-ignore lint/performance/useDomNodeTextContent: a closed row hides some of its text
   const visibleText = () => ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.step[data-frame="6"]').innerText);
-  assert.match(await visibleText(), /wear 0 → 10.*\+\d/s);
+  await poll(() => visibleText()).match(/wear 0 → 10.*\+\d/s);
   await press(page, '.step[data-frame="6"] .step-go');
   await settle(page);
-  assert.match(await visibleText(), /<entry-1>.*name-is-a1.*Sends Token \(hop: 2\) to c/s);
-  assert.match(await textOf(page, '.steps-caption'), /^b handles the Token that a sent in step 4\. Lines .*11–15/);
-  assert.match(await textOf(page, '.place'), /step 6/);
+  await poll(() => visibleText()).match(/<entry-1>.*name-is-a1.*Sends Token \(hop: 2\) to c/s);
+  await poll(() => textOf(page, '.steps-caption')).match(/^b handles the Token that a sent in step 4\. Lines .*11–15/);
+  await poll(() => textOf(page, '.place')).match(/step 6/);
   await page.keyboard.press('ArrowUp');
   await settle(page);
-  assert.equal(await focused(page), 'button: Step 4: a handles the request “go”.');
+  await poll(() => focused(page)).equal('button: Step 4: a handles the request “go”.');
   await ask(page, (element) => element.seek(5));
-  assert.deepEqual(await textsOf(page, '.step[aria-current]'), []);
-  assert.equal(await textOf(page, '.steps-state th'), 'After step 5');
+  await poll(() => textsOf(page, '.step[aria-current]')).deepEqual([]);
+  await poll(() => textOf(page, '.steps-state th')).equal('After step 5');
   await press(page, '.table-forward');
   await until(page, (element) => element.frame === 6);
   await press(page, '.play');
@@ -78,12 +78,12 @@ eachBrowser('the rows of a failure replace its chain, and follow the run in both
 eachBrowser('forty rows scroll above the state in an embed, whose author can override both', async ({ open }) => {
   const page = await openRelay(open, 39, { view: 'over-time' });
   await untilBothInView(page);
-  assert.equal((await textsOf(page, '.step')).length, 40);
-  assert.deepEqual(await textsOf(page, '[aria-busy]'), []);
+  await poll(async () => (await textsOf(page, '.step')).length).equal(40);
+  await poll(() => textsOf(page, '[aria-busy]')).deepEqual([]);
   await resize(page, { width: 360, height: 740 });
   await ask(page, (element) => element.seek(6));
   await untilBothInView(page);
-  assert.equal(await pageOverflow(page), 0);
+  await poll(() => pageOverflow(page)).equal(0);
 
   await ask(page, (element) => element.setAttribute('columns', 'pokes'));
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.steps thead').textContent === 'After step 6Pokes');

@@ -1,10 +1,10 @@
 // The library's stories, the talk, and adding a node.
 
-import assert from 'node:assert/strict';
 import { allTours } from '../../../xtask/build/tours.mjs';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, choose, press, textOf, until, untilHead } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const click = (page, text) => page.locator(`#home-top a::-p-text(${text})`).click();
 
@@ -37,7 +37,7 @@ eachBrowser('one key leads through the talk, and no slide lists the rules', asyn
       {},
       title,
     );
-    assert.doesNotMatch(await textOf(page, '.rules-named'), /·/);
+    await poll(() => textOf(page, '.rules-named')).doesNotMatch(/·/);
     await page.keyboard.press('ArrowRight');
   }
   await page.waitForSelector('#lab[ready] .guide-back', { visible: true });

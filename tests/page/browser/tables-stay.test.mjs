@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, choose, drawn, explore, press, textOf, textsOf, until, view } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const untilSelected = (page) => until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment[aria-current]'));
 
@@ -41,7 +42,7 @@ eachBrowser.short(
   async ({ open }) => {
     const page = await embed(open, 656, { scenario: 'raft/fig-8' });
     for (const number of ['1', '2', '3']) {
-      assert.equal(await textOf(page, '.moment[aria-current] .moment-number'), number);
+      await poll(() => textOf(page, '.moment[aria-current] .moment-number')).equal(number);
       assert.equal(await textOf(page, '.clock'), await textOf(page, '.moment[aria-current] .moment-head b'));
       await until(page, ({ shadowRoot }) => {
         const box = (part) => shadowRoot.querySelector(part).getBoundingClientRect();
@@ -51,7 +52,7 @@ eachBrowser.short(
       });
       await ask(page, (element) => element.step(1));
     }
-    assert.equal((await ask(page, ({ versions }) => versions.totals)).length, 1);
+    await poll(async () => (await ask(page, ({ versions }) => versions.totals)).length).equal(1);
     await assertNoneChanged(page);
   },
 );
@@ -99,9 +100,9 @@ eachBrowser('a script’s own tables are shown until the reader acts or switches
       pattern.source,
     );
   await untilHeadlines(/^Pings,Successor$/);
-  assert.equal(await textOf(page, '.moment[aria-current] .caption p'), '<i>#1</i>');
-  assert.match(await textOf(page, '.moment thead'), /Knows\s*Role$/);
-  assert.match(await textOf(page, '.moment-picture'), /ping/i);
+  await poll(() => textOf(page, '.moment[aria-current] .caption p')).equal('<i>#1</i>');
+  await poll(() => textOf(page, '.moment thead')).match(/Knows\s*Role$/);
+  await poll(() => textOf(page, '.moment-picture')).match(/ping/i);
   await ask(page, (element) => element.act('crash b'));
   await untilHeadlines(/^Pings,(?!.*Successor).*b crashes/);
   await ask(page, (element) => element.setAttribute('view', 'over-time'));
@@ -121,7 +122,7 @@ eachBrowser('a script’s own tables are shown until the reader acts or switches
 
 eachBrowser('the README’s story has its pictures, its fault and its recovery within 700 px', async ({ open }) => {
   const page = await embed(open, 700, { scenario: 'raft/story-crash', controls: 'none' });
-  assert.match((await textsOf(page, '.moment-head .status')).join(), /^Fault: crash,Recovered/);
+  await poll(async () => (await textsOf(page, '.moment-head .status')).join()).match(/^Fault: crash,Recovered/);
   await until(page, (element) => {
     const { right, bottom } = element.getBoundingClientRect();
     const parts = [...element.shadowRoot.querySelectorAll('.moment-picture, .moment table, .moment .caption')];
@@ -133,11 +134,11 @@ eachBrowser('the README’s story has its pictures, its fault and its recovery w
 eachBrowser('a fault from a card, a violation and its explanation only append tables', async ({ open }) => {
   const script = 'protocol raft\nnodes a b c\nspacing 0ms\nrules -vote_once\nparams no_leader=10min';
   const page = await embed(open, 1366, { script, controls: 'full', engine: 'in-page', seed: '1', startAt: '1s' });
-  assert.deepEqual(await textsOf(page, '.moment-head .status'), []);
+  await poll(() => textsOf(page, '.moment-head .status')).deepEqual([]);
   await press(page, '.moment[aria-current] .node-name');
   await press(page, '.menu .offers button');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-fault[aria-current]'));
-  assert.equal(await textOf(page, '.is-fault .status'), 'Fault: crash');
+  await poll(() => textOf(page, '.is-fault .status')).equal('Fault: crash');
   await press(page, '.strip-actions button');
   await ask(page, async (element) => {
     for (const node of 'ab') await element.act(`force no_leader at ${node}`);
@@ -148,7 +149,7 @@ eachBrowser('a fault from a card, a violation and its explanation only append ta
   await ask(page, (element) => element.seek(0));
   await drawn(page);
   await assertNoneChanged(page);
-  assert.equal(await textOf(page, '.all-tables'), 'Main tables');
+  await poll(() => textOf(page, '.all-tables')).equal('Main tables');
 });
 
 eachBrowser('the library opens a scenario in the same view, and an address in its own', async ({ open }) => {
@@ -159,7 +160,7 @@ eachBrowser('the library opens a scenario in the same view, and an address in it
   await choose(page, 'watercraft/w-08-take-over');
   await until(page, ({ lab }) => lab?.setup.protocol.key === 'watercraft');
   await untilSelected(page);
-  assert.equal(await textOf(page, '.moment[aria-current] .moment-number'), '1');
+  await poll(() => textOf(page, '.moment[aria-current] .moment-number')).equal('1');
   await page.evaluate(() => location.assign('#w-02'));
   await until(page, ({ scenario, shownView }) => scenario === 'w-02' && shownView?.tab === 'state');
 });

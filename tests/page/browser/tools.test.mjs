@@ -22,6 +22,7 @@ import {
   view,
 } from '../../support/browser/lab.mjs';
 import { untilText } from '../../support/browser/plugin-editor.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -51,21 +52,22 @@ eachBrowser.short('a tour is found in the library, and its button does what it s
   await assertAccessible(page);
   await page.locator(go).click();
   await page.waitForSelector('#lab .guide-head ::-p-text(2 of 7)');
-  assert.ok(await ask(page, (element) => element.hasAttribute('failed')));
+  await poll(() => ask(page, (element) => element.hasAttribute('failed'))).ok();
   await page.locator(go).click();
   await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Next');
-  assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Aïcha refuses the second/);
-  assert.equal(await ask(page, (element) => element.branch), 1, 'the original run is kept as a branch');
-  assert.equal(await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.branched')?.checkVisibility()), false);
+  await poll(() => page.$eval('.guide-text', (text) => text.textContent ?? '')).match(/^Aïcha refuses the second/);
+  await poll(() => ask(page, (element) => element.branch)).equal(1, 'the original run is kept as a branch');
+  await poll(() => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.branched')?.checkVisibility())).equal(
+    false,
+  );
   await page.locator(go).click();
   await page.waitForSelector('#lab[ready] .guide-head ::-p-text(3 of 7)');
   await page.waitForSelector(`#lab ${go}`);
-  assert.ok(await page.$eval(go, (button) => button === document.activeElement), 'Enter would continue');
+  await poll(() => page.$eval(go, (button) => button === document.activeElement)).ok('Enter would continue');
   await page.locator('.guide-back').click();
   await page.waitForSelector('#lab[ready] .guide-head ::-p-text(2 of 7)');
   await page.locator('#scenario').click();
-  assert.match(
-    await page.$eval('[data-id="tour raft/4-one-vote-each"]', (one) => one.textContent ?? ''),
+  await poll(() => page.$eval('[data-id="tour raft/4-one-vote-each"]', (one) => one.textContent ?? '')).match(
     /2 of 7 done/,
   );
   await page.keyboard.press('Escape');
@@ -75,7 +77,7 @@ eachBrowser.short('a tour is found in the library, and its button does what it s
   await page.waitForSelector('#lab .guide-go[data-leaves]');
   await page.click('#all-tools');
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try')?.checkVisibility());
-  assert.match(await textOf(page, '.try'), /^Crash /);
+  await poll(() => textOf(page, '.try')).match(/^Crash /);
 });
 
 /** The mission's status. @param {Page} page @param {string} words */
@@ -101,9 +103,9 @@ eachBrowser.slow('a mission counts actions, gives hints, and compares with par',
   await pressIn('Hint');
   await pressIn('Next hint (2 of 3)');
   await pressIn('Next hint (3 of 3)');
-  assert.equal(await page.$eval('.guide-hint', (hint) => hint.textContent), 'Begin with a timeout at Michel.');
+  await poll(() => page.$eval('.guide-hint', (hint) => hint.textContent)).equal('Begin with a timeout at Michel.');
   await assertAccessible(page, '.mission');
-  assert.equal(await pageOverflow(page), 0);
+  await poll(() => pageOverflow(page)).equal(0);
   const lines = [
     'force no_leader at Michel',
     'deliver RequestVote Michel -> Jean-Pierre',
@@ -118,7 +120,9 @@ eachBrowser.slow('a mission counts actions, gives hints, and compares with par',
     const actions = index === 0 ? '1 action' : `${index + 1} actions`;
     await untilScore(page, `${index === 5 ? '★★★ ' : ''}${actions} · par 6`);
   }
-  assert.match(await page.$eval('.guide-text', (text) => text.textContent ?? ''), /^Done with 6 actions\. The checker/);
+  await poll(() => page.$eval('.guide-text', (text) => text.textContent ?? '')).match(
+    /^Done with 6 actions\. The checker/,
+  );
   // “Show me” plays the next mission’s solution, which earns no star.
   await pressIn('Next lesson');
   await untilScore(page, '0 actions · par 8');
@@ -161,12 +165,12 @@ eachBrowser('a condition becomes a column with each node’s previous and curren
   const answers = () => textsOf(page, '.state tbody td:nth-child(2)');
   // Aïcha becomes leader with one frame, Noé with the other.
   await ask(page, (element) => element.seek(12));
-  assert.deepEqual(await answers(), ['✗ → is now ✓', '✗', '✗', '✗', '✗']);
+  await poll(() => answers()).deepEqual(['✗ → is now ✓', '✗', '✗', '✗', '✗']);
   await ask(page, (element) => element.seek(66));
   // A crashed node matches no condition.
-  assert.deepEqual(await answers(), ['(lost)', '✗', '✗', '✗ → is now ✓', '✗']);
+  await poll(() => answers()).deepEqual(['(lost)', '✗', '✗', '✗ → is now ✓', '✗']);
   await ask(page, (element) => element.seek(12));
-  assert.deepEqual(await answers(), ['✗ → is now ✓', '✗', '✗', '✗', '✗']);
+  await poll(() => answers()).deepEqual(['✗ → is now ✓', '✗', '✗', '✗', '✗']);
   await press(page, '.more-columns button');
   await press(page, '.own-columns li button');
   await until(
@@ -225,7 +229,7 @@ eachBrowser('any expectation can be searched for, run to, and paused at', async 
   await until(page, (element) => element.paused);
   // `paused` turns true before the last frame is drawn.
   await settle(page);
-  assert.match(await textOf(page, '.story .sentence'), /becomes leader of term 2/);
+  await poll(() => textOf(page, '.story .sentence')).match(/becomes leader of term 2/);
 });
 
 eachBrowser('client responses are listed in order, with the non-linearizable one and its cause', async ({ open }) => {
@@ -233,8 +237,8 @@ eachBrowser('client responses are listed in order, with the non-linearizable one
   await standAt(page, 1);
   await view(page, 'clients');
   await until(page, (element) => element.shadowRoot?.querySelector('.call'));
-  assert.deepEqual(await textsOf(page, '.call b'), ['1', '2']);
-  assert.deepEqual(await textsOf(page, '.call.misfit'), ['read x → 1, which no order explains']);
+  await poll(() => textsOf(page, '.call b')).deepEqual(['1', '2']);
+  await poll(() => textsOf(page, '.call.misfit')).deepEqual(['read x → 1, which no order explains']);
   // The explanation may move the list, and a further step replaces its buttons.
   await until(page, (element) => element.shadowRoot?.querySelector('.call.conflict'));
   await pressDuring(page, '.client-fault-list button', async () => {
@@ -248,10 +252,10 @@ eachBrowser('playback follows messages beside the picture, and on request in Ove
   const page = await open(`${PAGE}#raft/story-first-minute`);
   const speed = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.speed :checked')?.textContent);
   await standAt(page, 6);
-  assert.equal(await speed(), 'follow messages');
-  assert.equal(await textOf(page, '.cluster-flights'), '4 × RequestVote');
+  await poll(() => speed()).equal('follow messages');
+  await poll(() => textOf(page, '.cluster-flights')).equal('4 × RequestVote');
   await view(page, 'over-time');
-  assert.equal(await speed(), '1×');
+  await poll(() => speed()).equal('1×');
   await page.keyboard.press('s');
   await until(
     page,
@@ -267,14 +271,14 @@ eachBrowser('a large cluster starts at once and runs in the page', async ({ open
     field.dispatchEvent(new Event('change'));
   });
   await until(page, (element) => element.shadowRoot?.querySelectorAll('.state tbody tr').length === 101);
-  assert.equal(await ask(page, (element) => element.lab?.engine), 'in-page');
+  await poll(() => ask(page, (element) => element.lab?.engine)).equal('in-page');
 });
 
 eachBrowser('the next step of a ladder replays the same inputs', async ({ open }) => {
   const page = await open(`${PAGE}#raft/a-s12-late-node-wins`);
   await standAt(page, 20);
   await tool(page, 'rules');
-  assert.equal(await textOf(page, '.ladder-next'), 'Next rule set: “No vote for a candidate with a shorter log”');
+  await poll(() => textOf(page, '.ladder-next')).equal('Next rule set: “No vote for a candidate with a shorter log”');
   await press(page, '.ladder-next');
   await until(
     page,
@@ -302,7 +306,7 @@ eachBrowser('each direction of a link has its own latency and loss', async ({ op
     form.requestSubmit();
   });
   await until(page, (element) => element.shadowRoot?.querySelector('.way.own')?.textContent === '2s 10%');
-  assert.equal(await textOf(page, '[data-way="Jean -> Aïcha"]'), '500ms');
+  await poll(() => textOf(page, '[data-way="Jean -> Aïcha"]')).equal('500ms');
 });
 
 eachBrowser.slow('a snippet shows the same cells before and after scripts', async ({ open }) => {
@@ -350,7 +354,7 @@ eachBrowser.slow('a snippet shows the same cells before and after scripts', asyn
   );
   await page.keyboard.press('Escape');
   await page.waitForFunction(() => document.querySelector('.embed') === null);
-  assert.equal(await ask(page, (element) => element.frame), 13, 'the position is unchanged');
+  await poll(() => ask(page, (element) => element.frame)).equal(13, 'the position is unchanged');
   const other = await open('/tests/data/pages/blank.html');
   const before = await other.evaluate((text) => {
     const parsed = new DOMParser().parseFromString(text, 'text/html');
@@ -404,7 +408,7 @@ eachBrowser('random faults find a violation, which is shrunk to a few faults', a
   await until(page, (element) =>
     element.shadowRoot?.querySelector('.panel-shake [role="status"]')?.textContent?.startsWith('✕ Violated after'),
   );
-  assert.equal(await ask(page, (element) => element.branch), 1, 'the original run is kept as a branch');
+  await poll(() => ask(page, (element) => element.branch)).equal(1, 'the original run is kept as a branch');
   await go('Minimise');
   await until(page, (element) =>
     element.shadowRoot?.querySelector('.panel-shake [role="status"]')?.textContent?.endsWith('Each is needed.'),
@@ -416,7 +420,7 @@ eachBrowser('random faults find a violation, which is shrunk to a few faults', a
   );
   await settle(page);
   await ask(page, (element) => element.lab?.finish());
-  assert.equal(await ask(page, (element) => element.lab?.status().outcome.standing), 'broken');
+  await poll(() => ask(page, (element) => element.lab?.status().outcome.standing)).equal('broken');
 });
 
 eachBrowser.slow('key moments are exported as offline slides with keyboard navigation', async ({ open }) => {
@@ -448,7 +452,7 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
   await inMenu(`Save ${chosen - 1} slide`);
   await page.waitForFunction(() => 'saved' in window);
   const text = await page.evaluate(() => /** @type {Promise<string>} */ (/** @type {any} */ (window).saved));
-  assert.equal(await ask(page, (element) => element.frame), 13, 'the position is unchanged');
+  await poll(() => ask(page, (element) => element.frame)).equal(13, 'the position is unchanged');
   assert.doesNotMatch(text, /\ssrc=|@import|url\(/, 'nothing is fetched');
   await openExports(page);
   await page.locator('#share-menu ::-p-text(PNG)').click();
@@ -464,13 +468,14 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
     await until(page, () => /** @type {any} */ (window).saved);
     return page.evaluate(() => /** @type {string} */ (/** @type {any} */ (window).saved));
   };
-  assert.match(await exported('::-p-text(Markdown)'), /\| Node \| Role \|.*\| Michel \| ♛ leader \|.*\(http.*#v2\./s);
-  assert.match(
-    await exported('::-p-text(CSV)'),
+  await poll(() => exported('::-p-text(Markdown)')).match(
+    /\| Node \| Role \|.*\| Michel \| ♛ leader \|.*\(http.*#v2\./s,
+  );
+  await poll(() => exported('::-p-text(CSV)')).match(
     /^frame,time_ms,what happened,node,status,role,.*,Michel,running,♛ leader,/s,
   );
   for (const drawing of ['picture', 'space-time diagram', 'over time'])
-    assert.match(await exported(`[aria-label$="${drawing}"] button`), /^<svg.*<title>.*>Jean-Pierre</s, drawing);
+    await poll(() => exported(`[aria-label$="${drawing}"] button`)).match(/^<svg.*<title>.*>Jean-Pierre</s, drawing);
   const history = await page.evaluate(async () => {
     const svg = new DOMParser().parseFromString(await /** @type {any} */ (window).saved, 'image/svg+xml');
     return [...svg.querySelectorAll('text')].map((one) => one.textContent).join('|');
@@ -488,14 +493,14 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
   assert.match(first ?? '', /^0: /);
   assert.deepEqual(others, []);
   await slides.keyboard.press('PageDown');
-  assert.match((await shown()).join(), /^1: /);
+  await poll(async () => (await shown()).join()).match(/^1: /);
   await slides.keyboard.press('End');
-  assert.match((await shown()).join(), new RegExp(`^${chosen}: `), 'the failure has a second slide');
+  await poll(async () => (await shown()).join()).match(new RegExp(`^${chosen}: `), 'the failure has a second slide');
   assert.match(text, /How it happened.*With the rule on/s);
-  assert.match(await slides.$eval('.end a', (link) => /** @type {HTMLAnchorElement} */ (link).href), /#/);
+  await poll(() => slides.$eval('.end a', (link) => /** @type {HTMLAnchorElement} */ (link).href)).match(/#/);
   await slides.keyboard.press('Home');
   await slides.keyboard.press('n');
-  assert.ok(await slides.$eval('aside', (notes) => notes.checkVisibility()));
+  await poll(() => slides.$eval('aside', (notes) => notes.checkVisibility())).ok();
   await assertAccessible(slides);
 });
 
@@ -543,16 +548,16 @@ eachBrowser('the presenter’s notes open in a separate window', async ({ open }
   await page.keyboard.press('n');
   const sentence = await ask(page, (element) => element.lab?.frame().sentence ?? '');
   assert.ok((await notes()).includes(sentence), await notes());
-  assert.match(await notes(), /^\d:\d\d/);
+  await poll(() => notes()).match(/^\d:\d\d/);
   const next = /Next: (.*)$/.exec(await notes())?.[1];
   await page.$eval('iframe', (frame) => {
     frame.contentDocument?.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }));
   });
   await until(page, (element) => element.frame > 13);
-  assert.equal(await ask(page, (element) => element.lab?.frame().sentence), next);
+  await poll(() => ask(page, (element) => element.lab?.frame().sentence)).equal(next);
   // Browsers leave full screen when a second window opens; the presentation must continue.
   await page.evaluate(() => (document.fullscreenElement ? document.exitFullscreen() : undefined));
-  assert.ok(await page.$(':root[data-present]'));
+  await poll(() => page.$(':root[data-present]')).ok();
   await page.keyboard.press('Escape');
   await page.waitForFunction(() => document.querySelector('iframe') === null);
 });
@@ -570,5 +575,5 @@ eachBrowser('a manual compare-and-set shows distinct outcomes in the Clients vie
   await runOn(page, 1000);
   await view(page, 'clients');
   await until(page, (element) => element.shadowRoot?.querySelector('.call.refused'));
-  assert.deepEqual(await textsOf(page, '.call-words'), ['read x → empty value', 'cas x 1 2 → refused: x is not 1']);
+  await poll(() => textsOf(page, '.call-words')).deepEqual(['read x → empty value', 'cas x 1 2 → refused: x is not 1']);
 });

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { toEmbed } from '../../../www/text/tables.js';
 import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drop, textOf, textsOf, until, untilToast } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -16,7 +17,7 @@ eachBrowser.short('a trace that is dropped on the page is a run that nobody can 
   const page = await open(LESSON_ONE);
   await drop(page, await sample(page, 'token-lock.itf.json'));
   await until(page, (element) => element.lab?.setup.module === 'trace');
-  assert.equal(await textOf(page, '.title'), 'Trace of TokenLock.tla');
+  await poll(() => textOf(page, '.title')).equal('Trace of TokenLock.tla');
   await ask(page, async (element) => {
     await element.pause();
     await element.seek(1);
@@ -25,8 +26,8 @@ eachBrowser.short('a trace that is dropped on the page is a run that nobody can 
   const table = await textOf(page, '.pane-state table');
   assert.match(table, /world.*free.*held/, 'old and new values are shown');
   for (const id of ['edit', 'nodes-tool', 'seed-tool', 'protocol-tool'])
-    assert.equal(await page.$eval(`#${id}`, (tool) => /** @type {HTMLElement} */ (tool).hidden), true, id);
-  assert.equal(await page.$eval('#find', (tool) => tool.checkVisibility()), false);
+    await poll(() => page.$eval(`#${id}`, (tool) => /** @type {HTMLElement} */ (tool).hidden)).equal(true, id);
+  await poll(() => page.$eval('#find', (tool) => tool.checkVisibility())).equal(false);
   const tools = await ask(page, ({ shadowRoot }) =>
     [...(shadowRoot?.querySelectorAll('.panel') ?? [])].map((panel) => panel.checkVisibility()),
   );
@@ -50,8 +51,11 @@ eachBrowser('Raft’s invariants are checked on a log of etcd’s raft', async (
     await element.seek({ marker: 'failure' });
   });
   await until(page, (element) => element.hasAttribute('failed'));
-  assert.match(await textOf(page, '.story'), /Two leaders in term 2: 1 at line \d+, and 3 at line 20\./);
-  assert.deepEqual([...new Set(await textsOf(page, '.pane-state .role'))].sort(), ['follower', 'leader']);
+  await poll(() => textOf(page, '.story')).match(/Two leaders in term 2: 1 at line \d+, and 3 at line 20\./);
+  await poll(async () => [...new Set(await textsOf(page, '.pane-state .role'))].sort()).deepEqual([
+    'follower',
+    'leader',
+  ]);
 });
 
 eachBrowser('an invalid file is reported with the error’s position, and the run is kept', async ({ open }) => {
@@ -60,7 +64,7 @@ eachBrowser('an invalid file is reported with the error’s position, and the ru
   await page.waitForSelector('#diagnostic:not([hidden])');
   const words = await page.$eval('#diagnostic', (said) => said.textContent);
   assert.equal(words, 'Line 2, column 13: State 0 has no “x”, which “vars” names.');
-  assert.notEqual(await ask(page, (element) => element.lab?.setup.module), 'trace');
+  await poll(() => ask(page, (element) => element.lab?.setup.module)).notEqual('trace');
 });
 
 eachBrowser('an embed snippet keeps a script that contains an end tag', async ({ open }) => {
@@ -83,13 +87,13 @@ eachBrowser('an untitled trace has its file’s name, steps for times, and no ve
   await untilToast(page, /^Opened 3 files\./);
   const titles = await page.$$eval('consensus-lab', (all) => all.slice(0, 3).map(({ lab }) => lab.setup.title));
   assert.deepEqual(titles, ['dropped.txt', 'second.json', 'third.json']);
-  assert.equal(await textOf(page, '.title'), 'dropped.txt');
-  assert.match(await textOf(page, '.notices'), /repeats from state 0.*whether it is a counterexample/);
+  await poll(() => textOf(page, '.title')).equal('dropped.txt');
+  await poll(() => textOf(page, '.notices')).match(/repeats from state 0.*whether it is a counterexample/);
   await ask(page, (element) => element.seek(2));
   await until(page, (element) => element.shadowRoot?.querySelector('.pane-state .changed'));
-  for (const part of ['.story', '.pane-state']) assert.doesNotMatch(await textOf(page, part), /\d\.\d\d s/, part);
-  assert.match(await textOf(page, '.story'), /^Since step 1/);
-  assert.match(await textOf(page, '.outcome:not(.holds)'), /nothing to check/i);
+  for (const part of ['.story', '.pane-state']) await poll(() => textOf(page, part)).doesNotMatch(/\d\.\d\d s/, part);
+  await poll(() => textOf(page, '.story')).match(/^Since step 1/);
+  await poll(() => textOf(page, '.outcome:not(.holds)')).match(/nothing to check/i);
 });
 
 eachBrowser('a file that is dropped while the lab is out of view opens', async ({ open }) => {

@@ -17,6 +17,7 @@ import {
   untilLed,
   view,
 } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 eachBrowser.slow('no column disappears or moves during playback', async ({ open }) => {
   const page = await open();
@@ -70,8 +71,7 @@ eachBrowser(
     assert.ok(usual.heads.includes('Log') && !usual.heads.includes('Last index'), usual.heads.join());
     await press(page, '.more-columns button');
     await until(page, (element) => element.shadowRoot?.querySelector('.column-menu')?.matches(':popover-open'));
-    assert.match(
-      await textOf(page, '.column-choices'),
+    await poll(() => textOf(page, '.column-choices')).match(
       /Log ?on disk ?The entries and their terms/,
       'each column’s symbols are explained',
     );
@@ -227,10 +227,7 @@ eachBrowser.short('the logs list every step of each node in order, and link to i
     name,
   );
   await until(page, (element) => (element.shadowRoot?.querySelectorAll('.logs tbody tr').length ?? 60) < 60);
-  assert.deepEqual(
-    await read(),
-    lines.filter((line) => line.node === name),
-  );
+  await poll(() => read()).deepEqual(lines.filter((line) => line.node === name));
   const [first] = await read();
   await press(page, '.logs tbody .go');
   await until(page, (element) => element.frame !== element.status?.frames);
@@ -238,8 +235,8 @@ eachBrowser.short('the logs list every step of each node in order, and link to i
   assert.deepEqual(there, { frame: first?.frame, sentence: first?.sentence });
   // At full speed the page stays responsive, and the last lines appear in the end.
   await ask(page, (element) => element.seek(Number.MAX_SAFE_INTEGER));
-  assert.ok(await yieldsAtTop(page));
-  assert.equal(await textOf(page, '.more-tabs'), 'Event log', 'changing the speed keeps the view');
+  await poll(() => yieldsAtTop(page)).ok();
+  await poll(() => textOf(page, '.more-tabs')).equal('Event log', 'changing the speed keeps the view');
   await until(
     page,
     (element) =>
@@ -264,11 +261,10 @@ eachBrowser('a long message is truncated in the list and can be expanded, also o
   const words = await textOf(page, '.messages tr:has(.fold) .words');
   assert.ok(words.endsWith('x…') && words.length < 130, words);
   await press(page, '.messages .fold');
-  assert.ok((await textOf(page, '.messages tr:has(.fold) .words')).includes(text));
-  assert.equal(
-    await ask(page, (element) => element.shadowRoot?.querySelector('.messages .fold')?.getAttribute('aria-expanded')),
-    'true',
-  );
+  await poll(async () => (await textOf(page, '.messages tr:has(.fold) .words')).includes(text)).ok();
+  await poll(() =>
+    ask(page, (element) => element.shadowRoot?.querySelector('.messages .fold')?.getAttribute('aria-expanded')),
+  ).equal('true');
   // While it is in flight, it fits in every part of the page.
   for (let at = 0; at < 8; at += 1) {
     assert.equal(await pageOverflow(page), 0, await textOf(page, '.story'));
@@ -276,5 +272,7 @@ eachBrowser('a long message is truncated in the list and can be expanded, also o
   }
   // It stays unfolded when the message arrives.
   await runOn(page, 500);
-  assert.ok((await textOf(page, '.messages tr:has(.fold[aria-expanded="true"]) .words')).includes(text));
+  await poll(async () =>
+    (await textOf(page, '.messages tr:has(.fold[aria-expanded="true"]) .words')).includes(text),
+  ).ok();
 });

@@ -8,6 +8,7 @@ import { ROOT } from '../../../xtask/shell.mjs';
 import { openLab } from '../../support/core.mjs';
 import { toy } from '../../support/plugins.mjs';
 import { webkitTest } from './harness.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('./harness.mjs').Query} Query */
 
@@ -77,7 +78,7 @@ webkitTest('links lead from one lesson to the next, and a reload then keeps the 
   await page.until(isReady);
   await page.see('.guide-head', 'Lesson 2');
   await page.screenshot('lesson-2');
-  assert.equal(await page.ask(() => document.querySelector('#warning-words').textContent), '');
+  await poll(() => page.ask(() => document.querySelector('#warning-words').textContent)).equal('');
 
   await explore(page);
   await page.ask(async (element) => {
@@ -90,7 +91,7 @@ webkitTest('links lead from one lesson to the next, and a reload then keeps the 
   await page.until(isStored, '"branch":1');
   await page.reload();
   await page.until(isReady);
-  assert.deepEqual(await page.ask(runOf), before);
+  await poll(() => page.ask(runOf)).deepEqual(before);
   await page.screenshot('reloaded');
 });
 
@@ -124,7 +125,7 @@ webkitTest('the checker finds a failure, which is played and explained', async (
   );
   await page.ask(showEnd);
   await page.click('.tool-tabs [data-tool="why"]');
-  assert.match(await page.see('.explanation:has(.causes) h3'), /both led in term/);
+  await poll(() => page.see('.explanation:has(.causes) h3')).match(/both led in term/);
   await page.screenshot('failure');
 });
 
@@ -141,8 +142,8 @@ webkitTest('a plug-in runs in workers, and endless recursion on a small stack is
     await element.act('poke at a');
     return { engine: lab.engine, n: lab.frame().rows[0].cells[0].text, failure: lab.pluginFailure()?.message ?? '' };
   };
-  assert.deepEqual(await page.ask(poke), { engine: 'workers', n: '100', failure: '' });
-  assert.match((await page.ask(poke)).failure, /^stack overflow/);
+  await poll(() => page.ask(poke)).deepEqual({ engine: 'workers', n: '100', failure: '' });
+  await poll(async () => (await page.ask(poke)).failure).match(/^stack overflow/);
   // The JIT tier decides which limit the worker reaches first: the lab's, or the engine's, which ends the worker.
   const { status, notices } = await page.ask(({ lab }) => ({
     status: lab.frame().rows[0].status,
@@ -177,7 +178,7 @@ webkitTest('a real-time cluster elects a leader and commits a write', async (pag
   await page.ask(embed, { script, realTime: true });
   await page.see('.state .tone-leader');
   await page.until(async ({ lab }) => (await lab.clients()).some(({ standing }) => standing === 'done'));
-  assert.equal(await page.see('.run-mode:is([data-offer=stop], [data-offer=present]) span'), 'Real time');
+  await poll(() => page.see('.run-mode:is([data-offer=stop], [data-offer=present]) span')).equal('Real time');
   await page.screenshot('real-time');
 });
 
@@ -192,9 +193,9 @@ webkitTest('a group outlives its host, and its stored values a reload', async (p
     return member.get('visits');
   };
   await page.open('/tests/data/pages/blank.html');
-  assert.equal(await page.ask(visit), 1);
+  await poll(() => page.ask(visit)).equal(1);
   await page.reload();
-  assert.equal(await page.ask(visit), 2);
+  await poll(() => page.ask(visit)).equal(2);
 });
 
 webkitTest('real nodes exchange messages while the page is blocked', async (page) => {
@@ -242,5 +243,7 @@ webkitTest('WebKit accepts every declaration of the style sheets', async (page) 
     .filter(([text, property]) => !OPTIONAL_CSS.includes(property) && !css.includes(`-webkit-${text}; ${text}`))
     .map(([text]) => text);
   assert.ok(declarations.length > 1000, 'the style sheets were read');
-  assert.deepEqual(await page.ask((_, all) => all.filter((one) => !CSS.supports(one)), [...new Set(declarations)]), []);
+  await poll(() => page.ask((_, all) => all.filter((one) => !CSS.supports(one)), [...new Set(declarations)])).deepEqual(
+    [],
+  );
 });

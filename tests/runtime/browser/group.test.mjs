@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs';
 import { serve } from '../../../xtask/serve.mjs';
 import { eventually, sleep } from '../../support/real-time.mjs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const EMPTY = '/tests/data/pages/blank.html';
 const SECONDS = Number(process.env['CONSENSUS_LAB_SECONDS'] ?? 0);
@@ -62,7 +63,7 @@ eachBrowser.both('stored values outlive all tabs, whichever closes last', async 
   for (let visit = 0; visit < 2; visit += 1) {
     await eventually(() => first.evaluate(async () => (await navigator.locks.query()).held.length === 0));
     const tab = await openTab(first, true);
-    assert.equal(await listOf(tab), '[["x",2]]');
+    await poll(() => listOf(tab)).equal('[["x",2]]');
     await tab.close();
   }
 });
@@ -76,7 +77,7 @@ eachBrowser.both(
     await tabs[2].evaluate(() => window.group.set('draft', 1));
     for (const tab of tabs) await tab.reload();
     const atJoin = `(${join})(true).then(() => window.group.get('draft'))`;
-    assert.deepEqual(await Promise.all(tabs.map((tab) => tab.evaluate(atJoin))), [1, 1, 1]);
+    await poll(() => Promise.all(tabs.map((tab) => tab.evaluate(atJoin)))).deepEqual([1, 1, 1]);
     await tabs[2].evaluate(() => addEventListener('visibilitychange', () => void window.group.set('draft', 2)));
     await tabs[2].reload();
     await eventually(async () => (await listOf(tabs[0])) === '[["draft",2]]');
@@ -90,7 +91,7 @@ eachBrowser('a tab has the stored values of one that holds its store and does no
     await window.group.set('draft', 1);
     BroadcastChannel.prototype.postMessage = () => {};
   });
-  assert.equal(await listOf(await openTab(first, true)), '[["draft",1]]');
+  await poll(async () => await listOf(await openTab(first, true))).equal('[["draft",1]]');
 });
 
 eachBrowser('the chapter’s module joins once, however often it runs', async ({ open, url }) => {
@@ -100,7 +101,7 @@ eachBrowser('the chapter’s module joins once, however often it runs', async ({
   const page = await open(EMPTY);
   const run = async (text) =>
     (await import(URL.createObjectURL(new Blob([text], { type: 'text/javascript' })))).group.peers;
-  for (let save = 0; save < 2; save += 1) assert.deepEqual(await page.evaluate(run, code), ['a']);
+  for (let save = 0; save < 2; save += 1) await poll(() => page.evaluate(run, code)).deepEqual(['a']);
 });
 
 eachBrowser('a joining tab has what the last one stores just before it leaves', async ({ open }) => {

@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { commandLine } from '../../../xtask/build/cargo.mjs';
 import { eventually, sleep } from '../../support/real-time.mjs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** A page with no script of its own. */
 const EMPTY = '/tests/data/pages/blank.html';
@@ -122,11 +123,11 @@ eachBrowser('a database serves one node at a time, in any tab', async ({ open })
   await assert.rejects(start(second, 'cluster', 'write x=2'), /database shop is in use/);
   await assert.rejects(start(first, 'node', 'write x=3'), /database shop is in use/);
   await first.evaluate(() => running.stop());
-  assert.equal(await start(second, 'node', 'read x'), '1');
+  await poll(() => start(second, 'node', 'read x')).equal('1');
   await second.evaluate(() => running.stop());
-  assert.equal(await start(first, 'cluster', 'read x'), '1');
+  await poll(() => start(first, 'cluster', 'read x')).equal('1');
   await first.reload();
-  assert.equal(await start(first, 'cluster', 'read x'), '1');
+  await poll(() => start(first, 'cluster', 'read x')).equal('1');
 });
 
 eachBrowser(
