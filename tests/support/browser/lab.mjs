@@ -237,16 +237,20 @@ async function aimAt({ shadowRoot }, selector) {
   return part.contains(shadowRoot?.elementFromPoint(x, y) ?? null) && { x, y };
 }
 
-/** Selects a view, which may be in the "More" menu. @param {Page} page @param {string} tab */
+/** Selects a view, which may be in the "More" menu, and waits until it is drawn. @param {Page} page @param {string} tab */
 export async function view(page, tab) {
   const isInRow = await ask(
     page,
     ({ shadowRoot }, id) => shadowRoot?.querySelector(`[data-tab="${id}"]`)?.checkVisibility(),
     tab,
   );
-  if (isInRow) return press(page, `[data-tab="${tab}"]`);
-  await press(page, '.more-tabs');
-  await press(page, `.view-menu [data-view="${tab}"]`);
+  if (isInRow) {
+    await press(page, `[data-tab="${tab}"]`);
+  } else {
+    await press(page, '.more-tabs');
+    await press(page, `.view-menu [data-view="${tab}"]`);
+  }
+  await answerOf(page, ({ shadowRoot }, id) => shadowRoot?.querySelector(`.lab[data-view="${id}"]`), tab);
 }
 
 /** Removes the guide, if one is showing. Unlike *All tools*, this keeps the script. @param {Page} page */
