@@ -44,7 +44,7 @@ export async function offered(page, index) {
 
 /** @param {Page} page @param {string} key - the protocol's */
 export async function chooseTab(page, key) {
-  await page.click(`#home-tabs [href="#home/${key}"]`);
+  await page.locator(`#home-tabs [href="#home/${key}"]`).click();
   await page.waitForSelector(`#home-tabs [href="#home/${key}"][aria-current]`);
 }
 

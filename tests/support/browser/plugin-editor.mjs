@@ -1,25 +1,18 @@
 // Helpers that drive the editor of plug-ins.
 
-import assert from 'node:assert/strict';
+import { poll } from '../poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
-/** @param {Page} page @param {string} selector @param {RegExp} pattern */
-export async function untilText(page, selector, pattern) {
-  const found = await page
-    .waitForFunction(
-      (part, source) => {
-        const text = document.querySelector(part)?.textContent ?? '';
-        return new RegExp(source).test(text) && text;
-      },
-      { polling: 50 },
-      selector,
-      pattern.source,
-    )
-    .catch(async (error) =>
-      assert.fail(`${selector} reads “${await page.$eval(selector, (part) => part.textContent)}”: ${error}`),
-    );
-  return found.jsonValue();
+/**
+ * Waits until the text of a part of the page matches, and returns it.
+ * @param {Page} page
+ * @param {string} selector
+ * @param {RegExp} pattern
+ */
+export function untilText(page, selector, pattern) {
+  const text = () => page.evaluate((part) => document.querySelector(part)?.textContent ?? '', selector);
+  return poll(text).match(pattern, `The text of ${selector} does not match ${pattern}.`);
 }
 
 /** @param {Page} page @param {string} text */
