@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { addressOf, chapters } from '../../../xtask/docs/chapters.mjs';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drawn, pageOverflow, untilInShadow } from '../../support/browser/lab.mjs';
+import { ask, drawn, pageOverflow, press, untilInShadow } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 const BOOK = '/pkg/handbook/';
@@ -27,11 +27,11 @@ eachBrowser('the handbook’s search is loaded on demand, and finds a section', 
   );
   await page.click('#open-search');
   await page.keyboard.type('<b>xyzzy');
-  await page.waitForFunction(() => document.querySelector('#search p').textContent === 'Nothing found for “<b>xyzzy”.');
+  await poll(() => page.$eval('#search p', (status) => status.textContent)).equal('Nothing found for “<b>xyzzy”.');
   await page.$eval('#search input', (input) => input.select());
   await page.keyboard.type('joint consen');
   await Promise.all([page.waitForNavigation(), page.keyboard.press('Enter')]);
-  assert.match(page.url(), /\/pkg\/handbook\/handbook\/raft-membership\.html#joint-consensus$/);
+  await poll(() => page.url()).match(/\/pkg\/handbook\/handbook\/raft-membership\.html#joint-consensus$/);
 });
 
 eachBrowser(
@@ -39,7 +39,8 @@ eachBrowser(
   async ({ open }) => {
     const page = await open(`${BOOK}handbook/first-minute.html`, { ...PHONE, before });
     const isVisible = (selector) => page.$eval(selector, (element) => element.checkVisibility());
-    await poll(async () => [await isVisible('#open-search'), await isVisible('#contents')]).deepEqual([false, false]);
+    const areShown = [await isVisible('#open-search'), await isVisible('#contents')];
+    assert.deepEqual(areShown, [false, false]);
     await page.click('#open-contents');
     await follow(page, '#contents a[href="raft-commit.html"]');
     await poll(() => heading(page)).equal('Commit');
@@ -47,7 +48,8 @@ eachBrowser(
     await poll(() => heading(page)).equal('Figures 7 and 8');
     const hidden = await page.$$eval('consensus-lab', (all) => all.map((lab) => lab.scrollHeight - lab.clientHeight));
     assert.deepEqual(new Set(hidden), new Set([0]), 'each static figure is shown at its full height');
-    await poll(() => isVisible('main > details p')).equal(false);
+    const isAnswerShown = await isVisible('main > details p');
+    assert.equal(isAnswerShown, false);
     await page.click('main > details summary');
     await poll(() => isVisible('main > details p')).equal(true);
     await follow(page, 'a[rel=prev]');
@@ -69,7 +71,8 @@ eachBrowser.slow(
     for (const { file } of chapters()) {
       const address = url + BOOK + addressOf(file);
       await page.goto(address);
-      await poll(() => pageOverflow(page)).equal(0, file);
+      const overflow = await pageOverflow(page);
+      assert.equal(overflow, 0, file);
       targets.add(address);
       for (const id of await page.$$eval('[id]', (all) => all.map(({ id }) => id))) targets.add(`${address}#${id}`);
       for (const href of await page.$$eval('a', (all) => all.map(({ href }) => href))) links.add(decodeURI(href));
@@ -95,11 +98,14 @@ eachBrowser.short(
     const lab = await page.$('consensus-lab');
     await lab.scrollIntoView();
     const [first, second] = await lab.evaluate((element) => element.getAttribute('frames').split(',').map(Number));
-    await page.waitForFunction((element, frame) => element.lab && element.frame === frame, {}, lab, first);
-    await page.click('consensus-lab >>> .clock');
+    const frame = () => ask(page, (element) => element.frame);
+    await poll(frame).equal(first);
+    await press(page, '.clock');
     await page.keyboard.press('ArrowRight');
-    await page.waitForFunction((element, frame) => element.frame === frame, {}, lab, second);
-    await poll(() => pageOverflow(page)).equal(0);
+    await poll(frame).equal(second);
+    await drawn(page);
+    const overflow = await pageOverflow(page);
+    assert.equal(overflow, 0);
   },
 );
 
@@ -108,17 +114,12 @@ eachBrowser('the sentences above a figure follow its frames, and lead to them', 
   const lab = await page.$('consensus-lab');
   await lab.scrollIntoView();
   const frames = await lab.evaluate((element) => element.getAttribute('frames').split(',').map(Number));
-  const isAt = (index) =>
-    page.waitForFunction(
-      (element, frame, at) => {
-        const marks = [...document.querySelector('.moments').children].map((item) => item.ariaCurrent);
-        return element.frame === frame && marks.every((mark, place) => (mark === 'step') === (place === at));
-      },
-      {},
-      lab,
-      frames[index],
-      index,
-    );
+  const shown = () =>
+    ask(page, ({ frame }) => {
+      const items = [...document.querySelector('.moments').children];
+      return { frame, current: items.flatMap((item, place) => (item.ariaCurrent === 'step' ? place : [])) };
+    });
+  const isAt = (index) => poll(shown).deepEqual({ frame: frames[index], current: [index] });
   await isAt(0);
   await untilInShadow(page, 'consensus-lab >>> [part~=cell-failed]');
   await page.click('.moments li:nth-child(3)');
@@ -139,15 +140,14 @@ eachBrowser('a line of the algorithm opens the run that fails without it', async
     ['Two candidates vote for each other', 'figure_2', 'election_safety'],
   ]) {
     await page.goto(links.get(words));
-    await drawn(page);
-    await poll(() => ask(page, ({ lab }) => lab.frame().rows.length)).equal(3);
+    await poll(() => ask(page, ({ lab }) => [lab.setup.protocol.key, lab.frame().rows.length])).deepEqual([
+      protocol,
+      3,
+    ]);
     await page.keyboard.press('x');
     await untilInShadow(page, 'consensus-lab >>> [part~=cell-failed]');
-    const shown = await ask(page, ({ lab }) => [
-      lab.setup.protocol.key,
-      lab.frame().properties.find(({ standing }) => standing === 'broken')?.id,
-    ]);
-    assert.deepEqual(shown, [protocol, violated]);
+    const broken = ({ lab }) => lab.frame().properties.find(({ standing }) => standing === 'broken')?.id;
+    await poll(() => ask(page, broken)).equal(violated);
   }
 });
 

@@ -1,5 +1,6 @@
 // Users' files in the page: Jepsen's histories, and scripts in other encodings.
 
+import assert from 'node:assert/strict';
 import { LESSON_ONE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drop, textOf, textsOf, until } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
@@ -15,11 +16,13 @@ eachBrowser.short(
     await until(page, (element) => element.shadowRoot?.querySelector('.call.misfit')?.checkVisibility());
     await poll(() => ask(page, (element) => element.frame)).equal(202);
     await poll(() => textOf(page, '.call.misfit')).match(/read → 7, which no order explains/);
-    await poll(async () => (await textsOf(page, '.client-node')).includes('process 2')).ok();
-    await poll(async () => (await textsOf(page, '.call')).length <= 21).ok('only a part is drawn');
+    await poll(() => textsOf(page, '.client-node')).satisfies((names) => assert.ok(names.includes('process 2')));
+    const calls = await textsOf(page, '.call');
+    assert.ok(calls.length <= 21, 'only a part is drawn');
     await drop(page, '{:process 0, :type :invoke, :f :txn, :value []}');
-    await page.waitForSelector('#diagnostic:not([hidden])');
-    await poll(() => page.$eval('#diagnostic', (said) => said.textContent)).match(/Line 1.*:txn is not supported/);
+    await poll(() => page.$eval('#diagnostic:not([hidden])', (said) => said.textContent)).match(
+      /Line 1.*:txn is not supported/,
+    );
   },
 );
 
@@ -30,7 +33,5 @@ eachBrowser('src is decoded by its byte order mark', async ({ open }) => {
     embedded.setAttribute('src', '/tests/data/inputs/script-utf16.txt');
     element.ownerDocument.body.prepend(embedded);
   });
-  await page.waitForFunction(
-    () => document.querySelector('consensus-lab')?.lab?.setup.script === 'protocol raft\nnodes a b c\nrun 10s\n',
-  );
+  await poll(() => ask(page, ({ lab }) => lab.setup.script)).equal('protocol raft\nnodes a b c\nrun 10s\n');
 });

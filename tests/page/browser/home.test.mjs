@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import { allHomes } from '../../../xtask/build/homes.mjs';
-import { eventually } from '../../support/real-time.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import { TARGETS_MAX, chooseTab, clickTargets, offered, untilHealth, untilTable } from '../../support/browser/home.mjs';
 import {
@@ -14,6 +13,7 @@ import {
   reload,
   resize,
   startCourse,
+  textOf,
   textsOf,
   until,
   untilHead,
@@ -22,7 +22,7 @@ import { poll } from '../../support/poll.mjs';
 
 const LAPTOP = { width: 1366, height: 768 };
 
-const textOf = (page, selector) => page.$eval(selector, (part) => part.textContent);
+const textInPage = (page, selector) => page.$eval(selector, (part) => part.textContent);
 
 /** Presses the first action by keyboard, once the cluster works. */
 async function crash(page) {
@@ -44,7 +44,7 @@ async function clickAtOnce(page, index, times) {
 }
 
 const untilCrashed = (page, count) =>
-  eventually(async () => (await textsOf(page, '.live-card tr.crashed')).length === count);
+  poll(() => textsOf(page, '.live-card tr.crashed')).satisfies((rows) => assert.equal(rows.length, count));
 
 const boxOf = (page, selector) =>
   ask(page, ({ shadowRoot }, part) => shadowRoot.querySelector(part).getBoundingClientRect().toJSON(), selector);
@@ -61,16 +61,19 @@ eachBrowser.main('the bare address runs Raft on workers, and one key crashes its
   await poll(() => ask(page, ({ lab }) => [lab.setup.protocol.key, lab.realTime.isRunning])).deepEqual(['raft', true]);
   await crash(page);
   await untilTable(page, 'Recovered in');
-  await poll(async () => await textOf(page, await offered(page, 1))).match(/^Restart [a-e]$/);
+  const restart = await offered(page, 1);
+  await poll(() => textInPage(page, restart)).match(/^Restart [a-e]$/);
   const targets = await clickTargets(page);
   assert.ok(targets.length <= TARGETS_MAX, targets.join(' | '));
 
   await assertAccessible(page);
   await page.click(await offered(page, 1));
   await page.waitForSelector('#home-actions > :nth-child(2)[aria-disabled="true"]');
-  await poll(() => ask(page, ({ status }) => status.branches.length)).equal(1, 'an action goes to the present');
+  const branches = await ask(page, ({ status }) => status.branches.length);
+  assert.equal(branches, 1, 'an action goes to the present');
   assert.equal(page.url(), url + PAGE);
-  await poll(() => page.evaluate(() => localStorage.getItem('consensus-lab.stored'))).equal(null);
+  const stored = await page.evaluate(() => localStorage.getItem('consensus-lab.stored'));
+  assert.equal(stored, null);
 });
 
 eachBrowser.both('every node can be crashed, the page says why, and its main button leads out', async ({ open }) => {
@@ -78,7 +81,7 @@ eachBrowser.both('every node can be crashed, the page says why, and its main but
   await untilHealth(page, 'working');
   await clickAtOnce(page, 0, 3);
   await untilCrashed(page, 3);
-  await poll(() => untilHealth(page, 'unavailable')).match(/Unavailable for .*majority is 3/);
+  await poll(() => textOf(page, '.live-card[data-health="unavailable"]')).match(/Unavailable for .*majority is 3/);
   await clickAtOnce(page, 0, 2);
   await untilCrashed(page, 5);
   for (const crashed of [4, 3, 2]) {
@@ -94,17 +97,28 @@ eachBrowser.both('every node can be crashed, the page says why, and its main but
 eachBrowser('the live card moves, stays in view while one goes back, and has the menus', async ({ open }) => {
   const page = await open(PAGE, LAPTOP);
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.live-card .dart'));
-  const heads = await textsOf(page, '.live-card thead th > :first-child');
-  assert.deepEqual(heads, ['Node', 'Role', 'Term', 'Voted for', 'Votes', 'Timeout', 'Log']);
-  await poll(async () => (await boxOf(page, '.live-card')).right > LAPTOP.width - 50).ok('it fills the free width');
+  const heads = () => textsOf(page, '.live-card thead th > :first-child');
+  await poll(heads).deepEqual(['Node', 'Role', 'Term', 'Voted for', 'Votes', 'Timeout', 'Log']);
+  await poll(() => boxOf(page, '.live-card')).satisfies(({ right }) =>
+    assert.ok(right > LAPTOP.width - 50, 'it fills the free width'),
+  );
   await clickAtOnce(page, 0, 5);
   await untilCrashed(page, 5);
+  await drawn(page);
   const place = await boxOf(page, '.live-card');
-  const firstInView = async () => Number(/\d+/.exec(await textsOf(page, '.table-range')));
-  const first = await firstInView();
+  const firstOf = (range) => Number(/\d+/.exec(range));
+  const firstInView = async () => firstOf(await textOf(page, '.table-range'));
+  // The strip follows new tables until the key goes down, so its place is read at that moment.
+  await ask(page, ({ shadowRoot }) => {
+    const keepRange = () => Object.assign(window, { range: shadowRoot.querySelector('.table-range').textContent });
+    addEventListener('keydown', keepRange, { capture: true, once: true });
+  });
   await page.keyboard.press('ArrowLeft');
-  await eventually(async () => (await firstInView()) === first - 1);
-  await poll(async () => Math.abs((await boxOf(page, '.live-card')).left - place.left) < 2).ok();
+  const first = firstOf(await poll(() => page.evaluate(() => window.range)).ok());
+  await poll(firstInView).equal(first - 1);
+  await drawn(page);
+  const { left } = await boxOf(page, '.live-card');
+  assert.ok(Math.abs(left - place.left) < 2, `the live card has moved from ${place.left} to ${left} px`);
 
   await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.live-card .cluster-node').focus());
   await page.keyboard.press('Enter');
@@ -112,17 +126,17 @@ eachBrowser('the live card moves, stays in view while one goes back, and has the
   await poll(() => textsOf(page, '.offers > .offer > :first-child')).deepEqual(['Restart']);
   await page.keyboard.press('Enter');
   await untilCrashed(page, 4);
-  await eventually(async () => (await firstInView()) > first);
+  await poll(firstInView).satisfies((now) => assert.ok(now > first));
   // Without a step, the timer of the only node drains.
   const readings = new Map();
-  await eventually(async () => {
-    const [frame, left] = await ask(page, ({ frame, shadowRoot }) => [
+  await poll(async () => {
+    const [frame, timeLeft] = await ask(page, ({ frame, shadowRoot }) => [
       frame,
       shadowRoot.querySelector('.live-card .timer-left').textContent,
     ]);
-    readings.set(frame, (readings.get(frame) ?? new Set()).add(left));
-    return readings.get(frame).size > 2;
-  });
+    readings.set(frame, (readings.get(frame) ?? new Set()).add(timeLeft));
+    return readings.get(frame);
+  }).satisfies((ofFrame) => assert.ok(ofFrame.size > 2));
 });
 
 eachBrowser('all tables have the same columns and places, and the first marks nothing', async ({ open }) => {
@@ -154,7 +168,8 @@ eachBrowser('all tables have the same columns and places, and the first marks no
     shadowRoot.querySelector('.table-back').click();
     return shadowRoot.querySelector('[aria-label="Table 1"] td');
   });
-  await poll(() => textsOf(page, '[aria-label="Table 1"] .changed')).deepEqual([]);
+  const marked = await textsOf(page, '[aria-label="Table 1"] .changed');
+  assert.deepEqual(marked, []);
 });
 
 eachBrowser(
@@ -185,10 +200,14 @@ eachBrowser('the longest captions fit on a laptop without scrolling', async ({ o
   await untilHealth(page, 'working');
   await page.click(await offered(page, 2));
   await untilTable(page, 'Recovered in');
-  await poll(() => overflow()).equal(0, 'an election behind a partition');
+  await drawn(page);
+  const afterElection = await overflow();
+  assert.equal(afterElection, 0, 'an election behind a partition');
   await page.click(await offered(page, 0));
   await untilTable(page, 'No leader can be elected');
-  await poll(() => overflow()).equal(0, 'a fault, its reason and the advice');
+  await drawn(page);
+  const afterFault = await overflow();
+  assert.equal(afterFault, 0, 'a fault, its reason and the advice');
 });
 
 eachBrowser('a tab and one action show each other system fail and recover', async ({ open }) => {
@@ -212,10 +231,12 @@ eachBrowser(
         scrolls: document.documentElement.scrollHeight > innerHeight,
         right: button.getBoundingClientRect().right,
       }));
+    await drawn(page);
     const tall = await layout();
     assert.equal(tall.scrolls, false);
     await resize(page, { width: 1280, height: 500 });
-    await poll(() => layout()).deepEqual({ scrolls: true, right: tall.right });
+    const short = await poll(layout).satisfies(({ scrolls }) => assert.ok(scrolls));
+    assert.equal(short.right, tall.right);
   },
   // Only Firefox's scrollbars take room in a headless window.
   { browsers: ['firefox'] },
@@ -230,7 +251,7 @@ eachBrowser('the course, a story and the workbench are one click away, and Back 
   await startCourse(page);
   await poll(() => ask(page, ({ shownView }) => shownView.tab)).equal('state');
   await goBack();
-  await page.click('#home-stories a');
+  await page.locator('#home-stories a').click();
   await page.waitForSelector('#lab[data-story][ready]');
   await poll(() => ask(page, ({ shownView }) => shownView.tab)).equal('over-time');
   await goBack();
@@ -247,12 +268,17 @@ eachBrowser('without workers the home screen is simulated, says so, and fits a p
   await page.click(await offered(page, 0));
   // A phone draws only the last table, so that of the crash may be gone before it is looked for.
   await untilTable(page, 'Recovered in');
-  await poll(() => textOf(page, '#home-lead')).match(/simulated/);
-  await poll(async () => (await boxOf(page, '.table-back')).bottom < 740).ok('Back is on the first screen');
-  const { left, right } = await boxOf(page, '.live-card');
-  assert.ok(left >= 0 && right <= 360, 'the live card is the one in view');
-  await poll(() => page.$('#diagnostic[hidden]')).ok();
-  await poll(() => pageOverflow(page)).equal(0);
+  await poll(() => textInPage(page, '#home-lead')).match(/simulated/);
+  await poll(() => boxOf(page, '.table-back')).satisfies(({ bottom }) =>
+    assert.ok(bottom < 740, 'Back is on the first screen'),
+  );
+  await poll(() => boxOf(page, '.live-card')).satisfies(({ left, right }) =>
+    assert.ok(left >= 0 && right <= 360, 'the live card is the one in view'),
+  );
+  const diagnostic = await page.$eval('#diagnostic', ({ hidden, textContent }) => (hidden ? null : textContent));
+  assert.equal(diagnostic, null);
+  const overflow = await pageOverflow(page);
+  assert.equal(overflow, 0);
   // Back leads to the table of the crash.
   await until(page, ({ shadowRoot }) => {
     const track = shadowRoot.querySelector('.strip-track');

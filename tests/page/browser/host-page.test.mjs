@@ -7,7 +7,7 @@ import path from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { temporaryFolderFor } from '../../../xtask/test/browsers.mjs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, early, until } from '../../support/browser/lab.mjs';
+import { ask, drawn, early, until } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 const MANY = '/tests/data/pages/many.html';
@@ -16,6 +16,13 @@ const MANY = '/tests/data/pages/many.html';
 const opened = (page) =>
   page.$$eval('consensus-lab[ready]', (all) =>
     all.map((/** @type {any} */ element) => [Number(element.id), element.lab.alive()]),
+  );
+
+/** The error that the first embed shows in place of its lab. @param {import('puppeteer-core').Page} page */
+const alertOf = (page) =>
+  page.$eval(
+    'consensus-lab',
+    ({ shadowRoot }) => shadowRoot?.querySelector('.trouble [role="alert"]')?.textContent ?? '',
   );
 
 eachBrowser('only embeds near the viewport start, and one that stays out of view is suspended', async ({ open }) => {
@@ -29,7 +36,11 @@ eachBrowser('only embeds near the viewport start, and one that stays out of view
     }),
   });
   await page.waitForSelector('[id="1"][ready]');
-  await page.waitForFunction(() => document.querySelectorAll('consensus-lab:not([ready])').length >= 7);
+  const openingInView = () =>
+    page.$$eval('consensus-lab:not([ready])', (all) =>
+      all.filter((one) => one.getBoundingClientRect().top < innerHeight).map(({ id }) => id),
+    );
+  await poll(openingInView).deepEqual([]);
   const first = await opened(page);
   assert.ok(first.length <= 3 && first.every(([id = 0]) => id <= 3), JSON.stringify(first));
 
@@ -39,7 +50,7 @@ eachBrowser('only embeds near the viewport start, and one that stays out of view
   });
   assert.equal(before.alive, 5);
   await page.$eval('[id="10"]', (element) => element.scrollIntoView());
-  await page.waitForFunction(() => /** @type {any} */ (document.querySelector('[id="1"]')).lab.alive() === 0);
+  await poll(() => ask(page, ({ lab }) => lab.alive())).equal(0);
   const after = await ask(page, async (element) => {
     element.scrollIntoView();
     const shown = element.frame;
@@ -62,14 +73,18 @@ eachBrowser(
         };
         const seen = new PerformanceObserver((list) => list.getEntries().forEach(add));
         seen.observe({ type: 'layout-shift', buffered: true });
+        page.addPendingShifts = () => seen.takeRecords().forEach(add);
       }),
     });
     await page.waitForSelector('[id="1"][ready]');
     await ask(page, async (element) => {
       for (let step = 0; step < 5; step += 1) await element.step(1);
     });
-    await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))));
-    const shifted = await page.evaluate(() => /** @type {any} */ (window)['shifted']);
+    await drawn(page);
+    const shifted = await page.evaluate(() => {
+      window.addPendingShifts();
+      return window.shifted;
+    });
     assert.ok(shifted <= 0.05, `${shifted}`);
   },
   // Firefox does not report layout shifts.
@@ -114,7 +129,8 @@ eachBrowser('any run shows its table header and nodes before its core loads', as
     return page.$$eval(named, (all) => all.map((part) => part.textContent));
   };
   const script = 'title <b>Mine</b> (new)\nprotocol raft\nnodes x y (z)';
-  await poll(() => outlineOf({ script })).deepEqual(['<b>Mine</b> (new)', 'Role', 'x', 'y']);
+  const scripted = await outlineOf({ script });
+  assert.deepEqual(scripted, ['<b>Mine</b> (new)', 'Role', 'x', 'y']);
   const toured = await outlineOf({ tour: '1-first-steps' });
   await page.evaluate(() => /** @type {any} */ (window).letCoresIn());
   const live = await ask(page, ({ lab }) => [lab?.setup.title, 'Role', lab?.frame().rows.map(({ name }) => name)]);
@@ -177,14 +193,7 @@ eachBrowser(
   'a policy that forbids WebAssembly is reported with the directive to add',
   async ({ open }) => {
     const page = await open('/tests/data/pages/too-strict.html');
-    await page.waitForFunction(() =>
-      document.querySelector('consensus-lab')?.shadowRoot?.querySelector('[role="alert"]'),
-    );
-    const words = await page.$eval(
-      'consensus-lab',
-      (element) => element.shadowRoot?.querySelector('[role="alert"]')?.textContent,
-    );
-    assert.match(words ?? '', /Content-Security-Policy must allow 'wasm-unsafe-eval' in script-src/);
+    await poll(() => alertOf(page)).match(/Content-Security-Policy must allow 'wasm-unsafe-eval' in script-src/);
   },
   { allowed: [/Content.Security.Policy|wasm|blocked/i] },
 );
@@ -195,20 +204,10 @@ eachBrowser(
     const page = await open(MANY);
     const refused = await ask(page, (element) => element.act('crsh s1').then(String, (error) => error.message));
     assert.match(refused, /crash/);
-    const words = async (/** @type {string} */ name, /** @type {string} */ value) => {
-      await page.$eval('[id="1"]', (element, name, value) => element.setAttribute(name, value), name, value);
-      const alert = await page.waitForFunction(
-        (value) => {
-          const alert = document.querySelector('[id="1"]')?.shadowRoot?.querySelector('.trouble [role="alert"]');
-          return alert?.textContent?.includes(value) ? alert.textContent : null;
-        },
-        {},
-        value,
-      );
-      return String(await alert.jsonValue());
-    };
-    await poll(() => words('start-at', 'frist-failure')).match(/Invalid start-at “frist-failure”.*first-failure/);
-    await poll(() => words('scenario', 'raft/fig8')).match(/no scenario “raft\/fig8”. Did you mean “raft\/fig-8”\?/);
+    await page.$eval('[id="1"]', (element) => element.setAttribute('start-at', 'frist-failure'));
+    await poll(() => alertOf(page)).match(/Invalid start-at “frist-failure”.*first-failure/);
+    await page.$eval('[id="1"]', (element) => element.setAttribute('scenario', 'raft/fig8'));
+    await poll(() => alertOf(page)).match(/no scenario “raft\/fig8”. Did you mean “raft\/fig-8”\?/);
   },
   { allowed: [/404/] },
 );

@@ -30,6 +30,7 @@ async function setStage(page) {
     await element.lab?.finish();
   });
   await view(page, 'inside');
+  await poll(() => ask(page, ({ shownView }) => shownView?.tab)).equal('inside');
   await ask(page, (element) => element.pause());
 }
 
@@ -64,32 +65,30 @@ eachBrowser.short('a stored block is marked as a new row of its node for one ste
   const page = await open();
   await setStage(page);
   await goTo(page, 'B stores block 2', -1);
-  const before = await rows(page);
-  assert.equal(before.filter((row) => row.includes('mint alice 100')).length, 5, before.join('\n'));
+  await poll(() => rows(page)).satisfies((all) =>
+    assert.equal(all.filter((row) => row.includes('mint alice 100')).length, 5),
+  );
   await ask(page, (element) => element.step(1, { key: false }));
-  const fresh = await textsOf(page, '.sheet tr.is-new');
-  assert.equal(fresh.filter((row) => row.startsWith('B2 new')).length, 1, fresh.join('\n'));
+  await poll(() => textsOf(page, '.sheet tr.is-new')).satisfies((fresh) =>
+    assert.equal(fresh.filter((row) => row.startsWith('B2 new')).length, 1),
+  );
   await poll(() => textOf(page, '.sheet caption')).match(/^Blocks · step \d+ of \d+.* row/);
   await goTo(page, 'E stores block 2', 40);
-  await poll(async () => (await rows(page)).some((row) => row.startsWith('B2') && !row.includes('new'))).ok();
+  await poll(() => rows(page)).satisfies((all) =>
+    assert.ok(all.some((row) => row.startsWith('B2') && !row.includes('new'))),
+  );
 });
 
 eachBrowser('a changed cell shows its old value, and a node that leaves loses its rows', async ({ open }) => {
   const page = await open();
   await setStage(page);
   await goTo(page, 'Block 1 is tampered with at B');
-  const changed = await textsOf(page, '.sheet td.changed');
-  assert.ok(
-    changed.some((cell) => cell.startsWith('✓ → ')),
-    changed.join('\n'),
-  );
-  assert.ok(
-    changed.some((cell) => cell.includes('mallory')),
-    changed.join('\n'),
-  );
+  await poll(() => textsOf(page, '.sheet td.changed')).satisfies((changed) => {
+    assert.ok(changed.some((cell) => cell.startsWith('✓ → ')));
+    assert.ok(changed.some((cell) => cell.includes('mallory')));
+  });
   await goTo(page, 'E leaves');
-  const gone = await textsOf(page, '.sheet tr.is-gone');
-  assert.equal(gone.length, 3, gone.join('\n'));
+  await poll(() => textsOf(page, '.sheet tr.is-gone')).satisfies((gone) => assert.equal(gone.length, 3));
   await ask(page, (element) => element.step(1, { key: false }));
   await poll(async () => (await rows(page)).at(-1) ?? '').match(/^E *left *no blocks$/);
 });
@@ -152,7 +151,8 @@ eachBrowser('a protocol without sheets has no Inside tab, even if it is requeste
       tab.getAttribute('aria-pressed'),
     ]),
   );
-  await poll(() => page.$('#lab >>> .view-menu [data-view="inside"][hidden]')).ok();
+  const hiddenEntry = await page.$('#lab >>> .view-menu [data-view="inside"][hidden]');
+  assert.ok(hiddenEntry);
   assert.deepEqual(
     tabs.find(([, pressed]) => pressed === 'true'),
     ['state', 'true'],

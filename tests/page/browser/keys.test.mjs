@@ -1,9 +1,9 @@
 // Keyboard handling in host pages that navigate with the same keys: mdBook with arrows, Material for MkDocs with `.`
 // and `,`, slides with the space bar.
 
+import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, until } from '../../support/browser/lab.mjs';
-import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 
@@ -36,25 +36,30 @@ eachBrowser.short('keys that the lab handles do not reach the host page, and oth
 
   await page.focus('#outside');
   const all = ['ArrowRight', '.', 'x'];
-  await poll(() => heardOf(page, all)).deepEqual(all, 'outside the element all keys reach the page');
+  const outside = await heardOf(page, all);
+  assert.deepEqual(outside, all, 'outside the element all keys reach the page');
 
   await page.focus('consensus-lab >>> .lab');
   const used = ['ArrowRight', 'ArrowLeft', 'Home', 'End', ...',.[]5<>xvkns  '];
-  await poll(() => heardOf(page, used)).deepEqual([]);
+  const ofUsed = await heardOf(page, used);
+  assert.deepEqual(ofUsed, []);
   // Not `/`: it opens Firefox's quick find, which takes the focus.
   const unused = ['a', 'd', 'p', 'Enter', 'Escape', 'PageDown'];
-  await poll(() => heardOf(page, unused)).deepEqual(unused);
+  const ofUnused = await heardOf(page, unused);
+  assert.deepEqual(ofUnused, unused);
 
   await page.focus('consensus-lab >>> .play');
-  await poll(() => heardOf(page, [' ', ' ', 'Enter', 'Enter'])).deepEqual(
-    [],
-    'keys that activate a button do not reach the page',
-  );
+  const onButton = await heardOf(page, [' ', ' ', 'Enter', 'Enter']);
+  assert.deepEqual(onButton, [], 'keys that activate a button do not reach the page');
 
-  await poll(() => heardOf(page, ['?'])).deepEqual([]);
+  const onOpening = await heardOf(page, ['?']);
+  assert.deepEqual(onOpening, []);
   await until(page, (element) => element.shadowRoot.querySelector('.help-panel:popover-open'));
-  await poll(() => heardOf(page, ['Escape'])).deepEqual([], 'Escape closes the list, and not what the host has open');
-  await poll(() => heardOf(page, ['Escape'])).deepEqual(['Escape']);
+  const onClosing = await heardOf(page, ['Escape']);
+  assert.deepEqual(onClosing, [], 'Escape closes the list, and not what the host has open');
+  await until(page, (element) => !element.shadowRoot.querySelector('.help-panel:popover-open'));
+  const afterClosing = await heardOf(page, ['Escape']);
+  assert.deepEqual(afterClosing, ['Escape']);
 });
 
 eachBrowser('with nohotkeys the page keeps its keys while the element has the focus', async ({ open }) => {
@@ -65,7 +70,9 @@ eachBrowser('with nohotkeys the page keeps its keys while the element has the fo
   await listen(page);
   await page.focus('consensus-lab >>> .lab');
   const keys = ['ArrowRight', '.', 'x'];
-  await poll(() => heardOf(page, keys)).deepEqual(keys);
+  const onLab = await heardOf(page, keys);
+  assert.deepEqual(onLab, keys);
   await page.focus('consensus-lab >>> .play');
-  await poll(() => heardOf(page, [' ', ' '])).deepEqual([]);
+  const onButton = await heardOf(page, [' ', ' ']);
+  assert.deepEqual(onButton, []);
 });

@@ -14,8 +14,8 @@ import {
   textsOf,
   until,
   untilHead,
-  view,
   untilInShadow,
+  view,
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
@@ -93,14 +93,17 @@ for (const budget of BUDGETS) {
     for (const look of ['light', 'dark', 'wide font']) {
       if (look === 'wide font') await page.addStyleTag({ content: WIDE_FONT });
       else await page.select('#theme', look);
-      await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
-      const found = await measure(page);
-      assert.ok(found.above <= above, `${look}: ${found.above} px above the table, ${above} at most`);
-      assert.ok(found.player <= player, `${look}: the player is ${found.player} px high, ${player} at most`);
-      assert.ok(found.rows >= rows, `${look}: ${found.rows} of 5 rows are in sight, ${rows} at least`);
-      assert.ok(found.hasSentence, 'the caption is visible');
-      if (isLarge) await poll(() => faintColours(page)).deepEqual([], `${look}: a projector needs a contrast of 7:1`);
-      if (width >= 480) assert.ok(found.isOneRow, 'the player is one row');
+      await drawn(page);
+      await poll(() => measure(page)).satisfies((found) => {
+        assert.ok(found.above <= above, `${look}: ${found.above} px above the table, ${above} at most`);
+        assert.ok(found.player <= player, `${look}: the player is ${found.player} px high, ${player} at most`);
+        assert.ok(found.rows >= rows, `${look}: ${found.rows} of 5 rows are in sight, ${rows} at least`);
+        assert.ok(found.hasSentence, 'the caption is visible');
+        if (width >= 480) assert.ok(found.isOneRow, 'the player is one row');
+      });
+      if (!isLarge) continue;
+      const faint = await faintColours(page);
+      assert.deepEqual(faint, [], `${look}: a projector needs a contrast of 7:1`);
     }
   });
 }
@@ -109,30 +112,34 @@ eachBrowser.short('a small element meets its layout budget', async ({ open }) =>
   const page = await open('/tests/data/pages/embed.html', SMALL);
   await ask(page, (element) => element.step(1));
   const hasLink = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab-link')?.checkVisibility());
-  await poll(() => hasLink()).equal(false, 'no lab URL is configured');
+  const hasLinkAtFirst = await hasLink();
+  assert.equal(hasLinkAtFirst, false, 'no lab URL is configured');
   for (const address of [PAGE, ' javascript:alert(1)//', PAGE]) {
     await ask(page, (element, value) => element.setAttribute('lab-page', value), address);
     await drawn(page);
     const href = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab-link')?.getAttribute('href'));
     assert.equal(href, address === PAGE ? PAGE : null, 'only a web page is linked to');
   }
-  await poll(() => hasLink()).equal(true);
+  await poll(hasLink).equal(true);
   await poll(() => page.$('#one >>> .story[tabindex="0"]')).ok('a scrollable region is reachable with Tab');
-  await drawn(page);
   for (const look of ['light', 'dark', 'wide font']) {
     if (look === 'wide font') await page.addStyleTag({ content: WIDE_FONT });
     else await ask(page, (element, theme) => element.setAttribute('theme', theme), look);
-    const found = await ask(page, (element) => {
-      const root = /** @type {ShadowRoot} */ (element.shadowRoot);
-      const box = (/** @type {string} */ selector) =>
-        root.querySelector(selector)?.getBoundingClientRect() ?? new DOMRect();
-      return {
-        above: Math.round(Math.min(box('.state thead').top, box('.main').top) - element.getBoundingClientRect().top),
-        player: Math.round(box('.bar').height),
-      };
+    await drawn(page);
+    const heights = () =>
+      ask(page, (element) => {
+        const root = /** @type {ShadowRoot} */ (element.shadowRoot);
+        const box = (/** @type {string} */ selector) =>
+          root.querySelector(selector)?.getBoundingClientRect() ?? new DOMRect();
+        return {
+          above: Math.round(Math.min(box('.state thead').top, box('.main').top) - element.getBoundingClientRect().top),
+          player: Math.round(box('.bar').height),
+        };
+      });
+    await poll(heights).satisfies(({ above, player }) => {
+      assert.ok(above <= 36, `${look}: ${above} px above the content`);
+      assert.ok(player <= 64, `${look}: the player is ${player} px high`);
     });
-    assert.ok(found.above <= 36, `${look}: ${found.above} px above the content`);
-    assert.ok(found.player <= 64, `${look}: the player is ${found.player} px high`);
   }
 });
 
@@ -194,10 +201,12 @@ eachBrowser.slow('no popover leaves the window, at any width', async ({ open }) 
   for (const width of widths) {
     await resize(page, { width, height: 700 });
     await poll(() => isInside('.embed')).equal('inside', `the embed dialog at ${width} px`);
-    await poll(() => page.$eval('.embed', (dialog) => dialog.scrollWidth <= dialog.clientWidth)).ok(`${width} px`);
+    const fits = await page.$eval('.embed', (dialog) => dialog.scrollWidth <= dialog.clientWidth);
+    assert.ok(fits, `${width} px`);
   }
   await page.keyboard.press('Escape');
   await page.locator('#set-up').click();
+  await page.waitForSelector('#more-tools:popover-open');
   await assertAccessible(page);
 });
 
@@ -209,6 +218,8 @@ eachBrowser('the sticky column does not cover a button that is scrolled or tabbe
     await element.lab?.finish();
     await element.seek(Number.MAX_SAFE_INTEGER);
   });
+  // The table is drawn again once it knows its width.
+  await drawn(page);
   const fold = await untilInShadow(page, 'consensus-lab >>> .state .fold');
   const isCovered = () =>
     fold?.evaluate(
@@ -227,19 +238,20 @@ eachBrowser('the sticky column does not cover a button that is scrolled or tabbe
     });
   await scrollAway();
   await fold?.evaluate((one) => one.scrollIntoView({ block: 'center', inline: 'nearest' }));
-  await poll(() => isCovered()).equal(false);
+  const isCoveredAfterScroll = await isCovered();
+  assert.equal(isCoveredAfterScroll, false);
   await scrollAway();
   await page.keyboard.press('Tab');
-  await poll(async () => [await fold?.evaluate((one) => one.matches(':focus')), await isCovered()]).deepEqual([
-    true,
-    false,
-  ]);
+  await poll(() => fold?.evaluate((one) => one.matches(':focus'))).ok();
+  const isCoveredAfterTab = await isCovered();
+  assert.equal(isCoveredAfterTab, false);
 });
 
 eachBrowser('a scenario’s verdict does not widen a narrow window', async ({ open }) => {
   for (const scenario of ['raft/fig-8', 'raft/r-vote-once', 'itchain/r-terms']) {
     const page = await open(`${PAGE}#${scenario}`, { width: 360, height: 740 });
     await until(page, (element) => element.shadowRoot?.querySelector('.about .claim'));
+    await drawn(page);
     const over = await pageOverflow(page);
     assert.equal(over, 0, scenario);
   }
@@ -276,12 +288,12 @@ eachBrowser('on the lab page keys work at once, and deleting a branch can be und
     await element.show(0);
   });
   const lanes = () => ask(page, (element) => element.shadowRoot?.querySelectorAll('.lane').length);
-  await poll(() => lanes()).equal(2);
+  await poll(lanes).equal(2);
   await press(page, '.lane-actions [aria-label^="Delete"]');
   await until(page, (element) => element.shadowRoot?.querySelector('.lanes')?.checkVisibility() === false);
   await press(page, '.notice .link');
   await until(page, (element) => element.shadowRoot?.querySelector('.lanes')?.checkVisibility());
-  await poll(() => lanes()).equal(2);
+  await poll(lanes).equal(2);
 });
 
 eachBrowser('a phone shows all nodes in fewer columns; a wide screen lists ten moments', async ({ open }) => {
@@ -290,18 +302,20 @@ eachBrowser('a phone shows all nodes in fewer columns; a wide screen lists ten m
   await ask(page, (element) => element.seek(66));
   await drawn(page);
   await poll(() => textsOf(page, '.state .role')).deepEqual(['crashed', 'follower', 'follower', 'leader', 'follower']);
-  const right = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.state')?.getBoundingClientRect().right);
-  assert.ok(Number(right) <= 360, `the table ends at ${right} px`);
+  await poll(() =>
+    ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.state')?.getBoundingClientRect().right),
+  ).satisfies((right) => assert.ok(Number(right) <= 360, `the table ends at ${right} px`));
   await resize(page, { width: 1920, height: 1080 });
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelectorAll('.state tbody .node-name').length === 5);
   await view(page, 'over-time');
   await until(page, ({ shadowRoot }) => !shadowRoot?.querySelector('[data-split]'));
   await drawn(page);
-  const moments = await ask(page, ({ shadowRoot }) => {
-    const boxes = [...(shadowRoot?.querySelectorAll('.moment') ?? [])].map((card) => card.getBoundingClientRect());
-    return boxes.filter(({ left, right }) => left >= 0 && right <= innerWidth).length;
-  });
-  assert.ok(moments >= 4, `${moments} tables are visible`);
+  const moments = () =>
+    ask(page, ({ shadowRoot }) => {
+      const boxes = [...(shadowRoot?.querySelectorAll('.moment') ?? [])].map((card) => card.getBoundingClientRect());
+      return boxes.filter(({ left, right }) => left >= 0 && right <= innerWidth).length;
+    });
+  await poll(moments).satisfies((count) => assert.ok(count >= 4, `${count} tables are visible`));
 });
 
 eachBrowser('on a phone the name of the shown view covers no button of the player', async ({ open }) => {
@@ -360,7 +374,9 @@ eachBrowser(
       sizes.map((all) => Math.min(...all)),
       [16, 16],
     );
-    await poll(() => pageOverflow(page)).equal(0);
+    await drawn(page);
+    const overflow = await pageOverflow(page);
+    assert.equal(overflow, 0);
   },
   // Puppeteer emulates a coarse pointer only in Chromium.
   { browsers: ['chromium'] },

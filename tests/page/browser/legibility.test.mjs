@@ -5,7 +5,6 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, drawn, explore, resize, untilHead } from '../../support/browser/lab.mjs';
-import { poll } from '../../support/poll.mjs';
 
 const LAPTOP = { width: 1366, height: 700 };
 const PHONE = { width: 390, height: 800 };
@@ -109,7 +108,8 @@ eachBrowser(
     await explore(page);
     await showFailure(page, read('docs/counterexamples/itchain/durable_pool.txt'));
     for (const view of ['table', 'over-time']) await showView(page, view);
-    await poll(() => illegibleTexts(page)).deepEqual([]);
+    const findings = await illegibleTexts(page);
+    assert.deepEqual(findings, []);
   },
   // Only Firefox's scrollbars take room in a headless window.
   { browsers: ['firefox'] },
@@ -129,7 +129,8 @@ eachBrowser('the search for illegible text finds each kind, and accepts a cue', 
       <div>under<p style="margin-top: -18px">over</p></div>`;
   });
   await drawn(page);
-  await poll(() => illegibleTexts(page)).deepEqual([
+  const findings = await illegibleTexts(page);
+  assert.deepEqual(findings, [
     '“cut at its end” in p is clipped at the right of p',
     '“scrolls without a cue” in p is clipped at the bottom of p',
     '“wider than its ground” in p spills over the right of p',
@@ -140,6 +141,7 @@ eachBrowser('the search for illegible text finds each kind, and accepts a cue', 
 eachBrowser.short('the first tour is legible at each of its tables', async ({ open }) => {
   const page = await open(LESSON_ONE, LAPTOP);
   await untilHead(page);
+  await page.waitForSelector('#lab .guide-go[aria-disabled="false"]');
   const tables = await ask(page, async (element) => {
     await element.pause();
     await element.lab.finish();
@@ -151,7 +153,8 @@ eachBrowser.short('the first tour is legible at each of its tables', async ({ op
     for (const frame of tables) {
       await ask(page, (element, at) => element.seek(at), frame);
       await drawn(page);
-      await poll(() => illegibleTexts(page)).deepEqual([], `step ${frame}, ${size.width} px`);
+      const findings = await illegibleTexts(page);
+      assert.deepEqual(findings, [], `step ${frame}, ${size.width} px`);
     }
   }
 });
@@ -162,7 +165,8 @@ eachBrowser('a long title leaves room for the header’s controls, and the setti
   await page.click('#all-tools');
   await explore(page);
   await showView(page, 'table');
-  await poll(() => illegibleTexts(page)).deepEqual([]);
+  const findings = await illegibleTexts(page);
+  assert.deepEqual(findings, []);
   const overflow = await page.$eval('.sheet', (sheet) => {
     sheet.showPopover();
     return sheet.scrollWidth - sheet.clientWidth;

@@ -40,7 +40,6 @@ eachBrowser.short('an invalid link shows an error instead of a run, and keeps th
       await paste(page, fragment);
       await until(page, (element) => element !== window.before);
     }
-    await until(page, (element) => element.shadowRoot.querySelector('.trouble'));
     await poll(() => page.$eval('#lab >>> .trouble', (panel) => panel.textContent)).match(words);
     const state = await page.evaluate(() => ({
       address: location.hash,

@@ -11,7 +11,7 @@ import {
   textOf,
   textsOf,
   until,
-  untilLed,
+  untilHead,
   view,
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
@@ -19,12 +19,13 @@ import { poll } from '../../support/poll.mjs';
 eachBrowser.main('the page opens with a live cluster of five named nodes in workers', async ({ open }) => {
   const page = await open();
   await until(page, (element) => (element.status?.frames ?? 0) > 20);
-  const found = await ask(page, (element) => ({
-    paused: element.paused,
-    engine: element.lab?.engine,
-    workers: /** @type {any} */ (element.lab).alive(),
-  }));
-  assert.deepEqual(found, { paused: false, engine: 'workers', workers: 5 });
+  const cluster = () =>
+    ask(page, (element) => ({
+      paused: element.paused,
+      engine: element.lab?.engine,
+      workers: /** @type {any} */ (element.lab).alive(),
+    }));
+  await poll(cluster).deepEqual({ paused: false, engine: 'workers', workers: 5 });
   // The table updates on the next animation frame.
   await until(page, (element) => element.shadowRoot?.querySelectorAll('.state tbody th .node-name').length === 5);
   await poll(() => textOf(page, '.story .sentence')).match(/\S+ .*\./);
@@ -34,20 +35,20 @@ eachBrowser.main('the host is removed with one press, and the page tells what fo
   const page = await open();
   await pauseLed(page);
   await runOn(page, 3000);
-  const title = await textOf(page, '.try');
-  assert.match(title, /^Crash \S+, the host$/);
+  const title = await poll(() => textOf(page, '.try')).match(/^Crash \S+, the host$/);
   const host = title.split(/[ ,]+/)[1] ?? '';
   await press(page, '.try');
   await until(page, (element) => element.shadowRoot?.querySelector('.state tr.crashed'));
   await runOn(page, 8000);
-  await untilLed(page);
-  const next = await textOf(page, '.state tr:has(.tone-leader) .node-name');
-  assert.notEqual(next, host);
+  await poll(() => textOf(page, '.state tr:has(.tone-leader) .node-name')).satisfies((next) =>
+    assert.ok(next !== '' && next !== host, `another node than ${host} is the host`),
+  );
   await view(page, 'over-time');
-  const moments = await textsOf(page, '.moment .caption');
-  assert.ok(
-    moments.some((sentence) => sentence.includes(host)),
-    moments.join('\n'),
+  await poll(() => textsOf(page, '.moment .caption')).satisfies((captions) =>
+    assert.ok(
+      captions.some((caption) => caption.includes(host)),
+      `a caption names ${host}`,
+    ),
   );
 });
 
@@ -60,7 +61,7 @@ eachBrowser('the live cluster keeps the protocol', async ({ open }) => {
 
 eachBrowser('the number of nodes can be set, and an invalid one is reported', async ({ open }) => {
   const page = await open();
-  await ask(page, () => undefined);
+  await untilHead(page);
   /** @param {string} count */
   const chooseCount = (count) =>
     page.$eval(
@@ -76,17 +77,12 @@ eachBrowser('the number of nodes can be set, and an invalid one is reported', as
       element.textContent = '';
     });
     await chooseCount(senseless);
-    await page.waitForFunction(() => document.querySelector('#diagnostic')?.textContent !== '');
     await poll(() => page.$eval('#diagnostic', (element) => element.textContent ?? '')).match(/^[A-Z].*\.$/);
   }
   // Add nodes one at a time: existing names are not reused.
   for (const count of [6, 7, 8]) {
     await chooseCount(String(count));
-    await page.waitForFunction(
-      (wanted) => /** @type {any} */ (document.querySelector('consensus-lab')).lab?.frame().rows.length === wanted,
-      {},
-      count,
-    );
+    await poll(() => ask(page, ({ lab }) => lab?.frame().rows.length)).equal(count);
   }
 });
 
@@ -101,9 +97,7 @@ eachBrowser(
     await until(page, (element) => element.shadowRoot?.querySelector('.fault-forms form'));
     await assertAccessible(page);
     await press(page, '[aria-label="Clock: apply"]');
-    await until(page, (element) => element.shadowRoot?.querySelector('.standing-faults code'));
-    const line = await textOf(page, '.standing-faults code');
-    assert.match(line ?? '', /^clock \S+ 150%$/);
+    const line = await poll(() => textOf(page, '.standing-faults code')).match(/^clock \S+ 150%$/);
     const script = await ask(page, (element) => element.lab?.script() ?? '');
     assert.ok(script.includes(` ${line}\n`), script);
     await press(page, '.standing-faults button');

@@ -44,8 +44,10 @@ eachBrowser.short(
       /“No deaf pair” is violated.*do not use the same connection.*How it happened.*The rule that prevents it/,
     );
     await assertAccessible(page, 'consensus-lab');
-    const pin = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.timeline-pin.now')?.dataset.number);
-    assert.equal(pin, await textOf(page, '.moment.is-failing .moment-number'));
+    const number = await poll(() => textOf(page, '.moment.is-failing .moment-number')).match(/^\d+$/);
+    await poll(() =>
+      ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.timeline-pin.now')?.dataset.number),
+    ).equal(number);
 
     await resize(page, { width: 1366, height: 700 });
     await until(page, ({ shadowRoot }) => {
@@ -75,12 +77,12 @@ eachBrowser('three tables tell a failure, each line has its own, and a replay ke
   const page = await open(`${PAGE}#raft/r-durable-vote`, { width: 1366, height: 768 });
   await showFailure(page);
   const firstThree = async (selector) => (await textsOf(page, `.moment ${selector}`)).slice(0, 3);
-  const times = await firstThree('.moment-head > b');
   await poll(() => firstThree('.sentence')).deepEqual([
     'Michel starts an election for term 1',
     'Aïcha does not save its “Voted for” (Michel)',
     'Michel and Jean-Pierre both led in term 1',
   ]);
+  const times = await firstThree('.moment-head > b');
   await poll(async () => (await textsOf(page, '.causes li')).length).equal(6);
   await press(page, '.whole-chain');
   await press(page, '.causes li:nth-child(7) .chain-go');
@@ -146,9 +148,11 @@ eachBrowser('a long run builds only the tables in view, and fits a phone', async
   await press(page, '.all-tables');
   await settle(page);
   await poll(() => textOf(page, '.table-range')).match(/^Table \d+ of \d\d$/);
+  await drawn(page);
   const cards = await textsOf(page, '.moment');
   assert.ok(cards.length <= 4, `${cards.length} cards are built`);
-  await poll(() => pageOverflow(page)).equal(0);
+  const overflow = await pageOverflow(page);
+  assert.equal(overflow, 0);
 });
 
 eachBrowser('a step between key moments has a row in the history while it is shown', async ({ open }) => {
@@ -165,24 +169,36 @@ eachBrowser('a step between key moments has a row in the history while it is sho
 });
 
 eachBrowser('a failed assertion is said once, in plain words; a late violation names its start', async ({ open }) => {
-  const storyAtFailure = async (scenario) => {
+  const openAtFailure = async (scenario) => {
     const page = await open(`${PAGE}#${scenario}`, { width: 700, height: 900 });
     await explore(page);
-    return ask(page, async (element) => {
+    await ask(page, async (element) => {
       await element.pause();
       await element.lab.finish();
       await element.seek(element.lab.marks(0).find(({ kind }) => kind === 'failure').frame);
-      await new Promise(requestAnimationFrame);
-      const parts = element.shadowRoot.querySelectorAll('.story .caption > p, .story .violation > p');
-      const hidden = [...element.shadowRoot.querySelectorAll('.what-failed')].filter((one) => !one.checkVisibility());
-      for (const one of hidden) one.remove();
-      return [...parts].map(({ textContent }) => textContent.replace(/\s+/g, ' ')).join(' ');
     });
+    await drawn(page);
+    return page;
   };
-  const story = await storyAtFailure('watercraft/w-08-take-over');
-  assert.match(story, /c and d are both hosts\..*An assertion fails\. “Knows” should be “c e” at d from 8\.5 s on\./);
+  const storyOf = (page) =>
+    ask(page, ({ shadowRoot }) => {
+      const isHidden = (node) => node.matches?.('.what-failed') && !node.checkVisibility();
+      const shownText = (node) =>
+        node.nodeValue ??
+        [...node.childNodes]
+          .filter((child) => !isHidden(child))
+          .map(shownText)
+          .join('');
+      const parts = shadowRoot.querySelectorAll('.story .caption > p, .story .violation > p');
+      return [...parts].map((part) => shownText(part).replace(/\s+/g, ' ')).join(' ');
+    });
+  const takeOver = await openAtFailure('watercraft/w-08-take-over');
+  const story = await poll(() => storyOf(takeOver)).match(
+    /c and d are both hosts\..*An assertion fails\. “Knows” should be “c e” at d from 8\.5 s on\./,
+  );
   assert.doesNotMatch(story, /knows d is|both hosts.*both hosts/);
-  await poll(() => storyAtFailure('pocket/p-31a-eight-who')).match(/stopped holding at step 9 and did not recover/);
+  const late = await openAtFailure('pocket/p-31a-eight-who');
+  await poll(() => storyOf(late)).match(/stopped holding at step 9 and did not recover/);
 });
 
 eachBrowser('an embed’s verdict covers no node, and its violation is not clipped', async ({ open }) => {
@@ -197,13 +213,16 @@ eachBrowser('an embed’s verdict covers no node, and its violation is not clipp
     await element.seek(121);
   });
   await drawn(page);
-  const [verdict, picture, violation, story] = await ask(page, ({ shadowRoot }) =>
-    ['.outcome.broken', '.cluster', '.violation', '.story'].map((part) =>
-      shadowRoot.querySelector(part).getBoundingClientRect().toJSON(),
-    ),
-  );
-  assert.ok(verdict.top + verdict.height / 2 <= picture.top, 'the verdict is above the picture');
-  assert.ok(violation.bottom <= story.bottom);
+  const boxes = () =>
+    ask(page, ({ shadowRoot }) =>
+      ['.outcome.broken', '.cluster', '.violation', '.story'].map((part) =>
+        shadowRoot.querySelector(part).getBoundingClientRect().toJSON(),
+      ),
+    );
+  await poll(boxes).satisfies(([verdict, picture, violation, story]) => {
+    assert.ok(verdict.top + verdict.height / 2 <= picture.top, 'the verdict is above the picture');
+    assert.ok(violation.bottom <= story.bottom);
+  });
 });
 
 /** The names and vertical positions of the rows in each card that is built. @param {Page} page */
@@ -242,9 +261,11 @@ eachBrowser.slow('the cards of a broadcast draw its tree, and their rows line up
   const page = await open(`${PAGE}#pocket/p-32d-all-but-clean-up`, { width: 1440, height: 900 });
   await showFailure(page);
   await drawn(page);
-  const [first, ...others] = (await rowsOfCards(page)).slice(-4);
-  for (const rows of others) assert.deepEqual(rows, first);
-  assert.equal(others.length, 3);
+  await poll(() => rowsOfCards(page)).satisfies((cards) => {
+    const [first, ...others] = cards.slice(-4);
+    for (const rows of others) assert.deepEqual(rows, first);
+    assert.equal(others.length, 3);
+  });
   const reached = await ask(page, ({ lab }) =>
     lab.diagrams().flatMap(({ body }) => (body.kind === 'tree' ? body.nodes.filter((node) => node.parent) : [])),
   );

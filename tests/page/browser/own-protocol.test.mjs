@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, openChecker, settle, textsOf, until, untilHead, untilLed, write } from '../../support/browser/lab.mjs';
+import { untilText } from '../../support/browser/plugin-editor.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -56,7 +57,8 @@ function finish(page) {
 
 eachBrowser.both('a custom core plays the same run in workers and in the page', async (scene) => {
   const page = await openBlank(scene);
-  await poll(() => embed(page, { core: `..${CORE}`, script: SCRIPT })).equal('');
+  const errorInWorkers = await embed(page, { core: `..${CORE}`, script: SCRIPT });
+  assert.equal(errorInWorkers, '');
   const inWorkers = await finish(page);
   assert.deepEqual([inWorkers.engine, inWorkers.roles], ['workers', ['follower', 'follower', 'leader']]);
   await ask(page, (element) => element.act('crash a'));
@@ -67,21 +69,26 @@ eachBrowser.both('a custom core plays the same run in workers and in the page', 
     'running',
   ]);
 
-  await poll(() => embed(page, { core: CORE, script: SCRIPT, engine: 'in-page' })).equal('');
-  await poll(() => finish(page)).deepEqual({ ...inWorkers, engine: 'in-page' });
+  const errorInPage = await embed(page, { core: CORE, script: SCRIPT, engine: 'in-page' });
+  assert.equal(errorInPage, '');
+  const inPage = await finish(page);
+  assert.deepEqual(inPage, { ...inWorkers, engine: 'in-page' });
   const builtIn = scene.asked.filter((path) => /^\/pkg\/(wasm|checker|editor)\/.*\.wasm$/.test(path));
   assert.deepEqual(builtIn, []);
 
   // A module loaded by one element is not visible to the next.
-  await poll(() => embed(page, { script: SCRIPT })).match(/election/);
+  const errorWithoutCore = await embed(page, { script: SCRIPT });
+  assert.match(errorWithoutCore, /election/);
 });
 
 eachBrowser('an element without a custom core does not load the code for one', async (scene) => {
   const page = await openBlank(scene);
   const loaders = () => scene.asked.filter((path) => path.includes('custom-core'));
-  await poll(() => embed(page, { scenario: 'raft/fig-8' })).equal('');
+  const errorWithoutCore = await embed(page, { scenario: 'raft/fig-8' });
+  assert.equal(errorWithoutCore, '');
   assert.deepEqual(loaders(), []);
-  await poll(() => embed(page, { scenario: 'raft/fig-8', core: CORE })).equal('');
+  const errorWithCore = await embed(page, { scenario: 'raft/fig-8', core: CORE });
+  assert.equal(errorWithCore, '');
   assert.equal(loaders().length, 1);
   await poll(() => ask(page, (element) => element.lab?.setup.protocol.key)).equal('raft');
 });
@@ -93,12 +100,12 @@ eachBrowser('the lab page finds and plays a counterexample of a custom core', as
   await openChecker(page);
   await page.waitForSelector('#checker-rule option[value="vote_once"]');
   await page.select('#checker-rule', 'vote_once');
-  await page.click('#checker .main-button');
+  await page.locator('#checker .main-button').click();
   await page.waitForSelector('.checker-result li');
   await page.waitForSelector('.checker-form .main-button:not([disabled])');
   await poll(() => page.$eval('.checker-result', (result) => result.textContent ?? '')).match(/One leader/);
 
-  await page.click('.checker-result .main-button');
+  await page.locator('.checker-result .main-button').click();
   await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
   await settle(page);
   const { engine, standing, roles } = await finish(page);
@@ -107,7 +114,7 @@ eachBrowser('the lab page finds and plays a counterexample of a custom core', as
   // The query names the module. The fragment alone does not load it.
   const link = new URL(await ask(page, (element) => element.toURL()));
   const reopened = await open(link.pathname + link.search + link.hash);
-  await poll(() => textsOf(reopened, '.state .tone-leader').then((cells) => cells.length > 1)).deepEqual(true);
+  await poll(() => textsOf(reopened, '.state .tone-leader')).satisfies((leaders) => assert.ok(leaders.length > 1));
   const bare = await open(link.pathname + link.hash);
   await until(bare, ({ shadowRoot }) => /election/.test(shadowRoot?.querySelector('[role=alert]')?.textContent ?? ''));
 });
@@ -117,9 +124,9 @@ eachBrowser('the editor checks and runs scripts of a custom core', async ({ open
   await untilHead(page);
   await page.click('#edit');
   await write(page, `${SCRIPT}rules -vote_onse\n`);
-  await page.waitForFunction(() => /vote_once/.test(document.querySelector('#problems')?.textContent ?? ''));
+  await untilText(page, '#problems', /vote_once/);
   await write(page, `title Typed\n${SCRIPT}`);
-  await page.click('#run');
+  await page.locator('#run').click();
   await until(page, (element) => element.lab?.setup.title === 'Typed');
   await untilLed(page);
 });
@@ -150,7 +157,7 @@ eachBrowser('the lab page does not follow a redirect to a core on another origin
   try {
     const { port } = /** @type {import('node:net').AddressInfo} */ (proxy.address());
     await page.goto(`http://127.0.0.1:${port}${PAGE}?core=/moved.js`);
-    await page.waitForFunction(() => /moved\.js/.test(document.querySelector('#diagnostic')?.textContent ?? ''));
+    await untilText(page, '#diagnostic', /moved\.js/);
     assert.ok(!asked.includes(CORE));
   } finally {
     await page.close();
@@ -165,8 +172,10 @@ eachBrowser('a core of an earlier compatible version loads, and one of a later v
     const changed = glue.replace('export function version() {', `$& return "${version}";`);
     return embed(await openBlank(scene, { [CORE]: changed }), { core: CORE });
   };
-  await poll(() => errorOf('0.2.1')).equal('');
-  await poll(() => errorOf('0.10.0')).match(/built with version 0\.10\.0/);
+  const ofEarlier = await errorOf('0.2.1');
+  assert.equal(ofEarlier, '');
+  const ofLater = await errorOf('0.10.0');
+  assert.match(ofLater, /built with version 0\.10\.0/);
 });
 
 eachBrowser(
@@ -190,7 +199,8 @@ eachBrowser(
       assert.ok(message.startsWith(`The module ${core} could not be loaded.`), message);
       assert.match(message, reason);
     }
-    await poll(() => page.evaluate(() => 'hasRun' in window)).equal(false);
+    const hasRun = await page.evaluate(() => 'hasRun' in window);
+    assert.equal(hasRun, false);
   },
   { allowed: [/404/] },
 );

@@ -3,7 +3,14 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
+import { drawn, untilInShadow } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
+
+/** Waits until the page's observers have run, and the server has answered a request that is later than theirs. */
+async function untilRequestsArrived(page) {
+  await drawn(page);
+  await page.evaluate(() => fetch('/tests/data/pages/blank.html', { cache: 'no-store' }).then(({ ok }) => ok));
+}
 
 eachBrowser.main(
   'the packaged element runs, and one out of sight loads nothing but its shell',
@@ -16,7 +23,9 @@ eachBrowser.main(
       return element.shadowRoot.querySelectorAll('tbody tr').length;
     });
     assert.ok(rows > 0, 'there is a table with rows');
-    await poll(() => page.evaluate(() => document.querySelector('#unseen')?.hasAttribute('ready'))).equal(false);
+    await untilRequestsArrived(page);
+    const isUnseenReady = await page.evaluate(() => document.querySelector('#unseen')?.hasAttribute('ready'));
+    assert.equal(isUnseenReady, false);
     assert.deepEqual(
       asked.filter((path) => path.startsWith('/www/')),
       [],
@@ -39,9 +48,7 @@ eachBrowser('a page with only out-of-sight elements loads the shell alone', asyn
     const at = '/pkg/element.js';
     await import(at);
   });
-  await page.waitForFunction(() => customElements.get('consensus-lab') !== undefined);
-  // After two animation frames the observer has reported that the element is out of view.
-  await page.evaluate(() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn))));
+  await untilRequestsArrived(page);
   // Only the shared chunks are imported eagerly; everything else is deferred.
   const shell = readFileSync(new URL('../../../pkg/element.js', import.meta.url), 'utf8');
   const shared = [...shell.matchAll(/(?:from|import)\s*"\.\/([^"]+)"/g)].map(([, name]) => `/pkg/${name}`);
@@ -63,7 +70,7 @@ eachBrowser('the bundled page shows a live cluster in workers, and needs few fil
     });
   });
   await page.goto(new URL('/pkg/page/#live', page.url()).href);
-  const found = await (await page.waitForFunction(() => window.found)).jsonValue();
+  const found = await poll(() => page.evaluate(() => window.found)).ok();
   assert.equal(found.engine, 'workers');
   assert.deepEqual(
     found.asked.filter((path) => !path.startsWith('/pkg/')),
@@ -81,16 +88,17 @@ eachBrowser('an embed downloads the other views only when one is shown', async (
   const askedForViews = () => asked.some((path) => path.startsWith('/pkg/panes-'));
   await page.waitForSelector('consensus-lab[ready]');
   await poll(() => paneText('state')).notEqual('');
+  await untilRequestsArrived(page);
   assert.equal(askedForViews(), false);
 
   await page.$eval('consensus-lab', (element) => element.setAttribute('view', 'over-time'));
-  const table = await page.waitForFunction(() => document.querySelector('#seen').shadowRoot.querySelector('.moment'));
+  await poll(() => page.$eval('#seen >>> .moment', (table) => getComputedStyle(table).display)).equal('grid');
   assert.equal(askedForViews(), true);
-  await poll(() => table.evaluate((element) => getComputedStyle(element).display)).equal('grid');
 
   const askedForDetails = () => asked.some((path) => path.startsWith('/pkg/details-'));
+  await untilRequestsArrived(page);
   assert.equal(askedForDetails(), false);
   await page.$eval('consensus-lab', (element) => element.setAttribute('view', 'space-time'));
-  await page.waitForFunction(() => document.querySelector('#seen').shadowRoot.querySelector('.lane-heads'));
+  await untilInShadow(page, '#seen >>> .lane-heads');
   assert.equal(askedForDetails(), true);
 });

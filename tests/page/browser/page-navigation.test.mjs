@@ -2,11 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, choose, reload, textOf, until, untilHead } from '../../support/browser/lab.mjs';
+import { ask, choose, reload, settle, textOf, until, untilHead } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
-const diagnostic = (page) =>
-  page.waitForSelector('#diagnostic:not([hidden])').then((one) => one.evaluate((line) => line.textContent));
+const diagnostic = (page) => page.$eval('#diagnostic:not([hidden])', (line) => line.textContent);
 
 eachBrowser.short('an address opens a scenario of any protocol, and an unknown name is reported', async ({ open }) => {
   const page = await open(`${PAGE}#2pc/r-never-alone`);
@@ -14,22 +13,25 @@ eachBrowser.short('an address opens a scenario of any protocol, and an unknown n
   await untilHead(page);
   await page.evaluate(() => location.assign('#r-vote-once'));
   await poll(() => diagnostic(page)).equal('There is no scenario “r-vote-once”. Did you mean “raft/r-vote-once”?');
-  await poll(() => ask(page, ({ lab }) => lab.setup.protocol.key)).equal('2pc');
-  await poll(async () => await diagnostic(await open(`${PAGE}#r-vote-once`))).match(
-    /^There is no scenario “r-vote-once”/,
-  );
+  const protocol = await ask(page, ({ lab }) => lab.setup.protocol.key);
+  assert.equal(protocol, '2pc');
+  const fresh = await open(`${PAGE}#r-vote-once`);
+  await poll(() => diagnostic(fresh)).match(/^There is no scenario “r-vote-once”/);
 });
 
 eachBrowser('exploring drops the tour’s script, survives a reload, and Back returns to the tour', async ({ open }) => {
   const page = await open(LESSON_ONE);
   await untilHead(page);
+  await page.waitForSelector('#lab .guide-go[aria-disabled="false"]');
   const moment = (element) => [element.frame, element.lab.frame().fingerprint];
   await ask(page, (element) => element.seek('34%'));
   const before = await ask(page, moment);
   const assertFree = async () => {
     await until(page, (element) => element.isFree && !element.querySelector(':scope > .guide'));
-    await poll(() => ask(page, moment)).deepEqual(before);
-    await poll(() => ask(page, (element) => element.script)).doesNotMatch(/crash|expect/);
+    const now = await ask(page, moment);
+    assert.deepEqual(now, before);
+    const script = await ask(page, (element) => element.script);
+    assert.doesNotMatch(script, /crash|expect/);
   };
   await page.click('#all-tools');
   await assertFree();
@@ -75,7 +77,9 @@ eachBrowser('keys reach a run that was just picked, and Home leads to the first 
   await page.waitForSelector('#lab[data-present]');
   await page.keyboard.press('Home');
   await until(page, (element) => element.frame === element.lab.opening());
-  await poll(() => textOf(page, '.story')).doesNotMatch(/No node has started/);
+  await settle(page);
+  const story = await textOf(page, '.story');
+  assert.doesNotMatch(story, /No node has started/);
   await page.keyboard.press('Escape');
 
   await choose(page, 'tour raft/4-one-vote-each');

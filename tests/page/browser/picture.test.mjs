@@ -5,6 +5,7 @@ import { eachBrowser } from '../../support/browser/harness.mjs';
 import {
   ask,
   choose,
+  drawn,
   focused,
   pauseLed,
   press,
@@ -12,6 +13,7 @@ import {
   settle,
   textOf,
   until,
+  untilHead,
   view,
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
@@ -21,22 +23,11 @@ import { poll } from '../../support/poll.mjs';
 
 /** Opens a scenario and runs it to its end. @param {Page} page @param {string} id @param {string} protocol */
 async function play(page, id, protocol) {
-  await ask(page, () => undefined);
   await choose(page, id);
-  await page.waitForFunction(
-    (wanted) => {
-      const element = /** @type {import('../../../www/element.js').ConsensusLab | null} */ (
-        document.querySelector('consensus-lab')
-      );
-      return (
-        element?.lab?.setup.protocol.key === wanted &&
-        element.lab.setup.script !== '' &&
-        element.lab.setup.endMs !== null
-      );
-    },
-    {},
-    protocol,
-  );
+  // The live cluster before it has no end.
+  await poll(() =>
+    ask(page, ({ lab }) => [lab?.setup.protocol.key, lab?.setup.script !== '' && lab?.setup.endMs !== null]),
+  ).deepEqual([protocol, true]);
   await ask(page, async (element) => {
     await element.pause();
     await element.lab?.finish();
@@ -47,14 +38,10 @@ async function play(page, id, protocol) {
 async function showAt(page, tab, frame) {
   await ask(page, (element, at) => element.seek(at), frame);
   await view(page, tab);
-  await page.waitForFunction(
-    (wanted) => {
-      const pane = document.querySelector('consensus-lab')?.shadowRoot?.querySelector('.pane:not([hidden])');
-      return pane?.querySelector('caption, .cluster-caption')?.textContent?.startsWith(`step ${wanted} of`);
-    },
-    {},
-    frame.toLocaleString('en'),
-  );
+  // The view before it has the same caption.
+  const caption = `.lab[data-view="${tab}"] .pane-${tab} :is(caption, .cluster-caption)`;
+  await poll(() => textOf(page, caption)).match(new RegExp(`^step ${frame.toLocaleString('en')} of`));
+  await drawn(page);
 }
 
 /** Each node's name, status and role according to the table. @param {Page} page */
@@ -152,12 +139,7 @@ eachBrowser(
     await page.keyboard.press('Escape');
     await until(page, (element) => element.shadowRoot?.activeElement?.matches('.cluster-node'));
     await poll(() => focused(page)).match(/^button: Michel, /);
-    const untilFrame = (/** @type {number} */ at) =>
-      page.waitForFunction(
-        (wanted) => /** @type {any} */ (document.querySelector('consensus-lab')).frame === wanted,
-        {},
-        at,
-      );
+    const shownFrame = () => ask(page, (element) => element.frame);
     // Tab moves from the last node to each arrow, which is described in the line below.
     await ask(page, (element) =>
       /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('li:last-child > .cluster-node'))?.focus(),
@@ -178,21 +160,25 @@ eachBrowser(
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.is-chosen > .under-way'));
     await settle(page);
     await poll(() => textOf(page, '.cluster-said:not([hidden])')).match(new RegExp(`^${found.wanted[0]}: `));
-    await poll(() => ask(page, (element) => element.frame)).equal(frame);
-    const [said = 0, bar = 0] = await ask(page, ({ shadowRoot }) => [
-      shadowRoot?.querySelector('.cluster-said')?.getBoundingClientRect().bottom,
-      shadowRoot?.querySelector('.bar')?.getBoundingClientRect().top,
-    ]);
-    assert.ok(said <= bar + 2, `the text ends at ${said} px, the player starts at ${bar}`);
+    const frameAfterTap = await shownFrame();
+    assert.equal(frameAfterTap, frame);
+    const edges = () =>
+      ask(page, ({ shadowRoot }) => [
+        shadowRoot?.querySelector('.cluster-said')?.getBoundingClientRect().bottom,
+        shadowRoot?.querySelector('.bar')?.getBoundingClientRect().top,
+      ]);
+    await poll(edges).satisfies(([said = 0, bar = 0]) =>
+      assert.ok(said <= bar + 2, `the text ends at ${said} px, the player starts at ${bar}`),
+    );
     assert.notEqual(frame, found.sentFrame);
     await press(page, '.cluster-said button');
-    await untilFrame(found.sentFrame);
+    await poll(shownFrame).equal(found.sentFrame);
     await ask(page, (element, at) => element.seek(at), frame);
     await ask(page, (element) =>
       /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.dart.under-way'))?.focus(),
     );
     await page.keyboard.press('Enter');
-    await untilFrame(found.sentFrame);
+    await poll(shownFrame).equal(found.sentFrame);
   },
 );
 
@@ -210,15 +196,15 @@ eachBrowser('an embedded picture offers no actions, but its nodes are focusable'
     await element.lab?.finish();
     await element.seek(20);
   });
-  await until(page, (element) => element.shadowRoot?.querySelectorAll('.cluster-node').length === 3);
-  const nodes = await ask(page, (element) =>
-    [...(element.shadowRoot?.querySelectorAll('.cluster-node') ?? [])].map((node) => [
-      node.localName,
-      node.getAttribute('tabindex'),
-      (node.getAttribute('aria-label') ?? '').split(',')[0],
-    ]),
-  );
-  assert.deepEqual(nodes, [
+  const nodes = () =>
+    ask(page, (element) =>
+      [...(element.shadowRoot?.querySelectorAll('.cluster-node') ?? [])].map((node) => [
+        node.localName,
+        node.getAttribute('tabindex'),
+        (node.getAttribute('aria-label') ?? '').split(',')[0],
+      ]),
+    );
+  await poll(nodes).deepEqual([
     ['span', '0', 'a'],
     ['span', '0', 'b'],
     ['span', '0', 'c'],
@@ -227,7 +213,7 @@ eachBrowser('an embedded picture offers no actions, but its nodes are focusable'
 
 eachBrowser('a cluster too large for the picture falls back to the table, with a notice', async ({ open }) => {
   const page = await open();
-  await ask(page, () => undefined);
+  await untilHead(page);
   await page.$eval('#nodes', (field) => {
     /** @type {HTMLInputElement} */ (field).value = '51';
     field.dispatchEvent(new Event('change'));
@@ -238,9 +224,8 @@ eachBrowser('a cluster too large for the picture falls back to the table, with a
   await until(page, (element) =>
     element.shadowRoot?.querySelector('.cluster-notice')?.textContent?.includes('up to 50 nodes. The table has all 51'),
   );
-  await poll(() =>
-    ask(page, (element) => element.shadowRoot?.querySelector('.cluster-nodes')?.checkVisibility()),
-  ).equal(false);
+  const hasNodes = await ask(page, (element) => element.shadowRoot?.querySelector('.cluster-nodes')?.checkVisibility());
+  assert.equal(hasNodes, false);
 });
 
 eachBrowser('animating a message matches a full redraw, and its label covers no node', async ({ open }) => {
@@ -302,18 +287,20 @@ eachBrowser.short('a message that a partition stops is drawn between its two reg
   await play(page, 'raft/x-partition-two-three', 'raft');
   const lostFrame = await ask(page, ({ lab }) => lab.messages(200).findLast(({ fate }) => fate === 'lost').fateFrame);
   await showAt(page, 'picture', lostFrame);
-  const isBetween = await ask(page, ({ shadowRoot }) => {
-    const [one, other, lost] = [...shadowRoot.querySelectorAll('.cluster-region, .dart.lost')].map((part) =>
-      part.getBoundingClientRect(),
-    );
-    return lost.right > one.right && lost.left < other.left;
-  });
-  assert.ok(isBetween);
+  const isBetween = () =>
+    ask(page, ({ shadowRoot }) => {
+      const [one, other, lost] = [...shadowRoot.querySelectorAll('.cluster-region, .dart.lost')].map((part) =>
+        part.getBoundingClientRect(),
+      );
+      return lost.right > one.right && lost.left < other.left;
+    });
+  await poll(isBetween).ok();
 });
 
 eachBrowser('a legend that is wider than the picture wraps', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
+  await drawn(page);
   const clipped = await ask(page, ({ shadowRoot }) => {
     const legend = shadowRoot.querySelector('.cluster-legend');
     const box = legend.getBoundingClientRect();

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import {
   ask,
+  drawn,
   pauseLed,
-  yieldsAtTop,
   playbackOption,
   runOn,
   settle,
@@ -13,6 +13,7 @@ import {
   textsOf,
   until,
   view,
+  yieldsAtTop,
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
@@ -29,7 +30,8 @@ eachBrowser('a hidden tab pauses', async ({ open }) => {
 eachBrowser('the page stays responsive at top speed', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
-  await poll(() => yieldsAtTop(page)).ok();
+  const hasYielded = await yieldsAtTop(page);
+  assert.ok(hasYielded);
 });
 
 eachBrowser.slow('heading, table, caption, cursor and clock show the same moment at every speed', async ({ open }) => {
@@ -101,8 +103,9 @@ eachBrowser.short('each key frame’s caption names the interval that it covers'
     await poll(() => textOf(page, '.story .sentence')).equal(`${headline}.`);
     if (steps === 1) continue;
     spans += 1;
-    const when = await textOf(page, '.story .caption .label');
-    assert.equal(when.replace(/\s/g, ' '), `Since the previous table, at ${(sinceMs / 1000).toFixed(2)} s`);
+    await poll(() => textOf(page, '.story .caption .label')).equal(
+      `Since the previous table, at ${(sinceMs / 1000).toFixed(2)} s`,
+    );
   }
   assert.ok(spans > 0);
 });
@@ -118,14 +121,14 @@ eachBrowser('End seeks to the end time, even if the run ends idle', async ({ ope
   const clock = () => textOf(page, '.place .clock');
   await until(page, (element) => element.paused && (element.status?.endMs ?? 0) > 900);
   await settle(page);
-  const end = await clock();
-  assert.equal(end, '20.00 s');
+  const end = await poll(clock).equal('20.00 s');
   await ask(page, (element) => element.seek(Number.MAX_SAFE_INTEGER));
-  await poll(() => clock()).equal(end);
+  const afterSeek = await clock();
+  assert.equal(afterSeek, end);
   await ask(page, (element) => element.seek(0));
-  await poll(() => clock()).equal('0.00 s');
+  await poll(clock).equal('0.00 s');
   await playbackOption(page, '.finish');
-  await until(page, (element) => element.shadowRoot?.querySelector('.place .clock')?.textContent === '20.00 s');
+  await poll(clock).equal(end);
 });
 
 eachBrowser('a fast drag hides the timers, and they are correct when it stops', async ({ open }) => {
@@ -135,9 +138,9 @@ eachBrowser('a fast drag hides the timers, and they are correct when it stops', 
   const before = await textsOf(page, timers);
   const dragged = await ask(page, async (element) => {
     const part = (/** @type {string} */ selector) => /** @type {any} */ (element.shadowRoot?.querySelector(selector));
-    const drawn = new Promise((done) => element.addEventListener('lab-framechange', done, { once: true }));
+    const changed = new Promise((done) => element.addEventListener('lab-framechange', done, { once: true }));
     Object.assign(part('.rail input'), { value: 300 }).dispatchEvent(new Event('input'));
-    await drawn;
+    await changed;
     const { visibility } = getComputedStyle(part('.state .timeout'));
     return { visibility, caption: part('.state caption').textContent, frame: element.frame };
   });
@@ -148,7 +151,8 @@ eachBrowser('a fast drag hides the timers, and they are correct when it stops', 
   );
   const rested = await textsOf(page, timers);
   await ask(page, (element) => element.seek(element.frame));
-  assert.deepEqual(rested, await textsOf(page, timers));
+  const redrawn = await textsOf(page, timers);
+  assert.deepEqual(rested, redrawn);
   assert.notDeepEqual(rested, before);
 });
 
@@ -171,6 +175,7 @@ eachBrowser('25 nodes at top speed keep the focus and print whole; their history
   assert.equal(isPrinted, true);
   await view(page, 'over-time');
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment .state'));
+  await drawn(page);
   const beyond = await ask(page, ({ shadowRoot }) => {
     const pane = /** @type {Element} */ (shadowRoot?.querySelector('.pane-over-time'));
     return pane.scrollWidth - pane.clientWidth;

@@ -20,7 +20,6 @@ import {
   until,
   untilHead,
   untilStoredRun,
-  untilInShadow,
 } from '../../support/browser/lab.mjs';
 import { edit, untilText } from '../../support/browser/plugin-editor.mjs';
 import { poll } from '../../support/poll.mjs';
@@ -45,11 +44,13 @@ async function dropFile(page, name, content) {
 }
 
 /** Waits for a run of this protocol. @param {Page} page @param {string} key */
-const untilProtocol = (page, key) =>
-  until(
-    page,
-    new Function('element', `return element.hasAttribute('ready') && element.lab.setup.protocol.key === '${key}'`),
-  );
+const untilProtocol = (page, key) => poll(() => ask(page, ({ lab }) => lab.setup.protocol.key)).equal(key);
+
+/** Starts the open checker, and waits for its last counterexample: a shorter one replaces the buttons. @param {Page} page */
+async function findCounterexample(page) {
+  await page.locator('#checker button[type=submit]').click();
+  await page.waitForSelector('#checker:has(button[type=submit]:enabled) .checker-buttons');
+}
 
 /** Pauses at the last frame of the first ten seconds. @param {Page} page */
 const runOut = (page) =>
@@ -121,7 +122,7 @@ eachBrowser('a new protocol is edited, replayed, kept on an error, and saved', a
   await edit(page, good);
   await until(page, (element) => element.hasAttribute('ready') && element.lab.setup.core.js.includes('chief'));
   const shown = () => ask(page, ({ lab }) => [lab.status().frame, lab.frame().rows[0].status, lab.setup.core.js]);
-  await poll(() => shown()).deepEqual([frame, 'crashed', good]);
+  await poll(shown).deepEqual([frame, 'crashed', good]);
 
   // The seed is random, and a split vote has no Vote message. Every run has a RequestVote.
   const bad = good.replace('if (s.vote &&', 'if (s.votes.length &&');
@@ -132,18 +133,21 @@ eachBrowser('a new protocol is edited, replayed, kept on an error, and saved', a
     '#plugin-status',
     new RegExp(`^line ${line}: TypeError.*when . handles RequestVote from .*kept`),
   );
-  await page.click('#plugin-line');
-  const marked = await untilInShadow(page, '#plugin-code >>> .cm-line .error');
-  await poll(() => marked.evaluate((one) => one.textContent)).equal(bad.split('\n')[line - 1].trim());
+  await page.locator('#plugin-line').click();
+  await poll(() => page.$eval('#plugin-code >>> .cm-line .error', (marked) => marked.textContent)).equal(
+    bad.split('\n')[line - 1].trim(),
+  );
   await edit(page, `${good}\n}`);
   await untilText(page, '#plugin-status', /line \d+: SyntaxError/);
-  await poll(() => shown()).deepEqual([frame, 'crashed', good]);
+  const kept = await shown();
+  assert.deepEqual(kept, [frame, 'crashed', good]);
 
   await untilStoredRun(page, (text) => text.includes('chief'));
   await reload(page);
   await untilHead(page);
-  await poll(() => shown()).deepEqual([frame, 'crashed', good]);
-  await poll(() => textOf(page, '.foreign-code')).equal('');
+  await poll(shown).deepEqual([frame, 'crashed', good]);
+  const mark = await textOf(page, '.foreign-code');
+  assert.equal(mark, '');
   await choose(page, 'New protocol');
   await untilText(page, '#plugin-status', /SyntaxError/);
 });
@@ -153,16 +157,19 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
   await dropFile(author, 'mine.js', STARTER);
   await untilProtocol(author, 'mine');
   await ask(author, (element) => element.act('rule vote_once off'));
-  await author.click('#plugin-close');
+  await author.locator('#plugin-close').click();
   await openChecker(author);
-  await author.locator('#checker button[type=submit]').click();
+  await findCounterexample(author);
   await author.evaluate(() => {
     navigator.clipboard.writeText = async (text) => void Object.assign(window, { copied: text });
   });
   await author.locator('#checker .checker-buttons ::-p-text(Copy its link)').click();
-  const { hash } = new URL(await (await author.waitForFunction(() => window.copied)).jsonValue());
+  const { hash } = new URL(await poll(() => author.evaluate(() => window.copied)).ok());
   assert.match(hash, /^#v3\./);
-  await poll(async () => (await readLink(hash)).kept.plugin.js).equal(STARTER);
+  const { kept } = await readLink(hash);
+  assert.equal(kept.plugin.js, STARTER);
+  // Its later requests would count as the reader's.
+  await author.close();
 
   const reader = await scene.open();
   const own = toy('s.n += 1');
@@ -182,8 +189,10 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
   await untilText(reader, '#plugin-editor label', /^Code from this link$/);
   await edit(reader, `${STARTER}// edited`);
   await until(reader, (element) => element.hasAttribute('ready') && element.lab.setup.core.js.endsWith('edited'));
-  await poll(() => textOf(reader, '.foreign-code')).equal('code from this link');
-  await poll(() => reader.evaluate(() => localStorage.getItem('consensus-lab.plugin'))).equal(own);
+  const markAfterEdit = await textOf(reader, '.foreign-code');
+  assert.equal(markAfterEdit, 'code from this link');
+  const saved = await reader.evaluate(() => localStorage.getItem('consensus-lab.plugin'));
+  assert.equal(saved, own);
   assert.deepEqual(
     scene.asked.filter((file) => file.includes('checker')),
     [],
@@ -194,7 +203,8 @@ eachBrowser('a counterexample’s link carries the code, which is marked and rep
   await untilStoredRun(reader, (text) => text.includes('"name":"toy"'));
   await reader.goto(`${scene.url}/tests/data/pages/blank.html`);
   await reader.goto(scene.url + PAGE);
-  await poll(() => textOf(reader, '.foreign-code')).equal('', 'the next visit does not run the link’s code');
+  const markOnNextVisit = await textOf(reader, '.foreign-code');
+  assert.equal(markOnNextVisit, '', 'the next visit does not run the link’s code');
 });
 
 eachBrowser(
@@ -204,8 +214,9 @@ eachBrowser(
     const js = toy(`s.n = '${markup}'; ctx.note(s.n)`).replace("'toy',", `'toy', title: 'Raft', summary: '${markup}',`);
     const page = await open(PAGE + (await linkWith(js)));
     await untilHead(page);
-    await poll(async () => (await textOf(page, '.state')).includes(markup)).ok();
-    await poll(() => page.$('>>> img')).equal(null);
+    await poll(() => textOf(page, '.state')).satisfies((text) => assert.ok(text.includes(markup)));
+    const image = await page.$('>>> img');
+    assert.equal(image, null);
     await untilText(page, '#protocol-name', /^toy \(code from this link\)$/);
 
     /** Opens a fragment in an element of its own, and returns the error or the mark. */
@@ -223,10 +234,13 @@ eachBrowser(
       );
     await page.goto(page.url().replace(/\/pkg.*/, '/tests/data/pages/blank.html'));
     await page.evaluate(() => import('/pkg/element.js').then(() => {}));
-    await poll(async () => await embedded(await linkWith(js), false)).match(/does not run code from links/);
-    await poll(async () => await embedded(await linkWith(js), true)).equal('code from this link');
+    const withoutConsent = await embedded(await linkWith(js), false);
+    assert.match(withoutConsent, /does not run code from links/);
+    const withConsent = await embedded(await linkWith(js), true);
+    assert.equal(withConsent, 'code from this link');
     const posing = await linkWith(js.replace("'toy'", "'Paxos'"), POKE.replace('toy', 'Paxos'));
-    await poll(() => embedded(posing, true)).match(/already a protocol “Paxos”/);
+    const refusal = await embedded(posing, true);
+    assert.match(refusal, /already a protocol “Paxos”/);
   },
 );
 
@@ -241,10 +255,8 @@ eachBrowser.main('code that misbehaves ends in a message, and its run is kept', 
     await untilText(page, '#plugin-status', new RegExp(`${cause.source}.*when a handles “poke”.*kept`));
     await page.$eval('#plugin-status', (status) => status.replaceChildren());
   }
-  await poll(() => ask(page, ({ lab }) => [lab.setup.core.js, lab.frame().rows[0].status])).deepEqual([
-    toy('s.n += 1'),
-    'running',
-  ]);
+  const kept = await ask(page, ({ lab }) => [lab.setup.core.js, lab.frame().rows[0].status]);
+  assert.deepEqual(kept, [toy('s.n += 1'), 'running']);
 
   // A link has no earlier run to keep, so it shows the failure, which a worker meets as well.
   const [[endless, cause]] = FAILURES;
@@ -297,8 +309,10 @@ eachBrowser(
     await untilProtocol(page, 'toy');
     await dropFile(page, 'still.wasm', [...wasmToy()]);
     await untilProtocol(page, 'still');
-    await poll(async () => (await runOut(page)) > 0).ok();
-    await poll(() => ask(page, ({ lab }) => lab.pluginFailure())).equal(null);
+    const lastFrame = await runOut(page);
+    assert.ok(lastFrame > 0);
+    const failure = await ask(page, ({ lab }) => lab.pluginFailure());
+    assert.equal(failure, null);
   },
   { allowed: [/404: \/tests\/toy\.js/] },
 );
@@ -351,7 +365,7 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
   const js = STARTER.replaceAll(/ctx\.save\(.*\);/g, '');
   await dropFile(page, 'mine.js', js);
   await untilProtocol(page, 'mine');
-  await page.click('#plugin-close');
+  await page.locator('#plugin-close').click();
   await runOut(page);
   await press(page, '.panel-shake summary');
   const go = (/** @type {string} */ words) =>
@@ -370,16 +384,19 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
     shadowRoot.querySelector('.panel-shake').textContent.includes('Violated after'),
   );
   await drawn(page);
-  await poll(() => textOf(page, '.tool-tabs [aria-pressed="true"]')).equal('Cluster', 'Minimise stays in view');
+  const shownTool = await textOf(page, '.tool-tabs [aria-pressed="true"]');
+  assert.equal(shownTool, 'Cluster', 'Minimise stays in view');
   await go('Minimise');
   await go('Open the minimal run');
   await until(page, (element) => element.hasAttribute('ready') && element.lab.setup.title.includes('violated by'));
-  await poll(() => ask(page, async ({ lab }) => (await lab.finish()).outcome.standing)).equal('broken');
+  const standing = await ask(page, async ({ lab }) => (await lab.finish()).outcome.standing);
+  assert.equal(standing, 'broken');
 
   await page.locator('#share-more').click();
   await page.locator('#share-menu button::-p-text(Embed)').click();
-  const snippet = await (await page.waitForSelector('dialog.embed textarea')).evaluate((field) => field.value);
-  assert.ok(snippet.includes(js.trim()));
+  await poll(() => page.$eval('dialog.embed textarea', (field) => field.value)).satisfies((snippet) =>
+    assert.ok(snippet.includes(js.trim())),
+  );
   await poll(() => page.$eval('dialog consensus-lab', async (one) => (await one.ready).setup.protocol.key)).equal(
     'mine',
   );
@@ -408,26 +425,27 @@ eachBrowser.slow('a plug-in without styles is legible, and is searched as it is'
     };`,
   );
   await untilProtocol(page, 'plain');
-  await page.click('#plugin-close');
-  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.node-role'));
+  await page.locator('#plugin-close').click();
   await poll(() => textOf(page, '.node-role')).match(/^ready, n \d$/);
   // Closing the editor resizes the table.
   await drawn(page);
-  const height = await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.pane-state tbody tr').offsetHeight);
-  assert.ok(height < 45, `the object makes its row ${height} px high`);
+  await poll(() =>
+    ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.pane-state tbody tr').offsetHeight),
+  ).satisfies((height) => assert.ok(height < 45, `the object makes its row ${height} px high`));
   await openChecker(page);
   await page.waitForSelector('#checker-rule option[value=spare]');
-  await poll(() => page.$eval('#checker-rule', ({ value }) => value)).equal('');
-  await page.locator('#checker button[type=submit]').click();
+  const rule = await page.$eval('#checker-rule', ({ value }) => value);
+  assert.equal(rule, '');
+  await findCounterexample(page);
   await page.locator('#checker .checker-buttons .main-button').click();
-  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.outcome-room .outcome.broken'));
   await poll(() => textOf(page, '.outcome-room .outcome.broken')).match(/^an (assertion|invariant) fails at step \d+$/);
   await poll(() => page.title()).match(/^“Untouched” is violated/);
 
   await untilStoredRun(page, (text) => text.includes('"name":"plain"'));
   intercept((file) => (file.endsWith('plugins.mjs') ? { status: 200, body: STARTER } : undefined));
   await page.goto(`${url}${PAGE}?plugin=/tests/support/plugins.mjs`);
-  await poll(() => ask(page, ({ lab }) => lab.setup.protocol.key)).equal('mine', 'the address outranks the last run');
+  const protocol = await ask(page, ({ lab }) => lab.setup.protocol.key);
+  assert.equal(protocol, 'mine', 'the address outranks the last run');
 });
 
 eachBrowser('a plug-in logs with its step, and is searched on all cores without fixed bounds', async ({ open }) => {
@@ -439,7 +457,7 @@ eachBrowser('a plug-in logs with its step, and is searched on all cores without 
   );
   await untilProtocol(page, 'mine');
   await untilText(page, '#plugin-editor', /Warning: line \d+: rules.nope is undefined/);
-  await page.click('#plugin-close');
+  await page.locator('#plugin-close').click();
   await ask(page, async (element) => {
     await element.pause();
     await element.seek(1);
@@ -457,7 +475,7 @@ eachBrowser('a plug-in logs with its step, and is searched on all cores without 
   await openChecker(page);
   await page.locator('#checker button[type=submit]').click();
   await page.waitForFunction(() => window.posted.filter(({ report }) => report).length > 2);
-  const { asked } = await page.evaluate(() => window.posted.find(({ lane }) => lane === 1));
+  const { asked } = await poll(() => page.evaluate(() => window.posted.find(({ lane }) => lane === 1))).ok();
   assert.deepEqual([asked.steps, asked.requests], [[], undefined]);
   await page.locator('#checker ::-p-text(Stop and keep)').click();
   await untilText(page, '.checker-result', /^. None.*\nBounds: /);
@@ -467,12 +485,10 @@ eachBrowser('the defaults of Random faults leave out what a plug-in excludes', a
   const page = await open();
   await dropFile(page, 'nocrash.js', readFileSync(path.join(ROOT, 'tests/data/planted/outcomes/nocrash.js'), 'utf8'));
   await untilProtocol(page, 'nocrash');
-  await page.click('#plugin-close');
+  await page.locator('#plugin-close').click();
   await runOut(page);
   await press(page, '.panel-shake summary');
-  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.panel-shake select'));
-  const amounts = await ask(page, ({ shadowRoot }) =>
-    [...shadowRoot.querySelectorAll('.panel-shake select')].map(({ value }) => value),
-  );
-  assert.deepEqual(amounts, ['none', 'some', 'none']);
+  const amounts = () =>
+    ask(page, ({ shadowRoot }) => [...shadowRoot.querySelectorAll('.panel-shake select')].map(({ value }) => value));
+  await poll(amounts).deepEqual(['none', 'some', 'none']);
 });

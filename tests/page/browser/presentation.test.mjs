@@ -26,27 +26,31 @@ async function openWith(open, properties, width) {
 
 const GO = '.guide-go[aria-disabled="false"]';
 
+/** The text of a part of the tour's card, or null while the card is busy. */
+const idleText = (page, selector) =>
+  ask(
+    page,
+    ({ shadowRoot }, go, part) => shadowRoot.querySelector(go) && shadowRoot.querySelector(part)?.textContent,
+    GO,
+    selector,
+  );
+
 eachBrowser.short('an element runs a tour and continues to the next, also on a phone', async ({ open }) => {
   const page = await openWith(open, { tour: '4-one-vote-each/2' }, 360);
   const untilAt = (/** @type {string} */ words) =>
-    page.waitForFunction(
-      (wanted, go) => {
-        const root = document.querySelector('consensus-lab')?.shadowRoot;
-        return root?.querySelector(go) && root.querySelector('.guide')?.textContent?.includes(wanted);
-      },
-      {},
-      words,
-      GO,
+    poll(() => idleText(page, '.guide')).satisfies((text) =>
+      assert.ok(text?.includes(words), `the card says “${words}”`),
     );
   await untilAt('Aïcha voted twice');
   await assertAccessible(page, 'consensus-lab');
-  const isApart = await ask(page, ({ shadowRoot }) => {
-    const [walks, tabs] = ['.walks', '.view-tabs'].map((part) =>
-      shadowRoot?.querySelector(part)?.getBoundingClientRect(),
-    );
-    return walks && tabs && walks.right <= tabs.left + 1;
-  });
-  assert.ok(isApart, 'the views cover no button of the player');
+  const isApart = () =>
+    ask(page, ({ shadowRoot }) => {
+      const [walks, tabs] = ['.walks', '.view-tabs'].map((part) =>
+        shadowRoot?.querySelector(part)?.getBoundingClientRect(),
+      );
+      return walks && tabs && walks.right <= tabs.left + 1;
+    });
+  await poll(isApart).ok('the views cover no button of the player');
   await press(page, GO);
   await untilAt('Aïcha refuses the second');
   await poll(() => ask(page, (element) => element.branch)).equal(1);
@@ -79,7 +83,8 @@ eachBrowser('selected frames are stepped through like slides, and all are printe
   await poll(() => textOf(page, '.state caption')).match(/^step 13 .*\(step 5\)$/);
   await page.keyboard.press('PageDown');
   await until(page, (element) => element.frame !== 13);
-  await poll(() => ask(page, (element) => element.frame)).equal(39);
+  const nextFrame = await ask(page, (element) => element.frame);
+  assert.equal(nextFrame, 39);
   // Only Chromium can emulate print media.
   if (browserName !== 'chromium') return;
   await ask(page, async (element) => {
@@ -100,16 +105,7 @@ eachBrowser('selected frames are stepped through like slides, and all are printe
 });
 
 /** Waits until the tour's card is idle and has this title. */
-const untilTitled = (page, title) =>
-  page.waitForFunction(
-    (go, wanted) => {
-      const root = document.querySelector('consensus-lab')?.shadowRoot;
-      return root?.querySelector(go) && root.querySelector('.guide-title')?.textContent === wanted;
-    },
-    {},
-    GO,
-    title,
-  );
+const untilTitled = (page, title) => poll(() => idleText(page, '.guide-title')).equal(title);
 
 eachBrowser('a tour’s card follows a reader who moves through the run without its button', async ({ open }) => {
   const page = await openWith(open, { tour: '7-figure-8' });

@@ -1,8 +1,11 @@
 // Switching protocols and transports, and which modules the page loads for them.
 
+import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, choose, until, untilHead } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
+
+const valueIn = (page, selector) => page.$eval(selector, (field) => field.value);
 
 eachBrowser.main(
   'the page loads the core of the protocol that is shown, and of another when that is chosen',
@@ -18,19 +21,15 @@ eachBrowser.main(
           .filter((key) => key),
       );
     const [first, second] = /** @type {{key: string}[]} */ (cards).map(({ key }) => key);
-    await poll(() => modules()).deepEqual([first]);
+    await poll(modules).deepEqual([first]);
     await poll(() => page.$$eval('#protocol option', (options) => options.map((option) => option.value))).deepEqual(
       cards.map((/** @type {{key: string}} */ { key }) => key),
     );
     await page.select('#protocol', second ?? '');
-    await page.waitForFunction(
-      (key) => /** @type {any} */ (document.querySelector('consensus-lab'))?.lab?.setup.protocol.key === key,
-      {},
-      second,
-    );
+    await poll(() => ask(page, ({ lab }) => lab?.setup.protocol.key)).equal(second);
     await until(page, (element) => (element.status?.frames ?? 0) > 20);
     await poll(() => ask(page, (element) => element.lab?.engine)).equal('workers');
-    await poll(() => modules()).deepEqual([first, second]);
+    await poll(modules).deepEqual([first, second]);
   },
 );
 
@@ -41,17 +40,9 @@ eachBrowser('switching to sockets and back keeps the seed, and updates the link 
   await choose(page, id);
   await until(page, (element) => element.lab?.setup.protocol.key === 'raft' && element.lab.setup.endMs);
   const toTransport = async (/** @type {string} */ word) => {
-    await page.waitForFunction(
-      (value) => /** @type {HTMLSelectElement} */ (document.querySelector('#transport')).value !== value,
-      {},
-      word,
-    );
+    await poll(() => valueIn(page, '#transport')).notEqual(word);
     await page.select('#transport', word);
-    await page.waitForFunction(
-      (value) => /** @type {any} */ (document.querySelector('#lab'))?.lab?.setup.transport === value,
-      {},
-      word,
-    );
+    await poll(() => ask(page, ({ lab }) => lab?.setup.transport)).equal(word);
     return ask(page, async (element) => {
       await element.pause();
       await element.lab?.finish();
@@ -66,35 +57,32 @@ eachBrowser('switching to sockets and back keeps the seed, and updates the link 
     });
   };
   const seed = await ask(page, (element) => element.lab?.setup.seed);
-  await poll(() => toTransport('sockets')).deepEqual({
+  const overSockets = await toTransport('sockets');
+  assert.deepEqual(overSockets, {
     seed,
     module: 'raft-sockets',
     engine: 'workers',
     standing: 'holds',
     kinds: true,
   });
-  await poll(() => page.$eval('#script', (field) => /** @type {HTMLTextAreaElement} */ (field).value)).match(
-    /^protocol +raft\ntransport +sockets$/m,
-  );
+  await poll(() => valueIn(page, '#script')).match(/^protocol +raft\ntransport +sockets$/m);
   await poll(() => ask(page, (element) => element.script)).match(/^transport +sockets$/m);
   await poll(() => page.$eval('#protocol-name', (name) => name.textContent)).equal('Raft over sockets');
   const url = await ask(page, (element) => element.toURL());
-  await poll(() =>
-    page.$$eval('#protocol option', (options) =>
-      options.map((option) => option.value).filter((key) => key.includes('-')),
-    ),
-  ).deepEqual([]);
+  const variants = await page.$$eval('#protocol option', (options) =>
+    options.map((option) => option.value).filter((key) => key.includes('-')),
+  );
+  assert.deepEqual(variants, []);
 
-  await poll(() => toTransport('direct')).deepEqual({
+  const direct = await toTransport('direct');
+  assert.deepEqual(direct, {
     seed,
     module: 'raft',
     engine: 'workers',
     standing: 'holds',
     kinds: false,
   });
-  await poll(() => page.$eval('#script', (field) => /** @type {HTMLTextAreaElement} */ (field).value)).doesNotMatch(
-    /transport/,
-  );
+  await poll(() => valueIn(page, '#script')).doesNotMatch(/transport/);
   const linked = await open(url.slice(url.indexOf(PAGE)));
   await until(linked, (element) => element.lab?.setup.module === 'raft-sockets');
 });
@@ -105,10 +93,9 @@ eachBrowser('the live cluster stays live over sockets', async ({ open }) => {
   await untilHead(page);
   await page.select('#transport', 'sockets');
   await until(page, (element) => element.lab?.setup.module === 'watercraft-sockets' && element.isFree);
-  await page.waitForFunction(
-    () => /** @type {HTMLInputElement} */ (document.querySelector('#scenario')).value === 'Free play',
-  );
-  await poll(() => ask(page, (element) => element.lab?.setup.endMs)).equal(null);
+  await poll(() => valueIn(page, '#scenario')).equal('Free play');
+  const endMs = await ask(page, (element) => element.lab?.setup.endMs);
+  assert.equal(endMs, null);
 });
 
 eachBrowser.slow(
