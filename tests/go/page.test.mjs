@@ -9,7 +9,8 @@ import test from 'node:test';
 import { inflateRawSync } from 'node:zlib';
 import { ROOT } from '../../xtask/shell.mjs';
 import { BROWSER_NAMES, UNWATCHED, launch } from '../../xtask/test/browsers.mjs';
-import { untilInShadow } from '../support/browser/lab.mjs';
+import { textOf } from '../support/browser/lab.mjs';
+import { poll } from '../support/poll.mjs';
 import { check, inHandler, lab, placeOf, scratch, student } from './student.mjs';
 
 // The loop uses so much fuel that going back needs snapshots.
@@ -19,12 +20,11 @@ const large = inHandler(`println("${'x'.repeat(4 << 20)}"[args.Term])`);
 const { failure } = check(student(heavy, large));
 assert.ok(readFileSync(failure.moduleFile).length > 8 << 20);
 
-/** Runs in the page: the text that the lab shows at a frame, once it has these words. */
-async function shows(frame, tab, words) {
+/** Runs in the page: goes to a frame, and selects a view. */
+async function show(frame, tab) {
   const element = document.getElementById('lab');
   await element.seek(frame);
   element.shadowRoot.querySelector(`.view-menu [data-view="${tab}"]`).click();
-  return element.shadowRoot.textContent.includes(words);
 }
 
 /** Runs in the page: a branch with more commands and a crash, from the middle of the run. */
@@ -67,14 +67,15 @@ for (const name of BROWSER_NAMES) {
 
     // The failing step applies the entry, and another line has written it.
     assert.equal(`raft.go:${failure.place.line}`, placeOf('rf.log = args.Entries'));
-    const current = await untilInShadow(page, '#lab >>> .source [aria-current] .source-number');
-    assert.equal(await current.evaluate((one) => Number(one.textContent)), failure.place.line);
+    await poll(() => textOf(page, '.source [aria-current] .source-number')).equal(String(failure.place.line));
 
-    const diagnosis = await untilInShadow(page, '#lab >>> .explanation .diagnosis');
-    const shown = await diagnosis.evaluate((one) => one.textContent);
-    for (const words of [failure.traceHeading, ...failure.trace.map(({ text }) => text)])
-      assert.ok(shown.includes(words), shown);
-    assert.match(await page.$eval('#lab >>> .source-step', (one) => one.textContent), /^Shows at /);
+    await poll(() =>
+      element.evaluate((one) => one.shadowRoot.querySelector('.explanation .diagnosis').textContent),
+    ).satisfies((shown) => {
+      for (const words of [failure.traceHeading, ...failure.trace.map(({ text }) => text)])
+        assert.ok(shown.includes(words), words);
+    });
+    await poll(() => textOf(page, '.source-step')).match(/^Shows at /);
 
     const story = await element.evaluate((one) => one.lab.story(1, one.frame));
     const { frame } = story.find((line) => JSON.stringify(line).includes('got 1 entries'));
@@ -83,8 +84,12 @@ for (const name of BROWSER_NAMES) {
       ['state', placeOf('rf.log = args.Entries')],
       ['state', 'got 1 entries'],
       ['messages', 'Term: 1, Entries: [{1 101}]'],
-    ])
-      await page.waitForFunction(shows, { polling: 200 }, frame, tab, words);
+    ]) {
+      await page.evaluate(show, frame, tab);
+      await poll(() => element.evaluate((one) => one.shadowRoot.textContent)).satisfies((text) =>
+        assert.ok(text.includes(words), words),
+      );
+    }
 
     const link = new URL(await element.evaluate((one) => one.toURL()));
     const payload = JSON.parse(inflateRawSync(Buffer.from(link.hash.slice('#v3.'.length), 'base64url').subarray(8)));

@@ -37,7 +37,7 @@ eachBrowser('npm start serves the build that was packed', async ({ open }) => {
     await untilHead(page);
     await poll(() => ask(page, (element) => element.lab.engine)).equal('workers');
     const [, handbook] = await printed(/The handbook is at (\S+)\n/);
-    await poll(async () => await (await fetch(handbook)).text()).match(/<consensus-lab /);
+    assert.match(await (await fetch(handbook)).text(), /<consensus-lab /);
   });
   assert.deepEqual(writeTimes(), before);
 });

@@ -117,7 +117,7 @@ window.startCluster = startCluster;`,
     if (!isBuilt) succeed('node build.mjs', writeProject(path.join(FOLDER, `${name}-real-time`), files));
     isBuilt = true;
     const page = await open(`/tests/package/hosts/built/bundlers/${name}-real-time/dist/`);
-    await poll(() => page.evaluate(askClusters)).deepEqual(['7', 'ho']);
+    assert.deepEqual(await page.evaluate(askClusters), ['7', 'ho']);
     await page.$eval('consensus-lab', (element) => element.ready.then(() => {}));
     await untilLed(page);
     await poll(() => textOf(page, '.run-mode:is([data-offer=stop], [data-offer=present]) span')).match(/^Real time/);

@@ -189,8 +189,11 @@ eachBrowser('mdBook builds the handbook, and an arrow key in a lab does not leav
   const page = await open(`${handbook}handbook/first-minute.html`);
   await assertLive(page);
   await page.click('consensus-lab >>> .clock');
+  // The URL changes only some time after a navigation has begun.
+  await page.evaluate(() => addEventListener('beforeunload', () => (window.isLeaving = true)));
   await page.keyboard.press('ArrowRight');
   await until(page, (element) => element.frame > 1);
+  assert.equal(await page.evaluate(() => window.isLeaving), undefined);
   assert.match(page.url(), /first-minute/);
 });
 

@@ -10,13 +10,12 @@ import { filesUnder, targetFolder } from '../../../xtask/build/index.mjs';
 import { ROOT } from '../../../xtask/shell.mjs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { BUILT, assertLive, installPackage, succeed, writeProject } from './projects.mjs';
-import { poll } from '../../support/poll.mjs';
 
 const FOLDER = path.join(BUILT, 'published');
 const PACKAGE = installPackage(FOLDER);
 
 test('publint, npm and cargo report no warnings', async () => {
-  await poll(async () => (await publint({ pkgDir: PACKAGE, pack: false })).messages).deepEqual([]);
+  assert.deepEqual((await publint({ pkgDir: PACKAGE, pack: false })).messages, []);
   const npm = succeed('npm publish --dry-run --ignore-scripts', path.join(ROOT, 'pkg'));
   // Cargo compiles each packed crate. A folder of its own leaves the lock of target/debug to the native tests.
   const target = path.join(await targetFolder(), 'publish');

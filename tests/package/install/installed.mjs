@@ -77,7 +77,7 @@ export function testInstalledPackage(installed, files) {
     // As after `npm init`, the project does not declare ES modules.
     writeFiles(cwd, { 'package.json': '{}', [command[1]]: code });
     assert.notEqual(promisedBy(code), '');
-    await poll(() => succeed(command, { cwd, env: withoutRust() })).equal(promisedBy(code));
+    assert.equal(await succeed(command, { cwd, env: withoutRust() }), promisedBy(code));
   });
 
   test('the README’s search prints what it shows', async () => {
@@ -134,7 +134,7 @@ async function assertWholePage(page) {
   await page.locator('#edit').click();
   await untilInShadow(page, '#code >>> .cm-content');
   await write(page, 'protocol raft\nnoeds a b c\n');
-  await page.waitForFunction(() => document.querySelector('#problems li')?.textContent?.includes('noeds'));
+  await poll(() => page.$eval('#problems li', (problem) => problem.textContent)).match(/noeds/);
 
   await page.evaluate(
     (trace) => {

@@ -1,5 +1,6 @@
 // The runtime's examples, from the installed tarball.
 
+import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { cpSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -8,10 +9,10 @@ import { createInterface } from 'node:readline';
 import { test } from 'node:test';
 import { serveFiles } from '../../../pkg/bin/file-server.js';
 import { HANG_MS, eachBrowser } from '../../support/browser/harness.mjs';
+import { poll } from '../../support/poll.mjs';
 import { REAL_TIME } from '../../support/readme.mjs';
 import { MEMBERS, eventually } from '../../support/real-time.mjs';
 import { publishedProject, start } from '../install/projects.mjs';
-import { poll } from '../../support/poll.mjs';
 
 const installed = async () => path.join(await publishedProject(), 'node_modules', 'consensus-lab');
 
@@ -31,7 +32,7 @@ test('Raft in three processes keeps a write when all are killed', { timeout: HAN
     const kill = () => child.kill('SIGKILL') && closed;
     t.after(kill);
     const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-    await poll(async () => (await lines.next()).value).equal(`${name} is running.`);
+    assert.equal((await lines.next()).value, `${name} is running.`);
     const insist = (request) =>
       eventually(async () => {
         child.stdin.write(`${request}\n`);
@@ -46,7 +47,7 @@ test('Raft in three processes keeps a write when all are killed', { timeout: HAN
   await first[1].insist('write y=42');
   await Promise.all(first.map(({ kill }) => kill()));
   const [a] = await launchAll(['a', 'c'], await freePorts());
-  await poll(async () => [await a.insist('read x'), await a.insist('read y')]).deepEqual(['done: 41', 'done: 42']);
+  assert.deepEqual([await a.insist('read x'), await a.insist('read y')], ['done: 41', 'done: 42']);
 });
 
 /** A peer that makes the change on each line of its input, and prints its host and values. */
@@ -87,7 +88,7 @@ test('a group of processes outlives its host, whose old store undoes nothing', {
   await b.shows('a x,1 y,1');
   await a.kill();
   await b.ask('x=2');
-  await poll(() => b.ask('y')).equal('b x,2');
+  assert.equal(await b.ask('y'), 'b x,2');
   await b.kill();
   for (const peer of launchBoth(await freePorts())) await peer.shows('a x,2');
 });
@@ -98,8 +99,7 @@ eachBrowser('WaterCraft’s values outlive the host’s tab, and its empty retur
     const chapter = await open('/tests/data/pages/blank.html');
     await chapter.goto(`${site.url}/handbook/handbook/real-time.html`);
     const url = await chapter.$eval('main a[href*="examples/tabs"]', (link) => link.href);
-    const shows = (tab, id, pattern) =>
-      eventually(async () => pattern.test(await tab.$eval(`#${id}`, (cell) => cell.textContent)));
+    const shows = (tab, id, pattern) => poll(() => tab.$eval(`#${id}`, (cell) => cell.textContent)).match(pattern);
     const openTab = async () => {
       const tab = await chapter.browserContext().newPage();
       await tab.goto(url);

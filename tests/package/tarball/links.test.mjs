@@ -112,7 +112,7 @@ async function assertLinksWork(page, base) {
   page.setDefaultTimeout(PART_MS);
   const start = [{ address: './', from: base }];
   // First without the live page, which would only time out on a missing file.
-  await poll(async () => (await crawl(page, base, start)).broken).deepEqual([]);
+  assert.deepEqual((await crawl(page, base, start)).broken, []);
   const live = [...(await linksOfLab(page, base)), ...(await linksOfHandbook(page))];
   const { broken, reached } = await crawl(page, base, live);
   assert.deepEqual(broken, []);

@@ -8,7 +8,6 @@ import { ROOT } from '../../../xtask/shell.mjs';
 import { HANG_MS, eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, textOf, until } from '../../support/browser/lab.mjs';
 import { README, REAL_TIME, promisedBy } from '../../support/readme.mjs';
-import { eventually } from '../../support/real-time.mjs';
 import { PAGE_HEAD, whileServing, withSite } from '../install/pages.mjs';
 import { lazy, offline, publishedProject, succeed, writeFiles } from '../install/projects.mjs';
 import { poll } from '../../support/poll.mjs';
@@ -33,7 +32,7 @@ test('the chapter’s programs print what they say', { timeout: HANG_MS }, async
   const cwd = await publishedProject();
   for (const code of PRINTING) {
     writeFiles(cwd, { 'program.mjs': code });
-    await poll(() => succeed(['node', 'program.mjs'], { cwd })).equal(promisedBy(code));
+    assert.equal(await succeed(['node', 'program.mjs'], { cwd }), promisedBy(code));
   }
 });
 
@@ -75,8 +74,7 @@ withVite('the programs print the same in a page', async (page, url) => {
   for (const [index, promised] of PRINTING.map(promisedBy).entries()) {
     lines = [];
     await page.goto(`${url}/${index}.html`);
-    await eventually(() => lines.length >= promised.match(/\n/g).length);
-    assert.equal(lines.join(''), promised);
+    await poll(() => lines.join('')).equal(promised);
   }
 });
 
@@ -92,7 +90,7 @@ withVite('the figure shares its value in real time', async (page, url) => {
 withVite('the program for tabs sets its value, in the first tab and in a later one', async (page, url) => {
   for (const [name, tab] of Object.entries({ a: page, b: await page.browserContext().newPage() })) {
     await tab.goto(`${url}/tabs.html?name=${name}`);
-    await eventually(async () => (await tab.$eval('body', (body) => body.textContent)) === 'colour=red');
+    await poll(() => tab.$eval('body', (body) => body.textContent)).equal('colour=red');
   }
 });
 

@@ -78,7 +78,8 @@ webkitTest('links lead from one lesson to the next, and a reload then keeps the 
   await page.until(isReady);
   await page.see('.guide-head', 'Lesson 2');
   await page.screenshot('lesson-2');
-  await poll(() => page.ask(() => document.querySelector('#warning-words').textContent)).equal('');
+  const warning = await page.ask(() => document.querySelector('#warning-words').textContent);
+  assert.equal(warning, '');
 
   await explore(page);
   await page.ask(async (element) => {
@@ -91,7 +92,8 @@ webkitTest('links lead from one lesson to the next, and a reload then keeps the 
   await page.until(isStored, '"branch":1');
   await page.reload();
   await page.until(isReady);
-  await poll(() => page.ask(runOf)).deepEqual(before);
+  const restored = await page.ask(runOf);
+  assert.deepEqual(restored, before);
   await page.screenshot('reloaded');
 });
 
@@ -142,8 +144,10 @@ webkitTest('a plug-in runs in workers, and endless recursion on a small stack is
     await element.act('poke at a');
     return { engine: lab.engine, n: lab.frame().rows[0].cells[0].text, failure: lab.pluginFailure()?.message ?? '' };
   };
-  await poll(() => page.ask(poke)).deepEqual({ engine: 'workers', n: '100', failure: '' });
-  await poll(async () => (await page.ask(poke)).failure).match(/^stack overflow/);
+  const first = await page.ask(poke);
+  assert.deepEqual(first, { engine: 'workers', n: '100', failure: '' });
+  const second = await page.ask(poke);
+  assert.match(second.failure, /^stack overflow/);
   // The JIT tier decides which limit the worker reaches first: the lab's, or the engine's, which ends the worker.
   const { status, notices } = await page.ask(({ lab }) => ({
     status: lab.frame().rows[0].status,
@@ -162,7 +166,8 @@ webkitTest('an embed plays in workers, with the same result as in Node.js', asyn
   const result = await page.ask(async ({ lab }) => ({ engine: lab.engine, chain: await lab.chain() }));
   const expected = await openLab(script, { seed: '1' });
   await expected.finish();
-  assert.deepEqual(result, { engine: 'workers', chain: await expected.chain() });
+  const chain = await expected.chain();
+  assert.deepEqual(result, { engine: 'workers', chain });
   await page.screenshot('embed');
 });
 
@@ -193,9 +198,11 @@ webkitTest('a group outlives its host, and its stored values a reload', async (p
     return member.get('visits');
   };
   await page.open('/tests/data/pages/blank.html');
-  await poll(() => page.ask(visit)).equal(1);
+  const first = await page.ask(visit);
+  assert.equal(first, 1);
   await page.reload();
-  await poll(() => page.ask(visit)).equal(2);
+  const second = await page.ask(visit);
+  assert.equal(second, 2);
 });
 
 webkitTest('real nodes exchange messages while the page is blocked', async (page) => {
@@ -243,7 +250,6 @@ webkitTest('WebKit accepts every declaration of the style sheets', async (page) 
     .filter(([text, property]) => !OPTIONAL_CSS.includes(property) && !css.includes(`-webkit-${text}; ${text}`))
     .map(([text]) => text);
   assert.ok(declarations.length > 1000, 'the style sheets were read');
-  await poll(() => page.ask((_, all) => all.filter((one) => !CSS.supports(one)), [...new Set(declarations)])).deepEqual(
-    [],
-  );
+  const refused = await page.ask((_, all) => all.filter((one) => !CSS.supports(one)), [...new Set(declarations)]);
+  assert.deepEqual(refused, []);
 });
