@@ -7,7 +7,8 @@ import assert from 'node:assert/strict';
 import { TABS } from '../../../www/element/layout.js';
 import { BUDGETS, SMALL } from '../../support/browser/budgets.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drawn, press, tool, until, untilHead, view } from '../../support/browser/lab.mjs';
+import { ask, drawn, press, textsOf, tool, until, untilHead, view } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {(what: string, part?: Parameters<typeof assertAccessible>[1]) => Promise<void>} Look */
@@ -55,6 +56,10 @@ async function setStage(page) {
 async function sweepElement(page, look) {
   for (const { id } of TABS.toReversed()) {
     await view(page, id);
+    if (id === 'over-time') {
+      await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment'));
+      await poll(() => textsOf(page, '.strip-track > [aria-busy]')).deepEqual([]);
+    }
     await drawn(page);
     await look(id, id === 'state' ? 'html' : WITHOUT_PANELS);
   }
@@ -84,6 +89,7 @@ async function sweepPage(page, look) {
   const click = (/** @type {string} */ part) =>
     page.$eval(part, (button) => /** @type {HTMLElement} */ (button).click());
   await click('#scenario');
+  await page.waitForSelector('#scenarios:not([aria-busy])');
   for (const shelf of ['stories', 'tours', 'scenarios', 'runs']) {
     await click(`[data-shelf="${shelf}"]`);
     await look(`the library’s ${shelf}`, '.picker');
@@ -96,7 +102,7 @@ async function sweepPage(page, look) {
   await page.waitForSelector('#share-menu button', { visible: true });
   await look('the share menu', '#share-menu');
   await click('#share-menu button:nth-of-type(2)');
-  await page.waitForSelector('.embed[open]');
+  await page.waitForSelector('.embed[open] consensus-lab');
   await page.$eval('.embed consensus-lab', (preview) => /** @type {any} */ (preview).pause());
   await look('the embed dialog', '.embed');
   await page.keyboard.press('Escape');
