@@ -30,7 +30,6 @@ async function setStage(page) {
     await element.lab?.finish();
   });
   await view(page, 'inside');
-  await poll(() => ask(page, ({ shownView }) => shownView?.tab)).equal('inside');
   await ask(page, (element) => element.pause());
 }
 

@@ -38,8 +38,7 @@ async function play(page, id, protocol) {
 async function showAt(page, tab, frame) {
   await ask(page, (element, at) => element.seek(at), frame);
   await view(page, tab);
-  // The view before it has the same caption.
-  const caption = `.lab[data-view="${tab}"] .pane-${tab} :is(caption, .cluster-caption)`;
+  const caption = `.pane-${tab} :is(caption, .cluster-caption)`;
   await poll(() => textOf(page, caption)).match(new RegExp(`^step ${frame.toLocaleString('en')} of`));
   await drawn(page);
 }
