@@ -13,6 +13,7 @@ import {
   pauseLed,
   playbackOption,
   press,
+  resize,
   runOn,
   settle,
   textOf,
@@ -71,6 +72,7 @@ for (const scheme of ['light', 'dark']) {
       await page.locator('#edit').click();
       await untilInShadow(page, '#code >>> .cm-content');
       await playbackOption(page, '.help-button');
+      await untilInShadow(page, '#lab >>> .help-panel:popover-open');
       await assertAccessible(page);
       // The phone layout has different headings in a different order.
       await page.keyboard.press('Escape');
@@ -101,11 +103,7 @@ eachBrowser.short('playback, stepping and actions work with the keyboard alone',
   const at = await ask(page, (element) => element.frame);
   await page.keyboard.press('ArrowLeft');
   // Playback may already have paused at a key frame.
-  await page.waitForFunction(
-    (frame) => /** @type {any} */ (document.querySelector('consensus-lab')).frame < frame,
-    {},
-    at,
-  );
+  await poll(() => ask(page, (element) => element.frame)).satisfies((frame) => assert.ok(frame < at));
   await until(page, (element) => element.lab?.frame().isKey);
   await page.keyboard.press('Home');
   await until(page, (element) => element.frame === 0);
@@ -184,10 +182,13 @@ eachBrowser('keys pressed outside the element are ignored', async ({ open }) => 
   await page.focus('#outside');
   await page.keyboard.type(' k.');
   await page.keyboard.press('ArrowRight');
-  await poll(() => ask(page, (element) => element.paused)).equal(true);
-  await settle(page);
-  await poll(() => ask(page, (element) => element.frame)).equal(frame);
   await poll(() => page.$eval('#outside', (field) => /** @type {HTMLInputElement} */ (field).value)).equal(' k.');
+  const isPaused = await ask(page, (element) => element.paused);
+  assert.equal(isPaused, true);
+  // A step that a key had started would end before this does.
+  await settle(page);
+  const after = await ask(page, (element) => element.frame);
+  assert.equal(after, frame);
 });
 
 eachBrowser('a frame change is announced once, with its caption and the number of changes', async ({ open }) => {
@@ -206,7 +207,9 @@ eachBrowser('a frame change is announced once, with its caption and the number o
   await untilIdle(page);
   const said = /** @type {string[]} */ (await page.evaluate(() => /** @type {any} */ (window).said));
   assert.equal(said.length, 1, JSON.stringify(said));
-  await poll(async () => said[0]?.startsWith(await textOf(page, '.story .sentence'))).ok();
+  await poll(() => textOf(page, '.story .sentence')).satisfies((caption) =>
+    assert.ok(said[0]?.startsWith(caption), said[0]),
+  );
   assert.match(said[0] ?? '', /(No cell|\d+ cells?) changed\.$/);
 });
 
@@ -315,23 +318,29 @@ for (const [text, prepare] of Object.entries(TEXTS)) {
       await pauseLed(page);
       // Go to a frame without before/after values, where a row has one line per peer.
       await runOn(page, 3000);
-      const { rows, columns, more, story } = await inView(page);
-      assert.ok(rows >= least.rows, `${rows} nodes are in view`);
-      assert.ok(columns.length >= 3 && !more, `${columns} fit without scrolling`);
-      assert.equal(story.sentences.length, 1);
+      await poll(() => inView(page)).satisfies(({ rows, columns, more, story }) => {
+        assert.ok(rows >= least.rows, `${rows} nodes are in view`);
+        assert.ok(columns.length >= 3 && !more, `${columns} fit without scrolling`);
+        assert.equal(story.sentences.length, 1);
+      });
+      await untilInShadow(page, '#lab >>> .try');
       await page.focus('#lab >>> .try');
       await page.keyboard.press('Tab');
-      await poll(async () => (await inView(page)).story.suggestions.length >= 2).ok('what to try follows the caption');
+      await poll(() => inView(page)).satisfies(({ story }) =>
+        assert.ok(story.suggestions.length >= 2, 'what to try follows the caption'),
+      );
       await setStage(page);
       for (const tab of ['state', 'over-time', 'relations', 'messages', 'picture', 'space-time', 'logs']) {
         await view(page, tab);
+        await drawn(page);
         const over = await pageOverflow(page);
         assert.equal(over, 0, tab);
       }
       await view(page, 'state');
       await page.evaluate(() => scrollTo(0, 0));
-      const branched = await inView(page);
-      assert.ok(branched.rows >= least.branched, `${branched.rows} rows are in view beside a branch`);
+      await poll(() => inView(page)).satisfies(({ rows }) =>
+        assert.ok(rows >= least.branched, `${rows} rows are in view beside a branch`),
+      );
       const small = await ask(
         page,
         (element) =>
@@ -432,12 +441,13 @@ eachBrowser(
   async ({ open }) => {
     const page = await openBroken(open);
     await page.emulateMediaType('print');
-    const printed = await ask(page, (element) =>
-      ['.sentence', '.violation', '.about .ruled', '.causes', '.explanation .button', '.unfold', '.play'].filter(
-        (selector) => element.shadowRoot?.querySelector(selector)?.checkVisibility(),
+    await poll(() =>
+      ask(page, (element) =>
+        ['.sentence', '.violation', '.about .ruled', '.causes', '.explanation .button', '.unfold', '.play'].filter(
+          (selector) => element.shadowRoot?.querySelector(selector)?.checkVisibility(),
+        ),
       ),
-    );
-    assert.deepEqual(printed, ['.sentence', '.violation', '.about .ruled', '.causes']);
+    ).deepEqual(['.sentence', '.violation', '.about .ruled', '.causes']);
   },
   { browsers: ['chromium'] },
 ); // only Chromium can emulate print media
@@ -447,13 +457,15 @@ eachBrowser(
   async ({ open }) => {
     const page = await openBroken(open);
     await page.evaluate(() => scrollTo(0, 0));
-    const folded = await inView(page);
-    assert.ok(folded.rows >= 5, `${folded.rows} rows are in view`);
-    assert.equal(folded.story.failures.length, 1);
+    await poll(() => inView(page)).satisfies(({ rows, story }) => {
+      assert.ok(rows >= 5, `${rows} rows are in view`);
+      assert.equal(story.failures.length, 1);
+    });
     await poll(() => textOf(page, '.explanation-remedy')).match(
       /Only commit entries from the current term\.Replay with/,
     );
-    await poll(() => page.$eval('#lab >>> .reasons', (reasons) => reasons.checkVisibility())).equal(false);
+    const isUnfolded = await page.$eval('#lab >>> .reasons', (reasons) => reasons.checkVisibility());
+    assert.equal(isUnfolded, false);
     await press(page, '.story .unfold');
     await poll(() => page.$eval('#lab >>> .reasons', (reasons) => reasons.checkVisibility())).equal(true);
     await poll(() =>
@@ -463,11 +475,13 @@ eachBrowser(
     await ask(page, ({ shadowRoot }) => {
       /** @type {HTMLElement} */ (/** @type {ShadowRoot} */ (shadowRoot).querySelector('.explanation .button')).focus();
     });
-    await page.setViewport({ width: 740, height: 360 });
-    await drawn(page);
-    await poll(() => ask(page, (element) => element.shadowRoot?.activeElement?.className)).equal('button primary');
-    await poll(() =>
-      ask(page, (element) => (element.shadowRoot?.querySelector('.story .reasons')?.getClientRects().length ?? 0) > 0),
-    ).ok();
+    await resize(page, { width: 740, height: 360 });
+    const focus = await ask(page, (element) => element.shadowRoot?.activeElement?.className);
+    assert.equal(focus, 'button primary');
+    const hasReasons = await ask(
+      page,
+      (element) => (element.shadowRoot?.querySelector('.story .reasons')?.getClientRects().length ?? 0) > 0,
+    );
+    assert.ok(hasReasons);
   },
 );

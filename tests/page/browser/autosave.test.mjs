@@ -67,6 +67,7 @@ async function actByHand(page) {
       element.shadowRoot?.querySelector('.view-menu [data-view="messages"]')
     )?.click();
   });
+  await until(page, (element) => element.shownView?.tab === 'messages');
 }
 
 /** Replaces the text of the only stored run. @param {Page} page @param {string} text */
@@ -89,14 +90,32 @@ async function untilStored(page) {
   });
 }
 
-/** Opens the list of the other runs, and returns its labels once it has `count`. @param {Page} page */
-async function listed(page, count) {
+/** Opens the list of the other runs. @param {Page} page */
+async function openList(page) {
   await untilHead(page);
   await page.locator('#scenario').click();
   await page.locator('[data-shelf="runs"]').click();
-  const labels = () => [...document.querySelectorAll('#scenarios :has(> .discard)')].map((one) => one.dataset.words);
-  await until(page, new Function(`return (${labels})().length === ${count}`));
-  return page.evaluate(labels);
+  await page.waitForSelector('#scenarios:not([aria-busy]) [data-shelf="runs"][aria-selected="true"]');
+}
+
+/** @param {Page} page */
+const listedLabels = (page) => page.$$eval('#scenarios :has(> .discard)', (all) => all.map((one) => one.dataset.words));
+
+/** Opens that list, and returns its labels once it has `count`. @param {Page} page @param {number} count */
+async function listed(page, count) {
+  await openList(page);
+  return poll(() => listedLabels(page)).satisfies((labels) => assert.equal(labels.length, count));
+}
+
+/** Waits until the page has read the store, after which it hides a button of the notice. @param {Page} page */
+const untilStoreRead = (page) => page.waitForSelector('#kept-go-on[hidden]');
+
+/** Call it after a page load. @param {Page} page */
+async function assertNoneListed(page) {
+  await untilStoreRead(page);
+  await openList(page);
+  const labels = await listedLabels(page);
+  assert.deepEqual(labels, []);
 }
 
 /** Opens a run from that list. @param {Page} page @param {string} words - a part of its label */
@@ -127,17 +146,11 @@ const noticeText = (page) =>
     return words?.checkVisibility() ? (words.textContent ?? '') : '';
   });
 
-/**
- * Waits for the notice to match, since the page may still be loading the run.
- * @param {Page} page
- * @param {RegExp} words
- */
-async function untilNotice(page, words) {
-  const isSaid = (/** @type {string} */ source) =>
-    new RegExp(source).test(document.querySelector('#kept')?.textContent ?? '');
-  // On a timeout, the assertion reports the actual text.
-  await page.waitForFunction(isSaid, {}, words.source).catch(() => undefined);
-  await poll(() => noticeText(page)).match(words);
+/** @param {Page} page */
+async function assertNoNotice(page) {
+  await untilStoreRead(page);
+  const notice = await noticeText(page);
+  assert.equal(notice, '');
 }
 
 for (const protocol of sampled(['watercraft', 'itchain', 'raft'], (one) => one === 'raft')) {
@@ -147,11 +160,7 @@ for (const protocol of sampled(['watercraft', 'itchain', 'raft'], (one) => one =
     if (protocol !== 'watercraft') {
       await page.waitForSelector('#scenario:not([disabled])');
       await page.select('#protocol', protocol);
-      await page.waitForFunction(
-        (key) => /** @type {any} */ (document.querySelector('#lab')).lab?.setup.protocol.key === key,
-        {},
-        protocol,
-      );
+      await poll(() => ask(page, ({ lab }) => lab?.setup.protocol.key)).equal(protocol);
     }
     await actByHand(page);
     const before = await standing(page);
@@ -160,7 +169,7 @@ for (const protocol of sampled(['watercraft', 'itchain', 'raft'], (one) => one =
     await untilStored(page);
     await reload(page);
     await poll(() => standing(page)).deepEqual(before);
-    await poll(() => noticeText(page)).equal('');
+    await assertNoNotice(page);
     // Open without the fragment, as from a bookmark.
     await comeBack(page, `${url}${PAGE}`);
     await continueStored(page);
@@ -186,8 +195,7 @@ eachBrowser('a corrupt saved run is rejected with an error, and can be downloade
   await spoil(page, run.replace('crash', 'smash'));
   await page.goto(`${url}${PAGE}`, { waitUntil: 'load' });
   await until(page, (element) => element.status?.branches.length === 1);
-  await untilNotice(
-    page,
+  await poll(() => noticeText(page)).match(
     /^The stored run cannot be continued: it is damaged: its checksum does not match\. It can be downloaded\./,
   );
   await assertAccessible(page, '#kept');
@@ -199,16 +207,17 @@ eachBrowser('a corrupt saved run is rejected with an error, and can be downloade
     HTMLAnchorElement.prototype.click = () => undefined;
   });
   await page.locator('#kept-download').click();
-  await page.waitForFunction(() => 'downloaded' in window);
   await poll(() => page.evaluate(() => /** @type {any} */ (window).downloaded)).equal(run.replace('crash', 'smash'));
   await reload(page);
   // It stays until it is discarded.
-  await untilNotice(page, /cannot be continued/);
+  await poll(() => noticeText(page)).match(/cannot be continued/);
   await page.locator('#kept-forget').click();
   await page.waitForFunction(() => document.querySelector('#kept')?.checkVisibility() === false);
+  // The notice goes before the entry does, and a reload would cut the deletion off.
+  await poll(() => storedRuns(page)).satisfies((runs) => assert.ok(!runs.includes(run.replace('crash', 'smash'))));
   await reload(page);
   await untilHead(page);
-  await poll(() => noticeText(page)).equal('');
+  await assertNoNotice(page);
 });
 
 eachBrowser('a saved run that diverges opens, reports where, and keeps the original', async ({ open, url }) => {
@@ -229,9 +238,12 @@ eachBrowser('a saved run that diverges opens, reports where, and keeps the origi
   await continueStored(page);
   await until(page, (element) => element.status?.branches.length === 3);
   await poll(() => textOf(page, '.notice')).match(/differs from the saved one from step 16 on/);
-  await untilNotice(page, /The original can be downloaded/);
+  await poll(() => noticeText(page)).match(/The original can be downloaded/);
   await untilStored(page);
-  await poll(async () => (await storedRuns(page)).includes(forged)).ok();
+  // The original has the same moment, so it alone does not show that the run has been saved again.
+  await untilStoredRun(page, (text) => text !== forged);
+  const stored = await storedRuns(page);
+  assert.ok(stored.includes(forged));
 });
 
 eachBrowser.main(
@@ -249,13 +261,13 @@ eachBrowser.main(
     });
     await openExports(page);
     await page.locator('::-p-text(Run with all branches)').click();
-    const text = await (await page.waitForFunction(() => window.downloaded)).jsonValue();
+    const text = await poll(() => page.evaluate(() => window.downloaded)).ok();
 
     const other = await open(PAGE);
     await drop(other, text.slice(0, -20));
-    await other.waitForSelector('#diagnostic:not([hidden])');
-    const refusal = await other.$eval('#diagnostic', (line) => line.textContent);
-    assert.match(refusal, /^This saved run cannot be opened: it is incomplete/);
+    await poll(() => other.$eval('#diagnostic:not([hidden])', (line) => line.textContent)).match(
+      /^This saved run cannot be opened: it is incomplete/,
+    );
     await drop(other, `\ufeff${text.replace('\n', '\r\n')}\r\n`);
     await until(other, (element) => element.status?.branches.length === 3);
     await poll(() => standing(other)).deepEqual(before);
@@ -274,12 +286,12 @@ eachBrowser('a link takes precedence over the saved run, which can still be rest
   await untilStored(page);
   await comeBack(page, link);
   await poll(async () => (await standing(page)).frame).equal(5);
-  await poll(() => noticeText(page)).equal('');
+  await assertNoNotice(page);
   await listed(page, 1);
   await openListed(page, '3 branches');
   await until(page, (element) => element.status?.branches.length === 3);
   await poll(() => standing(page)).deepEqual(before);
-  await poll(() => noticeText(page)).equal('');
+  await assertNoNotice(page);
   assert.match(link, new RegExp(`^${url}`));
 });
 
@@ -291,7 +303,8 @@ eachBrowser('an edited run behind the shown one survives a reload, until it is d
   await until(page, (element) => element.lab?.setup.title.includes('Figure 8'));
   await reload(page);
   await poll(() => ask(page, ({ lab }) => lab.setup.title)).match(/Figure 8/);
-  await poll(async () => (await listed(page, 1))[0]).match(/3 branches, 4 actions/);
+  const [label] = await listed(page, 1);
+  assert.match(label, /3 branches, 4 actions/);
   await openListed(page, '3 branches');
   await poll(() => standing(page)).deepEqual(before);
   await choose(page, 'raft/fig-8');
@@ -301,7 +314,7 @@ eachBrowser('an edited run behind the shown one survives a reload, until it is d
   await page.locator('#scenarios .discard').click();
   await untilStoredRun(page, (text, _, all) => all.length === 1 && text.includes('Figure 8'));
   await reload(page);
-  await listed(page, 0);
+  await assertNoneListed(page);
 });
 
 eachBrowser.slow('an edited run that makes room for newer ones stays in the list', async ({ open }) => {
@@ -312,7 +325,8 @@ eachBrowser.slow('an edited run that makes room for newer ones stays in the list
     await choose(page, 'raft/fig-8');
     await ask(page, (element) => element.pause());
   }
-  await poll(() => page.$$eval('consensus-lab', (all) => all.length)).equal(8);
+  const elements = await page.$$eval('consensus-lab', (all) => all.length);
+  assert.equal(elements, 8);
   await listed(page, 8);
   await openListed(page, '3 branches');
   await poll(() => standing(page)).deepEqual(before);
@@ -327,19 +341,23 @@ eachBrowser.slow(
     await untilStored(first);
     const second = await newTab(first, url + PAGE);
     await untilHead(second);
-    await poll(() => second.$('#home-continue[hidden]')).ok('the other tab’s run stays there');
+    await untilStoreRead(second);
+    const hiddenOffer = await second.$('#home-continue[hidden]');
+    assert.ok(hiddenOffer, 'the other tab’s run stays there');
     await startCourse(second);
     await ask(second, (element) => element.seek(30).then(() => element.act('crash Tom')));
     const ofSecond = await standing(second);
     await reload(second);
     await poll(() => standing(second)).deepEqual(ofSecond);
-    await listed(second, 0);
+    await assertNoneListed(second);
     await first.bringToFront();
     await reload(first);
     await poll(() => standing(first)).deepEqual(ofFirst);
 
     await untilStored(first);
     for (const tab of [first, second]) await tab.goto(`${url}/tests/data/pages/blank.html`);
+    // A run is listed once the browser has released the lock of its tab.
+    await poll(() => second.evaluate(async () => (await navigator.locks.query()).held)).deepEqual([]);
     const third = await newTab(first, `${url}${PAGE}#raft/fig-8`);
     await listed(third, 2);
     await openListed(third, 'First steps');
@@ -355,8 +373,8 @@ eachBrowser('an unedited run leaves no notice and no entry in the list', async (
   await ask(page, (element) => element.seek(40));
   await untilStored(page);
   await comeBack(page, `${url}${PAGE}#raft/r-no-op`);
-  await listed(page, 0);
-  await poll(() => noticeText(page)).equal('');
+  await assertNoneListed(page);
+  await assertNoNotice(page);
 });
 
 eachBrowser('a slow lock or a failed write does not end the saving', async ({ open }) => {
@@ -365,12 +383,14 @@ eachBrowser('a slow lock or a failed write does not end the saving', async ({ op
       new Promise((__, refuse) => options.signal?.addEventListener('abort', refuse));
     const { put } = IDBObjectStore.prototype;
     IDBObjectStore.prototype.put = () => {
-      IDBObjectStore.prototype.put = put;
       throw new DOMException('full', 'QuotaExceededError');
     };
+    window.freeStorage = () => Object.assign(IDBObjectStore.prototype, { put });
   });
   const page = await open(LIVE, { before });
   await until(page, () => document.querySelector('#keep').title.includes('storage is full'));
+  // Not earlier, because the next write that succeeds takes the message back.
+  await page.evaluate(() => void window.freeStorage());
   await actByHand(page);
   await untilStored(page);
   await until(page, () => document.querySelector('#keep').checked);
@@ -389,7 +409,7 @@ eachBrowser.slow(
     const assertKept = async () => {
       const before = await place();
       await reload(page);
-      await poll(() => place()).deepEqual(before);
+      await poll(place).deepEqual(before);
       return before.card;
     };
     await choose(page, 'tour raft/4-one-vote-each');
@@ -407,11 +427,12 @@ eachBrowser.slow(
     }
     assert.equal(cards.size, 3);
     await assertKept();
-    await listed(page, 0);
+    await assertNoneListed(page);
 
     await choose(page, 'mission raft/1-two-leaders');
     await page.waitForSelector('#lab[ready] > .mission');
     await ask(page, (element) => element.act(`force no_leader at ${element.lab.frame().rows[0].name}`));
+    await page.waitForSelector('#lab .mission ::-p-text(1 action)');
     await assertKept();
 
     await choose(page, 'raft/r-no-op');
@@ -431,12 +452,16 @@ eachBrowser.slow('turning saving off deletes the saved run and saves nothing mor
   await page.locator('#set-up').click();
   await page.locator('#keep').click();
   await untilToast(page, /^Saving is off; the stored runs were deleted\.$/);
-  await poll(() => storedRuns(page)).deepEqual([]);
+  const afterSwitch = await storedRuns(page);
+  assert.deepEqual(afterSwitch, []);
   await comeBack(page, `${url}${LIVE}`);
-  await poll(() => page.$eval('#keep', (box) => /** @type {HTMLInputElement} */ (box).checked)).equal(false);
+  await untilHead(page);
+  const isSaving = await page.$eval('#keep', (box) => /** @type {HTMLInputElement} */ (box).checked);
+  assert.equal(isSaving, false);
   await actByHand(page);
   await comeBack(page, `${url}/tests/data/pages/blank.html`);
-  await poll(() => storedRuns(page)).deepEqual([]);
+  const afterLeaving = await storedRuns(page);
+  assert.deepEqual(afterLeaving, []);
 });
 
 eachBrowser('an embedded element saves nothing', async ({ open, url }) => {
@@ -446,9 +471,11 @@ eachBrowser('an embedded element saves nothing', async ({ open, url }) => {
     await element.act(`crash ${element.lab?.frame().rows[0]?.name}`);
   });
   await comeBack(page, `${url}/tests/data/pages/blank.html`);
-  await poll(() =>
-    page.evaluate(async () => ({ bases: await indexedDB.databases(), settings: Object.keys(localStorage) })),
-  ).deepEqual({ bases: [], settings: [] });
+  const stored = await page.evaluate(async () => ({
+    bases: await indexedDB.databases(),
+    settings: Object.keys(localStorage),
+  }));
+  assert.deepEqual(stored, { bases: [], settings: [] });
 });
 
 eachBrowser('without browser storage the page shows a notice and keeps working', async ({ open }) => {
@@ -468,9 +495,8 @@ eachBrowser('without browser storage the page shows a notice and keeps working',
   await page.locator('#share').click();
   await untilToast(page, /^(Copied|Not copied)/);
   await page.waitForSelector('#said:empty');
-  await poll(() => page.$eval('#warning:not([hidden]) span', (words) => words.textContent)).equal(
-    'Runs cannot be saved here: the browser does not allow it (SecurityError: not here).',
-  );
+  const warning = await page.$eval('#warning:not([hidden]) span', (words) => words.textContent);
+  assert.equal(warning, 'Runs cannot be saved here: the browser does not allow it (SecurityError: not here).');
   await page.locator('#warning-dismiss').click();
   await page.waitForSelector('#warning[hidden]');
   const box = await page.$eval('#keep', (element) => ({

@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import {
   ask,
-  drawn,
   pauseLed,
   press,
   replayWithRule,
@@ -39,6 +38,7 @@ eachBrowser.main('going back and acting makes a branch, and both can be compared
   // Selecting main's lane shows main unchanged.
   await press(page, '.lane .lane-name');
   await until(page, (element) => element.branch === 0);
+  await settle(page);
   const after = await ask(page, (element) => ({
     frames: element.status?.frames ?? 0,
     fingerprint: element.lab?.frame().fingerprint,
@@ -62,26 +62,27 @@ eachBrowser(
     });
     await press(page, '[aria-label="last moment of both runs"]');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts li:last-child[aria-current]'));
-    const rows = await textsOf(page, '.differences dt');
-    for (const kind of ['Links', 'Rules', 'Network'])
-      assert.ok(
-        rows.some((row) => row.startsWith(kind)),
-        `${kind}: ${rows.join('\n')}`,
-      );
+    await poll(() => textsOf(page, '.differences dt')).satisfies((rows) => {
+      for (const kind of ['Links', 'Rules', 'Network'])
+        assert.ok(
+          rows.some((row) => row.startsWith(kind)),
+          kind,
+        );
+    });
     await press(page, '.compare-head button');
     // A slider configures the network and shows the current branch's value.
     const latency = () => textOf(page, '.range:has([name="latency"]) > :last-child');
     await page.keyboard.press('Escape');
     await press(page, '.panel-delays summary');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.range input')?.checkVisibility());
-    const before = await latency();
+    const before = await poll(latency).match(/\d/);
     await page.focus('consensus-lab >>> .range [name="latency"]');
     await page.keyboard.press('End');
     await until(page, (element) => /latency=(2s|2000ms)/.test(element.script));
     await settle(page);
-    await poll(() => latency()).equal('2 s');
+    await poll(latency).equal('2 s');
     await ask(page, (element) => element.show(0));
-    await poll(() => latency()).equal(before);
+    await poll(latency).equal(before);
   },
 );
 
@@ -90,11 +91,13 @@ eachBrowser('replaying without an action creates a new branch', async ({ open })
   await pauseLed(page);
   await press(page, '.try');
   await until(page, (element) => element.shadowRoot?.querySelector('.state tr.crashed'));
+  await settle(page);
   const struck = await ask(page, (element) => ({ frame: element.frame, timeMs: element.status?.timeMs ?? 0 }));
   await runOn(page, 4000);
   await ask(page, (element, frame) => element.seek(frame), struck.frame);
   await press(page, '.story .strike button');
   await until(page, (element) => element.branch === 1 && !element.shadowRoot?.querySelector('.state tr.crashed'));
+  await settle(page);
   // The view stays at that moment, although the replay without the action continues.
   const here = await ask(page, (element) => ({
     timeMs: element.status?.timeMs ?? 0,
@@ -143,20 +146,15 @@ eachBrowser('stepping back and forward shows identical frames', async ({ open })
 eachBrowser('the scenario’s verdict follows the shown branch', async ({ open }) => {
   const page = await open(`${PAGE}#raft/r-vote-once`);
   await ask(page, (element) => element.seek('100%'));
-  const said = async () => {
-    await drawn(page);
-    return (await textsOf(page, '.about :is(.description, .ruled)')).join(' | ');
-  };
-  const before = await said();
-  assert.match(before, /^Aïcha votes .*\| .* without “[^”]*” and “[^”]*”\.$/);
+  const said = async () => (await textsOf(page, '.about :is(.description, .ruled)')).join(' | ');
+  const before = await poll(said).match(/^Aïcha votes .*\| .* without “[^”]*” and “[^”]*”\.$/);
   await replayWithRule(page);
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
   await ask(page, (element) => element.seek('100%'));
-  await poll(() => said()).match(/^In the original run: Aïcha votes .*\| .* without “[^”]*”\.$/);
+  await poll(said).match(/^In the original run: Aïcha votes .*\| .* without “[^”]*”\.$/);
   const { hash } = new URL(await ask(page, (element) => element.toURL()));
   await ask(page, (element) => element.show(0));
-  await poll(() => said()).equal(before);
+  await poll(said).equal(before);
   const linked = await open(PAGE + hash);
-  await drawn(linked);
   await poll(() => textOf(linked, '.about .description')).match(/^In the original run: Aïcha votes/);
 });

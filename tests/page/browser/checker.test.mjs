@@ -30,10 +30,11 @@ async function openPanel(open, rule) {
   return page;
 }
 
-/** The panel's text after the search. @param {import('puppeteer-core').Page} page */
+/** Searches, and returns the final result. A long search shows partial ones before. @param {import('puppeteer-core').Page} page */
 async function search(page) {
   await page.click('#checker .main-button');
   await page.waitForSelector('.checker-result:not([hidden])');
+  await page.waitForSelector('.checker-form .main-button:not([disabled])');
   return page.$eval('.checker-result', (result) => result.textContent ?? '');
 }
 
@@ -55,14 +56,14 @@ eachBrowser.short(
     await poll(() => page.$eval('.checker-chain', (chain) => chain.textContent)).match(
       /both led in term.*With the rule on/,
     );
-    await page.click('.checker-lines li:nth-child(2) button');
+    await page.locator('.checker-lines li:nth-child(2) button').click();
     await page.waitForSelector('.checker-roads li:nth-child(5)');
     await poll(() => page.$eval('.checker-roads p', (line) => line.textContent ?? '')).match(
       /^Of 5 things .*, 4 still fail/,
     );
     await assertAccessible(page);
 
-    await page.click('.checker-result .main-button');
+    await page.locator('.checker-result .main-button').click();
     await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
     await settle(page);
     const broken = await ask(page, async (element) => {
@@ -80,10 +81,8 @@ eachBrowser.short(
       [9, 'c knows that c leads; a and b do not.'],
     ])) {
       await ask(page, (element, to) => element.seek(to), frame);
-      await page.waitForFunction(
-        (wanted) => document.querySelector('#lab .knowledge')?.textContent?.includes(wanted),
-        {},
-        words,
+      await poll(() => page.$eval('#lab .knowledge', (part) => part.textContent)).satisfies((text) =>
+        assert.ok(text.includes(words), words),
       );
     }
     await assertAccessible(page);
@@ -93,32 +92,34 @@ eachBrowser.short(
 eachBrowser.slow('a counterexample can be compared with the fixed run and turned into a mission', async ({ open }) => {
   const page = await openPanel(open, 'vote_once');
   await search(page);
-  await page.waitForSelector('.checker-form .main-button:not([disabled])');
-  const compare = await page.waitForSelector('.checker-buttons button:nth-child(2)');
-  await compare?.click();
+  await page.locator('.checker-buttons button:nth-child(2)').click();
   await until(page, (element) => (element.lab?.status().branches.length ?? 0) > 1);
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts [aria-current]'));
   await poll(() => textOf(page, '.compare h3')).equal('6 steps violate Election safety');
   await poll(() => textsOf(page, '.compare-place')).deepEqual(Array(2).fill('Step 5 · first difference'));
   await poll(() => textsOf(page, '.place > span')).deepEqual(['Step 5', 'of 6']);
   await poll(() => textOf(page, '.differences')).match(/Searched[\d,]+ states.*Search limitstimers: \d/);
-  const [off, on] = await textsOf(page, '.compare .caption .sentence');
-  assert.ok(/^b votes for c/.test(off) && /^b refuses/.test(on), `${off} | ${on}`);
+  await poll(() => textsOf(page, '.compare .caption .sentence')).satisfies(([off, on]) => {
+    assert.match(off, /^b votes for c/);
+    assert.match(on, /^b refuses/);
+  });
   await poll(() => textsOf(page, '.compare .darts .is-labelled')).deepEqual(['✓ yes', '✕ no']);
   await poll(() => textsOf(page, '.compare-later .role')).deepEqual(['leader', 'leader', 'leader', 'candidate']);
   await assertAccessible(page);
   const seen = (/** @type {typeof page} */ one) =>
     textsOf(one, '.compare h3, .compare-place, .place, .differences, .rules-off b');
+  const sent = await seen(page);
   const recipient = await open(PAGE + new URL(await ask(page, (element) => element.toURL())).hash);
   for (const visit of ['link', 'reload']) {
     if (visit === 'reload') await reload(recipient);
     await until(recipient, ({ shadowRoot }) => shadowRoot?.querySelector('.contrasts [aria-current]'));
     await settle(recipient);
-    assert.deepEqual(await seen(recipient), await seen(page), visit);
+    await poll(() => seen(recipient)).deepEqual(sent, visit);
   }
   await press(recipient, '.compare-head button');
   await until(recipient, () => location.hash.startsWith('#v2.'));
-  await poll(() => textsOf(recipient, '.place > span')).deepEqual(['Step 5', 'of 6']);
+  const place = await textsOf(recipient, '.place > span');
+  assert.deepEqual(place, ['Step 5', 'of 6']);
   await poll(() => textOf(recipient, '.outcome-room .outcome')).match(/fails at step 6/);
   await recipient.close();
   // The player moves both sides.
@@ -140,28 +141,20 @@ eachBrowser('a run in which something happens is found from the moment that is s
   await page.select('#checker-from', 'here');
   await page.type('#checker-reach', 'term everyone is 99');
   await page.select('#checker-scope', 'small');
-  await poll(() => search(page)).match(/None/);
+  const result = await search(page);
+  assert.match(result, /None/);
 });
 
 eachBrowser('a rule’s card says what breaks without it, and shows it', async ({ open }) => {
   const page = await open(LESSON_ONE);
   await explore(page);
   await tool(page, 'rules');
-  const card = await page.evaluateHandle(async () => {
-    const root = document.getElementById('lab')?.shadowRoot;
-    for (;;) {
-      const items = [...(root?.querySelectorAll('.rules li') ?? [])];
-      const found = items
-        .find((item) => /One vote per term/.test(item.textContent ?? ''))
-        ?.querySelector('.rule-result:not([hidden])');
-      if (found) return found;
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
-  });
-  await poll(() => card.evaluate((line) => line.textContent ?? '')).match(
+  const card = '[data-search^="vote_once "]';
+  await poll(() => textOf(page, card)).match(/One vote per term/);
+  await poll(() => textOf(page, `${card} .rule-result:not([hidden])`)).match(
     /Without it: “.+” is violated in 6 steps, and no fewer\./,
   );
-  await card.evaluate((line) => line.querySelector('button')?.click());
+  await press(page, `${card} .rule-result button`);
   await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
   await settle(page);
   await tool(page, 'rules');

@@ -16,22 +16,26 @@ const STATUS = /404: \/compiling\.json/;
  * @param {import('../../support/browser/harness.mjs').Scene} scene
  * @param {string} key
  */
-async function openWhileCompiling({ open, intercept }, key, address = LESSON_ONE) {
+async function openWhileCompiling({ open, intercept, asked }, key, address = LESSON_ONE) {
   const build = { finish() {}, fail() {} };
   const compile = () =>
     new Promise((finish, reject) => Object.assign(build, { finish, fail: () => reject(new Stop('no')) }));
   intercept(whileCompiling(workQueue([key], compile, async () => {})));
   const page = await open(address);
   await untilHead(page);
-  if (address === LESSON_ONE) await poll(() => page.$('#compiling')).equal(null);
+  if (address === LESSON_ONE) {
+    // The page asks for the status again only after it has shown the previous answer.
+    const requests = () => asked.filter((file) => file === '/compiling.json').length;
+    const before = requests();
+    await poll(requests).satisfies((count) => assert.ok(count >= before + 2));
+    const notice = await page.$('#compiling');
+    assert.equal(notice, null);
+  }
   return { page, build };
 }
 
 /** @param {import('puppeteer-core').Page} page */
-async function noticeOf(page) {
-  await page.waitForSelector('#compiling');
-  return page.$eval('#compiling', (notice) => notice.textContent);
-}
+const noticeOf = (page) => page.$eval('#compiling', (notice) => notice.textContent);
 
 eachBrowser.short(
   'a protocol that is still compiling is announced, and opens when it is built',
@@ -53,7 +57,7 @@ eachBrowser(
   async (scene) => {
     const { page, build } = await openWhileCompiling(scene, 'step-raft', PAGE);
     await poll(() => page.$eval('#home-lead', (lead) => lead.textContent)).match(/simulated until/);
-    await noticeOf(page);
+    await page.waitForSelector('#compiling');
     build.finish();
     await until(page, (element) => element.lab?.realTime?.isRunning);
   },
@@ -71,7 +75,8 @@ eachBrowser(
     });
     await poll(() => noticeOf(page)).match(/The checker is still compiling/);
     build.finish();
-    await poll(async () => 'isOver' in (await known)).ok();
+    const answer = await known;
+    assert.ok('isOver' in answer);
   },
   { allowed: [STATUS] },
 );
@@ -84,7 +89,7 @@ eachBrowser(
     await page.locator('#edit').click();
     await poll(() => noticeOf(page)).match(/still compiling/);
     build.fail();
-    await until(page, () => document.querySelector('#compiling')?.textContent?.includes('could not be built'));
+    await poll(() => noticeOf(page)).match(/could not be built/);
   },
   // Firefox reports the error page as a module of the wrong type.
   { allowed: [STATUS, /500/, /editor\/core\.js” was blocked because of a disallowed MIME type/] },

@@ -7,7 +7,18 @@ import { allTours } from '../../../xtask/build/tours.mjs';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { publishedAddresses } from '../../support/addresses.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drop, press, reload, until, untilHead, untilToast, untilInShadow } from '../../support/browser/lab.mjs';
+import {
+  ask,
+  drop,
+  press,
+  reload,
+  settle,
+  until,
+  untilHead,
+  untilInShadow,
+  untilStoredRun,
+  untilToast,
+} from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 const [tours, missions] = [allTours(), allMissions()];
@@ -52,7 +63,8 @@ async function copiedAddress(page) {
   });
   await page.locator('#share-more').click();
   await page.locator('#share-menu:popover-open #share').click();
-  return new URL(await (await page.waitForFunction(() => window.copied)).jsonValue()).hash;
+  const copied = await poll(() => page.evaluate(() => window.copied)).ok();
+  return new URL(copied).hash;
 }
 
 for (const key of sampled([...new Set(tours.map(({ id }) => id.split('/')[0]))], (one) => one === 'raft')) {
@@ -94,6 +106,8 @@ eachBrowser.main('a lesson is completed by keyboard, and the contents page remem
   await goOn('A voter is about to crash', 3);
   await goOn('Aïcha is back', 4);
   await poll(() => focused(page)).equal('What will Aïcha do?', 'a new question gets the focus');
+  // The first save comes after a pause, and loads code.
+  await untilStoredRun(page, () => true);
   asked.length = 0;
   await answer('Vote again');
   await untilCard(page, 'Two leaders again', `${LESSON}/5`);
@@ -114,7 +128,6 @@ eachBrowser.main('a lesson is completed by keyboard, and the contents page remem
   await tabTo(page, 'Contents');
   await page.keyboard.up('Shift');
   await Promise.all([page.waitForNavigation(), page.keyboard.press('Enter')]);
-  await page.waitForSelector('.is-done');
   await poll(() => page.$$eval('.is-done .name', (all) => all.map((one) => one.textContent))).deepEqual([
     'One vote each',
   ]);
@@ -150,8 +163,7 @@ eachBrowser('Back, Forward and a reload keep to the chapters, and a wrong addres
   await reload(page);
   await untilCard(page, ...cards[2]);
 
-  const warning = (one) =>
-    one.waitForSelector('#warning:not([hidden])').then((line) => line.evaluate((p) => p.textContent));
+  const warning = (one) => one.$eval('#warning:not([hidden])', (line) => line.textContent);
   await page.evaluate(() => location.assign('#raft/4-one-vote-eahc'));
   await poll(() => warning(page)).match(
     /There is no tour “raft\/4-one-vote-eahc”\. Did you mean “raft\/4-one-vote-each”/,
@@ -165,13 +177,14 @@ eachBrowser('a link and an embed keep the card, until the reader changes the run
   const address = '#raft/3-why-more-than-half/6';
   const page = await open(PAGE + address, STILL);
   await untilCard(page, 'A leader on each side', address);
-  await poll(() => copiedAddress(page)).equal(address);
+  const ofCard = await copiedAddress(page);
+  assert.equal(ofCard, address);
   await page.locator('#share-more').click();
-  await page.waitForSelector('#share-menu:popover-open');
-  const offered = await page.$$eval('#share-menu :is(button, summary)', (all) =>
-    all.filter((one) => one.checkVisibility()).map((one) => one.textContent),
-  );
-  assert.deepEqual(offered, ['Copy link', 'Embed …', 'Present (p)', 'Export']);
+  await poll(() =>
+    page.$$eval('#share-menu:popover-open :is(button, summary)', (all) =>
+      all.filter((one) => one.checkVisibility()).map((one) => one.textContent),
+    ),
+  ).deepEqual(['Copy link', 'Embed …', 'Present (p)', 'Export']);
   await page.locator('#share-menu ::-p-text(Embed)').click();
   await untilInShadow(page, '.embed consensus-lab >>> .guide-choice');
   await poll(() => page.$eval('.embed textarea', ({ value }) => value)).match(
@@ -183,16 +196,19 @@ eachBrowser('a link and an embed keep the card, until the reader changes the run
   await untilCard(page, 'Only the majority commits', '#raft/3-why-more-than-half/7');
   await poll(() => verdict(page)).equal('Right: Aïcha’s x=3.', 'a cell is an answer');
   await ask(page, (element) => element.act('crash Tom'));
-  await poll(() => copiedAddress(page)).match(/^#v2\./);
+  const ofChangedRun = await copiedAddress(page);
+  assert.match(ofChangedRun, /^#v2\./);
   await poll(() => verdict(page)).equal('', 'the answer was about another run');
   await page.locator('#lab .guide-go::-p-text(Back to the lesson)').click();
   await untilCard(page, 'Only the majority commits', '#raft/3-why-more-than-half/7');
-  await poll(() => ask(page, (element) => element.hasActions)).equal(false);
+  const hasActions = await ask(page, (element) => element.hasActions);
+  assert.equal(hasActions, false);
   await page.waitForSelector('#lab .guide-clients ::-p-text(nothing yet)');
 
   const mission = await open(`${PAGE}#raft/1-two-leaders`);
   await untilCard(mission, 'Elect two leaders in one term', '#raft/1-two-leaders');
-  await poll(() => copiedAddress(mission)).equal('#raft/1-two-leaders');
+  const ofMission = await copiedAddress(mission);
+  assert.equal(ofMission, '#raft/1-two-leaders');
   await mission.locator('#share-more').click();
   await mission.locator('#share-menu ::-p-text(Embed)').click();
   await mission.waitForSelector('.embed[open]');
@@ -209,7 +225,9 @@ eachBrowser('on a slide a question waits for the class, and the arrow keys move 
   await page.keyboard.press('3');
   await page.waitForSelector('#lab .guide-choice[aria-pressed="true"]');
   await untilCard(page, 'Two candidates at once', LESSON);
-  await poll(() => ask(page, ({ status }) => status.timeMs)).equal(100);
+  await settle(page);
+  const timeMs = await ask(page, ({ status }) => status.timeMs);
+  assert.equal(timeMs, 100);
   await page.keyboard.press('ArrowRight');
   await untilCard(page, 'Two leaders in one term', `${LESSON}/2`);
   await poll(() => verdict(page)).equal('Right: Both.');
@@ -244,6 +262,8 @@ at 100ms force no_leader at a\nat 100ms force no_leader at b\nrun 1h`;
     page,
     (element) => element.lab?.setup.title === 'Dropped' && element.paused && element.hasAttribute('failed'),
   );
-  await poll(() => ask(page, ({ status }) => status.timeMs)).equal(120);
+  await settle(page);
+  const timeMs = await ask(page, ({ status }) => status.timeMs);
+  assert.equal(timeMs, 120);
   await poll(() => page.evaluate(() => document.activeElement.localName)).equal('body');
 });

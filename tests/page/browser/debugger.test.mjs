@@ -67,11 +67,14 @@ eachBrowser('a bug is found, shown at its lines, fixed, saved as a test, and sea
   await untilVerdict(page, /This run now holds/);
   await untilText(page, '#plugin-difference', /differs at step \d/);
   await page.waitForFunction(() => document.title.startsWith('Replay'));
-  await poll(() => textOf(page, '.about')).doesNotMatch(/violated|promised/);
-  await until(page, ({ shadowRoot }) => /with your edit/.test(shadowRoot.querySelector('.steps-head')?.textContent));
-  await poll(() => ask(page, ({ shadowRoot }) => shadowRoot.querySelectorAll('.step.is-failure').length)).equal(0);
+  await poll(() => textOf(page, '.steps-head')).match(/with your edit/);
+  const about = await textOf(page, '.about');
+  assert.doesNotMatch(about, /violated|promised/);
+  const failures = await ask(page, ({ shadowRoot }) => shadowRoot.querySelectorAll('.step.is-failure').length);
+  assert.equal(failures, 0);
   await untilLine(page, 'if (s.given)');
-  await poll(() => page.$('#lab[failed]')).equal(null);
+  const failed = await page.$('#lab[failed]');
+  assert.equal(failed, null);
   const saved = await page.evaluate(async () => {
     let url;
     HTMLAnchorElement.prototype.click = function () {
@@ -130,7 +133,8 @@ eachBrowser(
 
     await page.evaluate(() => history.back());
     await untilVerdict(page, /Run of older code/);
-    await poll(() => codeOf(page)).equal(LOCK);
+    const code = await codeOf(page);
+    assert.equal(code, LOCK);
     await page.locator('#plugin-replay').click();
     await untilVerdict(page, /now holds/);
 

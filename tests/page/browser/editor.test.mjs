@@ -28,11 +28,13 @@ async function openEditor(page) {
   await untilInShadow(page, '#code >>> .cm-content');
 }
 
-/** The listed diagnostics. @param {Page} page @param {number} wanted */
-async function problems(page, wanted) {
-  await page.waitForFunction((count) => document.querySelectorAll('#problems li').length === count, {}, wanted);
+/** The listed diagnostics. @param {Page} page */
+function problems(page) {
   return page.$$eval('#problems li', (all) => all.map((one) => one.textContent?.replace(/: expected.*?\./, '') ?? ''));
 }
+
+/** @param {Page} page @param {number} count */
+const untilProblems = (page, count) => poll(() => problems(page)).satisfies((all) => assert.equal(all.length, count));
 
 const scriptOf = (/** @type {Page} */ page) =>
   page.$eval('#script', (field) => /** @type {HTMLTextAreaElement} */ (field).value);
@@ -47,7 +49,7 @@ eachBrowser.short('five errors are shown at once, and each has a one-click fix',
   const page = await open();
   await openEditor(page);
   await write(page, FIVE);
-  await poll(() => problems(page, 5)).deepEqual([
+  await poll(() => problems(page)).deepEqual([
     'Line 3: No line starts with “noeds” → nodes',
     'Line 4: There is no parameter “hartbeat” → heartbeat',
     'Line 5: Write the time without a space before its unit. → 4s',
@@ -55,18 +57,23 @@ eachBrowser.short('five errors are shown at once, and each has a one-click fix',
     'Line 9: There is no column “rol” → role',
   ]);
   await poll(() => page.$eval('#problems [role="status"]', (element) => element.textContent)).equal('5 problems');
-  const marked = await page.$$eval('#code >>> .cm-line .error', (all) => all.map((one) => one.textContent));
-  assert.deepEqual(marked, ['noeds', 'hartbeat', '4 s', 'crahs', 'rol']);
+  await poll(() => page.$$eval('#code >>> .cm-line .error', (all) => all.map((one) => one.textContent))).deepEqual([
+    'noeds',
+    'hartbeat',
+    '4 s',
+    'crahs',
+    'rol',
+  ]);
   await poll(async () => (await page.$$('#code >>> .signs .error')).length).equal(5);
   await assertAccessible(page);
   for (let left = 5; left > 0; left -= 1) {
-    await problems(page, left);
+    await untilProblems(page, left);
     const fix = '#problems li button:nth-of-type(2)';
     // Firefox's driver does not scroll to a button that its panel hides, as long as that lies within the window.
     await page.$eval(fix, (button) => button.scrollIntoView({ block: 'center' }));
     await page.locator(fix).click();
   }
-  await problems(page, 0);
+  await untilProblems(page, 0);
   await chord(page, 'Control', 'Enter');
   await until(page, (element) => element.lab?.setup.title === 'Five mistakes');
 });
@@ -75,12 +82,12 @@ eachBrowser('F8 goes from problem to problem, and Tab leaves the field', async (
   const page = await open();
   await openEditor(page);
   await write(page, FIVE);
-  await problems(page, 5);
+  await untilProblems(page, 5);
   const selected = () => page.evaluate(() => String(document.getSelection()));
   await page.locator('#problems li button').click();
-  await poll(() => selected()).equal('noeds');
+  await poll(selected).equal('noeds');
   await page.keyboard.press('F8');
-  await poll(() => selected()).equal('hartbeat');
+  await poll(selected).equal('hartbeat');
   await page.keyboard.press('Tab');
   await poll(() => page.evaluate(() => document.activeElement?.id)).equal('run');
 });
@@ -92,13 +99,15 @@ eachBrowser('completions are offered while typing, and every edit can be undone'
   await page.locator('#code >>> .cm-content').click();
   await chord(page, MOD, 'End');
   await page.keyboard.type('at 4s cras');
-  await page.waitForSelector('#code >>> .cm-tooltip-autocomplete li', { visible: true });
+  // The list for an earlier letter stays open, and ignores keys, until the next one is ready.
+  const offer = '#code >>> .cm-tooltip-autocomplete:not(.cm-tooltip-autocomplete-disabled) li';
+  await poll(() => page.$eval(offer, (first) => first.checkVisibility() && first.textContent)).match(/^crash/);
   await page.keyboard.press('ArrowDown');
   await page.waitForSelector('#code >>> .cm-tooltip-autocomplete li[aria-selected]', { visible: true });
   await page.keyboard.press('Enter');
   await poll(() => scriptOf(page)).equal('protocol raft\nnodes Jean Michel\nat 4s crash');
   await page.locator('#recorded').click();
-  await page.waitForFunction(() => !(/** @type {any} */ (document.querySelector('#script')).value.endsWith('crash')));
+  await poll(() => scriptOf(page)).doesNotMatch(/crash$/);
   await page.locator('#code >>> .cm-content').click();
   await chord(page, MOD, 'z');
   await poll(() => scriptOf(page)).equal('protocol raft\nnodes Jean Michel\nat 4s crash');
@@ -114,13 +123,14 @@ eachBrowser('touch devices get a plain field, which also shows diagnostics', asy
   await pauseLed(page);
   await page.locator('#edit').click();
   await write(page, FIVE);
-  await problems(page, 5);
+  await untilProblems(page, 5);
   await page.locator('#problems li button:nth-of-type(2)').click();
-  await problems(page, 4);
+  await untilProblems(page, 4);
   await poll(() => scriptOf(page)).match(/^nodes Jean/m);
   await page.locator('#put-back').click();
-  await problems(page, 5);
-  await poll(() => page.$eval('#script', (field) => field.checkVisibility())).equal(true);
+  await untilProblems(page, 5);
+  const isPlain = await page.$eval('#script', (field) => field.checkVisibility());
+  assert.equal(isPlain, true);
 });
 
 eachBrowser('the editor works under a policy that forbids inline styles', async ({ open }) => {
@@ -135,9 +145,10 @@ eachBrowser('the editor works under a policy that forbids inline styles', async 
   await page.locator('#edit').click();
   await untilInShadow(page, '#code >>> .cm-content');
   await write(page, FIVE);
-  await problems(page, 5);
-  const line = await page.$eval('#code >>> .cm-line .error', (word) => getComputedStyle(word).textDecorationStyle);
-  assert.equal(line, 'wavy');
+  await untilProblems(page, 5);
+  await poll(() => page.$eval('#code >>> .cm-line .error', (word) => getComputedStyle(word).textDecorationStyle)).equal(
+    'wavy',
+  );
 });
 
 eachBrowser(
@@ -155,25 +166,20 @@ eachBrowser(
         const { sentence, timeMs } = /** @type {any} */ (element).lab.frame();
         return [timeMs, sentence];
       });
-    await poll(() => where()).deepEqual([2000, 'Jean crashes. Whatever it has not written to disk is lost.']);
-    const untilShown = (/** @type {string} */ line) =>
-      page.waitForFunction(
-        (text) => document.querySelector('#code')?.shadowRoot?.querySelector('.cm-line.shown')?.textContent === text,
-        {},
-        line,
-      );
-    await untilShown('at 2s crash Jean');
+    await poll(where).deepEqual([2000, 'Jean crashes. Whatever it has not written to disk is lost.']);
+    const shownLine = () => page.$eval('#code >>> .cm-line.shown', (line) => line.textContent);
+    await poll(shownLine).equal('at 2s crash Jean');
     // A node's start is also caused by a line, and nothing runs beyond that line.
     const frames = () => page.$$eval('#code >>> .frames .cm-gutterElement span', (all) => all.length - 1);
-    await poll(() => frames()).equal(2);
+    await poll(frames).equal(2);
     await untilInShadow(page, '#code >>> .frames .cm-gutterElement:nth-of-type(2)');
     await page.locator('#code >>> .frames .cm-gutterElement:nth-of-type(2)').click();
     await until(page, (element) => element.frame === 1);
-    await untilShown('nodes Jean Michel Zoé');
+    await poll(shownLine).equal('nodes Jean Michel Zoé');
     // Edited text has not been run yet.
     await page.locator('#code >>> .cm-line:nth-of-type(3)').click();
     await page.keyboard.type(' ');
-    await poll(() => frames()).equal(0);
+    await poll(frames).equal(0);
   },
 );
 
@@ -181,18 +187,18 @@ eachBrowser.slow(
   'a script that is being edited survives a reload, whether or not it has run',
   async ({ open, url }) => {
     const page = await open();
-    const reloaded = async () => {
+    const assertReloadKeeps = async (/** @type {string} */ script) => {
       await reload(page);
       await untilInShadow(page, '#editor:not([hidden]) #code >>> .cm-content');
-      return scriptOf(page);
+      const kept = await scriptOf(page);
+      assert.equal(kept, script);
     };
     await openEditor(page);
     await write(page, FIVE);
-    await poll(() => reloaded()).equal(FIVE);
+    await assertReloadKeeps(FIVE);
     await page.keyboard.type('# ');
-    const typed = await scriptOf(page);
-    assert.notEqual(typed, FIVE);
-    await poll(() => reloaded()).equal(typed);
+    const typed = await poll(() => scriptOf(page)).match(/# /);
+    await assertReloadKeeps(typed);
 
     // With saving turned off, only the URL describes the run, and it contains no comments.
     await page.$eval('#keep', (box) => box.click());
@@ -200,18 +206,16 @@ eachBrowser.slow(
     await write(page, valid);
     await page.locator('#run').click();
     await until(page, (element) => element.lab?.setup.title === 'Mine');
-    await poll(() => reloaded()).equal(valid);
-    await poll(() => reloaded()).equal(valid);
+    await assertReloadKeeps(valid);
+    await assertReloadKeeps(valid);
 
     await choose(page, 'raft/fig-8');
     await until(page, () => document.querySelector('#script').value.includes('Figure 8'));
     await page.goto('about:blank');
     await page.goto(url + LIVE);
     await untilHead(page);
-    await poll(() => page.$eval('#editor', (editor) => editor.hidden)).equal(
-      true,
-      'an unmodified scenario is not a draft',
-    );
+    const isClosed = await page.$eval('#editor', (editor) => editor.hidden);
+    assert.equal(isClosed, true, 'an unmodified scenario is not a draft');
     await page.locator('#edit').click();
     await page.locator('#restore-draft').click();
     await poll(() => scriptOf(page)).equal(valid, 'the last script is still offered');
@@ -219,6 +223,7 @@ eachBrowser.slow(
     await page.goto('about:blank');
     await page.goto(`${url}${PAGE}#raft/fig-8`);
     await untilHead(page);
-    await poll(() => scriptOf(page)).match(/Figure 8/, 'a draft does not attach itself to another address');
+    const script = await scriptOf(page);
+    assert.match(script, /Figure 8/, 'a draft does not attach itself to another address');
   },
 );

@@ -130,12 +130,9 @@ eachBrowser('an invalid script keeps the fallback content and shows the error', 
       });
     }),
   });
-  await page.waitForFunction(() => document.querySelector('#one')?.shadowRoot?.querySelector('[role="alert"]'));
-  const words = await page.$eval(
-    '#one',
-    (element) => element.shadowRoot?.querySelector('[role="alert"]')?.textContent ?? '',
+  await poll(() => page.$eval('#one >>> [role="alert"]', (alert) => alert.textContent)).match(
+    /Line 3, column \d+.*crash/s,
   );
-  assert.match(words, /Line 3, column \d+.*crash/s);
   const isFallbackSeen = await page.$eval('#one p', (element) => element.getBoundingClientRect().height > 0);
   assert.ok(isFallbackSeen);
 });
@@ -166,8 +163,9 @@ eachBrowser('invalid lines and numbers are reported and change nothing', async (
 
 eachBrowser('without workers the nodes run in the page, with a notice', async ({ open }) => {
   const page = await open(EMBED, { height: 400, before: early(refuseWorkers) });
-  await poll(() => ask(page, (element) => element.lab?.engine)).equal('in-page');
+  const engine = await ask(page, (element) => element.lab?.engine);
+  assert.equal(engine, 'in-page');
   await poll(() => textOf(page, '.notice')).match(/in the page/);
   await ask(page, (element) => element.step(1));
-  await poll(async () => (await ask(page, (element) => element.frame)) > 0).ok();
+  await poll(() => ask(page, (element) => element.frame)).satisfies((frame) => assert.ok(frame > 0));
 });

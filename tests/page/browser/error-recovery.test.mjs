@@ -24,11 +24,11 @@ async function choose(page, words) {
   );
 }
 
-/** The error panel's text. @param {Page} page */
-async function panelOf(page) {
-  // Without `visible`, the selector is only re-evaluated when the document changes, not the shadow DOM.
-  const panel = await page.waitForSelector('consensus-lab >>> .trouble', { visible: true });
-  return (await panel?.evaluate((element) => element.textContent?.replace(/\s+/g, ' ') ?? '')) ?? '';
+/** The error panel's text, if it is visible. @param {Page} page */
+function panelOf(page) {
+  return page.$eval('consensus-lab >>> .trouble', (panel) =>
+    panel.checkVisibility() ? panel.textContent.replace(/\s+/g, ' ') : '',
+  );
 }
 
 /**
@@ -69,8 +69,7 @@ eachBrowser(
   async ({ open, intercept }) => {
     const restore = failResponse(intercept, 'page/runs.js', { status: 404 });
     const page = await open(PLAIN);
-    const panel = await page.waitForSelector('#diagnostic', { visible: true });
-    await poll(() => panel?.evaluate((element) => element.textContent)).equal(
+    await poll(() => page.$eval('#diagnostic', (panel) => panel.checkVisibility() && panel.textContent)).equal(
       'A part of this page could not be loaded. Try again',
     );
     restore();
@@ -88,8 +87,9 @@ eachBrowser(
     await poll(() => panelOf(page)).match(/^The lab could not be loaded\..*player\.css answered 404/);
     restore();
     await choose(page, 'Try again');
-    const position = await ask(page, ({ shadowRoot }) => getComputedStyle(shadowRoot.querySelector('.bar')).position);
-    assert.equal(position, 'relative');
+    await poll(() => ask(page, ({ shadowRoot }) => getComputedStyle(shadowRoot.querySelector('.bar')).position)).equal(
+      'relative',
+    );
   },
   { allowed: [/404/] },
 );
@@ -100,20 +100,16 @@ eachBrowser(
     const restore = failResponse(intercept, 'scenarios.json', { status: 404 });
     const page = await open(`${PLAIN}#live`);
     await page.waitForSelector('#scenario:not([disabled])');
-    const options = async () => {
-      await page.click('#scenario');
-      await page.waitForSelector('#scenarios [role=option]');
-      return page.$$eval('#scenarios [role=option]', (all) =>
-        all.map((one) => [one.textContent, one.getAttribute('title')]),
-      );
-    };
-    const [words, why] = (await options()).find(([words]) => words === 'Try again') ?? [];
-    assert.equal(words, 'Try again');
-    assert.match(why ?? '', /answered 404/);
+    await page.click('#scenario');
+    const again = '#scenarios [role=option][data-id=again]';
+    await poll(() => page.$eval(again, (option) => [option.textContent, option.title])).satisfies(([words, why]) => {
+      assert.equal(words, 'Try again');
+      assert.match(why, /answered 404/);
+    });
     restore();
-    await page.locator('#scenarios [data-id=again]').click();
+    await page.locator(again).click();
     await page.waitForFunction(() => document.querySelectorAll('#scenarios [role=option]').length > 100);
-    await poll(() => page.$('#scenarios [data-id=again]')).equal(null);
+    await poll(() => page.$(again)).equal(null);
   },
   { allowed: [/404/] },
 );

@@ -35,6 +35,7 @@ async function atFailure(open, scenario, tab, size = { width: 1440, height: 900 
   await view(page, tab);
   await page.keyboard.press('x');
   await until(page, (element) => element.lab?.frame().mark === 'failure');
+  await settle(page);
   return page;
 }
 
@@ -44,22 +45,22 @@ eachBrowser.short('x goes to the red table, and each line of the chain leads to 
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-failing[aria-current]'));
   await poll(() => textOf(page, '.explanation h3')).equal('a and b are both hosts');
   await poll(() => textOf(page, '.causes .is-turn')).match(/d ignores a ping from b\..* With the rule on, d answers/);
-  const table = await textOf(page, '.is-turn .chain-pin');
+  const table = await poll(() => textOf(page, '.is-turn .chain-pin')).match(/^Table \d+$/);
   await press(page, '.is-turn .chain-go');
   await settle(page);
   await poll(async () => `Table ${await textOf(page, '.moment[aria-current] .moment-number')}`).equal(table);
   await poll(() => textOf(page, '.moment[aria-current] .status')).equal('The mistake');
-  await poll(() => textOf(page, '.explanation h3')).equal('a and b are both hosts');
+  const headline = await textOf(page, '.explanation h3');
+  assert.equal(headline, 'a and b are both hosts');
 });
 
 eachBrowser('beside the current table the chain stays while it is followed, and dims Space-time', async ({ open }) => {
   const page = await atFailure(open, 'raft/r-vote-once', 'state');
   await untilChain(page);
   await assertAccessible(page, 'consensus-lab');
-  const link = await ask(page, ({ shadowRoot }) =>
-    shadowRoot.querySelector('.chain-go').getBoundingClientRect().toJSON(),
+  await poll(() => boxesOf(page, ['.chain-go'])).satisfies(([link]) =>
+    assert.ok(link.width >= 24 && link.height >= 24, 'the minimum target size of WCAG 2.2'),
   );
-  assert.ok(link.width >= 24 && link.height >= 24, 'the minimum target size of WCAG 2.2');
   await press(page, '.is-turn .chain-go');
   await until(page, (element) => element.lab.frame().sentence.startsWith('Aïcha votes for Jean-Pierre'));
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.is-turn .chain-go[aria-current]'));
@@ -67,9 +68,10 @@ eachBrowser('beside the current table the chain stays while it is followed, and 
   await press(page, '.explanation-details summary');
   await press(page, '.explanation-details .link');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.space-time-frames .is-dim'));
-  const [bright, dim] = [await textsOf(page, '.space-time-frames li:not(.is-dim)'), await textsOf(page, 'li.is-dim')];
-  assert.match(bright.join(), /Aïcha votes for Jean-Pierre/);
-  assert.match(dim.join(), /receives a refusal/);
+  await poll(async () => (await textsOf(page, '.space-time-frames li:not(.is-dim)')).join()).match(
+    /Aïcha votes for Jean-Pierre/,
+  );
+  await poll(async () => (await textsOf(page, 'li.is-dim')).join()).match(/receives a refusal/);
   await press(page, '.dim-toggle');
   await until(page, ({ shadowRoot }) => !shadowRoot.querySelector('.is-dim'));
 });
@@ -81,11 +83,15 @@ eachBrowser('an embed shows the chain on request, and keeps its table and captio
     document.body.innerHTML = '<consensus-lab scenario="raft/r-vote-once" start-at="first-failure"></consensus-lab>';
   });
   await until(embed, ({ shadowRoot }) => shadowRoot?.querySelector('.violation .link:nth-of-type(2)'));
-  await poll(() => textsOf(embed, '.causes')).deepEqual([]);
+  await drawn(embed);
+  const unasked = await textsOf(embed, '.causes');
+  assert.deepEqual(unasked, []);
   await press(embed, '.violation .link:nth-of-type(2)');
   await untilChain(embed);
-  const [table, caption, line, bar] = await boxesOf(embed, ['.pane-state tbody', '.caption p', '.chain-go', '.bar']);
-  assert.ok(table.top >= 0 && caption.height > 0 && caption.bottom <= line.top && line.bottom <= bar.top);
+  const parts = ['.pane-state tbody', '.caption p', '.chain-go', '.bar'];
+  await poll(() => boxesOf(embed, parts)).satisfies(([table, caption, line, bar]) =>
+    assert.ok(table.top >= 0 && caption.height > 0 && caption.bottom <= line.top && line.bottom <= bar.top),
+  );
   await poll(() => scrollersOf(embed)).deepEqual(['main']);
   await press(embed, '.explanation-close');
   await until(embed, ({ shadowRoot }) => shadowRoot.querySelector('.violation:not([hidden])'));
@@ -96,7 +102,8 @@ eachBrowser('an embed shows the chain on request, and keeps its table and captio
 eachBrowser('on a phone the page scrolls as one, to the chain and back to the table', async ({ open }) => {
   const page = await atFailure(open, 'itchain/i-29d-tables-shrink', 'state', { width: 360, height: 740 });
   await untilChain(page);
-  await poll(() => scrollersOf(page)).deepEqual([]);
+  const scrollers = await scrollersOf(page);
+  assert.deepEqual(scrollers, []);
   await press(page, '.violation .link:nth-of-type(2)');
   await until(page, ({ shadowRoot }) => {
     const [chain, bar] = ['.causes', '.bar'].map((part) => shadowRoot.querySelector(part).getBoundingClientRect());
@@ -119,6 +126,7 @@ eachBrowser('with many nodes the page scrolls as one, and the title and descript
   });
   assert.deepEqual(about, { hasTitle: true, isWhole: true });
   await page.evaluate(() => scrollTo(0, 300));
+  await drawn(page);
   const [headline, bar] = await boxesOf(page, ['.explanation h3', '.bar']);
   assert.ok(headline.top > 0 && bar.bottom <= LAPTOP.height + 1, 'the panel and the player stay in view');
 });
@@ -143,11 +151,13 @@ eachBrowser('Why gives way to another tab until x is pressed, and has the only r
   // On a ladder the panel keeps to the script's rule, and does not claim that it prevents this earlier violation.
   await poll(() => textOf(page, '.explanation-remedy .label')).equal('The rule that the script names');
   await poll(() => textOf(page, '.explanation-remedy p')).equal('A leader steps down on a higher term.');
-  await poll(() => textsOf(page, '.explanation details[open], .causes')).deepEqual([]);
+  const unfolded = await textsOf(page, '.explanation details[open], .causes');
+  assert.deepEqual(unfolded, []);
 
   await tool(page, 'faults');
   await ask(page, (element) => element.step(1));
-  await poll(() => textOf(page, '.tool-tabs [aria-pressed="true"]')).equal('Cluster');
+  const selected = await textOf(page, '.tool-tabs [aria-pressed="true"]');
+  assert.equal(selected, 'Cluster');
   await page.keyboard.press('x');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('[data-tool="why"][aria-pressed="true"]'));
 });
@@ -157,9 +167,10 @@ eachBrowser('a slide has the explanation beside its table and picture', async ({
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.show-steps'));
   await page.keyboard.press('p');
   await page.waitForSelector('#lab[data-present]');
-  await drawn(page);
-  const [table, picture, explanation] = await boxesOf(page, ['.table-card', '.pane-picture', '.explanation']);
-  assert.ok(picture.width > 200 && table.right <= picture.left && picture.right <= explanation.left);
+  const parts = ['.table-card', '.pane-picture', '.explanation'];
+  await poll(() => boxesOf(page, parts)).satisfies(([table, picture, explanation]) =>
+    assert.ok(picture.width > 200 && table.right <= picture.left && picture.right <= explanation.left),
+  );
   await press(page, '.explanation-close');
   await until(page, ({ shadowRoot }) => !shadowRoot.querySelector('.panels').checkVisibility());
 });
@@ -206,7 +217,8 @@ eachBrowser(
       /^s5 is cut off from s1, s2, s3 and s4; s1 is cut off from s4\.$/,
     );
     await poll(async () => (await textsOf(page, '.side.is-proposed, .proposal:not([hidden])')).length).equal(3);
-    await poll(() => textsOf(page, '.cut-arrow')).deepEqual([]);
+    const arrows = await textsOf(page, '.cut-arrow');
+    assert.deepEqual(arrows, []);
     await ask(page, (element) => element.act('cut s2 -> s3'));
     await poll(async () => (await textsOf(page, '.cut-arrow')).length).equal(1);
   },

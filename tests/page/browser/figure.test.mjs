@@ -7,6 +7,7 @@ import { commandLine } from '../../../xtask/build/index.mjs';
 import { ROOT } from '../../../xtask/shell.mjs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { drawn } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
 
 const PROGRAM = await commandLine();
 const PAGE = '/tests/data/pages/blank.html';
@@ -81,25 +82,21 @@ eachBrowser.short(
       for (const [at, moment] of moments.entries()) {
         if (at > 0) {
           await page.click(`.lab-embed:nth-of-type(${place + 1}) consensus-lab >>> .clock`);
-          const before = await page.$$eval('consensus-lab', (labs, one) => /** @type {any} */ (labs[one]).frame, place);
+          const frame = () => page.$$eval('consensus-lab', (labs, one) => /** @type {any} */ (labs[one]).frame, place);
+          const before = await frame();
           await page.keyboard.press('ArrowRight');
-          await page.waitForFunction(
-            (one, frame) => /** @type {any} */ (document.querySelectorAll('consensus-lab')[one]).frame !== frame,
-            {},
-            place,
-            before,
-          );
-          await drawn(page);
+          await poll(frame).notEqual(before);
         }
-        const live = await page.$$eval(
-          'consensus-lab',
-          (labs, one) => {
-            const part = (/** @type {string} */ selector) => labs[one]?.shadowRoot?.querySelector(selector);
-            return shownIn(/** @type {Element} */ (part('table.state')), part('.story .caption > p'));
-          },
-          place,
-        );
-        assert.deepEqual(live, moment, BLOCKS[place]);
+        const live = () =>
+          page.$$eval(
+            'consensus-lab',
+            (labs, one) => {
+              const part = (/** @type {string} */ selector) => labs[one]?.shadowRoot?.querySelector(selector);
+              return shownIn(/** @type {Element} */ (part('table.state')), part('.story .caption > p'));
+            },
+            place,
+          );
+        await poll(live).deepEqual(moment, BLOCKS[place]);
       }
     }
   },

@@ -99,11 +99,12 @@ eachBrowser.short('one button drives the story: an election, a write, a crash an
   await poll(async () => (await textsOf(page, '.marks .tick')).includes('Michel crashes')).ok(
     'the timeline shows what is to come',
   );
-  await poll(() => textOf(page, '.marks')).doesNotMatch(/Inès/, 'but not the answer to the question');
+  const marks = await textOf(page, '.marks');
+  assert.doesNotMatch(marks, /Inès/, 'but not the answer to the question');
   await follow(page, 'Finish the election');
   await follow(page, 'Send a write');
   await poll(async () => (await row(page, 'Michel')).join()).match(/leader.*x=1/);
-  await page.click('.guide-back');
+  await page.locator('#lab .guide-back').click();
   await follow(page, 'Send a write');
   await follow(page, 'Crash the leader');
   await follow(page, 'Just show me');
@@ -120,7 +121,7 @@ eachBrowser.short('one button drives the story: an election, a write, a crash an
   // Moving the slider shows the text for that moment.
   await ask(page, (element) => element.show(0, 5));
   await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Watch an election');
-  await page.click('#all-tools');
+  await page.locator('#all-tools').click();
   await poll(() => page.$('#lab > [slot="guide"]')).equal(null);
   // The cluster has no leader yet, so it plays on, and a write is suggested once it has one.
   await until(page, (element) => element.isFree && !element.paused);
@@ -141,10 +142,12 @@ for (const [width, height] of [
       });
       await until(page, (element) => element.shadowRoot?.querySelectorAll('.state .node-name').length === 5);
       await poll(() => textOf(page, '.play')).equal('Next event');
-      await poll(() => textOf(page, '.lab')).doesNotMatch(/step 0 of 0/);
+      const text = await textOf(page, '.lab');
+      assert.doesNotMatch(text, /step 0 of 0/);
       await follow(page, 'Watch an election');
       await poll(async () => (await row(page, 'Michel')).join()).match(/candidate/);
-      await poll(() => ask(page, (element) => element.paused)).ok();
+      const isPaused = await ask(page, (element) => element.paused);
+      assert.ok(isPaused);
       // Four requests leave at 5.93 s and take over 200 ms. They are drawn, and stay where they are.
       const [sent, later] = await ask(page, async (element) => {
         const darts = () => [...(element.shadowRoot?.querySelectorAll('.darts li') ?? [])];
@@ -152,7 +155,7 @@ for (const [width, height] of [
         element.view = 'picture';
         await element.seek(6);
         // The picture adapts to its new box when that has been laid out.
-        await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+        for (let picture = 0; picture < 3; picture += 1) await new Promise(requestAnimationFrame);
         const before = places();
         const detail = { command: { do: 'play-until', until: '6.1s' } };
         element.dispatchEvent(new CustomEvent('lab-command', { detail }));
@@ -176,7 +179,8 @@ eachBrowser(
     await until(page, (element) => element.shadowRoot?.querySelector('.state .tone-leader'));
     const found = await ask(page, (element) => [element.lab?.frame().rows.length, element.paused]);
     assert.deepEqual(found, [5, true]);
-    await poll(() => textOf(page, '.lab')).doesNotMatch(/step 0 of/);
+    const text = await textOf(page, '.lab');
+    assert.doesNotMatch(text, /step 0 of/);
   },
   { browsers: ['chromium'] },
 ); // only Chromium can emulate this
@@ -259,9 +263,8 @@ eachBrowser('the story stops once the user changes the run', async ({ open }) =>
     await element.seek('100%');
   });
   await poll(async () => (await guide(page)).buttons).deepEqual(['Back to the lesson']);
-  const verdict = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.outcome-room .outcome')?.textContent);
-  assert.match(verdict ?? '', /^nothing broken so far|: not yet$/);
-  await page.click('#lab > .guide .guide-go');
+  await poll(() => textOf(page, '.outcome-room .outcome')).match(/^nothing broken so far|: not yet$/);
+  await page.locator('#lab > .guide .guide-go').click();
   await page.waitForSelector('#lab[ready] > .guide .guide-go::-p-text(Watch an election)');
 });
 

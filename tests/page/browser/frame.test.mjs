@@ -14,6 +14,7 @@ import {
   tool,
   until,
   untilHead,
+  untilInShadow,
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
@@ -68,7 +69,20 @@ async function outOfSight(page, parts) {
   );
 }
 
-const scrolls = (/** @type {Page} */ page) => page.evaluate(() => document.documentElement.scrollHeight > innerHeight);
+/** Call it once the layout is complete. @param {Page} page @param {string} [message] */
+async function assertNoScrolling(page, message) {
+  const scrolls = await page.evaluate(() => document.documentElement.scrollHeight > innerHeight);
+  assert.equal(scrolls, false, message);
+}
+
+/** The card follows a seek only after it has searched the run for its place. @param {Page} page @param {string} share */
+async function seekLesson(page, share) {
+  const card = () => page.$eval('#lab .guide-text', (text) => text.textContent);
+  const before = await poll(card).ok();
+  await ask(page, (element, at) => element.seek(at), share);
+  if (share !== '0%') await poll(card).notEqual(before);
+}
+
 const ROWS = ['.state tbody tr:has(.node-name)', '.state tbody tr:last-child'];
 
 eachBrowser.main('the workbench fills the window, and the history keeps its current row in view', async ({ open }) => {
@@ -89,14 +103,15 @@ eachBrowser.main('the workbench fills the window, and the history keeps its curr
       const parts = [...ROWS, '.story', '.pane-picture', '.history [aria-current]', '.invariants h3', '.play'];
       await poll(() => outOfSight(page, parts)).deepEqual([], `${size.width} px at ${share}`);
     }
-    await poll(() => scrolls(page)).equal(false);
+    await assertNoScrolling(page);
   }
   await poll(() => textsOf(page, '.history .card-head .node-lanes i')).deepEqual(['A', 'J', 'M', 'N', 'Z']);
   await poll(async () => (await page.$$('#lab >>> .history [aria-current] .lead')).length).equal(
     2,
     'each side has a leader',
   );
-  await poll(() => page.$('#lab >>> .rules-off[hidden]')).ok('a named rule set does not count as a change');
+  const hiddenBadge = await page.$('#lab >>> .rules-off[hidden]');
+  assert.ok(hiddenBadge, 'a named rule set does not count as a change');
   await assertAccessible(page);
 });
 
@@ -112,7 +127,8 @@ eachBrowser(
     await press(page, '[aria-label="Move Jean to the other side"]');
     await press(page, '.split');
     await until(page, (element) => element.script.includes('partition Aïcha | Jean Michel Noé Zoé'));
-    await (await page.$('#lab >>> .panel-node select'))?.select('Zoé');
+    const nodes = await untilInShadow(page, '#lab >>> .panel-node select');
+    await nodes.select('Zoé');
     await press(page, '[aria-label="Crash Zoé"]');
     await press(page, '[aria-label="Restart Zoé"]');
     await until(page, (element) => /crash Zoé\n.*restart Zoé/s.test(element.script));
@@ -131,7 +147,7 @@ eachBrowser(
 eachBrowser('a tour has at most 14 controls beside the nodes and answers, until it is left', async ({ open }) => {
   const page = await open(LESSON_ONE, { width: 1366, height: 700 });
   await untilHead(page);
-  await ask(page, (element) => element.seek('50%'));
+  await seekLesson(page, '50%');
   await drawn(page);
   const controls = await ask(page, ({ shadowRoot }) =>
     [document, shadowRoot]
@@ -144,7 +160,7 @@ eachBrowser('a tour has at most 14 controls beside the nodes and answers, until 
   );
   assert.ok(controls.length <= 14 && controls.includes('Handbook'), controls.join(' | '));
   await poll(() => outOfSight(page, [...ROWS, '.story', '.pane-picture', '.tool-tabs'])).deepEqual(['.tool-tabs']);
-  await poll(() => scrolls(page)).equal(false);
+  await assertNoScrolling(page);
   await page.locator('#all-tools').click();
   await explore(page);
   await poll(() => outOfSight(page, ['.tool-tabs', '.view-tabs', '.history'])).deepEqual([]);
@@ -154,11 +170,11 @@ eachBrowser('a phone shows picture, all rows, caption and controls without scrol
   const page = await open(LESSON_ONE, { width: 390, height: 800 });
   await untilHead(page);
   for (const share of ['0%', '30%', '55%', '100%']) {
-    await ask(page, (element, at) => element.seek(at), share);
+    await seekLesson(page, share);
     // From its question on, the card takes the caption's place.
     const caption = ['0%', '30%'].includes(share) ? ['.story'] : [];
     await poll(() => outOfSight(page, [...ROWS, ...caption, '.pane-picture', '.rail input'])).deepEqual([], share);
-    await poll(() => scrolls(page)).equal(false, share);
+    await assertNoScrolling(page, share);
   }
   await assertAccessible(page);
 });
@@ -169,14 +185,15 @@ eachBrowser('the timeline shows terms and non-overlapping labels, and seeks to i
   await drawn(page);
   await poll(() => page.$('#lab >>> .track .t1 + .t2')).ok();
   await poll(async () => (await page.$$('#lab >>> .parted-span')).length).equal(1);
-  const labels = await page.$$eval('#lab >>> .marks .tick', (all) =>
-    all.map((one) => {
-      const { left, right, top } = one.getBoundingClientRect();
-      return { left, right, top, frame: Number(one.getAttribute('data-frame')) };
-    }),
-  );
+  const ticks = () =>
+    page.$$eval('#lab >>> .marks .tick', (all) =>
+      all.map((one) => {
+        const { left, right, top } = one.getBoundingClientRect();
+        return { left, right, top, frame: Number(one.getAttribute('data-frame')) };
+      }),
+    );
+  const labels = await poll(ticks).satisfies((all) => assert.ok(all.length >= 4, `${all.length} labels`));
   labels.sort((a, b) => a.left - b.left);
-  assert.ok(labels.length >= 4, `${labels.length} labels`);
   assert.ok(labels.every(({ left }, index) => left >= (labels[index - 1]?.right ?? 0)));
   const { left = 0, right = 0, top = 0, frame } = labels[1] ?? {};
   await page.mouse.click((left + right) / 2 - 3, top - 15);
@@ -191,8 +208,8 @@ eachBrowser('in an untimed run the slider and the clock count steps', async ({ o
   const lines = steps.map((step) => `at 0s ${step}\n`).join('');
   await show(page, `protocol raft\nnodes a b c\nspacing 0ms\nrules ladder paper\n${lines}run 0s\n`, '100%');
   await poll(() => textsOf(page, '.place > *')).deepEqual(['Step 6', 'of 6']);
-  const rail = await (await page.$('#lab >>> .rail'))?.boundingBox();
-  assert.ok(rail);
+  await drawn(page);
+  const rail = await poll(async () => (await page.$('#lab >>> .rail'))?.boundingBox()).ok();
   await page.mouse.click(rail.x + (rail.width * 4) / 6, rail.y + 16);
   await until(page, (element) => element.frame === 4);
 });
@@ -212,7 +229,8 @@ eachBrowser('the embed dialog leaves the run as it is, and says what to host', a
   await poll(() => page.$eval('.embed-hosting', (note) => note.textContent ?? '')).match(/\/pkg\/.*CORS.*host a copy/);
   await page.locator('.embed ::-p-text(Use the main tables)').click();
   await page.waitForSelector('.embed consensus-lab[frames]');
-  await poll(() => state()).deepEqual(before);
+  const after = await state();
+  assert.deepEqual(after, before);
 });
 
 eachBrowser('an embed follows a dark background, and loads the tool panel only if it shows it', async (scene) => {
@@ -227,10 +245,10 @@ eachBrowser('an embed follows a dark background, and loads the tool panel only i
     PARTITION,
   );
   const scheme = () => ask(page, ({ shadowRoot }) => getComputedStyle(shadowRoot?.children[0]).colorScheme);
-  await poll(() => scheme()).equal('dark');
+  await poll(scheme).equal('dark');
   await poll(() => outOfSight(page, [...ROWS, '.story', '.pane-picture', '.play'])).deepEqual([]);
   await page.evaluate(() => document.body.removeAttribute('style'));
-  await poll(() => scheme()).equal('normal');
+  await poll(scheme).equal('normal');
   const hasTools = () => scene.asked.some((path) => /panels|history/.test(path));
   assert.equal(hasTools(), false);
   await ask(page, (element) => element.setAttribute('controls', 'full'));
