@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { eventually } from '../../support/real-time.mjs';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import {
   ask,
@@ -17,7 +16,7 @@ import {
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
-const untilMode = (page, words) => eventually(async () => (await textsOf(page, '.run-mode > *')).join(' | ') === words);
+const untilMode = (page, words) => poll(async () => (await textsOf(page, '.run-mode > *')).join(' | ')).equal(words);
 const LIVE = 'Real time | Stop';
 
 /** Runs in the page: keeps the set of real-time workers that have not been terminated. */
@@ -40,13 +39,13 @@ const HUB = 1;
 /** In Chromium the hub starts the others, which only the browser can count. */
 async function untilWorkers(page, count) {
   if (await page.evaluate(() => navigator.vendor === ''))
-    return eventually(async () => (await page.evaluate(() => window.nodeWorkers.size)) === count);
+    return poll(() => page.evaluate(() => window.nodeWorkers.size)).equal(count);
   // Puppeteer's own list keeps a worker that has ended together with its parent.
   const session = await page.browser().target().createCDPSession();
-  await eventually(async () => {
+  await poll(async () => {
     const { targetInfos } = await session.send('Target.getTargets');
-    return targetInfos.filter(({ url }) => url.includes('node-worker')).length === count;
-  });
+    return targetInfos.filter(({ url }) => url.includes('node-worker')).length;
+  }).equal(count);
   await session.detach();
 }
 
@@ -74,11 +73,15 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   await untilWorkers(page, HUB + names.length);
   await assertAccessible(page, { include: { fromShadowDom: ['#lab', '.run-mode'] } });
   const act = (line) => ask(page, (element, one) => element.act(one).then(() => element.branch), line);
-  await poll(() => act(`crash ${names[0]}`)).equal(0);
+  const actOnBranch = async (line, expected) => {
+    const branch = await act(line);
+    assert.equal(branch, expected, line);
+  };
+  await actOnBranch(`crash ${names[0]}`, 0);
   await untilWorkers(page, HUB + names.length - 1);
-  await poll(() => act(`restart ${names[0]}`)).equal(0);
+  await actOnBranch(`restart ${names[0]}`, 0);
   await untilWorkers(page, HUB + names.length);
-  await poll(() => act(`isolate ${names[1]}`)).equal(0);
+  await actOnBranch(`isolate ${names[1]}`, 0);
   await until(page, ({ lab }) => lab.messages(50).some(({ cause }) => cause === 'the link is cut'));
   await assert.rejects(act(`wipe ${names[1]}`), /Only the simulator can/);
   await press(page, 'button[data-node="2"]');
@@ -90,10 +93,10 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   await ask(page, (element) => element.step(-1));
   await untilMode(page, 'Real time | Go to the present');
   const { frame, frames } = await ask(page, ({ status }) => status);
-  await eventually(async () => (await ask(page, ({ status }) => status.frames)) > frames);
-  await poll(() => ask(page, (element) => element.frame)).equal(frame);
+  const later = await poll(() => ask(page, ({ status }) => status)).satisfies((now) => assert.ok(now.frames > frames));
+  assert.equal(later.frame, frame);
   await ask(page, (element) => element.step(1, { key: false }));
-  await poll(() => act(`crash ${names[2]}`)).equal(1);
+  await actOnBranch(`crash ${names[2]}`, 1);
   await untilMode(page, 'Simulated | Go to the present');
   await untilWorkers(page, HUB + names.length);
   await press(page, '.run-mode button');
@@ -112,7 +115,8 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   await untilStoredRun(page, (text) => text.includes(`"branches":[{"frames":${before.frames[0]},`));
   await reload(page);
   await untilMode(page, 'Real time | Run again');
-  await poll(() => ask(page, summary)).deepEqual(before);
+  const restored = await ask(page, summary);
+  assert.deepEqual(restored, before);
 });
 
 const CLOCK = `export default { name: 'clock', timing: { clock: true }, init: () => ({ at: 0 }),
@@ -128,7 +132,8 @@ for (const [protocol, lines, properties] of [
     const page = await embed(open, `protocol ${protocol}\nnodes a b c\n${lines}`, properties);
     await untilMode(page, LIVE);
     await until(page, async ({ lab }) => (await lab.clients()).some(({ standing }) => standing === 'done'));
-    await poll(() => ask(page, ({ status }) => status.notices)).deepEqual([]);
+    const notices = await ask(page, ({ status }) => status.notices);
+    assert.deepEqual(notices, []);
     await untilWorkers(page, HUB + 3);
     await ask(page, (element) => element.remove());
     await untilWorkers(page, 0);
@@ -147,7 +152,7 @@ eachBrowser(
     await untilMode(page, 'Real time | Go to the present');
     await poll(() => textOf(page, '.live-card tbody')).match(/crashed/);
     const time = await textOf(page, '.live-time');
-    await eventually(async () => (await textOf(page, '.live-time')) !== time);
+    await poll(() => textOf(page, '.live-time')).notEqual(time);
     await ask(page, (element) => element.lab.realTime.stop().then(() => element.seek(4)));
     await until(page, ({ shadowRoot }) => !shadowRoot.querySelector('.live-card').checkVisibility());
   },
@@ -180,8 +185,9 @@ eachBrowser('a served recording opens at its failure', async ({ open }) => {
   const { frame, failure } = await ask(page, ({ frame, lab }) => ({ frame, failure: lab.mainFailure() }));
   assert.ok(frame > 0);
   assert.equal(frame, failure);
-  await eventually(() => page.$eval('#scenario', (field) => !field.disabled));
-  await poll(() => page.$eval('#scenario', (field) => field.value + field.textContent)).doesNotMatch(/Free play/);
+  await untilHead(page);
+  const title = await page.$eval('#scenario', (field) => field.value + field.textContent);
+  assert.doesNotMatch(title, /Free play/);
 });
 
 eachBrowser('a served saved run opens with its branches', async ({ open }) => {
@@ -190,5 +196,6 @@ eachBrowser('a served saved run opens with its branches', async ({ open }) => {
     const { hidden, textContent } = document.querySelector('#diagnostic');
     return hidden ? document.querySelector('consensus-lab:not([hidden])').status?.branches.length > 1 : textContent;
   });
-  await poll(() => outcome.jsonValue()).equal(true);
+  const hasBranches = await outcome.jsonValue();
+  assert.equal(hasBranches, true);
 });

@@ -6,7 +6,6 @@ import { SAMPLE_SCRIPTS } from '../../../xtask/release/cores.mjs';
 import { releases } from '../../../xtask/release/releases.mjs';
 import { assertOnlyExceptions, missing } from '../../compat/exceptions.mjs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
-import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
 /** Untyped, because the test probes which members exist. @typedef {any} Element */
@@ -227,8 +226,10 @@ eachBrowser('--lab-min-height holds with all controls, and for the space that em
       isLoaded,
       HOLDS,
     );
-  await poll(async () => await heights(await hostPage(open), true)).deepEqual([3000]);
+  const loaded = await heights(await hostPage(open), true);
+  assert.deepEqual(loaded, [3000]);
   const page = await open('/tests/data/pages/blank.html');
   await page.addStyleTag({ url: '/pkg/embed.css' });
-  await poll(() => heights(page, false)).deepEqual([3000]);
+  const reserved = await heights(page, false);
+  assert.deepEqual(reserved, [3000]);
 });

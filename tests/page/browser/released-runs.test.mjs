@@ -20,7 +20,17 @@ async function assertOpens(page, fixture) {
   await until(page, (element) => element.lab && element.lab !== window.before);
   assertShows(await page.evaluate(`(${shownBy})(window.before = document.querySelector('#lab').lab)`), fixture);
   const notices = /\/trace(-itf)?$/.test(fixture.name) ? [WITHOUT_STATUS] : fixture.notices;
-  await poll(() => textsOf(page, '.notice span')).deepEqual(notices, fixture.name);
+  // A run is drawn with its notices before the element has a lab.
+  const shown = await textsOf(page, '.notice span');
+  assert.deepEqual(shown, notices, fixture.name);
+}
+
+/** Chooses an entry of the library's “Open runs”. The list is rebuilt once the lessons have loaded. */
+async function chooseRun(page, entry) {
+  await page.locator('#scenario').click();
+  await page.waitForSelector('#scenarios:not([aria-busy])');
+  await page.locator('[data-shelf="runs"]').click();
+  await page.locator(`#scenarios ${entry}`).click();
 }
 
 /** These builds have no format that 2f2802f5 lacks. */
@@ -56,7 +66,8 @@ for (const { release, records } of sampled(releases, (one) => ['10e1b73', '60552
     await continueStored(page);
     await assertOpens(page, record);
     await untilHead(page);
-    await poll(() => page.$eval('#kept', (offer) => offer.hidden)).equal(true);
+    const isOfferHidden = await page.$eval('#kept', (offer) => offer.hidden);
+    assert.equal(isOfferHidden, true);
   });
 
   eachBrowser(`the runs that ${release} had set aside are offered`, async ({ open, url }) => {
@@ -76,9 +87,7 @@ for (const { release, records } of sampled(releases, (one) => ['10e1b73', '60552
     await poll(() => page.$eval('#kept-words', (words) => words.textContent)).equal('It was refused.');
     await page.locator('#kept-go-on').click();
     await assertOpens(page, refused);
-    await page.locator('#scenario').click();
-    await page.locator('[data-shelf="runs"]').click();
-    await page.locator('#scenarios [data-id="stored aside"]').click();
+    await chooseRun(page, '[data-id="stored aside"]');
     await assertOpens(page, aside);
   });
 }
@@ -97,9 +106,7 @@ for (const release of fixtures().filter((one) => one.has('store.json'))) {
     await continueStored(page);
     await assertOpens(page, last);
     await untilHead(page);
-    await page.locator('#scenario').click();
-    await page.locator('[data-shelf="runs"]').click();
-    await page.locator('#scenarios [data-id^="stored "]').click();
+    await chooseRun(page, '[data-id^="stored "]');
     await assertOpens(page, other);
   });
 
@@ -108,9 +115,10 @@ for (const release of fixtures().filter((one) => one.has('store.json'))) {
     assert.match(link.fragment, /^#v4\./);
     const page = await open(PAGE + link.fragment);
     await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.compare .contrasts'));
-    const [shown] = await textsOf(page, '.compare');
-    for (const side of [link.comparison.a, link.comparison.b])
-      assert.ok(shown.includes(link.shows.branches[side].name), shown);
+    await poll(() => textsOf(page, '.compare')).satisfies(([shown]) => {
+      for (const side of [link.comparison.a, link.comparison.b])
+        assert.ok(shown.includes(link.shows.branches[side].name), shown);
+    });
   });
 }
 
@@ -147,11 +155,13 @@ for (const release of fixtures().filter((one) => one.has('group.json'))) {
     const page = await open('/tests/data/pages/blank.html');
     await page.evaluate(fillDatabases, stores);
     const first = await page.evaluateHandle(joinInTab, id);
-    await poll(() => first.evaluate((group) => group.entries())).deepEqual(entries);
+    const atFirstJoin = await first.evaluate((group) => group.entries());
+    assert.deepEqual(atFirstJoin, entries);
     const [[key], ...others] = entries;
     await first.evaluate((group, changed) => group.set(changed, 'new').then(group.leave), key);
     await page.reload();
     const second = await page.evaluateHandle(joinInTab, id);
-    await poll(() => second.evaluate((group) => group.entries())).deepEqual([[key, 'new'], ...others]);
+    const atSecondJoin = await second.evaluate((group) => group.entries());
+    assert.deepEqual(atSecondJoin, [[key, 'new'], ...others]);
   });
 }

@@ -59,7 +59,8 @@ eachBrowser.short(
     await untilHead(again);
     await settle(again);
     await poll(() => actionsOf(again)).deepEqual(expected);
-    assert.equal(await fingerprintOf(again), await fingerprintOf(page));
+    const [reopened, original] = [await fingerprintOf(again), await fingerprintOf(page)];
+    assert.equal(reopened, original);
   },
 );
 
@@ -70,8 +71,8 @@ eachBrowser('a form works as it is, and its answer and its column appear', async
   await runOn(page, 5000);
   await tool(page, 'clients');
   await press(page, '[aria-label="Send: Send to one node"]');
+  await until(page, ({ script }) => script.includes('send hello'));
   await runOn(page, 1000);
-  await until(page, ({ shadowRoot }) => /done|refused/.test(shadowRoot.querySelector('.latest-answer').textContent));
   await poll(() => textOf(page, '.latest-answer')).match(/^send hello to Zoé at Aïcha: done/);
   await settle(page);
   await poll(() => textOf(page, '.state')).match(/hello/);

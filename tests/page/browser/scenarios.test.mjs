@@ -27,11 +27,12 @@ eachBrowser('an invalid script is reported with line and column, and the run is 
   await untilInShadow(page, '#code >>> .cm-content');
   await write(page, 'protocol watercraft\nnodes a b c\nat 1s crsh a\n');
   await page.locator('#run').click();
-  await page.waitForFunction(() => document.querySelector('#diagnostic')?.textContent !== '');
-  const diagnostic = await page.$eval('#diagnostic', (element) => element.textContent ?? '');
-  assert.match(diagnostic, /Line 3, column \d+/);
-  assert.match(diagnostic, /crash/);
-  await poll(() => ask(page, (element) => element.lab?.setup.seed)).equal(before);
+  await poll(() => page.$eval('#diagnostic', (element) => element.textContent)).satisfies((diagnostic) => {
+    assert.match(diagnostic, /Line 3, column \d+/);
+    assert.match(diagnostic, /crash/);
+  });
+  const after = await ask(page, (element) => element.lab?.setup.seed);
+  assert.equal(after, before);
   await write(page, 'title Three\nprotocol watercraft\nnodes a b c\nat 1s crash a\n');
   await page.locator('#run').click();
   await until(page, (element) => element.lab?.setup.title === 'Three');
@@ -46,16 +47,17 @@ eachBrowser.short('a scenario that breaks is marked where it breaks, and one pre
   await until(page, (element) => element.shadowRoot?.querySelector('.outcome.broken'));
   await until(page, (element) => element.paused);
   await settle(page);
-  await poll(() => textOf(page, '.outcome-room .outcome')).match(/^an invariant fails at step \d+, as intended/);
-  await poll(async () => (await textsOf(page, '.marks .mark-failure')).length > 0).ok();
-  const first = Number(/\d+/.exec(await textOf(page, '.outcome-room .outcome'))?.[0]);
+  const outcome = await poll(() => textOf(page, '.outcome-room .outcome')).match(
+    /^an invariant fails at step \d+, as intended/,
+  );
+  await poll(() => textsOf(page, '.marks .mark-failure')).notDeepEqual([]);
+  const first = Number(/\d+/.exec(outcome)?.[0]);
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes'));
   await tool(page, 'faults');
   await press(page, '.outcome-room .outcome');
-  await poll(() => ask(page, (element) => element.seek({ marker: 'failure' }).then(() => element.frame))).equal(
-    first,
-    'heading and key lead to the same frame',
-  );
+  await poll(() => ask(page, (element) => element.frame)).equal(first);
+  const sought = await ask(page, (element) => element.seek({ marker: 'failure' }).then(() => element.frame));
+  assert.equal(sought, first, 'heading and key lead to the same frame');
   await tool(page, 'check');
   await until(page, (element) => element.shadowRoot?.querySelector('.checks .broken .link'));
   const linked = await ask(page, async (element) => {
@@ -103,26 +105,28 @@ eachBrowser.slow(
     await page.keyboard.press('ArrowRight');
     await poll(async () => (await look()).groups.at(-1)).equal('Cause the failure yourself');
     await page.keyboard.press('ArrowRight');
-    const all = await look();
-    assert.deepEqual([all.isOpen, all.active, all.value], ['true', '', 'Free play']);
-    assert.ok(all.options.length > 150 && all.groups.includes('Raft: the scenes of the talk'), all.groups.join());
+    await poll(look).satisfies((all) => {
+      assert.deepEqual([all.isOpen, all.active, all.value], ['true', '', 'Free play']);
+      assert.ok(all.options.length > 150 && all.groups.includes('Raft: the scenes of the talk'), all.groups.join());
+    });
     await assertAccessible(page);
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
     await page.keyboard.type('leader zebra');
     await poll(async () => (await look()).options.length).equal(0, 'no title has these words');
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
     await page.keyboard.type('log_term_vote long stale');
-    const few = await look();
-    assert.deepEqual(few.options, [few.active, '6. Logs that disagree · 9 min'], 'the hit, and its tour');
-    assert.equal(few.active, '✗ fig-2 · A long log of stale entries wins the election');
-    assert.match(few.count, /^2 found/);
+    await poll(look).satisfies((few) => {
+      assert.deepEqual(few.options, [few.active, '6. Logs that disagree · 9 min'], 'the hit, and its tour');
+      assert.equal(few.active, '✗ fig-2 · A long log of stale entries wins the election');
+      assert.match(few.count, /^2 found/);
+    });
     // Previewing an entry does not select it.
     await page.keyboard.press('Escape');
-    await poll(async () => [(await look()).isOpen, (await look()).value]).deepEqual(['false', 'Free play']);
+    const closed = await poll(look).satisfies(({ isOpen }) => assert.equal(isOpen, 'false'));
+    assert.equal(closed.value, 'Free play');
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('ArrowDown');
-    const tour = await look();
-    assert.equal(tour.active, tour.options[0]);
+    const tour = await poll(look).satisfies(({ active, options }) => assert.equal(active, options[0]));
     await page.keyboard.press('ArrowRight');
     await page.keyboard.press('ArrowRight');
     for (let { active } = tour; !/^[✗✓]/.test(active); { active } = await look())
@@ -130,21 +134,19 @@ eachBrowser.slow(
     const second = await look();
     await page.keyboard.press('Enter');
     await until(page, (element) => element.lab?.setup.endMs);
-    await page.waitForFunction(() => !/^[✗✓]/.test(document.querySelector('input#scenario')?.value ?? ''));
-    await poll(async () => (await look()).isOpen).equal('false');
-    await poll(async () => second.active.endsWith((await look()).value)).ok(second.active);
+    await poll(look).satisfies(({ isOpen, value }) => {
+      assert.doesNotMatch(value, /^[✗✓]/);
+      assert.equal(isOpen, 'false');
+      assert.ok(second.active.endsWith(value), second.active);
+    });
     await poll(() => page.evaluate(() => document.activeElement?.localName)).equal('body', 'keys go to the run');
     // A protocol's rule descriptions are searchable once it has been loaded.
     await choose(page, 'raft/a-s13-late-node-refused');
     await until(page, (element) => element.lab?.setup.protocol.key === 'raft');
-    await page.waitForFunction(() => document.title.startsWith('A candidate with a shorter log gets no votes'));
+    await poll(() => page.title()).match(/^A candidate with a shorter log gets no votes/);
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
     await page.keyboard.type('no vote for a candidate with a shorter log');
-    await page.waitForFunction(() =>
-      [...document.querySelectorAll('#scenarios [role="option"]')].some((option) =>
-        option.textContent?.includes('a-s12'),
-      ),
-    );
+    await poll(async () => (await look()).options.join()).match(/a-s12/);
   },
 );
 
@@ -170,18 +172,17 @@ eachBrowser(
     await poll(() => textOf(page, '.about .measured')).match(/^Result: fails$/);
     await poll(() => textOf(page, '.place .clock')).equal('20.00 s');
     await replayWithRule(page);
-    await until(page, (element) => element.shadowRoot?.querySelectorAll('.about .outcome').length === 2);
     await poll(async () =>
       (await textsOf(page, '.about .outcome')).map((words) => words.replace('Result: ', '').split(' ')[0]),
     ).deepEqual(['fails', 'passes']);
     // The comparison with the run without the rule is based on the nodes' behaviour.
     await press(page, '.lane-actions [aria-label^="Compare"]');
     await until(page, (element) => element.shadowRoot?.querySelector('.compare .differences'));
-    await poll(() => textOf(page, '.compare p')).match(
+    const summary = await poll(() => textOf(page, '.compare p')).match(
       /^Different settings from the start; the nodes first act differently at step \d+ of “main” and step \d+ of /,
     );
     await poll(() => textOf(page, '.compare-place')).match(/^\d.* · first difference$/);
-    const [, frame = ''] = /at step (\d+) of “main”/.exec(await textOf(page, '.compare p')) ?? [];
+    const [, frame = ''] = /at step (\d+) of “main”/.exec(summary) ?? [];
     await poll(async () => (await textsOf(page, '.compare .differs')).length).equal(
       2,
       'one cell differs, on each side',
@@ -219,12 +220,12 @@ eachBrowser('opening another run keeps the previous one, which Back and the list
   await untilInShadow(page, '#code >>> .cm-content');
   await write(page, 'title A draft\nprotocol watercraft\nnodes a b\n');
   const state = () =>
-    ask(page, (element) => ({
+    ask(page, async (element) => ({
       branches: element.status?.branches.map(({ name, frames }) => `${name}: ${frames}`),
       branch: element.branch,
       frame: element.frame,
-      chain: element.lab?.chain(),
       seed: element.lab?.setup.seed,
+      chain: await element.lab?.chain(),
     }));
   const before = await state();
   await page.locator('#run').click();
@@ -236,30 +237,32 @@ eachBrowser('opening another run keeps the previous one, which Back and the list
   await until(page, (element) => element.lab?.setup.title === 'A draft');
   await page.evaluate(() => history.back());
   await until(page, (element) => (element.status?.branches.length ?? 0) === 2);
-  await poll(() => state()).deepEqual(before);
+  await poll(state).deepEqual(before);
   // The previous entry is the parent branch.
   await page.evaluate(() => history.back());
   await until(page, (element) => element.branch === 0);
   await poll(() => ask(page, (element) => element.frame)).equal(left);
   await page.evaluate(() => history.forward());
   await until(page, (element) => element.branch === 1);
-  await poll(() => state()).deepEqual(before);
+  await poll(state).deepEqual(before);
   await page.evaluate(() => history.forward());
   await until(page, (element) => element.lab?.setup.title === 'A draft');
   // The list also shows them, with their contents, and lets the user discard them.
   await page.locator('#scenario').click();
+  await page.waitForSelector('#scenarios:not([aria-busy])');
   await page.locator('[data-shelf="runs"]').click();
   const listedRuns = () =>
     page.$$eval('#scenarios [data-id^="run "]', (all) => all.map((one) => one.textContent ?? ''));
-  const listed = await listedRuns();
-  assert.equal(listed.length, 2);
-  assert.match(listed[1] ?? '', /^Five nodes.* · paused at .*, 2 branches.*Discard$/);
+  await poll(listedRuns).satisfies((listed) => {
+    assert.equal(listed.length, 2);
+    assert.match(listed[1], /^Five nodes.* · paused at .*, 2 branches.*Discard$/);
+  });
   await page.locator('#scenarios [data-id^="run "] .discard').click();
-  await page.waitForFunction(() => document.querySelectorAll('consensus-lab').length === 2);
+  await poll(() => page.$$eval('consensus-lab', (all) => all.length)).equal(2);
   await poll(async () => (await listedRuns()).length).equal(1);
   await page.locator('#scenarios [data-id^="run "]').click();
   await until(page, (element) => (element.status?.branches.length ?? 0) === 2);
-  await poll(() => state()).deepEqual(before);
+  await poll(state).deepEqual(before);
 });
 
 eachBrowser.slow('a scenario without a seed runs the same for every user, and can be reseeded', async ({ open }) => {
@@ -269,12 +272,13 @@ eachBrowser.slow('a scenario without a seed runs the same for every user, and ca
     const page = await open();
     await choose(page, id);
     await until(page, (element) => element.lab?.setup.endMs);
-    await page.waitForFunction(() => document.querySelector('#seed')?.textContent === '1');
+    const shownSeed = () => page.$eval('#seed', (seed) => seed.textContent);
+    await poll(shownSeed).equal('1');
     seeds.push(
       await ask(page, async (element) => {
         await element.pause();
         const end = await element.lab?.finish();
-        return [element.lab?.setup.seedWasDrawn, end?.frames, element.lab?.chain()];
+        return [element.lab?.setup.seedWasDrawn, end?.frames, await element.lab?.chain()];
       }),
     );
     if (reader === 'one') {
@@ -287,8 +291,9 @@ eachBrowser.slow('a scenario without a seed runs the same for every user, and ca
     await page.locator('#set-up').click();
     await page.locator('#reroll').click();
     await until(page, (element) => element.lab?.setup.seedWasDrawn);
-    await page.waitForFunction(() => document.querySelector('#seed')?.textContent !== '1');
-    await poll(() => page.$eval('#scenario', (menu) => /** @type {HTMLElement} */ (menu).dataset['id'])).equal(id);
+    await poll(shownSeed).notEqual('1');
+    const chosen = await page.$eval('#scenario', (menu) => /** @type {HTMLElement} */ (menu).dataset['id']);
+    assert.equal(chosen, id);
   }
   assert.equal(seeds[0]?.[0], false);
   assert.deepEqual(seeds[0], seeds[1]);
@@ -329,10 +334,7 @@ eachBrowser.slow('rules are grouped and searchable, with non-default ones first'
   await until(page, (element) => element.lab?.setup.protocol.key === 'watercraft' && element.lab.setup.endMs);
   await ask(page, (element) => element.pause());
   await tool(page, 'rules');
-  await until(page, (element) => element.shadowRoot?.querySelector('.unusual li'));
-  const before = await seen('.unusual li');
-  assert.equal(before.length, 2);
+  const before = await poll(() => seen('.unusual li')).satisfies((rules) => assert.equal(rules.length, 2));
   await press(page, '.unusual li button');
-  await until(page, (element) => element.shadowRoot?.querySelectorAll('.unusual li').length === 1);
   await poll(() => seen('.unusual li')).deepEqual(before.slice(1));
 });

@@ -2,13 +2,34 @@
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, choose, pauseLed, press, runOn, textsOf, until, view, untilToast } from '../../support/browser/lab.mjs';
+import {
+  ask,
+  choose,
+  early,
+  pauseLed,
+  press,
+  runOn,
+  textsOf,
+  until,
+  view,
+  untilToast,
+} from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
+
+/** Runs in the page: notes when the page has written its own address. */
+function noteAddressWrites() {
+  const { replaceState } = history;
+  history.replaceState = (state, unused, address) => {
+    replaceState.call(history, state, unused, address);
+    if (address) window.hasWrittenAddress = true;
+  };
+}
 
 eachBrowser.main('a link leads another reader to the same moment', async ({ open, url }) => {
   const page = await open();
   await pauseLed(page);
   await press(page, '.try');
+  await until(page, ({ hasActions }) => hasActions);
   await runOn(page, 2000);
   await ask(page, (element) => element.seek('70%'));
   const link = await ask(page, (element) => element.toURL());
@@ -17,12 +38,15 @@ eachBrowser.main('a link leads another reader to the same moment', async ({ open
     fingerprint: /** @type {any} */ (document.querySelector('consensus-lab')).lab.frame().fingerprint,
   });
   const here = await page.evaluate(moment);
-  const other = await open(link.slice(url.length));
+  const other = await open(link.slice(url.length), { before: early(noteAddressWrites) });
   await ask(other, () => undefined);
-  await poll(() => other.evaluate(moment)).deepEqual(here);
-  await poll(() => textsOf(other, '.notice')).deepEqual([]);
-  // The URL remains shareable.
-  assert.match(other.url(), /#v2\./);
+  const there = await other.evaluate(moment);
+  assert.deepEqual(there, here);
+  await until(other, () => window.hasWrittenAddress);
+  const notices = await textsOf(other, '.notice');
+  assert.deepEqual(notices, []);
+  const hash = await other.evaluate(() => location.hash);
+  assert.match(hash, /^#v2\./, 'the URL remains shareable');
 });
 
 eachBrowser('a link restores the verdict, branch, view and recorded length', async ({ open, url }) => {
@@ -65,5 +89,7 @@ eachBrowser('a link restores the verdict, branch, view and recorded length', asy
     const menu = /** @type {HTMLInputElement} */ (document.querySelector('#scenario'));
     return nodes.value === '' && menu.value === '' ? null : [nodes.value, menu.value];
   });
-  assert.deepEqual(await head.jsonValue(), ['3', await ask(page, (element) => element.lab?.setup.title)]);
+  const firstHead = await head.jsonValue();
+  const title = await ask(page, (element) => element.lab?.setup.title);
+  assert.deepEqual(firstHead, ['3', title]);
 });

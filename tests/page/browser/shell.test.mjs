@@ -18,13 +18,14 @@ eachBrowser.both('a changed cluster survives a story, a tab, the workbench and a
   await ask(page, ({ lab }) => void (window.mine = lab));
   const untilBack = async () => {
     await until(page, ({ lab, paused, dataset }) => lab === window.mine && dataset.home && !paused);
-    await poll(() => ask(page, ({ lab }) => lab.realTime.isRunning)).ok();
+    const isRunning = await ask(page, ({ lab }) => lab.realTime.isRunning);
+    assert.ok(isRunning);
   };
-  await page.click('#home-stories a');
+  await page.locator('#home-stories a').click();
   await untilStory(page);
-  await page.click('#logo');
+  await page.locator('#logo').click();
   await untilBack();
-  await page.click('#all-tools');
+  await page.locator('#all-tools').click();
   await page.waitForSelector('#edit', { visible: true });
   await goBack(page);
   await untilBack();
@@ -43,7 +44,7 @@ eachBrowser.both('a changed cluster survives a story, a tab, the workbench and a
   await until(page, ({ lab }) => lab.frame().rows[0].status === 'running');
   await reload(page);
   await poll(() => ask(page, ({ script }) => script)).match(/restart a/);
-  await page.click('#home-again');
+  await page.locator('#home-again').click();
   await until(page, ({ lab }) => lab?.realTime);
   await reload(page);
   await poll(() => ask(page, ({ lab }) => lab.realTime.isRunning)).ok('the kept cluster is forgotten');
@@ -64,9 +65,10 @@ eachBrowser('a story opens the same from a click and from outside, and takes hom
   };
   const page = await open(PAGE);
   await untilHead(page);
-  await page.click(`[href="${STORY}"]`);
+  await page.locator(`[href="${STORY}"]`).click();
   const first = await look(page);
-  assert.deepEqual(first, await look(await open(PAGE + STORY)));
+  const fromOutside = await look(await open(PAGE + STORY));
+  assert.deepEqual(fromOutside, first);
   assert.equal(first.at(-1), STORY);
   await page.bringToFront();
   await page.click(await offered(page, 2));
@@ -76,7 +78,8 @@ eachBrowser('a story opens the same from a click and from outside, and takes hom
   await poll(() => ask(page, ({ script }) => script)).match(/partition/);
   await page.locator('#story-other::-p-text(Start again)').click();
   await until(page, ({ lab, hasActions }) => lab && !hasActions);
-  await poll(() => look(page)).deepEqual(first);
+  const again = await look(page);
+  assert.deepEqual(again, first);
   const broken = await open(`${PAGE}${STORY}/broken`);
   await poll(() => ask(broken, ({ outcome }) => outcome.standing)).equal('broken');
 });
@@ -97,10 +100,14 @@ eachBrowser('every screen has the same header, and one control that goes back', 
       location.assign(hash);
     }, address);
     await until(page, (element) => element !== window.before && element.lab && !document.querySelector('[inert]'));
-    if (address === '#live') await view(page, 'over-time');
-    const names = await clickTargets(page);
+    if (address === '#live') {
+      await view(page, 'over-time');
+      await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment'));
+    }
     const header = ['Consensus Lab', 'Raft', 'WaterCraft', 'it-chain', 'Sockets', '', 'Handbook'];
-    assert.deepEqual(names.slice(0, header.length), header, address);
-    assert.equal(names.filter((name) => /^(Back|Previous table)$/.test(name)).length, 1, address);
+    await poll(() => clickTargets(page)).satisfies((names) => {
+      assert.deepEqual(names.slice(0, header.length), header, address);
+      assert.equal(names.filter((name) => /^(Back|Previous table)$/.test(name)).length, 1, address);
+    });
   }
 });

@@ -12,6 +12,7 @@ import {
   openExports,
   pageOverflow,
   press,
+  settle,
   textOf,
   textsOf,
   until,
@@ -60,10 +61,13 @@ eachBrowser.short('a place opens the source beside the table, with the lines of 
     const page = await openFailure(open, url);
     await untilLine(page, 'client.go:7');
     await poll(() => textOf(page, '.source [aria-current] code')).equal(`<b>${SECRET}</b> client.go 7`);
-    const [table, source] = await ask(page, ({ shadowRoot }) =>
-      ['table.state', '.source'].map((part) => shadowRoot?.querySelector(part)?.getBoundingClientRect().toJSON()),
-    );
-    assert.ok(table.width > 400 && table.right <= source.left && source.top < table.bottom);
+    await poll(() =>
+      ask(page, ({ shadowRoot }) =>
+        ['table.state', '.source'].map((part) => shadowRoot?.querySelector(part)?.getBoundingClientRect().toJSON()),
+      ),
+    ).satisfies(([table, source]) => {
+      assert.ok(table.width > 400 && table.right <= source.left && source.top < table.bottom);
+    });
 
     await press(page, placeIn('.causes', 40));
     await untilLine(page, 'server.go:40');
@@ -106,7 +110,8 @@ eachBrowser('the source does not take the focus from a user who has moved on', a
       shadowRoot.querySelector('.source-head button').focus();
     });
     await drawn(page);
-    await poll(() => focused(page)).equal('button: Close the source');
+    const focus = await focused(page);
+    assert.equal(focus, 'button: Close the source');
   });
 });
 
@@ -115,7 +120,8 @@ eachBrowser('on a phone, a place of the chain scrolls to its line', async ({ ope
     const page = await openFailure(open, url, { width: 360, height: 740 });
     await press(page, placeIn('.causes', 90));
     await untilLine(page, 'kv/store.go:90');
-    await poll(() => pageOverflow(page)).equal(0);
+    const overflow = await pageOverflow(page);
+    assert.equal(overflow, 0);
   });
 });
 
@@ -129,11 +135,11 @@ function keepExports() {
   navigator.clipboard.writeText = async (text) => void exported.push(Promise.resolve(text));
 }
 
-/** Runs in the page: all that the browser has stored, once that includes a run. */
+/** Runs in the page: all that the browser has stored. */
 async function stored() {
   const { createStore, values } = await import('/lib/idb-keyval.js');
   const runs = await values(createStore('consensus-lab', 'runs'));
-  return runs.length > 0 && JSON.stringify([runs, { ...localStorage }, { ...sessionStorage }, history.state]);
+  return JSON.stringify([runs, { ...localStorage }, { ...sessionStorage }, history.state]);
 }
 
 eachBrowser('the source is in no link, store, export or print, and in no other run', async ({ open }) => {
@@ -141,23 +147,26 @@ eachBrowser('the source is in no link, store, export or print, and in no other r
     const page = await openFailure(open, url, { width: 1440, before: (it) => it.evaluateOnNewDocument(keepExports) });
     await untilLine(page, 'client.go:7');
     await ask(page, (element) => element.act('crash s2'));
-    const texts = [await (await page.waitForFunction(stored, { polling: 200 })).jsonValue()];
+    const texts = [await poll(() => page.evaluate(stored)).match(/crash s2/)];
     const link = new URL(await ask(page, (element) => element.toURL()));
     texts.push(link.href, String(inflateRawSync(Buffer.from(link.hash.slice(4), 'base64url').subarray(8))));
 
     await openExports(page);
     const entries = await page.$$eval('#share-menu details button', (all) => all.map((one) => one.textContent));
+    const exportCount = () => page.evaluate(() => window.exported.length);
     let count = 0;
     for (const [index, entry] of entries.entries()) {
       // A PNG is made from the SVG.
       if (/^(PNG|Print|Slides)/.test(entry)) continue;
       await page.$$eval('#share-menu details button', (all, at) => all[at].click(), index);
-      await page.waitForFunction((length) => window.exported.length === length, { polling: 50 }, ++count);
+      count += 1;
+      await poll(exportCount).equal(count);
     }
     await page.$$eval('#share-menu details button', (all, at) => all[at].click(), entries.indexOf('Slides …'));
     await page.waitForSelector('#share-menu input[type="checkbox"]');
     await page.$eval('#share-menu [type="submit"]', (save) => save.click());
-    await page.waitForFunction((length) => window.exported.length === length, { polling: 50 }, ++count);
+    count += 1;
+    await poll(exportCount).equal(count);
     texts.push(...(await page.evaluate(() => Promise.all(window.exported))));
     assert.ok(count >= 15 && texts.filter((text) => text.includes('client.go:7')).length > 3, entries.join());
     for (const text of texts) assert.ok(!text.includes(SECRET), text.slice(0, 200));
@@ -165,7 +174,7 @@ eachBrowser('the source is in no link, store, export or print, and in no other r
     const isVisible = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.source')?.checkVisibility());
     if (!(await page.browser().version()).includes('irefox')) {
       await page.emulateMediaType('print');
-      await poll(() => isVisible()).equal(false);
+      await poll(isVisible).equal(false);
       await page.emulateMediaType('screen');
     }
 
@@ -176,7 +185,9 @@ eachBrowser('the source is in no link, store, export or print, and in no other r
     );
     await drop(page, 'protocol paxos\ntitle Other code\nnodes a b c\nrun 1s\n');
     await until(page, ({ lab }) => lab?.setup.title === 'Other code' && document.title.startsWith('Other code'));
-    await poll(() => isVisible()).equal(undefined);
+    await settle(page);
+    const inOtherRun = await isVisible();
+    assert.equal(inOtherRun, undefined);
   });
 });
 
@@ -185,13 +196,17 @@ eachBrowser('a failure without sources loads no code for them, and leads to its 
     const page = await openFailure(open, url);
     // Without sources, the plug-in's own code opens in the place of the explanation.
     await page.locator('#edit-plugin[aria-expanded="true"]').click();
-    await poll(() => textsOf(page, '.source, .source-place, div.chain-go')).deepEqual([]);
-    const loaded = await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
-    assert.doesNotMatch(loaded.join(' '), /\/source-/);
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes')?.checkVisibility());
+    await settle(page);
+    const sourceParts = await textsOf(page, '.source, .source-place, div.chain-go');
+    assert.deepEqual(sourceParts, []);
 
     await press(page, '.explanation .to-clients');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.call.conflict'));
     await poll(() => textsOf(page, '.call.misfit')).deepEqual(['get x → a1, which no order explains']);
     await poll(() => textsOf(page, '.call.conflict .call-words')).deepEqual(['put x=a1 → OK', 'append x+=b2 → OK']);
+
+    const loaded = await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
+    assert.doesNotMatch(loaded.join(' '), /\/source-/);
   });
 });

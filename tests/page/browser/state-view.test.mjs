@@ -188,5 +188,6 @@ eachBrowser.slow('it-chain and the sockets have diagrams, and Raft does not load
     loaded.filter((name) => name.includes('diagrams')),
     [],
   );
-  await poll(() => textsOf(raft, '.diagram')).deepEqual([]);
+  const diagrams = await textsOf(raft, '.diagram');
+  assert.deepEqual(diagrams, []);
 });

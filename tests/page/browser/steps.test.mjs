@@ -1,5 +1,6 @@
 // The steps of a failure that no rule prevents, in Over time.
 
+import assert from 'node:assert/strict';
 import { relay } from '../../support/relay.mjs';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import {
@@ -52,10 +53,10 @@ eachBrowser('the rows of a failure replace its chain, and follow the run in both
 
   // biome-ignore lint/performance/useDomNodeTextContent: a closed row hides some of its text
   const visibleText = () => ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.step[data-frame="6"]').innerText);
-  await poll(() => visibleText()).match(/wear 0 → 10.*\+\d/s);
+  await poll(visibleText).match(/wear 0 → 10.*\+\d/s);
   await press(page, '.step[data-frame="6"] .step-go');
   await settle(page);
-  await poll(() => visibleText()).match(/<entry-1>.*name-is-a1.*Sends Token \(hop: 2\) to c/s);
+  await poll(visibleText).match(/<entry-1>.*name-is-a1.*Sends Token \(hop: 2\) to c/s);
   await poll(() => textOf(page, '.steps-caption')).match(/^b handles the Token that a sent in step 4\. Lines .*11–15/);
   await poll(() => textOf(page, '.place')).match(/step 6/);
   await page.keyboard.press('ArrowUp');
@@ -79,14 +80,16 @@ eachBrowser('forty rows scroll above the state in an embed, whose author can ove
   const page = await openRelay(open, 39, { view: 'over-time' });
   await untilBothInView(page);
   await poll(async () => (await textsOf(page, '.step')).length).equal(40);
-  await poll(() => textsOf(page, '[aria-busy]')).deepEqual([]);
+  const pending = await textsOf(page, '[aria-busy]');
+  assert.deepEqual(pending, []);
   await resize(page, { width: 360, height: 740 });
   await ask(page, (element) => element.seek(6));
   await untilBothInView(page);
-  await poll(() => pageOverflow(page)).equal(0);
+  const overflow = await pageOverflow(page);
+  assert.equal(overflow, 0);
 
   await ask(page, (element) => element.setAttribute('columns', 'pokes'));
-  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.steps thead').textContent === 'After step 6Pokes');
+  await poll(() => textOf(page, '.steps thead')).equal('After step 6Pokes');
   await ask(page, (element) => element.setAttribute('frames', '5,7'));
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment') && shadowRoot.querySelector('.causes'));
 });

@@ -1,5 +1,6 @@
 // The library's stories, the talk, and adding a node.
 
+import assert from 'node:assert/strict';
 import { allTours } from '../../../xtask/build/tours.mjs';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
@@ -30,25 +31,22 @@ eachBrowser('one key leads through the talk, and no slide lists the rules', asyn
   await page.locator('#lab[ready] > .guide ::-p-text(Present)').click();
   await page.waitForSelector('#lab[data-present]');
   for (const title of sampled(chapters, (_, at) => at < 3).flatMap(({ title, result }) => [title, result])) {
-    await page.waitForFunction(
-      (wanted) =>
-        document.querySelector('#lab > .guide:has(.guide-go[aria-disabled="false"]) .guide-title')?.textContent ===
-        wanted,
-      {},
-      title,
-    );
-    await poll(() => textOf(page, '.rules-named')).doesNotMatch(/·/);
+    await poll(() =>
+      page.$eval('#lab > .guide:has(.guide-go[aria-disabled="false"]) .guide-title', (one) => one.textContent),
+    ).equal(title);
+    const rules = await textOf(page, '.rules-named');
+    assert.doesNotMatch(rules, /·/);
     await page.keyboard.press('ArrowRight');
   }
   await page.waitForSelector('#lab[ready] .guide-back', { visible: true });
-  await page.click('#stop-presenting');
+  await page.locator('#stop-presenting').click();
   await page.waitForSelector('#logo', { visible: true });
 });
 
 eachBrowser('the first tab of the tools adds a node', async ({ open }) => {
   const page = await open(`${PAGE}#watercraft/story-group`);
   await until(page, ({ lab }) => lab);
-  await page.click('#all-tools');
+  await page.locator('#all-tools').click();
   await ask(page, async (element) => {
     await element.pause();
     await element.seek((await element.lab.finish()).frames);

@@ -2,10 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, choose, drawn, explore, press, textOf, textsOf, until, view } from '../../support/browser/lab.mjs';
+import { ask, choose, explore, press, textOf, textsOf, until, view } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 const untilSelected = (page) => until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment[aria-current]'));
+
+/** Cards are filled over several animation frames. */
+const untilFilled = (page) => poll(() => textsOf(page, '.strip-track > [aria-busy]')).deepEqual([]);
 
 /** Opens an element in Over time. Its `versions` lists every number of tables and every card that it has shown. */
 async function embed(open, width, properties) {
@@ -32,6 +35,7 @@ async function embed(open, width, properties) {
 }
 
 async function assertNoneChanged(page) {
+  await untilFilled(page);
   const cards = Object.values(await ask(page, ({ versions }) => versions.cards));
   assert.ok(cards.length > 1);
   for (const versions of cards) assert.deepEqual(versions, versions.slice(0, 1));
@@ -43,7 +47,8 @@ eachBrowser.short(
     const page = await embed(open, 656, { scenario: 'raft/fig-8' });
     for (const number of ['1', '2', '3']) {
       await poll(() => textOf(page, '.moment[aria-current] .moment-number')).equal(number);
-      assert.equal(await textOf(page, '.clock'), await textOf(page, '.moment[aria-current] .moment-head b'));
+      const time = await textOf(page, '.moment[aria-current] .moment-head b');
+      await poll(() => textOf(page, '.clock')).equal(time);
       await until(page, ({ shadowRoot }) => {
         const box = (part) => shadowRoot.querySelector(part).getBoundingClientRect();
         const [caption, strip, bar] = ['.moment[aria-current] .caption', '.strip-view', '.bar'].map(box);
@@ -52,8 +57,9 @@ eachBrowser.short(
       });
       await ask(page, (element) => element.step(1));
     }
-    await poll(async () => (await ask(page, ({ versions }) => versions.totals)).length).equal(1);
     await assertNoneChanged(page);
+    const totals = await ask(page, ({ versions }) => versions.totals);
+    assert.equal(totals.length, 1, totals.join());
   },
 );
 
@@ -67,6 +73,7 @@ eachBrowser('an embed that is too short for its caption grows', async ({ open })
 
 eachBrowser('the author’s frames are the tables, and a column that the reader ticks is in all', async ({ open }) => {
   const page = await embed(open, 1200, { scenario: 'raft/r-vote-once', frames: '4,7,11' });
+  await untilFilled(page);
   const frames = await ask(page, ({ shadowRoot }) =>
     [...shadowRoot.querySelectorAll('.moment')].map(({ dataset }) => dataset.table),
   );
@@ -90,15 +97,7 @@ table Successor\nwhen host everyone is b`;
 
 eachBrowser('a script’s own tables are shown until the reader acts or switches a rule', async ({ open }) => {
   const page = await embed(open, 1400, { script: STORY, view: '' });
-  const untilHeadlines = (pattern) =>
-    page.waitForFunction(
-      (source) => {
-        const headlines = document.querySelector('consensus-lab').shadowRoot.querySelectorAll('.moment h3');
-        return new RegExp(source).test([...headlines].map(({ textContent }) => textContent).join());
-      },
-      {},
-      pattern.source,
-    );
+  const untilHeadlines = (pattern) => poll(async () => (await textsOf(page, '.moment h3')).join()).match(pattern);
   await untilHeadlines(/^Pings,Successor$/);
   await poll(() => textOf(page, '.moment[aria-current] .caption p')).equal('<i>#1</i>');
   await poll(() => textOf(page, '.moment thead')).match(/Knows\s*Role$/);
@@ -115,8 +114,8 @@ eachBrowser('a script’s own tables are shown until the reader acts or switches
     },
     STORY.replace('everyone is b', 'everyone is c'),
   );
-  await page.waitForFunction(() =>
-    /Line 10.*never comes/.test(document.querySelector('consensus-lab').shadowRoot.textContent),
+  await poll(() => page.$eval('consensus-lab', ({ shadowRoot }) => shadowRoot.textContent)).match(
+    /Line 10.*never comes/,
   );
 });
 
@@ -134,7 +133,9 @@ eachBrowser('the README’s story has its pictures, its fault and its recovery w
 eachBrowser('a fault from a card, a violation and its explanation only append tables', async ({ open }) => {
   const script = 'protocol raft\nnodes a b c\nspacing 0ms\nrules -vote_once\nparams no_leader=10min';
   const page = await embed(open, 1366, { script, controls: 'full', engine: 'in-page', seed: '1', startAt: '1s' });
-  await poll(() => textsOf(page, '.moment-head .status')).deepEqual([]);
+  await untilFilled(page);
+  const labels = await textsOf(page, '.moment-head .status');
+  assert.deepEqual(labels, []);
   await press(page, '.moment[aria-current] .node-name');
   await press(page, '.menu .offers button');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-fault[aria-current]'));
@@ -147,7 +148,6 @@ eachBrowser('a fault from a card, a violation and its explanation only append ta
   });
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.causes') && shadowRoot.querySelector('.is-failing'));
   await ask(page, (element) => element.seek(0));
-  await drawn(page);
   await assertNoneChanged(page);
   await poll(() => textOf(page, '.all-tables')).equal('Main tables');
 });

@@ -19,9 +19,9 @@ import {
   tool,
   until,
   untilHead,
+  untilInShadow,
   view,
 } from '../../support/browser/lab.mjs';
-import { untilText } from '../../support/browser/plugin-editor.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -44,22 +44,26 @@ eachBrowser.short('a tour is found in the library, and its button does what it s
   const page = await open(LESSON_ONE);
   await page.waitForSelector('#scenario:not([disabled])');
   await page.locator('#scenario').click();
+  // The list is rebuilt once the lessons have loaded.
+  await page.waitForSelector('#scenarios:not([aria-busy])');
   // From a cold start the third press is inside a tour.
   await page.locator('[data-id="tour raft/4-one-vote-each"]').click();
   const go = '.guide[aria-label="Lesson"] .guide-go[aria-disabled="false"]';
   await page.waitForSelector(go);
-  await untilText(page, '.guide-text', /^Michel and Jean-Pierre have timed/);
+  await poll(() => page.$eval('.guide-text', (text) => text.textContent)).match(/^Michel and Jean-Pierre have timed/);
   await assertAccessible(page);
   await page.locator(go).click();
   await page.waitForSelector('#lab .guide-head ::-p-text(2 of 7)');
   await poll(() => ask(page, (element) => element.hasAttribute('failed'))).ok();
   await page.locator(go).click();
-  await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Next');
+  await poll(() => page.$eval(go, (button) => button.textContent)).equal('Next');
   await poll(() => page.$eval('.guide-text', (text) => text.textContent ?? '')).match(/^Aïcha refuses the second/);
   await poll(() => ask(page, (element) => element.branch)).equal(1, 'the original run is kept as a branch');
-  await poll(() => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.branched')?.checkVisibility())).equal(
-    false,
+  await settle(page);
+  const isBranchAnnounced = await ask(page, ({ shadowRoot }) =>
+    shadowRoot?.querySelector('.branched')?.checkVisibility(),
   );
+  assert.equal(isBranchAnnounced, false);
   await page.locator(go).click();
   await page.waitForSelector('#lab[ready] .guide-head ::-p-text(3 of 7)');
   await page.waitForSelector(`#lab ${go}`);
@@ -75,18 +79,14 @@ eachBrowser.short('a tour is found in the library, and its button does what it s
   await page.waitForSelector('#lab[ready] .guide-head ::-p-text(7 of 7)');
   await page.locator(`#lab ${go}`).click();
   await page.waitForSelector('#lab .guide-go[data-leaves]');
-  await page.click('#all-tools');
+  await page.locator('#all-tools').click();
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try')?.checkVisibility());
   await poll(() => textOf(page, '.try')).match(/^Crash /);
 });
 
 /** The mission's status. @param {Page} page @param {string} words */
 async function untilScore(page, words) {
-  await page.waitForFunction(
-    (expected) => document.querySelector('.mission .guide-head span')?.textContent === expected,
-    {},
-    words,
-  );
+  await poll(() => page.$eval('.mission .guide-head span', (score) => score.textContent)).equal(words);
 }
 
 eachBrowser.slow('a mission counts actions, gives hints, and compares with par', async ({ open }) => {
@@ -105,7 +105,8 @@ eachBrowser.slow('a mission counts actions, gives hints, and compares with par',
   await pressIn('Next hint (3 of 3)');
   await poll(() => page.$eval('.guide-hint', (hint) => hint.textContent)).equal('Begin with a timeout at Michel.');
   await assertAccessible(page, '.mission');
-  await poll(() => pageOverflow(page)).equal(0);
+  const overflow = await pageOverflow(page);
+  assert.equal(overflow, 0);
   const lines = [
     'force no_leader at Michel',
     'deliver RequestVote Michel -> Jean-Pierre',
@@ -131,13 +132,12 @@ eachBrowser.slow('a mission counts actions, gives hints, and compares with par',
   await pressIn('Show me');
   await untilScore(page, '8 actions · par 8');
   await page.locator('#scenario').click();
-  await page.waitForFunction(() =>
-    [...document.querySelectorAll('[role="option"]')].some((one) =>
-      one.textContent?.startsWith('★★★ Elect two leaders in one term'),
-    ),
+  await page.waitForSelector('#scenarios:not([aria-busy])');
+  const options = () => page.$$eval('[role="option"]', (all) => all.map((one) => one.textContent));
+  const listed = await poll(options).satisfies((all) =>
+    assert.ok(all.some((text) => text.startsWith('★★★ Elect two leaders in one term'))),
   );
-  const stars = await page.$$eval('[role="option"]', (all) => all.filter((one) => one.textContent?.startsWith('★')));
-  assert.equal(stars.length, 1);
+  assert.equal(listed.filter((text) => text.startsWith('★')).length, 1);
 });
 
 eachBrowser('a condition becomes a column with each node’s previous and current value', async ({ open }) => {
@@ -148,35 +148,28 @@ eachBrowser('a condition becomes a column with each node’s previous and curren
   await press(page, '.own-column input');
   await page.keyboard.type('rol is leader');
   await page.keyboard.press('Enter');
-  await until(page, (element) =>
-    element.shadowRoot?.querySelector('#column-error')?.textContent?.endsWith('Did you mean “role”?'),
-  );
+  await poll(() => textOf(page, '#column-error')).match(/Did you mean “role”\?$/);
   await assertAccessible(page);
   await ask(page, (element) => {
     const field = element.shadowRoot?.querySelector('.own-column input');
     /** @type {HTMLInputElement} */ (field).value = 'role is leader';
   });
   await page.keyboard.press('Enter');
-  await until(
-    page,
-    (element) => element.shadowRoot?.querySelector('.state thead th:nth-child(2)')?.textContent === 'role is leader',
-  );
+  const firstColumn = () => textOf(page, '.state thead th:nth-child(2)');
+  await poll(firstColumn).equal('role is leader');
   await page.keyboard.press('Escape');
   const answers = () => textsOf(page, '.state tbody td:nth-child(2)');
   // Aïcha becomes leader with one frame, Noé with the other.
   await ask(page, (element) => element.seek(12));
-  await poll(() => answers()).deepEqual(['✗ → is now ✓', '✗', '✗', '✗', '✗']);
+  await poll(answers).deepEqual(['✗ → is now ✓', '✗', '✗', '✗', '✗']);
   await ask(page, (element) => element.seek(66));
   // A crashed node matches no condition.
-  await poll(() => answers()).deepEqual(['(lost)', '✗', '✗', '✗ → is now ✓', '✗']);
+  await poll(answers).deepEqual(['(lost)', '✗', '✗', '✗ → is now ✓', '✗']);
   await ask(page, (element) => element.seek(12));
-  await poll(() => answers()).deepEqual(['✗ → is now ✓', '✗', '✗', '✗', '✗']);
+  await poll(answers).deepEqual(['✗ → is now ✓', '✗', '✗', '✗', '✗']);
   await press(page, '.more-columns button');
   await press(page, '.own-columns li button');
-  await until(
-    page,
-    (element) => element.shadowRoot?.querySelector('.state thead th:nth-child(2)')?.textContent !== 'role is leader',
-  );
+  await poll(firstColumn).notEqual('role is leader');
 });
 
 eachBrowser('any expectation can be searched for, run to, and paused at', async ({ open }) => {
@@ -236,7 +229,6 @@ eachBrowser('client responses are listed in order, with the non-linearizable one
   const page = await open(`${PAGE}#raft/f-read-index`);
   await standAt(page, 1);
   await view(page, 'clients');
-  await until(page, (element) => element.shadowRoot?.querySelector('.call'));
   await poll(() => textsOf(page, '.call b')).deepEqual(['1', '2']);
   await poll(() => textsOf(page, '.call.misfit')).deepEqual(['read x → 1, which no order explains']);
   // The explanation may move the list, and a further step replaces its buttons.
@@ -245,22 +237,20 @@ eachBrowser('client responses are listed in order, with the non-linearizable one
     await ask(page, (element) => element.seek(element.status.frames).then(() => element.act('merge')));
     await drawn(page);
   });
-  await until(page, (element) => element.lab?.frame().mark === 'fault');
+  // The new step is the last one, and the button leads to an earlier fault.
+  await until(page, ({ lab, status }) => status.frame < status.frames && lab.frame().mark === 'fault');
 });
 
 eachBrowser('playback follows messages beside the picture, and on request in Over time', async ({ open }) => {
   const page = await open(`${PAGE}#raft/story-first-minute`);
   const speed = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.speed :checked')?.textContent);
   await standAt(page, 6);
-  await poll(() => speed()).equal('follow messages');
+  await poll(speed).equal('follow messages');
   await poll(() => textOf(page, '.cluster-flights')).equal('4 × RequestVote');
   await view(page, 'over-time');
-  await poll(() => speed()).equal('1×');
+  await poll(speed).equal('1×');
   await page.keyboard.press('s');
-  await until(
-    page,
-    ({ shadowRoot }) => shadowRoot?.querySelector('.speed :checked')?.textContent === 'follow messages',
-  );
+  await poll(speed).equal('follow messages');
 });
 
 eachBrowser('a large cluster starts at once and runs in the page', async ({ open }) => {
@@ -284,10 +274,7 @@ eachBrowser('the next step of a ladder replays the same inputs', async ({ open }
     page,
     (element) => element.branch === 1 && /First difference/.test(element.shadowRoot?.textContent ?? ''),
   );
-  const cards = await ask(page, (element) =>
-    [...(element.shadowRoot?.querySelectorAll('.rung') ?? [])].map((card) => card.textContent),
-  );
-  assert.deepEqual(cards.slice(4, 6), ['A5, fails', 'A6, passes']);
+  await poll(async () => (await textsOf(page, '.rung')).slice(4, 6)).deepEqual(['A5, fails', 'A6, passes']);
 });
 
 eachBrowser('each direction of a link has its own latency and loss', async ({ open }) => {
@@ -299,14 +286,16 @@ eachBrowser('each direction of a link has its own latency and loss', async ({ op
   });
   await until(page, (element) => element.shadowRoot?.querySelector('[data-way="Aïcha -> Jean"]'));
   await press(page, '[data-way="Aïcha -> Jean"]');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.link-form')?.checkVisibility());
   await ask(page, (element) => {
     const form = /** @type {HTMLFormElement} */ (element.shadowRoot?.querySelector('.link-form'));
     /** @type {HTMLInputElement} */ (form.elements.namedItem('latency')).value = '2s';
     /** @type {HTMLInputElement} */ (form.elements.namedItem('loss')).value = '10%';
     form.requestSubmit();
   });
-  await until(page, (element) => element.shadowRoot?.querySelector('.way.own')?.textContent === '2s 10%');
-  await poll(() => textOf(page, '[data-way="Jean -> Aïcha"]')).equal('500ms');
+  await poll(() => textOf(page, '.way.own')).equal('2s 10%');
+  const wayBack = await textOf(page, '[data-way="Jean -> Aïcha"]');
+  assert.equal(wayBack, '500ms');
 });
 
 eachBrowser.slow('a snippet shows the same cells before and after scripts', async ({ open }) => {
@@ -335,8 +324,9 @@ eachBrowser.slow('a snippet shows the same cells before and after scripts', asyn
   );
   await page.select('.embed [name="frame"]', frame);
   await page.waitForSelector(`.embed consensus-lab[frame="${frame}"]`);
-  const earlier = await page.$eval('.embed textarea', ({ value }) => value);
-  assert.ok(Number(frame) < 13 && earlier.includes(` frame="${frame}"`) && earlier.includes(sentence), earlier);
+  const earlier = await poll(() => page.$eval('.embed textarea', ({ value }) => value)).satisfies((text) =>
+    assert.ok(Number(frame) < 13 && text.includes(` frame="${frame}"`) && text.includes(sentence), text),
+  );
   const linked = await readLink(/#v2[^"]*/.exec(earlier)?.[0] ?? '');
   assert.equal(linked && 'kept' in linked && linked.kept.frame, Number(frame));
   await chooseFrames('9,9999');
@@ -354,7 +344,9 @@ eachBrowser.slow('a snippet shows the same cells before and after scripts', asyn
   );
   await page.keyboard.press('Escape');
   await page.waitForFunction(() => document.querySelector('.embed') === null);
-  await poll(() => ask(page, (element) => element.frame)).equal(13, 'the position is unchanged');
+  await settle(page);
+  const position = await ask(page, (element) => element.frame);
+  assert.equal(position, 13, 'the position is unchanged');
   const other = await open('/tests/data/pages/blank.html');
   const before = await other.evaluate((text) => {
     const parsed = new DOMParser().parseFromString(text, 'text/html');
@@ -394,33 +386,25 @@ eachBrowser('random faults find a violation, which is shrunk to a few faults', a
   await until(page, (element) => element.shadowRoot?.querySelector('.panel-shake form'));
   await assertAccessible(page);
   const go = async (/** @type {string} */ words) => {
-    await ask(
+    // The panel ignores its buttons until the previous task has ended.
+    const button = await untilInShadow(
       page,
-      (element, text) => {
-        const buttons = element.shadowRoot?.querySelectorAll('.panel-shake button') ?? [];
-        const button = [...buttons].find((one) => one.textContent === text);
-        if (button instanceof HTMLButtonElement) button.click();
-      },
-      words,
+      `consensus-lab >>> .panel-shake button:not([hidden], [aria-disabled])::-p-text(${words})`,
     );
+    await button.evaluate((one) => one.click());
   };
+  const result = () => textOf(page, '.panel-shake [role="status"]');
   await go('Find a failing seed');
-  await until(page, (element) =>
-    element.shadowRoot?.querySelector('.panel-shake [role="status"]')?.textContent?.startsWith('✕ Violated after'),
-  );
+  await poll(result).match(/^✕ Violated after/);
   await poll(() => ask(page, (element) => element.branch)).equal(1, 'the original run is kept as a branch');
   await go('Minimise');
-  await until(page, (element) =>
-    element.shadowRoot?.querySelector('.panel-shake [role="status"]')?.textContent?.endsWith('Each is needed.'),
-  );
+  await poll(result).match(/Each is needed\.$/);
   await assertAccessible(page);
   await go('Open the minimal run');
-  await page.waitForFunction(() =>
-    /** @type {any} */ (document.querySelector('consensus-lab'))?.lab?.setup.title.includes('violated by'),
-  );
+  await poll(() => ask(page, ({ lab }) => lab.setup.title)).match(/violated by/);
   await settle(page);
-  await ask(page, (element) => element.lab?.finish());
-  await poll(() => ask(page, (element) => element.lab?.status().outcome.standing)).equal('broken');
+  const { outcome } = await ask(page, (element) => element.lab?.finish());
+  assert.equal(outcome.standing, 'broken');
 });
 
 eachBrowser.slow('key moments are exported as offline slides with keyboard navigation', async ({ open }) => {
@@ -435,7 +419,13 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
     };
   });
   const inMenu = async (/** @type {string} */ words) => {
-    await page.waitForSelector('#share-menu button');
+    const labels = () => page.$$eval('#share-menu button', (all) => all.map((one) => one.textContent));
+    await poll(labels).satisfies((all) =>
+      assert.ok(
+        all.some((label) => label.startsWith(words)),
+        words,
+      ),
+    );
     await page.$$eval(
       '#share-menu button',
       (all, text) => all.find((one) => one.textContent?.startsWith(text))?.click(),
@@ -452,7 +442,9 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
   await inMenu(`Save ${chosen - 1} slide`);
   await page.waitForFunction(() => 'saved' in window);
   const text = await page.evaluate(() => /** @type {Promise<string>} */ (/** @type {any} */ (window).saved));
-  await poll(() => ask(page, (element) => element.frame)).equal(13, 'the position is unchanged');
+  await settle(page);
+  const position = await ask(page, (element) => element.frame);
+  assert.equal(position, 13, 'the position is unchanged');
   assert.doesNotMatch(text, /\ssrc=|@import|url\(/, 'nothing is fetched');
   await openExports(page);
   await page.locator('#share-menu ::-p-text(PNG)').click();
@@ -468,14 +460,14 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
     await until(page, () => /** @type {any} */ (window).saved);
     return page.evaluate(() => /** @type {string} */ (/** @type {any} */ (window).saved));
   };
-  await poll(() => exported('::-p-text(Markdown)')).match(
-    /\| Node \| Role \|.*\| Michel \| ♛ leader \|.*\(http.*#v2\./s,
-  );
-  await poll(() => exported('::-p-text(CSV)')).match(
-    /^frame,time_ms,what happened,node,status,role,.*,Michel,running,♛ leader,/s,
-  );
-  for (const drawing of ['picture', 'space-time diagram', 'over time'])
-    await poll(() => exported(`[aria-label$="${drawing}"] button`)).match(/^<svg.*<title>.*>Jean-Pierre</s, drawing);
+  const markdown = await exported('::-p-text(Markdown)');
+  assert.match(markdown, /\| Node \| Role \|.*\| Michel \| ♛ leader \|.*\(http.*#v2\./s);
+  const csv = await exported('::-p-text(CSV)');
+  assert.match(csv, /^frame,time_ms,what happened,node,status,role,.*,Michel,running,♛ leader,/s);
+  for (const drawing of ['picture', 'space-time diagram', 'over time']) {
+    const svg = await exported(`[aria-label$="${drawing}"] button`);
+    assert.match(svg, /^<svg.*<title>.*>Jean-Pierre</s, drawing);
+  }
   const history = await page.evaluate(async () => {
     const svg = new DOMParser().parseFromString(await /** @type {any} */ (window).saved, 'image/svg+xml');
     return [...svg.querySelectorAll('text')].map((one) => one.textContent).join('|');
@@ -512,6 +504,7 @@ eachBrowser(
     // Only Chromium can emulate print media.
     for (const columns of browserName === 'chromium' ? ['role,term', 'role,term,log,commit,leader,votes,store'] : []) {
       await ask(page, (element, words) => element.setAttribute('columns', words), columns);
+      await settle(page);
       await drawn(page);
       const pdf = Buffer.from(await page.pdf({ preferCSSPageSize: true })).toString('latin1');
       const [, width, height] = /\/MediaBox \[0 0 ([\d.]+) ([\d.]+)/.exec(pdf) ?? [];
@@ -540,24 +533,38 @@ eachBrowser('the presenter’s notes open in a separate window', async ({ open }
     });
     window.open = () => frame.contentWindow;
     Object.assign(/** @type {Window} */ (frame.contentWindow), { close: () => frame.remove() });
+    // Keep the outcome of the request for full screen, which a browser grants some time later or refuses.
+    const root = document.documentElement;
+    root.requestFullscreen = () => (window.entering = Element.prototype.requestFullscreen.call(root));
   });
   const notes = () => page.$eval('iframe', (frame) => frame.contentDocument?.body.textContent ?? '');
   await page.evaluate(() => document.body.focus());
   await page.keyboard.press('p');
   await page.waitForSelector(':root[data-present]');
+  await page.evaluate(() => window.entering.catch(() => {}));
   await page.keyboard.press('n');
+  await settle(page);
   const sentence = await ask(page, (element) => element.lab?.frame().sentence ?? '');
-  assert.ok((await notes()).includes(sentence), await notes());
-  await poll(() => notes()).match(/^\d:\d\d/);
-  const next = /Next: (.*)$/.exec(await notes())?.[1];
+  const text = await poll(notes).satisfies((shown) => {
+    assert.ok(shown.includes(sentence), sentence);
+    assert.match(shown, /^\d:\d\d/);
+  });
+  const next = /Next: (.*)$/.exec(text)?.[1];
   await page.$eval('iframe', (frame) => {
     frame.contentDocument?.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }));
   });
   await until(page, (element) => element.frame > 13);
   await poll(() => ask(page, (element) => element.lab?.frame().sentence)).equal(next);
   // Browsers leave full screen when a second window opens; the presentation must continue.
-  await page.evaluate(() => (document.fullscreenElement ? document.exitFullscreen() : undefined));
-  await poll(() => page.$(':root[data-present]')).ok();
+  await page.evaluate(async () => {
+    if (!document.fullscreenElement) return;
+    const left = new Promise((done) =>
+      document.addEventListener('fullscreenchange', () => document.fullscreenElement || done()),
+    );
+    await Promise.all([document.exitFullscreen(), left]);
+  });
+  const presented = await page.$(':root[data-present]');
+  assert.ok(presented);
   await page.keyboard.press('Escape');
   await page.waitForFunction(() => document.querySelector('iframe') === null);
 });
@@ -571,7 +578,7 @@ eachBrowser('a manual compare-and-set shows distinct outcomes in the Clients vie
     for (const [index, field] of [...fields].entries()) Object.assign(field, { value: ['x', '1', '2'][index] });
   });
   await press(page, '[aria-label="Send: Compare and set"]');
-  await drawn(page);
+  await poll(() => ask(page, ({ script }) => script)).match(/cas x 1 2/);
   await runOn(page, 1000);
   await view(page, 'clients');
   await until(page, (element) => element.shadowRoot?.querySelector('.call.refused'));

@@ -23,11 +23,11 @@ eachBrowser.short('a trace that is dropped on the page is a run that nobody can 
     await element.seek(1);
   });
   await until(page, (element) => element.shadowRoot?.querySelector('.pane-state .changed'));
-  const table = await textOf(page, '.pane-state table');
-  assert.match(table, /world.*free.*held/, 'old and new values are shown');
+  await poll(() => textOf(page, '.pane-state table')).match(/world.*free.*held/, 'old and new values are shown');
   for (const id of ['edit', 'nodes-tool', 'seed-tool', 'protocol-tool'])
     await poll(() => page.$eval(`#${id}`, (tool) => /** @type {HTMLElement} */ (tool).hidden)).equal(true, id);
-  await poll(() => page.$eval('#find', (tool) => tool.checkVisibility())).equal(false);
+  const hasChecker = await page.$eval('#find', (tool) => tool.checkVisibility());
+  assert.equal(hasChecker, false);
   const tools = await ask(page, ({ shadowRoot }) =>
     [...(shadowRoot?.querySelectorAll('.panel') ?? [])].map((panel) => panel.checkVisibility()),
   );
@@ -61,10 +61,11 @@ eachBrowser('Raft’s invariants are checked on a log of etcd’s raft', async (
 eachBrowser('an invalid file is reported with the error’s position, and the run is kept', async ({ open }) => {
   const page = await open(LESSON_ONE);
   await drop(page, '{"vars": ["x"],\n "states": [{"y": 1}]}');
-  await page.waitForSelector('#diagnostic:not([hidden])');
-  const words = await page.$eval('#diagnostic', (said) => said.textContent);
-  assert.equal(words, 'Line 2, column 13: State 0 has no “x”, which “vars” names.');
-  await poll(() => ask(page, (element) => element.lab?.setup.module)).notEqual('trace');
+  await poll(() => page.$eval('#diagnostic:not([hidden])', (said) => said.textContent)).equal(
+    'Line 2, column 13: State 0 has no “x”, which “vars” names.',
+  );
+  const module = await ask(page, (element) => element.lab?.setup.module);
+  assert.notEqual(module, 'trace');
 });
 
 eachBrowser('an embed snippet keeps a script that contains an end tag', async ({ open }) => {
@@ -91,8 +92,11 @@ eachBrowser('an untitled trace has its file’s name, steps for times, and no ve
   await poll(() => textOf(page, '.notices')).match(/repeats from state 0.*whether it is a counterexample/);
   await ask(page, (element) => element.seek(2));
   await until(page, (element) => element.shadowRoot?.querySelector('.pane-state .changed'));
-  for (const part of ['.story', '.pane-state']) await poll(() => textOf(page, part)).doesNotMatch(/\d\.\d\d s/, part);
   await poll(() => textOf(page, '.story')).match(/^Since step 1/);
+  for (const part of ['.story', '.pane-state']) {
+    const text = await textOf(page, part);
+    assert.doesNotMatch(text, /\d\.\d\d s/, part);
+  }
   await poll(() => textOf(page, '.outcome:not(.holds)')).match(/nothing to check/i);
 });
 

@@ -12,6 +12,7 @@ import {
   press,
   resize,
   runOn,
+  settle,
   textOf,
   until,
   untilLed,
@@ -66,9 +67,10 @@ eachBrowser(
         };
       });
     await drawn(page);
-    const usual = await look();
-    assert.equal(usual.over, 0, 'five nodes of the wider protocol');
-    assert.ok(usual.heads.includes('Log') && !usual.heads.includes('Last index'), usual.heads.join());
+    await poll(look).satisfies((usual) => {
+      assert.equal(usual.over, 0, 'five nodes of the wider protocol');
+      assert.ok(usual.heads.includes('Log') && !usual.heads.includes('Last index'), usual.heads.join());
+    });
     await press(page, '.more-columns button');
     await until(page, (element) => element.shadowRoot?.querySelector('.column-menu')?.matches(':popover-open'));
     await poll(() => textOf(page, '.column-choices')).match(
@@ -92,18 +94,19 @@ eachBrowser(
       await element.lab?.finish();
       await element.seek(Number.MAX_SAFE_INTEGER);
     });
-    const asked = await look();
-    assert.ok(
-      asked.heads.includes('Last index') &&
-        asked.heads.includes('Entries sent') &&
-        !asked.heads.includes('Last applied'),
-      asked.heads.join(),
+    await poll(look).satisfies(({ heads }) =>
+      assert.ok(
+        heads.includes('Last index') && heads.includes('Entries sent') && !heads.includes('Last applied'),
+        heads.join(),
+      ),
     );
     // When the table overflows, the node names stay visible.
     await press(page, '.more-columns button');
     await press(page, '.column-menu .buttons button');
     await page.keyboard.press('Escape');
     await resize(page, { width: 600, height: 800 });
+    await settle(page);
+    await poll(look).satisfies(({ over }) => assert.ok(over >= 150));
     const moved = await ask(page, async (element) => {
       const pane = /** @type {HTMLElement} */ (element.shadowRoot?.querySelector('.pane-state'));
       const left = () => pane.querySelector('tbody th')?.getBoundingClientRect().left;
@@ -132,6 +135,7 @@ eachBrowser(
     });
     await view(page, 'space-time');
     await until(page, (element) => element.shadowRoot?.querySelector('.space-time svg'));
+    await settle(page);
     const found = await ask(page, (element) => {
       const root = /** @type {ShadowRoot} */ (element.shadowRoot);
       const from = Number(root.querySelector('.space-time-frames .number')?.textContent);
@@ -161,11 +165,8 @@ eachBrowser(
     );
     const wanted = Number(found.frame) - 10;
     await page.keyboard.press('Enter');
-    await page.waitForFunction(
-      (frame) => /** @type {any} */ (document.querySelector('consensus-lab')).frame === frame,
-      {},
-      wanted,
-    );
+    await poll(() => ask(page, ({ frame }) => frame)).equal(wanted);
+    await settle(page);
     // With the pointer: a message seeks to the frame where it was delivered or lost.
     const [, fateFrame] = await ask(page, (element) => {
       const arrow = /** @type {Element} */ (element.shadowRoot?.querySelector('.space-time .arrow.delivered'));
@@ -183,11 +184,7 @@ eachBrowser(
           )?.fateFrame ?? -1,
       ];
     });
-    await page.waitForFunction(
-      (frame) => /** @type {any} */ (document.querySelector('consensus-lab')).frame === frame,
-      {},
-      fateFrame,
-    );
+    await poll(() => ask(page, ({ frame }) => frame)).equal(fateFrame);
   },
 );
 
@@ -206,15 +203,16 @@ eachBrowser.short('the logs list every step of each node in order, and link to i
       })),
     );
   const { frames } = /** @type {{frames: number}} */ (await ask(page, (element) => element.status));
-  const lines = await read();
-  assert.deepEqual(
-    lines.map((line) => line.frame),
-    Array.from({ length: 60 }, (_, index) => frames - 59 + index),
-  );
-  assert.deepEqual(
-    lines.filter((line) => line.isShown).map((line) => line.frame),
-    [frames],
-  );
+  const lines = await poll(read).satisfies((all) => {
+    assert.deepEqual(
+      all.map((line) => line.frame),
+      Array.from({ length: 60 }, (_, index) => frames - 59 + index),
+    );
+    assert.deepEqual(
+      all.filter((line) => line.isShown).map((line) => line.frame),
+      [frames],
+    );
+  });
   // Filter by one node.
   const name = lines.find((line) => line.node !== '')?.node ?? '';
   await ask(
@@ -226,17 +224,20 @@ eachBrowser.short('the logs list every step of each node in order, and link to i
     },
     name,
   );
-  await until(page, (element) => (element.shadowRoot?.querySelectorAll('.logs tbody tr').length ?? 60) < 60);
-  await poll(() => read()).deepEqual(lines.filter((line) => line.node === name));
-  const [first] = await read();
+  const filtered = await poll(read).deepEqual(lines.filter((line) => line.node === name));
+  assert.ok(filtered.length < 60);
+  const [first] = filtered;
   await press(page, '.logs tbody .go');
   await until(page, (element) => element.frame !== element.status?.frames);
-  const there = await ask(page, (element) => ({ frame: element.frame, sentence: element.lab?.frame().sentence }));
-  assert.deepEqual(there, { frame: first?.frame, sentence: first?.sentence });
+  await poll(() =>
+    ask(page, (element) => ({ frame: element.frame, sentence: element.lab?.frame().sentence })),
+  ).deepEqual({ frame: first?.frame, sentence: first?.sentence });
   // At full speed the page stays responsive, and the last lines appear in the end.
   await ask(page, (element) => element.seek(Number.MAX_SAFE_INTEGER));
-  await poll(() => yieldsAtTop(page)).ok();
-  await poll(() => textOf(page, '.more-tabs')).equal('Event log', 'changing the speed keeps the view');
+  const hasYielded = await yieldsAtTop(page);
+  assert.ok(hasYielded);
+  const shownView = await textOf(page, '.more-tabs');
+  assert.equal(shownView, 'Event log', 'changing the speed keeps the view');
   await until(
     page,
     (element) =>
@@ -258,21 +259,21 @@ eachBrowser('a long message is truncated in the list and can be expanded, also o
     text,
   );
   await view(page, 'messages');
-  const words = await textOf(page, '.messages tr:has(.fold) .words');
-  assert.ok(words.endsWith('x…') && words.length < 130, words);
+  const message = () => textOf(page, '.messages tr:has(.fold) .words');
+  await poll(message).satisfies((words) => assert.ok(words.endsWith('x…') && words.length < 130, words));
   await press(page, '.messages .fold');
-  await poll(async () => (await textOf(page, '.messages tr:has(.fold) .words')).includes(text)).ok();
+  await poll(message).match(new RegExp(text));
   await poll(() =>
     ask(page, (element) => element.shadowRoot?.querySelector('.messages .fold')?.getAttribute('aria-expanded')),
   ).equal('true');
   // While it is in flight, it fits in every part of the page.
   for (let at = 0; at < 8; at += 1) {
-    assert.equal(await pageOverflow(page), 0, await textOf(page, '.story'));
+    const [overflow, story] = [await pageOverflow(page), await textOf(page, '.story')];
+    assert.equal(overflow, 0, story);
     await runOn(page, 15);
   }
   // It stays unfolded when the message arrives.
   await runOn(page, 500);
-  await poll(async () =>
-    (await textOf(page, '.messages tr:has(.fold[aria-expanded="true"]) .words')).includes(text),
-  ).ok();
+  const arrived = await textOf(page, '.messages tr:has(.fold[aria-expanded="true"]) .words');
+  assert.ok(arrived.includes(text), arrived);
 });
