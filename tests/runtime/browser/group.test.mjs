@@ -7,7 +7,6 @@ import { readFileSync } from 'node:fs';
 import { serve } from '../../../xtask/serve.mjs';
 import { eventually, sleep } from '../../support/real-time.mjs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
-import { poll } from '../../support/poll.mjs';
 
 const EMPTY = '/tests/data/pages/blank.html';
 const SECONDS = Number(process.env['CONSENSUS_LAB_SECONDS'] ?? 0);
@@ -63,7 +62,8 @@ eachBrowser.both('stored values outlive all tabs, whichever closes last', async 
   for (let visit = 0; visit < 2; visit += 1) {
     await eventually(() => first.evaluate(async () => (await navigator.locks.query()).held.length === 0));
     const tab = await openTab(first, true);
-    await poll(() => listOf(tab)).equal('[["x",2]]');
+    const list = await listOf(tab);
+    assert.equal(list, '[["x",2]]');
     await tab.close();
   }
 });
@@ -77,7 +77,8 @@ eachBrowser.both(
     await tabs[2].evaluate(() => window.group.set('draft', 1));
     for (const tab of tabs) await tab.reload();
     const atJoin = `(${join})(true).then(() => window.group.get('draft'))`;
-    await poll(() => Promise.all(tabs.map((tab) => tab.evaluate(atJoin)))).deepEqual([1, 1, 1]);
+    const drafts = await Promise.all(tabs.map((tab) => tab.evaluate(atJoin)));
+    assert.deepEqual(drafts, [1, 1, 1]);
     await tabs[2].evaluate(() => addEventListener('visibilitychange', () => void window.group.set('draft', 2)));
     await tabs[2].reload();
     await eventually(async () => (await listOf(tabs[0])) === '[["draft",2]]');
@@ -91,7 +92,8 @@ eachBrowser('a tab has the stored values of one that holds its store and does no
     await window.group.set('draft', 1);
     BroadcastChannel.prototype.postMessage = () => {};
   });
-  await poll(async () => await listOf(await openTab(first, true))).equal('[["draft",1]]');
+  const list = await listOf(await openTab(first, true));
+  assert.equal(list, '[["draft",1]]');
 });
 
 eachBrowser('the chapter’s module joins once, however often it runs', async ({ open, url }) => {
@@ -101,7 +103,10 @@ eachBrowser('the chapter’s module joins once, however often it runs', async ({
   const page = await open(EMPTY);
   const run = async (text) =>
     (await import(URL.createObjectURL(new Blob([text], { type: 'text/javascript' })))).group.peers;
-  for (let save = 0; save < 2; save += 1) await poll(() => page.evaluate(run, code)).deepEqual(['a']);
+  for (let save = 0; save < 2; save += 1) {
+    const peers = await page.evaluate(run, code);
+    assert.deepEqual(peers, ['a']);
+  }
 });
 
 eachBrowser('a joining tab has what the last one stores just before it leaves', async ({ open }) => {

@@ -123,11 +123,14 @@ eachBrowser('a database serves one node at a time, in any tab', async ({ open })
   await assert.rejects(start(second, 'cluster', 'write x=2'), /database shop is in use/);
   await assert.rejects(start(first, 'node', 'write x=3'), /database shop is in use/);
   await first.evaluate(() => running.stop());
-  await poll(() => start(second, 'node', 'read x')).equal('1');
+  const inOtherTab = await start(second, 'node', 'read x');
+  assert.equal(inOtherTab, '1');
   await second.evaluate(() => running.stop());
-  await poll(() => start(first, 'cluster', 'read x')).equal('1');
+  const inFirstTab = await start(first, 'cluster', 'read x');
+  assert.equal(inFirstTab, '1');
   await first.reload();
-  await poll(() => start(first, 'cluster', 'read x')).equal('1');
+  const afterReload = await start(first, 'cluster', 'read x');
+  assert.equal(afterReload, '1');
 });
 
 eachBrowser(
@@ -143,7 +146,7 @@ eachBrowser(
     const page = await open('/pkg/examples/tabs/index.html', {
       before: (one) => one.evaluateOnNewDocument(misdirect),
     });
-    await eventually(() => page.$eval('#status', (line) => line.textContent.includes('worker has failed')));
+    await poll(() => page.$eval('#status', (line) => line.textContent)).match(/worker has failed/);
   },
   { allowed: [/MIME/] },
 );
