@@ -1,4 +1,6 @@
 // The handbook's search, on the handbook's own text.
+//
+// Tier: long
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

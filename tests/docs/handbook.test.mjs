@@ -1,4 +1,6 @@
 // The handbook's figures, links and generated pages.
+//
+// Needs: raft, watercraft, itchain, pocket, program
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -1,4 +1,7 @@
 // Plays every mission with its own hint, and verifies its par with the model checker.
+//
+// Needs: raft, watercraft, itchain, pocket, checker
+// Tier: long
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

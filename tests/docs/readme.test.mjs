@@ -1,4 +1,6 @@
 // The README's example of `find` is what the program prints, and its install lines name this version.
+//
+// Needs: program
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

@@ -1,5 +1,8 @@
 // Plays every chapter of every tour: its moment exists, its button works, what its texts claim is true where they are
 // shown, they name every violated invariant, and the run bears out the right answer to each question and no other.
+//
+// Needs: raft, watercraft, itchain, pocket, checker, plugin
+// Tier: long
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

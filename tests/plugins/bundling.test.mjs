@@ -1,4 +1,7 @@
 // The npm program runs TypeScript and files with imports through the project's esbuild.
+//
+// Needs: program
+// Tier: long
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

@@ -1,4 +1,7 @@
 // The Rust SDK, through its starter: compiled to wasm, and run by the command line.
+//
+// Needs: program, target
+// Tier: long
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

@@ -1,4 +1,6 @@
 // Git never gives a checkout CRLF line ends, and the build reads the same from one that has them anyway.
+//
+// Tier: long
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -1,4 +1,6 @@
 // `npm run test:public` fails, and says why, when its data is missing or incomplete.
+//
+// Tier: long
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

@@ -1,4 +1,6 @@
 // What the static site takes from a package, and what it leaves alone in its folder.
+//
+// Tier: long
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

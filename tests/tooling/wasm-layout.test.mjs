@@ -1,4 +1,7 @@
 // Rearranging a module for compression changes nothing that it computes.
+//
+// Needs: raft
+// Tier: long
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

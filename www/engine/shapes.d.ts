@@ -1,5 +1,5 @@
 // Written from the Rust types by a test of src/engine/lab/shapes.rs:
-//   CONSENSUS_LAB_UPDATE=1 cargo test -p consensus-lab-engine --features typescript shapes && npm run format
+//   CONSENSUS_LAB_UPDATE=1 cargo test -p consensus-lab-engine shapes && npm run format
 
 /**
  * The static description of a run, fixed when the lab opens.

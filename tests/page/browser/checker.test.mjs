@@ -1,4 +1,6 @@
 // The model checker in the page: with a rule turned off, it finds and plays the shortest counterexample.
+//
+// Needs: page, raft, checker
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

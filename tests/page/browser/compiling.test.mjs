@@ -1,4 +1,6 @@
 // The page under `npm start`, while one of its modules is still compiling.
+//
+// Needs: page, raft, watercraft, checker, editor, step-raft
 
 import assert from 'node:assert/strict';
 import { workQueue } from '../../../xtask/build/queue.mjs';

@@ -1,4 +1,6 @@
 // The courses in the browser: addresses, questions, the contents page, sharing and presenting.
+//
+// Needs: page, raft, watercraft, checker, editor
 
 import assert from 'node:assert/strict';
 import { findTour, guideAddress, splitAddress } from '../../../www/run/address.js';

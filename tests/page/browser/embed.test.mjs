@@ -1,4 +1,6 @@
 // The element in a host page: it loads lazily, cleans up on removal and does not affect the page.
+//
+// Needs: watercraft
 
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';

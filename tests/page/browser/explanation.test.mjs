@@ -1,4 +1,6 @@
 // How a failure happened: the Why tab beside Now and Over time, Space-time, an embed, a slide and a phone.
+//
+// Needs: page, element, raft, watercraft, itchain, raft-sockets, checker, plugin, plugin-tools
 
 import assert from 'node:assert/strict';
 import { sampled } from '../../../xtask/test/tier.mjs';

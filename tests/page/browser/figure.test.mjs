@@ -1,4 +1,6 @@
 // A figure from `consensus-lab render` and the element that replaces it show the same content at the same size.
+//
+// Needs: element, raft, pocket, program
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -1,4 +1,6 @@
 // A newcomer's first minute: a table before any script runs, a story driven by one button, and no layout shifts.
+//
+// Needs: page, raft, watercraft, step-raft
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,4 +1,6 @@
 // The frame around the views: workbench, tour mode, tool panel, history, timeline, phone and embed.
+//
+// Needs: page, raft, watercraft, editor
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

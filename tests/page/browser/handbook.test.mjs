@@ -1,5 +1,7 @@
 // The built handbook: search, navigation without JavaScript, the phone layout, and its links.
 // To run this file alone, first run `npm run handbook`.
+//
+// Needs: page, element, raft, checker, plugin, plugin-tools, handbook
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,6 @@
 // The cluster's status in the workbench and in embeds.
+//
+// Needs: element, raft
 
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, textOf, until } from '../../support/browser/lab.mjs';

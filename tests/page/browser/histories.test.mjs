@@ -1,4 +1,6 @@
 // Users' files in the page: Jepsen's histories, and scripts in other encodings.
+//
+// Needs: page, raft, trace
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, eachBrowser } from '../../support/browser/harness.mjs';

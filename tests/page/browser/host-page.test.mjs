@@ -1,5 +1,7 @@
 // The element in a host page: it reserves its space, loads lazily, suspends when out of view, works under a strict
 // Content Security Policy, and runs from a file URL.
+//
+// Needs: single, raft, watercraft, raft-sockets
 
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -212,7 +214,7 @@ eachBrowser(
   { allowed: [/404/] },
 );
 
-eachBrowser.short('the single-file build runs from a file URL', async ({ open, browserName }) => {
+eachBrowser('the single-file build runs from a file URL', async ({ open, browserName }) => {
   const folder = temporaryFolderFor(browserName);
   try {
     const html = path.join(folder, 'page.html');

@@ -1,4 +1,6 @@
 // Links that cannot be opened, that differ, or that arrive while the page shows something else.
+//
+// Needs: page, raft, watercraft, itchain
 
 import assert from 'node:assert/strict';
 import { readLink, writeLink } from '../../../www/run/link.js';

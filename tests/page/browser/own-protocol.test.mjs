@@ -1,4 +1,6 @@
 // A protocol from another crate, examples/own-protocol, loaded by URL into the element and the lab page.
+//
+// Needs: page, raft, watercraft, checker, editor, example
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

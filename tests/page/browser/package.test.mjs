@@ -1,4 +1,6 @@
 // The npm package embedded in a host page: only pkg/ is loaded.
+//
+// Needs: page, element, watercraft
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

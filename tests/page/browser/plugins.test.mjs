@@ -1,4 +1,6 @@
 // Protocol plug-ins in the page: shipped ones, the editor, links that carry code, and code that misbehaves.
+//
+// Needs: page, element, raft, watercraft, checker, editor, plugin, plugin-tools, step-raft, program
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -244,7 +246,7 @@ eachBrowser(
   },
 );
 
-eachBrowser.main('code that misbehaves ends in a message, and its run is kept', async ({ open }) => {
+eachBrowser.both('code that misbehaves ends in a message, and its run is kept', async ({ open }) => {
   const page = await open();
   await dropFile(page, 'toy.js', toy('s.n += 1'));
   await untilProtocol(page, 'toy');
@@ -317,7 +319,7 @@ eachBrowser(
   { allowed: [/404: \/tests\/toy\.js/] },
 );
 
-eachBrowser.main('the terminal replays the page’s run of a plug-in with the same frames', async (scene) => {
+eachBrowser.both('the terminal replays the page’s run of a plug-in with the same frames', async (scene) => {
   // JavaScript engines differ in the last digits of these functions.
   const js = STARTER.replace('voters: [] }', 'voters: [], sum: 1 }').replace(
     's.voters.push(from);',

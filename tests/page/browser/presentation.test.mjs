@@ -1,4 +1,6 @@
 // Guided presentations in an embedded element: a tour, or selected frames.
+//
+// Needs: element, raft
 
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';

@@ -1,4 +1,6 @@
 // Switching protocols and transports, and which modules the page loads for them.
+//
+// Needs: page, raft, watercraft, raft-sockets, watercraft-sockets
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';

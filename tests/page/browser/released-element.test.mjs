@@ -1,5 +1,7 @@
 // The packaged element keeps the attributes, properties, methods, events, slots, parts and custom properties of every
 // release, as tests/released/*/element.json lists them.
+//
+// Needs: element, raft, checker
 
 import assert from 'node:assert/strict';
 import { SAMPLE_SCRIPTS } from '../../../xtask/release/cores.mjs';

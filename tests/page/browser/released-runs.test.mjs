@@ -1,4 +1,7 @@
 // The links and saved runs of every release, in the real page.
+//
+// Needs: page, raft, watercraft, itchain, pocket, raft-sockets, watercraft-sockets, itchain-sockets, trace, checker
+// Needs: plugin, plugin-tools, step-watercraft
 
 import assert from 'node:assert/strict';
 import { joinInTab } from '../../../xtask/release/group.mjs';
@@ -93,7 +96,7 @@ for (const { release, records } of sampled(releases, (one) => ['10e1b73', '60552
 }
 
 for (const release of fixtures().filter((one) => one.has('store.json'))) {
-  eachBrowser.short(`the store of ${release.name} is continued, and lists its other run`, async ({ open, url }) => {
+  eachBrowser(`the store of ${release.name} is continued, and lists its other run`, async ({ open, url }) => {
     const { shows, ...stored } = release.json('store.json');
     const [other, last] = shows.map((one) => ({ name: `${release.name}/store`, shows: one, notices: [] }));
     const page = await open('/tests/data/pages/blank.html');

@@ -1,4 +1,6 @@
 // The request forms: a role as the target, a request that repeats, and what a link keeps of both.
+//
+// Needs: page, raft, watercraft, checker
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';

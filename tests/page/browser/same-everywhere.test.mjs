@@ -1,5 +1,7 @@
 // Determinism: a run is identical in workers, in the page and natively. The native results come from
 // tests/engine/same_everywhere.rs.
+//
+// Needs: raft, watercraft, itchain, pocket, raft-sockets, watercraft-sockets, itchain-sockets, plugin, frames
 
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
@@ -8,6 +10,7 @@ import { targetFolder } from '../../../xtask/build/index.mjs';
 import { ROOT } from '../../../xtask/shell.mjs';
 import { BROWSER_NAMES } from '../../../xtask/test/browsers.mjs';
 import { sampled } from '../../../xtask/test/tier.mjs';
+import { whatRuns } from '../../../www/engine/fallbacks.js';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 
 /** @typedef {{name: string, script: string, line: string}} Run */
@@ -58,19 +61,27 @@ eachBrowser.both('scenarios run as natively, nodes in-page', (scene) =>
   ),
 );
 
+const written = sampled(
+  runs.filter(({ name }) => !name.startsWith(FIXED_PREFIX)),
+  (_, index) => index % 20 === 0,
+);
+const isOverSockets = ({ script }) => whatRuns(script).transport === 'sockets';
+
 // Workers add only a protocol-independent round trip, so each scenario uses them in just one browser.
 eachBrowser.main('scenarios run as natively, nodes workers', (scene) => {
   const turn = BROWSER_NAMES.indexOf(scene.browserName);
-  const written = sampled(
-    runs.filter(({ name }) => !name.startsWith(FIXED_PREFIX)),
-    (_, index) => index % 20 === 0,
-  );
+  const own = written.filter((_, index) => index % BROWSER_NAMES.length === turn);
   return assertSame(
     scene,
-    written.filter((_, index) => index % BROWSER_NAMES.length === turn),
+    own.filter((run) => !isOverSockets(run)),
     'workers',
   );
 });
+
+// `npm test` does not build their modules.
+eachBrowser.both('scenarios over sockets run as natively, nodes workers', (scene) =>
+  assertSame(scene, written.filter(isOverSockets), 'workers'),
+);
 
 /**
  * Runs in the page: plays each script to its end and summarizes it, as tests/support/trace.rs does.

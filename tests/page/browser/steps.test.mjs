@@ -1,4 +1,6 @@
 // The steps of a failure that no rule prevents, in Over time.
+//
+// Needs: element, plugin, plugin-tools
 
 import assert from 'node:assert/strict';
 import { relay } from '../../support/relay.mjs';

@@ -1,4 +1,6 @@
 // The library's stories, the talk, and adding a node.
+//
+// Needs: page, raft, watercraft, checker
 
 import assert from 'node:assert/strict';
 import { allTours } from '../../../xtask/build/tours.mjs';

@@ -1,4 +1,6 @@
 // Tools for teachers and engineers: tours, search, ladders, link settings and exports.
+//
+// Needs: page, raft, checker, editor
 
 import assert from 'node:assert/strict';
 import { readLink } from '../../../www/run/link.js';

@@ -1,4 +1,6 @@
 // External traces: dropped on the page, viewed and shared as links.
+//
+// Needs: page, raft, trace
 
 import assert from 'node:assert/strict';
 import { toEmbed } from '../../../www/text/tables.js';

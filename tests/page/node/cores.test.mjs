@@ -1,3 +1,6 @@
+// Needs: raft, watercraft, itchain, pocket, raft-sockets, watercraft-sockets, itchain-sockets
+// Tier: long
+
 import assert from 'node:assert/strict';
 import { readFile, readdir } from 'node:fs/promises';
 import { test } from 'node:test';

@@ -1,3 +1,5 @@
+// Needs: raft, checker
+
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { mock, test } from 'node:test';

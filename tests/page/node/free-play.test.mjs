@@ -1,4 +1,7 @@
 // Leaving a tour: the run continues from the shown moment, without the script's later actions and its assertions.
+//
+// Needs: raft, watercraft, itchain, pocket, plugin
+// Tier: long
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,6 @@
 // Replaying a journal restores the same branches, as far as its actions can be repeated.
+//
+// Needs: raft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,3 +1,5 @@
+// Needs: watercraft
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LabError } from '../../../www/engine/lab.js';

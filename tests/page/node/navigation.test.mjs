@@ -1,3 +1,5 @@
+// Needs: raft
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createQueue } from '../../../www/run/queue.js';

@@ -1,4 +1,6 @@
 // Opening a link to a distant moment reports progress and can be cancelled.
+//
+// Needs: raft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

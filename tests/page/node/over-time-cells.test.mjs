@@ -1,4 +1,6 @@
 // The Over time image export agrees with the view.
+//
+// Needs: raft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

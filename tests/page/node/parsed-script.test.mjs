@@ -1,4 +1,6 @@
 // What a core returns about scripts, actions and errors, and that a core of an earlier release gets the same.
+//
+// Needs: raft, watercraft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,3 +1,6 @@
+// Needs: raft, watercraft, checker, plugin, plugin-tools
+// Tier: long
+
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, test } from 'node:test';

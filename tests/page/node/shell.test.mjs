@@ -1,3 +1,5 @@
+// Needs: raft
+
 import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import { test } from 'node:test';

@@ -1,4 +1,6 @@
 // Follows every suggested action, and sends every form with its defaults, in a live cluster of each protocol.
+//
+// Needs: raft, watercraft, itchain, pocket, plugin
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

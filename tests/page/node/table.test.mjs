@@ -1,4 +1,6 @@
 // The decisions behind the state table: chip labels, columns, the window of a log, and groups of rows.
+//
+// Needs: raft, watercraft, itchain, pocket, plugin
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,6 @@
 // Random faults on a site that does not serve the checker. A module is loaded once, so this needs its own process.
+//
+// Needs: watercraft, checker
 
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';

@@ -39,7 +39,8 @@ export function webkitTest(name, body) {
       await browser.send('window/rect', SCREEN);
       await page.until((_, width) => innerWidth === width, SCREEN.width);
       await body(page);
-      assert.equal(await page.ask(() => sessionStorage.getItem('test.errors')), null);
+      const errors = await page.ask(() => sessionStorage.getItem('test.errors'));
+      assert.equal(errors, null);
     } catch (error) {
       await page.screenshot(`failed-${name.replace(/\W+/g, '-')}`);
       // The browser may hang, so the next test gets a new one.

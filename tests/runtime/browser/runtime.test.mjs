@@ -1,6 +1,8 @@
 // Clusters of Web Workers in a page without the element. For the long form of the test under faults:
 //
 //   CONSENSUS_LAB_SECONDS=600 node --test tests/runtime/browser/runtime.test.mjs
+//
+// Needs: plugin, step-raft, step-plugin, program
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';

@@ -1,4 +1,6 @@
 // `joinGroup` over a bus. tests/runtime/browser/group.test.mjs has the tabs.
+//
+// Needs: step-watercraft
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,7 @@
 // it-chain on real workers keeps committing while its nodes come, go and restart.
+//
+// Needs: step-itchain
+// Tier: long
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';

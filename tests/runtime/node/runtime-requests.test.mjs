@@ -1,4 +1,6 @@
 // Requests at real-time nodes that cannot serve them yet.
+//
+// Needs: step-raft, step-watercraft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,4 +1,7 @@
 // The published types work in a plain module with the ES2020 libraries, and in JSX.
+//
+// Needs: element
+// Tier: long
 
 import assert from 'node:assert/strict';
 import path from 'node:path';
