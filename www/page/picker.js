@@ -70,6 +70,7 @@ export function filterGroups(groups, wanted, tab) {
  * @property {PickerTab} tab - the current tab
  * @property {PickerTab} home - the tab that the picker opens on
  * @property {HTMLElement | null} active - the option that Enter would choose
+ * @property {boolean} isPressed - the mouse button is down on the list
  */
 
 /**
@@ -93,6 +94,7 @@ export function createPicker({ field, container, onChoose, onDiscard }) {
     tab: 'stories',
     home: 'stories',
     active: null,
+    isPressed: false,
   };
   tabs.append(...TAB_IDS.map((tab) => tabOf(picker, tab)));
   container.replaceChildren(tabs, list, count);
@@ -109,6 +111,15 @@ export function createPicker({ field, container, onChoose, onDiscard }) {
     if (/** @type {Element} */ (target).matches('.discard')) onDiscard(option.dataset['id'] ?? '');
     else choose(picker, option);
   });
+  list.addEventListener('mousedown', ({ button }) => {
+    picker.isPressed = button === 0;
+  });
+  window.addEventListener('mouseup', () => {
+    if (!picker.isPressed) return;
+    picker.isPressed = false;
+    // The click comes first.
+    setTimeout(() => refresh(picker));
+  });
   window.addEventListener('resize', () => {
     if (isOpen(picker)) placeSheet(container, field.parentElement ?? field);
   });
@@ -116,10 +127,7 @@ export function createPicker({ field, container, onChoose, onDiscard }) {
     /** @param {Group[]} groups */
     fill(groups) {
       picker.groups = groups;
-      const id = picker.active?.dataset['id'];
-      if (!isOpen(picker)) return;
-      open(picker, typed(picker));
-      activate(picker, optionsOf(picker).find((option) => option.dataset['id'] === id) ?? picker.active);
+      refresh(picker);
     },
     /** @param {PickerTab} tab */
     open(tab) {
@@ -145,6 +153,14 @@ export function createPicker({ field, container, onChoose, onDiscard }) {
 /** @param {Picker} picker */
 function isOpen({ container }) {
   return !container.hidden;
+}
+
+/** Redraws an open list, but not during a press: a click on a replaced option is lost. @param {Picker} picker */
+function refresh(picker) {
+  if (!isOpen(picker) || picker.isPressed) return;
+  const id = picker.active?.dataset['id'];
+  open(picker, typed(picker));
+  activate(picker, optionsOf(picker).find((option) => option.dataset['id'] === id) ?? picker.active);
 }
 
 /** The text that the user has typed. @param {Picker} picker */

@@ -1,4 +1,6 @@
 // Moving between the runs of the lab page: by address, from the list, through a tour and out of it.
+//
+// Needs: page, raft, watercraft, plugin, plugin-tools
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
@@ -89,4 +91,20 @@ eachBrowser('keys reach a run that was just picked, and Home leads to the first 
   await page.waitForSelector('#lab[data-present]');
   await page.keyboard.press('Home');
   await page.waitForSelector('#lab[ready][data-present] .guide-head ::-p-text(1 of)');
+});
+
+eachBrowser('a click in the library counts, although the lessons arrive while it is held', async (scene) => {
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  scene.intercept((file) => (file === '/pkg/missions.json' ? released : undefined));
+  const page = await scene.open();
+  await untilHead(page);
+  await page.locator('#scenario').click();
+  const option = '#scenarios[aria-busy] [data-id="raft/story-failover"]';
+  await page.locator(option).hover();
+  await page.mouse.down();
+  release();
+  await page.waitForSelector('#scenarios:not([aria-busy])');
+  await page.mouse.up();
+  await poll(() => page.evaluate(() => location.hash)).equal('#raft/story-failover');
 });
