@@ -1,6 +1,8 @@
 // `joinGroup` over WebRTC, between browser contexts that share nothing, with the example's server. For the long form:
 //
 //   CONSENSUS_LAB_SECONDS=600 node --test tests/runtime/browser/group-devices.test.mjs
+//
+// Needs: step-watercraft
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -85,7 +87,8 @@ async function fourDevices(t) {
     for (const at of leaving) await (faults % 2 === 0 ? pages[at].reload({ timeout: 0 }) : pages[at].close());
     for (const at of leaving) {
       if (pages[at].isClosed()) pages[at] = await open(pages[at].browserContext());
-      assert.ok(await pages[at].evaluate(play, `${faults}.${at}`), 'it has joined without the values');
+      const counts = await pages[at].evaluate(play, `${faults}.${at}`);
+      assert.ok(counts, 'it has joined without the values');
     }
   }
   await untilAllHaveCounted();
@@ -110,7 +113,8 @@ async function fourDevices(t) {
   const last = pages[(await askAll(() => window.group.name)).findIndex((name) => name !== 'a')];
   await askAll(() => window.group.leave());
   server = await startServer(t, server.url.port);
-  assert.deepEqual(await last.evaluate(play, 'alone'), values.counts);
+  const stored = await last.evaluate(play, 'alone');
+  assert.deepEqual(stored, values.counts);
   assert.deepEqual(errors, []);
 }
 
