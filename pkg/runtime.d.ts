@@ -76,7 +76,8 @@ export interface Problem {
   /**
    * `malformed` and `overflow` are dropped packets, and `refused` is a peer that does not belong to the cluster.
    * `settings` is a peer with other rules or parameters, and `store` a store that was lost or does not answer, or a
-   * node of VR that does not recover. `plugin` is a failed step of a plug-in. Later versions may add kinds.
+   * node of VR that does not recover. `plugin` is a failed step of a plug-in. `discarded` is a group's confirmed value that
+   * has lost a conflict in a merge. Later versions may add kinds.
    */
   kind:
     | 'malformed'
@@ -87,8 +88,13 @@ export interface Problem {
     | 'plugin'
     | 'transport'
     | 'stopped'
+    | 'discarded'
     | 'recording-full';
   message: string;
+  /** With `discarded`: the key. */
+  key?: string;
+  /** With `discarded`: the value that the key no longer has. */
+  value?: Json;
 }
 
 export interface RunOptions extends Settings {
@@ -194,17 +200,19 @@ export interface GroupOptions {
   transport?: Transport;
   /**
    * Connects devices over WebRTC, in place of a transport: the class `Peer` of the package `peerjs`, and its options.
-   * `host` is the signalling server. Without `config`, no STUN or TURN server is used.
+   * `host` is the signalling server, and is required. Without `config`, no STUN or TURN server is used.
    */
   peerjs?: {
     Peer: new (id: string, options: never) => object;
-    options: { host: string; config?: object; [option: string]: unknown };
+    options: { host: string; config?: object; [option: string]: unknown } | { host?: string; config?: object };
   };
   /**
    * A peer is dropped after this much silence, plus three measured round trips. With a transport, a starting peer waits
    * twice as long for a first answer. From 500 to 20,000; the default is 1,500, and 4,000 with `peerjs`.
    */
   timeoutMs?: number;
+  /** Never founds a new group: joining rejects unless a peer is running or a store has the group's values. */
+  joinOnly?: boolean;
   /** Only with a transport, which needs it: this peer's name, one of `members`. */
   name?: string;
   /** Only with a transport: the names that peers may have, the same list at each. The default is `a` to `p`. */
@@ -228,6 +236,11 @@ export interface Group<Value = Json, Presence = Json> {
   /** Null while such a tab joins again, and after the peer has left. */
   readonly host: string | null;
   readonly isHost: boolean;
+  /**
+   * `online`: changes are decided. `no-server`: they are, but this device does not reach the signalling server.
+   * `offline`: this peer is cut off or is joining again, and its updates wait. `left`: it has left for good.
+   */
+  readonly status: 'online' | 'no-server' | 'offline' | 'left';
   /** Sorted, and with this peer. */
   readonly peers: readonly string[];
   /** What each of `peers` has published, by its name. */
@@ -247,10 +260,10 @@ export interface Group<Value = Json, Presence = Json> {
   /**
    * Sets a key to the result of `fn`, which runs again if the host has another version than it saw. If it returns
    * `undefined`, the key stays as it is. Resolves with the key's value right after the update. Rejects as `set` does,
-   * or with what `fn` throws.
+   * or with what `fn` throws. On a device that is cut off, it waits for eight timeouts at most.
    */
   update(key: string, fn: (value: Value | undefined) => Value | undefined): Promise<Value | undefined>;
-  /** Calls the listener after each change of the values, the peers, their presence, the host or the name. The result unsubscribes. */
+  /** Calls the listener after each change of the values, the peers, their presence, the host, the name or the status. The result unsubscribes. */
   subscribe(listener: () => void): () => void;
   /** Rejects the unconfirmed changes. The values stay readable. */
   leave(): Promise<void>;

@@ -6,18 +6,50 @@ import { peerjs } from './signalling.js';
 
 /** @typedef {import('consensus-lab/group').Group<{count: number}, string>} List */
 
+/** What each status of the group means for the user. */
+const CONNECTION = {
+  online: 'Online.',
+  'no-server': 'The signalling server is out of reach. The list works, but nobody else can join.',
+  offline: 'Offline. New items wait until this device is back.',
+  left: 'This page has left the group. Reload it to join again.',
+};
+const RETRY_MS = 3000;
+
 const byId = (id) => document.getElementById(id);
 const show = (id, ...content) => byId(id).replaceChildren(...content);
 const showError = ({ message }) => show('status', message);
 const report = (change) => change.then(() => show('status'), showError);
 
+/** The status shows the state of the connection, so problems of the transport need no message. */
+function showProblem({ kind, message, key, value }) {
+  if (kind === 'discarded') show('status', `“${value.count} × ${key}” was replaced by a change on another device.`);
+  else if (kind !== 'transport') show('status', message);
+}
+
 /** Whoever knows the id can join, so it is random. It is in the fragment, which no web server sees. */
-function groupId() {
+function chooseGroup() {
   const drawn = Array.from(crypto.getRandomValues(new Uint32Array(4)), (part) => part.toString(36)).join('');
   const id = location.hash.slice(1) || localStorage.getItem('shopping-list') || drawn;
   localStorage.setItem('shopping-list', id);
+  if (id === drawn) localStorage.setItem('own-shopping-list', id);
   history.replaceState(null, '', `#${id}`);
-  return id;
+  return { id, isInvited: id !== localStorage.getItem('own-shopping-list') };
+}
+
+/** A guest never starts an empty list of its own: it tries again until somebody who has the list is there. */
+async function join(id, isInvited) {
+  // A store needs HTTPS or localhost.
+  const store = isSecureContext ? (name) => indexedDbStore(`shopping-${id}-${name}`) : undefined;
+  for (;;) {
+    try {
+      return await joinGroup(id, { peerjs, store, joinOnly: Boolean(peerjs) && isInvited, onProblem: showProblem });
+    } catch (error) {
+      if (!peerjs) throw error;
+      show('joining', `Still joining … ${error.message}`);
+      byId('new-list').hidden = !isInvited;
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    }
+  }
 }
 
 function row(text, ...buttons) {
@@ -54,22 +86,25 @@ function draw(group) {
   }
   const describe = (name) => (group.presence[name] ? `${name} is typing “${group.presence[name]}”` : `${name} is here`);
   show('peers', ...group.peers.map((name) => row(describe(name))));
+  if (byId('connection').textContent !== CONNECTION[group.status]) show('connection', CONNECTION[group.status]);
   show('name', group.name);
   show('host', group.host ?? '–');
 }
 
 try {
-  const id = groupId();
+  const { id, isInvited } = chooseGroup();
   addEventListener('hashchange', () => location.reload());
+  byId('new-list').onclick = () => {
+    localStorage.removeItem('shopping-list');
+    location.hash = '';
+  };
   byId('invite').href = location.href;
   byId('link').value = location.href;
   byId('link').onfocus = () => byId('link').select();
   byId(peerjs ? 'for-devices' : 'for-tabs').hidden = false;
 
-  // A store needs HTTPS or localhost.
-  const store = isSecureContext ? (name) => indexedDbStore(`shopping-${id}-${name}`) : undefined;
   /** @type {List} */
-  const group = await joinGroup(id, { peerjs, store, onProblem: showError });
+  const group = await join(id, isInvited);
   group.subscribe(() => draw(group));
   draw(group);
 
@@ -83,6 +118,7 @@ try {
     group.setPresence(undefined);
   };
   byId('group').hidden = false;
+  byId('new-list').remove();
   byId('joining').remove();
 } catch (error) {
   byId('joining').remove();

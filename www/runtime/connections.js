@@ -41,6 +41,10 @@ export class Connections {
     if (this.#forget(keyOf(peer, connection))) this.#post(peer, { type: 'close', connection });
   }
 
+  closeAll() {
+    for (const { peer, connection } of [...this.#ends.values()]) this.close(peer, connection);
+  }
+
   /** @param {string} peer @param {Connection} connection */
   isOpen(peer, connection) {
     return Boolean(this.#ends.get(keyOf(peer, connection))?.boot);

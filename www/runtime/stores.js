@@ -28,7 +28,7 @@ export function lendStore(store) {
   return found && isUnchanged ? found.lend() : { kind: 'page' };
 }
 
-/** The function that reads a store while another tab is using it, if it has one. @param {Store} store */
+/** The function that reads a store without taking or creating it, if it has one. @param {Store} store */
 export const peekerOf = (store) => peekers.get(store.read);
 
 /** @returns {Store} */
@@ -71,7 +71,10 @@ export function indexedDbStore(database) {
   }
 
   async function peek() {
-    const own = await connect(database);
+    const own = await connect(database, false).catch((error) => {
+      if (error?.name !== 'AbortError') throw error;
+    });
+    if (!own) return [];
     return transactOn(own, 'readonly', (entries) => entries.getAll()).finally(() => own.close());
   }
 
@@ -129,12 +132,19 @@ function lock(database) {
   });
 }
 
-/** @param {string} database @returns {Promise<IDBDatabase>} */
-function connect(database) {
+/** @param {string} database @param {boolean} creates - otherwise a missing one is an `AbortError` @returns {Promise<IDBDatabase>} */
+function connect(database, creates = true) {
   return new Promise((resolve, reject) => {
     const opening = indexedDB.open(database, 1);
-    opening.onupgradeneeded = () => opening.result.createObjectStore(ENTRIES, { autoIncrement: true });
-    opening.onerror = () => reject(opening.error);
+    opening.onupgradeneeded = () => {
+      if (creates) opening.result.createObjectStore(ENTRIES, { autoIncrement: true });
+      else opening.transaction?.abort();
+    };
+    opening.onerror = (event) => {
+      // Firefox would also raise it as an error of the page.
+      event.preventDefault();
+      reject(opening.error);
+    };
     opening.onsuccess = () => {
       opening.result.onversionchange = () => opening.result.close();
       resolve(opening.result);

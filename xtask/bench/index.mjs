@@ -36,6 +36,7 @@ import { stallRows } from './stalls.mjs';
 import { mutantRows } from './mutants.mjs';
 import { homeRows } from './home.mjs';
 import { groupCostRows } from './group-costs.mjs';
+import { groupDeviceRows } from './group-devices.mjs';
 import { groupRows } from './group.mjs';
 import { runtimeRows, soakRows } from './runtime.mjs';
 import { searchRows } from './proof.mjs';
@@ -114,6 +115,7 @@ const GROUPS = {
   runtime: { about: 'a real-time cluster, against a bare relay', rows: runtimeRows },
   group: { about: 'peers that share values with joinGroup', rows: groupRows },
   'group-costs': { about: 'a group on a slow link, against Yjs, and in a Vite build', rows: groupCostRows },
+  'group-devices': { about: 'a group over WebRTC: idle traffic, and a new host', rows: () => groupDeviceRows() },
   search: { about: 'the checker natively', rows: searchRows, isNative: true },
   plugins: { about: 'a plug-in’s steps, search and edits in the page', rows: pluginRows },
   commit: { about: 'Raft’s commits, against the crate raft', rows: commitRows, isNative: true },

@@ -100,11 +100,12 @@ eachBrowser('a tab has the stored values of one that holds its store and does no
 
 eachBrowser('the chapter’s module joins once, however often it runs', async ({ open, url }) => {
   const chapter = readFileSync(new URL('../../../docs/handbook/groups.md', import.meta.url), 'utf8');
-  const recipe = chapter.split(/```(?:js)?/).find((block) => block.includes("from 'react'"));
-  const code = recipe.replace('consensus-lab/group', `${url}/pkg/runtime/group.js`).replace(/import .* 'react';/, '');
+  const recipe = chapter.split(/```(?:[jt]s)?/).find((block) => block.includes("from 'react'"));
+  const script = (await (await import('esbuild')).transform(recipe, { loader: 'ts' })).code;
+  const code = script.replace('consensus-lab/group', `${url}/pkg/runtime/group.js`).replace(/import .* "react";/, '');
   const page = await open(EMPTY);
   const run = async (text) =>
-    (await import(URL.createObjectURL(new Blob([text], { type: 'text/javascript' })))).group.peers;
+    (await (await import(URL.createObjectURL(new Blob([text], { type: 'text/javascript' })))).joinOnce('game')).peers;
   for (let save = 0; save < 2; save += 1) {
     const peers = await page.evaluate(run, code);
     assert.deepEqual(peers, ['a']);

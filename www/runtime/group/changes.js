@@ -1,6 +1,7 @@
 /**
  * The program's changes, from the call to the confirmation. Those of one key take effect in the order of the calls.
  * Updates that have queued up for a key go to the host as one, so a burst takes one round trip.
+ * While a device is cut off, its updates stay in their queues.
  */
 
 import { checkSize, jsonOf, parseValue } from './json.js';
@@ -11,12 +12,16 @@ import { STALE } from './replica.js';
 
 /** @typedef {{resolve: (value?: any) => void, reject: (error: unknown) => void}} Caller */
 /** @typedef {Caller & {json: string | null}} SetCall */
-/** @typedef {Caller & {compute: (value: any) => unknown}} UpdateCall */
+/** @typedef {Caller & {compute: (value: any) => unknown, endMs: number}} UpdateCall */
 /** The calls for one key. @typedef {{waiting: (SetCall | UpdateCall)[], sentCount: number}} Line */
 
 /** Each update under way has a writer, which the group has to remember. */
 const UPDATING_MAX = 8;
 const CALLS_MAX = 4000;
+/** An update waits this many timeouts for a device that is cut off, as long as a node waits for a host. */
+const WAIT_TIMEOUTS = 8;
+/** @type {Answer} */
+const CUT_OFF = { status: 'failed', text: 'The device is cut off from its group. Try again when it is back.' };
 /** @type {Answer} */
 const HAS_LEFT = { status: 'failed', text: 'The peer has left the group.' };
 
@@ -61,10 +66,40 @@ export class Changes {
   #callCount = 0;
   #lastId = 0;
   #visits;
+  #pulse;
+  #waitMs;
 
-  /** @param {import('./visits.js').Visits} visits */
-  constructor(visits) {
+  /** @param {import('./visits.js').Visits} visits @param {import('./pulse.js').Pulse} pulse @param {number} timeoutMs */
+  constructor(visits, pulse, timeoutMs) {
     this.#visits = visits;
+    this.#pulse = pulse;
+    this.#waitMs = WAIT_TIMEOUTS * timeoutMs;
+    // After the peer's own listener, which may end the wait.
+    pulse.listen(() => queueMicrotask(() => this.resume()));
+  }
+
+  /** Starts the queued updates that can start, and rejects those that have waited too long for a device's return. */
+  resume() {
+    if (this.#queued.size === 0) return;
+    const isCutOff = this.#visits.isCutOff();
+    const keys = [...this.#queued];
+    this.#queued.clear();
+    for (const key of keys) {
+      if (isCutOff) this.#expire(key);
+      this.#advance(key);
+    }
+  }
+
+  /** @param {string} key */
+  #expire(key) {
+    const line = this.#lines.get(key);
+    if (!line || this.#updating.has(key)) return;
+    const isLate = (/** @type {SetCall | UpdateCall} */ call) => 'compute' in call && this.#pulse.nowMs >= call.endMs;
+    for (const { reject } of line.waiting.filter(isLate)) {
+      this.#callCount -= 1;
+      reject(errorOf(CUT_OFF));
+    }
+    line.waiting = line.waiting.filter((call) => !isLate(call));
   }
 
   /** @param {string} key @param {Pick<SetCall, 'json'> | Pick<UpdateCall, 'compute'>} change @returns {Promise<any>} */
@@ -75,7 +110,7 @@ export class Changes {
     this.#lines.set(key, line);
     this.#callCount += 1;
     return new Promise((resolve, reject) => {
-      line.waiting.push({ ...change, resolve, reject });
+      line.waiting.push({ ...change, resolve, reject, endMs: this.#pulse.nowMs + this.#waitMs });
       this.#advance(key);
     });
   }
@@ -88,7 +123,7 @@ export class Changes {
       void this.#set(key, line, /** @type {SetCall} */ (line.waiting.shift()));
     if (line.sentCount > 0) return;
     if (line.waiting.length === 0) this.#lines.delete(key);
-    else if (this.#updating.size >= UPDATING_MAX) this.#queued.add(key);
+    else if (this.#updating.size >= UPDATING_MAX || this.#visits.isCutOff()) this.#queued.add(key);
     else void this.#update(key, line);
   }
 
@@ -116,10 +151,11 @@ export class Changes {
     this.#updating.add(key);
     await this.#visits.withPeer(async (peer) => {
       await peer.untilUnited();
+      if (peer.isCutOff()) return;
       const count = waiting.findIndex((call) => 'json' in call);
       const calls = /** @type {UpdateCall[]} */ (waiting.splice(0, count < 0 ? waiting.length : count));
-      await this.#propose(peer, key, calls);
-      this.#callCount -= calls.length;
+      if (await this.#propose(peer, key, calls)) this.#callCount -= calls.length;
+      else waiting.unshift(...calls);
     });
     this.#updating.delete(key);
     const keys = [...this.#queued, key];
@@ -127,7 +163,7 @@ export class Changes {
     for (const next of keys) this.#advance(next);
   }
 
-  /** @param {Peer} peer @param {string} key @param {UpdateCall[]} calls */
+  /** @param {Peer} peer @param {string} key @param {UpdateCall[]} calls @returns {Promise<boolean>} false if they have to wait again */
   async #propose(peer, key, calls) {
     const { replica } = peer;
     const id = this.#nextId();
@@ -144,6 +180,12 @@ export class Changes {
         isSplitLasting = !peer.isUnited();
         if (replica.values.get(key) !== seen) continue;
       }
+      if (peer.isCutOff()) {
+        if (proposals.length === 0) return false;
+        // This ends when the device is back, or its node has given the update up.
+        while (peer.isCutOff() && replica.remembers(id)) await this.#pulse.next();
+        if (replica.remembers(id)) continue;
+      }
       proposals.push(outcomes);
       answer = await replica.request('update', id, key, json);
     }
@@ -151,5 +193,6 @@ export class Changes {
     const status = answer.status === 'failed' && proposals.length <= 1 ? 'failed' : 'unknown';
     if (outcomes) for (const settle of outcomes) settle();
     else for (const { reject } of calls) reject(errorOf({ status, text: answer.text }));
+    return true;
   }
 }

@@ -4,34 +4,19 @@
  */
 
 import { messageOf } from '../checks.js';
+import { metadataOf } from './channel-end.js';
 import { PLACES } from './program.js';
+import { CONNECT_MS, Remote } from './remote.js';
+import { Signalling } from './signalling.js';
 
 /** @import { GroupOptions } from '../../../pkg/runtime.js' */
+/** @import { Links } from './links.js' */
 /** @import { Context } from './peer.js' */
 
-/** The parts of PeerJS that are used. @typedef {{on: (event: string, listener: (value: any) => void) => void}} Emitter */
-/** @typedef {Emitter & {peer: string, open: boolean, bufferSize?: number, send: (text: string) => void, close: () => void}} Channel */
-/** @typedef {Emitter & {disconnected: boolean, connect: (id: string, options: object) => Channel | undefined, disconnect: () => void, reconnect: () => void, destroy: () => void}} Client */
-
-/**
- * Another name of the group.
- * @typedef {object} Remote
- * @property {Channel[]} channels - the open ones, oldest first
- * @property {Map<Channel, number>} opening - with their deadlines
- * @property {Channel} [dialled] - its latest dial, until that opens
- * @property {number} dueMs - when to dial it, unless it is heard before; infinite if the server does not know it
- * @property {number} dialCount - since it was last heard
- */
-
-/** For the server to answer, and for a channel to open. */
-const CONNECT_MS = 20_000;
-const RECONNECT_MS = 2000;
-/** A silent peer is dialled after this long, and then half as often each time. */
-const REDIAL_MS = { min: 5000, max: 60_000 };
-/** Two peers that dial each other at once have two. */
-const CHANNELS_MAX = 2;
-/** Closing a connection discards what it has not sent yet. */
-const DRAIN_MS = 1000;
+/** After this long without the server's answer, a device goes on to open its store. */
+const REGISTER_MS = 5000;
+/** For this long, a device does not ask again for a name that has turned out to be another's. */
+const AVOID_MS = 60_000;
 
 /** PeerJS allows only letters, digits and single separators. @param {string} id */
 function prefixOf(id) {
@@ -40,170 +25,182 @@ function prefixOf(id) {
 }
 
 /**
- * Takes the first free name.
+ * Takes the first free name. Without the server, it assumes that the first name is free.
  * @param {NonNullable<GroupOptions['peerjs']>} peerjs
  * @param {Context} context
- * @param {string | undefined} preferred
- * @param {() => void} onLost
+ * @param {{preferred: string | undefined, lostMs: Map<string, number>, onLost: () => void}} naming - `lostMs` is when
+ *   the page's earlier peers lost their names
  */
-export async function connectDevice({ Peer, options }, context, preferred, onLost) {
+export async function connectDevice(peerjs, context, { preferred, lostMs, onLost }) {
+  const { id, pulse } = context;
   for (const name of new Set([preferred ?? 'a', ...PLACES])) {
-    // Without `config`, PeerJS would contact public STUN and TURN servers.
-    const settings = { ...options, config: options.config ?? { iceServers: [] } };
-    const client = /** @type {Client} */ (new Peer(prefixOf(context.id) + name, /** @type {never} */ (settings)));
-    /** @type {ReturnType<typeof setTimeout> | undefined} */
-    let timer;
-    const error = await new Promise((resolve) => {
-      client.on('open', () => resolve(null));
-      client.on('error', resolve);
-      timer = setTimeout(resolve, CONNECT_MS, new Error('It does not answer.'));
-    });
-    clearTimeout(timer);
-    if (!error) return new Device(client, name, context, onLost);
-    client.destroy();
-    if (error.type !== 'unavailable-id')
-      throw new Error(`The signalling server ${options.host} cannot be used. ${messageOf(error)}`, { cause: error });
+    if (pulse.nowMs - (lostMs.get(name) ?? -Infinity) < AVOID_MS) continue;
+    const server = new Signalling(peerjs, prefixOf(id) + name, pulse);
+    const endMs = pulse.nowMs + REGISTER_MS;
+    while (!server.isUp && !server.error && pulse.nowMs < endMs) await pulse.next();
+    if (server.error?.type !== 'unavailable-id')
+      return new Device(server, String(peerjs.options.host), name, context, () => {
+        lostMs.set(name, pulse.nowMs);
+        onLost();
+      });
+    server.close();
   }
-  throw new Error(`The group “${context.id}” is full: it has ${PLACES.length} peers.`);
+  throw new Error(`The group “${id}” is full: it has ${PLACES.length} peers.`);
 }
 
-class Device {
+export class Device {
   name;
-  #client;
+  server;
+  /** When it last began to dial all names. */
+  searchedMs;
+  #address;
   #context;
   #prefix;
-  /** By PeerJS id. @type {Map<string, Remote>} */
+  #onLost;
+  /** @type {Map<string, Remote>} */
   #remotes = new Map();
-  /** @type {(packet: string) => void} */
-  #receive = () => {};
+  /** @type {{boot: string, links: Links} | undefined} */
+  #peer;
   #startMs;
-  #reconnectMs = -Infinity;
-  #hasServer = true;
+  /** Since when another device has had this one's id. */
+  #takenMs = Infinity;
   #isClosed = false;
 
-  /** @param {Client} client @param {string} name @param {Context} context @param {() => void} onLost */
-  constructor(client, name, context, onLost) {
+  /** @param {Signalling} server @param {string} address - the server's @param {string} name @param {Context} context @param {() => void} onLost */
+  constructor(server, address, name, context, onLost) {
     this.name = name;
-    this.#client = client;
+    this.server = server;
+    this.searchedMs = context.pulse.nowMs;
+    this.#address = address;
     this.#context = context;
     this.#prefix = prefixOf(context.id);
     this.#startMs = context.pulse.nowMs;
-    for (const other of PLACES.filter((place) => place !== name))
-      this.#remotes.set(this.#prefix + other, { channels: [], opening: new Map(), dueMs: 0, dialCount: 0 });
-    client.on('connection', (channel) => this.#adopt(channel));
-    client.on('error', (error) => {
-      if (this.#isClosed) return;
-      if (error.type === 'unavailable-id') onLost();
-      // PeerJS has the id only in the text.
-      if (error.type === 'peer-unavailable') this.#markUnused(messageOf(error).split(' ').at(-1) ?? '');
-    });
+    this.#onLost = onLost;
+  }
+
+  /** It must precede `open`. @param {string} boot @param {Links} links */
+  attach(boot, links) {
+    this.#peer = { boot, links };
   }
 
   /** @type {import('../../../pkg/runtime.js').Transport['open']} */
-  open(_, receive) {
-    this.#receive = receive;
-    const stopPulse = this.#context.pulse.listen(() => this.#onPulse());
-    this.#onPulse();
+  open(_, onPacket) {
+    const { boot, links } = /** @type {{boot: string, links: Links}} */ (this.#peer);
+    const { pulse } = this.#context;
+    const owner = {
+      boot,
+      links,
+      pulse,
+      onPacket,
+      dial: (/** @type {string} */ name) => this.#dial(name, boot),
+      hasServer: () => this.server.isUp && !this.#isClosed,
+      onRefused: () => this.#giveUpName(),
+    };
+    for (const name of PLACES) if (name !== this.name) this.#remotes.set(name, new Remote(name, owner));
+    this.#listen(links);
+    const onPulse = () => {
+      this.server.onPulse();
+      for (const remote of this.#remotes.values()) remote.onPulse();
+    };
+    const stopPulse = pulse.listen(onPulse);
+    onPulse();
     return {
-      send: (to, packet) => {
-        const channel = this.#remotes.get(this.#prefix + to)?.channels.at(-1);
-        // PeerJS queues without limit once the browser's buffer is full.
-        if (channel?.open && !channel.bufferSize) channel.send(packet);
-      },
+      send: (to, packet) => this.#remotes.get(to)?.send(packet),
       close: () => {
         this.#isClosed = true;
         stopPulse();
-        this.#client.disconnect();
-        setTimeout(() => this.#client.destroy(), DRAIN_MS);
+        this.server.close();
       },
     };
   }
 
-  /** Without a running peer, it waits until the server has called every silent name unused. @param {import('./links.js').Links} links */
-  expectsMore(links) {
-    const isLate = this.#context.pulse.nowMs - this.#startMs > CONNECT_MS;
+  /** @param {Links} links */
+  #listen(links) {
+    const remoteOf = (/** @type {string} */ id) => this.#remotes.get(String(id).replace(this.#prefix, ''));
+    this.server.listen({
+      onChannel: (channel) => remoteOf(channel.peer)?.adopt(channel, false) ?? channel.close(),
+      onUnused: (id) => remoteOf(id)?.markUnused(),
+      onSignal(id) {
+        const remote = remoteOf(id);
+        if (remote) remote.isCalling = true;
+      },
+      onTaken: () => this.#handleTaken(links),
+      onChange: (isUp) => {
+        if (!isUp) return this.#report(`${this.name} has lost the signalling server. Connected peers carry on.`);
+        this.#takenMs = Infinity;
+        this.search();
+      },
+    });
+    if (this.server.error?.type === 'unavailable-id') this.#giveUpName();
+  }
+
+  /** A connected peer keeps its name, and has its peers refuse the rival. One of an earlier version never yields. @param {Links} links */
+  #handleTaken(links) {
+    const { nowMs } = this.#context.pulse;
+    this.#takenMs = Math.min(this.#takenMs, nowMs);
+    if (!links.isRunning || links.running().length === 0 || nowMs - this.#takenMs > CONNECT_MS) this.#giveUpName();
+    else for (const remote of this.#remotes.values()) remote.notify('rival');
+  }
+
+  #giveUpName() {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#onLost();
+  }
+
+  /** @param {string} name @param {string} boot */
+  #dial(name, boot) {
+    try {
+      return this.server.dial(this.#prefix + name, metadataOf(boot));
+    } catch (error) {
+      return void this.#report(`${this.name} could not dial a peer: ${messageOf(error)}`);
+    }
+  }
+
+  /** Dials all names that are not delivering. */
+  search() {
+    this.searchedMs = this.#context.pulse.nowMs;
+    for (const remote of this.#remotes.values()) remote.search();
+  }
+
+  /** The names that have not answered, and that the server has not called unused. */
+  silent() {
+    return PLACES.filter((name) => this.#remotes.get(name)?.mayBeUsed() && !this.#peer?.links.get(name));
+  }
+
+  /** Whether a peer that was heard after this time is setting up a new channel. @param {number} sinceMs */
+  isCalled(sinceMs) {
+    return [...this.#remotes.values()].some(({ isCalling, heardMs }) => isCalling && heardMs > sinceMs);
+  }
+
+  /**
+   * Without a running peer, it waits until the server has called every silent name unused. Throws if it must not start.
+   * @type {import('./peer.js').Seat['expectsMore']}
+   */
+  expectsMore(links, _, { hasValues, isReturning }) {
+    const progressMs = Math.max(this.#startMs, ...Array.from(this.#remotes.values(), ({ openedMs }) => openedMs));
+    const isLate = this.#context.pulse.nowMs - progressMs > CONNECT_MS;
     if (links.running().length > 0) return links.knowsOfMore() && !isLate;
-    const mayBeUsed = (/** @type {string} */ name) => Number.isFinite(this.#remotes.get(this.#prefix + name)?.dueMs);
-    const silent = PLACES.filter((name) => mayBeUsed(name) && !links.get(name));
-    if (silent.length > 0 && isLate && this.#hasServer)
-      this.#report(
-        `${this.name} starts without ${silent.join(', ')}, which it cannot reach. It may need a TURN server.`,
-      );
-    return silent.length > 0 && !isLate;
+    const silent = this.silent();
+    if (silent.length === 0) return false;
+    if (!this.server.isUp) {
+      const { error } = this.server;
+      const message = `The signalling server ${this.#address} cannot be used. ${error ? messageOf(error) : 'It does not answer.'}`;
+      if (hasValues || isReturning) {
+        this.#report(message);
+        return false;
+      }
+      if (error || isLate) throw new Error(message, { cause: error });
+    }
+    if (!isLate || isReturning) return !isLate;
+    throw new Error(
+      `The group has a peer that does not answer: ${silent.join(', ')}. Its page may be suspended or offline, or the ` +
+        'network may block the connection. Try again later.',
+    );
   }
 
   /** @param {string} message */
   #report(message) {
     this.#context.onProblem({ name: this.name, kind: 'transport', message });
-  }
-
-  /** @param {string} id */
-  #markUnused(id) {
-    const remote = this.#remotes.get(id);
-    if (!remote) return;
-    remote.dueMs = Infinity;
-    remote.dialled?.close();
-  }
-
-  /** @param {Channel} channel */
-  #adopt(channel) {
-    const { pulse } = this.#context;
-    const remote = this.#remotes.get(channel.peer);
-    if (!remote) return channel.close();
-    remote.opening.set(channel, pulse.nowMs + CONNECT_MS);
-    if (remote.dueMs === Infinity) remote.dueMs = pulse.nowMs + REDIAL_MS.min;
-    channel.on('open', () => {
-      remote.opening.delete(channel);
-      if (remote.dialled === channel) remote.dialled = undefined;
-      if (remote.channels.push(channel) > CHANNELS_MAX) remote.channels[0]?.close();
-    });
-    channel.on('data', (packet) => {
-      remote.dueMs = pulse.nowMs + REDIAL_MS.min;
-      remote.dialCount = 0;
-      this.#receive(packet);
-    });
-    channel.on('close', () => {
-      remote.channels = remote.channels.filter((other) => other !== channel);
-    });
-  }
-
-  #onPulse() {
-    const { nowMs } = this.#context.pulse;
-    const mayDial = this.#keepServer();
-    for (const [id, remote] of this.#remotes) {
-      for (const [channel, endMs] of remote.opening) {
-        if (nowMs < endMs) continue;
-        remote.opening.delete(channel);
-        channel.close();
-      }
-      if (!mayDial || nowMs < remote.dueMs) continue;
-      remote.dialCount += 1;
-      remote.dueMs = nowMs + Math.min(REDIAL_MS.max, REDIAL_MS.min * 2 ** remote.dialCount);
-      try {
-        remote.dialled = this.#client.connect(id, { serialization: 'raw', reliable: true });
-        if (remote.dialled) this.#adopt(remote.dialled);
-      } catch (error) {
-        this.#report(`${this.name} could not dial a peer: ${messageOf(error)}`);
-      }
-    }
-  }
-
-  /** Returns whether it is connected. A server that has not noticed the loss does not confirm the return. */
-  #keepServer() {
-    const { nowMs } = this.#context.pulse;
-    if (nowMs - this.#reconnectMs < RECONNECT_MS) return false;
-    if (this.#client.disconnected) {
-      if (this.#hasServer) this.#report(`${this.name} has lost the signalling server. Connected peers carry on.`);
-      this.#hasServer = false;
-      this.#reconnectMs = nowMs;
-      this.#client.reconnect();
-    } else if (!this.#hasServer) {
-      this.#hasServer = true;
-      for (const remote of this.#remotes.values()) {
-        if (remote.dialCount > 0) remote.dueMs = nowMs;
-        remote.dialCount = 0;
-      }
-    }
-    return this.#hasServer;
   }
 }

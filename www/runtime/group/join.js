@@ -3,31 +3,70 @@
 import { checkObject, checkText, invalid } from '../checks.js';
 import { listenersOf, shielded } from '../listeners.js';
 import { Changes, errorOf } from './changes.js';
+import { Conflicts } from './conflicts.js';
 import { checkSize, jsonOf } from './json.js';
 import { TIMEOUT_MS_MAX } from './links.js';
 import { Mirror } from './mirror.js';
 import { loadProgram } from './program.js';
-import { Pulse } from './pulse.js';
+import { PULSE_MS, Pulse } from './pulse.js';
 import { seatingOf } from './seats.js';
 import { Visits } from './visits.js';
 
-/** @import { Problem } from '../../../pkg/runtime.js' */
+/** @import { Group, GroupOptions, Problem } from '../../../pkg/runtime.js' */
 
 /** A wireless link can stall for seconds without notice. */
 const TIMEOUT_MS = { tab: 1500, own: 1500, device: 4000 };
 const TIMEOUT_MS_MIN = 500;
+/** A device's traffic may be metered, so an idle link has only this many heartbeats in a timeout. */
+const HEARTBEATS = 4;
+const OPTIONS = ['name', 'transport', 'members', 'peerjs', 'store', 'timeoutMs', 'joinOnly', 'onProblem'];
+
+/** Throws if one is invalid. @param {GroupOptions} options @param {import('./seats.js').Seating} seating */
+function settingsOf(options, seating) {
+  const { timeoutMs = TIMEOUT_MS[seating.kind], joinOnly = false } = options;
+  if (!(Number.isFinite(timeoutMs) && timeoutMs >= TIMEOUT_MS_MIN && timeoutMs <= TIMEOUT_MS_MAX))
+    throw invalid('timeoutMs', `a number from ${TIMEOUT_MS_MIN} to ${TIMEOUT_MS_MAX}`, timeoutMs);
+  if (typeof joinOnly !== 'boolean') throw invalid('joinOnly', 'true or false', joinOnly);
+  const pulses = seating.kind === 'device' ? Math.floor(timeoutMs / HEARTBEATS / PULSE_MS) : 1;
+  return { timeoutMs, heartbeatMs: Math.max(1, pulses) * PULSE_MS, joinOnly };
+}
+
+/** The members of a group that only read. @param {Mirror} mirror */
+function viewOf(mirror) {
+  return {
+    get name() {
+      return mirror.name;
+    },
+    get host() {
+      return mirror.host;
+    },
+    get isHost() {
+      return mirror.host === mirror.name;
+    },
+    get status() {
+      return mirror.status;
+    },
+    get peers() {
+      return mirror.peers;
+    },
+    get presence() {
+      return mirror.presence;
+    },
+    get: (/** @type {string} */ key) => mirror.get(key),
+    entries: () => mirror.entries(),
+  };
+}
 
 /** @type {typeof import('../../../pkg/runtime.js').joinGroup} */
 export async function joinGroup(id, options = {}) {
   checkText('name of the group', id);
-  checkObject('options', options, ['name', 'transport', 'members', 'peerjs', 'store', 'timeoutMs', 'onProblem']);
+  checkObject('options', options, OPTIONS);
   const report = listenersOf(options).onProblem;
   const seating = seatingOf(options);
-  const { timeoutMs = TIMEOUT_MS[seating.kind] } = options;
-  if (!(Number.isFinite(timeoutMs) && timeoutMs >= TIMEOUT_MS_MIN && timeoutMs <= TIMEOUT_MS_MAX))
-    throw invalid('timeoutMs', `a number from ${TIMEOUT_MS_MIN} to ${TIMEOUT_MS_MAX}`, timeoutMs);
-  const program = await loadProgram(id);
+  const { timeoutMs, heartbeatMs, joinOnly } = settingsOf(options, seating);
   const mirror = new Mirror();
+  const conflicts = new Conflicts((problem) => report({ ...problem, name: mirror.name }));
+  const program = conflicts.watch(await loadProgram(id));
   /** @type {Set<(value: undefined) => void>} */
   const subscribers = new Set();
   /** Why the peer has left. */
@@ -42,8 +81,9 @@ export async function joinGroup(id, options = {}) {
   /** @param {string} reason */
   async function leave(reason) {
     end ||= reason;
-    notify(mirror.takeMembers({ name: mirror.name, host: null, peers: [], presence: [] }));
+    notify(mirror.takeMembers({ name: mirror.name, host: null, peers: [], presence: [], status: 'left' }));
     await visits.stop();
+    changes.resume();
     pulse.close();
   }
 
@@ -60,7 +100,8 @@ export async function joinGroup(id, options = {}) {
     return changes.add(key, how);
   }
 
-  const pulse = new Pulse(timeoutMs, (reason) => {
+  // The others count a silence from the last heartbeat, which may be earlier than the stall.
+  const pulse = new Pulse(timeoutMs - (heartbeatMs - PULSE_MS), (reason) => {
     const message = `The group’s worker has failed, so the others may drop this tab while it is hidden: ${reason}.`;
     report({ name: mirror.name, kind: 'transport', message });
   });
@@ -69,35 +110,23 @@ export async function joinGroup(id, options = {}) {
     program,
     pulse,
     timeoutMs,
+    heartbeatMs,
+    joinOnly,
+    known: new Map(),
+    conflicts,
     onMembers: (members) => notify(!end && mirror.takeMembers(members)),
     onUpdate: (update) => notify(mirror.takeUpdate(update)),
     onProblem,
   });
-  const changes = new Changes(visits);
+  const changes = new Changes(visits, pulse, timeoutMs);
   try {
     await visits.start();
   } catch (error) {
     await leave('It could not join.');
     throw error;
   }
-  return {
-    get name() {
-      return mirror.name;
-    },
-    get host() {
-      return mirror.host;
-    },
-    get isHost() {
-      return mirror.host === mirror.name;
-    },
-    get peers() {
-      return mirror.peers;
-    },
-    get presence() {
-      return mirror.presence;
-    },
-    get: (key) => mirror.get(key),
-    entries: () => mirror.entries(),
+  /** @type {Omit<Group<any, any>, keyof ReturnType<typeof viewOf>>} */
+  const methods = {
     set: async (key, value) => change(key, { json: jsonOf(value) }),
     delete: async (key) => change(key, { json: null }),
     async update(key, compute) {
@@ -115,4 +144,5 @@ export async function joinGroup(id, options = {}) {
     },
     leave: () => leave(`${mirror.name} has left the group.`),
   };
+  return Object.assign(viewOf(mirror), methods);
 }

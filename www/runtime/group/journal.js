@@ -30,6 +30,11 @@ export class Journal {
     if (this.#owner.disk) this.#records.push(record);
   }
 
+  /** Takes back records that are still waiting. @param {string[]} records */
+  withdraw(records) {
+    this.#records = this.#records.filter((record) => !records.includes(record));
+  }
+
   /** @param {() => void} release - is called once all that has been saved is durable */
   after(release) {
     this.#releases.push(release);

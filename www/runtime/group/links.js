@@ -18,6 +18,7 @@ import { PULSE_MS } from './pulse.js';
  * @property {number} answeredMs
  * @property {number} directMs - when it last answered without a relay
  * @property {number} busyMs - when either end last had a backlog of the other's data
+ * @property {number} heartbeatMs - how often it needs its host's ping
  * @property {number} chars - received since the last pulse
  */
 
@@ -44,6 +45,7 @@ export class Links {
    * @param {string} owner.boot
    * @param {readonly string[]} owner.members
    * @param {number} owner.timeoutMs - on a link without delay
+   * @param {number} owner.heartbeatMs - the shortest interval between heartbeats on an idle link
    * @param {import('./pulse.js').Pulse} owner.pulse
    * @param {(to: string, body: Greeting, path: string[]) => void} owner.send
    * @param {(name: string, boot: string) => void} owner.onReplaced - another peer has that one's name now
@@ -77,13 +79,40 @@ export class Links {
   }
 
   /** It grows with the group, so that a peer sends about ten greetings a second at most. */
-  #intervalMs() {
+  #spacingMs() {
     return Math.max(2, Math.ceil(this.#links.size / 2)) * PULSE_MS;
+  }
+
+  /** Between two greetings of a peer. */
+  intervalMs() {
+    return Math.max(this.#owner.heartbeatMs, this.#spacingMs());
+  }
+
+  /** For how long an answer shows that a link works. */
+  freshMs() {
+    return 2 * this.intervalMs();
+  }
+
+  /** @param {string} name */
+  isFresh(name) {
+    const link = this.#links.get(name);
+    return link !== undefined && this.#owner.pulse.nowMs - Math.max(link.answeredMs, link.busyMs) <= this.freshMs();
+  }
+
+  /** Between two pings of an idle host. @param {string} name */
+  heartbeatMs(name) {
+    return Math.min(this.#owner.heartbeatMs, this.#links.get(name)?.heartbeatMs ?? PULSE_MS);
+  }
+
+  /** Sends through other peers at once. @param {string} name */
+  loseDirect(name) {
+    const link = this.#links.get(name);
+    if (link) link.directMs = -Infinity;
   }
 
   /** @param {Link | undefined} link */
   #isDirect(link) {
-    return link !== undefined && this.#owner.pulse.nowMs - link.directMs <= 2 * this.#intervalMs();
+    return link !== undefined && this.#owner.pulse.nowMs - link.directMs <= this.freshMs();
   }
 
   /** The peers on the shortest known way, and then the receiver. @param {string} to */
@@ -105,7 +134,9 @@ export class Links {
     const routes = relayable
       .map((name) => this.pathTo(name))
       .filter(([first = '']) => this.#isDirect(this.#links.get(first)));
-    this.#owner.send(to, { ...body, isRunning: this.isRunning, routes }, path);
+    const { heartbeatMs } = this.#owner;
+    const pace = heartbeatMs > PULSE_MS && { heartbeatMs };
+    this.#owner.send(to, { ...body, ...pace, isRunning: this.isRunning, routes }, path);
   }
 
   /** @param {string} to */
@@ -118,7 +149,7 @@ export class Links {
 
   onPulse() {
     const { name: me, members, pulse } = this.#owner;
-    const keptMs = this.timeoutMs() + 2 * this.#intervalMs();
+    const keptMs = this.timeoutMs() + 2 * this.#spacingMs();
     for (const name of members) {
       const link = this.#links.get(name);
       if (!link) {
@@ -129,7 +160,7 @@ export class Links {
       link.chars = 0;
       if (isBusy) link.busyMs = pulse.nowMs;
       if (pulse.nowMs - Math.max(link.answeredMs, link.busyMs) > keptMs) this.#links.delete(name);
-      else if (isBusy || pulse.nowMs % this.#intervalMs() === 0) this.greet(name, isBusy);
+      else if (isBusy || pulse.nowMs % this.intervalMs() === 0) this.greet(name, isBusy);
     }
   }
 
@@ -149,7 +180,7 @@ export class Links {
   }
 
   /** @param {Packet & Greeting} packet */
-  handleWelcome({ from, boot, about, sentMs = 0, isRelayed, isRunning, routes = [] }) {
+  handleWelcome({ from, boot, about, sentMs = 0, isRelayed, isRunning, routes = [], heartbeatMs = PULSE_MS }) {
     const { pulse, members, onReplaced } = this.#owner;
     let link = this.#links.get(from);
     if (about !== this.#owner.boot || sentMs > performance.now() + 1) return;
@@ -158,7 +189,7 @@ export class Links {
       if (link && sentMs > 0 && sentMs <= link.sentMs) return;
       if (link) onReplaced(from, link.boot);
       const times = { roundTripMs: 0, sentMs, answeredMs: 0, directMs: -Infinity, busyMs: 0 };
-      link = { boot, isRunning: false, routes: [], chars: 0, ...times };
+      link = { boot, isRunning: false, routes: [], chars: 0, heartbeatMs, ...times };
       this.#links.set(from, link);
     }
     link.isRunning ||= isRunning === true;

@@ -8,6 +8,8 @@ export class Mirror {
   name = '';
   /** @type {string | null} */
   host = null;
+  /** @type {import('./peer.js').Members['status']} */
+  status = 'offline';
   /** @type {readonly string[]} */
   peers = [];
   /** @type {Readonly<Record<string, any>>} */
@@ -32,11 +34,12 @@ export class Mirror {
   }
 
   /** @param {import('./peer.js').Members} members @returns {boolean} whether anything has changed */
-  takeMembers({ name, host, peers, presence }) {
+  takeMembers({ name, host, peers, presence, status }) {
     const hasOtherPeers = peers.join() !== this.peers.join();
-    const hasOtherSeat = name !== this.name || host !== this.host;
+    const hasOtherSeat = name !== this.name || host !== this.host || status !== this.status;
     this.name = name;
     this.host = host;
+    this.status = status;
     if (hasOtherPeers) this.peers = Object.freeze(peers);
     return this.#takePresence(presence) || hasOtherPeers || hasOtherSeat;
   }

@@ -8,10 +8,11 @@ import { Copies } from './copies.js';
 import { BUSY_CHARS, Links } from './links.js';
 import { Presence } from './presence.js';
 import { PULSE_MS } from './pulse.js';
+import { Reach } from './reach.js';
 import { Replica } from './replica.js';
 import { Wire } from './wire.js';
 
-/** @import { Problem, Transport } from '../../../pkg/runtime.js' */
+/** @import { Group, Problem, Transport } from '../../../pkg/runtime.js' */
 /** @import { Greeting, Ordered, Packet } from './wire.js' */
 
 /**
@@ -21,10 +22,11 @@ import { Wire } from './wire.js';
  * @property {readonly string[]} members
  * @property {Transport} transport
  * @property {import('./storage.js').Storage} storage
- * @property {(links: Links, waitedMs: number) => boolean | Promise<boolean>} expectsMore - whether a starting peer should
- *   wait for further answers
+ * @property {(links: Links, waitedMs: number, past: {hasValues: boolean, isReturning: boolean}) => boolean | Promise<boolean>} expectsMore -
+ *   whether a starting peer should wait for further answers
+ * @property {import('./devices.js').Device} [device]
  */
-/** `host` is null while the peer is in no group. @typedef {{name: string, host: string | null, peers: string[], presence: [string, string][]}} Members */
+/** `host` is null while the peer is in no group. @typedef {{name: string, host: string | null, peers: string[], presence: [string, string][], status: Group['status']}} Members */
 /**
  * What all of a group's successive peers share.
  * @typedef {object} Context
@@ -32,6 +34,10 @@ import { Wire } from './wire.js';
  * @property {import('./program.js').Program} program
  * @property {import('./pulse.js').Pulse} pulse
  * @property {number} timeoutMs
+ * @property {number} heartbeatMs - between the heartbeats of an idle link
+ * @property {boolean} joinOnly
+ * @property {Map<string, number>} known - a device's peers that have not said goodbye; see reach.js
+ * @property {import('./conflicts.js').Conflicts} conflicts
  * @property {(members: Members) => void} onMembers
  * @property {(update: import('./replica.js').Update) => void} onUpdate
  * @property {(problem: Problem) => void} onProblem
@@ -40,6 +46,11 @@ import { Wire } from './wire.js';
 const PACKET_FORMAT = 2;
 /** A peer that answers greetings is asked for its copy this often. */
 const ASKS_MAX = 20;
+/**
+ * A peer gives up on joining after this many timeouts, and at least a minute, in which no values were arriving. This is
+ * real time, because pulses are rare on an overloaded machine. One long sleep counts only as `gapMsMax`.
+ */
+const JOINING = { timeouts: 15, minMs: 60_000, gapMsMax: 15_000 };
 /** How long a closing page's listeners may send changes after its goodbye. */
 const LINGER_MS = 50;
 
@@ -56,6 +67,12 @@ export class Peer {
   #wire;
   #links;
   #copies;
+  /** @type {Reach | undefined} */
+  #reach;
+  /** @type {Group['status']} */
+  #status = 'online';
+  #joiningMs = 0;
+  #pulsedUnixMs = Date.now();
   /** The peers whose values it has collected. @type {Set<string>} */
   #collected = new Set();
   /** When each peer that it has no link with began to greet. @type {Map<string, number>} */
@@ -78,7 +95,7 @@ export class Peer {
   /** @param {Seat} seat @param {Context} context */
   constructor(seat, context) {
     const { name, members } = seat;
-    const { program, pulse, timeoutMs } = context;
+    const { program, pulse, timeoutMs, heartbeatMs, known } = context;
     const boot = Math.random().toString(36).slice(2).padEnd(1, '0');
     this.name = name;
     this.#seat = seat;
@@ -95,10 +112,18 @@ export class Peer {
       boot,
       members,
       timeoutMs,
+      heartbeatMs,
       pulse,
-      send: (to, body, path) => this.#wire.send(to, { ...body, presenceSeen: this.presence.seenOf(to) }, path),
+      // A channel can open while the store is being read, and the answer to a greeting would then be dropped.
+      send: (to, body, path) =>
+        this.#isListening && this.#wire.send(to, { ...body, presenceSeen: this.presence.seenOf(to) }, path),
       onReplaced: (peer, oldBoot) => this.#handleGone(peer, oldBoot),
     });
+    if (seat.device) {
+      const onWake = () => this.replica?.handleWake();
+      seat.device.attach(boot, this.#links);
+      this.#reach = new Reach(seat.device, { links: this.#links, pulse, heartbeatMs, known, onWake });
+    }
     this.#copies = new Copies({
       pulse,
       timeoutMs: () => this.#links.timeoutMs(),
@@ -115,10 +140,14 @@ export class Peer {
     });
   }
 
-  /** @param {string[]} inherited - the snapshot of this page's previous peer @returns {Promise<boolean>} false if another has to try again */
-  async join(inherited) {
+  /**
+   * @param {string[]} inherited - the snapshot of this page's previous peer
+   * @param {boolean} isReturning - whether one of this page's peers has joined before
+   * @returns {Promise<boolean>} false if another has to try again
+   */
+  async join(inherited, isReturning) {
     const { name, members, transport, storage } = this.#seat;
-    const { program, pulse, onUpdate } = this.#context;
+    const { id, program, pulse, conflicts, joinOnly, onUpdate } = this.#context;
     const links = this.#links;
     const endpoint = await transport.open(name, (text) => this.#isListening && this.#wire.receive(text));
     checkMethods('result of open()', endpoint, ['send', 'close']);
@@ -129,12 +158,18 @@ export class Peer {
     this.#isListening = true;
     this.#stopPulse = pulse.listen(() => this.#onPulse());
     for (const member of members) links.greet(member);
-    await this.#collect();
+    const empty = program.merge([]);
+    await this.#collect({ hasValues: this.snapshot !== empty, isReturning });
+    const mayFound = () => !joinOnly || isReturning || this.snapshot !== empty;
+    // The founder may be starting at the same moment.
+    if (!mayFound()) await this.#waitFor(() => links.names().length === 0 || links.running().length > 0);
+    if (this.#end) throw this.#end;
     if (this.#refusal && links.names().length === 0) throw new Error(this.#refusal);
     const [contact = null] = links.running();
     if (contact === null) {
       const more = await this.#read(() => storage.readAgain(this.#collected.size));
       if (more.length > 0) this.snapshot = program.merge([this.snapshot, ...more]);
+      if (!mayFound()) throw new Error(`No peer of the group “${id}” is running. Try again when one is.`);
     }
     this.replica = new Replica(
       { snapshot: this.snapshot, contact, disk },
@@ -144,6 +179,8 @@ export class Peer {
         members,
         pulse,
         links,
+        reach: this.#reach,
+        conflicts,
         send: (to, body) => this.#sendInOrder(to, body),
         onUpdate,
         onMembers: () => this.#showMembers(),
@@ -181,13 +218,14 @@ export class Peer {
     return result;
   }
 
-  async #collect() {
+  /** @param {Parameters<Seat['expectsMore']>[2]} past */
+  async #collect(past) {
     const { pulse } = this.#context;
     const startMs = pulse.nowMs;
     /** @type {Map<string, {count: number, dueMs: number}>} */
     const asks = new Map();
     for (; ; await pulse.next()) {
-      const expectsMore = await this.#seat.expectsMore(this.#links, pulse.nowMs - startMs);
+      const expectsMore = await this.#seat.expectsMore(this.#links, pulse.nowMs - startMs, past);
       if (this.#end) throw this.#end;
       // A peer without the extension sends its values when it introduces the node.
       const lacking = this.#links.names().filter((name) => this.#wire.isExtended(name) && !this.#collected.has(name));
@@ -220,6 +258,12 @@ export class Peer {
     while (!this.#end && !isReady() && pulse.nowMs - startMs < 2 * this.#links.timeoutMs()) await pulse.next();
   }
 
+  /** Whether this is a device that must not decide an update now. */
+  isCutOff() {
+    this.#reach?.noticeWake();
+    return !this.#end && (this.replica?.isCutOff() ?? false);
+  }
+
   untilUnited() {
     return this.#waitFor(() => this.isUnited());
   }
@@ -229,7 +273,7 @@ export class Peer {
     const links = this.#links;
     /** @param {string} name */
     const isCurrent = (name) => (links.get(name)?.answeredMs ?? 0) > this.#context.pulse.stalledMs() + PULSE_MS;
-    return this.#hasMet(links.running()) && links.running().every(isCurrent);
+    return !this.isCutOff() && this.#hasMet(links.running()) && links.running().every(isCurrent);
   }
 
   /** Says goodbye for a page that is closing. The peer can still send changes. */
@@ -278,7 +322,8 @@ export class Peer {
   #showMembers() {
     if (!this.#hasJoined || !this.replica || this.#end) return;
     const { host, peers } = this.replica;
-    this.#context.onMembers({ name: this.name, host, peers, presence: this.presence.of(peers) });
+    this.#status = this.#reach?.status() ?? 'online';
+    this.#context.onMembers({ name: this.name, host, peers, presence: this.presence.of(peers), status: this.#status });
   }
 
   /** @param {string} to @param {Ordered} body */
@@ -287,16 +332,30 @@ export class Peer {
   }
 
   #onPulse() {
+    this.#reach?.noticeWake();
     for (const [name, { boot, dueMs }] of this.#lingering) if (performance.now() >= dueMs) this.#handleGone(name, boot);
     this.#links.onPulse();
     this.#copies.onPulse();
     this.presence.sendDue();
+    for (const name of this.replica?.peers ?? []) if (!this.#departed.has(name)) this.#reach?.include(name);
+    this.#reach?.onPulse(this.replica?.isUpdating() ?? false);
     this.replica?.onPulse();
+    if (this.#reach && this.#reach.status() !== this.#status) this.#showMembers();
+    if (!this.#hasJoined) this.#limitJoining();
+  }
+
+  #limitJoining() {
+    const gapMs = Math.min(Date.now() - this.#pulsedUnixMs, JOINING.gapMsMax);
+    this.#pulsedUnixMs = Date.now();
+    if (!this.#links.names().some((name) => this.#copies.isFetching(name))) this.#joiningMs += gapMs;
+    if (this.#joiningMs > Math.max(JOINING.minMs, JOINING.timeouts * this.#context.timeoutMs))
+      this.#fail(new Error(`${this.name} cannot join: the group does not settle. Try again later.`));
   }
 
   /** @param {Packet} packet */
   #handle(packet) {
     const { from, boot } = packet;
+    this.#reach?.noticeWake();
     if (packet.type === 'refuse' || from === this.name) return this.#handleNameClash(packet);
     if (!this.#hasJoined) this.#context.pulse.wake();
     if (this.#copies.isFetching(from)) this.#links.countData(from, BUSY_CHARS);
@@ -318,6 +377,8 @@ export class Peer {
         return void this.#lingering.set(from, { boot, dueMs: performance.now() + LINGER_MS });
       default:
         if (packet.type === 'copy' && this.replica) return;
+        // A former host would decide the proposals that were queued while it was away.
+        if (packet.type === 'message' && this.#reach?.isStale(from)) return;
         if (packet.type === 'message') this.#links.countData(from, packet.message.length);
         return this.#copies.receive(packet);
     }
@@ -342,6 +403,7 @@ export class Peer {
     const link = this.#links.get(from);
     if (link?.boot === boot) {
       this.#greetedMs.delete(from);
+      this.#reach?.handleAnswer(from);
       this.presence.repair(from, packet.presenceSeen);
       if (link.isRunning) this.replica?.meet(from);
     } else if (!this.#greetedMs.has(from)) {
@@ -356,6 +418,7 @@ export class Peer {
     this.#lingering.delete(from);
     this.#greetedMs.delete(from);
     this.#copies.abandon(from);
+    if ((this.#links.get(from)?.boot ?? boot) === boot) this.#reach?.handleGoodbye(from);
     this.#links.forget(from, boot);
     this.replica?.receive({ ...this.#header, from, boot, type: 'gone' });
   }

@@ -87,6 +87,8 @@ function deviceSeating(peerjs, { store }) {
   // Two tabs would otherwise overwrite each other's store.
   if (store && !hasSiteLocks() && 'document' in globalThis)
     throw new Error('A store needs a page on HTTPS or localhost.');
+  /** @type {Map<string, number>} */
+  const lostMs = new Map();
   return {
     kind: 'device',
     async take(context, preferred, onLost) {
@@ -94,13 +96,14 @@ function deviceSeating(peerjs, { store }) {
       const place = store && hasSiteLocks() ? await takePlace(context) : null;
       const storage = place ? siteStorage(context, store, place) : ownStorage(context, store, 'a', PLACES);
       try {
-        const device = await connectDevice(peerjs, context, preferred, onLost);
+        const device = await connectDevice(peerjs, context, { preferred, lostMs, onLost });
         return {
           name: device.name,
           members: PLACES,
           transport: device,
           storage,
-          expectsMore: (links) => device.expectsMore(links),
+          device,
+          expectsMore: (...given) => device.expectsMore(...given),
         };
       } catch (error) {
         await storage.close();

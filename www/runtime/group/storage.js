@@ -80,6 +80,8 @@ export function siteStorage(context, storeOf, place) {
             .then(() => store.close?.())
             .finally(free?.release),
         );
+      // Opening a database would create it.
+      if (free && (await peekerOf(store)?.())?.length === 0) return { disk: null, snapshots: [] };
       const { disk, snapshots } = await load(context, read ? { ...store, read } : store, name, PLACES);
       return { disk: free && disk, snapshots };
     };

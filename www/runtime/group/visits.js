@@ -19,6 +19,7 @@ export class Visits {
   #inherited = [];
   #presence = '';
   #isAway = false;
+  #hasJoined = false;
   /** Whether the present peer was stopped in order to be replaced. */
   #isInterrupted = false;
   #events = new AbortController();
@@ -93,17 +94,24 @@ export class Visits {
         dueMs = pulse.nowMs + RETRY_MS;
       }
     }
+    this.#hasJoined = true;
     this.#joining = null;
   }
 
   async #visit() {
     const last = this.#peer;
     if (last?.snapshot) this.#inherited = [last.snapshot];
-    if (last) this.#context.onMembers({ name: last.name, host: null, peers: [], presence: [] });
+    if (last) this.#context.onMembers({ name: last.name, host: null, peers: [], presence: [], status: 'offline' });
     const seat = await this.#seating.take(this.#context, last?.name, () => this.#replace());
     this.#peer = new Peer(seat, this.#context);
     this.#peer.presence.publish(this.#presence);
-    return this.#peer.join(this.#inherited);
+    return this.#peer.join(this.#inherited, this.#hasJoined);
+  }
+
+  /** Whether this is a device whose updates have to wait. */
+  isCutOff() {
+    if (this.#seating.kind !== 'device' || this.#events.signal.aborted) return false;
+    return this.#joining !== null || (this.#peer?.isCutOff() ?? false);
   }
 
   /** Calls `work` at once if the page has a peer, and otherwise when it has one again. @template T @param {(peer: Peer) => Promise<T>} work */

@@ -13,8 +13,9 @@ import { FIELDS, checkPacket, packetWriter, parsePacket } from '../packet.js';
 /**
  * `sentMs` is the time of the hello, which its welcome repeats. `routes` are the sender's paths to other peers. `isBusy`
  * says that it is working through the receiver's data, and `presenceSeen` which presence of the receiver it has.
+ * With `heartbeatMs`, the sender needs its host's ping only that often.
  * @typedef {{type: 'hello' | 'welcome', about?: string, isRunning?: boolean, sentMs?: number, routes?: string[][],
- *   isRelayed?: boolean, isBusy?: boolean, presenceSeen?: string}} Greeting
+ *   isRelayed?: boolean, isBusy?: boolean, presenceSeen?: string, heartbeatMs?: number}} Greeting
  */
 /**
  * With `hashes`, the message is empty, and copies.js fetches it. After `lingers`, the sender's last changes may follow.
@@ -136,7 +137,7 @@ export class Wire {
   /** Throws if it is malformed. @param {any} packet */
   #check(packet) {
     checkPacket(packet, this.#header.from, GROUP_FIELDS);
-    const { type, routes = [], hashes = type === 'want' ? null : [], sentMs = 0 } = packet;
+    const { type, routes = [], hashes = type === 'want' ? null : [], sentMs = 0, heartbeatMs = 0 } = packet;
     /** @param {any} path */
     const isPath = (path) =>
       isListOf(path, (name) => typeof name === 'string') && path.length > 0 && new Set(path).size === path.length;
@@ -144,6 +145,7 @@ export class Wire {
       isListOf(routes, isPath) &&
       isListOf(hashes, (hash) => typeof hash === 'string') &&
       Number.isFinite(sentMs) &&
+      Number.isFinite(heartbeatMs) &&
       (type !== 'bundle' || Array.isArray(packet.bodies)) &&
       (type !== 'relay' || (isPath(packet.path) && this.#members.includes(packet.path[0]))) &&
       (type !== 'presence' || Number.isSafeInteger(packet.serial));

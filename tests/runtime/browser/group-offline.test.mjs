@@ -1,0 +1,152 @@
+// Devices that are cut off, survive their peers, or join at a bad moment. group-faults.test.mjs mixes such faults.
+//
+// Needs: step-watercraft
+
+import assert from 'node:assert/strict';
+import { after, before, describe, it } from 'node:test';
+import { runsLong } from '../../../xtask/test/tier.mjs';
+import { startDevices } from '../../support/devices.mjs';
+import { HANG_MS, poll } from '../../support/poll.mjs';
+
+let lab;
+
+async function joinAll(id, count, options) {
+  const devices = [];
+  while (devices.length < count) {
+    devices.push(await lab.open());
+    await devices.at(-1).join(id, options);
+  }
+  for (const device of devices) await poll(async () => (await device.view()).peers.length).equal(count);
+  return devices;
+}
+
+/** Resolves with the list, or with the status of the error. */
+const append = (device, item) =>
+  device.run((last) => window.group.update('list', (list = []) => [...list, last]).catch(({ status }) => status), item);
+const shown = (device, field) => poll(async () => (await device.view())[field]);
+const textOf = (device, id) => poll(() => device.page.$eval(`#${id}`, (element) => element.textContent));
+
+const CASES = {
+  async 'a host that is cut off takes back its last update, and its next one runs on the group’s value'() {
+    const [a, b] = await joinAll('cut', 2, { hasStore: true });
+    await append(a, 'first');
+    const end = await a.stall();
+    const outcomes = await Promise.all([append(a, 'doubtful'), append(b, 'b')]);
+    assert.deepEqual(outcomes, ['unknown', ['first', 'b']]);
+    await shown(a, 'status').equal('offline');
+    const waiting = append(a, 'a');
+    await a.run(() => window.group.set('note', 1));
+    await shown(a, 'values').deepEqual({ list: ['first'], note: 1 });
+    await end();
+    await waiting;
+    for (const device of [a, b]) await shown(device, 'values').deepEqual({ list: ['first', 'b', 'a'], note: 1 });
+  },
+
+  async 'the survivor of a crash goes on while it has the server, and then its updates fail in time'() {
+    const [a, b] = await joinAll('crash', 2, { timeoutMs: 2000 });
+    await a.crash();
+    const alone = await append(b, 'alone');
+    assert.deepEqual(alone, ['alone']);
+    const end = await b.stall();
+    await shown(b, 'status').equal('offline');
+    const outcome = await append(b, 'offline');
+    assert.equal(outcome, 'failed');
+    await end();
+    await shown(b, 'status').equal('online');
+    const list = await append(b, 'back');
+    assert.deepEqual(list, ['alone', 'back']);
+  },
+
+  async 'connected peers, and the last after a goodbye, need no server'() {
+    const [a, b] = await joinAll('goodbye', 2);
+    for (const device of [a, b]) await device.loseServer();
+    await shown(b, 'status').equal('no-server');
+    await append(b, 'both');
+    await a.run(() => window.group.leave());
+    const list = await append(b, 'last');
+    assert.deepEqual(list, ['both', 'last']);
+  },
+
+  async 'a closed channel gives no seat away twice, between devices with one token'() {
+    const devices = await joinAll('seat', 2, { token: 'shared' });
+    await devices[1].closeChannels();
+    const take = (device, me) => device.run((name) => window.group.update('seat', (owner) => owner ?? name), me);
+    const owners = await Promise.all(devices.map(take));
+    assert.equal(owners[0], owners[1]);
+  },
+
+  async 'an update whose function blocks the page counts once'() {
+    const [a, b] = await joinAll('slow', 2);
+    const count = await a.run(() =>
+      window.group.update('count', (old = 0) => {
+        for (const endMs = Date.now() + 3000; Date.now() < endMs; );
+        return old + 1;
+      }),
+    );
+    assert.equal(count, 1);
+    await shown(b, 'values').deepEqual({ count: 1 });
+  },
+
+  async 'a newcomer leaves its name to a peer that has lost only the server'() {
+    const [a, b] = await joinAll('name', 2);
+    await a.loseServer();
+    const c = await lab.open();
+    await c.join('name');
+    await shown(c, 'name').equal('c');
+    for (const [index, device] of [a, b, c].entries()) await append(device, index);
+    await shown(a, 'values').deepEqual({ list: [0, 1, 2] });
+  },
+
+  async 'a guest founds no group while the founder sleeps'() {
+    const [founder] = await joinAll('trip', 1);
+    await append(founder, 'tent');
+    const wake = await founder.suspend();
+    const guest = await lab.open();
+    await assert.rejects(guest.join('trip'), /a peer that does not answer: a\./);
+    await wake();
+    await guest.join('trip');
+    const list = await append(guest, 'rope');
+    assert.deepEqual(list, ['tent', 'rope']);
+  },
+
+  async 'without the server, a device opens its one database, and joins later'() {
+    const [a, b] = await joinAll('shop', 2, { hasStore: true });
+    await append(b, 'milk');
+    const end = await b.loseServer();
+    await b.page.reload();
+    await assert.rejects(b.join('other', { hasStore: true }), /signalling server 127.0.0.1 cannot be used/);
+    await b.join('shop', { hasStore: true });
+    const { status, values } = await b.view();
+    assert.deepEqual([status, values], ['offline', { list: ['milk'] }]);
+    await append(a, 'tea');
+    const waiting = append(b, 'eggs');
+    await end();
+    await waiting;
+    await shown(a, 'values').deepEqual({ list: ['milk', 'tea', 'eggs'] });
+    await poll(() => a.run(async () => (await indexedDB.databases()).map(({ name }) => name))).deepEqual(['shop-a']);
+  },
+
+  async 'the example waits with an invitation until the list is there, and shows its status'() {
+    const [founder, guest] = [await lab.open(), await lab.open()];
+    await guest.page.goto(`${lab.url}#party`);
+    await textOf(guest, 'joining').match(/No peer of the group “party” is running/);
+    await founder.join('party');
+    await founder.run(() => window.group.set('cake', { count: 1 }));
+    await textOf(guest, 'list').match(/^1 × cake/);
+    await textOf(guest, 'connection').equal('Online.');
+  },
+};
+
+if (runsLong())
+  describe('devices', () => {
+    before(async () => {
+      lab = await startDevices();
+    });
+    after(() => lab.close());
+    for (const [title, body] of Object.entries(CASES))
+      it(title, { timeout: HANG_MS }, async (t) => {
+        t.after(lab.closeDevices);
+        await body();
+        assert.deepEqual(lab.errors.splice(0), []);
+      });
+  });
