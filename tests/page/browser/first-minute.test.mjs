@@ -27,14 +27,14 @@ async function guide(page) {
 async function follow(page, name) {
   await page.waitForFunction(
     (wanted) => {
-      const button = document.querySelector('[slot="guide"] .guide-go');
+      const button = document.querySelector('#lab > [slot="guide"] .guide-go');
       return button?.textContent === wanted && button.getAttribute('aria-disabled') === 'false';
     },
     {},
     name,
   );
   const { text } = await guide(page);
-  await page.locator('[slot="guide"] .guide-go').click();
+  await page.locator('#lab > [slot="guide"] .guide-go').click();
   await page.waitForFunction(
     (before) =>
       document.querySelector('[slot="guide"] .guide-text')?.textContent !== before &&

@@ -50,16 +50,19 @@ eachBrowser.short('a tour is found in the library, and its button does what it s
   await page.waitForSelector('#scenarios:not([aria-busy])');
   // From a cold start the third press is inside a tour.
   await page.locator('[data-id="tour raft/4-one-vote-each"]').click();
-  const go = '.guide[aria-label="Lesson"] .guide-go[aria-disabled="false"]';
+  // The first lesson stays in the page, with the same button, until the chosen one has opened.
+  const go = '#lab .guide[aria-label="Lesson"] .guide-go[aria-disabled="false"]';
   await page.waitForSelector(go);
-  await poll(() => page.$eval('.guide-text', (text) => text.textContent)).match(/^Michel and Jean-Pierre have timed/);
+  await poll(() => page.$eval('#lab .guide-text', (text) => text.textContent)).match(
+    /^Michel and Jean-Pierre have timed/,
+  );
   await assertAccessible(page);
   await page.locator(go).click();
   await page.waitForSelector('#lab .guide-head ::-p-text(2 of 7)');
   await poll(() => ask(page, (element) => element.hasAttribute('failed'))).ok();
   await page.locator(go).click();
   await poll(() => page.$eval(go, (button) => button.textContent)).equal('Next');
-  await poll(() => page.$eval('.guide-text', (text) => text.textContent ?? '')).match(/^Aïcha refuses the second/);
+  await poll(() => page.$eval('#lab .guide-text', (text) => text.textContent ?? '')).match(/^Aïcha refuses the second/);
   await poll(() => ask(page, (element) => element.branch)).equal(1, 'the original run is kept as a branch');
   await settle(page);
   const isBranchAnnounced = await ask(page, ({ shadowRoot }) =>
@@ -68,9 +71,9 @@ eachBrowser.short('a tour is found in the library, and its button does what it s
   assert.equal(isBranchAnnounced, false);
   await page.locator(go).click();
   await page.waitForSelector('#lab[ready] .guide-head ::-p-text(3 of 7)');
-  await page.waitForSelector(`#lab ${go}`);
+  await page.waitForSelector(go);
   await poll(() => page.$eval(go, (button) => button === document.activeElement)).ok('Enter would continue');
-  await page.locator('.guide-back').click();
+  await page.locator('#lab .guide-back').click();
   await page.waitForSelector('#lab[ready] .guide-head ::-p-text(2 of 7)');
   await page.locator('#scenario').click();
   await poll(() => page.$eval('[data-id="tour raft/4-one-vote-each"]', (one) => one.textContent ?? '')).match(
@@ -79,7 +82,7 @@ eachBrowser.short('a tour is found in the library, and its button does what it s
   await page.keyboard.press('Escape');
   await page.evaluate(() => location.assign('#raft/4-one-vote-each/7'));
   await page.waitForSelector('#lab[ready] .guide-head ::-p-text(7 of 7)');
-  await page.locator(`#lab ${go}`).click();
+  await page.locator(go).click();
   await page.waitForSelector('#lab .guide-go[data-leaves]');
   await page.locator('#all-tools').click();
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try')?.checkVisibility());
@@ -88,7 +91,7 @@ eachBrowser.short('a tour is found in the library, and its button does what it s
 
 /** The mission's status. @param {Page} page @param {string} words */
 async function untilScore(page, words) {
-  await poll(() => page.$eval('.mission .guide-head span', (score) => score.textContent)).equal(words);
+  await poll(() => page.$eval('#lab .mission .guide-head span', (score) => score.textContent)).equal(words);
 }
 
 eachBrowser.slow('a mission counts actions, gives hints, and compares with par', async ({ open }) => {
@@ -101,7 +104,7 @@ eachBrowser.slow('a mission counts actions, gives hints, and compares with par',
   await untilScore(page, '0 actions · par 6');
   await settle(page);
   await drawn(page);
-  const pressIn = (/** @type {string} */ words) => page.locator(`.mission button::-p-text(${words})`).click();
+  const pressIn = (/** @type {string} */ words) => page.locator(`#lab .mission button::-p-text(${words})`).click();
   await pressIn('Hint');
   await pressIn('Next hint (2 of 3)');
   await pressIn('Next hint (3 of 3)');
@@ -123,7 +126,7 @@ eachBrowser.slow('a mission counts actions, gives hints, and compares with par',
     const actions = index === 0 ? '1 action' : `${index + 1} actions`;
     await untilScore(page, `${index === 5 ? '★★★ ' : ''}${actions} · par 6`);
   }
-  await poll(() => page.$eval('.guide-text', (text) => text.textContent ?? '')).match(
+  await poll(() => page.$eval('#lab .guide-text', (text) => text.textContent ?? '')).match(
     /^Done with 6 actions\. The checker/,
   );
   // “Show me” plays the next mission’s solution, which earns no star.
