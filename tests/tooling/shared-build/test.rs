@@ -4,31 +4,29 @@
 use std::collections::BTreeSet;
 use std::process::Command;
 
-const ENGINE: &str = "consensus-lab-engine ";
-
-/// The engine and each package below it, with the features that they get from these arguments of `cargo tree`.
-fn engine_with_features(arguments: &str) -> BTreeSet<String> {
+/// The lines of `cargo tree`: each package, and its features.
+fn packages_of(arguments: &str) -> BTreeSet<(String, String)> {
     let output = Command::new(env!("CARGO"))
         .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."))
-        .args(["tree", "--locked", "--no-dedupe", "--prefix", "depth", "--format", " {p} {f}"])
+        .args(["tree", "--locked", "--prefix", "none", "--format", "{p}|{f}"])
         .args(arguments.split(' '))
         .output()
         .expect("cargo starts");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let tree = String::from_utf8_lossy(&output.stdout);
-    let packages = tree.lines().filter_map(|line| {
-        let (depth, package) = line.split_once(' ')?;
-        Some((depth.parse::<usize>().ok()?, package))
-    });
-    // At depth 0, the tree has the engine's dev-dependencies too.
-    let mut from_engine = packages.skip_while(|(depth, package)| *depth == 0 || !package.starts_with(ENGINE));
-    let (engine_depth, engine) = from_engine.next().expect("the engine is a dependency");
-    let below = from_engine.take_while(|(depth, _)| *depth > engine_depth).map(|(_, package)| package);
-    below.chain([engine]).map(String::from).collect()
+    let tree = String::from_utf8_lossy(&output.stdout).replace(" (*)", "");
+    let packages = tree.lines().filter_map(|line| line.rsplit_once('|'));
+    packages.map(|(package, features)| (package.to_owned(), features.to_owned())).collect()
 }
 
 #[test]
 fn every_command_gives_the_engine_the_same_features() {
+    let in_engine = packages_of("--package consensus-lab-engine --features typescript --edges no-dev");
+    assert!(in_engine.iter().any(|(package, _)| package.starts_with("syn ")), "the tree has no macros: {in_engine:?}");
+    let engine_with_features = |arguments: &str| {
+        let mut packages = packages_of(arguments);
+        packages.retain(|(package, _)| in_engine.iter().any(|(other, _)| other == package));
+        packages
+    };
     let of_cargo_test = engine_with_features("--edges normal,build,dev");
     for (command, arguments) in [
         ("cargo build", "--edges no-dev"),
