@@ -138,7 +138,8 @@ const CASES = {
 };
 
 if (runsLong())
-  describe('devices', () => {
+  // One at a time, because each closes all devices when it ends.
+  describe('devices', { concurrency: 1 }, () => {
     before(async () => {
       lab = await startDevices();
     });
