@@ -6,6 +6,7 @@ import { PROGRAM_VARIABLE, buildTools, commandLine, targetFolder, workspace } fr
 import { buildElement } from '../build/element.mjs';
 import { buildExample } from '../build/example.mjs';
 import { buildBundles, buildWasm } from '../build/index.mjs';
+import { writeManifest } from '../build/manifest.mjs';
 import { TRACE } from '../build/module-list.mjs';
 import { ALL, OPENING, STEP, buildOrder, folderOf } from '../build/modules.mjs';
 import { buildPage } from '../build/page.mjs';
@@ -106,6 +107,8 @@ export async function handbook() {
  * @returns {Promise<(need: string) => Promise<unknown>>} waits for a need
  */
 export async function prepare(needs, { mode, givenTarball }) {
+  // Tests read it too, also those that need no build.
+  writeManifest();
   const modules = buildOrder(await workspace());
   const wanted = withBases(needs, modules);
   const forGlue = Object.entries(GLUES).flatMap(([need, keys]) => (wanted.has(need) ? keys : []));

@@ -19,7 +19,7 @@ const built = lazy(async () => {
   await succeed(['git', 'clone', await repositoryUrl(), '.'], { cwd });
   const command = INSTALL.command('wasm-pack build');
   await withOwnBindgen((env) => succeed(command, { cwd, env: { ...process.env, ...env } }));
-  // Any build will do, and this one compiles nothing.
+  // Any build or test will do, and this one compiles nothing.
   await succeed(['npm', 'test', '--', 'tests/page/node/library.test.mjs'], { cwd });
   return cwd;
 });
