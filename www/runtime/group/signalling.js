@@ -10,7 +10,7 @@ import { messageOf } from '../checks.js';
 
 /**
  * The parts of PeerJS that are used.
- * @typedef {Emitter & {disconnected: boolean, destroyed: boolean, socket: Emitter & {send: (message: object) => void},
+ * @typedef {Emitter & {disconnected: boolean, destroyed: boolean, socket?: Emitter & {send: (message: object) => void},
  *   connect: (id: string, options: object) => Channel | undefined, disconnect: () => void, reconnect: () => void,
  *   destroy: () => void}} Client
  */
@@ -77,7 +77,7 @@ export class Signalling {
     });
     client.on('disconnected', () => client === this.#client && this.#setUp(false));
     client.on('error', (error) => client === this.#client && this.#handleError(error, token));
-    client.socket.on('message', ({ type, src, payload }) => {
+    client.socket?.on('message', ({ type, src, payload }) => {
       if (type === 'OFFER' || type === 'ANSWER') this.#listener?.onSignal(src);
       if (src !== this.#id || !Number.isFinite(payload?.probedMs)) return;
       this.confirmedMs = payload.probedMs;
@@ -134,9 +134,15 @@ export class Signalling {
     const { nowMs } = this.#pulse;
     if (nowMs - this.#probedMs < intervalMs || this.#client.disconnected) return;
     this.#probedMs = nowMs;
+    const { socket } = this.#client;
+    if (!socket) {
+      // A class that stands in for PeerJS may have none. Its connection then counts until it reports the loss.
+      if (this.isUp) this.confirmedMs = nowMs;
+      return;
+    }
     this.#askedMs = Math.min(this.#askedMs, nowMs);
     // Every server relays a candidate, and PeerJS ignores one that belongs to no connection.
-    this.#client.socket.send({ type: 'CANDIDATE', dst: this.#id, payload: { probedMs: nowMs } });
+    socket.send({ type: 'CANDIDATE', dst: this.#id, payload: { probedMs: nowMs } });
   }
 
   onPulse() {
