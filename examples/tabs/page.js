@@ -20,10 +20,13 @@ const show = (id, ...content) => byId(id).replaceChildren(...content);
 const showError = ({ message }) => show('status', message);
 const report = (change) => change.then(() => show('status'), showError);
 
-/** The status shows the state of the connection, so problems of the transport need no message. */
+/** The message of the latest problem with the connection. */
+let outage = '';
+
 function showProblem({ kind, message, key, value }) {
+  if (kind === 'transport') outage = message;
   if (kind === 'discarded') show('status', `“${value.count} × ${key}” was replaced by a change on another device.`);
-  else if (kind !== 'transport') show('status', message);
+  else show('status', message);
 }
 
 /** Whoever knows the id can join, so it is random. It is in the fragment, which no web server sees. */
@@ -50,6 +53,15 @@ async function join(id, isInvited) {
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
   }
+}
+
+/** A device that is back no longer shows why it was away. */
+function drawConnection(status) {
+  const before = byId('connection').textContent;
+  if (before === CONNECTION[status]) return;
+  show('connection', CONNECTION[status]);
+  const isBack = status === 'online' && before !== '';
+  if (isBack && byId('status').textContent === outage) show('status');
 }
 
 function row(text, ...buttons) {
@@ -86,7 +98,7 @@ function draw(group) {
   }
   const describe = (name) => (group.presence[name] ? `${name} is typing “${group.presence[name]}”` : `${name} is here`);
   show('peers', ...group.peers.map((name) => row(describe(name))));
-  if (byId('connection').textContent !== CONNECTION[group.status]) show('connection', CONNECTION[group.status]);
+  drawConnection(group.status);
   show('name', group.name);
   show('host', group.host ?? '–');
 }
