@@ -6,7 +6,7 @@
 
 import { byId } from './by-id.js';
 import { storiesIn } from './catalog.js';
-import { offersOf } from './home/actions.js';
+import { offersOf } from '../run/offers.js';
 import { drawOffers, drawScreen, homePart, loadHomes } from './home/screen.js';
 import { BROKEN } from './routes.js';
 import { hasWork } from './runs.js';
@@ -19,7 +19,7 @@ import { list } from '../text/format.js';
 import { setAttribute, setText, show } from '../view/dom.js';
 
 /** @typedef {Pick<import('./lab-page.js').Parts, 'runs' | 'navigation' | 'catalog' | 'warn'>} Page */
-/** @typedef {import('./home/actions.js').Home} Home */
+/** @typedef {import('../run/offers.js').Home} Home */
 /** @typedef {import('./runs.js').Run} Run */
 /** @typedef {import('./catalog.js').Scenario} Scenario */
 /** @typedef {import('../engine/messages.js').Setup} Setup */

@@ -1,6 +1,6 @@
 /** Keeps the home screen's cluster going: on real workers if it can, and in the simulator otherwise. */
 
-import { offersOf } from './actions.js';
+import { offersOf } from '../../run/offers.js';
 import { untilStepBuilt } from '../../engine/compiling.js';
 import { EngineError } from '../../engine/engine-error.js';
 import { createQueue } from '../../run/queue.js';
@@ -23,7 +23,7 @@ export class HomeCluster {
   #inTurn = createQueue();
   #isStepBuilt = false;
 
-  /** @param {import('../../element.js').ConsensusLab} element - has not opened yet @param {import('./actions.js').Home} home */
+  /** @param {import('../../element.js').ConsensusLab} element - has not opened yet @param {import('../../run/offers.js').Home} home */
   constructor(element, home) {
     this.element = element;
     this.home = home;

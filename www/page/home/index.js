@@ -10,7 +10,7 @@ import { OWN, isHome } from '../runs.js';
 import { entryOf, setScreen } from '../screens.js';
 import { setText, show } from '../../view/dom.js';
 
-/** @typedef {import('./actions.js').Home} Home */
+/** @typedef {import('../../run/offers.js').Home} Home */
 
 const DRAW_EVERY_MS = 200;
 

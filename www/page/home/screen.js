@@ -3,7 +3,7 @@
 import { byId } from '../by-id.js';
 import { h, once, setAttribute, setText } from '../../view/dom.js';
 
-/** @typedef {import('./actions.js').Home} Home */
+/** @typedef {import('../../run/offers.js').Home} Home */
 
 const PACKAGE = new URL('../../../pkg/', import.meta.url);
 

@@ -14,9 +14,9 @@
  *   {n}               a number that grows with each action that uses it
  */
 
-import { leadingCell } from '../../run/request-defaults.js';
+import { leadingCell } from './request-defaults.js';
 
-/** @typedef {Pick<import('../../engine/messages.js').Frame, 'rows' | 'cuts'>} Cluster */
+/** @typedef {Pick<import('../engine/messages.js').Frame, 'rows' | 'cuts'>} Cluster */
 
 /**
  * @typedef {object} Action
@@ -32,7 +32,7 @@ import { leadingCell } from '../../run/request-defaults.js';
  * @property {string} tab
  * @property {string} sentence
  * @property {string[]} script - sets up the cluster
- * @property {import('../../element/home-tables.js').HomeCards} cards
+ * @property {import('../element/home-tables.js').HomeCards} cards
  * @property {string[]} [newcomers] - names for added nodes
  * @property {Action[]} actions - the first one shows a failure and the recovery
  * @property {{title: string, about: string, href: string}[]} stories - `href` is a fragment, or a path in the package
@@ -44,7 +44,7 @@ const BLANK = /\{(\w+)\}/g;
  * @param {Home} home
  * @param {Cluster} cluster
  * @param {number} number - for `{n}`
- * @param {import('../../engine/messages.js').Health['remedy']} [remedy] - the way out, if the cluster needs help
+ * @param {import('../engine/messages.js').Health['remedy']} [remedy] - the way out, if the cluster needs help
  * @returns {{title: string, lines: string[], needs: string, isNumbered: boolean, isMain: boolean}[]} without lines if
  *   not offered
  */
