@@ -3,8 +3,8 @@
  */
 
 import { addColumn, namedColumns, removeColumn } from './columns.js';
-import { loadDetails, loadPanes, loadView, loadedDetails, loadedPanes, loadedWorkbench } from './load-parts.js';
-import { nameOf } from './scene.js';
+import { loadDetails, loadPanes, loadTools, loadView, loadedDetails, loadedPanes, loadedTools } from './load-parts.js';
+import { hasTools, nameOf, showsTrace } from './scene.js';
 import { note } from './view-state.js';
 import { loadEngine } from '../run/open.js';
 import { FOLLOW } from '../run/playback.js';
@@ -28,11 +28,13 @@ export function createCommands(needs) {
   /** @type {Handlers} */
   const handlers = {
     ...seeking({ host, lab, exclusive, shown, layout, walk, drawing }),
-    ...stepping({ lab, exclusive, shown, layout, playback, walk, menus, send }),
+    ...stepping({ lab, exclusive, shown, layout, playback, player, walk, menus, send }),
     ...playing({ shown, playback, player }),
     ...branching({ host, lab, exclusive, shown, actions }),
     ...viewing({ lab, exclusive, shown, layout }),
     ...realTime({ host, signal, lab, exclusive, shown, playback, player, drawing, showError: needs.showError }),
+    ...drawer({ root, lab, shown, layout, drawing }),
+    ...offering({ lab, exclusive, shown, playback, player, actions }),
     ...popups({ host, layout, menus, send }),
     ...tools({ root, signal, lab, exclusive, shown, layout, playback, walk, actions, drawing, send }),
   };
@@ -41,7 +43,8 @@ export function createCommands(needs) {
     shown.isOpening &&= typeof command !== 'string' && command.do === 'guide-columns';
     if (typeof command === 'string') {
       menus.hideMenu();
-      return actions.act(command);
+      await actions.act(command);
+      return player.afterAction();
     }
     const status = lab.status();
     const wasPlaying = playback.isPlaying();
@@ -65,8 +68,8 @@ function endsAtTable(command, wasPlaying) {
   return ['tab', 'all-tables', 'replay-with'].includes(command.do);
 }
 
-/** @param {Needs<'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'walk' | 'menus' | 'send'>} needs */
-function stepping({ lab, exclusive, shown, layout, playback, walk, menus, send }) {
+/** @param {Needs<'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'player' | 'walk' | 'menus' | 'send'>} needs */
+function stepping({ lab, exclusive, shown, layout, playback, player, walk, menus, send }) {
   const isRealTime = () => lab.realTime?.presentMs(lab.status()) !== undefined;
   const toPresent = () => send({ do: 'real-time', what: 'present' });
   const tables = () => shown.series?.tables.map(({ frame }) => frame) ?? [];
@@ -76,14 +79,21 @@ function stepping({ lab, exclusive, shown, layout, playback, walk, menus, send }
     const hasSelection = playback.isPlaying() || shown.series?.clockMs !== undefined;
     return (hasSelection ? tables().findLast((table) => table <= frame) : undefined) ?? frame;
   };
-  /** After the last table of a real-time run comes its present. Any other unfinished run advances past it. @param {number} by */
+  /** Selects the live card. */
+  const toNow = async () => {
+    loadedPanes()?.scrollToNow(layout.panes['over-time']);
+    if (isRealTime()) return toPresent();
+    if (shown.series?.isAtLiveCard) return;
+    await walk.seek(Number.MAX_SAFE_INTEGER);
+    player.play();
+  };
+  /** After the last table comes the live card. Any other unfinished run advances past it. @param {number} by */
   const toTable = async (by) => {
-    if (shown.home) return loadedPanes()?.scrollTables(layout.panes['over-time'], by);
     const status = await exclusive(() => lab.status());
-    const from = isRealTime() && playback.isLive() ? Infinity : selected();
+    const from = shown.series?.isAtLiveCard ? Infinity : selected();
     const frame = loadedPanes()?.nextTable(tables(), from, by);
     if (shown.series?.steps) return walk.seek(frame ?? status.frame);
-    if (by > 0 && isRealTime() && frame === undefined) return toPresent();
+    if (by > 0 && frame === undefined && shown.series?.hasLiveCard) return toNow();
     if (frame !== undefined) return walk.seek(frame);
     const isOver = shown.recorded.has(status.branch) && !shown.hasActions;
     if (by < 0 || shown.series?.isPending || isOver || stopsOf(shown, status).length > 0) return;
@@ -93,15 +103,31 @@ function stepping({ lab, exclusive, shown, layout, playback, walk, menus, send }
   return /** @satisfies {Partial<Handlers>} */ ({
     step: ({ by, unit = shown.unit }) =>
       shown.tab === 'over-time' && unit === 'key' ? toTable(by) : walk.step(by, unit),
-    table: ({ by }) => toTable(by),
+    now: toNow,
+    // A selected table stays at its place on the screen. The live card stays selected, so that the cluster runs on.
+    scroll: async ({ by }) => {
+      const { isAtLiveCard, hasLiveCard, canGoOn } = shown.series ?? {};
+      const inView = loadedPanes()?.scrollTables(layout.panes['over-time'], by);
+      if (isAtLiveCard) return;
+      const all = tables();
+      if (inView && inView.first <= inView.last) {
+        const current = all.findLastIndex((frame) => frame <= lab.status().frame);
+        return walk.seek(all[Math.max(inView.first, Math.min(inView.last, current + by))] ?? 0);
+      }
+      if (by < 0 || !canGoOn) return;
+      if (hasLiveCard) return toNow();
+      await walk.seek(all.at(-1) ?? 0);
+      await toTable(1);
+    },
     'all-tables': () => {
+      layout.viewMenu.hidePopover();
       const seen = shown.seenTables.get(lab.status().branch);
       if (seen) Object.assign(seen, { isTold: !seen.isTold, added: [] });
     },
-    // A running cluster is acted on as it is now, and any other at the table.
+    // A card's node is acted on at that card.
     'table-node': async ({ node, frame }) => {
-      if (!playback.isLive() && isRealTime()) await toPresent();
-      else if (!playback.isLive() && (playback.isPlaying() || frame !== selected())) await walk.seek(frame);
+      if (frame === Number.MAX_SAFE_INTEGER) await toNow();
+      else if (shown.series?.isAtLiveCard || playback.isPlaying() || frame !== selected()) await walk.seek(frame);
       menus.openMenu(node);
     },
   });
@@ -109,10 +135,10 @@ function stepping({ lab, exclusive, shown, layout, playback, walk, menus, send }
 
 /** @param {Needs<'host' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'walk' | 'drawing'>} needs */
 function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
-  /** Where the explanation is below the cards, scrolls to one of them. An embed has room for both without its picture. */
+  /** Where the explanation is below the view, scrolls to one of them. An embed has room for both without its picture. */
   const reveal = (/** @type {HTMLElement} */ part) => {
     if (shown.controls !== 'full') layout.main.scrollTop = layout.side.offsetHeight;
-    else if (!shown.isWide) part.scrollIntoView({ block: 'start' });
+    else if (!shown.isWide && (shown.isGuided || part === layout.main)) part.scrollIntoView({ block: 'start' });
   };
   return /** @satisfies {Partial<Handlers>} */ ({
     seek: ({ frame, branch }) => walk.seek(frame, branch),
@@ -144,8 +170,9 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
       await exclusive(drawing.draw);
       layout.panes.state.querySelector('td.failed')?.scrollIntoView({ block: 'nearest' });
     },
-    explain: async ({ isOpen }) => {
+    explain: async ({ isOpen, frame }) => {
       if (isOpen) await loadPanes();
+      if (frame !== undefined) await walk.seek(frame);
       Object.assign(shown, { isExplained: isOpen, followed: null });
       if (!isOpen) return;
       await exclusive(drawing.draw);
@@ -230,23 +257,19 @@ function branching({ host, lab, exclusive, shown, actions }) {
 function viewing({ lab, exclusive, shown, layout }) {
   const set = (/** @type {Partial<typeof shown>} */ changed) => Object.assign(shown, changed);
   return /** @satisfies {Partial<Handlers>} */ ({
-    unit: ({ unit }) => set({ unit }),
+    // Most single steps have no card.
+    unit: ({ unit }) => set({ unit, tab: unit === 'all' && shown.tab === 'over-time' ? 'state' : shown.tab }),
     'switch-unit': () => set({ unit: shown.unit === 'key' ? 'all' : 'key' }),
-    tab: async ({ tab }) => {
+    tab: async ({ tab, isBrief = false }) => {
       layout.viewMenu.hidePopover();
       const loading = loadView(tab);
       if (loading) await loading;
-      shown.tab = tab;
+      set({ tab, isLogBrief: isBrief, logFrom: null });
     },
     // Every command is followed by a draw.
     redraw: () => {},
     observe: ({ onDraw, onTools }) => set({ onDraw, onTools }),
     source: ({ draw }) => set({ drawSource: draw }),
-    tool: ({ tool }) => {
-      if (tool !== shown.tool) layout.toolBody.scrollTop = 0;
-      shown.tool = tool;
-      if (shown.failure !== undefined) shown.isExplained = false;
-    },
     since: ({ frame }) =>
       set({ isOpening: false, since: { branch: lab.status().branch, frame: lab.status().frame, since: frame } }),
     relation: ({ relation }) => set({ relation }),
@@ -282,8 +305,46 @@ function viewing({ lab, exclusive, shown, layout }) {
         listRuleResults?.().catch(() => null),
         listTours?.().catch(() => null),
       ]);
-      shown.tours = loadedWorkbench()?.toursByRule(tours ?? [], lab.setup) ?? {};
+      shown.tours = loadedTools()?.toursByRule(tours ?? [], lab.setup) ?? {};
       shown.ruleResults = ruleResults?.[lab.setup.protocol.key] ?? {};
+    },
+  });
+}
+
+/** @param {Needs<'root' | 'lab' | 'shown' | 'layout' | 'drawing'>} needs */
+function drawer({ root, lab, shown, layout, drawing }) {
+  return /** @satisfies {Partial<Handlers>} */ ({
+    tool: ({ tool }) => {
+      if (tool !== shown.tool) layout.toolBody.scrollTop = 0;
+      Object.assign(shown, { tool, isToolWanted: true });
+      if (shown.failure !== undefined) shown.isExplained = false;
+      shown.onTools?.();
+    },
+    tools: ({ isOpen = !hasTools(shown) }) => {
+      const hadFocus = layout.toolPanel.contains(root.activeElement);
+      shown.isToolWanted = isOpen;
+      // A trace has no tools besides its explanation.
+      if (shown.failure !== undefined) shown.isExplained = isOpen && showsTrace(lab);
+      if (isOpen) shown.onTools?.();
+      drawing.draw();
+      const tab = /** @type {HTMLElement | null} */ (layout.toolTabs.querySelector('[aria-pressed="true"]'));
+      if (isOpen && shown.tool !== 'script') tab?.focus({ preventScroll: true });
+      else if (hadFocus && shown.isFramed)
+        root.host.dispatchEvent(new CustomEvent('lab-focus-tools', { bubbles: true }));
+      else if (hadFocus) layout.toolsButton.focus();
+    },
+  });
+}
+
+/** @param {Parameters<typeof import('./offers.js').createOffers>[0]} needs */
+function offering(needs) {
+  /** @type {((index: number) => Promise<void>) | undefined} */
+  let take;
+  return /** @satisfies {Partial<Handlers>} */ ({
+    offer: async ({ index }) => {
+      const { createOffers } = await loadTools();
+      take ??= createOffers(needs);
+      await take(index);
     },
   });
 }
@@ -292,8 +353,7 @@ function viewing({ lab, exclusive, shown, layout }) {
 function popups({ host, layout, menus, send }) {
   return /** @satisfies {Partial<Handlers>} */ ({
     'column-menu': () => loadDetails().then(menus.openColumnMenu),
-    'pause-menu': menus.openPauseMenu,
-    'more-views': menus.openViewMenu,
+    'view-menu': menus.openViewMenu,
     panel: ({ panel }) => menus.openPanel(panel),
     'node-menu': ({ node }) => menus.openMenu(node),
     ask: ({ name }) => menus.ask(name),
@@ -301,13 +361,12 @@ function popups({ host, layout, menus, send }) {
     help: async () => {
       await loadDetails();
       loadedDetails()?.drawHelp({ layout, send });
-      layout.pauseMenu.hidePopover();
+      layout.viewMenu.hidePopover();
       layout.help.togglePopover();
     },
     escape: () => {
       menus.hideMenu();
-      for (const menu of [layout.help, layout.columnMenu, layout.viewMenu, layout.pauseMenu, layout.find])
-        menu.hidePopover();
+      for (const menu of [layout.help, layout.columnMenu, layout.viewMenu, layout.find]) menu.hidePopover();
       show(layout.compare, false);
     },
     fullscreen: () => {

@@ -2,14 +2,14 @@
  * The menus, and each view besides the table, the picture and Over time. load-parts.js loads this on first use.
  */
 
+import { drawLog } from './events.js';
 import { failureAt, failureFor } from './failures.js';
-import { clockOf, isInteractive, showsHistory, showsTrace, lookOf, nameOf, placeOf, sinceOf } from './scene.js';
+import { clockOf, isInteractive, showsHistory, showsTrace, nameOf, placeOf, sinceOf } from './scene.js';
 import { insertStyle } from './style.js';
 import { keysUpTo } from '../run/marks.js';
 import { count } from '../text/format.js';
 import { renderClients } from '../view/clients.js';
 import { fetchCss } from '../view/css.js';
-import { renderLogs } from '../view/logs.js';
 import { renderMessages } from '../view/messages.js';
 import { renderRelations } from '../view/relations.js';
 import { renderSpaceTime } from '../view/space-time.js';
@@ -18,8 +18,6 @@ import { renderSheets } from '../view/sheets.js';
 /** @typedef {import('./scene.js').Scene} Scene */
 
 const MESSAGES = 40;
-/** How many frames the event log shows at once. */
-const LOG_FRAMES = 60;
 /** During playback, expensive views are redrawn at most once per this interval. */
 const COSTLY_EVERY_MS = 200;
 /** How many frames and messages the space-time diagram shows. */
@@ -30,6 +28,7 @@ const SMALL_GRIDS = 5;
 const SMALL_GRID_NODES_MAX = 16;
 
 export { drawColumnMenu } from './column-menu.js';
+export { drawEventTabs } from './events.js';
 export { drawHelp } from './help.js';
 
 export const loadDetailStyle = () =>
@@ -159,28 +158,10 @@ export const PANES = {
     );
   },
   logs: (scene) => {
-    const { layout, shown, model, send, storyLog } = scene;
-    const { status, frame } = model;
+    const { layout, shown, model } = scene;
     const pane = layout.panes.logs;
     if (isTooSoon(pane, model.isPlaying)) return;
-    const lastStart = Math.max(1, status.frames - LOG_FRAMES + 1);
-    const from = Math.max(1, Math.min(lastStart, shown.logFrom ?? status.frame - Math.floor(LOG_FRAMES / 2)));
-    renderLogs(
-      pane,
-      {
-        story: storyLog(status.branch, from, Math.min(status.frames + 1, from + LOG_FRAMES)),
-        from,
-        window: LOG_FRAMES,
-        frames: status.frames,
-        frame: status.frame,
-        branch: status.branch,
-        node: shown.logNode,
-        nodes: frame.rows.map(({ node, name }) => ({ node, name })),
-        clock: clockOf(scene.lab),
-        look: lookOf,
-      },
-      send,
-    );
+    drawLog(scene);
     if (shown.logFrom === null) keepInView(pane, 'tr.is-shown');
   },
 };

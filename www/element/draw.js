@@ -4,10 +4,10 @@
 
 import { withoutFrameNumber } from '../engine/fallbacks.js';
 import { drawBar } from './bar.js';
-import { TABS, arrange } from './layout.js';
-import { loadedDetails, loadedExplanation, loadedPanes, loadedWorkbench } from './load-parts.js';
+import { VIEWS, arrange } from './layout.js';
+import { loadedDetails, loadedExplanation, loadedPanes, loadedTools } from './load-parts.js';
 import { drawPicture } from './picture.js';
-import { clockOf, hasTools, isInteractive, isOffered, isSplit, isTimeless } from './scene.js';
+import { clockOf, hasTools, isInteractive, isSplit, isTimeless } from './scene.js';
 import { drawTable } from './table.js';
 import { violationAt, withoutRepeats } from './violation.js';
 import { isAssertionAt, isChanged, isScriptsRun, mainFailureOf } from '../run/marks.js';
@@ -35,23 +35,18 @@ export function drawScene(scene) {
   loadedExplanation()?.drawExplanation(scene, shown.isExplained && !shown.series?.steps ? shown.failure : undefined);
   drawFrame(scene);
   drawNotice(scene);
-  if (!shown.home) {
-    drawHead(scene);
-    drawStory(scene, violation);
-  }
-  drawTabs(scene);
+  drawHead(scene);
+  drawStory(scene, violation);
+  for (const { id } of VIEWS) show(layout.panes[id], id === shown.tab || (id === 'picture' && isSplit(shown)));
   shown.drawSource?.(scene);
-  if (shown.series && isInteractive(scene) && !shown.isGuided && !shown.home)
-    shown.series.actions = loadedWorkbench()?.suggestActions(scene);
   const panes = { 'over-time': loadedPanes()?.drawOverTime, ...loadedDetails()?.PANES };
   ({ state: drawTable, picture: drawPicture, ...panes })[shown.tab]?.(scene);
   if (isSplit(shown) && !isPictureHeld(scene)) drawPicture(scene);
-  if (!shown.home) {
-    drawBar(scene);
-    loadedPanes()?.drawMode(scene);
-  }
+  drawBar(scene);
+  loadedPanes()?.drawMode(scene);
   loadedDetails()?.drawColumnMenu(scene);
-  if (shown.controls === 'full' && (!shown.home || shown.menuNode !== null)) loadedWorkbench()?.draw(scene);
+  loadedDetails()?.drawEventTabs(scene);
+  if (shown.controls === 'full') loadedTools()?.drawTools(scene);
   shown.restrict?.(scene);
   shown.onDraw?.();
 }
@@ -77,7 +72,7 @@ function drawFrame({ layout, shown, model }) {
   setAttribute(body, 'data-skimmed', shown.isSkimmed);
   setAttribute(body, 'data-picture-held', isPictureHeld({ shown }));
   setAttribute(body, 'data-opening', model.isOpening);
-  arrange(layout, { hasTabsOnBar: shown.controls !== 'full' || !shown.isWide, hasTools: hasTools(shown) });
+  arrange(layout, shown.controls === 'full');
 }
 
 /** @param {Scene} scene */
@@ -133,17 +128,19 @@ function drawStory(scene, violation) {
     {
       narrated: { ...narrated, reasons: narrated.reasons.map(withoutFrameNumber) },
       start: model.start,
-      isSkimmed: shown.isSkimmed,
-      suggestions: suggestionsOf(scene, violation),
+      isSkimmed: shown.isSkimmed || shown.tab === 'over-time',
+      hasWhy: hasWhy(scene, violation),
       struck: shown.struck.get(model.status.branch) ?? null,
       branched: shown.branched,
-      hasDetails: hasTools(shown),
+      hasDetails: shown.controls === 'full' && !shown.isGuided,
       // The start of the script's own nodes is not an action that anybody has taken.
       isInteractive:
         isInteractive(scene) && !shown.isGuided && !(verb === 'spawn' && scene.lab.setup.cast.includes(subject)),
     },
     send,
   );
+  // Each card has its own caption and status.
+  if (shown.tab === 'over-time') return show(layout.health, false);
   const names = frame.rows.map(({ name }) => name);
   // An embed keeps the whole caption, which is that of the static figure it replaces.
   const brief = violation && shown.controls === 'full' ? withoutRepeats(caption, violation) : caption;
@@ -172,41 +169,13 @@ function captionLabel(scene) {
   return `Since the previous ${caption.steps === 1 ? 'step' : 'table'}, at ${clockOf(scene.lab)(caption.sinceMs)}`;
 }
 
-/** @param {Scene} scene @param {Violation | null} violation */
-function suggestionsOf(scene, violation) {
-  const { lab, layout, shown, model } = scene;
-  const { status } = model;
-  if (shown.controls === 'none' || shown.isSkimmed || shown.tab === 'over-time') return [];
-  const isBroken = !shown.isFree && status.outcome.standing === 'broken' && !isChanged(lab, model.marks);
-  if (isBroken && mainFailureOf(lab, model.marks) !== undefined) {
-    // A violation has its own link to the explanation, which has the only button that replays the run.
-    const command = /** @type {const} */ ({ do: 'explain', isOpen: true });
-    const why = { command, title: 'Why does it fail?', help: 'How it happened, and what prevents it.' };
-    return violation || !layout.explanation.hidden ? [] : [why];
-  }
-  // Suggest actions only after the scenario has ended or the user has closed its guide.
-  const isOver = !model.isToRun && status.frame === status.frames;
-  const isReaders = shown.isFree || shown.isExplored || isOver;
-  if (!isReaders || !isInteractive(scene)) return [];
-  return loadedWorkbench()?.suggestActions(scene) ?? [];
-}
-
-/** On the bar there is only space for the menu button, which then names the shown view. @param {Scene} scene */
-function drawTabs({ layout, shown, lab }) {
-  const { tabs, moreTabs, viewMenu, panes } = layout;
-  const isCompact = tabs.parentElement === layout.bar;
-  for (const [index, { id, title, isMain = false }] of TABS.entries()) {
-    const [isShown, hasTab] = [id === shown.tab, isMain && !isCompact];
-    const tab = /** @type {HTMLElement | null} */ (tabs.querySelector(`[data-tab="${id}"]`));
-    if (tab) {
-      show(tab, hasTab && isOffered(lab, id));
-      setAttribute(tab, 'aria-pressed', String(isShown && hasTab));
-    }
-    show(/** @type {HTMLElement} */ (viewMenu.children[index]), !hasTab && isOffered(lab, id));
-    show(panes[id], isShown || (id === 'picture' && isSplit(shown)));
-    if (!isShown) continue;
-    setText(/** @type {Element} */ (moreTabs.firstChild), hasTab ? '' : title);
-    setAttribute(moreTabs, 'aria-label', hasTab ? 'More views' : `View: ${title}`);
-    moreTabs.classList.toggle('is-current', !hasTab);
-  }
+/**
+ * Whether to offer the explanation of a run that fails. A violation has its own link to it.
+ * @param {Scene} scene
+ * @param {Violation | null} violation
+ */
+function hasWhy({ lab, layout, shown, model }, violation) {
+  if (shown.controls === 'none' || shown.isSkimmed || violation || !layout.explanation.hidden) return false;
+  const isBroken = !shown.isFree && model.status.outcome.standing === 'broken' && !isChanged(lab, model.marks);
+  return isBroken && mainFailureOf(lab, model.marks) !== undefined;
 }

@@ -4,7 +4,6 @@
 
 import { failureAt, failureFor } from './failures.js';
 import { remedyAt } from './remedy.js';
-import { showsTrace } from './scene.js';
 import { chooseTables, replayedBy, scopeOf } from './table-series.js';
 import { violationAt } from './violation.js';
 import { mainFailureOf } from '../run/marks.js';
@@ -34,7 +33,7 @@ export function chooseFailure(scene, violation) {
   shown.series = isOverTime ? chooseTables(scene) : null;
   // An embedded story explains its failure itself.
   const isWritten = shown.controls !== 'full' && branch === 0 && shown.series?.tables.some(({ written }) => written);
-  if (shown.home || shown.isStory || isWritten) return undefined;
+  if (isWritten) return undefined;
   const failure = shown.series
     ? failureFor(scene, shown.series.tables.findLast((table) => table.frame <= frame)?.frame ?? 0)
     : (shown.followed?.frame ?? violation?.frame ?? mainFailureOf(lab, model.marks));
@@ -44,10 +43,12 @@ export function chooseFailure(scene, violation) {
   }
   const hasEnded = !shown.isFree && !model.isToRun && frame === frames;
   const isAtFailure = (violation !== null || hasEnded) && !model.isPlaying && !shown.isSkimmed;
-  const isDue = isOverTime || (shown.controls === 'full' && isAtFailure && violation?.summary !== null);
-  if (isDue && !shown.isGuided) shown.isExplained ??= true;
-  // Without tabs, Over time has nothing that would open it again.
-  if (isOverTime && !shown.isGuided && (shown.controls !== 'full' || showsTrace(lab))) shown.isExplained = true;
+  const isDue = isOverTime ? Boolean(shown.series?.explanation) : isAtFailure && violation?.summary !== null;
+  // The drawer covers no card unasked, and takes no tool from the user.
+  const mayOpen = shown.controls === 'full' && shown.isWide && !shown.isStory && !shown.isToolWanted;
+  if (isDue && mayOpen && !shown.isGuided) shown.isExplained ??= true;
+  // An embed's cards have nothing that would open it again.
+  if (isOverTime && !shown.isGuided && shown.controls !== 'full') shown.isExplained = true;
   return failure;
 }
 
@@ -93,7 +94,7 @@ export function drawExplanation(scene, at) {
       lines: explanation && !offersSteps ? explanation.chain.map(lineOf) : [],
       shortLines: explanation ? shortChainOf(explanation).map(lineOf) : [],
       names: frame.rows.map(({ name }) => name),
-      isClosable: shown.isGuided || !isOverTime,
+      isClosable: shown.controls !== 'full' && (shown.isGuided || !isOverTime),
       hasTabs: shown.controls === 'full',
       hasSource: shown.drawSource !== undefined,
       shown: model.status.frame,

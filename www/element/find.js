@@ -33,7 +33,7 @@ export function createSearch(needs) {
   const { layout, playback, form } = search;
   const { field } = form;
   const toggle = () => {
-    layout.pauseMenu.hidePopover();
+    layout.viewMenu.hidePopover();
     layout.find.togglePopover();
     if (layout.find.matches(':popover-open')) field.select();
     else layout.body.focus({ preventScroll: true });

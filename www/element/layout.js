@@ -1,33 +1,35 @@
 /**
- * The frame of the element: empty hosts for the header, the views, the tool panel, the player and the popovers.
+ * The frame of the element: empty hosts for the title row, the views, the bar, the drawer of tools and the popovers.
  * style/frame.css arranges them.
  */
 
 import { button, h, icon } from '../view/dom.js';
 import { cueScrolling } from '../view/parts/scroll-cue.js';
+import { createPlayerParts } from '../view/player.js';
 
 /** @typedef {import('../view/dom.js').Send} Send */
 /** @typedef {import('../view/dom.js').Tab} Tab */
 
 /**
- * `label` names the view's region. A main view has a tab of its own; the others are in the view menu.
- * @type {{id: Tab, title: string, label: string, isMain?: boolean}[]}
+ * `label` names the view's region. The View menu lists those that are no part of another.
+ * @type {{id: Tab, title: string, label: string, partOf?: Tab}[]}
  */
-export const TABS = [
-  { id: 'state', title: 'Now', label: 'State of the nodes', isMain: true },
-  { id: 'over-time', title: 'Over time', label: 'Tables over time', isMain: true },
-  { id: 'messages', title: 'Messages', label: 'Messages' },
-  { id: 'space-time', title: 'Space-time', label: 'Space-time diagram' },
+export const VIEWS = [
+  { id: 'over-time', title: 'Tables over time', label: 'Tables over time' },
+  { id: 'state', title: 'One table', label: 'State of the nodes' },
+  { id: 'logs', title: 'Events', label: 'Events' },
+  { id: 'messages', title: 'Messages', label: 'Messages', partOf: 'logs' },
+  { id: 'space-time', title: 'Space-time', label: 'Space-time diagram', partOf: 'logs' },
   { id: 'picture', title: 'Picture', label: 'Picture of the cluster' },
   { id: 'relations', title: 'Who sees whom', label: 'Who sees whom' },
   { id: 'inside', title: 'Inside a node', label: 'Inside the nodes' },
   { id: 'clients', title: 'Client history', label: 'Client requests' },
-  { id: 'logs', title: 'Event log', label: 'Event log' },
 ];
 
-export const TOOLS = { faults: 'Cluster', clients: 'Clients', rules: 'Rules', check: 'Check' };
+/** The tabs of the drawer. Only the lab's page has the script, and lays its editor over the drawer. */
+export const TOOLS = { faults: 'Faults', clients: 'Requests', rules: 'Rules', script: 'Script' };
 
-/** The sections of the tool tabs, in order. A fold is closed until the user opens it. */
+/** The sections of those tabs, in order. A fold is closed until the user opens it. */
 export const PANELS = /** @type {const} */ ([
   { id: 'node', tool: 'faults', title: 'Nodes' },
   { id: 'spawn', tool: 'faults', title: 'Add a node', isFold: true },
@@ -37,12 +39,12 @@ export const PANELS = /** @type {const} */ ([
   { id: 'network', tool: 'faults', title: 'All network options', isFold: true },
   { id: 'shake', tool: 'faults', title: 'Random faults', isFold: true },
   { id: 'faults', tool: 'faults', title: 'More faults', isFold: true },
+  { id: 'choices', tool: 'faults', title: 'What can happen next', isFold: true },
   { id: 'requests', tool: 'clients', title: 'Send a request' },
+  { id: 'common', tool: 'rules', title: 'Switch a rule off, and see what it was for.' },
   { id: 'ladder', tool: 'rules', title: 'Rule sets' },
+  { id: 'rules', tool: 'rules', title: 'All rules', isFold: true },
   { id: 'params', tool: 'rules', title: 'Parameters', isFold: true },
-  { id: 'rules', tool: 'rules', title: 'Rules' },
-  { id: 'checks', tool: 'check', title: 'Assertions' },
-  { id: 'choices', tool: 'check', title: 'What can happen next' },
 ]);
 
 /** @typedef {keyof typeof TOOLS} Tool */
@@ -56,10 +58,10 @@ export function createLayout(send) {
   const compare = h('section', { class: 'compare', hidden: true, 'aria-label': 'Comparison of two branches' });
   const main = mainOf();
   const tools = toolsOf(send);
-  const bar = barOf();
-  const menus = menusOf(send);
+  const bar = barOf(send);
+  const menus = menusOf();
   const spoken = h('p', { class: 'visually-hidden', 'aria-live': 'polite' });
-  const order = [head.head, compare, main.main, tools.toolPanel, bar.bar];
+  const order = [head.head, compare, main.main, bar.bar, tools.toolPanel];
   const body = h('section', { class: 'lab', tabindex: -1 }, ...order, ...Object.values(menus), spoken);
   return { body, ...head, compare, ...main, ...tools, ...bar, ...menus, spoken };
 }
@@ -68,46 +70,39 @@ export function createLayout(send) {
 function headOf(send) {
   const title = h('h2', { class: 'title', part: 'title' });
   const outcome = h('div', { class: 'outcome-room' });
-  const rulesOff = button(send, { do: 'panel', panel: 'rules' }, { class: 'badge off rules-off', hidden: true });
-  const findLook = { class: 'button quiet square find-button', 'aria-label': 'Search this run', title: 'Search (/)' };
-  const moreLook = { class: 'tab more-tabs', 'aria-haspopup': 'dialog', title: 'More views' };
-  const moreTabs = button(send, { do: 'more-views' }, moreLook, h('span'), icon('down'));
-  const tabs = h(
-    'div',
-    { class: 'tabs view-tabs', role: 'group', 'aria-label': 'View' },
-    ...TABS.filter(({ isMain }) => isMain).map(({ id, title: text }) =>
-      button(send, { do: 'tab', tab: id }, { class: 'tab', 'data-tab': id, text }),
-    ),
-    moreTabs,
-  );
-  const end = h('div', { class: 'head-end' }, outcome, rulesOff, button(send, { do: 'find' }, findLook, icon('lens')));
-  return { head: h('header', { class: 'head' }, title, tabs, end), title, tabs, moreTabs, outcome, rulesOff };
+  const rulesOff = button(send, { do: 'tool', tool: 'rules' }, { class: 'badge off rules-off', hidden: true });
+  const offers = h('div', { class: 'head-offers', role: 'group', 'aria-label': 'Actions' });
+  const toolsButton = button(send, { do: 'tools' }, { class: 'button tools-button', text: 'Tools' });
+  const about = h('section', { class: 'about', 'aria-label': 'About this run', hidden: true });
+  // The lab's page puts its ways to another run here, such as Start again.
+  const actions = h('div', { class: 'head-actions' }, offers, h('slot', { name: 'links' }), toolsButton);
+  const notes = h('div', { class: 'head-notes' }, about, outcome, rulesOff);
+  const head = h('header', { class: 'head' }, title, actions, notes);
+  return { head, title, outcome, rulesOff, offers, toolsButton, about };
 }
 
-/** Two columns: the guide, the table's card, diagrams and history; and the picture. */
+/** Two columns: the guide, the view's card and the diagrams; and the picture. */
 function mainOf() {
   const panes = /** @type {Record<Tab, HTMLElement>} */ ({});
-  for (const { id, label } of TABS) panes[id] = pane(id, label);
+  for (const { id, label } of VIEWS) panes[id] = pane(id, label);
   const framed = (/** @type {Tab} */ id) => h('div', { class: 'pane-frame' }, panes[id]);
   const guide = h('div', { class: 'guide-room' }, h('slot', { name: 'guide' }));
-  const about = h('section', { class: 'about', 'aria-label': 'About this run' });
   const story = h('section', { class: 'story', 'aria-label': 'What happened' });
-  const inCard = TABS.filter(({ id }) => id !== 'picture').map(({ id }) => framed(id));
+  const inCard = VIEWS.filter(({ id }) => id !== 'picture').map(({ id }) => framed(id));
   const tableFoot = h('div', { class: 'foot-room' });
-  const card = h('div', { class: 'card table-card' }, ...inCard, tableFoot, story);
+  const eventTabs = h('div', { class: 'tabs event-tabs', role: 'group', 'aria-label': 'Events', hidden: true });
+  const card = h('div', { class: 'card table-card' }, eventTabs, ...inCard, tableFoot, story);
   const diagrams = h('div', { class: 'diagrams' });
-  const history = h('section', { class: 'card history', 'aria-label': 'History', hidden: true });
   const side = h('div', { class: 'stack side-column' }, framed('picture'));
-  const column = h('div', { class: 'stack main-column' }, guide, about, card, diagrams, history);
+  const column = h('div', { class: 'stack main-column' }, guide, card, diagrams);
   for (const scroller of [...Object.values(panes), story, column]) cueScrolling(scroller);
   return {
     panes,
     guide,
-    about,
+    eventTabs,
     tableFoot,
     story,
     diagrams,
-    history,
     side,
     main: cueScrolling(h('div', { class: 'main' }, column, side)),
   };
@@ -134,42 +129,39 @@ function toolsOf(send) {
       button(send, { do: 'tool', tool: /** @type {Tool} */ (tool) }, { 'data-tool': tool, text }),
     ),
   );
-  // The page puts its button for the model checker here.
-  const checker = h('slot', { name: 'check', 'data-tool': 'check' });
-  const toolBody = h('div', { class: 'tool-body' }, checker, ...Object.values(panels).map(({ section }) => section));
-  const invariants = h('section', { class: 'invariants', 'aria-label': 'Invariants', tabindex: 0 });
+  const close = button(send, { do: 'tools' }, { class: 'close-tools', 'aria-label': 'Close the tools' }, icon('cross'));
+  // The lab's page puts the model checker here.
+  const checker = h('slot', { name: 'check' });
+  const toolBody = h('div', { class: 'tool-body' }, ...Object.values(panels).map(({ section }) => section), checker);
+  const invariants = h('details', { class: 'invariants' });
   for (const scroller of [toolBody, invariants]) cueScrolling(scroller);
   const explanation = h('section', { class: 'explanation', hidden: true, 'aria-label': 'Explanation of the failure' });
-  const toolPanel = h('div', { class: 'panels' }, toolTabs, explanation, toolBody, invariants);
-  return { panels, toolTabs, explanation, toolBody, invariants, toolPanel };
+  const toolHead = h('div', { class: 'tool-head' }, toolTabs, close);
+  const toolPanel = h('aside', { class: 'panels', 'aria-label': 'Tools' }, toolHead, explanation, toolBody, invariants);
+  return { panels, toolHead, toolTabs, checker, explanation, toolBody, invariants, toolPanel };
 }
 
-function barOf() {
-  const player = h('div', { class: 'player' });
+/** @param {Send} send */
+function barOf(send) {
+  const player = createPlayerParts(send);
+  const { back, now, forward, play, place, view, pace } = player;
   const timeline = h('div', { class: 'timeline' });
   const notices = h('div', { class: 'notices' });
   const labLook = { class: 'button quiet lab-link', target: '_blank', title: 'Open in the lab', hidden: true };
   const labLink = h('a', labLook, h('span', { text: 'Open in the lab' }), icon('out'));
   const mode = h('p', { class: 'run-mode', hidden: true });
   const health = h('p', { class: 'health-badge', hidden: true });
-  const bar = h('footer', { class: 'bar' }, notices, player, timeline, labLink, health, mode);
+  const controls = h('div', { class: 'player' }, back, timeline, now, place, forward, play, view, pace);
+  const bar = h('footer', { class: 'bar' }, notices, controls, labLink, health, mode);
   return { notices, player, timeline, labLink, health, mode, bar };
 }
 
-/** @param {Send} send */
-function menusOf(send) {
+function menusOf() {
   /** @param {string} name @param {string} [label] */
   const popover = (name, label) => h('div', { class: name, popover: 'auto', role: 'dialog', 'aria-label': label });
-  const viewMenu = popover('menu view-menu', 'Views');
-  viewMenu.append(
-    ...TABS.map(({ id, title }) =>
-      button(send, { do: 'tab', tab: id }, { class: 'offer', 'data-view': id, text: title }),
-    ),
-  );
   return {
     menu: popover('menu'),
-    viewMenu,
-    pauseMenu: popover('menu pause-menu', 'Playback options'),
+    viewMenu: popover('menu view-menu', 'View'),
     columnMenu: popover('menu column-menu', 'Columns and symbols'),
     help: popover('menu help-panel', 'Keyboard shortcuts'),
     find: h('div', { class: 'menu find', popover: 'manual', role: 'search', 'aria-label': 'Search this run' }),
@@ -177,25 +169,17 @@ function menusOf(send) {
 }
 
 /**
- * Moves the view tabs to the player in an embed and on a phone, and the verdict and the explanation to the tool panel
- * where that is shown.
+ * With all controls, the explanation is in the drawer and the kind of the run in the View menu. An embed has them beside
+ * its view and on its bar.
  * @param {Layout} layout
- * @param {{hasTabsOnBar: boolean, hasTools: boolean}} state
+ * @param {boolean} isFull
  */
-export function arrange(layout, { hasTabsOnBar, hasTools }) {
-  const { tabs, bar, title, labLink, outcome, invariants, rulesOff, explanation, main, toolTabs } = layout;
-  if ((tabs.parentElement === bar) !== hasTabsOnBar) {
-    if (hasTabsOnBar) labLink.before(tabs);
-    else title.after(tabs);
-  }
-  if ((outcome.parentElement === invariants) !== hasTools) {
-    if (hasTools) invariants.prepend(outcome);
-    else rulesOff.before(outcome);
-  }
-  if ((explanation.parentElement === main) === hasTools) {
-    if (hasTools) toolTabs.after(explanation);
+export function arrange({ explanation, main, toolHead, mode, bar, viewMenu }, isFull) {
+  if ((explanation.parentElement !== main) !== isFull) {
+    if (isFull) toolHead.after(explanation);
     else main.append(explanation);
   }
+  if ((mode.parentElement === viewMenu) !== isFull) (isFull ? viewMenu : bar).append(mode);
 }
 
 /**

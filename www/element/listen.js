@@ -53,7 +53,7 @@ export function listen({ host, root, signal, lab, shown, layout, playback, drawi
     if (measure({ host, layout, shown })) drawing.request();
   });
   const rail = layout.timeline.querySelector('.rail');
-  for (const part of [layout.body, rail]) if (part) sizes.observe(part);
+  for (const part of [layout.body, layout.head, layout.bar, rail]) if (part) sizes.observe(part);
   const onGuide = () => {
     lookForGuide({ layout, shown });
     drawing.request();
@@ -89,10 +89,13 @@ export function listenToPage({ host, signal, shown, send }) {
  * @param {Needs<'host' | 'layout' | 'shown'>} needs
  * @returns {boolean} whether it has changed
  */
-export function measure({ host, layout: { body, timeline }, shown }) {
+export function measure({ host, layout: { body, head, bar, timeline }, shown }) {
   const { clientWidth: width } = body;
   if (width === 0) return false; // hidden: it keeps its layout until it is shown again
   const style = getComputedStyle(body);
+  // With all controls both have the height of their content, and the view gets what they leave.
+  for (const [name, part] of Object.entries({ '--head': head, '--bar': bar }))
+    body.style.setProperty(name, shown.controls === 'full' ? `${part.offsetHeight}px` : '');
   // An element that grows with its content has space for anything.
   const isGrowing = shown.controls === 'full' || style.getPropertyValue('--lab-height').trim() === 'auto';
   const found = {
@@ -112,7 +115,6 @@ export function measure({ host, layout: { body, timeline }, shown }) {
 export function lookForGuide({ layout, shown }) {
   const slot = /** @type {HTMLSlotElement} */ (layout.guide.firstElementChild);
   const isGuided = slot.assignedElements().length > 0 || slot.nextElementSibling !== null;
-  shown.isExplored ||= shown.isGuided && !isGuided;
   if (shown.isGuided !== isGuided) shown.isExplained = null;
   shown.isToolWanted &&= shown.isGuided === isGuided;
   if (!isGuided && shown.isNamedByGuide) Object.assign(shown, { named: [], isNamedByGuide: false });

@@ -1,6 +1,6 @@
 /**
  * Loads the code and style of the parts that an ordinary embed does not show, and so need not download: the views
- * besides the table and the picture, the explanation of a failure, and for `controls="full"` the tool panel, the history and the protocol diagrams.
+ * besides the table and the picture, the explanation of a failure, and for `controls="full"` the tools and the protocol diagrams.
  */
 
 import { withTimeout } from '../engine/engine-error.js';
@@ -51,27 +51,21 @@ export function loadView(tab) {
   return details ? null : loadDetails();
 }
 
-/**
- * @type {{draw: (scene: import('./scene.js').Scene) => void, sheet: CSSStyleSheet,
- *   suggestActions: typeof import('./workbench.js').suggestActions,
- *   toursByRule: typeof import('./workbench.js').toursByRule} | null}
- */
-let workbench = null;
+/** @type {(typeof import('./tools.js') & {sheet: CSSStyleSheet}) | null} */
+let tools = null;
 
-/** The workbench, or null before it has loaded. */
-export function loadedWorkbench() {
-  return workbench;
+/** What only `controls="full"` shows, or null before it has loaded. */
+export function loadedTools() {
+  return tools;
 }
 
-export async function loadWorkbench() {
+export async function loadTools() {
   const load = async () => {
-    const [{ drawWorkbench, loadWorkbenchStyle, suggestActions, toursByRule }] = await Promise.all([
-      import('./workbench.js'),
-      loadDetails(),
-    ]);
-    return { draw: drawWorkbench, suggestActions, toursByRule, sheet: await loadWorkbenchStyle() };
+    const [loaded] = await Promise.all([import('./tools.js'), loadDetails()]);
+    return { ...loaded, sheet: await loaded.loadToolStyle() };
   };
-  workbench ??= await withTimeout(load(), 'The lab could not be loaded.');
+  tools ??= await withTimeout(load(), 'The lab could not be loaded.');
+  return tools;
 }
 
 /** @type {((scene: import('./scene.js').Scene) => void) | null} */

@@ -11,7 +11,7 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
   /** @param {string} node @returns {HTMLElement | null} */
   function nodeButton(node) {
     const pane = layout.panes[shown.tab];
-    const card = pane.querySelector('.live-card') ?? pane.querySelector('.moment[aria-current]');
+    const card = pane.querySelector('.moment[aria-current]') ?? pane.querySelector('.live-card');
     return (card ?? pane).querySelector(`button[data-node="${node}"]`);
   }
 
@@ -35,26 +35,19 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
   }
 
   function openColumnMenu() {
+    layout.viewMenu.hidePopover();
     layout.columnMenu.showPopover();
     drawing.draw();
-    const anchor = /** @type {HTMLElement | null} */ (
-      layout.main.querySelector(shown.series ? '.strip-columns' : '.more-columns button')
-    );
-    if (anchor) placeBeside(layout.columnMenu, anchor);
+    const own = layout.main.querySelector(shown.series ? '.steps-columns' : '.more-columns button');
+    placeBeside(layout.columnMenu, /** @type {HTMLElement | null} */ (own) ?? layout.player.view);
     /** @type {HTMLElement | null} */ (layout.columnMenu.querySelector('.column-choices input'))?.focus();
   }
 
   function openViewMenu() {
     layout.viewMenu.showPopover();
-    placeBeside(layout.viewMenu, layout.moreTabs);
-    /** @type {HTMLElement | null} */ (layout.viewMenu.querySelector('button:not([hidden])'))?.focus();
-  }
-
-  function openPauseMenu() {
-    const anchor = /** @type {HTMLElement} */ (layout.player.querySelector('.pauses'));
-    layout.pauseMenu.showPopover();
-    placeBeside(layout.pauseMenu, anchor);
-    layout.pauseMenu.querySelector('select')?.focus();
+    drawing.draw();
+    placeBeside(layout.viewMenu, layout.player.view);
+    /** @type {HTMLElement | null} */ (layout.viewMenu.querySelector('[aria-pressed="true"]'))?.focus();
   }
 
   /**
@@ -69,8 +62,6 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
     if (section instanceof HTMLDetailsElement) section.open = true;
     drawing.draw();
     layout.toolBody.scrollTop = section.offsetTop;
-    // Below the table, the panel may be out of sight. A guide must stay in view.
-    if (!shown.isWide && !shown.isGuided) layout.toolPanel.scrollIntoView({ block: 'start' });
   }
 
   /** Opens the request forms with a node selected. @param {string} name */
@@ -78,10 +69,8 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
     hideMenu();
     openPanel('requests');
     const { body } = layout.panels.requests;
-    for (const field of body.querySelectorAll('select')) {
-      const isOffered = [...field.options].some(({ value }) => value === name);
-      if (isOffered && field.name === 'at') field.value = name;
-    }
+    body.dataset['asked'] = name;
+    drawing.draw();
     /** @type {HTMLElement | null} */ (body.querySelector('input, select'))?.focus();
   }
 
@@ -97,7 +86,7 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
     { signal },
   );
 
-  return { openMenu, hideMenu, openColumnMenu, openViewMenu, openPauseMenu, openPanel, ask };
+  return { openMenu, hideMenu, openColumnMenu, openViewMenu, openPanel, ask };
 }
 
 /**

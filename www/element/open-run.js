@@ -4,11 +4,12 @@
  */
 
 import { isUntitledTrace } from '../engine/fallbacks.js';
-import { loadDiagrams, loadPanes, loadView, loadWorkbench } from './load-parts.js';
+import { loadDiagrams, loadPanes, loadTools, loadView } from './load-parts.js';
 import { columnsAt } from './columns.js';
 import { showOutline, showPreview, wantsPreview } from './preview.js';
 import { loadPrerendered } from '../engine/catalogue.js';
 import { withTimeout } from '../engine/engine-error.js';
+import { homeOf } from '../run/homes.js';
 import { openWanted } from '../run/open.js';
 import { ownPlugin } from '../run/plugin-code.js';
 import { readStops, recordStops } from '../run/stops.js';
@@ -36,7 +37,7 @@ const PAINT_MAX_MS = 1000;
  */
 export async function openRun(host, given, show, signal) {
   const isFull = host.getAttribute('controls') === 'full';
-  const parts = isFull ? loadWorkbench() : loadView(host.getAttribute('view') ?? '');
+  const parts = isFull ? loadTools() : loadView(host.getAttribute('view') ?? '');
   // A failure is reported below, where it is awaited.
   parts?.catch(() => {});
   const extras = given.tour ? await withTimeout(import('./extras.js'), 'The tour could not be loaded.') : null;
@@ -75,12 +76,13 @@ export async function openRun(host, given, show, signal) {
   });
   if (stops.length < frames.length && !watcher.isCancelled())
     opened.notices.push(`This run ends before step ${frames[stops.length]}.`);
-  return { ...opened, wanted, stops, written, chapter };
+  const own = host.hasAttribute('data-framed') ? await homeOf(opened) : null;
+  return { ...opened, wanted, stops, written, chapter, own };
 }
 
 /**
- * Moves to the script's first table, unless another moment was asked for. A built-in scenario, and any script in the
- * workbench, also serves as a plain run, so it tells its story only in Over time.
+ * Moves to the script's first table, unless another moment was asked for. A script also serves as a plain run, so
+ * with all controls, and as a built-in scenario, it tells its story only in the cards.
  * @param {HTMLElement} host
  * @param {import('../run/open.js').Wanted} wanted
  * @param {import('../run/open.js').Opened} opened
@@ -90,8 +92,10 @@ export async function openRun(host, given, show, signal) {
  */
 async function beginStory(host, { text, src }, opened, written, signal) {
   const view = host.getAttribute('view');
-  const isPlain = (text === null && !src) || host.getAttribute('controls') === 'full';
-  if (!written[0] || opened.isPlaced || (isPlain && view !== 'over-time')) return [];
+  const isFull = host.getAttribute('controls') === 'full';
+  const hasCards = view ? view === 'over-time' : isFull && !host.getAttribute('tour');
+  const isPlain = isFull || (text === null && !src);
+  if (!written[0] || opened.isPlaced || (isPlain && !hasCards)) return [];
   if (!view) opened.tab = 'over-time';
   const frames = written.map(({ frame }) => frame);
   const stops = await recordStops(opened.lab, frames, signal);

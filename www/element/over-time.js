@@ -34,12 +34,20 @@ export function drawOverTime(scene) {
   const { series, home } = shown;
   if (isUnrecorded(scene)) send({ do: 'record' });
   if (!series || (shown.isSkimmed && layout.panes['over-time'].firstChild)) return;
-  const { tables, told, canTell, isPending, explanation } = series;
+  const { tables, told, isPending, explanation } = series;
   const current = tables.findLastIndex(({ frame }) => frame <= status.frame);
   const isAuthored = stopsOf(shown, status).length > 0;
   const isWritten = tables.some(({ written }) => written);
   const isRealTime = lab.realTime?.presentMs(status) !== undefined;
-  const isAtLiveCard = isRealTime && model.isLive;
+  const hasLiveCard =
+    isRealTime || (shown.isFree && shown.controls === 'full' && !shown.isGuided && !isAuthored && !showsTrace(lab));
+  const isAtLiveCard = isRealTime ? model.isLive : hasLiveCard && status.frame === status.frames;
+  const isOpenEnded =
+    !showsTrace(lab) &&
+    !status.isQuiet &&
+    !isAuthored &&
+    (lab.setup.endMs === null || model.isToRun || shown.hasActions);
+  Object.assign(series, { hasLiveCard, isAtLiveCard, canGoOn: hasLiveCard ? !isAtLiveCard : isOpenEnded });
   const table = tables[current];
   // The last table stands for the end of the run, where nothing has changed since.
   const isAtEnd = status.frame === status.frames && !isAuthored && !isRealTime && !series.steps;
@@ -47,7 +55,7 @@ export function drawOverTime(scene) {
   if (table && isAtTable && !isPlaying)
     series.clockMs = timeOf(scene, table, lab.frame({ frame: table.frame, isTextOnly: true }));
   if (!isPending) {
-    const isDue = shown.snapFrom === status.frame && !isAtTable && !isPlaying && !shown.isGuided && !home;
+    const isDue = shown.snapFrom === status.frame && !isAtTable && !isPlaying && !shown.isGuided;
     const nearest = table ?? tables[0];
     shown.snapFrom = undefined;
     if (isDue && nearest) send({ do: 'seek', frame: nearest.frame });
@@ -62,39 +70,32 @@ export function drawOverTime(scene) {
   // Below a guide's card, the pictures would push the captions out of sight.
   const hasPictures = shown.canPicture && !shown.isGuided && shown.rowsMax <= NODES_MAX;
   const ownColumns = [...shown.columnChoice, ...shown.computed, ...shown.named];
-  const hasLiveCard = isRealTime || Boolean(home);
   const look = [hasPictures, isWritten, showsSteps(scene), shown.controls, Boolean(home), hasLiveCard];
   const edition = [status.branch, explanation?.frame, ...look, ...ownColumns].join();
-  const isOpenEnded =
-    !showsTrace(lab) &&
-    !status.isQuiet &&
-    !isAuthored &&
-    (lab.setup.endMs === null || model.isToRun || shown.hasActions);
   renderOverTime(
     layout.panes['over-time'],
     {
       tables: tables.map(({ frame, since }) => ({ frame, key: `${since}.${frame}.${failures.has(frame)}` })),
       told,
-      canTell,
-      hasSteps: series.hasSteps ?? false,
       current,
       isSelected: (isAtTable || isPlaying) && !isAtLiveCard,
       isWaiting: isPending || isPlaying || isRealTime,
       isLive: isRealTime && isPlaying,
+      isAtLiveCard,
       edition,
       drawLiveCard: hasLiveCard ? (host) => drawLiveCard(scene, host, edition) : null,
       leastEm: home ? { card: cardEm(home.tables), live: cardEm(home.live) } : null,
       lastAction: hasLiveCard ? marks.findLast(isAction)?.frame : undefined,
-      canGoOn: isRealTime ? !isPlaying : isOpenEnded,
       hasPictures,
-      keepsPictures: shown.isFree && shown.controls === 'full',
       hasOwnColumns: ownColumns.length > 0 || isWritten,
       isWritten,
-      hasColumnMenu: shown.controls !== 'none' && !shown.isGuided,
-      canSelect: !home,
-      actions: series.actions ?? null,
+      hasWhy: shown.controls === 'full' && !shown.isGuided,
       nodes: shown.rowsMax,
       named: explanation?.nodes,
+      onView: (inView) => {
+        shown.strip = inView;
+        scene.redraw();
+      },
       fill: (index, hosts) => {
         try {
           return fillCard(scene, series, index, hosts);
@@ -140,7 +141,7 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   const step = stepOf(table.frame, model.start);
   const stepLabel = step > 0 ? `Step ${grouped(step)}` : 'Start';
   const when = showsSteps(scene) ? stepLabel : clockOf(lab)(timeOf(scene, table, frame));
-  const still = { setup, frame, caption: when, isInteractive: isInteractive(scene) && !shown.home, isCompact: true };
+  const still = { setup, frame, caption: when, isInteractive: isInteractive(scene), isCompact: true };
   /** @type {Scene['send']} */
   const send = (command) => {
     const isMenu = typeof command !== 'string' && command.do === 'node-menu';

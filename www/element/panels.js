@@ -1,18 +1,19 @@
 /**
- * Draws the tool panel: the status of the invariants, and the visible sections of the selected tab.
+ * Draws the drawer of tools: the visible sections of the selected tab, and the status of the invariants.
  */
 
 import { isChanged } from '../run/marks.js';
 import { ladderData } from './ladder.js';
 import { PANELS } from './layout.js';
-import { drawRequests } from './requests.js';
+import { drawRequests, linesOf } from './requests.js';
 import { showsTrace, titleOf } from './scene.js';
-import { sidesOf } from './suggest.js';
+import { proposedSide } from '../run/usual-offers.js';
 import { baselineOf, rulesOf } from '../text/enabled-rules.js';
 import { describeCounterexample } from '../text/counterexample.js';
-import { clock, count, left } from '../text/format.js';
-import { renderAssertions, renderInvariants } from '../view/checks.js';
+import { clock, left } from '../text/format.js';
+import { renderChecks } from '../view/checks.js';
 import { renderChoices } from '../view/choices.js';
+import { renderCommonRules } from '../view/common-rules.js';
 import { setAttribute, setText, show } from '../view/dom.js';
 import { renderFaults } from '../view/faults.js';
 import { renderLadder } from '../view/ladder.js';
@@ -27,6 +28,10 @@ import { renderRules } from '../view/rules.js';
 /** @typedef {import('./layout.js').PanelId} PanelId */
 
 const CHOICES_MAX = 12;
+/** So many rules are shown first, unless the protocol names them. */
+const COMMON_RULES = 5;
+/** And so many more that the run has changed. */
+const CHANGED_RULES_MAX = 4;
 const CUT_VERBS = ['partition', 'cut', 'heal', 'isolate'];
 
 /**
@@ -46,7 +51,7 @@ const SECTIONS = {
     },
     draw: (body, scene) => {
       const { rows, cuts } = scene.model.frame;
-      renderPartition(body, { names: present(scene), cuts, proposed: sidesOf(rows)?.other }, scene.send);
+      renderPartition(body, { names: present(scene), cuts, proposed: proposedSide(rows) }, scene.send);
     },
   },
   links: {
@@ -95,37 +100,41 @@ const SECTIONS = {
     isOffered: ({ model }) => model.frame.params.length > 0,
     draw: (body, { model, send }) => renderParams(body, { params: model.frame.params, word: 'param' }, send),
   },
+  common: { isOffered: ({ lab }) => lab.setup.rules.length > 0, draw: drawCommonRules },
   rules: { isOffered: ({ lab }) => lab.setup.rules.length > 0, draw: drawRules },
-  checks: {
-    isOffered: ({ lab, model, shown }) =>
-      !shown.isFree && model.status.outcome.expectations.length > 0 && !isChanged(lab, model.marks),
-    note: ({ model }) => {
-      const failed = model.status.outcome.expectations.filter(({ standing }) => standing === 'broken');
-      return failed.length === 0 ? '' : count(failed.length, 'failure');
-    },
-    draw: (body, { lab, model, send }) =>
-      renderAssertions(body, model.status.outcome.expectations, lab.requirements(), send),
-  },
   choices: { draw: drawChoices },
 };
 
 /** @param {Scene} scene */
 export function drawPanels(scene) {
   const { layout, lab, model, send, shown } = scene;
-  renderInvariants(layout.invariants, lab.setup.properties, model.frame.properties, send);
   // A trace cannot be changed.
   const isFixed = showsTrace(lab);
   const isExplained = !layout.explanation.hidden;
-  show(layout.toolTabs, !isFixed && (!shown.isGuided || shown.isToolWanted));
+  const hasAssertions = !shown.isFree && !shown.isGuided && !isChanged(lab, model.marks);
+  const checks = {
+    properties: lab.setup.properties,
+    standings: model.frame.properties,
+    expectations: hasAssertions ? model.status.outcome.expectations : [],
+    requirements: () => lab.requirements(),
+    isAlone: isFixed,
+  };
+  renderChecks(layout.invariants, checks, send);
+  /** @type {Record<string, boolean>} */
+  const hasTab = {
+    why: shown.failure !== undefined && !shown.series?.steps,
+    clients: lab.setup.requests.length > 0,
+    script: shown.isFramed && !shown.isGuided,
+  };
+  show(layout.toolTabs, !isFixed);
   show(layout.toolBody, !isFixed && !isExplained);
-  show(
-    /** @type {HTMLElement} */ (layout.toolTabs.firstElementChild),
-    shown.failure !== undefined && !shown.series?.steps,
-  );
-  for (const tab of layout.toolTabs.children)
-    setAttribute(tab, 'aria-pressed', String(tab.getAttribute('data-tool') === (isExplained ? 'why' : shown.tool)));
+  for (const tab of /** @type {Iterable<HTMLElement>} */ (layout.toolTabs.children)) {
+    const { tool = '' } = tab.dataset;
+    show(tab, hasTab[tool] ?? true);
+    setAttribute(tab, 'aria-pressed', String(tool === (isExplained ? 'why' : shown.tool)));
+  }
   if (layout.toolBody.hidden) return;
-  show(/** @type {HTMLElement} */ (layout.toolBody.firstElementChild), shown.tool === 'check');
+  show(layout.checker, shown.tool === 'rules' && !shown.isGuided);
   for (const { id, tool } of PANELS) {
     const { section, body, note } = layout.panels[id];
     const { draw, isOffered, note: noteOf } = SECTIONS[id];
@@ -155,6 +164,27 @@ function newName({ lab: { setup }, model }) {
 /** The names of the nodes that have not left. @param {Scene} scene */
 function present(scene) {
   return named(scene, 'running', 'paused', 'crashed');
+}
+
+/**
+ * The rules to show first: those that a scenario is about, the protocol's main ones, and those that the user has
+ * switched. The list only grows, so that no switch moves away under the pointer.
+ * @param {HTMLElement} body
+ * @param {Scene} scene
+ */
+function drawCommonRules(body, { lab, shown, model, send }) {
+  const { rules, verdict } = lab.setup;
+  const main = shown.declared?.rules ?? rules.flatMap((rule) => (rule.default ? rule.id : [])).slice(0, COMMON_RULES);
+  const about = [...(verdict?.fixedBy ?? []), ...(verdict?.fixedWithout ?? [])].slice(0, CHANGED_RULES_MAX);
+  const switches = linesOf({ lab, model }).flatMap((line) => line.switches.map(([id]) => id));
+  const ids = [...new Set([...about, ...main, ...[...new Set(switches)].slice(0, CHANGED_RULES_MAX)])];
+  const common = ids.flatMap((id) => rules.find((rule) => rule.id === id) ?? []);
+  const isOn = (/** @type {(typeof rules)[number]} */ rule) => model.frame.rules[rules.indexOf(rule)] ?? rule.default;
+  renderCommonRules(
+    body,
+    common.map((rule) => ({ ...rule, isOn: isOn(rule) })),
+    send,
+  );
 }
 
 /** @param {HTMLElement} body @param {Scene} scene */

@@ -11,7 +11,7 @@ export { loadSteps, withViolations } from './failures.js';
 export { drawMode } from './mode.js';
 export { drawOverTime } from './over-time.js';
 export { nextTable } from '../run/tables.js';
-export { scrollTables } from '../view/over-time.js';
+export { scrollTables, scrollToNow } from '../view/over-time.js';
 export { renderTable } from '../view/parts-table.js';
 
 export const loadPaneStyle = () =>

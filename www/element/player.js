@@ -17,9 +17,12 @@ const QUIET = 'No events are pending. Inject a fault, send a request, or go back
 export function createPlayer({ lab, exclusive, shown, playback, walk, reflection, emit }) {
   const goal = { lab, exclusive, playback, shown };
   let isInterrupted = false;
+  /** The cluster of a live card has paused, because it had nothing to do. */
+  let isIdle = false;
 
   function play() {
     if (playback.isPlaying()) return;
+    isIdle = false;
     Object.assign(shown, { hasPlayed: true, isFollowing: true, logFrom: null, notice: null });
     playback.play();
     emit('lab-play', { speed: playback.speed() });
@@ -70,7 +73,12 @@ export function createPlayer({ lab, exclusive, shown, playback, walk, reflection
       reflection.settle();
       dropAim(goal);
       if (cause === 'ended') onEnd();
-      if (cause === 'quiet') note(shown, showsTrace(lab) ? 'The trace ends here.' : QUIET);
+      isIdle = cause === 'quiet' && Boolean(shown.series?.hasLiveCard);
+      if (cause === 'quiet' && !isIdle) note(shown, showsTrace(lab) ? 'The trace ends here.' : QUIET);
+    },
+    /** An idle cluster has something to do again. */
+    afterAction() {
+      if (isIdle && shown.series?.isAtLiveCard) play();
     },
     /** Pauses a run that is out of sight, and terminates its workers. */
     async rest() {

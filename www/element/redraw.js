@@ -8,7 +8,7 @@
 import { drawScene } from './draw.js';
 import { keepFocus } from './focus.js';
 import { noteFromEngine } from './view-state.js';
-import { isPictured, isStill } from './scene.js';
+import { hasTools, isPictured, isStill } from './scene.js';
 import { createMarks } from '../run/marks.js';
 import { FOLLOW } from '../run/playback.js';
 import { createSkim } from '../run/skim.js';
@@ -16,6 +16,7 @@ import { createThrottle } from '../run/throttle.js';
 import { createViewModel } from '../run/view-model.js';
 import { createStoryLog } from '../run/story-log.js';
 import { NODES_MAX, moveMessages } from '../view/cluster.js';
+import { setAttribute } from '../view/dom.js';
 
 /** @import { Needs } from './needs.js' */
 
@@ -64,7 +65,6 @@ export function createDrawing(needs) {
   function draw() {
     if (signal.aborted) return;
     if (isPressed) return request();
-    shown.home = JSON.parse(root.host.getAttribute('data-home') || 'null');
     shown.isStory = root.host.hasAttribute('data-story');
     if (shown.tab !== 'over-time') root.host.removeAttribute('data-tall');
     if (!shown.isSpeedChosen) playback.setSpeed(isPictured(shown) && !isStill() ? FOLLOW : 1);
@@ -84,6 +84,7 @@ export function createDrawing(needs) {
       drawScene({ lab, layout, shown, send, model, storyLog, forks, redraw: request }),
     );
     reflection.reflect(model, isSkimmed);
+    if (shown.isFramed) reflectTool(root.host, shown);
     drawnAt = momentOf(status);
     throttle.drew(drawnAt);
   }
@@ -105,8 +106,8 @@ export function createDrawing(needs) {
       // At top speed through recorded frames, every tick reaches a new key frame.
       const isAtTop = playback.speed() === Infinity;
       const isNew = isAtTop && status.frame < status.frames;
-      // The live card keeps its own time, so on the home screen only a menu's timers need a tick.
-      if (shown.home && shown.menuNode === null && momentOf(status) === drawnAt) return;
+      // The live card keeps its own time, so only a menu's timers need a tick.
+      if (shown.series?.isAtLiveCard && shown.menuNode === null && momentOf(status) === drawnAt) return;
       // In Over time, most steps move only the clock.
       const moment = shown.tab === 'over-time' ? drawnAt : momentOf(status);
       if (throttle.isDue({ moment, isNew, isAtTop })) draw();
@@ -135,6 +136,15 @@ function viewStateOf({ shown, playback }) {
     rate: playback.rate(),
     isOpening: shown.isOpening,
   };
+}
+
+/** Tells the lab's page which tab of the drawer is open. @param {Element} host @param {import('./scene.js').Shown} shown */
+function reflectTool(host, shown) {
+  const isExplained = shown.failure !== undefined && shown.isExplained && !shown.series?.steps;
+  const tool = hasTools(shown) ? (isExplained ? 'why' : shown.tool) : null;
+  if (tool === host.getAttribute('data-tool')) return;
+  setAttribute(host, 'data-tool', tool);
+  host.dispatchEvent(new CustomEvent('lab-tool', { bubbles: true }));
 }
 
 /** A key that identifies the rendered state. @param {import('../engine/messages.js').Status} status */

@@ -19,7 +19,10 @@ const PLAYED_CALLS_MAX = 30;
 /** @type {WeakMap<object, {branch: number, frames: number, calls: ClientCall[], isAsking: boolean}>} */
 const histories = new WeakMap();
 
-/** The script's actions, and the latest ones of the run. @param {Pick<Scene, 'lab' | 'model'>} scene */
+/**
+ * The script's actions, and the latest ones of the run.
+ * @param {{lab: Scene['lab'], model: Pick<Scene['model'], 'marks'>}} scene
+ */
 export function linesOf({ lab, model }) {
   const marks = model.marks.slice(-RECENT_MARKS).flatMap((mark) => [...mark.earlier, mark]);
   const latest = marks.filter(({ kind }) => kind === 'action').map(({ words }) => lab.parseAction(words));

@@ -28,16 +28,19 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {import('../engine/shapes.js').WrittenTable[]} written - the script's own tables
  * @property {number | undefined} snapFrom - if the run is at this frame, Over time moves it to a table
  * @property {number | undefined} placedFrame - the frame at which Over time was told to open, until it has a table
- * @property {boolean} [isStory] - the page shows it as a story, without tools
- * @property {import('./home-tables.js').HomeCards | null} [home] - on the page's home screen, which shows only the
- *   tables and draws its own controls around them
+ * @property {import('../view/over-time.js').InView} strip - which of the cards can be seen
+ * @property {boolean} isFramed - it is the run of the lab's page, which adds the script and the model checker
+ * @property {boolean} [isStory] - the page shows it as a story, so the drawer does not open by itself
+ * @property {import('../run/offers.js').Home | null} declared - what its protocol declares for the lab's page
+ * @property {import('./home-tables.js').HomeCards | null} home - the columns of the home screen's cluster, if it is one
  * @property {(scene: Scene) => void} [restrict] - disables the controls that a real-time cluster lacks
  * @property {() => void} [onDraw] - lets the page's editor follow the run
- * @property {() => void} [onTools] - tells that editor to uncover the tool panel
+ * @property {() => void} [onTools] - tells that editor to uncover the drawer
  * @property {(scene: Scene) => void} [drawSource] - draws the Source view, if the page has the plug-in's sources
  * @property {boolean} isComparing - a link's comparison is being opened
  * @property {boolean} isDimmed - Space-time dims what is not part of the chain
  * @property {number | null} logFrom - the first frame of the event log; null to follow the current frame
+ * @property {boolean} isLogBrief - the list of events has only the notable steps
  * @property {string} logNode - the node whose steps the event log shows; '' for all
  * @property {Map<number, boolean>} columnChoice - the columns that the user has turned on or off
  * @property {number[]} named - the columns of the `columns` attribute; empty for the default
@@ -53,21 +56,20 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {number | null} menuNode
  * @property {boolean} isFollowing
  * @property {boolean} isNarrow
- * @property {boolean} isWide - the header has space for the view tabs
+ * @property {boolean} isWide - the drawer is beside the run, and not a sheet over it
  * @property {boolean} isPhone - the frame is a single column
  * @property {number} heightEm - the height of the element
  * @property {{branch: number, frame: number, since: number} | null} since - a frame whose previous table a guide chose
  * @property {number} rowsMax - the largest number of nodes shown so far
  * @property {boolean} canPicture - the run has a picture
- * @property {import('./layout.js').Tool} tool - the selected tab of the tool panel
- * @property {boolean} isToolWanted - a tool was requested, so the panel is shown even beside a guide
+ * @property {import('./layout.js').Tool} tool - the selected tab of the drawer
+ * @property {boolean} isToolWanted - the user has opened the drawer
  * @property {boolean} isSkimmed - during fast scrubbing, or a large cluster at top speed: timers, reasons and arrows
  *   are omitted
  * @property {boolean} isCrowd - the run has had more nodes than the picture can draw
  * @property {boolean} isSpeedChosen - the user or the page set the speed; otherwise it depends on the view
  * @property {boolean} hasPlayed
  * @property {boolean} isGuided - a guide with its own button is shown beside the run
- * @property {boolean} isExplored - the user has closed a guide
  * @property {boolean} hasActions - the user has changed the run, or it came from a link that may contain changes
  * @property {boolean} isFree - the cluster runs without a scenario or expectations
  * @property {{description: string, claim: string}} about - the scenario's description
@@ -166,23 +168,11 @@ export function isPictured(shown) {
 }
 
 /**
- * A guide or the Over time view takes the tool panel's space, unless a tool was requested or a failure is to be
- * explained there. The steps of a failure explain it by themselves.
+ * Whether the drawer is open: the user has opened it, or it explains a failure. The steps of a failure do that themselves.
  * @param {Shown} shown
  */
-export function hasTools({ controls, isGuided, isToolWanted, tab, failure, isExplained, home, isStory, series }) {
-  const hasRoom = isGuided ? isExplained === true : tab !== 'over-time' || failure !== undefined;
-  return controls === 'full' && !home && !isStory && (isToolWanted || (hasRoom && !series?.steps));
-}
-
-/** @param {Shown} shown */
-export function hasHistory({ controls, tab, isGuided, isPhone }) {
-  return controls === 'full' && tab === 'state' && !isGuided && !isPhone;
-}
-
-/** The index of the column that holds each node's term; -1 if there is none. @param {Lab['setup']} setup */
-export function termColumn({ columns }) {
-  return columns.findIndex(({ kind }) => kind === 'term');
+export function hasTools({ controls, isToolWanted, failure, isExplained, series }) {
+  return controls === 'full' && (isToolWanted || (failure !== undefined && isExplained === true && !series?.steps));
 }
 
 /**

@@ -35,7 +35,7 @@ const VIEWS = {
 export function readLook(element) {
   const { controls } = element;
   return {
-    tab: VIEWS[element.view] ?? 'state',
+    tab: VIEWS[element.view] ?? null,
     controls: /** @type {'full' | 'mini' | 'none'} */ (controls === 'full' || controls === 'none' ? controls : 'mini'),
     columns: element.columns,
     speed: readSpeed(element.speed),
@@ -43,6 +43,10 @@ export function readLook(element) {
     hasPageKeys: element.keys === 'page',
     label: element.label,
     labPage: element.labPage,
+    hasGuide: element.tour !== '' || element.querySelector(':scope > [slot="guide"]') !== null,
+    // The lab's page sets these two.
+    isFramed: element.hasAttribute('data-framed'),
+    tool: element.dataset['tool'],
   };
 }
 

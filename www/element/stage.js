@@ -10,13 +10,13 @@ import { createDrawing } from './redraw.js';
 import { followMoment, pointAtLab } from './lab-link.js';
 import { createLayout } from './layout.js';
 import { listen, listenToPage, lookForGuide, measure } from './listen.js';
-import { loadDiagrams, loadLinks, loadView, loadWorkbench, loadedWorkbench } from './load-parts.js';
+import { loadDiagrams, loadLinks, loadTools, loadView, loadedTools } from './load-parts.js';
 import { readLook, readPart } from './settings.js';
 import { createMenus } from './menus.js';
 import { createPlayer } from './player.js';
 import { createReflection } from './reflect.js';
 import { isStill } from './scene.js';
-import { createShown, note, tabOf } from './view-state.js';
+import { createShown, note, tabOf, usualTab } from './view-state.js';
 import { browserTicker } from './ticker.js';
 import { BrokenCoreError } from '../engine/engine-error.js';
 import { diagnosticOf, messageOf } from '../run/open.js';
@@ -87,25 +87,27 @@ export function createStage(host, root, given, opened, signal) {
   shown.stops = opened.stops;
   shown.written = opened.written;
   apply({ speed: options.speed, label: options.label, labPage: options.labPage, columns: options.columns });
-  const adoptWorkbench = () => {
-    const sheet = loadedWorkbench()?.sheet;
+  const adoptTools = () => {
+    const sheet = loadedTools()?.sheet;
     const [base, ...others] = root.adoptedStyleSheets;
     if (!signal.aborted && base && sheet) root.adoptedStyleSheets = [...new Set([base, sheet, ...others])];
   };
-  const needWorkbench = () => {
+  const needTools = () => {
     if (shown.controls !== 'full') return;
-    loadWorkbench().then(adoptWorkbench).then(drawing.request, showError);
+    loadTools().then(adoptTools).then(drawing.request, showError);
     if (lab.setup.appearance.hasDiagrams) loadDiagrams(lab.setup).then(drawing.request, showError);
   };
   const needPanes = () => loadView(shown.tab)?.then(drawing.request, showError);
-  adoptWorkbench();
+  adoptTools();
   const from = ownPlugin(lab.setup)?.from;
   if (from) layout.bar.append(h('strong', { class: 'badge off foreign-code', text: `code from this ${from}` }));
   root.replaceChildren(layout.body);
   opened.chapter?.showCard({ root, layout });
   lookForGuide({ layout, shown });
   measure({ host, layout, shown });
-  const isAutoplay = host.autoplay && !opened.isPlaced && !isStill();
+  // On the lab's page, a scenario's cards are all there at once, and are read from the first.
+  const isRead = options.isFramed && shown.tab === 'over-time' && !isFree;
+  const isAutoplay = host.autoplay && !opened.isPlaced && !isStill() && !isRead;
   if (isAutoplay) shown.snapFrom = undefined;
   drawing.draw();
   // The width of the timeline is known only after the first draw.
@@ -114,7 +116,7 @@ export function createStage(host, root, given, opened, signal) {
   followMoment({ layout, playback, showError, signal }, async () => host.dataset['address'] ?? link());
   if (options.hasPageKeys) listenToPage({ host, signal, shown, send });
   // `controls` or `view` may have been set while the run was opening.
-  if (!loadedWorkbench()) needWorkbench();
+  if (!loadedTools()) needTools();
   needPanes();
   const { comparison } = opened;
   const { branch, branches } = lab.status();
@@ -135,7 +137,7 @@ export function createStage(host, root, given, opened, signal) {
     link,
     configure: (attribute) => {
       apply(readPart(host, attribute));
-      if (attribute === 'controls') needWorkbench();
+      if (attribute === 'controls') needTools();
       needPanes();
       drawing.request();
     },
@@ -152,7 +154,7 @@ export function createStage(host, root, given, opened, signal) {
  * @param {HTMLElement} host
  * @param {ShadowRoot} root
  * @param {StageOptions & Look} options
- * @param {import('../run/open.js').Opened} opened
+ * @param {Parameters<typeof createShown>[0]} opened
  * @param {AbortSignal} signal
  */
 function assemble(host, root, options, opened, signal) {
@@ -261,7 +263,8 @@ function arrived({ lab, shown, playback }, isOtherBranch, end) {
 
 /** @param {Needs<'host' | 'lab' | 'shown' | 'layout' | 'playback'>} needs @param {Partial<Look>} changed */
 function configure({ host, lab, shown, layout, playback }, { tab, controls, speed, hasKeys, label, labPage, columns }) {
-  if (tab) shown.tab = tabOf(lab, tab);
+  if (tab !== undefined)
+    shown.tab = tabOf(lab, tab ?? usualTab(lab, readLook(/** @type {import('./settings.js').ConsensusLab} */ (host))));
   if (controls) shown.controls = controls;
   if (speed !== undefined) {
     playback.setSpeed(speed);

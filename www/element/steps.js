@@ -124,12 +124,11 @@ function linksOf(scene, { frame, requests }, failed) {
   /** @type {import('../view/steps.js').Link[]} */
   const links = [];
   const remedy = failed && remedyAt(scene, failed, []);
-  if (remedy?.action && !scene.shown.isStory)
-    links.push({ ...remedy.action, help: `${remedy.label}: ${remedy.words}` });
-  if (requests && controls === 'full' && !scene.shown.isStory)
+  if (remedy?.action) links.push({ ...remedy.action, help: `${remedy.label}: ${remedy.words}` });
+  if (requests && controls === 'full')
     links.push({ title: 'Client history', command: { do: 'follow-chain', failure: frame, frame, tab: 'clients' } });
   if (controls !== 'none' && !isGuided)
-    links.push({ title: 'Columns', command: { do: 'column-menu' }, look: 'strip-columns' });
+    links.push({ title: 'Columns', command: { do: 'column-menu' }, look: 'steps-columns' });
   links.push({ title: 'All tables', command: { do: 'all-tables' }, look: 'all-tables' });
   return links;
 }

@@ -33,7 +33,9 @@ import { hasSteps, lastFrameOf } from '../text/chain.js';
  * @property {Explanation | null | undefined} [explanation] - the one that the told tables come from
  * @property {Explanation['steps']} [steps] - the rows that are shown instead of cards; `tables` has their frames
  * @property {boolean} [hasSteps] - the failure can be told by such rows
- * @property {import('../view/story.js').Suggestion[]} [actions] - those to offer, if the user can act
+ * @property {boolean} [hasLiveCard] - the cluster runs on without a script
+ * @property {boolean} [isAtLiveCard] - no earlier table is selected
+ * @property {boolean} [canGoOn] - Forward leads beyond the last table
  * @property {number} [clockMs] - the time of the selected table, while the run is paused there
  */
 /**
@@ -99,7 +101,8 @@ export function chooseTables(scene) {
 }
 
 /**
- * The script's own tables, and the engine's from the reader's first action on. The workbench offers all tables too.
+ * The script's own tables, and the engine's from the reader's first action on. With all controls, the View
+ * menu offers all tables too.
  * @param {Scene} scene @param {Seen} seen @returns {Partial<Series> | null}
  */
 function storyOf(scene, seen) {
@@ -110,7 +113,7 @@ function storyOf(scene, seen) {
     .filter(({ frame }) => frame < acted && frame <= model.status.frames)
     .map((written) => ({ frame: written.frame, since: written.since, label: written.headline, written }));
   if (own.length === 0) return null;
-  const canTell = shown.controls === 'full' && !shown.isStory;
+  const canTell = shown.controls === 'full';
   seen.isTold ??= true;
   const wantsAll = canTell && !seen.isTold;
   if (wantsAll || acted < Infinity) extend(scene, seen);

@@ -2,25 +2,27 @@
  * The element's view state: its initial value, and the notice line.
  */
 
-import { TABS } from './layout.js';
+import { TOOLS, VIEWS } from './layout.js';
 import { choiceFor, restoreComputed } from './columns.js';
-import { isOffered, showsHistory } from './scene.js';
+import { isOffered, showsHistory, showsTrace } from './scene.js';
 import { claimOf } from '../text/about.js';
+import { NODES_MAX } from '../view/cluster.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('./scene.js').Shown} Shown */
 
 /**
  * The initial view state.
- * @param {import('../run/open.js').Opened} opened
+ * @param {Awaited<ReturnType<typeof import('./open-run.js').openRun>>} opened
  * @param {import('./settings.js').Look & Pick<import('./stage.js').StageOptions, 'wanted'>} options
  * @returns {Shown}
  */
-export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces, notices }, options) {
+export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces, notices, own }, options) {
   const { relations, sheets, module } = lab.setup;
   const opening = notices.join(' ');
-  const usual = options.tab === 'state' && showsHistory(lab) ? 'clients' : options.tab;
-  const first = tabOf(lab, TABS.find((one) => one.id === tab)?.id ?? usual);
+  const asked = options.tab === 'state' && showsHistory(lab) ? 'clients' : options.tab;
+  const first = tabOf(lab, VIEWS.find((one) => one.id === tab)?.id ?? asked ?? usualTab(lab, options));
+  const tool = /** @type {(keyof typeof TOOLS)[]} */ (Object.keys(TOOLS)).find((id) => id === options.tool);
   const frame = first === 'over-time' && !lab.realTime ? lab.status().frame : undefined;
   return {
     tab: first,
@@ -30,6 +32,10 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     sheetNode: '',
     recorded: new Set(),
     seenTables: new Map(),
+    strip: { first: 0, last: -1, isAtStart: true, isAtEnd: true },
+    isFramed: options.isFramed,
+    declared: own?.home ?? null,
+    home: own?.isCluster ? own.home.cards : null,
     snapFrom: isPlaced || isLinked ? undefined : frame,
     placedFrame: isPlaced || isLinked ? frame : undefined,
     failure: undefined,
@@ -38,6 +44,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     isComparing: false,
     isDimmed: false,
     logFrom: null,
+    isLogBrief: false,
     logNode: '',
     columnChoice: choiceFor(module),
     named: [],
@@ -57,19 +64,18 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     since: null,
     rowsMax: 0,
     canPicture: isOffered(lab, 'picture'),
-    tool: 'faults',
-    isToolWanted: false,
+    tool: tool ?? 'faults',
+    isToolWanted: tool !== undefined,
     isCrowd: false,
     isSkimmed: false,
     isSpeedChosen: false,
     hasPlayed: false,
     isGuided: false,
-    isExplored: false,
     isOpening: isPlaced && !isLinked && /^\d/.test(options.wanted.startAt),
     hasActions: isLinked || Boolean(lab.follower?.recording),
     hasKeys: options.hasKeys,
     isFree,
-    about: aboutOf(lab, isFree),
+    about: { description: lab.setup.parsed.description, claim: claimOf(lab.setup) },
     controls: options.controls,
     timelineWidth: 600,
     struck: traces?.struck ?? new Map(),
@@ -91,22 +97,25 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
 }
 
 /**
+ * The view of an element that names none. With all controls that is the cards, except for a guide, which needs its large
+ * picture, and for what cards have no room for: a crowd of nodes, and the many columns of a trace.
+ * @param {Lab} lab
+ * @param {Pick<import('./settings.js').Look, 'controls' | 'hasGuide'>} look
+ * @returns {import('../view/dom.js').Tab}
+ */
+export function usualTab(lab, { controls, hasGuide }) {
+  if (showsHistory(lab)) return 'clients';
+  const fitsCards = !hasGuide && !showsTrace(lab) && lab.setup.cast.length <= NODES_MAX;
+  return controls === 'full' && fitsCards ? 'over-time' : 'state';
+}
+
+/**
  * The requested tab, or the State table if the protocol does not support that view.
  * @param {Lab} lab
  * @param {import('../view/dom.js').Tab} wanted
  */
 export function tabOf(lab, wanted) {
   return isOffered(lab, wanted) ? wanted : 'state';
-}
-
-/**
- * The description of a run.
- * @param {Lab} lab
- * @param {boolean} isFree
- */
-function aboutOf({ setup }, isFree) {
-  if (isFree) return { description: setup.protocol.summary, claim: '' };
-  return { description: setup.parsed.description, claim: claimOf(setup) };
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * The page's theme and size, its settings sheet, and the space that its controls take in the element's header.
+ * The page's theme and size, and its settings sheet.
  */
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
@@ -51,36 +51,6 @@ export function createSheet({ opener, sheet, ends }) {
     if (sheet.matches(':popover-open')) place();
   });
   arrange();
-}
-
-/** Between the view tabs and the controls that follow them. */
-const HEAD_GAP_PX = 12;
-
-/**
- * The page's controls lie over both ends of the element's header. This keeps the element's own controls between them,
- * and makes the scenario picker leave them room.
- * @param {HTMLElement} start
- * @param {HTMLElement} end
- */
-export function reserveHeader(start, end) {
-  const sizes = new ResizeObserver(() => {
-    document.body.style.setProperty('--head-start', `${start.offsetWidth}px`);
-    document.body.style.setProperty('--head-end', `${end.offsetWidth}px`);
-  });
-  for (const part of [start, end]) sizes.observe(part, { box: 'border-box' });
-  const middleOf = (/** @type {Element | null} */ element) =>
-    /** @type {HTMLElement[]} */ ([...(element?.shadowRoot?.querySelectorAll('.view-tabs, .head-end') ?? [])]);
-  const middles = new ResizeObserver(() => {
-    // In a narrow window, the tabs are not in the header.
-    const parts = middleOf(document.getElementById('lab')).filter(
-      (part) => part.closest('.head') && part.offsetWidth > 0,
-    );
-    const width = parts.reduce((sum, part) => sum + part.offsetWidth, HEAD_GAP_PX * Math.max(0, parts.length - 1));
-    requestAnimationFrame(() => start.parentElement?.style.setProperty('--head-middle', `${width}px`));
-  });
-  document.addEventListener('lab-ready', ({ target }) => {
-    for (const part of middleOf(/** @type {Element} */ (target))) middles.observe(part);
-  });
 }
 
 /**

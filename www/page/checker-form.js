@@ -1,6 +1,7 @@
 /** The checker panel's form, which builds a search config for the current run. */
 
-import { h, show } from '../view/dom.js';
+import { list } from '../text/format.js';
+import { h, setText, show } from '../view/dom.js';
 
 /** @typedef {import('../engine/messages.js').Setup} Setup */
 /** @typedef {import('../engine/messages.js').HuntAsked} HuntAsked */
@@ -33,11 +34,31 @@ const HERE = 'here';
  * @property {Setup} setup
  * @property {import('../engine/messages.js').Parser} parser
  * @property {boolean[]} standing - whether each rule is enabled
+ * @property {boolean[]} atStart - the same before the first step
+ * @property {Awaited<ReturnType<typeof import('../run/homes.js').homeOf>>} own - what the protocol declares for the page
  * @property {() => Pick<HuntAsked, 'script' | 'moment'>} moment - returns the run's current position
  */
 
 /** A search's memory limit in MiB; null for the default. */
 export const memoryLimit = () => (matchMedia('(pointer: coarse)').matches ? PHONE_MEGABYTES : null);
+
+/**
+ * The rules to search without, of which the form takes two: those that the user has turned off, or else one that the
+ * script turns off. Our protocols fail only without a rule, but authors look for bugs in their code as it is.
+ * @param {Pick<Shown, 'setup' | 'standing' | 'atStart' | 'own'>} shown
+ * @returns {string[]} their ids
+ */
+export function suspectedRules({ setup, standing, atStart, own }) {
+  const usual = setup.rules.filter((rule) => rule.default);
+  const off = usual.filter((rule) => standing[setup.rules.indexOf(rule)] === false);
+  const switched = off.filter((rule) => atStart[setup.rules.indexOf(rule)]);
+  if (switched.length > 0) return switched.map(({ id }) => id);
+  // The home screen's cluster does without some optimisations, which is no fault to look for.
+  const scripted = own?.isCluster ? undefined : (off.find(({ id }) => setup.verdict?.fixedBy.includes(id)) ?? off[0]);
+  const isOwnCode = typeof setup.core === 'object' ? !setup.core.shipped : Boolean(setup.core);
+  const id = scripted?.id ?? (isOwnCode ? undefined : (own?.home.rules[0] ?? usual[0]?.id));
+  return id === undefined ? [] : [id];
+}
 
 /** Creates the form. */
 export function createForm() {
@@ -58,20 +79,27 @@ export function createForm() {
     option('this step, replayed with these rules', HERE),
   );
   const scope = createScope();
-  const find = h('button', { type: 'submit', class: 'main-button', text: 'Search' });
+  const find = h('button', { type: 'submit', id: 'find', class: 'main-button', text: 'Find a failure' });
   const stop = h('button', { type: 'button', text: 'Stop and keep', hidden: true });
-  const element = h(
-    'form',
-    { class: 'checker-form' },
-    labelled('Turn off', rule),
-    labelled('and', second),
-    labelled('Look for', goal),
-    reach,
-    labelled('From', from),
-    ...scope.elements,
-    find,
-    stop,
+  const without = h('p', { class: 'hint checker-without' });
+  const rules = [labelled('Turn off', rule), labelled('and', second)];
+  const fields = [...rules, labelled('Look for', goal), reach, labelled('From', from), ...scope.elements];
+  const bounds = h(
+    'details',
+    {},
+    h('summary', { text: 'Bounds of the search' }),
+    h('div', { class: 'checker-fields' }, ...fields),
   );
+  const element = h('form', { class: 'checker-form' }, find, stop, without, bounds);
+  const describe = () => setText(without, withoutWords([rule, second]));
+  /** @param {Shown} shown */
+  const choose = (shown) => {
+    [rule.value = '', second.value = ''] = suspectedRules(shown);
+    describe();
+  };
+  element.addEventListener('change', describe);
+  // A field that is folded away cannot say what is wrong with it.
+  element.addEventListener('invalid', () => bounds.toggleAttribute('open', true), { capture: true });
   const offerReach = () => {
     const isWanted = goal.value === REACH;
     show(reach, isWanted);
@@ -92,14 +120,11 @@ export function createForm() {
       find.disabled = isRunning;
     },
     /** @param {Shown} shown */
-    offer: ({ setup, standing }) => {
-      const off = setup.rules.filter((card, index) => card.default && !(standing[index] ?? true));
-      const isOff = off.find(({ id }) => setup.verdict?.fixedBy.includes(id)) ?? off[0];
+    offer: (shown) => {
+      const { setup } = shown;
       rule.replaceChildren(option('no rule', ''), ...groups(setup));
       second.replaceChildren(option('no other rule', ''), ...groups(setup));
-      // Our protocols fail only without a rule, but authors look for bugs in their code as it is.
-      const isOwn = typeof setup.core === 'object' ? !setup.core.shipped : Boolean(setup.core);
-      rule.value = (isOff ?? setup.rules.find((card) => card.default && !isOwn))?.id ?? '';
+      choose(shown);
       goal.replaceChildren(
         option('any failure', ''),
         ...setup.properties.map(({ id, title }) => option(`a failure of “${title}”`, id)),
@@ -110,10 +135,7 @@ export function createForm() {
       reach.placeholder = `${setup.columns[0]?.id ?? 'role'} ${node} is …`;
       offerReach();
     },
-    /** @param {string} id - the rule that the user just disabled */
-    choose: (id) => {
-      rule.value = id;
-    },
+    choose,
     kind: () => (goal.value === ALTERNATIVES ? 'roads' : 'hunt'),
     /** @param {Shown} shown @returns {HuntAsked} */
     asked: ({ setup, moment }) => ({
@@ -126,6 +148,12 @@ export function createForm() {
       megabytes: memoryLimit(),
     }),
   };
+}
+
+/** Says which rules the search does without. @param {HTMLSelectElement[]} selects */
+function withoutWords(selects) {
+  const titles = selects.flatMap(({ value, selectedOptions }) => (value ? `“${selectedOptions[0]?.text}”` : []));
+  return titles.length === 0 ? 'Searches with all rules on.' : `Searches without ${list([...new Set(titles)])}.`;
 }
 
 /** The scope controls: a preset menu, and a bound for each kind of step. */

@@ -119,11 +119,11 @@ export function createChecker(options) {
     show: (now) => {
       const { module, script, core } = now.setup;
       const isNew = shown?.setup.module !== module || shown.setup.script !== script || shown.setup.core !== core;
-      const turnedOff = now.setup.rules.find((rule, at) => rule.default && shown?.standing[at] && !now.standing[at]);
+      const isSwitched = shown?.standing.join() !== now.standing.join();
       shown = now;
       show(older, searched !== undefined && searched !== ownPlugin(now.setup)?.js);
       if (isNew) form.offer(now);
-      else if (turnedOff) form.choose(turnedOff.id);
+      else if (isSwitched) form.choose(now);
     },
     stop: () => {
       stop();

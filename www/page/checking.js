@@ -1,8 +1,9 @@
 /**
- * Connects the model checker to the page: its button, the current run, and the runs that it finds. The panels are
+ * Connects the model checker to the page: the current run, and the runs that it finds. The panels are
  * loaded on first use.
  */
 
+import { homeOf } from '../run/homes.js';
 import { sendCommand } from '../view/guide.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
@@ -10,7 +11,6 @@ import { sendCommand } from '../view/guide.js';
 /**
  * @typedef {object} Page
  * @property {HTMLElement} container - the container of the checker panel
- * @property {HTMLElement} opener
  * @property {() => ConsensusLab} shown
  * @property {(script: string) => void} run - opens a script in place of the current run
  * @property {(script: string) => void} runToFailure - the same, and stops at its failure
@@ -22,7 +22,7 @@ import { sendCommand } from '../view/guide.js';
 const NO_CHECKER = 'The checker could not be loaded. Check the connection and try again.';
 
 /** @param {Page} page */
-export function createChecking({ container, opener, shown, run, runToFailure, takeMission, copyLink, notify }) {
+export function createChecking({ container, shown, run, runToFailure, takeMission, copyLink, notify }) {
   /** @type {Promise<ReturnType<typeof import('./checker.js').createChecker>> | null} */
   let checker = null;
 
@@ -44,16 +44,15 @@ export function createChecking({ container, opener, shown, run, runToFailure, ta
         play: playToFailure,
         show: (script, frame) => void showOutcome(playToFailure(script), frame).catch(reportError),
         compare: (script, rules, search) => void compareWith(play(script), rules, search).catch(reportError),
-        challenge: (find) => {
-          open(false);
-          takeMission(find).catch(reportError);
-        },
+        challenge: (find) => void takeMission(find).catch(reportError),
         share: (script) => void showOutcome(playToFailure(script)).then(copyLink).catch(reportError),
       }),
     );
     const moment = () => momentOf(shown());
-    checker
-      .then((panel) => panel.show({ setup: lab.setup, parser: lab, standing: lab.frame().rules, moment }))
+    const rulesAt = (/** @type {number} */ frame) => lab.frame({ frame, isTextOnly: true }).rules;
+    const rules = { standing: rulesAt(lab.status().frame), atStart: rulesAt(0) };
+    Promise.all([checker, homeOf({ lab, isFree: shown().isFree })])
+      .then(([panel, own]) => panel.show({ setup: lab.setup, parser: lab, ...rules, own, moment }))
       .catch(forget);
   }
 
@@ -61,26 +60,23 @@ export function createChecking({ container, opener, shown, run, runToFailure, ta
   function open(isOpen) {
     if (container.hidden !== isOpen) return;
     container.hidden = !isOpen;
-    opener.setAttribute('aria-expanded', String(isOpen));
     if (isOpen) fill();
     else checker?.then((panel) => panel.stop(), forget);
   }
 
-  /** Closes the panel, which keeps its results, and opens a script. @param {string} script */
+  /** Opens a script. The panel keeps its results. @param {string} script */
   function play(script) {
-    open(false);
     run(script);
     return shown();
   }
 
   /** @param {string} script */
   function playToFailure(script) {
-    open(false);
     runToFailure(script);
     return shown();
   }
 
-  opener.addEventListener('click', () => open(Boolean(container.hidden)));
+  document.addEventListener('lab-ruleschange', ({ target }) => target === shown() && fill());
   document.addEventListener('lab-ready', () => offerKnowledge(shown(), notify));
   return { fill, open, play };
 }

@@ -1,14 +1,14 @@
-/** The script's editor, the plug-in's editor and the checker, which take turns in one drawer beside the run. */
+/** What the page adds to the element's drawer: the script's editor, the checker, and in its place the code of a plug-in. */
 
 import { byId } from './by-id.js';
 import { createChecking } from './checking.js';
 import { readCoreQuery } from './core-query.js';
 import { createEditor } from './editor.js';
-import { stopAtFailure } from './navigation.js';
+import { inRun } from './in-run.js';
 import { createPlugins } from './plugins.js';
-import { screenOf } from './screens.js';
 import { showsTrace } from '../element/scene.js';
 import { ownPlugin } from '../run/plugin-code.js';
+import { sendCommand } from '../view/guide.js';
 
 /** @typedef {ReturnType<typeof import('./draft.js').loadDraft>} Draft */
 /**
@@ -23,7 +23,6 @@ export function createScriptEditor(runs, draft, warn) {
     field: byId('script'),
     host: byId('code'),
     list: byId('problems'),
-    opener: byId('edit'),
     undo: byId('put-back'),
     diagnostic: byId('diagnostic'),
     lab: () => runs.shown().element.lab,
@@ -38,26 +37,18 @@ export class Drawers {
   #draft;
   /** What is wrong with the page's address, until the first run is shown. */
   #refusal = '';
-  /** Moves into the Check tab of whichever run is shown. */
-  #findButton = /** @type {HTMLElement} */ (
-    /** @type {HTMLTemplateElement} */ (byId('for-checking')).content.firstElementChild
-  );
 
   /** @param {Page} page @param {Draft} draft */
   constructor(page, draft) {
-    const { runs, navigation, editor, takeMission, copyLink, notify } = page;
+    const { runs, navigation, takeMission, copyLink, notify } = page;
     this.#page = page;
     this.#draft = draft;
     const shown = () => runs.shown().element;
     this.checking = createChecking({
-      container: byId('checker'),
-      opener: this.#findButton,
+      container: inRun.checker,
       shown,
       run: (script) => navigation.openOwn(script),
-      runToFailure(script) {
-        if (ownPlugin(shown().lab?.setup)) navigation.openAtFailure(script);
-        else stopAtFailure(navigation.openOwn(script));
-      },
+      runToFailure: (script) => navigation.openAtFailure(script),
       takeMission,
       copyLink,
       notify,
@@ -67,15 +58,16 @@ export class Drawers {
       shownRun: runs.shown,
       run: (script, plugin, past) => navigation.openOwn(script, { plugin, past: past ?? null }),
       runToFailure: (script, plugin) => navigation.openAtFailure(script, plugin),
-      hasRoom: () =>
-        !editor.isOpen() &&
-        byId('checker').hidden === true &&
-        !runs.shown().guide &&
-        !readCoreQuery(location.href, 'sources').core,
-      onOpen: () => this.#closeScriptAndChecker(),
+      hasRoom: () => !this.#isInUse() && !runs.shown().guide && !readCoreQuery(location.href, 'sources').core,
+      onOpen: () => this.#isInUse() && sendCommand(shown(), { do: 'tools', isOpen: false }),
       showError: (message) => this.showError(message),
     });
-    this.#listenToOpeners();
+    document.addEventListener('lab-tool', ({ target }) => {
+      if (target === shown()) this.follow();
+    });
+    // The element's own button is hidden here.
+    document.addEventListener('lab-focus-tools', () => byId('tools').focus());
+    byId('close').addEventListener('click', () => void this.toggle().then(() => byId('tools').focus()));
     listenToEditor(page);
   }
 
@@ -92,12 +84,32 @@ export class Drawers {
     else this.#draft = null;
   }
 
-  /** Only the workbench has drawers. */
-  close() {
-    this.#closeScriptAndChecker();
+  /** Whether the user has opened a tab of the drawer. The explanation of a failure opens by itself. */
+  #isInUse() {
+    return ![undefined, 'why'].includes(this.#page.runs.shown().element.dataset['tool']);
+  }
+
+  /** Opens or closes the drawer. A run that could not be opened has only its script. */
+  async toggle() {
+    const { element } = this.#page.runs.shown();
+    const isOpen = byId('tools').ariaExpanded !== 'true' || byId('edit-plugin').ariaExpanded === 'true';
     this.plugins.close();
-    // Otherwise a reload would give this run the draft of the one before.
-    if (this.#page.editor.text() !== '') this.#page.editor.show('', null, false);
+    await element.ready.catch(() => {});
+    if (element.lab) return sendCommand(element, { do: 'tools', isOpen });
+    if (isOpen) element.dataset['tool'] = 'script';
+    else element.removeAttribute('data-tool');
+    this.follow();
+  }
+
+  /** Shows what belongs to the open tab of the shown run's drawer. */
+  follow() {
+    const { editor, runs } = this.#page;
+    const run = runs.shown();
+    const { tool } = run.element.dataset;
+    run.hasUsedTools ||= tool !== undefined;
+    byId('tools').ariaExpanded = String(tool !== undefined && !run.guide);
+    if (editor.isOpen() !== (tool === 'script')) editor.open(tool === 'script');
+    this.checking.open(tool === 'rules');
   }
 
   /** Follows the shown run. @param {import('./runs.js').Run} run @param {import('../engine/messages.js').Lab} lab */
@@ -105,46 +117,18 @@ export class Drawers {
     const { editor } = this.#page;
     const { element, draft, isEdited } = run;
     const { script } = lab.setup;
-    if (screenOf(run) !== 'tools') return;
     // A trace can be neither edited nor checked.
     const isTrace = showsTrace(lab);
-    element.append(this.#findButton);
-    byId('edit').hidden = isTrace;
-    if (isTrace) this.#closeScriptAndChecker();
+    if (isTrace && editor.isOpen()) void sendCommand(element, { do: 'tools', isOpen: false });
     editor.show(!isTrace && script.trim() === '' ? element.script : script, draft, isEdited);
     if (!isTrace && this.#draft?.isShown && this.#draft.isOpen) {
       this.plugins.close();
-      editor.open(true);
+      void sendCommand(element, { do: 'tool', tool: 'script' });
     }
     this.#draft = null;
     if (this.#refusal) this.showError(this.#refusal);
     this.#refusal = '';
     this.checking.fill();
-  }
-
-  #closeScriptAndChecker() {
-    this.#page.editor.open(false);
-    this.checking.open(false);
-  }
-
-  #listenToOpeners() {
-    const { checking, plugins } = this;
-    const { editor } = this.#page;
-    const findButton = this.#findButton;
-    for (const opener of [byId('edit'), findButton]) opener.addEventListener('click', plugins.close);
-    byId('edit').addEventListener('click', () => {
-      checking.open(false);
-      editor.open(!editor.isOpen());
-    });
-    findButton.addEventListener('click', () => editor.open(false));
-    byId('close-checker').addEventListener('click', () => {
-      checking.open(false);
-      findButton.focus();
-    });
-    byId('close').addEventListener('click', () => {
-      editor.open(false);
-      byId('edit').focus();
-    });
   }
 }
 

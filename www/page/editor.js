@@ -16,14 +16,13 @@ import { createScriptField } from './script-field.js';
  * @param {HTMLTextAreaElement} options.field
  * @param {HTMLElement} options.host - for the code editor, once it has loaded
  * @param {HTMLElement} options.list - for the problems in the text
- * @param {HTMLElement} options.opener - the button that opens and closes it
  * @param {HTMLElement} options.undo - the button that restores a replaced text
  * @param {HTMLElement} options.diagnostic
  * @param {() => Lab | null} options.lab - returns the current run's lab
  * @param {(frame: number) => void} options.onFrame - the user asks for the frame that a line produced
  * @param {Omit<Parameters<typeof createDraftSaver>[0], 'onRestore'>} options.drafts
  */
-export function createEditor({ container, field, host, list, opener, undo, diagnostic, lab, onFrame, drafts }) {
+export function createEditor({ container, field, host, list, undo, diagnostic, lab, onFrame, drafts }) {
   /** The script that the current run was opened with. */
   let own = '';
   /** Whether that script is the user's work, and so worth keeping even if it is unchanged. */
@@ -54,7 +53,6 @@ export function createEditor({ container, field, host, list, opener, undo, diagn
   /** @param {boolean} isOpen */
   function open(isOpen) {
     container.hidden = !isOpen;
-    opener.setAttribute('aria-expanded', String(isOpen));
     keep();
     if (!isOpen) return;
     script.focus();

@@ -3,7 +3,7 @@
  * that are not recorded yet come from the preview's own lab.
  */
 
-import { TABS } from '../element/layout.js';
+import { VIEWS } from '../element/layout.js';
 import { isOffered } from '../element/scene.js';
 import { messageOf } from '../run/open.js';
 import { ownPlugin } from '../run/plugin-code.js';
@@ -63,7 +63,7 @@ function headlineAt(lab, frame) {
 
 /** The form's fields, by label. @param {Offer} offer */
 function fieldsOf({ lab, tab }) {
-  const views = TABS.filter(({ id }) => isOffered(lab, id)).map(({ id, title }) => [title, id === 'state' ? '' : id]);
+  const views = VIEWS.filter(({ id }) => isOffered(lab, id)).map(({ id, title }) => [title, id === 'state' ? '' : id]);
   const fields = {
     Width: menuOf('width', { 'full width': '', '640 px': 'max-width: 640px', '360 px': 'max-width: 360px' }),
     Height: menuOf('height', { default: '', compact: '--lab-height: 24em', tall: '--lab-height: 50em' }),

@@ -1,11 +1,11 @@
 /** Opens the user's files as runs: saved runs, traces and scripts. */
 
 import { byId } from './by-id.js';
-import { stopAtFailure } from './navigation.js';
 import { examine, receiveFiles } from './open-file.js';
 import { readText } from '../engine/text-file.js';
 import { restorePlugin } from '../run/plugin-code.js';
 import { isSavedRun, readRecord } from '../run/record.js';
+import { sendCommand } from '../view/guide.js';
 
 /** @typedef {Pick<import('./lab-page.js').Parts, 'runs' | 'navigation' | 'editor' | 'drawers' | 'notify'>} Page */
 
@@ -32,13 +32,21 @@ async function openFile(page, text, name) {
     run.element.dataset['file'] = name;
     // A trace opens paused at its first state.
     if (found.isTrace) run.element.removeAttribute('autoplay');
-    else stopAtFailure(run);
+    else pauseAtFailure(run.element);
   }
   // The next keys are for the run, and not for an editor that is open beside it.
   let focused = document.activeElement;
   // In Firefox, blurring a shadow host leaves the focus inside it.
   while (focused?.shadowRoot?.activeElement) focused = focused.shadowRoot.activeElement;
   /** @type {HTMLElement | null} */ (focused)?.blur();
+}
+
+/** A script without an end plays as it opens. @param {HTMLElement} element */
+function pauseAtFailure(element) {
+  const command = /** @type {const} */ ({ do: 'pause-on', pause: 'failure', isOn: true });
+  element.addEventListener('lab-ready', () => element.hasAttribute('paused') || sendCommand(element, command), {
+    once: true,
+  });
 }
 
 /**

@@ -7,7 +7,7 @@ import { CONTENTS, fetchTours } from './catalog.js';
 import { noteChapter, noteStars } from './guide-progress.js';
 import { FIRST_LESSON } from './routes.js';
 import { OWN, hasWork } from './runs.js';
-import { entryOf, screenOf } from './screens.js';
+import { entryOf } from './screens.js';
 import { STAGING } from '../element/question.js';
 import { isStill } from '../element/scene.js';
 import { chapterIndex, findTour, guideAddress, splitAddress } from '../run/address.js';
@@ -112,7 +112,9 @@ async function placeOf(run, { chapters }) {
 async function openWithCard({ runs, navigation }, script, options, showCard) {
   const before = runs.shown();
   const run = navigation.open(script, { ...options, seed: CATALOGUE_SEED, isNext: before.guide !== null });
-  run.element.removeAttribute('autoplay');
+  for (const name of ['autoplay', 'data-tool']) run.element.removeAttribute(name);
+  // The card may come after the run has opened.
+  run.element.setAttribute('view', 'table');
   await showCard(run);
   // The element reports its own errors.
   await run.element.ready.catch(() => {});
@@ -235,10 +237,6 @@ export async function takeSlides(page, scenario) {
     const at = chapters.findIndex((chapter) => chapter.scenario === scenario);
     if (level === 'talk' && at >= 0) return takeTour(page, id, { at, focus: null });
   }
-  const isStory = screenOf(run) === 'story';
-  page.navigation.showTools();
-  // A story's text is in its tables.
-  if (isStory) run.element.setAttribute('view', 'over-time');
 }
 
 /** Goes to the start of the shown run's tour, or else to the moment at which the run opens. @param {Page} page */
@@ -248,20 +246,23 @@ export function restart(page) {
   else if (element.lab) void element.seek(element.lab.opening());
 }
 
-/** Continues the shown moment as a run without a script. Back returns to the card. @param {Page} page */
+/** Continues the shown moment as a run without a script, with its tools. Back returns to the card. @param {Page} page */
 export async function leaveGuide({ runs, navigation }) {
   const { element: guided, guide } = runs.shown();
   if (!guided.lab) await guided.ready.catch(() => {});
   const { lab, shownView } = guided;
   if (!lab || !shownView || guided !== runs.shown().element) return;
-  const record = freePlayFrom(/** @type {import('../run/journal.js').JournalledLab} */ (lab), shownView);
+  const record = freePlayFrom(/** @type {import('../run/journal.js').JournalledLab} */ (lab), {
+    ...shownView,
+    tab: 'over-time',
+  });
   const refuse = (/** @type {string} */ why) => {
     throw new Error(`The run cannot be continued without its script: ${why}`);
   };
   const past = { record: Promise.resolve(record), refuse };
   const { element } = navigation.open(record.script, { scenario: OWN, past, isNext: true });
+  element.dataset['tool'] = 'faults';
   const begin = () => {
-    /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.play'))?.focus();
     // In a mission's run, every event waits for the reader.
     if (guide && 'mission' in guide) return;
     // There is little to try until there is a leader.

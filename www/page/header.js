@@ -1,7 +1,8 @@
-/** The header of every screen: the logo, the protocols' tabs, and the tools that apply to the shown run. */
+/** The page's header: the logo, the protocols' tabs, and the tools that apply to the shown run. */
 
-import { createLooks, createSheet, reserveHeader } from './appearance.js';
+import { createLooks, createSheet } from './appearance.js';
 import { byId } from './by-id.js';
+import { CONTENTS } from './catalog.js';
 import { loadHomes } from './home/screen.js';
 import { screenOf } from './screens.js';
 import { transportsOf } from './settings.js';
@@ -10,10 +11,9 @@ import { h, setAttribute } from '../view/dom.js';
 /** @param {import('./runs.js').Runs} runs */
 export function createHeader(runs) {
   const applyLooks = createLooks({ theme: byId('theme'), size: byId('size') }, () => runs.shown().element);
-  reserveHeader(byId('starts'), byId('page-end'));
   createSheet({ opener: byId('set-up'), sheet: byId('more-tools'), ends: byId('ends') });
   return async function draw() {
-    document.documentElement.toggleAttribute('data-home', screenOf(runs.shown()) !== 'tools');
+    document.documentElement.toggleAttribute('data-home', screenOf(runs.shown()) === 'home');
     applyLooks();
     const homes = await loadHomes();
     const tabs = byId('home-tabs');
@@ -27,6 +27,7 @@ export function createHeader(runs) {
     for (const [index, tab] of [...tabs.children].entries())
       setAttribute(tab, 'aria-current', homes[index] === home && (isHome ? 'page' : 'true'));
     if (home) byId('logo').setAttribute('href', `#home/${home.key}`);
+    byId('lessons').setAttribute('href', home?.lessons ?? CONTENTS);
     document.title = `${isHome || !setup ? home?.tab : setup.title} – Consensus Lab`;
     if (setup) drawProtocol(setup, home !== undefined);
   };

@@ -12,7 +12,8 @@ import { listenToFiles, openServedRun } from './files.js';
 import { leaveGuide, restart, resumeGuide, takeMission, takeSlides, takeTour } from './guides.js';
 import { createHeader, enableHeader } from './header.js';
 import { HomeScreen } from './home/index.js';
-import { untilFirstTable } from './home/screen.js';
+import { loadHomes, untilFirstTable } from './home/screen.js';
+import { moveInto } from './in-run.js';
 import { LibraryMenu, plainScenario, scenarioOf } from './library-menu.js';
 import { Navigation } from './navigation.js';
 import { createNotices } from './notices.js';
@@ -23,8 +24,9 @@ import { entryOf, screenOf, setScreen } from './screens.js';
 import { drawSettings, listenToSettings } from './settings.js';
 import { createSharing } from './sharing.js';
 import { createSources } from './sources.js';
-import { createStoryScreen } from './stories.js';
+import { createStoryLinks } from './stories.js';
 import { listenToTurningKeys } from './turning.js';
+import { provideHomes } from '../run/homes.js';
 import { isLink } from '../run/link.js';
 import { ownPlugin } from '../run/plugin-code.js';
 
@@ -49,6 +51,7 @@ const { notify, warn, retract } = createNotices({
   words: byId('warning-words'),
   dismiss: byId('warning-dismiss'),
 });
+provideHomes(loadHomes());
 const catalog = emptyCatalog();
 // Fetched early, so that the library is complete when the first run opens. It is large, and the home screen needs none of it.
 fetchScenarios(catalog, notify, document.documentElement.hasAttribute('data-home') ? untilFirstTable() : undefined);
@@ -103,39 +106,39 @@ const autosave = createAutosave({
   warn,
   retract,
 });
-const home = new HomeScreen({ runs, navigation, autosave, notify, warn });
+const home = new HomeScreen({ runs, navigation, autosave, warn });
 const page = { ...guided, editor, drawers, autosave, home, notify, redraw: () => void showRun() };
 const library = new LibraryMenu(page);
 const drawHeader = createHeader(runs);
-const drawStory = createStoryScreen(page);
+const drawStories = createStoryLinks(page);
 const showSources = createSources(warn);
 
 /** Lets all parts follow the shown run. It is called again once that has opened. */
 async function showRun() {
   const run = runs.shown();
   const { lab } = run.element;
-  const hasTools = screenOf(run) === 'tools';
   void drawHeader();
-  void drawStory();
+  void drawStories();
   home.update();
-  if (!hasTools) drawers.close();
+  drawers.follow();
   if (!lab) return;
+  moveInto(run.element);
   autosave.changed();
-  if (hasTools) drawers.plugins.show(lab.setup);
+  drawers.plugins.show(lab.setup);
   void showSources(run.element);
+  drawers.show(run, lab);
   await library.fill();
   if (lab !== shown().lab) return;
   run.scenario ??= scenarioOf(catalog, run, lab.setup);
   library.showTitle();
   drawSettings(lab, run.scenario);
   enableHeader();
-  drawers.show(run, lab);
 }
 
 document.addEventListener('lab-ready', ({ target }) => target === shown() && void showRun());
 document.addEventListener('lab-error', (event) => {
   if (event.target !== shown() || shown().lab) return;
-  for (const id of ['scenario', 'set-up', 'edit']) byId(id).removeAttribute('disabled');
+  for (const id of ['scenario', 'set-up']) byId(id).removeAttribute('disabled');
   library.showTitle();
   void library.fill();
   if (screenOf(runs.shown()) === 'home') return;
@@ -150,12 +153,12 @@ document.addEventListener('lab-open', (event) => {
   const { scenario, script, tour, realTime } = /** @type {CustomEvent} */ (event).detail;
   if (tour) void takeTour(guided, tour);
   else if (realTime) {
-    const { element } = navigation.openInSameView(script, { scenario: OWN, plugin: ownPlugin(shown().lab?.setup) });
+    const { element } = navigation.open(script, { scenario: OWN, plugin: ownPlugin(shown().lab?.setup) });
     element.realTime = true;
   } else if (scenario === null) drawers.checking.play(script);
   else void library.choose(scenario);
 });
-byId('all-tools').addEventListener('click', () => (runs.shown().guide ? leaveGuide(guided) : navigation.showTools()));
+byId('tools').addEventListener('click', () => (runs.shown().guide ? leaveGuide(guided) : drawers.toggle()));
 byId('new-protocol').addEventListener('click', () => {
   byId('more-tools').hidePopover();
   void drawers.plugins.create();

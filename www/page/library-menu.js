@@ -66,11 +66,11 @@ export class LibraryMenu {
     this.#picker.fill(groupsOf(catalog, runs.shown().element.lab?.setup, others, autosave.stored()));
   }
 
-  /** Names the shown run in the field, unless its screen has a heading. */
+  /** Names a lesson in the field. Any other run has its title above its cards. */
   showTitle() {
     const run = this.#page.runs.shown();
-    const title = run.scenario === '' ? 'Free play' : (run.element.lab?.setup.title ?? '');
-    this.#picker.show(run.scenario ?? OWN, screenOf(run) === 'tools' ? title : '', run.guide ? 'tours' : 'stories');
+    const title = run.element.lab?.setup.title ?? '';
+    this.#picker.show(run.scenario ?? OWN, run.guide ? title : '', run.guide ? 'tours' : 'stories');
   }
 
   /** @param {string} id - of an entry; '' for a live cluster */
@@ -102,7 +102,7 @@ export class LibraryMenu {
     const found = (await catalog.listing).find((one) => one.id === id);
     if (found?.story || id === FIRST_LESSON.scenario) return location.assign(`#${id}`);
     const script = found?.text ?? freePlayScript(runs.shown().element.lab?.setup);
-    navigation.openInSameView(script, { scenario: id, seed: found ? CATALOGUE_SEED : null });
+    navigation.open(script, { scenario: id, seed: found ? CATALOGUE_SEED : null });
   }
 }
 

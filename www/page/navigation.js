@@ -3,8 +3,7 @@
 import { byId } from './by-id.js';
 import { pagePlugin } from './core-query.js';
 import { OWN } from './runs.js';
-import { entryOf, screenOf, setScreen } from './screens.js';
-import { sendCommand } from '../view/guide.js';
+import { entryOf } from './screens.js';
 
 /** @typedef {import('../engine/plugins.js').Plugin} Plugin */
 /**
@@ -20,7 +19,7 @@ export class Navigation {
   /**
    * @param {import('./runs.js').Runs} runs
    * @param {{text: () => string, draft: () => string | null}} editor
-   * @param {() => void} onShow - another run or another screen is shown
+   * @param {() => void} onShow - another run is shown
    */
   constructor(runs, editor, onShow) {
     this.#runs = runs;
@@ -48,47 +47,21 @@ export class Navigation {
     return run;
   }
 
-  /** Opens a run in the view that the user has chosen in the workbench. @param {string} text @param {Options} options */
-  openInSameView(text, options) {
-    const before = this.#runs.shown();
-    const tab = before.guide || screenOf(before) !== 'tools' ? undefined : before.element.shownView?.tab;
-    const run = this.open(text, options);
-    if (tab && tab !== 'state') run.element.setAttribute('view', tab);
-    // A scenario's tables are all there at once, and are read from the first.
-    if (tab === 'over-time' && run.scenario) run.element.autoplay = false;
-    return run;
-  }
-
   /** Opens a script of the user's own. @param {string} script @param {Options} [options] */
   openOwn(script, options) {
     return this.open(script, { isEdited: true, scenario: OWN, ...options });
   }
 
-  /** Opens a run on the steps of its failure. @param {string} script @param {Plugin} [plugin] */
+  /** Opens a run at its failure. @param {string} script @param {Plugin} [plugin] */
   openAtFailure(script, plugin) {
-    const run = this.openOwn(script, { plugin, startAt: 'first-failure' });
-    run.element.setAttribute('view', 'over-time');
-    return run;
+    return this.openOwn(script, { plugin, startAt: 'first-failure' });
   }
 
-  /**
-   * Switches to an open run, as it was left.
-   * @param {import('./runs.js').Run} run
-   * @param {import('./screens.js').Screen} [screen]
-   */
-  show(run, screen = screenOf(run)) {
+  /** Switches to an open run, as it was left. @param {import('./runs.js').Run} run */
+  show(run) {
     this.#leave(null);
     this.#runs.show(run);
-    setScreen(run, screen);
     this.#onShow();
-  }
-
-  /** Shows the run of the home screen or of a story in the workbench. Back returns. */
-  showTools() {
-    const run = this.#runs.shown();
-    if (screenOf(run) === 'tools') return;
-    this.show(run, 'tools');
-    this.#addEntry();
   }
 
   #addEntry() {
@@ -98,13 +71,6 @@ export class Navigation {
   /** @param {string | null} next - a script that is being run is no longer a draft */
   #leave(next) {
     byId('diagnostic').hidden = true;
-    const run = this.#runs.shown();
-    if (screenOf(run) === 'tools') run.draft = next === this.#editor.text() ? null : this.#editor.draft();
+    this.#runs.shown().draft = next === this.#editor.text() ? null : this.#editor.draft();
   }
-}
-
-/** Makes a run that is opening pause at its first failure. @param {import('./runs.js').Run} run */
-export function stopAtFailure({ element }) {
-  const command = /** @type {const} */ ({ do: 'pause-on', pause: 'failure', isOn: true });
-  element.addEventListener('lab-ready', () => void sendCommand(element, command), { once: true });
 }

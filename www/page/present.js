@@ -4,6 +4,7 @@
  */
 
 import { controlOf } from '../element/keys.js';
+import { sendCommand } from '../view/guide.js';
 import { byId } from './by-id.js';
 import { openNotes } from './notes.js';
 
@@ -28,6 +29,11 @@ export function present(shown, notify, restart) {
   shown()
     .pause()
     .catch(() => {});
+  // A slide has the large picture. A story's text is in its cards.
+  const first = shown();
+  const hasCards = first.shownView?.tab === 'over-time' && !first.hasAttribute('data-story');
+  if (first.dataset['tool'] === 'script') void sendCommand(first, { do: 'tools', isOpen: false });
+  if (hasCards) void sendCommand(first, { do: 'tab', tab: 'state' });
   const opener = document.activeElement;
   const wasLarge = shown().hasAttribute('large');
   /** @type {ReturnType<typeof openNotes>} */
@@ -45,6 +51,7 @@ export function present(shown, notify, restart) {
     for (const presented of document.querySelectorAll('consensus-lab[data-present]'))
       presented.toggleAttribute('large', wasLarge);
     for (const presented of document.querySelectorAll('[data-present]')) presented.removeAttribute('data-present');
+    if (hasCards) void sendCommand(first, { do: 'tab', tab: 'over-time' });
     if (opener instanceof HTMLButtonElement) opener.focus();
     if (document.fullscreenElement) void document.exitFullscreen();
   };
@@ -83,12 +90,8 @@ export function present(shown, notify, restart) {
   document.addEventListener('fullscreenchange', onScreen, { signal: life.signal });
   byId('stop-presenting').addEventListener('click', () => end?.(), { signal: life.signal });
   // The browser's Back button can lead to a run that is no slide.
-  const runs = new MutationObserver(() => shown().matches('[data-present]:not([data-home], [data-story])') || end?.());
-  runs.observe(/** @type {Node} */ (shown().parentNode), {
-    childList: true,
-    subtree: true,
-    attributeFilter: ['data-home', 'data-story'],
-  });
+  const runs = new MutationObserver(() => shown().hasAttribute('data-present') || end?.());
+  runs.observe(/** @type {Node} */ (shown().parentNode), { childList: true });
   life.signal.addEventListener('abort', () => runs.disconnect());
   return true;
 }

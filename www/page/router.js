@@ -44,7 +44,7 @@ export async function startRouter(page) {
     const run = runs.find(state.run);
     // The chapters of a lesson can share a run.
     if (run && (route.kind !== 'guide' || run.element.dataset['address'] === location.hash)) {
-      navigation.show(run, state.screen);
+      navigation.show(run);
       if (showBranchOf(state)) return;
     }
     const stored = route.kind === 'link' && page.autosave.stored().find((one) => one.record.address === location.hash);

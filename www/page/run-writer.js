@@ -60,8 +60,8 @@ export function createRunWriter({ write, isFirstScreen, warn }) {
   function capture(run, isCurrent) {
     const { element, address } = run;
     const lab = /** @type {import('../run/journal.js').JournalledLab | null} */ (element.lab);
-    // The home screen keeps its own clusters, but one that has been in the workbench has its entry here too.
-    if (!lab || (isHome(run) && !slots.has(run))) return;
+    // The home screen keeps its own clusters, but one on which the tools have been used has its entry here too.
+    if (!lab || (isHome(run) && !run.hasUsedTools)) return;
     run.hasWork = hasWork(run);
     // A stranger's code must not run unasked on the next visit.
     const isShown = isCurrent && !isHome(run) && ownPlugin(lab.setup)?.from === undefined;

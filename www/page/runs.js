@@ -22,9 +22,10 @@ import { STAGING } from '../element/question.js';
 
 /**
  * `hasWork`: it is known to have the user's work. `given`: the number of actions with which it opened. `address`: the
- * URL fragment from when it was last shown. `cluster`: the home screen has started it.
+ * URL fragment from when it was last shown. `cluster`: the home screen has started it. `hasUsedTools`: its drawer has
+ * been open.
  * @typedef {Omit<About, 'isPresented' | 'isStory'> & {id: number, element: ConsensusLab, hasWork: boolean, given: number | null,
- *   address: string, cluster?: import('./home/cluster.js').HomeCluster | null}} Run
+ *   address: string, hasUsedTools?: boolean, cluster?: import('./home/cluster.js').HomeCluster | null}} Run
  */
 
 /**
@@ -59,7 +60,6 @@ const REFLECTED = [
   'data-file',
   'data-story',
   'data-home',
-  'nohotkeys',
   'engine',
   'data-address',
   ...STAGING,
@@ -101,6 +101,8 @@ export function createRuns(first) {
   function open(text, { scenario, isEdited, seed, past, startAt, isNext = false, plugin }) {
     const element = /** @type {ConsensusLab} */ (shown.element.cloneNode(false));
     for (const name of REFLECTED) element.removeAttribute(name);
+    // The script's editor stays open for the run that it starts.
+    if (element.dataset['tool'] !== 'script') element.removeAttribute('data-tool');
     element.toggleAttribute('autoplay', startAt === '');
     if (startAt !== '') element.setAttribute('start-at', startAt);
     if (seed !== null) element.setAttribute('seed', seed);

@@ -1,9 +1,9 @@
 /**
- * The screens on which a run can be shown. A run moves between them without being reopened, because they differ only in
- * its element's attributes. A lesson is the workbench with a card.
+ * Every run has the same screen. What differs is how the page names and keeps it: the home screen's cluster and an
+ * unchanged story have short addresses, and any other run has a link.
  */
 
-/** @typedef {'home' | 'story' | 'tools'} Screen */
+/** `tools` is any other run. Entries of the browser's history have these names. @typedef {'home' | 'story' | 'tools'} Screen */
 /** @typedef {import('./runs.js').Run} Run */
 
 /** @param {Pick<Run, 'element'>} run @returns {Screen} */
@@ -14,14 +14,13 @@ export function screenOf({ element }) {
 
 /** @param {Run} run @param {Screen} screen */
 export function setScreen(run, screen) {
-  const { element, cluster } = run;
+  const { element } = run;
   if (screen === screenOf(run)) return;
-  for (const name of ['data-home', 'data-address', 'view']) element.removeAttribute(name);
-  // With an empty address, the element leaves the address bar alone.
-  if (screen === 'home') Object.assign(element.dataset, { home: JSON.stringify(cluster?.home.cards), address: '' });
+  element.toggleAttribute('data-home', screen === 'home');
   element.toggleAttribute('data-story', screen === 'story');
-  element.toggleAttribute('nohotkeys', screen !== 'tools');
-  if (screen !== 'tools') element.setAttribute('view', 'over-time');
+  // With an empty address, the element leaves the address bar alone.
+  if (screen === 'home') element.dataset['address'] = '';
+  else element.removeAttribute('data-address');
 }
 
 /** The state of a run's entry in the browser's history. @param {Pick<Run, 'id' | 'element'>} run */

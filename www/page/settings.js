@@ -130,7 +130,7 @@ export async function openCluster(
   carried = (script) => script,
 ) {
   const text = carried(liveScript(runs.shown().element.lab?.setup, protocol, names));
-  if (await editor.check(text)) navigation.openInSameView(text, { scenario: '', startAt: startOf('', names) });
+  if (await editor.check(text)) navigation.open(text, { scenario: '', startAt: startOf('', names) });
 }
 
 /** The script of a live cluster of a run's protocol; empty for the default. @param {Setup | undefined} setup */
@@ -160,7 +160,7 @@ async function setTransport({ runs, navigation, editor }, setup) {
   const { scenario, isEdited } = runs.shown();
   const text = over(setup, field('transport').value, madeOf(scenario, setup));
   const options = { scenario, isEdited, seed: setup.seed, startAt: startOf(scenario, setup.cast) };
-  if (await editor.check(text)) navigation.openInSameView(text, options);
+  if (await editor.check(text)) navigation.open(text, options);
   else field('transport').value = setup.transport;
 }
 

@@ -1,20 +1,18 @@
 /**
- * A story on the home screen's layout, whose actions here apply to the selected table. “Break it” opens the story without
+ * The ways from a run to the stories, and from a story to the next. “Break it” opens a story without
  * the rules that it is about. That is a run of its own, because a failed assertion is marked and explained only on a
  * script's first branch.
  */
 
 import { byId } from './by-id.js';
 import { storiesIn } from './catalog.js';
-import { offersOf } from '../run/offers.js';
-import { drawOffers, drawScreen, homePart, loadHomes } from './home/screen.js';
+import { drawStoryLinks, loadHomes } from './home/screen.js';
+import { inRun } from './in-run.js';
 import { BROKEN } from './routes.js';
 import { hasWork } from './runs.js';
 import { entryOf, screenOf, setScreen } from './screens.js';
 import { withComment, withLine, withRulesOff } from '../engine/fallbacks.js';
 import { CATALOGUE_SEED, loadEngine, messageOf } from '../run/open.js';
-import { createQueue } from '../run/queue.js';
-import { changesOf } from '../run/tour-progress.js';
 import { list } from '../text/format.js';
 import { setAttribute, setText, show } from '../view/dom.js';
 
@@ -26,12 +24,6 @@ import { setAttribute, setText, show } from '../view/dom.js';
 
 /** As many stories as the home screen links to. */
 const LINKS = 4;
-/** The reader's first value, which is above those that stories write. */
-const FIRST_VALUE = 7;
-const CHANGED = 'You have changed the story. Its later events still happen.';
-
-/** The frame that each element shows. Its lab is at a later one while it records the story. @type {WeakMap<Element, number>} */
-const drawnFrames = new WeakMap();
 
 /** @param {Scenario} scenario */
 const brokenTitle = ({ title }) => `Broken: ${title}`;
@@ -79,49 +71,24 @@ export async function openBroken({ runs, navigation, catalog, warn }, id) {
   }
 }
 
-/** @param {Page & {notify: (words: string) => void}} page @returns {() => Promise<void>} draws the shown run, if it is a story */
-export function createStoryScreen({ runs, catalog, notify }) {
-  const inTurn = createQueue();
-  /** @type {{run: Run, home: Home | undefined} | null} */
-  let shown = null;
-
-  /** @param {Run} run @param {Home | undefined} home @param {number} index */
-  async function act(run, home, index) {
-    await run.element.ready;
-    const offer = offersAt(run, home)[index];
-    if (offer?.needs) notify(offer.needs);
-    await Promise.all(offer?.lines.map((line) => run.element.act(line)) ?? []);
-  }
-
-  function update() {
-    if (!shown) return;
-    drawOffers(offersAt(shown.run, shown.home));
-    drawLinks(shown.run, catalog.listed);
-  }
-
+/** @param {Page} page @returns {() => Promise<void>} draws the links of the shown run */
+export function createStoryLinks({ runs, catalog }) {
   /** @param {Home[]} homes */
   function draw(homes) {
     const run = runs.shown();
-    if (screenOf(run) !== 'story') return;
-    const [key] = idOf(run).split('/');
-    const home = homes.find((one) => one.key === key);
+    drawWays(run, catalog.listed);
+    const key = run.cluster?.home.key ?? run.element.lab?.setup.protocol.key;
+    if (key === undefined) return;
     const stories = storiesIn(catalog.listed, key);
     const links = stories.map(({ id, title, story }) => ({ title, about: story?.summary ?? '', href: `#${id}` }));
-    const title = run.element.lab?.setup.title ?? stories.find(({ id }) => id === idOf(run))?.title ?? 'A story';
-    const content = { title, actions: home?.actions ?? [], stories: home?.stories ?? links.slice(0, LINKS) };
-    // The element says why it has refused a line.
-    const onAct = (/** @type {number} */ index) => inTurn(() => act(run, home, index)).catch(() => {});
-    drawScreen({ screen: 'story', current: `#${idOf(run)}`, ...content }, onAct);
-    shown = { run, home };
-    update();
+    drawStoryLinks(homes.find((one) => one.key === key)?.stories ?? links.slice(0, LINKS), `#${idOf(run)}`);
   }
 
-  document.addEventListener('lab-framechange', (event) => {
-    drawnFrames.set(/** @type {Element} */ (event.target), /** @type {CustomEvent} */ (event).detail.frame);
-    if (event.target === shown?.run.element) update();
+  document.addEventListener('lab-framechange', ({ target }) => {
+    const run = runs.shown();
+    if (target === run.element && screenOf(run) === 'story') drawWays(run, catalog.listed);
   });
   return async () => {
-    shown = null;
     const homes = await loadHomes();
     if (catalog.listed.length === 0) draw(homes);
     await catalog.listing;
@@ -132,27 +99,21 @@ export function createStoryScreen({ runs, catalog, notify }) {
 /** The id of a run's story, working or broken. @param {Run} run */
 const idOf = ({ scenario }) => scenario?.replace(BROKEN, '') ?? '';
 
-/** @param {Run} run @param {Home | undefined} home */
-function offersAt({ element }, home) {
-  const { lab } = element;
-  if (!home || !lab) return [];
-  const frame = lab.frame({ frame: Math.min(drawnFrames.get(element) ?? 0, lab.status().frames), isTextOnly: true });
-  const offers = offersOf(home, frame, FIRST_VALUE + changesOf(lab).length);
-  return offers.map((offer) => ({ ...offer, isMain: false }));
-}
-
-/** Draws the description and the ways on, and gives an unchanged story its address. @param {Run} run @param {Scenario[]} scenarios */
-function drawLinks(run, scenarios) {
+/** Draws the ways on from a story, and gives an unchanged one its address. @param {Run} run @param {Scenario[]} scenarios */
+function drawWays(run, scenarios) {
+  if (screenOf(run) !== 'story') {
+    for (const link of [inRun.other, byId('story-next')]) show(link, false);
+    return;
+  }
   const setup = run.element.lab?.setup;
   const id = idOf(run);
   const scenario = scenarios.find((one) => one.id === id);
   const isChanged = hasWork(run);
   setAttribute(run.element, 'data-address', !isChanged && `#${run.scenario}`);
-  setText(homePart('lead'), isChanged ? CHANGED : (setup?.parsed.description ?? ''));
 
   const isOriginal = !isChanged && run.scenario === id;
   const wayBack = isChanged ? 'Start again' : 'Repair it';
-  const other = byId('story-other');
+  const { other } = inRun;
   setText(other, isOriginal ? 'Break it' : wayBack);
   setAttribute(other, 'href', isOriginal ? `#${id}${BROKEN}` : `#${id}`);
   setAttribute(other, 'title', isOriginal && scenario && setup && `Turns off ${named(breaksOf(scenario, setup))}.`);

@@ -1,9 +1,8 @@
 /**
- * One step back or forward by key, on every screen that is read in order: to the next table at home and in a story, to
- * the next card in a lesson, and to the next slide. Presentation remotes send Page Up and Page Down.
+ * One step back or forward by key, to the next card in a lesson and to the next slide.
+ * Presentation remotes send Page Up and Page Down.
  */
 
-import { screenOf } from './screens.js';
 import { controlOf } from '../element/keys.js';
 import { sendCommand } from '../view/guide.js';
 
@@ -22,7 +21,7 @@ export function listenToTurningKeys(shownRun) {
     if (!by || isTaken(event, isPresented)) return;
     const card = element.querySelector(':scope > .guide:not(.mission)');
     if (card && (isPresented || element.hasAttribute('data-led'))) turnCard(card, by);
-    else if (screenOf(shownRun()) !== 'tools') void sendCommand(element, { do: 'table', by });
+    else if (isPresented && element.shownView?.tab === 'over-time') void sendCommand(element, { do: 'step', by });
     else if (isPresented) void turnSlide(element, by);
     else return;
     event.preventDefault();

@@ -1,5 +1,5 @@
 /**
- * Fills in the actions that a protocol declares for the home screen, so that they fit the cluster as it is now. A button
+ * Fills in the actions above a run's cards, so that they fit the cluster as it is at the shown frame. A button
  * takes the first of its choices whose blanks all have a value. None is withheld because it would stop the cluster. The
  * side is the largest group of running nodes that reach each other.
  *
@@ -11,7 +11,7 @@
  *   {sides}           the present partition, with {new} on the side of {contact}
  *   {few}, {rest}     a partition that puts the leader among fewer than half of the nodes, or else alone
  *   {heal}            the line that heals the network, while a link is cut
- *   {n}               a number that grows with each action that uses it
+ *   {n}               a number that no request has used
  */
 
 import { leadingCell } from './request-defaults.js';
@@ -21,7 +21,7 @@ import { leadingCell } from './request-defaults.js';
 /**
  * @typedef {object} Action
  * @property {string} title
- * @property {{title?: string, lines: string[]}[]} choices - lines of a script; both they and the title may have blanks
+ * @property {{title?: string | undefined, lines: string[]}[]} choices - lines of a script; both they and the title may have blanks
  * @property {string} needs - says why no choice is possible
  */
 
@@ -30,23 +30,46 @@ import { leadingCell } from './request-defaults.js';
  * @typedef {object} Home
  * @property {string} key - the protocol's; the build adds it
  * @property {string} tab
- * @property {string} sentence
+ * @property {string} title - of the cluster; the build adds it to the script
  * @property {string[]} script - sets up the cluster
  * @property {import('../element/home-tables.js').HomeCards} cards
  * @property {string[]} [newcomers] - names for added nodes
- * @property {Action[]} actions - the first one shows a failure and the recovery
+ * @property {Action[]} actions - the first one shows a failure and the recovery. The last is a request, which a node's
+ *   menu offers too, with that node as the `{node}` of its last choice
+ * @property {string[]} rules - the ids of those that the tools show first
+ * @property {string} lessons - the address of the first one
  * @property {{title: string, about: string, href: string}[]} stories - `href` is a fragment, or a path in the package
  */
 
+/** An action at one frame. If it is not possible, it has no lines and `needs` says why. @typedef {{title: string, lines: string[], needs: string, isMain: boolean}} Offer */
+
 const BLANK = /\{(\w+)\}/g;
+/** A longer number is no value that a reader would compare. */
+const VALUE = /(?<!\d)\d{1,4}(?!\d)/g;
+
+/** A number above all in these lines' requests, so that two writes can be told apart. @param {import('../engine/messages.js').ScriptAction[]} lines */
+export function nextNumber(lines) {
+  const requests = lines.filter(({ request }) => request !== '');
+  const numbers = requests.flatMap(({ text, target }) => text.replace(target, '').match(VALUE) ?? []);
+  return numbers.reduce((most, number) => Math.max(most, Number(number)), 0) + 1;
+}
+
+/** The declared request, sent to one node. @param {Pick<Home, 'actions'>} home @param {string} node @param {number} number @returns {Offer | null} */
+export function requestTo({ actions }, node, number) {
+  const action = actions.at(-1);
+  if (!action) return null;
+  /** @type {Record<string, string>} */
+  const values = { node, n: String(number) };
+  const fill = (/** @type {string} */ line) => line.replace(BLANK, (_, blank) => values[blank] ?? '');
+  return { title: action.title, lines: action.choices.at(-1)?.lines.map(fill) ?? [], needs: '', isMain: false };
+}
 
 /**
- * @param {Home} home
+ * @param {Pick<Home, 'actions' | 'newcomers'>} home
  * @param {Cluster} cluster
  * @param {number} number - for `{n}`
  * @param {import('../engine/messages.js').Health['remedy']} [remedy] - the way out, if the cluster needs help
- * @returns {{title: string, lines: string[], needs: string, isNumbered: boolean, isMain: boolean}[]} without lines if
- *   not offered
+ * @returns {Offer[]}
  */
 export function offersOf(home, cluster, number, remedy) {
   /** @type {Record<string, string | undefined>} */
@@ -57,15 +80,14 @@ export function offersOf(home, cluster, number, remedy) {
   const offers = home.actions.map(({ title, choices, needs }) => {
     const possible = choices.filter(({ lines }) => blanksOf(lines).every((blank) => values[blank]));
     const choice = possible.find(isRemedy) ?? possible[0];
-    if (!choice) return { title, lines: [], needs, isNumbered: false };
-    const isNumbered = blanksOf(choice.lines).includes('n');
-    return { title: fill(choice.title ?? title), lines: choice.lines.map(fill), needs: '', isNumbered };
+    if (!choice) return { title, lines: [], needs };
+    return { title: fill(choice.title ?? title), lines: choice.lines.map(fill), needs: '' };
   });
   const main = offers.find(isRemedy) ?? offers[0];
   return offers.map((offer) => ({ ...offer, isMain: offer === main }));
 }
 
-/** @param {Home} home @param {Cluster} cluster @param {string | undefined} needed - the node whose return would help */
+/** @param {Pick<Home, 'newcomers'>} home @param {Cluster} cluster @param {string | undefined} needed - the node whose return would help */
 function valuesOf({ newcomers }, cluster, needed) {
   const { rows, cuts } = cluster;
   const side = largestSide(cluster);

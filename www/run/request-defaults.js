@@ -1,6 +1,6 @@
 /**
  * Fills in a request so that it can be sent as it is: to a node that takes it, about another node that exists, and with
- * a value that the run has not used. The forms and the suggested actions both start from these.
+ * a value that the run has not used. The forms and the actions above the cards both start from these.
  */
 
 /** @typedef {import('../engine/shapes.js').RequestForm} RequestForm */
@@ -33,13 +33,16 @@ const SAMPLES = new Map([
 /** @param {Row} row */
 export const leadingCell = ({ cells }) => cells.find(({ tone }) => tone === 'leader');
 
+/** @param {Partial<Pick<Setup, 'roles'>>} setup */
+export const leadingRole = ({ roles = [] }) => roles.find((one) => LEADING_ROLES.includes(one));
+
 /**
  * The leading role of the protocol, if no running node has it.
  * @param {Partial<Pick<Setup, 'roles'>>} setup
  * @param {{rows: Row[]}} frame
  */
-export function awaitedRole({ roles = [] }, { rows }) {
-  const role = roles.find((one) => LEADING_ROLES.includes(one));
+export function awaitedRole(setup, { rows }) {
+  const role = leadingRole(setup);
   const leads = (/** @type {Row} */ row) => leadingCell(row) || row.cells.some(({ values }) => values[0] === role);
   return rows.some((row) => row.status === 'running' && leads(row)) ? undefined : role;
 }
@@ -60,15 +63,16 @@ export function targetsOf(verb, lines) {
  * The fixed texts and the placeholders of a request, in order. The last is the node that is asked.
  * @param {RequestForm} request
  * @param {Situation} situation
+ * @param {string} [asked] - by default, the node that is meant to get it
  * @returns {{value: string, blank?: string, isNode?: boolean}[]}
  */
-export function piecesOf({ verb, line, example }, { rows, lines, parts: played }) {
+export function piecesOf({ verb, line, example }, { rows, lines, parts: played }, asked) {
   const running = rows.filter(({ status }) => status === 'running');
   const names = running.map(({ name }) => name);
   const takers = names.filter((name) => takes(played, name, verb));
   // Without parts, the script shows which nodes are meant to get a request.
   const preferred = [...running.filter(leadingCell).map(({ name }) => name), ...targetsOf(verb, lines), ...takers];
-  const at = preferred.find((name) => takers.includes(name)) ?? '';
+  const at = asked ?? preferred.find((name) => takers.includes(name)) ?? '';
   const others = names.filter((name) => name !== at);
   const parts = (line.endsWith('{at}') ? line : `${line} at {at}`).split(/\{(\w+)\}/).slice(0, -1);
   const pattern = line

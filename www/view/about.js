@@ -2,14 +2,13 @@
  * The description of a scenario. Its expected and actual results and its rule set can be expanded.
  */
 
-import { button, h, icon, keep, setAttribute, setText, show, unfolds } from './dom.js';
+import { button, h, icon, keep, setText, show, unfolds } from './dom.js';
 
 /** @typedef {import('./dom.js').Send} Send */
 /** @typedef {{branch: number, standing: 'holds' | 'broken', words: string}} Measured */
 
 /**
  * @typedef {object} AboutData
- * @property {string} title - a large window shows it above the tables of Over time
  * @property {string} description - by the scenario's author
  * @property {string} claim - the expected result
  * @property {string} rules
@@ -22,7 +21,7 @@ import { button, h, icon, keep, setAttribute, setText, show, unfolds } from './d
  * @param {AboutData} data
  * @param {Send} send
  */
-export function renderAbout(host, { title, description, claim, rules, measured, isToRun }, send) {
+export function renderAbout(host, { description, claim, rules, measured, isToRun }, send) {
   if (!host.firstChild) {
     host.replaceChildren(
       h('p', { class: 'description' }),
@@ -43,7 +42,6 @@ export function renderAbout(host, { title, description, claim, rules, measured, 
   const [words, line] = /** @type {HTMLElement[]} */ ([...host.children]);
   const [expected, standing, verdicts, finish] = /** @type {HTMLElement[]} */ ([...(line?.children ?? [])]);
   if (!words || !line || !expected || !standing || !verdicts || !finish) return;
-  setAttribute(host, 'data-title', title);
   setText(words, description);
   show(host, description !== '');
   setText(expected, claim);

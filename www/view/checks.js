@@ -1,8 +1,9 @@
 /**
- * The lists of a protocol's invariants and of a script's assertions, each with its status and a link to its failure.
+ * The foot of the drawer: one line that says whether anything is violated. It unfolds into the protocol's invariants and
+ * the script's assertions, each with its status and a link to its failure.
  */
 
-import { button, h, icon, keep, once, setText } from './dom.js';
+import { button, h, icon, keep, once, show } from './dom.js';
 
 /** @typedef {import('../engine/messages.js').Standing} Standing */
 /** @typedef {import('./dom.js').Send} Send */
@@ -13,48 +14,74 @@ const INVARIANT = { open: 'not yet', holds: 'holds', broken: 'violated', uncheck
 const ASSERTION = { open: 'pending', holds: 'passed', broken: 'failed', unchecked: 'not checked' };
 
 /**
- * @param {HTMLElement} host - its other children are preserved
- * @param {{id: string, title: string, help: string}[]} cards
- * @param {Standing[]} standings - at the shown frame
+ * @typedef {object} ChecksData
+ * @property {{id: string, title: string, help: string}[]} properties
+ * @property {Standing[]} standings - theirs, at the shown frame
+ * @property {import('../engine/messages.js').Outcome['expectations']} expectations
+ * @property {() => readonly string[]} requirements - each expectation as a sentence
+ * @property {boolean} isAlone - the drawer has nothing else, so it starts unfolded
+ */
+
+/**
+ * @param {HTMLDetailsElement} host
+ * @param {ChecksData} data
  * @param {Send} send
  */
-export function renderInvariants(host, cards, standings, send) {
-  if (cards.length === 0) return;
-  if (!host.querySelector('.checks'))
-    host.append(h('h3', {}, 'Invariants', h('span', { class: 'panel-note' })), h('ul', { class: 'checks' }));
-  const checks = cards.map(({ id, title, help }) => {
+export function renderChecks(host, data, send) {
+  if (!host.firstChild) {
+    const list = (/** @type {string} */ name) => h('ul', { class: `checks ${name}` });
+    host.append(h('summary'), list('of-invariants'), h('h4', { text: 'Assertions' }), list('of-assertions'));
+    host.open = data.isAlone;
+    host.addEventListener('toggle', () => send({ do: 'redraw' }));
+  }
+  const [summary, invariants, heading, assertions] = /** @type {HTMLElement[]} */ ([...host.children]);
+  if (!summary || !invariants || !heading || !assertions) return;
+  const checks = invariantsOf(data);
+  const words = summaryOf(checks, data.expectations);
+  once(summary, words.text, () => {
+    summary.className = words.standing;
+    summary.replaceChildren(icon(SIGNS[words.standing]), words.text, icon('down'));
+  });
+  if (!host.open) return;
+  drawChecks(invariants, checks, INVARIANT, send);
+  show(heading, data.expectations.length > 0);
+  drawChecks(assertions, assertionsOf(data), ASSERTION, send);
+}
+
+/** The violated ones come first. @param {ChecksData} data @returns {Check[]} */
+function invariantsOf({ properties, standings }) {
+  const checks = properties.map(({ id, title, help }) => {
     const { standing = 'open', words = '', frame = null } = standings.find((one) => one.id === id) ?? {};
     // Only a violation is explained in the list, so that its height is stable while the run plays.
     const isViolated = standing === 'broken';
     return { title, help: isViolated ? help : `${help} ${words}`, standing, words: isViolated ? words : '', frame };
   });
-  const violated = checks.filter(({ standing }) => standing === 'broken');
-  const allHold = checks.every(({ standing }) => standing === 'holds');
-  const note = /** @type {HTMLElement} */ (host.querySelector('.panel-note'));
-  setText(
-    note,
-    violated.length > 0 ? `${violated.length} violated` : allHold ? 'all hold at this step' : 'none violated',
-  );
-  note.classList.toggle('bad', violated.length > 0);
-  const list = /** @type {HTMLElement} */ (host.querySelector('.checks'));
-  drawChecks(list, [...new Set([...violated, ...checks])], INVARIANT, send);
+  return [...new Set([...checks.filter(({ standing }) => standing === 'broken'), ...checks])];
 }
 
-/**
- * @param {HTMLElement} host
- * @param {import('../engine/messages.js').Outcome['expectations']} expectations
- * @param {readonly string[]} requirements - each of them as a sentence
- * @param {Send} send
- */
-export function renderAssertions(host, expectations, requirements, send) {
-  const list = host.firstElementChild ?? host.appendChild(h('ul', { class: 'checks' }));
-  const checks = expectations.map((one, index) => ({
+/** @param {ChecksData} data @returns {Check[]} */
+function assertionsOf({ expectations, requirements }) {
+  const sentences = expectations.length > 0 ? requirements() : [];
+  return expectations.map((one, index) => ({
     ...one,
-    title: requirements[index]?.replace(/\.$/, '') ?? one.text,
+    title: sentences[index]?.replace(/\.$/, '') ?? one.text,
     words: one.standing === 'broken' ? one.words : '',
     help: `Line ${one.line} of the script: expect ${one.text}`,
   }));
-  drawChecks(list, checks, ASSERTION, send);
+}
+
+/** @param {Check[]} invariants @param {ChecksData['expectations']} assertions @returns {{standing: Check['standing'], text: string}} */
+function summaryOf(invariants, assertions) {
+  const broken = (/** @type {{standing: string}[]} */ all) =>
+    all.filter(({ standing }) => standing === 'broken').length;
+  const [violated, failed] = [broken(invariants), broken(assertions)];
+  if (violated > 0)
+    return { standing: 'broken', text: `${violated} ${violated === 1 ? 'invariant is' : 'invariants are'} violated` };
+  if (failed > 0)
+    return { standing: 'broken', text: `${failed} ${failed === 1 ? 'assertion fails' : 'assertions fail'}` };
+  if (invariants.length === 0) return { standing: 'unchecked', text: 'There are no invariants to check' };
+  const isEach = invariants.every(({ standing }) => standing === 'holds');
+  return { standing: 'holds', text: isEach ? 'All invariants hold' : 'No invariant is violated' };
 }
 
 /** @param {Element} list @param {Check[]} checks @param {typeof INVARIANT} statuses @param {Send} send */

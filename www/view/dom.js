@@ -12,13 +12,14 @@
  *   | {do: 'step', by: number, unit?: 'key' | 'all'}
  *   | {do: 'mark', by: -1 | 1}
  *   | {do: 'failure'}
- *   | {do: 'explain', isOpen: boolean} | {do: 'follow-chain', failure: number, frame: number, tab?: Tab}
+ *   | {do: 'explain', isOpen: boolean, frame?: number}
+ *   | {do: 'follow-chain', failure: number, frame: number, tab?: Tab}
  *   | {do: 'dim', isOn: boolean, failure?: number} | {do: 'show-steps', failure: number}
  *   | {do: 'play'} | {do: 'pause'} | {do: 'toggle'}
  *   | {do: 'finish'}
  *   | {do: 'replay-with', lines: string[], name: string}
  *   | {do: 'play-until', until: string}
- *   | {do: 'pause-menu'}
+ *   | {do: 'view-menu'} | {do: 'now'} | {do: 'offer', index: number}
  *   | {do: 'pause-on', pause: Pause, isOn: boolean}
  *   | {do: 'seek-time-of', branch: number}
  *   | {do: 'find'}
@@ -32,11 +33,11 @@
  *   | {do: 'switch-follow'}
  *   | {do: 'faster', by: -1 | 1}
  *   | {do: 'unit', unit: 'key' | 'all'}
- *   | {do: 'tab', tab: Tab}
+ *   | {do: 'tab', tab: Tab, isBrief?: boolean}
  *   | {do: 'relation', relation: string}
  *   | {do: 'sheet', sheet: string}
  *   | {do: 'sheet-node', node: string}
- *   | {do: 'table', by: -1 | 1} | {do: 'all-tables'} | {do: 'table-node', node: number, frame: number}
+ *   | {do: 'scroll', by: -1 | 1} | {do: 'all-tables'} | {do: 'table-node', node: number, frame: number}
  *   | {do: 'record', untilMs?: number | undefined}
  *   | {do: 'log-from', from: number}
  *   | {do: 'log-node', node: string}
@@ -47,14 +48,13 @@
  *   | {do: 'add-column', condition: string}
  *   | {do: 'remove-column', condition: string}
  *   | {do: 'panel', panel: 'partition' | 'choices' | 'links' | 'requests' | 'rules'}
- *   | {do: 'tool', tool: 'faults' | 'clients' | 'rules' | 'check'}
+ *   | {do: 'tool', tool: 'faults' | 'clients' | 'rules' | 'script'} | {do: 'tools', isOpen?: boolean}
  *   | {do: 'node-menu', node: number}
  *   | {do: 'ask', name: string}
  *   | {do: 'strike', frame: number, line: string}
  *   | {do: 'rename', branch: number, name: string}
  *   | {do: 'compare', a: number, b: number, at?: number, search?: import('./compare.js').Search}
  *   | {do: 'remove-branch', branch: number, isGone: boolean}
- *   | {do: 'more-views'}
  *   | {do: 'compare-at', at: number}
  *   | {do: 'compare-close'}
  *   | {do: 'dismiss', notice?: number}

@@ -1,5 +1,5 @@
 /**
- * The event log: one row per frame, optionally filtered by node, each linking to its frame.
+ * The list of events: one row per step, each linking to its frame. It has the notable steps, or all, or those of a node.
  */
 
 import { button, h, icon, keep, onPress, setAttribute, setText, show } from './dom.js';
@@ -11,6 +11,7 @@ import { renderNodeFilter } from './parts/node-filter.js';
 /**
  * @typedef {object} LogsData
  * @property {StoryLine[]} story - the frames in the window, in order
+ * @property {boolean} isBrief - only the notable steps are listed and counted
  * @property {number} from - the first frame of the window
  * @property {number} window - how many frames a window holds
  * @property {number} frames - the total number of frames
@@ -33,6 +34,8 @@ export function renderLogs(host, data, send) {
   const [filter, earlier, table, later] = /** @type {HTMLElement[]} */ ([...host.children]);
   if (!filter || !earlier || !table || !later) return;
   renderNodeFilter(/** @type {HTMLSelectElement} */ (filter.querySelector('select')), data);
+  show(filter, !data.isBrief);
+  table.classList.toggle('is-brief', data.isBrief);
   const wanted = node === '' ? story : story.filter((one) => String(one.node) === node);
   const end = Math.min(frames, from + window - 1);
   const name = data.nodes.find((one) => String(one.node) === node)?.name;
@@ -41,12 +44,12 @@ export function renderLogs(host, data, send) {
     /** @type {Element} */ (table.querySelector('caption')),
     frames === 0
       ? 'Nothing has happened yet.'
-      : `Steps ${from} to ${end} of ${frames}${whose}. Choose a time to go there.`,
+      : `${data.isBrief ? 'Notable steps' : 'Steps'} ${from} to ${end} of ${frames}${whose}. Choose a time to go there.`,
   );
   keep(
     /** @type {HTMLElement} */ (table.querySelector('tbody')),
     wanted,
-    (one) => `${data.branch}.${one.frame}`,
+    (one) => `${data.branch}.${data.isBrief}.${one.frame}`,
     (one) => lineOf(one, data, send),
     (line, one) => {
       line.classList.toggle('is-shown', one.frame === frame);

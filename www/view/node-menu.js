@@ -40,6 +40,7 @@ const OFFERS = {
 
 /**
  * @typedef {{row: Row, isCutOff: boolean, hasPeers: boolean, hasRequests: boolean, aheadMs: number,
+ *   request: {title: string, lines: string[]} | null,
  *   isPossible: (line: string) => boolean}} NodeMenuData
  */
 
@@ -75,7 +76,10 @@ export function renderNodeMenu(host, data, send) {
         h('span', { text: offer.word }),
         h('span', { class: 'help', text: offer.help }),
       ),
-    (element, offer) => onPress(element, send, offer.command),
+    (element, offer) => {
+      onPress(element, send, offer.command);
+      setText(/** @type {Element} */ (element.lastElementChild), offer.help);
+    },
   );
   show(title, row.timers.length > 0);
   renderTimers(timers, { row, timersMax: TIMERS_MAX, aheadMs, isInteractive: true }, send);
@@ -87,7 +91,7 @@ export function renderNodeMenu(host, data, send) {
  * @param {NodeMenuData} data
  * @returns {Offer[]}
  */
-function offersOf({ row, isCutOff, hasPeers, hasRequests, isPossible }) {
+function offersOf({ row, isCutOff, hasPeers, request, hasRequests, isPossible }) {
   const offers = OFFERS[row.status].map(([verb, word, help]) => ({
     command: /** @type {Command} */ (verb.includes('{}') ? verb.replace('{}', () => row.name) : `${verb} ${row.name}`),
     word,
@@ -97,7 +101,11 @@ function offersOf({ row, isCutOff, hasPeers, hasRequests, isPossible }) {
     if (isCutOff) offers.push({ command: `heal ${row.name}`, word: 'Reconnect', help: 'all its links work again' });
     else if (hasPeers) offers.push({ command: `cut ${row.name}`, word: 'Isolate', help: 'no messages in or out' });
   }
-  if (row.status === 'running' && hasRequests)
-    offers.push({ command: { do: 'ask', name: row.name }, word: 'Send a request', help: 'opens the Clients tab' });
+  const [line] = request?.lines ?? [];
+  if (request && line) offers.unshift({ command: line, word: request.title, help: line });
+  if (row.status === 'running' && hasRequests) {
+    const word = line ? 'Another request' : 'Send a request';
+    offers.push({ command: { do: 'ask', name: row.name }, word, help: 'opens the form' });
+  }
   return offers.filter(({ command }) => typeof command !== 'string' || isPossible(command));
 }

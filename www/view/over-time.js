@@ -1,14 +1,14 @@
 /**
- * Over time: a strip of successive tables with Back and Forward.
+ * Over time: a strip of cards, one for each table.
  *
  * Only the cards in view exist, so the number of tables does not matter. This view builds their frames; `fill` draws
  * the picture, the table and the caption into them. All cards have the same rows, at the same heights. No caption is
- * cut: `saveHeight` says what gives way where the strip is too short.
+ * cut: the lab grows, or in an embed `saveHeight` says what gives way.
  *
  * The strip of a running cluster ends in a live card. It is pinned beside the tables if one of them fits there too.
  */
 
-import { button, h, icon, keep, onPress, setAttribute, setText, show } from './dom.js';
+import { button, h, icon, keep, setAttribute, setText, show } from './dom.js';
 import { chooseRows, neededNodes } from './parts/relevance.js';
 import { cueScrolling, updateCue } from './parts/scroll-cue.js';
 
@@ -21,30 +21,28 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
  *   drawTable: (nodes: readonly string[]) => void}} Card
  */
 
+/** `first` and `last` are indices of tables. @typedef {{first: number, last: number, isAtStart: boolean, isAtEnd: boolean}} InView */
+
 /**
  * @typedef {object} OverTimeData
  * @property {readonly {frame: number, key: string}[]} tables - a card is built once for each key
  * @property {number} told - so many of the first tables tell a failure, and are kept in view together
- * @property {boolean} canTell - the user can choose between those and all tables
- * @property {boolean} hasSteps - that choice leads to the steps of the failure instead
  * @property {number} current - the index of the last table that is not after the shown frame; -1 before the first
  * @property {boolean} isSelected - false while the run is paused between two tables, or is at its live card
  * @property {boolean} isWaiting - tables will come without the reader's help
  * @property {boolean} isLive - a real-time cluster is being followed, so cards are built in several short tasks
+ * @property {boolean} isAtLiveCard - the strip follows new tables for as long as it is scrolled to its end
  * @property {string} edition - changes whenever a table of the same frame would look different
- * @property {boolean} canGoOn - the run can continue beyond its last table
  * @property {boolean} hasPictures
- * @property {boolean} keepsPictures - the page grows rather than lose them
  * @property {boolean} hasOwnColumns - the reader or the author has chosen columns, and the cards widen for them
  * @property {boolean} isWritten - an author has written the tables, whose texts rely on their pictures
- * @property {boolean} hasColumnMenu
- * @property {boolean} canSelect - a table can be selected; otherwise Back and Forward only scroll
+ * @property {boolean} hasWhy - the card of a violation has a button for its explanation
  * @property {((host: HTMLElement) => void) | null} drawLiveCard
  * @property {{card: number, live: number} | null} leastEm - replaces the usual least widths of the cards
- * @property {number | undefined} lastAction - its frame; a strip that only scrolls returns to its end for a new one
- * @property {import('./story.js').Suggestion[] | null} actions - null where the reader cannot act
+ * @property {number | undefined} lastAction - its frame; a strip that is at its live card returns to its end for a new one
  * @property {number} nodes - how many the run has
  * @property {readonly string[] | undefined} [named] - the nodes whose rows are shown in preference to others
+ * @property {(inView: InView) => void} onView - other cards have come into view
  * @property {(index: number, hosts: CardHosts) => Card | null} fill - null once the run is closed
  */
 
@@ -52,7 +50,8 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
  * `beside` is the number of tables that fit beside a pinned live card, or else 0.
  * @typedef {ReturnType<typeof build> & {data: OverTimeData, send: Send, pitch: number, inset: number, width: number,
  *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean, drawn: string,
- *   redraws: number, labWidth: number, windowHeight: number, nextPart?: number, beside: number, isAtEnd: boolean}} Strip
+ *   redraws: number, labWidth: number, windowHeight: number, nextPart?: number, beside: number, isAtEnd: boolean,
+ *   reported: string}} Strip
  */
 
 /** How many rows a table has at most where there is room, and where there is none. */
@@ -60,8 +59,6 @@ const ROWS_MAX = 9;
 const ROWS_MIN = 5;
 /** A tree shows every node, so its table can do with fewer. */
 const TREE_ROWS_MIN = 3;
-/** With at most this many nodes, the cards keep their pictures, unless they tell a failure. */
-const PICTURED_NODES = 5;
 /** How often the cards are redrawn for a new width within one frame. */
 const REDRAWS_MAX = 8;
 
@@ -118,7 +115,7 @@ export function renderOverTime(host, data, send) {
   if (!strip) {
     const fitting = { rows: [], fitted: '', rowsMax: ROWS_MAX, hasAllRows: false, drawn: '', redraws: 0 };
     const geometry = { pitch: 0, inset: 0, width: 0, labWidth: 0, windowHeight: 0, beside: 0, isAtEnd: true };
-    const made = { ...build(host, send), ...fitting, ...geometry, data, send, revealed: '' };
+    const made = { ...build(host), ...fitting, ...geometry, data, send, revealed: '', reported: '' };
     made.scroller.addEventListener('scroll', () => onScroll(made), { passive: true });
     const sizes = new ResizeObserver(() =>
       requestAnimationFrame(() => {
@@ -135,9 +132,8 @@ export function renderOverTime(host, data, send) {
   }
   if (data.lastAction !== strip.data.lastAction) Object.assign(strip, { isAtEnd: true, revealed: '' });
   Object.assign(strip, { data, send });
-  drawActions(strip);
   // Most steps of a running cluster change no table, and then nothing is measured or drawn.
-  const drawn = JSON.stringify({ ...data, actions: null });
+  const drawn = JSON.stringify(data);
   if (drawn !== strip.drawn || strip.width === 0) {
     strip.drawn = drawn;
     draw(strip);
@@ -145,18 +141,53 @@ export function renderOverTime(host, data, send) {
   data.drawLiveCard?.(strip.live);
 }
 
-/** Scrolls by a number of cards. @param {HTMLElement} host @param {number} by */
+/**
+ * Scrolls by one card.
+ * @param {HTMLElement} host
+ * @param {-1 | 1} by
+ * @returns {InView | null} null if the strip was at that end already
+ */
 export function scrollTables(host, by) {
   const strip = strips.get(host);
-  if (!strip) return;
+  if (!strip || inViewOf(strip)[by < 0 ? 'isAtStart' : 'isAtEnd']) return null;
   strip.scroller.scrollLeft = (Math.round(strip.scroller.scrollLeft / strip.pitch) + by) * strip.pitch;
   onScroll(strip);
+  return inViewOf(strip);
+}
+
+/** Scrolls to the live card. @param {HTMLElement} host */
+export function scrollToNow(host) {
+  const strip = strips.get(host);
+  if (!strip) return;
+  strip.scroller.scrollLeft = strip.scroller.scrollWidth;
+  onScroll(strip);
+}
+
+/** @param {Strip} strip @returns {InView} */
+function inViewOf(strip) {
+  const { scroller, pitch, width, data } = strip;
+  const { scrollWidth, clientWidth, scrollLeft } = scroller;
+  const capacity = capacityOf(strip);
+  // At the end of the strip, the last card is whole and the first may be cut.
+  const start = Math.max(
+    Math.round(scrollLeft / pitch),
+    capacityOf({ ...strip, width: scrollLeft + width }) - capacity,
+  );
+  // A live card that is not pinned takes the place of a table.
+  const total = data.tables.length + Number(data.drawLiveCard !== null && strip.beside === 0);
+  const first = Math.max(0, Math.min(total - capacity, start));
+  const last = Math.min(data.tables.length, first + capacity) - 1;
+  return {
+    first,
+    last,
+    isAtStart: scrollLeft < pitch / 2,
+    isAtEnd: scrollWidth - clientWidth - scrollLeft < pitch / 2,
+  };
 }
 
 /** @param {Strip} strip */
 function onScroll(strip) {
-  const { scrollWidth, clientWidth, scrollLeft } = strip.scroller;
-  strip.isAtEnd = scrollWidth - clientWidth - scrollLeft < strip.pitch / 2;
+  strip.isAtEnd = inViewOf(strip).isAtEnd;
   drawCards(strip);
 }
 
@@ -165,50 +196,22 @@ export function closeOverTime(host) {
   const strip = strips.get(host);
   if (!strip) return;
   setTall(strip, false);
-  host.classList.remove('is-told', 'is-terse', 'has-live-card', 'is-pinned');
+  host.classList.remove('has-live-card', 'is-pinned');
   host.replaceChildren();
   strips.delete(host);
 }
 
-/** @param {Strip} strip */
-function drawActions({ actions, data, send }) {
-  /** @type {import('./story.js').Suggestion} */
-  const more = { command: { do: 'panel', panel: 'partition' }, title: 'More actions', help: 'Opens the tools.' };
-  show(actions, data.actions !== null);
-  keep(
-    actions,
-    data.actions ? [...data.actions, more] : [],
-    ({ title }) => title,
-    ({ command, title }) => button(send, command, { class: 'button', text: title }),
-    (element, { command, help }) => {
-      setAttribute(element, 'title', help);
-      onPress(element, send, command);
-    },
-  );
-}
-
-/** @param {HTMLElement} host @param {Send} send */
-function build(host, send) {
+/** @param {HTMLElement} host */
+function build(host) {
   const parts = {
-    actions: h('div', { class: 'strip-actions', role: 'group', 'aria-label': 'Actions' }),
-    columns: button(send, { do: 'column-menu' }, { class: 'link strip-columns', 'aria-haspopup': 'dialog' }, 'Columns'),
-    all: button(send, { do: 'all-tables' }, { class: 'link all-tables' }),
-    back: button(send, { do: 'table', by: -1 }, { class: 'button table-back' }, icon('arrow'), 'Back'),
-    range: h('span', { class: 'table-range' }),
-    forward: button(send, { do: 'table', by: 1 }, { class: 'button primary table-forward' }, 'Forward', icon('arrow')),
     ruler: h('i', { class: 'strip-ruler' }),
     track: h('ol', { class: 'strip-track' }),
     live: h('div', { class: 'strip-live', hidden: true }),
     empty: h('p', { class: 'help strip-empty' }),
   };
-  const { actions, columns, all, back, range, forward, ruler, track, live, empty } = parts;
+  const { ruler, track, live, empty } = parts;
   const scroller = cueScrolling(h('div', { class: 'strip-view' }, ruler, track, live));
-  host.replaceChildren(
-    h('div', { class: 'strip-nav' }, columns, back, h('div', { class: 'table-choice' }, range, all), forward),
-    actions,
-    scroller,
-    empty,
-  );
+  host.replaceChildren(scroller, empty);
   return { ...parts, host, scroller };
 }
 
@@ -223,23 +226,20 @@ function measure(strip) {
 
 /** @param {Strip} strip */
 function draw(strip) {
-  const { tables, current, hasPictures, edition, told, canTell, drawLiveCard } = strip.data;
+  const { tables, current, hasPictures, edition, drawLiveCard, isAtLiveCard, nodes } = strip.data;
   strip.host.classList.toggle('has-live-card', drawLiveCard !== null);
   show(strip.live, drawLiveCard !== null);
-  show(strip.all, canTell);
-  setText(strip.all, told > 0 ? 'All tables' : strip.data.hasSteps ? 'Show the steps' : 'Main tables');
-  strip.host.classList.toggle('is-told', told > 0);
-  show(strip.columns, strip.data.hasColumnMenu);
+  strip.live.classList.toggle('is-current', isAtLiveCard);
+  strip.host.style.setProperty('--rows', String(Math.min(nodes, ROWS_MAX)));
   // Not a custom property, which every cell would inherit and be restyled for.
   strip.track.style.width = `calc(${tables.length} * var(--pitch) + 2 * var(--inset) - var(--space))`;
   strip.track.classList.toggle('has-pictures', hasPictures);
   strip.empty.hidden = tables.length > 0 || drawLiveCard !== null;
   setText(strip.empty, strip.data.isWaiting ? 'Preparing the tables …' : 'Nothing has happened yet. Press Forward.');
-  drawButtons(strip);
   measure(strip);
   if (strip.width === 0) return;
-  // Not the strip's own width: a scrollbar, or the explanation of a new failure, must not change the cards.
-  const labWidth = strip.host.closest('.lab')?.clientWidth ?? 0;
+  // A scrollbar must not change the cards, and neither must an embed's explanation of a new failure.
+  const labWidth = (isEmbedded(strip) ? strip.host.closest('.lab') : strip.host)?.clientWidth ?? 0;
   if (Math.abs(labWidth - strip.labWidth) > SCROLLBAR_PX) strip.labWidth = labWidth;
   const em = Number.parseFloat(getComputedStyle(strip.host).fontSize);
   const fitted = [edition, tables.length > 0, strip.labWidth, em].join();
@@ -247,25 +247,16 @@ function draw(strip) {
     Object.assign(strip, { rowsMax: ROWS_MAX, windowHeight: innerHeight });
     for (const card of strip.track.children) rowHeights.delete(card);
     strip.track.classList.remove('is-short');
-    strip.track.style.removeProperty('--picture');
-    strip.host.classList.remove('is-terse');
     setTall(strip, false);
   }
   if (fitted !== strip.fitted) {
     strip.fitted = fitted;
     sizeCards(strip, em);
   }
-  const wanted = `${edition}.${current}.${tables[current]?.frame}.${strip.data.isLive}`;
+  const wanted = `${edition}.${current}.${tables[current]?.frame}.${isAtLiveCard}`;
   if (wanted !== strip.revealed) reveal(strip);
   strip.revealed = wanted;
   drawCards(strip);
-}
-
-/** @param {Strip} strip */
-function drawButtons({ back, forward, scroller, isAtEnd, data }) {
-  const { tables, current, canGoOn, canSelect, isSelected } = data;
-  setAttribute(back, 'aria-disabled', canSelect ? current < (isSelected ? 1 : 0) : scroller.scrollLeft < 1);
-  setAttribute(forward, 'aria-disabled', canSelect ? current === tables.length - 1 && !canGoOn : isAtEnd);
 }
 
 /** Makes a whole number of cards fill the strip. @param {Strip} strip @param {number} em - in pixels */
@@ -296,11 +287,13 @@ function capacityOf({ width, inset, pitch }) {
 /** Scrolls until the current table is in view, with its neighbours where there is room. @param {Strip} strip */
 function reveal(strip) {
   const { scroller, pitch, data } = strip;
-  if (data.isLive || !data.canSelect) {
-    const isFollowing = data.canSelect ? data.current === data.tables.length - 1 : strip.isAtEnd;
-    if (isFollowing) scroller.scrollLeft = scroller.scrollWidth;
-    if (isFollowing || !data.canSelect) return;
+  if (data.isAtLiveCard) {
+    if (strip.isAtEnd) scroller.scrollLeft = scroller.scrollWidth;
+    return;
   }
+  // The reader has scrolled it into view, or clicked it there.
+  const inView = inViewOf(strip);
+  if (strip.revealed !== '' && data.current >= inView.first && data.current <= inView.last) return;
   const capacity = capacityOf(strip);
   if (data.current < data.told) {
     scroller.scrollLeft = Math.max(0, Math.min(data.current, data.told - capacity)) * pitch;
@@ -331,7 +324,6 @@ function drawCards(strip, parts = strip.data.isLive ? 0 : Infinity) {
   const { tables, current, isSelected } = data;
   if (width === 0) return;
   const left = scroller.scrollLeft;
-  drawButtons(strip);
   const indices = cardsInView({ left, width, pitch }, tables.length);
   track.style.paddingLeft = `calc(${indices[0] ?? 0} * var(--pitch) + var(--inset))`;
   keep(
@@ -342,17 +334,14 @@ function drawCards(strip, parts = strip.data.isLive ? 0 : Infinity) {
     (card, index) => {
       // The table and the picture measure their hosts, so the card is filled once it is in the document.
       if (!card.firstChild && mayBuild()) fillCard(card, index, strip);
-      setAttribute(card, 'aria-current', index === current && isSelected && data.canSelect ? 'step' : null);
+      setAttribute(card, 'aria-current', index === current && isSelected ? 'step' : null);
     },
   );
-  // At the end of the strip, the last card is whole and the first may be cut.
-  const start = Math.max(Math.round(left / pitch), capacityOf({ ...strip, width: left + width }) - capacityOf(strip));
-  const first = Math.max(0, Math.min(tables.length - capacityOf(strip), start)) + 1;
-  const last = Math.min(tables.length, first + capacityOf(strip) - 1);
-  drawTables(strip, first - 1, last - 1, mayBuild);
-  const range = first === last ? `Table ${first}` : `Tables ${first}–${last}`;
-  if (data.drawLiveCard && start >= tables.length) setText(strip.range, 'Now');
-  else setText(strip.range, tables.length === 0 ? '' : `${range} of ${tables.length.toLocaleString('en')}`);
+  const inView = inViewOf(strip);
+  drawTables(strip, inView.first, inView.last, mayBuild);
+  const report = JSON.stringify(inView);
+  if (report !== strip.reported) data.onView(inView);
+  strip.reported = report;
 }
 
 /** The cards that exist, each with its element. @param {Strip} strip */
@@ -448,10 +437,7 @@ function fit(strip) {
   if (strip.revealed === '') redraw(strip);
 
   updateCue(scroller);
-  saveHeight(strip, heights.at(-1) || 1);
-  // Pictures that have made room for a long caption stay small, so that the tables do not go up and down.
-  const picture = strip.data.keepsPictures && track.querySelector('.moment-picture')?.getBoundingClientRect();
-  if (picture) track.style.setProperty('--picture', `${Math.round(picture.height)}px`);
+  if (isEmbedded(strip)) saveHeight(strip, heights.at(-1) || 1);
 }
 
 /**
@@ -471,13 +457,13 @@ function redraw(strip) {
 }
 
 /**
- * Takes these steps in turn, for as long as the cards are too high: fewer rows, a folded description, and no pictures
- * of a large cluster, of a failure or in an embed. If that is not enough, the element grows.
+ * Takes these steps in turn, while an embed's cards are too high: fewer rows, and no pictures. If that is not enough,
+ * the element grows.
  * @param {Strip} strip
  * @param {number} rowHeight - in pixels
  */
 function saveHeight(strip, rowHeight) {
-  const { host, track, scroller } = strip;
+  const { track, scroller } = strip;
   const overflow = () => scroller.scrollHeight - scroller.clientHeight - 1;
   if (overflow() <= 0) return;
   if (!strip.hasAllRows && !strip.data.drawLiveCard) {
@@ -490,12 +476,8 @@ function saveHeight(strip, rowHeight) {
       drawCards(Object.assign(strip, { rowsMax }));
       if (strip.rows.join() !== before) return;
     }
-    host.classList.add('is-terse');
-    if (overflow() <= 0) return;
     // The table cannot stand in for a tree.
-    const { nodes, told, keepsPictures, isWritten } = strip.data;
-    if (!hasTree && !keepsPictures && !isWritten && (nodes > PICTURED_NODES || told > 0 || isEmbedded(strip)))
-      track.classList.add('is-short');
+    if (!hasTree && !strip.data.isWritten) track.classList.add('is-short');
   }
   if (overflow() > 0) setTall(strip, true);
 }
@@ -511,7 +493,7 @@ function setTall(strip, isTall) {
   const element = /** @type {ShadowRoot} */ (host.getRootNode()).host;
   if (isTall && element?.hasAttribute('data-tall')) return;
   host.classList.toggle('is-tall', isTall);
-  const mayGrow = isTall && isEmbedded(strip) && getComputedStyle(host).getPropertyValue('--lab-height') === '';
+  const mayGrow = isTall && getComputedStyle(host).getPropertyValue('--lab-height') === '';
   element?.toggleAttribute('data-tall', mayGrow);
 }
 
@@ -524,8 +506,7 @@ function fillCard(card, index, strip) {
     caption: h('div'),
   };
   const frame = data.tables[index]?.frame ?? 0;
-  const look = { class: 'moment-head' };
-  const head = data.canSelect ? button(send, { do: 'seek', frame }, look) : h('div', look);
+  const head = button(send, { do: 'seek', frame }, { class: 'moment-head' });
   card.className = 'card moment';
   card.dataset['table'] = String(frame);
   const more = h('button', { type: 'button', class: 'more-rows' });
@@ -539,6 +520,8 @@ function fillCard(card, index, strip) {
   card.classList.toggle('has-tree', hasTree);
   head.append(h('span', { class: 'moment-number', text: index + 1 }), h('b', { text: when }));
   if (kind === '') return;
+  if (kind === 'violation' && data.hasWhy)
+    hosts.caption.append(button(send, { do: 'explain', isOpen: true, frame }, { class: 'link to-why', text: 'Why?' }));
   const { card: cardClass, label, sign } = HEADINGS[kind];
   card.classList.add(cardClass);
   head.append(h('span', { class: `status ${label}` }, sign && icon(sign), status));

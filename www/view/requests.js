@@ -1,9 +1,9 @@
 /**
- * The request forms: one per request of the protocol, which sends it once or periodically to a node or a role; and
- * the requests that are repeating, each with a button to stop it.
+ * The form that sends one of the protocol's requests, once or periodically, to a node or a role; and the requests
+ * that are repeating, each with a button to stop it.
  */
 
-import { button, h, keep, onPress, setText } from './dom.js';
+import { button, h, keep, onPress, setText, show } from './dom.js';
 
 /** A fixed text, or a placeholder and its default. @typedef {{value: string, blank?: string, isNode?: boolean}} Piece */
 /** `takers` are the running nodes that take it. @typedef {{line: string, title: string, help: string, pieces: Piece[], takers: string[]}} RequestForm */
@@ -31,19 +31,43 @@ const PERIODS = ['100ms', '500ms', '1s', '5s'];
  * @param {Send} send
  */
 export function renderRequests(host, { requests, names, all, roles = [], repeating = [], latest }, send) {
-  const signature = [requests.map(({ line }) => line), names, roles, all.length].join('#');
-  if (host.dataset['drawn'] !== signature) {
-    host.dataset['drawn'] = signature;
+  if (!host.firstChild) build(host, requests, send);
+  const [choice, room, answer, list] = /** @type {HTMLElement[]} */ ([...host.children]);
+  const kind = /** @type {HTMLSelectElement | null | undefined} */ (choice?.querySelector('select'));
+  if (!choice || !kind || !room || !answer || !list) return;
+  show(choice, requests.length > 1);
+  // A node's menu names the node, and the form then has a request that it takes.
+  const { asked } = host.dataset;
+  delete host.dataset['asked'];
+  if (asked && !requests[kind.selectedIndex]?.takers.includes(asked))
+    kind.selectedIndex = Math.max(
+      0,
+      requests.findIndex(({ takers }) => takers.includes(asked)),
+    );
+  const request = requests[kind.selectedIndex];
+  if (!request) return;
+  const signature = [request.line, names, roles, all.length].join('#');
+  if (room.dataset['drawn'] !== signature) {
     // A node that is named like a role hides that role.
-    const targets = { names, roles: roles.filter((role) => !all.includes(role)) };
-    const forms = requests.map((request) => requestForm(request, targets, send));
-    const repeating = h('div', { class: 'repeating' });
-    replaceKeepingInput(host, [h('p', { class: 'latest-answer' }), ...forms, repeating]);
+    const form = requestForm(request, { names, roles: roles.filter((role) => !all.includes(role)) }, send);
+    if (room.dataset['line'] === request.line) replaceKeepingInput(room, [form]);
+    else room.replaceChildren(form);
+    Object.assign(room.dataset, { drawn: signature, line: request.line });
   }
-  setText(/** @type {Element} */ (host.firstElementChild), latest);
-  for (const [index, form] of host.querySelectorAll('form').entries()) fillIn(form, requests[index]?.pieces ?? []);
-  const list = host.querySelector('.repeating');
-  if (list instanceof HTMLElement) renderRepeating(list, repeating, send);
+  const form = /** @type {HTMLFormElement} */ (room.firstChild);
+  const at = /** @type {HTMLSelectElement | null} */ (form.querySelector('[name="at"]'));
+  if (at && asked && request.takers.includes(asked)) at.value = asked;
+  fillIn(form, request.pieces);
+  setText(answer, latest);
+  renderRepeating(list, repeating, send);
+}
+
+/** @param {HTMLElement} host @param {RequestForm[]} requests @param {Send} send */
+function build(host, requests, send) {
+  const options = requests.map(({ line, title }) => h('option', { value: line, text: title }));
+  const kind = h('select', { class: 'request-kind', 'aria-label': 'Request' }, ...options);
+  kind.addEventListener('change', () => send({ do: 'redraw' }));
+  host.append(h('p', {}, kind), h('div'), h('p', { class: 'latest-answer' }), h('div', { class: 'repeating' }));
 }
 
 /** Whether a field holds something other than its default. @param {Field} field */
@@ -70,7 +94,7 @@ function fillIn(form, pieces) {
 }
 
 /**
- * Replaces the forms, preserving the user's values that are still valid.
+ * Replaces the form, preserving the user's values that are still valid.
  * @param {HTMLElement} host
  * @param {HTMLElement[]} children
  */
@@ -124,8 +148,7 @@ function requestForm({ pieces, title, help, takers }, targets, send) {
   const asked = takers.length < targets.names.length ? { names: takers, roles: [] } : targets;
   /** @type {(string | HTMLInputElement | HTMLSelectElement)[]} */
   const parts = [];
-  const form = h('form', { class: 'request', title: help });
-  form.append(h('span', { class: 'request-title', text: title }));
+  const form = h('form', { class: 'request', 'aria-label': title }, h('p', { class: 'help', text: help }));
   let isAsked = false;
   for (const { value: part, blank, isNode } of pieces) {
     if (!blank) {
@@ -162,7 +185,7 @@ function requestForm({ pieces, title, help, takers }, targets, send) {
     period,
     h('button', {
       type: 'submit',
-      class: 'quiet',
+      class: 'button primary',
       text: 'Send',
       disabled: takers.length === 0,
       'aria-label': `Send: ${title}`,

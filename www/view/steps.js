@@ -3,7 +3,7 @@
  * state stays in view however many there are.
  */
 
-import { button, h, icon, keep, once, onPress, setAttribute, setText, show, svg } from './dom.js';
+import { button, h, keep, once, onPress, setAttribute, setText, show, svg } from './dom.js';
 import { chipLabels } from './parts/chip.js';
 import { prose } from './parts/prose.js';
 import { cueScrolling } from './parts/scroll-cue.js';
@@ -62,8 +62,6 @@ export function renderSteps(host, data, send) {
   view.data = data;
   setText(view.title, data.title);
   once(view.summary, data.summary, () => view.summary.replaceChildren(...summaryOf(data)));
-  setAttribute(view.back, 'aria-disabled', data.frame <= (data.rows[0]?.step.frame ?? 0));
-  setAttribute(view.forward, 'aria-disabled', data.frame >= (data.failure ?? data.rows.at(-1)?.step.frame ?? 0));
   const hadFocus = view.body.querySelector('.step-go:focus') !== null;
   const page = pageOf(data);
   if (view.all !== data.rows || view.rows[0] !== data.rows[page.first] || isResized(view)) drawRows(view, page, send);
@@ -93,7 +91,7 @@ function createView(host, data, send) {
     const by = KEYS[event.key];
     if (!by || !view.data.hasKeys || event.ctrlKey || event.altKey || event.metaKey) return;
     event.preventDefault();
-    send({ do: 'table', by });
+    send({ do: 'step', by, unit: 'key' });
   });
   const sizes = new ResizeObserver(() => {
     if (!view.root.isConnected) return;
@@ -106,7 +104,7 @@ function createView(host, data, send) {
 }
 
 /** @param {Send} send */
-function build(send) {
+function build(_send) {
   const headings = { number: 'Step', node: 'Node', input: 'Handles', effects: 'Changes', sends: 'Sends' };
   const heads = Object.entries(headings).map(([name, text]) =>
     h('div', { role: 'columnheader', class: `step-${name}` }, h('span', { text })),
@@ -114,8 +112,6 @@ function build(send) {
   const parts = {
     title: h('h3'),
     summary: h('p', { class: 'steps-summary' }),
-    back: button(send, { do: 'table', by: -1 }, { class: 'button table-back' }, icon('arrow'), 'Back'),
-    forward: button(send, { do: 'table', by: 1 }, { class: 'button primary table-forward' }, 'Forward', icon('arrow')),
     head: h('div', { role: 'row', class: 'steps-headings' }, ...heads),
     body: h('div', { role: 'rowgroup', class: 'steps-rows' }),
     lines: svg('svg', { class: 'steps-lines', 'aria-hidden': 'true' }),
@@ -124,12 +120,12 @@ function build(send) {
     caption: h('p', { class: 'steps-caption', part: 'text' }),
     links: h('div', { class: 'steps-links' }),
   };
-  const { title, summary, back, forward, head, body, state, rest, caption, links } = parts;
+  const { title, summary, head, body, state, rest, caption, links } = parts;
   const list = cueScrolling(h('div', { class: 'card steps-list', role: 'table', 'aria-label': 'Steps' }, head, body));
   const root = h(
     'div',
     { class: 'steps' },
-    h('div', { class: 'steps-head' }, title, summary, h('div', { class: 'steps-nav' }, back, forward)),
+    h('div', { class: 'steps-head' }, title, summary),
     list,
     h('div', { class: 'card steps-state' }, state, rest, h('div', { class: 'steps-foot' }, caption, links)),
   );

@@ -1,24 +1,23 @@
 /**
- * The area below a table: containers for its caption and a violation, suggested actions, the details of the latest
- * step, and a notice about the branch.
+ * The area below a table: containers for its caption and a violation, the details of the latest step,
+ * and a notice about the branch.
  */
 
-import { button, h, icon, keep, onPress, once, setAttribute, setText, show, unfolds } from './dom.js';
+import { button, h, icon, onPress, once, setText, show, unfolds } from './dom.js';
 
 /** @typedef {import('../engine/messages.js').Frame} Frame */
 /** @typedef {import('./dom.js').Send} Send */
-/** @typedef {{command: import('./dom.js').Command, title: string, help: string}} Suggestion */
 
 /**
  * @typedef {object} StoryData
  * @property {Frame} narrated - the frame to detail: the current one, or the last key frame during playback
  * @property {number} [start] - the frame after which steps are counted
- * @property {Suggestion[]} suggestions
+ * @property {boolean} hasWhy - a button opens the explanation of the run's failure
  * @property {{words: string, name: string, branch: number, frame: number} | null} branched - the branch that was just
  *   left
  * @property {{line: string, name: string, branch: number, frame: number} | null} struck - the action that the shown
  *   branch was replayed without
- * @property {boolean} [isSkimmed] - frames pass too fast to read, so details and suggestions are not updated
+ * @property {boolean} [isSkimmed] - frames pass too fast to read, so the details are not updated
  * @property {boolean} hasDetails
  * @property {boolean} isInteractive
  */
@@ -32,7 +31,7 @@ import { button, h, icon, keep, onPress, once, setAttribute, setText, show, unfo
 export function renderStory(host, data, send) {
   const parts = made.get(host) ?? build(host, send);
   made.set(host, parts);
-  if (!data.isSkimmed) drawSuggestions(parts.suggestions, data, send);
+  show(parts.why, data.hasWhy);
   show(parts.fold, data.hasDetails && data.narrated.frame > 0);
   show(parts.reasons, !parts.fold.hidden);
   if (!data.isSkimmed) drawReasons(parts.reasons, data, send);
@@ -52,32 +51,17 @@ function build(host, send) {
     violation: h('div', { hidden: true }),
     caption: h('div'),
     health: h('div', { class: 'health-reason', hidden: true }),
-    suggestions: h('div', { class: 'suggestions' }),
+    why: button(send, { do: 'explain', isOpen: true }, { class: 'why-button', text: 'Why does it fail?' }),
     strike: h('p', { class: 'strike' }, link('Replay without this action')),
     fold: unfolds(host, 'Details of this step'),
     reasons: h('ol', { class: 'reasons' }),
     struck: h('p', { class: 'struck help' }, h('span'), ' ', link('Put it back')),
     branched: h('p', { class: 'branched' }),
   };
-  const { violation, caption, suggestions, strike, fold, reasons, struck, branched } = parts;
-  const tools = h('div', { class: 'story-tools' }, suggestions, strike, fold);
+  const { violation, caption, why, strike, fold, reasons, struck, branched } = parts;
+  const tools = h('div', { class: 'story-tools' }, why, strike, fold);
   host.replaceChildren(caption, parts.health, violation, tools, reasons, struck, branched);
   return parts;
-}
-
-/** @param {HTMLElement} host @param {StoryData} data @param {Send} send */
-function drawSuggestions(host, { suggestions }, send) {
-  show(host, suggestions.length > 0);
-  keep(
-    host,
-    suggestions,
-    (one) => one.title,
-    (one) => button(send, one.command, { class: 'try', title: one.help, text: one.title }),
-    (element, one) => {
-      setAttribute(element, 'title', one.help);
-      onPress(element, send, one.command);
-    },
-  );
 }
 
 /** @param {HTMLElement} host @param {StoryData} data @param {Send} send */

@@ -1,9 +1,9 @@
 /**
- * The timeline: a slider over bands coloured by term, with labelled key moments, and a fork for each other branch.
+ * The time line: a slider with pins for tables or key moments, a band for each outage, and a fork for each other branch.
+ * A fault or a violation that has no room for a pin gets a stroke, so none is ever left out.
  */
 
 import { button, h, icon, keep, onPress, once, setAttribute, show } from './dom.js';
-import { termClass } from './parts/chip.js';
 import { placePins } from './parts/pins.js';
 
 /** @typedef {import('../engine/messages.js').Mark} Mark */
@@ -21,10 +21,11 @@ import { placePins } from './parts/pins.js';
  * @property {string} scale - changes whenever `place` or the marks do
  * @property {(moment: Moment) => number} place - its position, from 0 to 1
  * @property {(at: number) => {timeMs: number, frame?: number}} momentAt - the inverse
- * @property {Moment} now
+ * @property {Moment | null} now - null at the live card
  * @property {string} words - for screen readers: "step 37 of 112, 4.12 s: n2 becomes leader"
- * @property {Pin[]} marks
- * @property {() => {terms: (Moment & {term: number})[], cuts: (Moment & {isCut: boolean})[]}} eras
+ * @property {() => Pin[]} marks
+ * @property {() => [from: number, to: number][]} outages - their positions
+ * @property {[first: number, last: number] | null} inView - the frames of the cards that can be seen
  * @property {Moment[]} hits - search results or slides
  * @property {Record<Mark['kind'], {word: string, weight: number}>} looks
  * @property {number} width - the rail's width, in px
@@ -33,14 +34,16 @@ import { placePins } from './parts/pins.js';
  * @property {boolean} isInteractive
  */
 
+/** A mark that a click can go to, at `x` px. @typedef {{x: number, mark: Pin}} Target */
+
 /** The slider's number of positions. */
 const POSITIONS = 10_000;
 /** Releasing the slider within this many px of a pin goes to that pin. */
 const SNAP_PX = 7;
-/** With more marks, only every second, fourth, … one is considered, plus all failures. */
+/** With more marks, only every second, fourth, … one is considered, plus all faults and failures. */
 const MARKS_MAX = 1000;
 
-/** @type {WeakMap<HTMLElement, {data: TimelineData, pins: {x: number, mark: Pin}[]}>} */
+/** @type {WeakMap<HTMLElement, {data: TimelineData, pins: Target[]}>} */
 const memories = new WeakMap();
 
 const percent = (/** @type {number} */ share) => `${(share * 100).toFixed(2)}%`;
@@ -55,21 +58,34 @@ export function renderTimeline(host, data, send) {
   const memory = Object.assign(memories.get(host) ?? { pins: [] }, { data });
   memories.set(host, memory);
   const [rail, lanes] = /** @type {HTMLElement[]} */ ([...host.children]);
-  const [future, past, marks, slider] = /** @type {HTMLInputElement[]} */ ([...(rail?.children ?? [])]);
-  if (!lanes || !future || !past || !marks || !slider) return;
-  const at = data.place(data.now);
-  const value = String(Math.round(at * POSITIONS));
+  const [, marks, slider] = /** @type {HTMLInputElement[]} */ ([...(rail?.children ?? [])]);
+  if (!lanes || !marks || !slider) return;
+  const value = String(Math.round((data.now ? data.place(data.now) : 1) * POSITIONS));
   if (slider.value !== value) slider.value = value;
   setAttribute(slider, 'aria-valuetext', data.words);
-  past.style.clipPath = `inset(0 ${percent(1 - at)} 0 0)`;
+  slider.classList.toggle('is-at-now', data.now === null);
   once(marks, `${data.scale}.${data.width}.${data.hits.length}.${data.hits[0]?.frame}`, () => {
-    const { terms, cuts } = data.eras();
-    for (const track of [future, past]) track.replaceChildren(...bandsOf(terms, data));
-    memory.pins = drawMarks(marks, cuts, data);
+    memory.pins = drawMarks(marks, data);
   });
-  const now = `[data-frame="${data.now.frame}"]`;
-  for (const part of marks.querySelectorAll(`.now, ${now}`)) part.classList.toggle('now', part.matches(now));
+  const [first, last] = data.inView ?? [0, -1];
+  for (const part of /** @type {Iterable<HTMLElement>} */ (marks.querySelectorAll('[data-frame]'))) {
+    const frame = Number(part.dataset['frame']);
+    part.classList.toggle('now', frame === data.now?.frame);
+    part.classList.toggle('in-view', frame >= first && frame <= last);
+  }
   drawLanes(lanes, data, send);
+}
+
+/**
+ * The mark that a click at `x` means: a violation before a fault, and that before any other. On a tie, the nearest.
+ * @param {Target[]} targets
+ * @param {number} x - in px
+ */
+export function markAt(targets, x) {
+  const rank = (/** @type {Target} */ { mark }) => ['fault', 'failure'].indexOf(mark.kind);
+  const distance = (/** @type {Target} */ target) => Math.abs(target.x - x);
+  const near = targets.filter((target) => distance(target) < SNAP_PX);
+  return near.sort((one, other) => rank(other) - rank(one) || distance(one) - distance(other))[0]?.mark;
 }
 
 /** @param {HTMLElement} host @param {Send} send */
@@ -82,14 +98,14 @@ function build(host, send) {
     if (!isFinal) slider.dataset['wanted'] = slider.value;
     const at = Number(slider.dataset['wanted'] ?? slider.value) / POSITIONS;
     if (isFinal) delete slider.dataset['wanted'];
-    const pin = isFinal ? pins.find(({ x }) => Math.abs(x - at * data.width) < SNAP_PX)?.mark : undefined;
+    const pin = isFinal ? markAt(pins, at * data.width) : undefined;
     send({ do: 'seek-time', ...(pin ? { timeMs: pin.timeMs, frame: pin.frame } : data.momentAt(at)), isFinal });
   };
   slider.addEventListener('input', () => seek(false));
   slider.addEventListener('change', () => seek(true));
   const layer = (/** @type {string} */ name) => h('div', { class: name, 'aria-hidden': true });
   host.replaceChildren(
-    h('div', { class: 'rail' }, layer('track future'), layer('track'), layer('marks'), slider),
+    h('div', { class: 'rail' }, layer('track'), layer('marks'), slider),
     h('div', { class: 'lanes', role: 'group', 'aria-label': 'Branches' }),
   );
 }
@@ -101,39 +117,46 @@ function stretch(name, from, to) {
   return element;
 }
 
-/** Later bands cover earlier ones. Without terms, what follows the first failure is red. */
-function bandsOf(/** @type {(Moment & {term: number})[]} */ terms, /** @type {TimelineData} */ { place, marks }) {
-  const failure = terms.length === 0 ? marks.find(({ kind }) => kind === 'failure') : undefined;
-  return [
-    stretch('t0', 0, 1),
-    ...terms.map((era) => stretch(termClass(era.term), place(era), 1)),
-    ...(failure ? [stretch('bad', place(failure), 1)] : []),
-  ];
-}
+/** @param {Pin} mark */
+const isTrouble = ({ kind }) => kind === 'fault' || kind === 'failure';
 
 /**
  * @param {HTMLElement} host
- * @param {(Moment & {isCut: boolean})[]} cuts
  * @param {TimelineData} data
+ * @returns {Target[]}
  */
-function drawMarks(host, cuts, { marks, hits, looks, width, place }) {
+function drawMarks(host, data) {
+  const { hits, looks, width, place } = data;
+  const marks = data.marks();
   const stride = 2 ** Math.ceil(Math.log2(Math.max(1, marks.length / MARKS_MAX)));
   const candidates = marks
-    .filter(({ kind }, index) => index % stride === 0 || kind === 'failure')
+    .filter((mark, index) => index % stride === 0 || isTrouble(mark))
     .map((mark) => ({
       mark,
       x: place(mark) * width,
       weight: looks[mark.kind].weight,
       label: place(mark) === 0 && !mark.number && mark.kind !== 'failure' ? 'Start' : (mark.label ?? mark.words),
     }));
-  const pins = placePins(candidates, width);
-  const spans = cuts.flatMap((cut, index) => {
-    const healed = cuts[index + 1];
-    return cut.isCut ? [stretch('parted-span', place(cut), healed ? place(healed) : 1)] : [];
-  });
-  // One line for all hits on one pixel.
-  const lines = [...new Set(hits.map((hit) => Math.round(place(hit) * width) / width))];
-  host.replaceChildren(...spans, ...lines.map((at) => stretch('hit-line', at, at)));
+  const troubles = candidates.filter(({ mark }) => isTrouble(mark));
+  const pins = placePins(candidates, width, marks.at(-1)?.number);
+  const pinned = new Set(pins.map(({ mark }) => mark));
+  // One line for all of a kind on one pixel.
+  const lines = (/** @type {string} */ name, /** @type {number[]} */ places) =>
+    [...new Set(places.map((x) => Math.round(x) / width))].map((at) => stretch(name, at, at));
+  const strokes = (/** @type {Pin['kind']} */ kind) =>
+    lines(
+      `timeline-stroke mark-${kind}`,
+      troubles.filter(({ mark }) => mark.kind === kind && !pinned.has(mark)).map(({ x }) => x),
+    );
+  host.replaceChildren(
+    ...data.outages().map(([from, to]) => stretch('outage-span', from, to)),
+    ...lines(
+      'hit-line',
+      hits.map((hit) => place(hit) * width),
+    ),
+    ...strokes('fault'),
+    ...strokes('failure'),
+  );
   for (const { mark, x, label, box } of pins) {
     const pin = h('i', { class: `timeline-pin mark-${mark.kind}`, part: 'marker', 'data-number': mark.number });
     if (mark.number) pin.dataset['frame'] = String(mark.frame);
@@ -145,7 +168,7 @@ function drawMarks(host, cuts, { marks, hits, looks, width, place }) {
     Object.assign(text.style, { left: `${box.left}px`, width: `${box.width}px` });
     host.append(text);
   }
-  return pins;
+  return [...pins, ...troubles];
 }
 
 /** @param {HTMLElement} host @param {TimelineData} data @param {Send} send */

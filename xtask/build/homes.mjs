@@ -13,7 +13,9 @@ export const HOMES = path.join(PKG, 'home.json');
 export function allHomes() {
   return protocolFolders().flatMap((key) => {
     const file = path.join(ROOT, 'src', 'protocol', key, 'home.json');
-    return existsSync(file) ? [{ key, ...JSON.parse(readText(file)) }] : [];
+    if (!existsSync(file)) return [];
+    const home = JSON.parse(readText(file));
+    return { key, ...home, script: [`title ${home.title}`, ...home.script] };
   });
 }
 

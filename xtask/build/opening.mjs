@@ -34,11 +34,9 @@ export async function withOpening(html, folder) {
     data: [JSON.stringify(homes).replaceAll('<', '\\u003c')],
     library: [JSON.stringify(allScenarios().flatMap(({ id, story }) => (story ? id : [])))],
     tabs: homes.map(({ key, tab }) => `<a href="#home/${key}">${escaped(tab)}</a>`),
-    sentence: [escaped(home.sentence)],
-    actions: home.actions.map(({ title }) => `<button type="button" aria-disabled="true">${escaped(title)}</button>`),
     stories: home.stories.map(({ title, about, href }) => {
       const address = href.startsWith('#') ? href : `../${href}`;
-      return `<a href="${escaped(address)}"><b>${escaped(title)}</b> <span>${escaped(about)}</span></a>`;
+      return `<a href="${escaped(address)}" title="${escaped(about)}">${escaped(title)}</a>`;
     }),
   };
   return html
@@ -58,14 +56,14 @@ function tableOf(setup, frame) {
     return `<tr><th scope="row">${escaped(name)}</th>${values.join('')}</tr>`;
   });
   return [
-    '<div class="opening"><table>',
+    `<div class="opening"><h2>${escaped(setup.title)}</h2><div class="opening-card"><table>`,
     '<caption>At the start</caption>',
     `<thead><tr>${heads.map((head) => `<th scope="col">${escaped(head)}</th>`).join('')}</tr></thead>`,
     `<tbody>${rows.join('')}</tbody>`,
     '</table>',
     `<p class="waiting"><span>Loading ${escaped(setup.protocol.title)} …</span> <span>Still loading.</span></p>`,
-    '<noscript><p>To continue, enable JavaScript: the nodes run in this page.</p><style>.home-row,#home-lead,.waiting{display:none}</style></noscript>',
-    '</div>',
+    '<noscript><p>To continue, enable JavaScript: the nodes run in this page.</p><style>.waiting{display:none}</style></noscript>',
+    '</div></div>',
   ].join('\n      ');
 }
 

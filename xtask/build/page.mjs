@@ -45,7 +45,7 @@ const CHUNKS = {
     'element/stage.js',
     'element/panes.js',
     'element/detail-panes.js',
-    'element/workbench.js',
+    'element/tools.js',
     'run/link.js',
     'run/reopen.js',
     'run/capture-link.js',

@@ -47,7 +47,7 @@ import { limitFrameRate } from './frame-rate.mjs';
 export const PAGE = '/pkg/page/';
 /** The lab page at the start of the Raft course. */
 export const LESSON_ONE = `${PAGE}#raft/1-first-steps`;
-/** The lab page with a simulated cluster in the workbench. */
+/** The lab page with a simulated cluster. */
 export const LIVE = `${PAGE}#live`;
 
 const WIDTH = 1280;

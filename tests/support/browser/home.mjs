@@ -1,5 +1,7 @@
 // Drives the home screen, for its tests and its benchmarks.
 
+import { untilInShadow } from './lab.mjs';
+
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../../www/element.js').ConsensusLab} ConsensusLab */
 
@@ -35,11 +37,13 @@ export async function untilHealth(page, status) {
   return text.jsonValue();
 }
 
+/** An action above the cards, for Puppeteer. @param {number} index */
+export const action = (index) => `#lab >>> .head-offers > :nth-child(${index + 1})`;
+
 /** Waits until an action is offered, and returns its selector. @param {Page} page @param {number} index */
 export async function offered(page, index) {
-  const selector = `#home-actions > :nth-child(${index + 1})`;
-  await page.waitForSelector(`${selector}[aria-disabled="false"]`);
-  return selector;
+  await untilInShadow(page, `${action(index)}[aria-disabled="false"]`);
+  return action(index);
 }
 
 /** @param {Page} page @param {string} key - the protocol's */

@@ -92,7 +92,7 @@ export async function continueStored(page) {
 /** Goes from the home screen to the first lesson. @param {Page} page */
 export async function startCourse(page) {
   await untilHead(page);
-  await page.locator('#home-course').click();
+  await page.locator('#lessons').click();
   await page.waitForSelector('#lab[ready] > .guide');
 }
 
@@ -237,39 +237,68 @@ async function aimAt({ shadowRoot }, selector) {
   return part.contains(shadowRoot?.elementFromPoint(x, y) ?? null) && { x, y };
 }
 
-/** Selects a view, which may be in the "More" menu, and waits until it is drawn. @param {Page} page @param {string} tab */
+/** The forms of the view Events. */
+const EVENTS = ['notable', 'messages', 'space-time'];
+
+/** Selects a view in the View menu, or a form of Events, and waits until it is drawn. @param {Page} page @param {string} tab */
 export async function view(page, tab) {
-  const isInRow = await ask(
-    page,
-    ({ shadowRoot }, id) => shadowRoot?.querySelector(`[data-tab="${id}"]`)?.checkVisibility(),
-    tab,
-  );
-  if (isInRow) {
-    await press(page, `[data-tab="${tab}"]`);
-  } else {
-    await press(page, '.more-tabs');
-    await press(page, `.view-menu [data-view="${tab}"]`);
-  }
-  await answerOf(page, ({ shadowRoot }, id) => shadowRoot?.querySelector(`.lab[data-view="${id}"]`), tab);
+  await press(page, '.view-button');
+  await press(page, `.view-menu [data-view="${EVENTS.includes(tab) ? 'logs' : tab}"]`);
+  if (EVENTS.includes(tab)) await press(page, `.event-tabs [data-events="${tab}"]`);
+  const id = tab === 'notable' ? 'logs' : tab;
+  await answerOf(page, ({ shadowRoot }, id) => shadowRoot?.querySelector(`.lab[data-view="${id}"]`), id);
 }
 
-/** Removes the guide, if one is showing. Unlike *All tools*, this keeps the script. @param {Page} page */
+/**
+ * Shows the run in the view One table, by its attribute. That takes less time than the menu, and moves no focus.
+ * @param {Page} page
+ */
+export async function oneTable(page) {
+  await ask(page, (element) => element.setAttribute('view', 'table'));
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab[data-view="state"] .pane-state .state'));
+  return page;
+}
+
+/** Removes the guide, if one is showing. Unlike *Tools*, this keeps the script. @param {Page} page */
 export async function explore(page) {
   await untilHead(page);
   await page.$eval('#lab', (element) => {
     element.querySelector(':scope > [slot="guide"]')?.remove();
     for (const name of ['data-address', 'data-lesson', 'data-led']) element.removeAttribute(name);
   });
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-tools]:not([data-guided])'));
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab:not([data-guided])'));
 }
 
-/** Selects a tab of the tool panel. @param {Page} page @param {'why' | 'faults' | 'clients' | 'rules' | 'check'} name */
+/** Opens the drawer, if it is closed, with the button of the page or of an embed. @param {Page} page */
+export async function openTools(page) {
+  const isOpen = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab[data-tools]') !== null);
+  if (isOpen) return;
+  if (await page.$('#tools')) await page.locator('#tools').click();
+  else await press(page, '.tools-button');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab[data-tools]'));
+}
+
+/** Selects a tab of the drawer. @param {Page} page @param {'why' | 'faults' | 'clients' | 'rules' | 'script'} name */
 export async function tool(page, name) {
+  await openTools(page);
   const tab = `.tool-tabs [data-tool="${name}"]`;
   await press(page, tab);
   // An embed shows the tabs before it has loaded the code that draws their tools.
   await answerOf(page, ({ shadowRoot }, part) => shadowRoot?.querySelector(part)?.ariaPressed === 'true', tab);
   await drawn(page);
+}
+
+/** Opens a fold of the drawer's selected tab, or `.invariants`. @param {Page} page @param {string} selector */
+export async function unfold(page, selector) {
+  const isOpen = await ask(page, ({ shadowRoot }, part) => shadowRoot?.querySelector(part)?.open, selector);
+  if (!isOpen) await press(page, `${selector} > summary`);
+  await drawn(page);
+}
+
+/** Opens the script's editor. @param {Page} page */
+export async function openEditor(page) {
+  await tool(page, 'script');
+  await page.waitForSelector('#editor:not([hidden])');
 }
 
 /** Replays a failing run with the rule that its explanation names. @param {Page} page */
@@ -280,20 +309,21 @@ export async function replayWithRule(page) {
   await settle(page);
 }
 
-/** Presses an entry of the playback menu, and closes the menu. @param {Page} page @param {string} selector */
+/** Presses an entry of the View menu, and closes the menu. @param {Page} page @param {string} selector */
 export async function playbackOption(page, selector) {
-  await press(page, '.pauses');
-  await press(page, `.pause-menu ${selector}`);
+  await press(page, '.view-button');
+  await press(page, `.view-menu ${selector}`);
   await ask(page, ({ shadowRoot }) =>
-    /** @type {HTMLElement | null | undefined} */ (shadowRoot?.querySelector('.pause-menu'))?.hidePopover(),
+    /** @type {HTMLElement | null | undefined} */ (shadowRoot?.querySelector('.view-menu'))?.hidePopover(),
   );
 }
 
-/** Opens the model checker from the Check tab. @param {Page} page */
+/** Opens the Rules tab, and unfolds the model checker's form. @param {Page} page */
 export async function openChecker(page) {
   await explore(page);
-  await tool(page, 'check');
-  await page.locator('#find').click();
+  await tool(page, 'rules');
+  await page.waitForSelector('#checker:not([hidden]) summary');
+  if (!(await page.$('.checker-form > details[open]'))) await page.locator('.checker-form summary').click();
 }
 
 /** Opens the Share menu, and its part “Export”. @param {Page} page */
@@ -393,9 +423,7 @@ export async function untilStoredRun(page, isWanted) {
  */
 export async function yieldsAtTop(page) {
   return ask(page, async (element) => {
-    const speed = element.shadowRoot.querySelector('.speed select');
-    speed.value = 'Infinity';
-    speed.dispatchEvent(new Event('change'));
+    element.setAttribute('speed', 'top');
     await element.play();
     const began = element.status.timeMs;
     const seen = new Set();

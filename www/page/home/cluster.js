@@ -1,9 +1,7 @@
 /** Keeps the home screen's cluster going: on real workers if it can, and in the simulator otherwise. */
 
-import { offersOf } from '../../run/offers.js';
 import { untilStepBuilt } from '../../engine/compiling.js';
 import { EngineError } from '../../engine/engine-error.js';
-import { createQueue } from '../../run/queue.js';
 import { sendCommand } from '../../view/guide.js';
 
 /** @typedef {import('../../run/journal.js').JournalledLab} Lab */
@@ -18,9 +16,8 @@ export class HomeCluster {
   /** @type {Mode} */
   #mode = 'real';
   #awayTimer = 0;
-  /** The next value of `{n}`. */
-  number = 1;
-  #inTurn = createQueue();
+  /** The visitor has used a control, and may be looking at something. */
+  #isTouched = false;
   #isStepBuilt = false;
 
   /** @param {import('../../element.js').ConsensusLab} element - has not opened yet @param {import('../../run/offers.js').Home} home */
@@ -36,6 +33,8 @@ export class HomeCluster {
     element.setAttribute('speed', '1');
     // A long run is replayed much sooner without workers.
     if (element.past) element.engine = 'in-page';
+    for (const type of ['pointerdown', 'keydown', 'wheel', 'lab-tool'])
+      element.addEventListener(type, () => (this.#isTouched = true), { passive: true });
     element.addEventListener('lab-ready', () => void this.toPresent());
     element.addEventListener('lab-error', () => element.ready.catch((error) => this.#simulateAfter(error)));
     // This opens the element without waiting for a layout. It reports its own errors.
@@ -82,64 +81,18 @@ export class HomeCluster {
     const { element, lab } = this;
     if (!lab) return;
     if (lab.realTime?.isRunning) return sendCommand(element, { do: 'real-time', what: 'present' });
-    await sendCommand(element, { do: 'speed', speed: 1 });
     await sendCommand(element, { do: 'seek', frame: Number.MAX_SAFE_INTEGER });
     await sendCommand(element, { do: 'play' });
   }
 
-  /** Whether a new cluster should take its place. One that the visitor has changed, or is looking back at, stays. */
+  /** Whether a new cluster should take its place. One that the visitor has touched stays. */
   isToReplace() {
-    if (this.isChanged() || !(this.isOver() || this.mode === 'continued' || this.#isStepBuilt)) return false;
-    return !this.element.shadowRoot?.querySelector('.table-forward:not([aria-disabled])');
+    if (this.#isTouched || this.isChanged()) return false;
+    return this.isOver() || this.mode === 'continued' || this.#isStepBuilt;
   }
 
   async stop() {
     if (!this.element.paused) await this.element.pause();
     if (this.lab?.realTime?.isRunning) await this.lab.realTime.stop();
-  }
-
-  /** A simulated cluster pauses in a hidden tab and when it has nothing to do, and this screen has no Play button. */
-  resume() {
-    const { element } = this;
-    if (this.mode !== 'real' && element.paused && element.status?.isQuiet === false) element.play().catch(() => {});
-  }
-
-  /** The actions for the present. */
-  offers() {
-    const lab = this.isOver() ? null : this.lab;
-    const present = lab?.frame({ frame: lab.status().frames, isTextOnly: true });
-    const remedy = present && lab?.health?.(present.frame)?.remedy;
-    const offers = offersOf(this.home, present ?? { rows: [], cuts: [] }, this.number, remedy);
-    return lab
-      ? offers
-      : offers.map((offer) => ({
-          ...offer,
-          isMain: offer.isMain && !this.isOver(),
-          needs: 'The cluster is not running.',
-        }));
-  }
-
-  /**
-   * Takes an action after those before it, on the cluster as they have left it.
-   * @param {number} index
-   * @returns {Promise<string>} why it is not possible, or ''
-   */
-  act(index) {
-    // The element says why it has not opened, or has refused a line.
-    return this.#inTurn(() => this.#take(index)).catch(() => '');
-  }
-
-  /** @param {number} index */
-  async #take(index) {
-    const { element } = this;
-    await element.ready;
-    if (this.lab?.realTime) await sendCommand(element, { do: 'real-time', what: 'present' });
-    const offer = this.offers()[index];
-    if (!offer?.lines.length) return offer?.needs ?? '';
-    if (offer.isNumbered) this.number += 1;
-    // They are queued together, so that nothing is drawn between them.
-    await Promise.all(offer.lines.map((line) => element.act(line)));
-    await element.play();
-    return '';
   }
 }

@@ -1,18 +1,19 @@
 /**
  * The home screen. Each protocol's cluster is an ordinary run of the page. Once the visitor has changed it, it stays
- * until *Start again*: behind other runs, in the workbench, and across a reload.
+ * until *Start again*: behind other runs, and across a reload.
  */
 
 import { HomeCluster } from './cluster.js';
-import { forgetCluster, keepCluster, keptCluster, keptNumber } from './kept.js';
-import { drawOffers, drawScreen, homePart, loadHomes } from './screen.js';
+import { forgetCluster, keepCluster, keptCluster } from './kept.js';
+import { homePart, loadHomes } from './screen.js';
+import { inRun } from '../in-run.js';
 import { OWN, isHome } from '../runs.js';
 import { entryOf, setScreen } from '../screens.js';
 import { setText, show } from '../../view/dom.js';
 
 /** @typedef {import('../../run/offers.js').Home} Home */
 
-const DRAW_EVERY_MS = 200;
+const DRAW_EVERY_MS = 500;
 
 const LEADS = {
   real: 'Each node runs in a Web Worker of its own.',
@@ -28,10 +29,10 @@ export class HomeScreen {
   #shown = null;
   #timer = 0;
 
-  /** @param {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'autosave' | 'notify' | 'warn'>} page */
+  /** @param {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'autosave' | 'warn'>} page */
   constructor(page) {
     this.#page = page;
-    homePart('again').addEventListener('click', () => this.#startAgain());
+    inRun.again.addEventListener('click', () => this.#startAgain());
     window.addEventListener('pagehide', () => this.#keep());
     // A phone may discard a hidden page without `pagehide`.
     document.addEventListener('visibilitychange', () => document.hidden && this.#keep());
@@ -47,7 +48,7 @@ export class HomeScreen {
       warn(`The home screen has no “${key}”: expected one of ${homes.map((one) => one.key).join(', ')}.`);
     const run = [runs.shown(), ...runs.others()].find(({ cluster }) => cluster?.home === home);
     if (run) {
-      navigation.show(run, 'home');
+      navigation.show(run);
       history.replaceState(entryOf(run), '');
       return;
     }
@@ -62,7 +63,6 @@ export class HomeScreen {
     const options = { scenario: OWN, startAt: '0s', past: keptCluster(home.key, warn), isInPlace: true };
     const run = navigation.open(`${home.script.join('\n')}\n`, options);
     run.cluster = new HomeCluster(run.element, home);
-    if (options.past) run.cluster.number = keptNumber(home.key);
     setScreen(run, 'home');
     history.replaceState(entryOf(run), '');
   }
@@ -78,7 +78,7 @@ export class HomeScreen {
   #keep() {
     const { runs } = this.#page;
     for (const { cluster } of [runs.shown(), ...runs.others()])
-      if (cluster?.lab && cluster.isChanged()) keepCluster(cluster.home.key, cluster.lab, cluster.number);
+      if (cluster?.lab && cluster.isChanged()) keepCluster(cluster.home.key, cluster.lab);
   }
 
   /** Follows the shown run, and goes on doing so while that is on this screen. */
@@ -88,26 +88,22 @@ export class HomeScreen {
     const cluster = isHome(run) ? (run.cluster ?? null) : null;
     if (cluster && cluster !== this.#shown) this.#enter(cluster);
     this.#shown = cluster;
-    if (!cluster) return;
+    show(inRun.again, cluster !== null);
+    if (!cluster) {
+      setText(homePart('lead'), '');
+      show(homePart('continue'), false);
+      return;
+    }
     this.#timer = window.setTimeout(() => this.update(), DRAW_EVERY_MS);
     if (!document.hidden && cluster.isToReplace()) return this.#startAgain();
     const isOver = cluster.isOver();
-    if (isOver) void cluster.stop();
-    if (document.hidden) return;
-    if (!isOver) cluster.resume();
-    setText(homePart('lead'), LEADS[isOver ? 'over' : cluster.mode]);
-    homePart('again').classList.toggle('is-main', isOver);
-    drawOffers(cluster.offers());
+    if (isOver && cluster.lab?.realTime?.isRunning) void cluster.stop();
+    setText(homePart('lead'), LEADS[isOver && cluster.element.paused ? 'over' : cluster.mode]);
+    inRun.again.classList.toggle('is-main', isOver);
   }
 
   /** @param {HomeCluster} cluster */
   #enter(cluster) {
-    const { sentence, actions, stories } = cluster.home;
-    drawScreen({ screen: 'home', title: sentence, actions, stories }, async (index) => {
-      const refusal = await cluster.act(index);
-      if (refusal) this.#page.notify(refusal);
-      this.update();
-    });
     void cluster.toPresent();
     void this.#offerStoredRun();
   }
@@ -116,7 +112,7 @@ export class HomeScreen {
     const { autosave } = this.#page;
     const stored = await autosave.latest();
     const button = homePart('continue');
-    show(button, stored !== undefined);
+    show(button, stored !== undefined && this.#shown !== null);
     if (!stored) return;
     setText(button, stored.record.title ? `Continue “${stored.record.title}”` : 'Continue your last run');
     button.onclick = () => autosave.open(stored.key);

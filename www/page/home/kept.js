@@ -15,17 +15,13 @@ export function forgetCluster(key) {
   setSetting(KEPT + key, null, 'sessionStorage');
 }
 
-/** @param {string} key @param {import('../../run/journal.js').JournalledLab} lab @param {number} number - the next value of `{n}` */
-export function keepCluster(key, lab, number) {
+/** @param {string} key @param {import('../../run/journal.js').JournalledLab} lab */
+export function keepCluster(key, lab) {
   if (!isSaving()) return forgetCluster(key);
   // Trails would take too long while the page closes, and a recording has checksums of its own.
   const saved = captureRun(lab, { isFree: true, address: '', tab: 'over-time', unit: 'key' }, { hasTrails: false });
   if ('text' in saved) setSetting(KEPT + key, saved.text, 'sessionStorage');
-  setSetting(`${KEPT}${key}.number`, String(number), 'sessionStorage');
 }
-
-/** @param {string} key */
-export const keptNumber = (key) => Number(setting(`${KEPT}${key}.number`, 'sessionStorage')) || 1;
 
 /** @param {string} key @param {(words: string) => void} warn @returns {import('../../run/open.js').Past | null} */
 export function keptCluster(key, warn) {

@@ -1,7 +1,7 @@
-/** Draws what the home screen and a story have around their tables: the heading, the actions and links to stories. */
+/** Loads what the protocols declare for the page, and draws the links to stories below a run. */
 
 import { byId } from '../by-id.js';
-import { h, once, setAttribute, setText } from '../../view/dom.js';
+import { h, once, setAttribute } from '../../view/dom.js';
 
 /** @typedef {import('../../run/offers.js').Home} Home */
 
@@ -35,20 +35,8 @@ export function loadHomes() {
   return loading;
 }
 
-/**
- * @param {Pick<Home, 'actions' | 'stories'> & {screen: 'home' | 'story', title: string, current?: string}} content -
- *   `current` is the `href` of the shown story
- * @param {(index: number) => void} onAct
- */
-export function drawScreen({ screen, title, actions, stories, current }, onAct) {
-  homePart('top').dataset['screen'] = screen;
-  setText(homePart('sentence'), title);
-  const buttons = actions.map(({ title }, index) => {
-    const button = h('button', { type: 'button', 'data-title': title, text: title });
-    button.addEventListener('click', () => onAct(index));
-    return button;
-  });
-  homePart('actions').replaceChildren(...buttons);
+/** @param {Home['stories']} stories @param {string} current - the `href` of the shown story */
+export function drawStoryLinks(stories, current) {
   const links = homePart('stories');
   // A link that has been followed keeps the focus.
   once(links, JSON.stringify(stories), () => links.replaceChildren(...stories.map(linkTo)));
@@ -59,17 +47,5 @@ export function drawScreen({ screen, title, actions, stories, current }, onAct) 
 /** @param {Home['stories'][number]} story */
 function linkTo({ title, about, href }) {
   const address = href.startsWith('#') ? href : new URL(href, PACKAGE).href;
-  return h('a', { href: address }, h('b', { text: title }), ' ', h('span', { text: about }));
-}
-
-/** @param {{title: string, needs: string, isMain: boolean}[]} offers - one for each action */
-export function drawOffers(offers) {
-  for (const [index, { title, needs, isMain }] of offers.entries()) {
-    const button = /** @type {HTMLElement} */ (homePart('actions').children[index]);
-    setText(button, title);
-    button.classList.toggle('is-main', isMain);
-    // Unlike `disabled`, this keeps the focus, and a press can say why.
-    setAttribute(button, 'aria-disabled', String(needs !== ''));
-    setAttribute(button, 'title', needs || false);
-  }
+  return h('a', { href: address, title: about, text: title });
 }

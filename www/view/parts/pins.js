@@ -5,6 +5,8 @@
 
 /** The minimum distance between two pins, in px. */
 const PIN_GAP = 22;
+/** The same for pins whose numbers have three digits or more. */
+const WIDE_PIN_GAP = 44;
 /** The minimum space between two labels, in px. */
 const LABEL_GAP = 12;
 /** A generous estimate of a character's width, in px. The style clips a label that is wider. */
@@ -18,13 +20,15 @@ const OVERHANG = 8;
  * @template {{x: number, weight: number, label: string}} M
  * @param {M[]} marks - `x` in px
  * @param {number} width - the timeline's width, in px
+ * @param {number} [numberMax] - the highest number on a pin
  * @returns {(M & {box: {left: number, width: number} | null})[]} `box`: where the label goes, if it fits
  */
-export function placePins(marks, width) {
+export function placePins(marks, width, numberMax = 0) {
+  const gap = numberMax < 100 ? PIN_GAP : WIDE_PIN_GAP;
   /** @type {ReturnType<typeof placePins<M>>} */
   const pins = [];
   for (const mark of marks.toSorted((a, b) => b.weight - a.weight || a.x - b.x)) {
-    if (pins.some(({ x }) => Math.abs(x - mark.x) < PIN_GAP)) continue;
+    if (pins.some(({ x }) => Math.abs(x - mark.x) < gap)) continue;
     const size = Math.min(LABEL_MAX, mark.label.length + 1) * CHARACTER;
     const left = Math.max(-OVERHANG, Math.min(width + OVERHANG - size, mark.x - size / 2));
     const isTaken = pins.some(

@@ -1,30 +1,30 @@
 /**
- * Draws what only `controls="full"` shows: the run's description, the badge of disabled rules, the history, the tool
- * panel, the node menu and the suggested actions.
+ * Draws what only `controls="full"` shows: the run's description and its actions, the badge of disabled rules, the
+ * drawer of tools and the node menu.
  */
 
-import { drawHistory } from './history.js';
+import { drawOffers, requestOffer } from './offers.js';
 import { drawPanels } from './panels.js';
-import { linesOf, revealEffect } from './requests.js';
+import { revealEffect } from './requests.js';
 import { hasTools } from './scene.js';
 import { whyNotReal } from './simulator-only.js';
-import { suggest } from './suggest.js';
 import { isScriptsRun } from '../run/marks.js';
 import { takes } from '../run/request-defaults.js';
-import { ofOriginal, plainTitle } from '../text/about.js';
+import { ofOriginal } from '../text/about.js';
 import { rulesOf, rulesOff } from '../text/enabled-rules.js';
 import { count } from '../text/format.js';
 import { renderAbout } from '../view/about.js';
 import { fetchCss, lazySheet } from '../view/css.js';
-import { h, icon, once, show } from '../view/dom.js';
+import { h, icon, once, setAttribute, show } from '../view/dom.js';
 import { renderNodeMenu } from '../view/node-menu.js';
 
+export { createOffers } from './offers.js';
 export { toursByRule } from '../run/tours-by-rule.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 
-export const loadWorkbenchStyle = lazySheet(() =>
-  fetchCss(import.meta.url, 'style/present.css', 'style/panels.css', 'style/history.css', 'style/home.css'),
+export const loadToolStyle = lazySheet(() =>
+  fetchCss(import.meta.url, 'style/screen.css', 'style/panels.css', 'style/present.css'),
 );
 
 /** A slide only counts the rules that are off if there are more than this. */
@@ -34,30 +34,22 @@ const NAMED_MAX = 3;
 const ruleWords = new WeakMap();
 
 /** @param {Scene} scene */
-export function drawWorkbench(scene) {
+export function drawTools(scene) {
+  const { layout, shown } = scene;
   drawRulesOff(scene);
-  if (!scene.shown.isGuided) drawAbout(scene);
-  drawHistory(scene);
-  if (hasTools(scene.shown)) drawPanels(scene);
+  drawAbout(scene);
+  drawOffers(scene);
+  setAttribute(layout.toolsButton, 'aria-expanded', String(hasTools(shown)));
+  if (hasTools(shown)) drawPanels(scene);
   drawNodeMenu(scene);
   revealEffect(scene);
 }
 
-/** @param {Scene} scene */
-export function suggestActions(scene) {
-  const { requests, roles, parts } = scene.lab.setup;
-  return suggest(scene.model.frame, requests, linesOf(scene), {
-    roles,
-    parts,
-    isPlaying: scene.model.isPlaying,
-    hasPanel: hasTools(scene.shown),
-  });
-}
-
-/** @param {Scene} scene */
-function drawRulesOff({ lab, layout: { rulesOff: badge }, model: { frame } }) {
+/** The home screen's cluster starts without some rules, which its visitor has not turned off. @param {Scene} scene */
+function drawRulesOff({ lab, shown, layout: { rulesOff: badge }, model: { frame } }) {
   once(badge, frame.rules.map(Number).join(''), () => {
-    const off = rulesOff(lab.setup, frame.rules);
+    const given = shown.home ? rulesOff(lab.setup, lab.frame({ frame: 0, isTextOnly: true }).rules) : [];
+    const off = rulesOff(lab.setup, frame.rules).filter((rule) => !given.includes(rule));
     show(badge, off.length > 0);
     badge.title = off.map(({ title }) => `Off: ${title}`).join('\n');
     const named = off.length > NAMED_MAX ? [] : off;
@@ -73,22 +65,21 @@ function drawRulesOff({ lab, layout: { rulesOff: badge }, model: { frame } }) {
 function drawAbout({ lab, layout, shown, model, send }) {
   const { status, frame, marks } = model;
   const { about, isFree } = shown;
-  const isToRun = model.isToRun && !isFree;
-  const isScript = isFree || isScriptsRun(status, shown.hasActions, marks);
+  if (isFree || shown.isGuided) return show(layout.about, false);
   const of = frame.rules.join();
   if (ruleWords.get(lab)?.of !== of)
-    ruleWords.set(lab, { of, words: isFree || of === '' ? '' : rulesOf(lab.setup, frame.rules) });
-  const finding = isFree ? null : lab.setup.parsed.finding;
+    ruleWords.set(lab, { of, words: of === '' ? '' : rulesOf(lab.setup, frame.rules) });
+  const { finding } = lab.setup.parsed;
   const description = finding?.summary ?? about.description;
+  const isScript = isScriptsRun(status, shown.hasActions, marks);
   renderAbout(
     layout.about,
     {
-      title: plainTitle(lab.setup),
       description: isScript ? description : ofOriginal(description, lab.setup.parsed),
       claim: [finding?.bounds, about.claim].filter(Boolean).join(' '),
       rules: ruleWords.get(lab)?.words ?? '',
-      measured: isToRun || isFree ? [] : resultsOf(status, shown),
-      isToRun,
+      measured: model.isToRun ? [] : resultsOf(status, shown),
+      isToRun: model.isToRun,
     },
     send,
   );
@@ -111,7 +102,9 @@ function resultsOf({ branch, branches }, { verdicts }) {
 }
 
 /** @param {Scene} scene */
-function drawNodeMenu({ layout: { menu }, lab, shown, model, send }) {
+function drawNodeMenu(scene) {
+  const { lab, shown, model, send } = scene;
+  const { menu } = scene.layout;
   const { frame } = model;
   const row = shown.menuNode === null ? undefined : frame.rows.find((one) => one.node === shown.menuNode);
   if (!row) return;
@@ -129,8 +122,8 @@ function drawNodeMenu({ layout: { menu }, lab, shown, model, send }) {
       isCutOff,
       isPossible: (line) => !follower || whyNotReal(follower, line) === '',
       hasPeers: others.length > 0,
-      hasRequests:
-        !shown.home && !shown.isStory && lab.setup.requests.some(({ verb }) => takes(lab.setup.parts, row.name, verb)),
+      request: row.status === 'running' ? requestOffer(scene, row.name) : null,
+      hasRequests: lab.setup.requests.some(({ verb }) => takes(lab.setup.parts, row.name, verb)),
       aheadMs: model.nowMs - frame.timeMs,
     },
     send,
