@@ -5,20 +5,30 @@
 import assert from 'node:assert/strict';
 import { allHomes } from '../../../xtask/build/homes.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { TARGETS_MAX, chooseTab, clickTargets, offered, untilHealth, untilTable } from '../../support/browser/home.mjs';
+import {
+  TARGETS_MAX,
+  action,
+  chooseTab,
+  clickTargets,
+  offered,
+  untilHealth,
+  untilTable,
+} from '../../support/browser/home.mjs';
 import {
   ask,
   drawn,
   early,
+  openTools,
   pageOverflow,
+  press,
   refuseWorkers,
-  reload,
   resize,
   startCourse,
   textOf,
   textsOf,
   until,
   untilHead,
+  untilInShadow,
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
@@ -70,7 +80,7 @@ eachBrowser.main('the bare address runs Raft on workers, and one key crashes its
 
   await assertAccessible(page);
   await page.click(await offered(page, 1));
-  await page.waitForSelector('#home-actions > :nth-child(2)[aria-disabled="true"]');
+  await untilInShadow(page, `${action(1)}[aria-disabled="true"]`);
   const branches = await ask(page, ({ status }) => status.branches.length);
   assert.equal(branches, 1, 'an action goes to the present');
   assert.equal(page.url(), url + PAGE);
@@ -87,7 +97,7 @@ eachBrowser.both('every node can be crashed, the page says why, and its main but
   await clickAtOnce(page, 0, 2);
   await untilCrashed(page, 5);
   for (const crashed of [4, 3, 2]) {
-    await page.locator('#home-actions > :nth-child(2).is-main').click();
+    await press(page, '.head-offers > :nth-child(2).primary');
     await untilCrashed(page, crashed);
   }
   await untilHealth(page, 'working');
@@ -108,15 +118,15 @@ eachBrowser('the live card moves, stays in view while one goes back, and has the
   await untilCrashed(page, 5);
   await drawn(page);
   const place = await boxOf(page, '.live-card');
-  const firstOf = (range) => Number(/\d+/.exec(range));
-  const firstInView = async () => firstOf(await textOf(page, '.table-range'));
-  // The strip follows new tables until the key goes down, so its place is read at that moment.
+  const firstInView = () =>
+    ask(page, ({ shadowRoot }) => Number(shadowRoot.querySelector('.timeline-pin.in-view')?.dataset.number));
+  // The strip follows new tables until the press, so its place is read at that moment.
   await ask(page, ({ shadowRoot }) => {
-    const keepRange = () => Object.assign(window, { range: shadowRoot.querySelector('.table-range').textContent });
-    addEventListener('keydown', keepRange, { capture: true, once: true });
+    const { scrollLeft } = shadowRoot.querySelector('.strip-view');
+    window.first = Math.round(scrollLeft / shadowRoot.querySelector('.strip-ruler').offsetWidth) + 1;
+    shadowRoot.querySelector('.back').click();
   });
-  await page.keyboard.press('ArrowLeft');
-  const first = firstOf(await poll(() => page.evaluate(() => window.range)).ok());
+  const first = await page.evaluate(() => window.first);
   await poll(firstInView).equal(first - 1);
   await drawn(page);
   const { left } = await boxOf(page, '.live-card');
@@ -167,7 +177,7 @@ eachBrowser('all tables have the same columns and places, and the first marks no
   }
   assert.equal(looks.size, 1, [...looks].join('\n'));
   await until(page, ({ shadowRoot }) => {
-    shadowRoot.querySelector('.table-back').click();
+    shadowRoot.querySelector('.back').click();
     return shadowRoot.querySelector('[aria-label="Table 1"] td');
   });
   const marked = await textsOf(page, '[aria-label="Table 1"] .changed');
@@ -244,7 +254,7 @@ eachBrowser(
   { browsers: ['firefox'] },
 );
 
-eachBrowser('the course, a story and the workbench are one click away, and Back returns', async ({ open }) => {
+eachBrowser('the course and a story are one click away, and Back returns', async ({ open }) => {
   const page = await open(PAGE, LAPTOP);
   const goBack = async () => {
     await page.evaluate(() => history.back());
@@ -257,11 +267,11 @@ eachBrowser('the course, a story and the workbench are one click away, and Back 
   await page.waitForSelector('#lab[data-story][ready]');
   await poll(() => ask(page, ({ shownView }) => shownView.tab)).equal('over-time');
   await goBack();
-  await page.click('#all-tools');
-  await until(page, ({ lab, shadowRoot }) => lab.realTime && shadowRoot.querySelector('.tool-tabs').checkVisibility());
-  await reload(page);
-  await page.waitForSelector(':root:not([data-home]) #lab[ready]');
-  await poll(() => ask(page, ({ lab }) => lab.setup.title)).equal('A Raft cluster');
+  await openTools(page);
+  await poll(() => ask(page, ({ lab, shownView }) => [lab.realTime.isRunning, shownView.tab])).deepEqual([
+    true,
+    'over-time',
+  ]);
 });
 
 eachBrowser('without workers the home screen is simulated, says so, and fits a phone', async ({ open }) => {
@@ -271,7 +281,7 @@ eachBrowser('without workers the home screen is simulated, says so, and fits a p
   // A phone draws only the last table, so that of the crash may be gone before it is looked for.
   await untilTable(page, 'Recovered in');
   await poll(() => textInPage(page, '#home-lead')).match(/simulated/);
-  await poll(() => boxOf(page, '.table-back')).satisfies(({ bottom }) =>
+  await poll(() => boxOf(page, '.back')).satisfies(({ bottom }) =>
     assert.ok(bottom < 740, 'Back is on the first screen'),
   );
   await poll(() => boxOf(page, '.live-card')).satisfies(({ left, right }) =>
@@ -285,7 +295,7 @@ eachBrowser('without workers the home screen is simulated, says so, and fits a p
   await until(page, ({ shadowRoot }) => {
     const track = shadowRoot.querySelector('.strip-track');
     if (track.textContent.includes('Fault: crash')) return true;
-    if (!track.querySelector('[aria-busy="true"]')) shadowRoot.querySelector('.table-back').click();
+    if (!track.querySelector('[aria-busy="true"]')) shadowRoot.querySelector('.back').click();
     return false;
   });
 });

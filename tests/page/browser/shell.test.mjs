@@ -5,21 +5,21 @@
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import { chooseTab, clickTargets, offered, untilHealth, untilTable } from '../../support/browser/home.mjs';
-import { ask, early, reload, until, untilHead, view } from '../../support/browser/lab.mjs';
+import { ask, early, openTools, reload, until, untilHead } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 const STORY = '#raft/story-failover';
 const untilStory = (page) => page.waitForSelector('#lab[data-story][ready]');
 const goBack = (page) => page.evaluate(() => history.back());
 
-eachBrowser.both('a changed cluster survives a story, a tab, the workbench and a reload', async ({ open }) => {
+eachBrowser.both('a changed cluster survives a story, a tab, the tools and a reload', async ({ open }) => {
   const page = await open(`${PAGE}#home/watercraft`);
   await untilHealth(page, 'working');
   await page.click(await offered(page, 0));
   await untilTable(page, 'Fault: crash');
   await ask(page, ({ lab }) => void (window.mine = lab));
   const untilBack = async () => {
-    await until(page, ({ lab, paused, dataset }) => lab === window.mine && dataset.home && !paused);
+    await until(page, ({ lab, paused, dataset }) => lab === window.mine && 'home' in dataset && !paused);
     const isRunning = await ask(page, ({ lab }) => lab.realTime.isRunning);
     assert.ok(isRunning);
   };
@@ -27,9 +27,7 @@ eachBrowser.both('a changed cluster survives a story, a tab, the workbench and a
   await untilStory(page);
   await page.locator('#logo').click();
   await untilBack();
-  await page.locator('#all-tools').click();
-  await page.waitForSelector('#edit', { visible: true });
-  await goBack(page);
+  await openTools(page);
   await untilBack();
   await chooseTab(page, 'raft');
   await goBack(page);
@@ -45,7 +43,7 @@ eachBrowser.both('a changed cluster survives a story, a tab, the workbench and a
   await page.click(await offered(page, 1));
   await until(page, ({ lab }) => lab.frame().rows[0].status === 'running');
   await reload(page);
-  await poll(() => ask(page, ({ script }) => script)).match(/restart a/);
+  await poll(() => ask(page, ({ script }) => script)).match(/restart A/);
   await page.locator('#home-again').click();
   await until(page, ({ lab }) => lab?.realTime);
   await reload(page);
@@ -103,13 +101,12 @@ eachBrowser('every screen has the same header, and one control that goes back', 
     }, address);
     await until(page, (element) => element !== window.before && element.lab && !document.querySelector('[inert]'));
     if (address === '#live') {
-      await view(page, 'over-time');
       await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment'));
     }
-    const header = ['Consensus Lab', 'Raft', 'WaterCraft', 'it-chain', 'Sockets', '', 'Handbook'];
+    const header = ['Consensus Lab', 'Raft', 'WaterCraft', 'it-chain', 'Sockets', '', 'Lessons', 'Handbook'];
     await poll(() => clickTargets(page)).satisfies((names) => {
       assert.deepEqual(names.slice(0, header.length), header, address);
-      assert.equal(names.filter((name) => /^(Back|Previous table)$/.test(name)).length, 1, address);
+      assert.equal(names.filter((name) => name === 'Back').length, 1, address);
     });
   }
 });

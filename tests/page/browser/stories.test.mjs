@@ -6,10 +6,10 @@ import assert from 'node:assert/strict';
 import { allTours } from '../../../xtask/build/tours.mjs';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, choose, press, textOf, until, untilHead } from '../../support/browser/lab.mjs';
+import { ask, choose, openTools, press, textOf, until, untilHead } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
-const click = (page, text) => page.locator(`#home-top a::-p-text(${text})`).click();
+const click = (page, text) => page.locator(`main a::-p-text(${text})`).click();
 
 eachBrowser('a story from the library is broken, repaired, and followed by the next', async ({ open }) => {
   const page = await open();
@@ -48,7 +48,7 @@ eachBrowser('one key leads through the talk, and no slide lists the rules', asyn
 eachBrowser('the first tab of the tools adds a node', async ({ open }) => {
   const page = await open(`${PAGE}#watercraft/story-group`);
   await until(page, ({ lab }) => lab);
-  await page.locator('#all-tools').click();
+  await openTools(page);
   await ask(page, async (element) => {
     await element.pause();
     await element.seek((await element.lab.finish()).frames);

@@ -20,6 +20,7 @@ for (const home of allHomes()) {
   test(`${home.tab} has at most five actions, and four stories that exist`, () => {
     assert.ok(home.actions.length <= 5);
     assert.equal(home.stories.length, 4);
+    assert.ok(addresses.includes(home.lessons), home.lessons);
     for (const { href } of home.stories) {
       const isAddress = href.startsWith('#');
       assert.ok(isAddress ? addresses.includes(href) : existsSync(new URL(`../../../${href}`, import.meta.url)), href);

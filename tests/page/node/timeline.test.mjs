@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { pinsOf } from '../../../www/element/timeline.js';
 import { axisOf, momentAt, positionOf } from '../../../www/run/axis.js';
-import { createEras } from '../../../www/run/eras.js';
+import { createOutages } from '../../../www/run/outages.js';
 import { placePins } from '../../../www/view/parts/pins.js';
+import { markAt } from '../../../www/view/timeline.js';
 
 /** Key moments at these times, ten frames apart. @param {number[]} timesMs */
 const marksAt = (timesMs) => timesMs.map((timeMs, index) => ({ frame: 10 * (index + 1), timeMs }));
@@ -73,24 +75,38 @@ test('a label is repeated only among a few marks', () => {
   assert.deepEqual([labelled(4), labelled(15)], [4, 1]);
 });
 
-test('terms and partitions are found without looking at every key moment', () => {
-  const marks = marksAt(Array.from({ length: 60 }, (_, index) => index * 100)).map((mark) => ({
-    ...mark,
-    kind: { 200: 'fault', 400: 'repair' }[mark.frame] ?? 'news',
-  }));
+test('outages are found with one look for each change, a few at a time', () => {
+  // The status changes every ten frames. Two of three periods do not work, and the first is the start.
+  const statuses = ['recovering', 'working', 'unavailable'];
   let looks = 0;
-  const frame = (/** @type {{frame: number}} */ { frame: at }) => {
+  const health = (frame) => {
     looks += 1;
-    const term = at < 50 ? 0 : at < 330 ? 1 : 3;
-    return { rows: [{ cells: [{ text: `${term}` }] }, { cells: [{ text: '' }] }], cuts: at === 200 ? [{}] : [] };
+    const period = Math.floor(frame / 10);
+    return { status: statuses[period % 3], sinceFrame: period * 10, isStarting: period === 0 };
   };
-  const erasOf = createEras(/** @type {any} */ ({ frame }), 0);
-  const { terms, cuts } = erasOf({ branch: 0, keys: 60 }, /** @type {any} */ (marks));
+  const find = createOutages({ health });
+  assert.deepEqual(find(0, 25), { outages: [{ from: 20, to: Infinity }], isComplete: true });
+  assert.deepEqual(find(0, 45).outages, [{ from: 20, to: 40 }]);
+  assert.equal(find(0, 615).isComplete, false);
+  while (!find(0, 615).isComplete);
+  const expected = Array.from({ length: 20 }, (_, index) => ({ from: 20 + 30 * index, to: 40 + 30 * index }));
+  assert.deepEqual(find(0, 615).outages, expected);
+  assert.ok(looks < 70, `${looks} frames were replayed`);
+});
+
+test('a table’s pin shows the gravest mark since the table before it', () => {
+  const marks = ['fault', 'leader', 'commit', 'failure', 'fault'].map((kind, index) => ({ frame: index + 1, kind }));
+  const pins = pinsOf([{ frame: 2 }, { frame: 3 }, { frame: 5 }, { frame: 9 }], marks);
   assert.deepEqual(
-    [...terms.map((era) => `${era.frame}: ${era.term}`), ...cuts.map((era) => `${era.frame}: ${era.isCut}`)],
-    ['50: 1', '330: 3', '200: true', '400: false'],
+    pins.map(({ kind, number }) => `${number} ${kind}`),
+    ['1 fault', '2 commit', '3 failure', '4 news'],
   );
-  const before = looks;
-  erasOf({ branch: 0, keys: 60 }, /** @type {any} */ (marks));
-  assert.ok(before < 20 && looks === before, `${before}, then ${looks} frames were replayed`);
+});
+
+test('among close marks, a click means the violation, then the fault, then the nearest', () => {
+  const targets = ['news', 'fault', 'failure', 'news', 'news'].map((kind, at) => ({ x: at * 6, mark: { kind, at } }));
+  assert.deepEqual(
+    [0, 7, 23, 40].map((x) => markAt(targets, x)?.at),
+    [1, 2, 4, undefined],
+  );
 });

@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { windowStart } from '../../../www/element/history.js';
-import { suggest } from '../../../www/element/suggest.js';
 import { actionsIn } from '../../../www/engine/script.js';
+import { suspectedRules } from '../../../www/page/checker-form.js';
+import { usualRequest } from '../../../www/run/usual-offers.js';
 import { rulesOff } from '../../../www/text/enabled-rules.js';
 import { secondSideOf } from '../../../www/view/partition.js';
 import { loadParser } from '../../support/core.mjs';
@@ -23,14 +23,13 @@ test('only rules that are off in addition to the named rule set count as off', (
   assert.deepEqual(off('', [true, true, false]), ['c']);
 });
 
-test('the suggested write uses a value that the run has not used', () => {
-  const frame = /** @type {any} */ ({ rows: [{ name: 'a', status: 'running', cells: [] }], cuts: [] });
-  const write = (/** @type {string[]} */ lines, example = 'write x=1') =>
-    suggest(
-      frame,
-      /** @type {any} */ ([{ example, line: example.replace(/ .*/, ' {text}'), help: '' }]),
-      actionsIn(parseScript(lines.join('\n'))),
-    )[0]?.command;
+test('the usual write uses a value that the run has not used', () => {
+  const rows = [{ name: 'a', status: 'running', cells: [] }];
+  const write = (lines, example = 'write x=1') =>
+    usualRequest(
+      { requests: [{ example, line: example.replace(/ .*/, ' {text}'), help: '' }] },
+      { rows, lines: actionsIn(parseScript(lines.join('\n'))) },
+    ).lines[0];
   assert.equal(write(['params max=70']), 'write x=1 at a');
   assert.equal(write(['at 5s write x=1 to a', 'at 6s write x=2 to b']), 'write x=3 at a');
   assert.equal(write(['at 1s send hello at a'], 'send hello'), 'send hello at a');
@@ -47,11 +46,12 @@ test('cuts are shown as two sides only if they are exactly a partition', () => {
   assert.equal(sideOf('ab ba ac bc'), 'none');
 });
 
-test('the history’s window holds the current moment, and does not move while it can stay', () => {
-  for (const current of [0, 31, 32, 500, 999]) {
-    const from = windowStart(100, current, 1000);
-    assert.ok(from <= current && current < from + 32 && from + 32 <= 1000, `${current} from ${from}`);
-  }
-  assert.equal(windowStart(100, 110, 1000), 100);
-  assert.equal(windowStart(100, 3, 5), 0);
+test('a search does without the rules that the user has turned off, and not those of the home screen', () => {
+  const setup = { rules: ['pre_vote', 'vote_once', 'commit'].map((id) => ({ id, default: true })) };
+  const home = { rules: ['vote_once'] };
+  const suspected = (standing, isCluster) =>
+    suspectedRules({ setup, standing, atStart: [false, true, true], own: { home, isCluster } });
+  assert.deepEqual(suspected([false, true, false], true), ['commit']);
+  assert.deepEqual(suspected([false, true, true], true), ['vote_once']);
+  assert.deepEqual(suspected([false, true, true], false), ['pre_vote']);
 });

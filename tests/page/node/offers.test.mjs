@@ -1,13 +1,15 @@
-// Follows every suggested action, and sends every form with its defaults, in a live cluster of each protocol.
+// Takes each of the usual actions, and sends every form with its defaults, in a live cluster of each protocol.
 //
 // Needs: raft, watercraft, itchain, pocket, plugin
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { linesOf } from '../../../www/element/requests.js';
-import { suggest } from '../../../www/element/suggest.js';
 import { cards } from '../../../www/engine/cores.js';
+import { nextNumber, offersOf, requestTo } from '../../../www/run/offers.js';
 import { piecesOf } from '../../../www/run/request-defaults.js';
+import { usualFaults, usualRequest } from '../../../www/run/usual-offers.js';
+import { allHomes } from '../../../xtask/build/homes.mjs';
 import { openLab } from '../../support/core.mjs';
 
 const SETTLED_MS = 8000;
@@ -45,7 +47,9 @@ const runFor = (lab, ms) => lab.advance({ untilMs: lab.status().timeMs + ms, eve
 const cellsOf = (lab) =>
   JSON.stringify(lab.frame().rows.map(({ status, cells }) => [status, cells.map(({ text }) => text)]));
 const linesIn = (lab) => linesOf({ lab, model: { marks: lab.marks(0) } });
-const suggestionsOf = (lab) => suggest(lab.frame(), lab.setup.requests, linesIn(lab), lab.setup);
+const faultsOf = (lab) => offersOf({ actions: usualFaults(lab.setup) }, lab.frame(), 1);
+const requestOf = (lab, at) =>
+  usualRequest(lab.setup, { rows: lab.frame().rows, lines: linesIn(lab), parts: lab.setup.parts }, at);
 
 async function cluster(key, live, ms) {
   const lab = await openLab(`protocol ${key}\nnodes Ann Bob Cy Di\n${live.replace('{node}', 'Ann')}`, { seed: '1' });
@@ -63,34 +67,31 @@ async function changesCell(lab, line) {
 }
 
 for (const { key, live } of cards) {
-  test(`every suggestion for ${key} has an effect, at the start and later`, async () => {
+  test(`every usual action for ${key} has an effect, at the start and later`, async () => {
     let requests = 0;
     for (const ms of [0, SETTLED_MS]) {
-      const first = await cluster(key, live, ms);
-      for (const { command, title } of suggestionsOf(first)) {
-        const lab = await cluster(key, live, ms);
-        if (command.do === 'play') {
-          await runFor(lab, SETTLED_MS);
-          assert.match(suggestionsOf(lab)[0].title, /^Crash/, title);
-        } else if (command.startsWith('partition')) {
-          await lab.act(command);
-          assert.notDeepEqual(lab.frame().cuts, [], title);
-          await lab.act(suggestionsOf(lab).at(-1).command);
-          assert.deepEqual(lab.frame().cuts, [], 'the next suggestion heals it');
-        } else {
-          const { length } = await lab.clients();
-          assert.ok(await changesCell(lab, command), title);
-          if (command.startsWith('crash')) assert.ok(await changesCell(lab, suggestionsOf(lab)[0].command), 'restart');
-          else {
-            assert.equal((await lab.clients())[length].standing, 'done', title);
-            requests += 1;
-          }
-        }
-        lab.dispose();
+      const lab = await cluster(key, live, ms);
+      const take = (index) => changesCell(lab, faultsOf(lab)[index].lines[0]);
+      assert.deepEqual(faultsOf(lab)[1].lines, [], 'nothing is there to restart');
+      assert.ok(await take(0), 'crash');
+      assert.ok(await take(1), 'restart');
+      await take(2);
+      assert.notDeepEqual(lab.frame().cuts, [], 'partition');
+      await take(2);
+      assert.deepEqual(lab.frame().cuts, [], 'the same button heals it');
+      lab.dispose();
+
+      const asked = await cluster(key, live, ms);
+      const { lines, needs } = requestOf(asked);
+      if (needs === '') {
+        const { length } = await asked.clients();
+        assert.ok(await changesCell(asked, lines[0]), lines[0]);
+        assert.equal((await asked.clients())[length].standing, 'done', lines[0]);
+        requests += 1;
       }
-      first.dispose();
+      asked.dispose();
     }
-    assert.ok(requests > 0, 'no request was suggested');
+    assert.ok(requests > 0, 'no request was offered');
   });
 
   test(`every form of ${key} works with its defaults`, async () => {
@@ -115,5 +116,24 @@ for (const { key, live } of cards) {
 
 test('without a leader, a request goes to the node that the script sends it to', async () => {
   const lab = await cluster('paxos', 'at 9s propose y at Cy # late\n', SETTLED_MS);
-  assert.equal(suggestionsOf(lab)[0].command, 'propose x at Cy');
+  assert.deepEqual(requestOf(lab).lines, ['propose x at Cy']);
+  assert.deepEqual(requestOf(lab, 'Bob').lines, ['propose x at Bob'], 'unless a node’s menu sends it');
 });
+
+for (const home of allHomes())
+  test(`in ${home.tab}, a node’s menu sends that node a request with a new value`, async () => {
+    const lab = await openLab(home.script.join('\n'), { seed: '1' });
+    await runFor(lab, 20_000);
+    const sent = [];
+    for (const node of lab.setup.cast) {
+      const [line] = requestTo(home, node, nextNumber(linesIn(lab))).lines;
+      await lab.act(line);
+      const call = (await lab.clients()).at(-1);
+      assert.equal(call.node, node, line);
+      sent.push(call.words);
+    }
+    assert.equal(new Set(sent).size, sent.length, sent.join());
+    const ids = lab.setup.rules.map(({ id }) => id);
+    for (const id of home.rules) assert.ok(ids.includes(id), id);
+    lab.dispose();
+  });

@@ -1,0 +1,176 @@
+// The one screen of a run: a write followed through a partition, its link, the drawer, and the time line.
+//
+// Needs: page, element, raft, checker, step-raft
+
+import assert from 'node:assert/strict';
+import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
+import { clickTargets, offered, untilHealth, untilTable } from '../../support/browser/home.mjs';
+import { ask, drop, openTools, press, textOf, textsOf, tool, until, view } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
+
+const LAPTOP = { width: 1366, height: 768 };
+
+const numbersInView = (page) =>
+  ask(page, ({ shadowRoot }) =>
+    [...shadowRoot.querySelectorAll('.timeline-pin.in-view')].map((pin) => Number(pin.dataset.number)),
+  );
+
+const leadersOf = (page) =>
+  ask(page, ({ lab }) =>
+    lab
+      .frame({ frame: lab.status().frames })
+      .rows.filter(({ cells }) => cells[0].tone === 'leader')
+      .map(({ node }) => node),
+  );
+
+/** Sends the request of a node's menu in the live card. */
+async function writeTo(page, node, value) {
+  await press(page, `.live-card .cluster-node[data-node="${node}"]`);
+  await poll(() => textOf(page, '.menu:popover-open .offer')).match(new RegExp(`^Write a value ?write x=${value} to`));
+  await press(page, '.menu:popover-open .offer');
+}
+
+/** What a visitor has around the cards. */
+const frameOf = (page) =>
+  ask(page, ({ shadowRoot }) => ({
+    title: shadowRoot.querySelector('.title').textContent,
+    actions: shadowRoot.querySelectorAll('.head-offers > button').length,
+    columns: shadowRoot.querySelector('.live-card thead')?.textContent,
+    badge: shadowRoot.querySelector('.rules-off').hidden,
+    isDrawerOpen: shadowRoot.querySelector('.lab').hasAttribute('data-tools'),
+  }));
+
+eachBrowser.main('a write to each of two leaders is followed, and its link has the same screen', async ({ open }) => {
+  const page = await open(PAGE, LAPTOP);
+  await untilHealth(page, 'working');
+  const [old] = await leadersOf(page);
+  await page.click(await offered(page, 2));
+  await untilTable(page, 'Recovered in');
+  const leaders = await poll(() => leadersOf(page)).satisfies((all) => assert.equal(all.length, 2));
+  const elected = leaders.find((node) => node !== old);
+  await writeTo(page, old, 1);
+  await writeTo(page, elected, 2);
+  const requests = () => textOf(page, '.live-card .request-line');
+  await poll(requests).match(/x=1.*(waits|waiting).*x=2.*stored/);
+  await page.click(await offered(page, 2));
+  await poll(requests).match(/x=1.*lost/);
+
+  const own = await frameOf(page);
+  assert.deepEqual([own.badge, own.isDrawerOpen], [true, false]);
+  const shared = await open((await ask(page, (element) => element.toURL())).replace(/^http:..[^/]*/, ''), LAPTOP);
+  await poll(() => frameOf(shared)).deepEqual(own);
+  await poll(() => textOf(shared, '.live-card .request-line')).match(/x=1.*lost/);
+});
+
+eachBrowser('the drawer is beside the same cards, and finds the failure of a rule', async ({ open }) => {
+  const page = await open(PAGE, LAPTOP);
+  await untilHealth(page, 'working');
+  const closed = await clickTargets(page);
+  for (const name of ['faults', 'clients', 'script', 'rules']) {
+    await tool(page, name);
+    const box = () =>
+      ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.live-card').getBoundingClientRect().toJSON());
+    await poll(box).satisfies(({ width, right }) => assert.ok(width > 280 && right < LAPTOP.width - 340, name));
+    const added = (await clickTargets(page)).length - closed.length;
+    assert.ok(added <= 18, `${name} adds ${added} controls`);
+  }
+  await assertAccessible(page);
+
+  await press(page, '.strip-track .moment:last-child .moment-head');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment[aria-current]'));
+  await press(page, '.common-rule [name="log_term_vote"]');
+  await poll(() => textOf(page, '.rules-off b')).equal('1 rule off');
+  await page.waitForSelector('.checker-without::-p-text(without “Vote only for an up-to-date log”.)');
+  await press(page, '.common-rule [name="log_term_vote"]');
+  await press(page, '.common-rule [name="vote_once"]');
+  await page.waitForSelector('.checker-without::-p-text(without “One vote per term”.)');
+  await page.locator('#find').click();
+  await page.locator('.checker-buttons .main-button').click();
+  await poll(() => textOf(page, '.explanation:not([hidden]) .status')).match(/Election safety.*violated/i);
+  await poll(() => ask(page, ({ shownView }) => shownView.tab)).equal('over-time');
+});
+
+eachBrowser('Pause stops the home screen’s cluster, and Play continues it', async ({ open }) => {
+  const page = await open(PAGE, LAPTOP);
+  await untilHealth(page, 'working');
+  await press(page, '.play');
+  await until(page, ({ lab, paused }) => paused && !lab.realTime.isRunning);
+  const frames = await ask(page, ({ lab, status }) => {
+    window.paused = lab;
+    return status.frames;
+  });
+  await page.waitForSelector('#home-lead::-p-text(continues in the simulator)');
+  await press(page, '.play');
+  await poll(() => ask(page, ({ lab, status }) => lab === window.paused && status.frames)).satisfies((now) =>
+    assert.ok(now > frames + 10),
+  );
+});
+
+eachBrowser.short('every press of Back or Forward scrolls a story by one card', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/story-majority`, LAPTOP);
+  const isDisabled = (name) => ask(page, ({ shadowRoot }, part) => shadowRoot.querySelector(part).ariaDisabled, name);
+  await poll(() => numbersInView(page)).deepEqual([1, 2, 3, 4]);
+  await poll(() => isDisabled('.back')).equal('true');
+  for (const first of [2, 3, 4]) {
+    await press(page, '.forward');
+    await poll(async () => (await numbersInView(page))[0]).equal(first);
+    await poll(() => textOf(page, '.moment[aria-current] .moment-number')).equal(String(first));
+  }
+  await poll(() => isDisabled('.forward')).equal('true');
+  await press(page, '.back');
+  await poll(() => numbersInView(page)).deepEqual([3, 4, 5, 6]);
+  await poll(async () => (await textsOf(page, '.outage-span')).length).equal(1);
+});
+
+eachBrowser('among 500 tables, each fault has a mark, and a violation is one click away', async ({ open }) => {
+  const faults = Array.from({ length: 60 }, (_, at) => [
+    `at ${10 + at * 10}s crash c`,
+    `at ${15 + at * 10}s restart c`,
+  ]);
+  const script = ['protocol raft', 'nodes a b c', 'every 2s write x=1 to leader', ...faults.flat()];
+  const violation = ['at 402s rule one_leader off', 'at 402s write y=1 to a', 'at 402s write y=2 to b', 'run 620s'];
+  const page = await open(`${PAGE}#raft/story-majority`, LAPTOP);
+  await drop(page, [...script, ...violation].join('\n'));
+  await until(page, ({ lab, shadowRoot }) => lab?.setup.cast.length === 3 && shadowRoot.querySelector('.moment table'));
+  await press(page, '.view-button');
+  await press(page, '.other-tables');
+  const lastNumber = () =>
+    ask(page, ({ shadowRoot }) =>
+      Math.max(...[...shadowRoot.querySelectorAll('.timeline-pin')].map((pin) => pin.dataset.number)),
+    );
+  await poll(lastNumber).satisfies((number) => assert.ok(number >= 480, String(number)));
+  await poll(async () => (await textsOf(page, '.marks > .mark-fault')).length).satisfies((marks) =>
+    assert.ok(marks >= 60, String(marks)),
+  );
+
+  await page.keyboard.press('Home');
+  await poll(() => textsOf(page, '.strip-track .moment-number')).satisfies((numbers) =>
+    assert.ok(numbers.includes('1')),
+  );
+  const { x, y } = await ask(page, ({ shadowRoot }) => {
+    const { left, top, width, height } = shadowRoot.querySelector('.marks > .mark-failure').getBoundingClientRect();
+    return { x: left + width / 2, y: top + height / 2 };
+  });
+  await page.mouse.click(x + 3, y);
+  await poll(() => textOf(page, '.moment.is-failing[aria-current] .status')).equal('Invariant violated');
+});
+
+eachBrowser('an embed with all controls has the same screen, and one without keeps its table', async ({ open }) => {
+  const page = await open('/tests/data/pages/blank.html', LAPTOP);
+  await page.evaluate(async () => {
+    await import('/pkg/element.js');
+    document.body.innerHTML = '<consensus-lab scenario="raft/story-majority"></consensus-lab>';
+  });
+  await poll(() => ask(page, ({ shownView }) => shownView.tab)).equal('state');
+  await page.evaluate(() => {
+    document.body.innerHTML = '<consensus-lab controls="full" scenario="raft/story-majority"></consensus-lab>';
+  });
+  await poll(() => textOf(page, '.moment h3')).equal('Michel leads five nodes');
+  await poll(() => textsOf(page, '.head-offers > button')).satisfies((titles) =>
+    assert.equal(titles[0], 'Crash the leader'),
+  );
+  await openTools(page);
+  await poll(() => textsOf(page, '.tool-tabs > :not([hidden])')).deepEqual(['Faults', 'Requests', 'Rules']);
+  await view(page, 'notable');
+  await poll(() => textOf(page, '.logs caption')).match(/^Notable steps 1 to/);
+});
