@@ -1,11 +1,11 @@
 /**
- * Feeds the picture of a card in Over time: the cluster, or the tree of a broadcast if the protocol draws one.
+ * Feeds the picture of a card in Over time: a ring of nodes, or in a large cluster the tree of a broadcast.
  */
 
 import { messagesOf } from '../run/written-tables.js';
-import { renderCluster } from '../view/cluster.js';
+import { renderCluster, resizeRing } from '../view/cluster.js';
 import { connectionsOf } from '../view/picture/ground.js';
-import { layOutRing } from '../view/picture/layout.js';
+import { slotsFor } from '../view/picture/layout.js';
 import { edgesOf, layOutTree } from '../view/picture/tree.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -18,8 +18,8 @@ const MESSAGES = 40;
 const MESSAGE_NODES_MAX = 3;
 /** With more nodes than this, it has no space for closed connections. */
 const CLOSED_NODES_MAX = 9;
-/** So many nodes of a story stand in a ring, which leaves room for labelled messages. */
-const RING_NODES = { least: 3, most: 6 };
+/** With more nodes than this, a broadcast is easier to follow in a tree than in a ring. */
+const RING_NODES_MAX = 6;
 /** Where to look for connections that have closed, as shares of the time since the previous table. */
 const LOOKBACKS = [0.5, 0.9];
 
@@ -29,9 +29,27 @@ export function treeAt(lab, frame) {
   return diagrams.flatMap(({ title, body }) => (body.kind === 'tree' ? [{ title, nodes: body.nodes }] : []))[0];
 }
 
-/** A layout in which no node ever moves. @param {Lab['setup']} setup @param {Frame} frame */
-export function ringOf({ cast }, { rows }) {
-  return (/** @type {import('../view/picture/layout.js').Size} */ size) => layOutRing(cast.length, rows.length, size);
+/** The ring of the shown branch, as of its last frame. @type {WeakMap<Lab, {branch: number, frames: number, slots: number}>} */
+const rings = new WeakMap();
+
+/**
+ * How many places the ring has in every card: one for each node that the branch will have. If it has grown, the cards
+ * that are drawn already make room too.
+ * @param {Pick<import('./scene.js').Scene, 'lab' | 'layout' | 'model'>} scene
+ * @param {Frame} frame - any frame of the branch
+ */
+export function slotsOf({ lab, layout, model: { status } }, frame) {
+  const { branch, frames } = status;
+  const known = rings.get(lab);
+  const founders = lab.setup.cast.length;
+  if (known?.branch === branch && known.frames === frames)
+    return Math.max(known.slots, slotsFor(founders, frame.rows.length));
+  const last = frame.frame >= frames ? frame : lab.frame({ frame: frames, isTextOnly: true });
+  const slots = slotsFor(founders, last.rows.length);
+  rings.set(lab, { branch, frames, slots });
+  if (known?.branch === branch && known.slots !== slots)
+    for (const host of layout.panes['over-time'].querySelectorAll('.moment-picture')) resizeRing(host, slots);
+  return slots;
 }
 
 /**
@@ -48,7 +66,7 @@ export function cardMessages(lab, { frame, rows, inFlight, mark }) {
  * @param {HTMLElement} host
  * @param {Lab} lab
  * @param {{setup: Lab['setup'], frame: Frame, caption: string, isInteractive: boolean, isCompact: boolean,
- *   arrange?: ReturnType<typeof ringOf> | undefined, named?: import('../engine/messages.js').Message[]}} still
+ *   slots: number, named?: import('../engine/messages.js').Message[]}} still
  * @param {ReturnType<typeof treeAt>} grown - a later state of the tree, so that the nodes stay in place while it grows
  * @param {import('../view/dom.js').Send} send
  * @returns {boolean} whether the picture is a tree
@@ -65,30 +83,26 @@ export function drawCardPicture(host, lab, still, grown, send) {
   const lines = shape
     ? edgesOf(tree?.nodes ?? [], names).filter(({ a, b }) => isUp(a) && isUp(b))
     : closedConnections(lab, frame, connectionsOf(links, rows));
+  const isTree = shape !== undefined && still.slots > RING_NODES_MAX;
   /** @type {import('../view/cluster.js').ClusterData['arrange']} */
-  const arrange = still.arrange ?? (shape && ((size) => layOutTree(shape.nodes, names, size)));
+  const arrange = isTree ? (size) => layOutTree(shape.nodes, names, size) : undefined;
   renderCluster(host, { ...still, messages, links, lines, arrange, atMs: timeMs, rate: 0 }, send);
-  return shape !== undefined && !still.arrange;
+  return isTree;
 }
 
 /**
- * The picture of a table that the script writes. It has only the author's messages, and a place for each later node.
+ * The picture of a table that the script writes. It has only the author's messages.
  * @param {HTMLElement} host
- * @param {Pick<import('./scene.js').Scene, 'lab' | 'shown' | 'model'>} scene
+ * @param {Lab} lab
  * @param {Parameters<typeof drawCardPicture>[2]} still
  * @param {import('../engine/shapes.js').WrittenTable} written
  * @param {import('../view/dom.js').Send} send
  */
-export function drawWrittenPicture(host, { lab, shown, model }, still, written, send) {
+export function drawWrittenPicture(host, lab, still, written, send) {
   const { frame, setup } = still;
-  const last = Math.min(shown.written.at(-1)?.frame ?? 0, model.status.frames);
-  const total = lab.frame({ frame: last, isTextOnly: true }).rows.length;
-  /** @type {import('../view/cluster.js').ClusterData['arrange']} */
-  const ring = (size) => layOutRing(total, frame.rows.length, size);
-  const arrange = total >= RING_NODES.least && total <= RING_NODES.most ? ring : undefined;
   const links = setup.linkRelation ? lab.grid(setup.linkRelation, { frame: frame.frame }) : null;
   const named = messagesOf(lab, written);
-  renderCluster(host, { ...still, messages: [], named, links, arrange, atMs: frame.timeMs, rate: 0 }, send);
+  renderCluster(host, { ...still, messages: [], named, links, atMs: frame.timeMs, rate: 0 }, send);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Feeds the live card of Over time with the last frame of the branch, whichever frame is selected. */
 
-import { ringOf, treeAt } from './card-picture.js';
+import { slotsOf, treeAt } from './card-picture.js';
 import { shownColumns } from './columns.js';
 import { widthsOf } from './home-tables.js';
 import { isInteractive, isStill } from './scene.js';
@@ -58,7 +58,8 @@ function present(scene) {
       messages: isPictured ? lab.messages(MESSAGES, at).filter(isWorthDrawing) : [],
       links: isPictured && setup.linkRelation ? lab.grid(setup.linkRelation, at) : null,
       lines: edgesOf(treeAt(lab, at.frame)?.nodes ?? [], names).filter(({ a, b }) => isRunning(a) && isRunning(b)),
-      arrange: shown.home ? ringOf(setup, frame) : undefined,
+      slots: slotsOf(scene, frame),
+      isLive: true,
       atMs: frame.timeMs,
       rate: 0,
       isCompact: true,

@@ -2,7 +2,7 @@
  * Feeds the Over time view: the tables of the shown branch.
  */
 
-import { drawCardPicture, drawWrittenPicture, ringOf, treeAt } from './card-picture.js';
+import { drawCardPicture, drawWrittenPicture, slotsOf, treeAt } from './card-picture.js';
 import { namedFor, noteUsedColumns } from './columns.js';
 import { loadedSteps, withViolations } from './failures.js';
 import { cardEm, isAction, widthsOf } from './home-tables.js';
@@ -169,9 +169,9 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   /** @type {import('../view/over-time.js').Card['drawTable']} */
   const drawTable = (nodes) => renderTable(hosts.table, { ...still, ...wishes, frame: marked, nodes }, send);
   const named = table.text === undefined ? caption.messages.map(([message, style]) => ({ ...message, ...style })) : [];
-  const pictured = { ...still, named, arrange: shown.home ? ringOf(setup, frame) : undefined };
+  const pictured = { ...still, named, slots: slotsOf(scene, frame) };
   const grownAt = shown.isFree || shown.home ? table.frame : (explanation?.frame ?? tables.at(-1)?.frame ?? 0);
-  if (hosts.picture && written) drawWrittenPicture(hosts.picture, scene, still, written, send);
+  if (hosts.picture && written) drawWrittenPicture(hosts.picture, lab, pictured, written, send);
   const hasTree =
     hosts.picture !== null && !written && drawCardPicture(hosts.picture, lab, pictured, treeAt(lab, grownAt), send);
 

@@ -5,9 +5,18 @@
 
 import { h, keep, onPress, once, setAttribute, setText, show, svg } from './dom.js';
 import { DOTS_MAX, countFlights, describeFlight, placeFlights, tooFast } from './picture/flights.js';
-import { connectionsOf, cutLinks, drawGround, lineBetween, throughHubs } from './picture/ground.js';
-import { layOut, sidesOf } from './picture/layout.js';
+import {
+  areParted,
+  connectionsOf,
+  cutLinks,
+  drawGround,
+  lineThrough,
+  sideLabel,
+  throughHubs,
+} from './picture/ground.js';
+import { layOut, layOutRing, sidesOf } from './picture/layout.js';
 import { drawNodes, drawRings, colourOf, timeoutOf } from './picture/nodes.js';
+import { divide } from './picture/sides.js';
 
 export { hasNewLeader } from './picture/nodes.js';
 
@@ -28,16 +37,19 @@ export { hasNewLeader } from './picture/nodes.js';
  * @property {Pick<import('../engine/messages.js').Setup, 'columns' | 'appearance' | 'core'>} [setup]
  * @property {import('../engine/messages.js').Grid | null} [links] - the relation whose pairs are connections
  * @property {import('./picture/ground.js').Connection[]} [lines] - drawn in addition to those connections
- * @property {((size: import('./picture/layout.js').Size) => Layout) | undefined} [arrange] - replaces the ring of nodes
+ * @property {((size: import('./picture/layout.js').Size) => Layout) | undefined} [arrange] - replaces the ring of nodes,
+ *   unless the network is partitioned
+ * @property {number} [slots] - how many places a card's ring has; by default, one for each node
  * @property {boolean} [isSkimmed] - frames pass too fast to read, so the timeout rings are not updated
- * @property {boolean} [isCompact] - a still image without legend, for a small card
+ * @property {boolean} [isCompact] - the picture of a card, without labels or legend
+ * @property {boolean} [isLive] - a card in which time passes, which has timeout rings
  */
 
 /**
  * `chosen`: the id of the message that is described below the picture.
  * @typedef {ReturnType<typeof build> & {data: ClusterData, send: Send, size: import('./picture/layout.js').Size,
  *   layout: Layout | null, layoutKey: string, flights: Flight[], chosen: number | null,
- *   crosses?: ReturnType<typeof drawGround>}} Picture
+ *   marks?: ReturnType<typeof drawGround>}} Picture
  */
 
 export const NODES_MAX = 50;
@@ -92,6 +104,12 @@ export function moveMessages(host, atMs) {
   drawRings(picture.nodes, picture.data.frame, atMs);
 }
 
+/** Changes the number of places in a card's ring. @param {Element} host @param {number} slots */
+export function resizeRing(host, slots) {
+  const picture = pictures.get(host);
+  if (picture) draw(Object.assign(picture, { data: { ...picture.data, slots } }));
+}
+
 /** @param {ResizeObserverEntry[]} entries */
 function onResize(entries) {
   // All are measured before any is drawn, so that the page is laid out once.
@@ -142,6 +160,7 @@ function draw(picture) {
   const tooMany = `The picture shows up to ${NODES_MAX} nodes. The table has all ${length}.`;
   setAttribute(container, 'data-empty', !isDrawn);
   setAttribute(container, 'data-linked', Boolean(data.links));
+  setAttribute(container, 'data-compact', isCompact);
   setText(picture.notice, isDrawn ? '' : length === 0 ? 'No node has started yet.' : tooMany);
   setText(picture.caption, isCompact ? '' : `${data.caption} · ${frame.inFlight} in flight`);
   if (!isDrawn) {
@@ -149,15 +168,19 @@ function draw(picture) {
     return;
   }
   const names = frame.rows.map(({ name }) => name);
-  const sides = sidesOf(names, frame.cuts);
+  const down = new Set(frame.rows.filter(({ status }) => ['crashed', 'left'].includes(status)).map(({ name }) => name));
+  const sides = sidesOf(names, frame.cuts, down);
   const hasLegend = !isCompact && size.height >= LEGEND_FROM_HEIGHT;
   const height = size.height - (hasLegend ? LEGEND_HEIGHT : 0);
-  const layoutKey = `${size.width} ${height} ${sides.join('|')} ${Boolean(data.arrange)}`;
-  const layout =
-    data.arrange?.(size) ?? ((layoutKey === picture.layoutKey && picture.layout) || layOut(sides, { ...size, height }));
+  const slots = data.slots ?? length;
+  const arranged = sides.length === 1 ? data.arrange?.(size) : undefined;
+  const ring = () => divide(isCompact ? layOutRing(slots, length, size) : layOut(length, { ...size, height }), sides);
+  const layoutKey = `${size.width} ${height} ${slots} ${sides.join('|')} ${Boolean(arranged)}`;
+  const layout = arranged ?? ((layoutKey === picture.layoutKey && picture.layout) || ring());
   Object.assign(picture, { layout, layoutKey });
-  const down = new Set(frame.rows.filter(({ status }) => ['crashed', 'left'].includes(status)).map(({ name }) => name));
-  const cuts = cutLinks(frame.cuts).filter(({ from, to }) => !down.has(from) && !down.has(to));
+  const cuts = cutLinks(frame.cuts).filter(
+    ({ from, to }) => !down.has(from) && !down.has(to) && !areParted(layout, names.indexOf(from), names.indexOf(to)),
+  );
   const hub = data.setup?.columns.findIndex(({ id }) => id === data.setup?.appearance.hubColumn) ?? -1;
   const connections = throughHubs([...connectionsOf(data.links, frame.rows), ...(data.lines ?? [])], frame.rows, hub);
   once(
@@ -168,8 +191,8 @@ function draw(picture) {
       setAttribute(container, 'data-parted', layout.regions.length > 0);
       setAttribute(container, 'data-crowded', !layout.hasLabels);
       setAttribute(picture.trails, 'viewBox', `0 0 ${size.width} ${height}`);
-      picture.crosses = drawGround(picture.ground, layout, frame.rows, cuts, connections);
-      setText(picture.cuts, describeCuts(cuts, sides, names));
+      picture.marks = drawGround(picture.ground, layout, frame.rows, cuts, connections, isCompact);
+      setText(picture.cuts, [describeSides(sides, frame.rows), describeCuts(cuts)].join(' ').trim());
     },
   );
   drawNodes(picture.nodes, data, layout, send);
@@ -178,10 +201,16 @@ function draw(picture) {
   drawLegend(picture.legend, hasLegend ? data : null);
 }
 
-/** @param {ReturnType<typeof cutLinks>} cuts @param {number[][]} sides @param {string[]} names */
-function describeCuts(cuts, sides, names) {
-  if (sides.length > 1)
-    return `Partitioned: ${sides.map((side) => side.map((row) => names[row]).join(', ')).join(' | ')}.`;
+/** @param {number[][]} sides @param {Frame['rows']} rows */
+function describeSides(sides, rows) {
+  const described = sides.map(
+    (side) => `${side.map((row) => rows[row]?.name).join(', ')} (${sideLabel(side, rows)[1]})`,
+  );
+  return sides.length > 1 ? `Partitioned into ${sides.length} sides: ${described.join('; ')}.` : '';
+}
+
+/** @param {ReturnType<typeof cutLinks>} cuts */
+function describeCuts(cuts) {
   const named = cuts.slice(0, CUTS_NAMED_MAX).map((cut) => `${cut.from} ${cut.isBothWays ? '↔' : '→'} ${cut.to}`);
   const more = cuts.length > CUTS_NAMED_MAX ? ` and ${cuts.length - CUTS_NAMED_MAX} more` : '';
   return cuts.length === 0 ? '' : `Cut: ${named.join(', ')}${more}.`;
@@ -200,7 +229,7 @@ function drawLegend(legend, data) {
 /** @param {Picture} picture @param {Layout} layout @param {number} atMs */
 function drawFlights(picture, layout, atMs) {
   const { data, list, trails } = picture;
-  const flights = placeFlights({ ...data, atMs }, layout, picture.crosses);
+  const flights = placeFlights({ ...data, atMs }, layout, picture.marks);
   picture.flights = flights;
   setAttribute(list, 'data-many', flights.length > DOTS_MAX);
   const classOf = (/** @type {Flight} */ { look, message }) => `${look} is-${message.shape} ${colourOf(message.term)}`;
@@ -232,7 +261,9 @@ function drawFlights(picture, layout, atMs) {
     const [x, y] = [(0.5 * dx) / (Math.hypot(dx, dy) || 1), (0.5 * dy) / (Math.hypot(dx, dy) || 1)];
     const tip = `M${end.x} ${end.y}l${-x - y / 2} ${x / 2 - y}l${y} ${-x}z`;
     setAttribute(group, 'class', `trail ${classOf(flight)}`);
-    for (const [part, path] of [lineBetween(start, flight), lineBetween(end, flight), tip].entries())
+    // In the live card the arrow stands still, so that a moving message causes no repaint.
+    const joint = data.isLive ? start : flight;
+    for (const [part, path] of [lineThrough(start, joint), lineThrough(end, joint), tip].entries())
       setAttribute(/** @type {Element} */ (group.children[part]), 'd', path);
   }
   describeChosen(picture);

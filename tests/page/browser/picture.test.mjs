@@ -130,7 +130,7 @@ eachBrowser(
     assert.deepEqual(found.darts, found.wanted);
     assert.ok(found.darts.length >= 2, 'something is in flight');
     assert.deepEqual([found.regions, found.cuts], [['Minority 2 of 5', 'Majority 3 of 5'], 12]);
-    assert.equal(found.words, 'Partitioned: Michel, Jean-Pierre | Aïcha, Inès, Tom.');
+    assert.equal(found.words, 'Partitioned into 2 sides: Michel, Jean-Pierre (2 of 5); Aïcha, Inès, Tom (3 of 5).');
     // With the keyboard: a node's menu opens beside it and restores the focus when it closes.
     await ask(page, (element) =>
       /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.cluster-node'))?.focus(),
@@ -283,19 +283,16 @@ eachBrowser('animating a message matches a full redraw, and its label covers no 
   assert.ok(named > 200, `names were shown in ${named} places`);
 });
 
-eachBrowser.short('a message that a partition stops is drawn between its two regions', async ({ open }) => {
+eachBrowser.short('a message that a partition stops is left to the divide', async ({ open }) => {
   const page = await open();
   await play(page, 'raft/x-partition-two-three', 'raft');
   const lostFrame = await ask(page, ({ lab }) => lab.messages(200).findLast(({ fate }) => fate === 'lost').fateFrame);
   await showAt(page, 'picture', lostFrame);
-  const isBetween = () =>
-    ask(page, ({ shadowRoot }) => {
-      const [one, other, lost] = [...shadowRoot.querySelectorAll('.cluster-region, .dart.lost')].map((part) =>
-        part.getBoundingClientRect(),
-      );
-      return lost.right > one.right && lost.left < other.left;
-    });
-  await poll(isBetween).ok();
+  const counts = () =>
+    ask(page, ({ shadowRoot }) =>
+      ['.cluster-region', '.dart.lost'].map((part) => shadowRoot.querySelectorAll(part).length),
+    );
+  await poll(counts).deepEqual([2, 0]);
 });
 
 eachBrowser('a legend that is wider than the picture wraps', async ({ open }) => {

@@ -52,7 +52,7 @@ function assertInside(box, { x, y }, radius, what) {
 test('up to 50 nodes are inside the box and none touches another', () => {
   for (const box of BOXES)
     for (const count of range(50, 1)) {
-      const { places, radius } = layOut([range(count)], box);
+      const { places, radius } = layOut(count, box);
       const what = `${count} nodes in ${box.width} × ${box.height}`;
       assert.equal(places.length, count);
       for (const [index, place] of places.entries()) {
@@ -61,18 +61,11 @@ test('up to 50 nodes are inside the box and none touches another', () => {
           assert.ok(Math.hypot(other.x - place.x, other.y - place.y) > 2 * radius, what);
       }
     }
-  assert.ok(layOut([range(5)], BOXES[1]).radius > 2, 'five nodes on a phone have room for name and term');
+  assert.ok(layOut(5, BOXES[1]).radius > 2, 'five nodes on a phone have room for name and term');
 });
 
-test('each side of a partition has a region that holds its nodes', () => {
-  const sides = sidesOf([...'abcde'], bothWays('ac', 'ad', 'ae', 'bc', 'bd', 'be'));
-  assert.deepEqual(sides, [range(2), range(3, 2)]);
-  for (const box of BOXES) {
-    const { places, regions, radius } = layOut(sides, box);
-    assert.equal(regions.length, 2);
-    for (const region of regions)
-      for (const member of region.members) assertInside(region, places[member], radius, `${box.width} wide`);
-  }
+test('a partition has sides', () => {
+  assert.deepEqual(sidesOf([...'abcde'], bothWays('ac', 'ad', 'ae', 'bc', 'bd', 'be')), [range(2), range(3, 2)]);
 });
 
 test('nodes that are joined through another one, or in one direction, are on one side', () => {
@@ -135,7 +128,7 @@ test('a heartbeat is a dot, and so is a message whose label would cover a node',
 
 test('named messages keep their labels, beside the mark of a cut link', () => {
   const named = [1, 2, 3, 4, 5].map((id) => message({ id }));
-  const place = (crosses) => placeFlights({ messages: [], named, atMs: 150, frame: FRAME }, LAYOUT, crosses);
+  const place = (crosses) => placeFlights({ messages: [], named, atMs: 150, frame: FRAME }, LAYOUT, { crosses });
   const [cross] = place([]);
   for (const { text, x, y } of place([cross])) {
     assert.equal(text, 'ping');
@@ -144,10 +137,10 @@ test('named messages keep their labels, beside the mark of a cut link', () => {
 });
 
 test('a label neither leaves the picture nor covers the title of a partition’s side', () => {
-  const textIn = (layout) =>
-    placeFlights({ messages: [message({})], atMs: 150, frame: FRAME }, { ...LAYOUT, ...layout })[0];
+  const textIn = (layout, ground) =>
+    placeFlights({ messages: [message({})], atMs: 150, frame: FRAME }, { ...LAYOUT, ...layout }, ground)[0];
   assert.equal(textIn({ height: 6 }).text, '');
-  assert.ok(textIn({ regions: [{ x: 0, y: 4, width: 20, height: 6, members: [0, 1] }] }).y >= 6.3);
+  assert.ok(textIn({}, { titles: [{ x: 0, y: 4, width: 20, height: 1.5 }] }).y >= 6.3);
 });
 
 test('a node is described by its status if it is down, otherwise by the first cell with a role', () => {

@@ -42,7 +42,7 @@ for (const { key: protocol, live } of cards) {
       await exclusive(() => new Promise(setImmediate));
       if (ticker.now() % 500 !== 0) continue;
       const moment = { messages: lab.messages(80), atMs: playback.position(), frame: lab.frame() };
-      const layout = layOut([[...moment.frame.rows.keys()]], { width: 30, height: 30 });
+      const layout = layOut(moment.frame.rows.length, { width: 30, height: 30 });
       if (placeFlights(moment, layout).length > 0) seen += 1;
     }
     lab.dispose();

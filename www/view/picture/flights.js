@@ -3,8 +3,8 @@
  * messages; one whose label would overlap something shrinks to a dot. Lengths are in em.
  */
 
-import { CROSS_RADIUS } from './ground.js';
-import { REGION_TITLE, labelBox } from './layout.js';
+import { CROSS_RADIUS, areParted } from './ground.js';
+import { DISC_SHARE, labelBox, overlap } from './layout.js';
 
 /** @typedef {import('../../engine/messages.js').Message} Message */
 /** @typedef {import('./layout.js').Box} Box */
@@ -22,6 +22,8 @@ const FLIGHTS_MAX = 40;
 /** A message keeps to the right of the line between its nodes, so that the two directions pass each other. */
 const ASIDE = 0.5;
 const HEIGHT = 1.6;
+/** The size of a card's messages, as in cluster.css. */
+const CARD_SCALE = 0.88;
 /** The length of an arrowhead. */
 const TIP = 0.5;
 const CHARACTER = 0.5;
@@ -52,30 +54,39 @@ const NAMED_DODGES = [0, 0.6, -0.6, 1.2, -1.2, 1.8, -1.8, 2.4, -2.4, 3, -3, 3.6,
 );
 
 /**
- * The messages in flight, and those lost since the previous table: one per link, or per sender across a partition.
+ * The messages in flight, and those lost since the previous table: one per link. The divide of a partition stands for
+ * those that it has stopped, and in a card also for those that it will stop.
  * Any `named` messages are drawn in their place, halfway. One that has no room for its label is only an arrow.
- * @param {{messages: Message[], named?: Message[] | undefined, atMs: number,
+ * @param {{messages: Message[], named?: Message[] | undefined, atMs: number, isCompact?: boolean,
  *   frame: {frame: number, since: number, rows: {name: string}[]}}} data
  * @param {Layout} layout
- * @param {Point[]} [crosses] - the marks of cut links, which no label may cover
+ * @param {Partial<ReturnType<typeof import('./ground.js').drawGround>>} [ground] - what no label may cover
  * @returns {Flight[]}
  */
-export function placeFlights({ messages, named = [], atMs, frame }, layout, crosses = []) {
-  const { places, radius, hasLabels, regions } = layout;
-  const placeOf = new Map(frame.rows.map(({ name }, index) => [name, places[index]]));
+export function placeFlights({ messages, named = [], atMs, frame, isCompact }, layout, ground = {}) {
+  const { places, hasLabels } = layout;
+  const { crosses = [], titles = [] } = ground;
+  const radius = layout.radius * (isCompact ? DISC_SHARE : 1);
+  const scale = isCompact ? CARD_SCALE : 1;
+  const height = HEIGHT * scale;
+  const rowOf = new Map(frame.rows.map(({ name }, index) => [name, index]));
+  const placeOf = (/** @type {string} */ name) => places[rowOf.get(name) ?? -1];
+  const isStopped = (/** @type {Message} */ { from, to, fate }) =>
+    (fate === 'lost' || (isCompact && fate === 'in flight')) &&
+    areParted(layout, rowOf.get(from) ?? -1, rowOf.get(to) ?? -1);
   const losses = groupBy(
     messages.filter(
       ({ fate, fateFrame }) => fate === 'lost' && (fateFrame ?? 0) > Math.min(frame.since, frame.frame - 1),
     ),
-    ({ from, to }) => (regions.length > 0 ? from : `${from}\n${to}`),
+    ({ from, to }) => `${from}\n${to}`,
   );
   const lostCounts = new Map([...losses.values()].map((group) => [group.at(-1), group.length]));
   const isNamed = named.length > 0;
-  const drawn = isNamed
+  const wanted = isNamed
     ? named
     : messages.filter((one) => lostCounts.has(one) || one.fate === 'in flight' || one.fate === 'waiting');
-  const labels = hasLabels ? places.map((place) => labelBox(place, radius)) : [];
-  labels.push(...regions.map(({ x, y, width }) => ({ x, y, width, height: REGION_TITLE })));
+  const drawn = wanted.filter((message) => !isStopped(message));
+  const labels = [...titles, ...(hasLabels ? places.map((place) => labelBox(place, radius)) : [])];
   /** @type {Box[]} */
   const taken = [];
   const isFree = (/** @type {Box} */ box) => !taken.some((other) => overlap(box, other));
@@ -94,22 +105,23 @@ export function placeFlights({ messages, named = [], atMs, frame }, layout, cros
   const dodges = (isNamed ? NAMED_DODGES : DODGES).filter(([, aside]) => drawn.length <= DOTS_MAX || aside === 0);
 
   return drawn.slice(-FLIGHTS_MAX).flatMap((message) => {
-    const [from, receiver] = [placeOf.get(message.from), placeOf.get(message.to)];
-    if (!from || !receiver || from === receiver) return [];
-    const to = message.fate === 'lost' ? lostTowards(layout, from, receiver) : receiver;
+    const [from, to] = [placeOf(message.from), placeOf(message.to)];
+    if (!from || !to || from === to) return [];
+    const isAlone = isNamed && !drawn.some((other) => other.from === message.to && other.to === message.from);
+    const lane = isAlone ? 0 : Math.min(ASIDE, radius / 4);
     const way = Math.hypot(to.x - from.x, to.y - from.y);
     const [dx, dy] = [(to.x - from.x) / way, (to.y - from.y) / way];
     const at = (/** @type {number} */ along, aside = 0) => ({
-      x: from.x + dx * along - dy * (Math.min(ASIDE, radius / 4) + aside),
-      y: from.y + dy * along + dx * (Math.min(ASIDE, radius / 4) + aside),
+      x: from.x + dx * along - dy * (lane + aside),
+      y: from.y + dy * along + dx * (lane + aside),
     });
     const edge = Math.min(radius + 0.3, way / 2);
     const boxesFor = (/** @type {number} */ width) => {
-      const first = Math.min(edge + (Math.abs(dx) * width + Math.abs(dy) * HEIGHT) / 2, way / 2);
+      const first = Math.min(edge + (Math.abs(dx) * width + Math.abs(dy) * height) / 2, way / 2);
       return dodges.map(([further, aside]) => {
         const share = Math.min(1, Math.max(0, (isNamed ? 0.5 : shareOf(message, atMs)) + further));
         const { x, y } = at(first + share * (way - 2 * first), aside);
-        return { x: x - width / 2, y: y - HEIGHT / 2, width, height: HEIGHT };
+        return { x: x - width / 2, y: y - height / 2, width, height };
       });
     };
     const lost = isNamed ? Number(message.fate === 'lost') : (lostCounts.get(message) ?? 0);
@@ -117,31 +129,18 @@ export function placeFlights({ messages, named = [], atMs, frame }, layout, cros
     const loss = named.length === 1 ? `${message.label} lost` : 'lost';
     const text = lost > 1 ? `${lost} lost` : lost === 1 ? loss : isDot ? '' : message.label;
     const canShow = text !== '' && text.length <= LABEL_CHARACTERS_MAX && !(isCrowded && texts.has(text));
-    const boxes = canShow ? boxesFor(widthOf(text)) : [];
+    const boxes = canShow ? boxesFor(widthOf(text) * scale) : [];
     const showsTip = (/** @type {Box} */ box) => isNamed && gapTo(box, at(way - edge)) >= TIP && isClear(box);
     const labelled = boxes.find(showsTip) ?? boxes.find(isClear);
-    const dots = boxesFor(HEIGHT);
+    const dots = boxesFor(height);
     const box = labelled ?? (isNamed ? undefined : dots.find(isFree)) ?? /** @type {Box} */ (dots[0]);
     if (labelled || !isNamed) taken.push(box);
     if (labelled) texts.add(text);
     /** @type {Flight['look']} */
     const look = lost > 0 ? 'lost' : isNamed ? 'named' : message.fate === 'waiting' ? 'waiting' : 'under-way';
-    const middle = { x: box.x + box.width / 2, y: box.y + HEIGHT / 2 };
+    const middle = { x: box.x + box.width / 2, y: box.y + height / 2 };
     return [{ message, look, ...middle, start: at(edge), end: at(way - edge), text: labelled ? text : '' }];
   });
-}
-
-/**
- * A message that is lost in a partition heads straight for the divide, so that halfway it is just outside its region.
- * @param {Layout} layout @param {Layout['places'][number]} from @param {Layout['places'][number]} to
- * @returns {Point}
- */
-function lostTowards({ places, regions, isStacked }, from, to) {
-  const region = regions.find(({ members }) => members.includes(places.indexOf(from)));
-  if (!region || region.members.includes(places.indexOf(to))) return to;
-  const [axis, extent] = isStacked ? /** @type {const} */ (['y', 'height']) : /** @type {const} */ (['x', 'width']);
-  const outside = to[axis] > from[axis] ? region[axis] + region[extent] + 1 : region[axis] - 1;
-  return { ...from, [axis]: 2 * outside - from[axis] };
 }
 
 /**
@@ -192,11 +191,6 @@ export function tooFast({ messages, rate, frame }, before) {
     ({ fate, fateFrame, sentMs }) =>
       fate === 'delivered' && (fateFrame ?? 0) > before.frame.frame && (before.atMs - sentMs) / rate < GLIMPSE_MS,
   );
-}
-
-/** @param {Box} a @param {Box} b */
-function overlap(a, b) {
-  return a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
 }
 
 /** @param {Box} box @param {Point} point */

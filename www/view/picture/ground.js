@@ -3,6 +3,7 @@
  */
 
 import { h, svg } from '../dom.js';
+import { along, placeTitle } from './sides.js';
 
 /** @typedef {import('../../engine/messages.js').Grid} Grid */
 /** @typedef {import('./layout.js').Cut} Cut */
@@ -21,7 +22,8 @@ const SHARES = [0.5, 0.7];
 /** Between more nodes, lines cross everywhere. */
 const UNCROSSED_NODES_MAX = 6;
 export const CROSS_RADIUS = 0.6;
-const ZIGZAG_STEP = 0.8;
+/** The room for a character and for a line of a side's title, in the large picture and in a card. */
+const TITLE = { large: { character: 0.55, line: 1.1 }, card: { character: 0.42, line: 1 } };
 
 /**
  * The cut links; a link that is cut in both directions is listed once.
@@ -35,7 +37,8 @@ export function cutLinks(cuts) {
 }
 
 /**
- * The connections between running nodes, by row index. A half-open connection counts as opening.
+ * The connections between running nodes, by row index. A half-open connection counts as opening. A faulty one is
+ * missing or has an error, as after any fault; that is no violation.
  * @param {Pick<Grid, 'nodes' | 'pairs'> | null | undefined} grid
  * @param {{node: number}[]} rows
  * @returns {Connection[]}
@@ -82,55 +85,67 @@ export function throughHubs(connections, rows, column) {
  * @param {Element} ground
  * @param {Layout} layout
  * @param {{name: string, status: string}[]} rows
- * @param {ReturnType<typeof cutLinks>} cuts
+ * @param {ReturnType<typeof cutLinks>} cuts - those within a side
  * @param {Connection[]} connections
- * @returns {Point[]} where it has drawn crosses
+ * @param {boolean} isCompact
+ * @returns {{crosses: Point[], titles: import('./layout.js').Box[]}} what no message's label may cover
  */
-export function drawGround(ground, layout, rows, cuts, connections) {
+export function drawGround(ground, layout, rows, cuts, connections, isCompact) {
   const names = rows.map(({ name }) => name);
   const { places, regions, width, height } = layout;
-  const sideOf = (/** @type {number} */ row) => regions.findIndex(({ members }) => members.includes(row));
   const lines = svg('svg', { class: 'cluster-lines', viewBox: `0 0 ${width} ${height}` });
-  /** @type {Point[]} */
-  const crosses = [];
-  /** @param {Point} from @param {Point} to @param {number} share @param {string} look */
-  const addCross = (from, to, share, look) => {
-    const point = along(from, to, share);
-    crosses.push(point);
-    lines.append(...cross(point, look));
-  };
+  const largest = regions.findLast(({ members }) => regions.every((other) => other.members.length <= members.length));
+  for (const region of regions)
+    if (region !== largest) lines.append(svg('path', { class: 'cluster-shade', d: lineThrough(...region.outline) }));
+  for (const { divide } of regions) lines.append(svg('path', { class: 'cluster-divide', d: lineThrough(...divide) }));
   for (const { a, b, look } of connections) {
     const [from, to] = [places[a], places[b]];
-    if (!from || !to || sideOf(a) !== sideOf(b)) continue;
-    lines.append(svg('path', { class: `connection is-${look}`, d: lineBetween(from, to) }));
-    if (look === 'faulty') addCross(from, to, clearShare(from, to, places), 'is-faulty');
+    if (from && to && !areParted(layout, a, b))
+      lines.append(svg('path', { class: `connection is-${look}`, d: lineThrough(from, to) }));
   }
+  /** @type {Point[]} */
+  const crosses = [];
   for (const cut of cuts) {
     const [a, b] = [names.indexOf(cut.from), names.indexOf(cut.to)];
     const [from, to] = [places[a], places[b]];
-    if (!from || !to || sideOf(a) !== sideOf(b)) continue;
-    if (cuts.length <= CUT_LINES_MAX || regions.length > 0)
-      lines.append(svg('path', { class: 'cut-line', d: lineBetween(from, to) }));
-    addCross(from, to, cut.isBothWays ? clearShare(from, to, places) : ONE_WAY_SHARE, '');
+    if (!from || !to) continue;
+    if (cuts.length <= CUT_LINES_MAX) lines.append(svg('path', { class: 'cut-line', d: lineThrough(from, to) }));
+    const point = along(from, to, cut.isBothWays ? clearShare(from, to, places) : ONE_WAY_SHARE);
+    crosses.push(point);
+    lines.append(...cross(point));
     if (!cut.isBothWays) lines.append(arrowBefore(from, to, ONE_WAY_SHARE));
   }
-  for (const [index, region] of regions.entries()) {
-    const before = regions[index - 1];
-    if (before) lines.append(svg('path', { class: 'cluster-divide', d: zigzag(layout, before, region) }));
-  }
-  const boxes = regions.map((region) => {
-    const [title, text] = sideLabel(region.members, rows);
-    const count = h('span', { text });
-    const box = h('div', { class: 'cluster-region' }, h('p', {}, h('b', { text: title }), ' ', count));
-    box.style.cssText = `translate: ${region.x}em ${region.y}em; width: ${region.width}em; height: ${region.height}em`;
-    return box;
-  });
-  ground.replaceChildren(...boxes, lines);
-  return crosses;
+  ground.replaceChildren(lines);
+  const titles = regions.flatMap((region) =>
+    drawTitle(ground, layout, region, sideLabel(region.members, rows), isCompact),
+  );
+  return { crosses, titles };
 }
 
-/** @param {Point} from @param {Point} to @param {number} share */
-const along = (from, to, share) => ({ x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share });
+/**
+ * Writes a side's count, and in the large picture its title too. A side without room has neither.
+ * @param {Element} ground @param {Layout} layout @param {Layout['regions'][number]} region
+ * @param {string[]} label - from `sideLabel`
+ * @param {boolean} isCompact
+ */
+function drawTitle(ground, layout, region, [title = '', count = ''], isCompact) {
+  const { character, line } = isCompact ? TITLE.card : TITLE.large;
+  for (const texts of isCompact ? [[count]] : [[title, count], [count]]) {
+    const width = character * Math.max(...texts.map(({ length }) => length));
+    const box = placeTitle(layout, region, { width, height: line * texts.length });
+    if (!box) continue;
+    const words = h('p', {}, texts.length > 1 && h('b', { text: `${title} ` }), count);
+    const { style } = ground.appendChild(h('div', { class: 'cluster-region' }, words));
+    style.cssText = `translate: ${box.x}em ${box.y}em; width: ${width}em`;
+    return [box];
+  }
+  return [];
+}
+
+/** Whether two rows are on different sides of a partition. @param {Layout} layout @param {number} a @param {number} b */
+export function areParted({ regions }, a, b) {
+  return regions.some(({ members }) => members.includes(a) !== members.includes(b));
+}
 
 /**
  * How far along a link its cross is. Where two diagonals meet, it would seem to cut both.
@@ -160,16 +175,16 @@ export function sideLabel(members, rows) {
   return [title, `${up}${up < members.length ? ' up' : ''} of ${all}`];
 }
 
-/** @param {Point} from @param {Point} to */
-export function lineBetween(from, to) {
-  return `M${from.x.toFixed(2)} ${from.y.toFixed(2)}L${to.x.toFixed(2)} ${to.y.toFixed(2)}`;
+/** @param {Point[]} points */
+export function lineThrough(...points) {
+  return `M${points.map(({ x, y }) => `${x.toFixed(2)} ${y.toFixed(2)}`).join('L')}`;
 }
 
-/** @param {Point} point @param {string} look */
-function cross({ x: cx, y: cy }, look) {
+/** @param {Point} point */
+function cross({ x: cx, y: cy }) {
   return [
-    svg('circle', { class: `cut-disc ${look}`, cx, cy, r: CROSS_RADIUS }),
-    svg('path', { class: `cut-sign ${look}`, d: `M${cx - 0.22} ${cy - 0.22}l.44 .44m0 -.44l-.44 .44` }),
+    svg('circle', { class: 'cut-disc', cx, cy, r: CROSS_RADIUS }),
+    svg('path', { class: 'cut-sign', d: `M${cx - 0.22} ${cy - 0.22}l.44 .44m0 -.44l-.44 .44` }),
   ];
 }
 
@@ -179,14 +194,4 @@ function arrowBefore(from, to, share) {
   const degrees = (Math.atan2(dy, dx) * 180) / Math.PI;
   const transform = `translate(${from.x + dx * share} ${from.y + dy * share}) rotate(${degrees})`;
   return svg('path', { class: 'cut-arrow', d: 'M-.62 0l-.75 -.42v.84z', transform });
-}
-
-/** @param {Layout} layout @param {Layout['regions'][number]} before @param {Layout['regions'][number]} after */
-function zigzag({ width, height, isStacked }, before, after) {
-  const middle = isStacked ? (before.y + before.height + after.y) / 2 : (before.x + before.width + after.x) / 2;
-  const points = Array.from({ length: Math.ceil((isStacked ? width : height) / ZIGZAG_STEP) + 1 }, (_, index) => {
-    const [along, across] = [index * ZIGZAG_STEP, middle + (index % 2 === 0 ? 0.22 : -0.22)];
-    return isStacked ? `${along} ${across}` : `${across} ${along}`;
-  });
-  return `M${points.join('L')}`;
 }

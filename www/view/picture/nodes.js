@@ -124,6 +124,8 @@ export function drawNodes(list, data, layout, send) {
   const termWord = setup?.columns[termAt]?.title.toLowerCase() ?? '';
   const labels = chipLabels(frame.rows.map(({ name }) => name));
   /** @type {HTMLElement} */ (list).style.setProperty('--radius-node', `${layout.radius}em`);
+  // In a card, either all nodes have their names or all have their short labels.
+  const isAbbreviated = isCompact && frame.rows.some(({ name }) => fitName(name, '', layout.radius).text !== name);
   const failing = failingNode(data.frame);
   keep(
     list,
@@ -149,7 +151,7 @@ export function drawNodes(list, data, layout, send) {
       const term = termAt < 0 ? null : Number.isFinite(number) ? number : 0;
       const termText = Number.isFinite(number) ? `${termWord} ${number}` : '';
       const isFailed = row.node === failing || row.cells.some((cell) => cell.isFailed);
-      const flags = { failed: isFailed, timed: timeoutOf(row), above: isLabelAbove };
+      const flags = { failed: isFailed, timed: hasRings(data) && timeoutOf(row), above: isLabelAbove };
       const classes = Object.entries(flags).flatMap(([flag, isSet]) => (isSet ? flag : []));
       const signature = [x, y, layout.radius, layout.hasLabels, row.name, labels.size, row.status, word, tone, term];
       const hasActed = row.acted && !data.isSkimmed;
@@ -161,7 +163,8 @@ export function drawNodes(list, data, layout, send) {
       setAttribute(node, 'class', ['cluster-node', row.status, colourOf(term), ...toneClass, ...classes].join(' '));
       const words = [row.name, word, termText, hasActed && 'just acted', isFailed && 'violates an invariant'];
       setAttribute(node, 'title', words.filter(Boolean).join(', '));
-      const inDisc = fitName(row.name, labels.get(row.name) ?? row.name, layout.radius);
+      const short = labels.get(row.name) ?? row.name;
+      const inDisc = fitName(isAbbreviated ? short : row.name, short, layout.radius);
       setText(name, inDisc.text);
       // A browser prepares a font for each new size, which is slow.
       const size = isCompact ? inDisc.size.toFixed(1) : inDisc.size.toFixed(2);
@@ -179,8 +182,11 @@ export function drawNodes(list, data, layout, send) {
       once(badge, sign ?? '', () => badge.replaceChildren(...(sign ? [icon(sign)] : [])));
     },
   );
-  if (!data.isSkimmed) drawRings(list, frame, data.atMs);
+  if (!data.isSkimmed && hasRings(data)) drawRings(list, frame, data.atMs);
 }
+
+/** Time does not pass in the picture of a table. @param {ClusterData} data */
+const hasRings = ({ isCompact, isLive }) => !isCompact || isLive;
 
 /**
  * Shows how much of each node's timeout is left.

@@ -52,7 +52,7 @@ export function layOutTree(tree, names, { width, height }) {
       isLabelAbove: false,
     };
   });
-  return { width, height, radius, hasLabels: false, places, regions: [], isStacked: false };
+  return { width, height, radius, hasLabels: false, places, ring: [], regions: [] };
 }
 
 /**
