@@ -15,6 +15,7 @@
  */
 
 import { leadingCell } from './request-defaults.js';
+import { ringOrder, slotsFor } from '../view/picture/layout.js';
 
 /** @typedef {Pick<import('../engine/messages.js').Frame, 'rows' | 'cuts'>} Cluster */
 
@@ -95,9 +96,16 @@ function valuesOf({ newcomers }, cluster, needed) {
   const running = [...new Set([...others, ...side, ...rows.filter(({ status }) => status === 'running')])];
   const leader = running.find(leadingCell);
   const names = rows.map(({ name }) => name);
-  // Neighbours in the picture stay together.
-  const first = rows.findIndex((row) => row === (leader ?? running[0]));
-  const few = [...names, ...names].slice(Math.max(0, first)).slice(0, Math.max(1, Math.floor((names.length - 1) / 2)));
+  // The few are neighbours in the picture, and if possible in the rows, at their top or bottom.
+  const first = Math.max(0, names.indexOf((leader ?? running[0])?.name ?? ''));
+  const founders = names.filter((name) => !newcomers?.includes(name)).length;
+  const ring = ringOrder(slotsFor(founders, names.length), names.length);
+  const arcs = ring.map((_, at) => [...ring, ...ring].slice(at, at + Math.max(1, Math.floor((ring.length - 1) / 2))));
+  const borders = (/** @type {number[]} */ arc) =>
+    names.filter((_, row) => row > 0 && arc.includes(row) !== arc.includes(row - 1)).length;
+  const cost = (/** @type {number[]} */ arc) => borders(arc) + Math.max(...arc) - Math.min(...arc);
+  const [best = []] = arcs.filter((arc) => arc.includes(first)).sort((one, other) => cost(one) - cost(other));
+  const few = best.map((row) => names[row]);
   const withStatus = (/** @type {string[]} */ ...statuses) => {
     const found = rows.filter(({ status }) => statuses.includes(status));
     return (found.find(({ name }) => name === needed) ?? found[0])?.name;
