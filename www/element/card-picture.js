@@ -20,6 +20,8 @@ const MESSAGE_NODES_MAX = 3;
 const CLOSED_NODES_MAX = 9;
 /** With more nodes than this, a broadcast is easier to follow in a tree than in a ring. */
 const RING_NODES_MAX = 6;
+/** A partition that is restated this soon after a node has joined belongs to the same action. */
+const JOIN_MS = 500;
 /** Where to look for connections that have closed, as shares of the time since the previous table. */
 const LOOKBACKS = [0.5, 0.9];
 
@@ -86,8 +88,27 @@ export function drawCardPicture(host, lab, still, grown, send) {
   const isTree = shape !== undefined && still.slots > RING_NODES_MAX;
   /** @type {import('../view/cluster.js').ClusterData['arrange']} */
   const arrange = isTree ? (size) => layOutTree(shape.nodes, names, size) : undefined;
-  renderCluster(host, { ...still, messages, links, lines, arrange, atMs: timeMs, rate: 0 }, send);
+  renderCluster(
+    host,
+    { ...still, frame: withNewcomersSide(lab, frame), messages, links, lines, arrange, atMs: timeMs, rate: 0 },
+    send,
+  );
   return isTree;
+}
+
+/**
+ * A node joins with all its links up, and only a further line can put it on one side of a partition. The table of its
+ * start shows it there already.
+ * @param {Lab} lab @param {Frame} frame
+ * @returns {Frame}
+ */
+function withNewcomersSide(lab, frame) {
+  const newcomers = frame.rows.filter(({ statusWas }) => statusWas === 'absent').map(({ name }) => name);
+  if (frame.cuts.length === 0 || newcomers.length === 0) return frame;
+  const later = lab.frame({ frame: lab.frameAt(frame.timeMs + JOIN_MS, 'all'), isTextOnly: true });
+  const isNew = (/** @type {Frame['cuts'][number]} */ { from, to }) =>
+    newcomers.includes(from) || newcomers.includes(to);
+  return frame.cuts.some(isNew) ? frame : { ...frame, cuts: [...frame.cuts, ...later.cuts.filter(isNew)] };
 }
 
 /**

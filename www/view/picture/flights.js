@@ -56,14 +56,14 @@ const NAMED_DODGES = [0, 0.6, -0.6, 1.2, -1.2, 1.8, -1.8, 2.4, -2.4, 3, -3, 3.6,
 /**
  * The messages in flight, and those lost since the previous table: one per link. The divide of a partition stands for
  * those that it has stopped, and in a card also for those that it will stop.
- * Any `named` messages are drawn in their place, halfway. One that has no room for its label is only an arrow.
- * @param {{messages: Message[], named?: Message[] | undefined, atMs: number, isCompact?: boolean,
+ * Any `named` messages are drawn in their place, halfway, as all are in a table's card. One that has no room for its label is only an arrow.
+ * @param {{messages: Message[], named?: Message[] | undefined, atMs: number, isCompact?: boolean, isLive?: boolean,
  *   frame: {frame: number, since: number, rows: {name: string}[]}}} data
  * @param {Layout} layout
  * @param {Partial<ReturnType<typeof import('./ground.js').drawGround>>} [ground] - what no label may cover
  * @returns {Flight[]}
  */
-export function placeFlights({ messages, named = [], atMs, frame, isCompact }, layout, ground = {}) {
+export function placeFlights({ messages, named = [], atMs, frame, isCompact, isLive }, layout, ground = {}) {
   const { places, hasLabels } = layout;
   const { crosses = [], titles = [] } = ground;
   const radius = layout.radius * (isCompact ? DISC_SHARE : 1);
@@ -107,7 +107,8 @@ export function placeFlights({ messages, named = [], atMs, frame, isCompact }, l
   return drawn.slice(-FLIGHTS_MAX).flatMap((message) => {
     const [from, to] = [placeOf(message.from), placeOf(message.to)];
     if (!from || !to || from === to) return [];
-    const isAlone = isNamed && !drawn.some((other) => other.from === message.to && other.to === message.from);
+    const isHalfway = isNamed || (isCompact && !isLive && message.fate !== 'waiting');
+    const isAlone = isHalfway && !drawn.some((other) => other.from === message.to && other.to === message.from);
     const lane = isAlone ? 0 : Math.min(ASIDE, radius / 4);
     const way = Math.hypot(to.x - from.x, to.y - from.y);
     const [dx, dy] = [(to.x - from.x) / way, (to.y - from.y) / way];
@@ -119,7 +120,7 @@ export function placeFlights({ messages, named = [], atMs, frame, isCompact }, l
     const boxesFor = (/** @type {number} */ width) => {
       const first = Math.min(edge + (Math.abs(dx) * width + Math.abs(dy) * height) / 2, way / 2);
       return dodges.map(([further, aside]) => {
-        const share = Math.min(1, Math.max(0, (isNamed ? 0.5 : shareOf(message, atMs)) + further));
+        const share = Math.min(1, Math.max(0, (isHalfway ? 0.5 : shareOf(message, atMs)) + further));
         const { x, y } = at(first + share * (way - 2 * first), aside);
         return { x: x - width / 2, y: y - height / 2, width, height };
       });

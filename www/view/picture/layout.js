@@ -38,8 +38,8 @@ const CARD_PADDING = { x: 1.9, y: 0.45 };
 const CARD_PITCH = 2.35;
 /** The most that a card's ring is wider than high. */
 const CARD_ASPECT_MAX = 3.4;
-/** A ring of four has room for two more nodes at its sides. */
-const SQUARE = { nodes: 4, nodesMax: 6 };
+/** A ring of four takes a share of the width, and so has room for two more nodes at its sides. */
+const SQUARE = { nodes: 4, nodesMax: 6, width: 0.6 };
 const LABELLED_MAX = 10;
 /** Nodes give up their labels before they get smaller than this. */
 const LABELLED_RADIUS_MIN = 1.15;
@@ -129,7 +129,7 @@ export function ringOrder(slots, count) {
 export function layOutRing(slots, count, { width, height }) {
   const points = ringOf(slots, slots > SQUARE.nodesMax ? width / height : 1);
   if (slots === SQUARE.nodes) {
-    for (const point of points) point.x = 0.5 + (point.x - 0.5) * Math.SQRT1_2;
+    for (const point of points) point.x = 0.5 + (point.x - 0.5) * SQUARE.width;
     points.push({ x: 0, y: 0.5 }, { x: 1, y: 0.5 });
   }
   let radius = Math.min(CARD_RADIUS_MAX, 0.6 + height / 16, height / 5, width / 11);

@@ -16,6 +16,8 @@ const ZIGZAG_STEP = 0.72;
 const ZIGZAG_AMPLITUDE = { least: 0.06, most: 0.25 };
 /** The space that a divide should leave around a node. */
 const CLEARANCE = 0.2;
+/** The same for the middle of a node's label. */
+const LABEL_CLEARANCE = 0.6;
 /** How far the divides' common point may move to the ring's centre to clear the nodes. At 0, two form a straight line. */
 const BENDS = [0, 0.15, 0.3, 0.5, 0.75, 1];
 /** The distance of a side's title from the edges of the picture, and from what is drawn in it. */
@@ -109,7 +111,8 @@ function choosePaths({ ring, places, radius, hasLabels, width, height }, gaps) {
       Math.min(...paths.flatMap((path) => points.map((point) => distanceTo(path, point))));
     const clearance = nearest(places);
     // Clearing the nodes comes first.
-    const rating = clearance < radius + CLEARANCE ? clearance - radius - CLEARANCE : Math.min(1, nearest(labelPoints));
+    const rating =
+      clearance < radius + CLEARANCE ? clearance - radius - CLEARANCE : Math.min(LABEL_CLEARANCE, nearest(labelPoints));
     return { paths, clearance, rating };
   });
   return rated.reduce((best, one) => (one.rating > best.rating ? one : best));
