@@ -45,6 +45,8 @@ const LABELLED_MAX = 10;
 const LABELLED_RADIUS_MIN = 1.15;
 const LABEL_HEIGHT = 1.35;
 const LABEL_HALF_WIDTH = 2.4;
+/** Half the width of a bold label in a wide font. */
+const LABEL_REACH = 2.6;
 const SAMPLES = 360;
 const WIDE = 1.4;
 const WIDE_FIVE = /** @type {const} */ ([
@@ -219,7 +221,7 @@ function closest(points) {
 /** The rectangle that a node's label may take. @param {Place} place @param {number} radius @returns {Box} */
 export function labelBox({ x, y, isLabelAbove }, radius) {
   const top = isLabelAbove ? y - radius - LABEL_HEIGHT : y + radius;
-  return { x: x - LABEL_HALF_WIDTH, y: top, width: 2 * LABEL_HALF_WIDTH, height: LABEL_HEIGHT };
+  return { x: x - LABEL_REACH, y: top, width: 2 * LABEL_REACH, height: LABEL_HEIGHT };
 }
 
 /** @param {Box} a @param {Box} b */
