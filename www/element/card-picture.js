@@ -43,11 +43,9 @@ const rings = new WeakMap();
 export function slotsOf({ lab, layout, model: { status } }, frame) {
   const { branch, frames } = status;
   const known = rings.get(lab);
-  const founders = lab.setup.cast.length;
-  if (known?.branch === branch && known.frames === frames)
-    return Math.max(known.slots, slotsFor(founders, frame.rows.length));
+  if (known?.branch === branch && known.frames === frames) return known.slots;
   const last = frame.frame >= frames ? frame : lab.frame({ frame: frames, isTextOnly: true });
-  const slots = slotsFor(founders, last.rows.length);
+  const slots = slotsFor(lab.setup.cast.length, last.rows.length);
   rings.set(lab, { branch, frames, slots });
   if (known?.branch === branch && known.slots !== slots)
     for (const host of layout.panes['over-time'].querySelectorAll('.moment-picture')) resizeRing(host, slots);

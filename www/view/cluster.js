@@ -14,7 +14,7 @@ import {
   sideLabel,
   throughHubs,
 } from './picture/ground.js';
-import { layOut, layOutRing, sidesOf } from './picture/layout.js';
+import { layOut, layOutRing, sidesOf, slotsFor } from './picture/layout.js';
 import { drawNodes, drawRings, colourOf, timeoutOf } from './picture/nodes.js';
 import { divide } from './picture/sides.js';
 
@@ -172,7 +172,7 @@ function draw(picture) {
   const sides = sidesOf(names, frame.cuts, down);
   const hasLegend = !isCompact && size.height >= LEGEND_FROM_HEIGHT;
   const height = size.height - (hasLegend ? LEGEND_HEIGHT : 0);
-  const slots = data.slots ?? length;
+  const slots = slotsFor(data.slots ?? 0, length);
   const arranged = sides.length === 1 ? data.arrange?.(size) : undefined;
   const ring = () => divide(isCompact ? layOutRing(slots, length, size) : layOut(length, { ...size, height }), sides);
   const layoutKey = `${size.width} ${height} ${slots} ${sides.join('|')} ${Boolean(arranged)}`;
