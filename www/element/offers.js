@@ -5,13 +5,13 @@
 import { linesOf } from './requests.js';
 import { isInteractive } from './scene.js';
 import { note } from './view-state.js';
-import { nextNumber, offersOf, requestTo } from '../run/offers.js';
+import { nextNumber, offersOf, requestTo } from './declared-offers.js';
 import { createQueue } from '../run/queue.js';
-import { usualFaults, usualRequest } from '../run/usual-offers.js';
+import { usualFaults, usualRequest } from './usual-offers.js';
 import { renderOffers } from '../view/offers.js';
 
 /** @import { Needs } from './needs.js' */
-/** @typedef {import('../run/offers.js').Offer} Offer */
+/** @typedef {import('./declared-offers.js').Offer} Offer */
 /** @typedef {Needs<'lab' | 'shown'> & {model: Pick<import('./scene.js').Scene['model'], 'frame' | 'marks'>}} Moment */
 
 /**

@@ -7,7 +7,7 @@ import { ladderData } from './ladder.js';
 import { PANELS } from './layout.js';
 import { drawRequests, linesOf } from './requests.js';
 import { showsTrace, titleOf } from './scene.js';
-import { proposedSide } from '../run/usual-offers.js';
+import { proposedSide } from './usual-offers.js';
 import { baselineOf, rulesOf } from '../text/enabled-rules.js';
 import { describeCounterexample } from '../text/counterexample.js';
 import { clock, left } from '../text/format.js';

@@ -31,7 +31,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {import('../view/over-time.js').InView} strip - which of the cards can be seen
  * @property {boolean} isFramed - it is the run of the lab's page, which adds the script and the model checker
  * @property {boolean} [isStory] - the page shows it as a story, so the drawer does not open by itself
- * @property {import('../run/offers.js').Home | null} declared - what its protocol declares for the lab's page
+ * @property {import('./declared-offers.js').Home | null} declared - what its protocol declares for the lab's page
  * @property {import('./home-tables.js').HomeCards | null} home - the columns of the home screen's cluster, if it is one
  * @property {(scene: Scene) => void} [restrict] - disables the controls that a real-time cluster lacks
  * @property {() => void} [onDraw] - lets the page's editor follow the run

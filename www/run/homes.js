@@ -4,7 +4,7 @@
  * the usual actions.
  */
 
-/** @typedef {import('./offers.js').Home} Home */
+/** @typedef {import('../element/declared-offers.js').Home} Home */
 
 /** @type {Promise<Home[]>} */
 let provided = Promise.resolve([]);

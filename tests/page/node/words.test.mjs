@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { suggest } from '../../../www/element/suggest.js';
+import { offersOf } from '../../../www/element/declared-offers.js';
+import { proposedSide, usualFaults, usualRequest } from '../../../www/element/usual-offers.js';
 import { clock, count, left, nextSpeed, speedWords } from '../../../www/text/format.js';
 import { openRaft } from '../../support/core.mjs';
 
@@ -45,39 +46,28 @@ test('speeds are clamped at both ends', () => {
 test('the majority side of a partition counts only running nodes', async () => {
   const lab = await openRaft('nodes a b c d e');
   await lab.advance({ untilMs: 0, eventsMax: 100 });
-  const partition = () =>
-    suggest(lab.frame())
-      .map((one) => one.command)
-      .find((command) => String(command).startsWith('partition'));
-  assert.equal(partition(), 'partition a b | c d e');
+  const second = () => proposedSide(lab.frame().rows)?.join(' ');
+  assert.equal(second(), 'c d e');
   await lab.act('crash e');
-  assert.equal(
-    partition(),
-    'partition a | b c d e',
-    'three of five running nodes are on one side, together with the crashed node',
-  );
-  assert.equal(suggest(lab.frame()).at(-1)?.title, 'Partition 1 | 4');
+  assert.equal(second(), 'b c d e', 'three of five running nodes are on one side, together with the crashed node');
   await lab.act('crash a');
-  assert.equal(partition(), 'partition b | a c d e');
-  assert.match(suggest(lab.frame()).at(-1)?.help, /Too few nodes are up for a majority/);
+  assert.equal(second(), 'a c d e');
   for (const name of ['b', 'c']) await lab.act(`crash ${name}`);
-  assert.equal(partition(), undefined, 'a single node has no peer to lose');
+  assert.equal(second(), undefined, 'a single node has no peer to lose');
 });
 
-test('the suggestion is to crash the leader, then to restart it', async () => {
+test('the usual actions crash the leader, and then restart it', async () => {
   const lab = await openRaft('nodes b a c d');
   await lab.advance({ untilMs: 2000, eventsMax: 100 });
-  assert.deepEqual(
-    suggest(lab.frame()).map((one) => one.command),
-    ['crash a', 'partition a | b c d'],
-  );
+  const lines = () => offersOf({ actions: usualFaults(lab.setup) }, lab.frame(), 1).flatMap((offer) => offer.lines);
+  assert.deepEqual(lines(), ['crash a', 'partition a | b c d']);
   const requests = [
     { verb: 'say', line: 'say {text}', title: '', help: '', example: '' },
     { verb: 'put', line: 'put {x}', title: '', help: '', example: 'put 1' },
   ];
-  assert.ok(suggest(lab.frame(), requests).some((one) => one.command === 'put 1 at a'));
+  assert.deepEqual(usualRequest({ requests }, { rows: lab.frame().rows, lines: [] }).lines, ['put 1 at a']);
   await lab.act('crash a');
-  assert.equal(suggest(lab.frame())[0]?.command, 'restart a');
+  assert.ok(lines().includes('restart a'));
   await lab.act('partition b | c d');
-  assert.ok(suggest(lab.frame()).some((one) => one.command === 'merge'));
+  assert.ok(lines().includes('merge'));
 });

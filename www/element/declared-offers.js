@@ -14,7 +14,7 @@
  *   {n}               a number that no request has used
  */
 
-import { leadingCell } from './request-defaults.js';
+import { leadingCell } from '../run/request-defaults.js';
 import { ringOrder, slotsFor } from '../view/picture/layout.js';
 
 /** @typedef {Pick<import('../engine/messages.js').Frame, 'rows' | 'cuts'>} Cluster */
@@ -33,7 +33,7 @@ import { ringOrder, slotsFor } from '../view/picture/layout.js';
  * @property {string} tab
  * @property {string} title - of the cluster; the build adds it to the script
  * @property {string[]} script - sets up the cluster
- * @property {import('../element/home-tables.js').HomeCards} cards
+ * @property {import('./home-tables.js').HomeCards} cards
  * @property {string[]} [newcomers] - names for added nodes
  * @property {Action[]} actions - the first one shows a failure and the recovery. The last is a request, which a node's
  *   menu offers too, with that node as the `{node}` of its last choice

@@ -2,13 +2,13 @@
  * The actions of a protocol that declares none. A node counts as a leader if one of its cells has the `leader` tone.
  */
 
-import { awaitedRole, leadingCell, leadingRole, piecesOf, takes, targetsOf } from './request-defaults.js';
+import { awaitedRole, leadingCell, leadingRole, piecesOf, takes, targetsOf } from '../run/request-defaults.js';
 
 /** @typedef {import('../engine/messages.js').Setup} Setup */
-/** @typedef {import('./request-defaults.js').Situation} Situation */
-/** @typedef {import('./offers.js').Offer} Offer */
+/** @typedef {import('../run/request-defaults.js').Situation} Situation */
+/** @typedef {import('./declared-offers.js').Offer} Offer */
 
-/** @param {Pick<Setup, 'roles'>} setup @returns {import('./offers.js').Action[]} */
+/** @param {Pick<Setup, 'roles'>} setup @returns {import('./declared-offers.js').Action[]} */
 export function usualFaults(setup) {
   const role = leadingRole(setup);
   const anyNode = { title: 'Crash {node}', lines: ['crash {node}'] };
