@@ -186,7 +186,7 @@ export const WORDS = {
     values:
       "'table' | 'over-time' | 'relations' | 'inside' | 'messages' | 'picture' | 'space-time' | 'clients' | 'logs'",
     words:
-      'The view to show: by default `table`, or `over-time` if your script writes its own tables and `controls` is not `full`. `table` includes the picture if the element is tall enough. ' +
+      'The view to show: by default `table`, or `over-time` if your script writes its own tables. With `controls="full"` it is `over-time`, except for a tour, a trace or more than 50 nodes. `table` includes the picture if the element is tall enough. ' +
       '`inside` requires a protocol with per-node tables, and `clients` one that serves client requests.',
   },
   columns: {
@@ -196,8 +196,8 @@ export const WORDS = {
   controls: {
     values: "'mini' | 'full' | 'none'",
     words:
-      '`mini`, the default, has playback controls; `full` adds tools that act on the cluster; ' +
-      '`none` shows only the table and its caption.',
+      '`mini`, the default, has playback controls; `full` is the screen of the lab page, with its actions and its tools; ' +
+      '`none` shows only the table and its caption, and with cards the way from one to the next.',
   },
   nohotkeys: { values: 'boolean', words: 'Disables keyboard shortcuts.' },
   keys: {

@@ -51,7 +51,7 @@ export function createCommands(needs) {
     const frame = withinStops(command, stopsOf(shown, status), status.frame);
     if (frame === null) await handlers[command.do](/** @type {never} */ (command));
     else await walk.seek(frame);
-    if (shown.tab === 'over-time' && endsAtTable(command, wasPlaying))
+    if (shown.tab === 'over-time' && !shown.isExact && endsAtTable(command, wasPlaying))
       shown.snapFrom = await exclusive(() => lab.status().frame);
   };
 }
@@ -101,8 +101,11 @@ function stepping({ lab, exclusive, shown, layout, playback, player, walk, menus
     await walk.step(1, 'key');
   };
   return /** @satisfies {Partial<Handlers>} */ ({
-    step: ({ by, unit = shown.unit }) =>
-      shown.tab === 'over-time' && unit === 'key' ? toTable(by) : walk.step(by, unit),
+    // The element's method names its unit.
+    step: ({ by, unit }) => {
+      const isByTable = shown.tab === 'over-time' && (unit ?? shown.unit) === 'key' && !(shown.isExact && unit);
+      return isByTable ? toTable(by) : walk.step(by, unit ?? shown.unit);
+    },
     now: toNow,
     // A selected table stays at its place on the screen. The live card stays selected, so that the cluster runs on.
     scroll: async ({ by }) => {

@@ -93,7 +93,7 @@ export async function openRun(host, given, show, signal) {
 async function beginStory(host, { text, src }, opened, written, signal) {
   const view = host.getAttribute('view');
   const isFull = host.getAttribute('controls') === 'full';
-  const hasCards = view ? view === 'over-time' : isFull && !host.getAttribute('tour');
+  const hasCards = view ? view === 'over-time' : host.hasAttribute('data-framed');
   const isPlain = isFull || (text === null && !src);
   if (!written[0] || opened.isPlaced || (isPlain && !hasCards)) return [];
   if (!view) opened.tab = 'over-time';

@@ -263,6 +263,7 @@ function arrived({ lab, shown, playback }, isOtherBranch, end) {
 
 /** @param {Needs<'host' | 'lab' | 'shown' | 'layout' | 'playback'>} needs @param {Partial<Look>} changed */
 function configure({ host, lab, shown, layout, playback }, { tab, controls, speed, hasKeys, label, labPage, columns }) {
+  if (tab) shown.isExact = false;
   if (tab !== undefined)
     shown.tab = tabOf(lab, tab ?? usualTab(lab, readLook(/** @type {import('./settings.js').ConsensusLab} */ (host))));
   if (controls) shown.controls = controls;

@@ -24,7 +24,9 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
   const first = tabOf(lab, VIEWS.find((one) => one.id === tab)?.id ?? asked ?? usualTab(lab, options));
   const tool = /** @type {(keyof typeof TOOLS)[]} */ (Object.keys(TOOLS)).find((id) => id === options.tool);
   const frame = first === 'over-time' && !lab.realTime ? lab.status().frame : undefined;
+  const isExact = options.tab === null && tab === '' && !options.isFramed && first === 'over-time';
   return {
+    isExact,
     tab: first,
     unit: unit ?? 'key',
     relation: relations[0]?.id ?? '',
@@ -36,7 +38,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     isFramed: options.isFramed,
     declared: own?.home ?? null,
     home: own?.isCluster ? own.home.cards : null,
-    snapFrom: isPlaced || isLinked ? undefined : frame,
+    snapFrom: isPlaced || isLinked || isExact ? undefined : frame,
     placedFrame: isPlaced || isLinked ? frame : undefined,
     failure: undefined,
     isExplained: null,

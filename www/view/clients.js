@@ -126,7 +126,7 @@ export function lanesOf(calls) {
 
 /** @param {ClientCall[]} calls @param {number} conflicts */
 function summary(calls, conflicts) {
-  if (calls.length === 0) return 'There are no client requests yet. Send one from the Clients tab.';
+  if (calls.length === 0) return 'There are no client requests yet. Send one under Tools.';
   const misfits = calls.filter(({ fits }) => !fits).length;
   const order = calls.some(({ place }) => place !== null)
     ? misfits === 0

@@ -91,7 +91,7 @@ function createView(host, data, send) {
     const by = KEYS[event.key];
     if (!by || !view.data.hasKeys || event.ctrlKey || event.altKey || event.metaKey) return;
     event.preventDefault();
-    send({ do: 'step', by, unit: 'key' });
+    send({ do: 'step', by });
   });
   const sizes = new ResizeObserver(() => {
     if (!view.root.isConnected) return;

@@ -174,3 +174,23 @@ eachBrowser('an embed with all controls has the same screen, and one without kee
   await view(page, 'notable');
   await poll(() => textOf(page, '.logs caption')).match(/^Notable steps 1 to/);
 });
+
+eachBrowser('a program reaches the same frames in the cards of an embed as in its table', async ({ open }) => {
+  const page = await open('/tests/data/pages/blank.html', LAPTOP);
+  const framesIn = (view) =>
+    page.evaluate(async (attribute) => {
+      await import('/pkg/element.js');
+      document.body.innerHTML = `<consensus-lab controls="full" scenario="raft/story-majority" ${attribute}></consensus-lab>`;
+      const element = document.body.firstChild;
+      const frames = [];
+      for (const move of [() => element.ready, () => element.step(1), () => element.step(1), () => element.seek(0)]) {
+        await move();
+        await new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)));
+        frames.push(element.frame);
+      }
+      return frames;
+    }, view);
+  const [inTable, inCards] = [await framesIn('view="table"'), await framesIn('')];
+  assert.deepEqual(inCards, inTable);
+  assert.equal(new Set(inTable).size, 4);
+});
