@@ -1,11 +1,9 @@
 /** The tables of the page's home screen. All have the same columns, and each differs visibly from the one before. */
 
-import { TIMER } from '../view/parts/column-plan.js';
-
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Mark} Mark */
 /** @typedef {import('../run/tables.js').Span} Span */
-/** Column ids from left to right, each with its least width in em. `timer` is the timeout. @typedef {Record<string, number>} Columns */
+/** Column ids, each with what it adds to the least width of a card, in a cell's em. @typedef {Record<string, number>} Columns */
 /**
  * The value of `data-home`, as JSON.
  * @typedef {object} HomeCards
@@ -16,12 +14,6 @@ import { TIMER } from '../view/parts/column-plan.js';
 /** What a card needs beside its columns, and the size of a cell's font in a card's. */
 const NAMES_EM = 2.2;
 const CELL_SIZE = 0.85;
-
-/** @param {Pick<Lab['setup'], 'columns'>} setup @param {Columns} wanted @returns {Map<number, number>} by column index */
-export function widthsOf({ columns }, wanted) {
-  const indexOf = (/** @type {string} */ id) => (id === 'timer' ? TIMER : columns.findIndex((one) => one.id === id));
-  return new Map(Object.entries(wanted).map(([id, width]) => [indexOf(id), width]));
-}
 
 /** The least width of a card with these columns, in its own em. @param {Columns} columns */
 export function cardEm(columns) {
@@ -37,7 +29,7 @@ export const isAction = ({ kind }) => kind === 'fault' || kind === 'repair' || k
  */
 export function isNews(lab, cards, span) {
   if ((lab.health?.(span.frame)?.sinceFrame ?? 0) > span.since) return true;
-  const columns = [...widthsOf(lab.setup, cards.tables).keys()];
+  const columns = lab.setup.columns.flatMap(({ id }, index) => (Object.hasOwn(cards.tables, id) ? index : []));
   const [before, after] = [span.since, span.frame].map((frame) => {
     const { rows, cuts } = lab.frame({ frame, since: frame });
     return JSON.stringify([cuts, rows.map(({ status, cells }) => [status, columns.map((index) => cells[index])])]);

@@ -2,10 +2,11 @@
 
 import { slotsOf, treeAt } from './card-picture.js';
 import { shownColumns } from './columns.js';
-import { widthsOf } from './home-tables.js';
 import { isInteractive, isStill } from './scene.js';
 import { NODES_MAX } from '../view/cluster.js';
 import { renderLiveCard } from '../view/live-card.js';
+import { liveColumns } from '../view/parts/card-columns.js';
+import { asCard } from '../view/parts/card-table.js';
 import { edgesOf } from '../view/picture/tree.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
@@ -46,10 +47,10 @@ function present(scene) {
   const isRunning = (/** @type {number} */ row) => frame.rows[row]?.status === 'running';
   const isPictured = names.length <= NODES_MAX;
   const common = { setup, frame, caption: 'Now', isInteractive: isInteractive(scene) };
-  const widths = shown.home && widthsOf(setup, shown.home.live);
-  const wishes = widths
-    ? { widths, columns: [], isCompact: true }
-    : { columns: shownColumns(scene), choice: shown.columnChoice, isNamed: shown.named.length > 0, isNarrow: true };
+  const { named, columnChoice: choice } = shown;
+  const fixed = shown.home ? Object.keys(shown.home.live) : undefined;
+  const ranks = liveColumns(setup, frame.rows, { used: shownColumns(scene), fixed, named, choice });
+  const wishes = { ranks, columns: named, isNamed: named.length > 0 };
   return {
     picture: {
       ...common,
@@ -64,8 +65,7 @@ function present(scene) {
       rate: 0,
       isCompact: true,
     },
-    table: { ...common, ...wishes, isPlaying: true },
+    table: asCard({ ...common, ...wishes, isPlaying: true }),
     health: lab.health?.(last),
-    hasEntryKey: setup.columns.some(({ kind }, index) => kind === 'sequence' && widths?.has(index)),
   };
 }

@@ -5,7 +5,7 @@
 import { drawCardPicture, drawWrittenPicture, slotsOf, treeAt } from './card-picture.js';
 import { namedFor, noteUsedColumns } from './columns.js';
 import { loadedSteps, withViolations } from './failures.js';
-import { cardEm, isAction, widthsOf } from './home-tables.js';
+import { cardEm, isAction } from './home-tables.js';
 import { drawLiveCard } from './live-card.js';
 import { clockOf, isCounted, isInteractive, showsTrace } from './scene.js';
 import { REQUIRED_COLUMNS, isUnrecorded } from './table-series.js';
@@ -20,6 +20,7 @@ import { addMistake } from '../view/explanation.js';
 import { needsHelp, renderHealthReason } from '../view/health.js';
 import { closeOverTime, renderOverTime } from '../view/over-time.js';
 import { cardColumns } from '../view/parts/card-columns.js';
+import { asCard } from '../view/parts/card-table.js';
 import { renderTable } from '../view/parts-table.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
@@ -156,18 +157,16 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   const ranks = cardColumns(setup, frame.rows, {
     declared: [...own.slice(0, table.frame === explanation?.frame ? REQUIRED_COLUMNS : 1), ...shared, ...own],
     required: shared.length > 0 ? REQUIRED_COLUMNS : 1,
+    fixed: shown.home && !written ? Object.keys(shown.home.tables) : undefined,
     named: columns,
     choice: shown.columnChoice,
   });
-  const wishes =
-    shown.home && !written
-      ? { widths: widthsOf(setup, shown.home.tables), columns: [] }
-      : { ranks, columns, isNamed: columns.length > 0, isWhole: Boolean(written) };
+  const wishes = { ranks, columns, isNamed: columns.length > 0, isWhole: Boolean(written) };
   // A table that has none before it would mark every cell.
   const isFirst = frame.rows.every(({ statusWas }) => statusWas === 'absent');
   const marked = isFirst ? withViolations(lab, lab.frame({ frame: table.frame, since: table.frame })) : frame;
   /** @type {import('../view/over-time.js').Card['drawTable']} */
-  const drawTable = (nodes) => renderTable(hosts.table, { ...still, ...wishes, frame: marked, nodes }, send);
+  const drawTable = (nodes) => renderTable(hosts.table, asCard({ ...still, ...wishes, frame: marked, nodes }), send);
   const named = table.text === undefined ? caption.messages.map(([message, style]) => ({ ...message, ...style })) : [];
   const pictured = { ...still, named, slots: slotsOf(scene, frame) };
   const grownAt = shown.isFree || shown.home ? table.frame : (explanation?.frame ?? tables.at(-1)?.frame ?? 0);

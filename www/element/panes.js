@@ -22,6 +22,7 @@ export const loadPaneStyle = () =>
       'style/explanation.css',
       'style/over-time.css',
       'style/live-card.css',
+      'style/card-table.css',
       'style/relations.css',
       'style/lists.css',
       'style/mode.css',

@@ -1,6 +1,6 @@
 /**
  * The card at the end of a running cluster's strip: its picture, its cells and its health, as they are now. Between two
- * renders it moves the messages, timers and clocks by itself, which asks nothing of the lab.
+ * renders it moves the messages, rings and clocks by itself, which asks nothing of the lab.
  */
 
 import { moveMessages, renderCluster } from './cluster.js';
@@ -8,14 +8,12 @@ import { h, once, setAttribute, setText } from './dom.js';
 import { statusOf } from './health.js';
 import { prose } from './parts/prose.js';
 import { renderTable } from './parts-table.js';
-import { entryKey, moveTimers } from './state.js';
 
 /**
  * @typedef {object} LiveData
  * @property {import('./cluster.js').ClusterData} picture
  * @property {import('./state.js').StateData} table
  * @property {import('../engine/messages.js').Health | null | undefined} health
- * @property {boolean} hasEntryKey - the table has a log, and no legend of its own
  */
 /**
  * @typedef {object} Clock
@@ -71,27 +69,22 @@ function build(host) {
     picture: h('div', { class: 'moment-picture' }),
     table: h('div', { class: 'moment-table', role: 'group', 'aria-label': 'Current table', tabindex: 0 }),
     caption: h('div', { class: 'caption', role: 'status' }),
-    key: h('div', { class: 'state-foot' }),
   };
-  const { title, time, status, picture, table, caption, key } = parts;
+  const { title, time, status, picture, table, caption } = parts;
   const head = h('div', { class: 'moment-head' }, title, time, status);
   const look = { class: 'card moment live-card', role: 'group', 'aria-label': 'The cluster now' };
-  const container = h('div', look, head, picture, table, caption, key);
+  const container = h('div', look, head, picture, table, caption);
   host.replaceChildren(container);
   return { ...parts, container };
 }
 
 /** @param {Card} card */
-function drawWords({ container, caption, key, data: { health, table, hasEntryKey } }) {
+function drawWords({ container, caption, data: { health, table } }) {
   const names = table.frame.rows.map(({ name }) => name);
   setAttribute(container, 'data-health', health?.status);
   once(caption, `${health?.headline} ${health?.text}`, () => {
     caption.replaceChildren();
     if (health) caption.append(h('h3', {}, ...prose(health.headline, names)), h('p', {}, ...prose(health.text, names)));
-  });
-  once(key, String(hasEntryKey), () => {
-    key.hidden = !hasEntryKey;
-    key.replaceChildren(h('span', { class: 'entry-key' }, ...entryKey(table.setup, false)));
   });
 }
 
@@ -108,7 +101,6 @@ function move(card) {
   card.pictured = messages.length;
   if (at - card.countedAt >= COUNT_MS) {
     card.countedAt = at;
-    moveTimers(card.table, atMs - frame.timeMs);
     drawHead(card, nowMs);
   }
   if (card.isMoving || !clock.isRunning) return;

@@ -37,7 +37,9 @@ import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from './parts/seq
  * @property {Set<string>} [differs] - cells that differ from another run, as "node:column", by numbers or by name and id
  * @property {() => Frame[]} [samples] - frames of the whole run, to find the widths of columns before they are needed;
  *   compact tables with the same samples have the same columns
- * @property {readonly string[]} [nodes] - a compact table has only these rows; one that has not started is blank
+ * @property {import('./parts/card-table.js').CardLook} [card] - what a card draws in its own way. It is passed in, so
+ *   that a page without cards does not load it
+ * @property {readonly string[]} [nodes] - a card has only these rows; one that has not started is blank
  * @property {boolean} [isInteractive] - a node's name opens its menu
  * @property {boolean} [hasColumnMenu]
  * @property {HTMLElement} [footHost] - where the legend goes, if not below the table in its host
@@ -45,6 +47,14 @@ import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from './parts/seq
  * @property {boolean} [isSkimmed] - frames pass too fast to read, so timers are not updated and no row is removed
  * @property {number} [aheadMs] - how far the clock is past the frame
  * @typedef {TableData & import('./parts/column-plan.js').Wishes} StateData
+ */
+
+/**
+ * How a column of sequences is drawn in one frame.
+ * @typedef {object} SequenceLook
+ * @property {string} key - identifies what the rows have in common
+ * @property {() => Node} heading - follows the column's title
+ * @property {(row: Row) => ReturnType<typeof sequenceCell>} cell
  */
 
 /**
@@ -60,7 +70,8 @@ import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from './parts/seq
  * @property {Slot[]} slots
  * @property {string} layout - identifies the slots
  * @property {Map<string, string>} labels
- * @property {Map<number, Window>} windows - by column
+ * @property {Map<number, SequenceLook>} sequences - by column
+ * @property {Window | undefined} window - of the first sequence, which the user can page through
  * @property {{frame: string, start: number} | null} paged - the user's position in the sequence, valid for one frame
  * @property {WeakMap<Element, string>} drawn - identifies what an element shows
  * @property {Set<string>} unfolded
@@ -69,9 +80,6 @@ import { sequenceCell, sequenceHeading, sequenceOf, windowOf } from './parts/seq
 
 /** @type {WeakMap<Element, Table>} */
 const tables = new WeakMap();
-
-/** The running timer that a cell shows. @type {WeakMap<Element, Row['timers'][number] | undefined>} */
-const timers = new WeakMap();
 
 /** The widths in em that are assumed for a host that is not displayed. */
 const DEFAULT_WIDTH = { compact: 24.8, usual: 48 };
@@ -94,14 +102,6 @@ export function renderState(host, data, send) {
   const state = known?.data.setup === data.setup && known.table.parentNode === host ? known : build(host, data, send);
   Object.assign(state, { data, send });
   draw(host, state);
-}
-
-/** Advances the timers to a later time in the same frame. @param {HTMLElement} host @param {number} aheadMs */
-export function moveTimers(host, aheadMs) {
-  for (const td of host.querySelectorAll('td.kind-timer')) {
-    const timer = timers.get(td);
-    if (timer) drawTimeLeft(td, timer, aheadMs);
-  }
 }
 
 /** The indices of the columns that a host's table shows. @param {HTMLElement} host */
@@ -144,7 +144,8 @@ function build(host, data, send) {
     slots: [],
     layout: '',
     labels: new Map(),
-    windows: new Map(),
+    sequences: new Map(),
+    window: undefined,
     paged: null,
     drawn: new WeakMap(),
     unfolded: new Set(),
@@ -165,7 +166,7 @@ function build(host, data, send) {
     return true;
   };
   // A table with ranks chooses its columns only once, so it cannot wait for its width.
-  if (data.isCompact && !data.ranks && !data.widths) state.survey.scale = lastScale;
+  if (data.isCompact && !data.ranks) state.survey.scale = lastScale;
   else measure();
   const sizes = new ResizeObserver(() => {
     if (measure()) requestAnimationFrame(() => draw(host, state));
@@ -180,7 +181,7 @@ function build(host, data, send) {
 /** @param {HTMLElement} host @param {Table} state */
 function draw(host, state) {
   const { table, data, survey } = state;
-  const { setup, frame, isCompact = false } = data;
+  const { setup, frame, card, isCompact = false } = data;
   const hostWidth = state.hostWidth || (isCompact ? DEFAULT_WIDTH.compact : DEFAULT_WIDTH.usual);
   const everyColumn = [...setup.columns.keys()];
   const shown = new Set([...data.columns, ...state.slots.map(({ index }) => index)]);
@@ -189,9 +190,9 @@ function draw(host, state) {
   observe(survey, setup, [...sampled, ...frame.rows], measured);
   const failed = frame.rows.filter(({ cells }) => cells.some(({ isFailed }) => isFailed));
   const planned = sampled.length > 0 ? [...sampled, ...failed] : frame.rows;
-  const kept =
-    data.ranks && state.layout ? { ...data, ranks: new Map(state.slots.map(({ index }) => [index, 0])) } : data;
-  let plan = planColumns(setup, survey, kept, planned, hostWidth);
+  const isSettled = data.ranks && state.layout && !data.isPlaying;
+  const kept = isSettled ? { ...data, ranks: new Map(state.slots.map(({ index }) => [index, 0])) } : data;
+  let plan = (card?.plan ?? planColumns)(setup, survey, kept, planned, hostWidth);
   // A column that a failure or an explanation brings in has not been measured in this frame.
   if (plan.slots.some(({ index }) => index !== TIMER && !measured.includes(index))) {
     observe(survey, setup, frame.rows, everyColumn);
@@ -203,21 +204,21 @@ function draw(host, state) {
     Object.assign(state, { layout, slots, labels: chipLabels(survey.names), drawn: new WeakMap() });
     drawColumns(state, nameWidth);
   }
-  if (data.ranks || data.widths) {
+  if (data.ranks) {
     const share = (hostWidth - 0.1) / slots.reduce((sum, { width }) => sum + width, nameWidth);
     table.style.fontSize =
-      share < 1 && (share >= SHRUNK_MIN || data.widths) ? `calc(var(--cell) * ${Math.floor(share * 20) / 20})` : '';
+      share < 0.999 && share >= SHRUNK_MIN ? `calc(var(--cell) * ${Math.floor(share * 20) / 20})` : '';
   } else table.style.fontSize = '';
   if (data.corner && !data.heading) setText(/** @type {Element} */ (table.querySelector('th > span')), data.corner);
-  setText(/** @type {Element} */ (table.caption?.firstChild), data.caption ?? '');
-  drawWindows(state);
+  setText(/** @type {Element} */ (table.caption?.firstChild), (data.caption ?? '') + (card?.remark ?? ''));
+  drawSequences(state);
 
   // While frames are skimmed, a node that has not started yet keeps its row, so that the table keeps its height.
   const nodes = new Set(frame.rows.map(({ node }) => node));
   const absent = data.isSkimmed ? state.rows.filter(({ node }) => !nodes.has(node)) : [];
   state.rows = [...frame.rows, ...absent];
   const drawWhenVisible = state.inView.begin(state.rows.length);
-  const chosen = data.nodes?.map((name) => frame.rows.find((row) => row.name === name) ?? '') ?? frame.rows;
+  const { rows: chosen = frame.rows, firsts = [] } = card?.arrange(frame.rows, data.nodes) ?? {};
   const groups = isCompact ? [{ title: '', rows: chosen }] : rowGroups(frame);
   /** @type {(Row | string)[]} */
   const lines = groups.flatMap(({ title, rows }) => (title ? [title, ...rows] : rows));
@@ -233,8 +234,8 @@ function draw(host, state) {
         setAttribute(/** @type {Element} */ (tr.firstChild), 'colspan', slots.length + 1);
         setText(/** @type {Element} */ (tr.firstChild), line);
       } else if (!nodes.has(line.node)) drawWhenVisible(tr, () => setAttribute(tr, 'class', 'absent'));
-      else if (state.drawn.has(tr)) drawWhenVisible(tr, () => drawRow(tr, line, state));
-      else drawRow(tr, line, state);
+      else if (state.drawn.has(tr)) drawWhenVisible(tr, () => drawRow(tr, line, state, firsts.includes(line)));
+      else drawRow(tr, line, state, firsts.includes(line));
     },
   );
   drawFoot(host, state);
@@ -242,7 +243,7 @@ function draw(host, state) {
 }
 
 /** @param {Table} state @param {number} nameWidth */
-function drawColumns({ table, slots, data: { setup, isCompact, isNarrow, heading } }, nameWidth) {
+function drawColumns({ table, slots, data: { setup, card, isCompact, isNarrow, heading } }, nameWidth) {
   const widths = [nameWidth, ...slots.map(({ width }) => width)];
   // The last column takes the remaining width, though its cells do not grow with it.
   const columns = widths.map((width, place) => {
@@ -253,11 +254,15 @@ function drawColumns({ table, slots, data: { setup, isCompact, isNarrow, heading
   table.querySelector('colgroup')?.replaceChildren(...columns);
   table.style.setProperty('--last', `${(widths.at(-1) ?? 0) - 0.3}em`);
   table.style.minWidth = `${widths.reduce((sum, width) => sum + width)}em`;
-  table.className = `state${isCompact ? ' is-compact' : ''}${isCompact || isNarrow ? ' is-tight' : ''}`;
+  const tight = `${isCompact ? ' is-compact' : ''}${isCompact || isNarrow ? ' is-tight' : ''}`;
+  table.className = `state${card ? ' is-card' : tight}`;
+  const { committedLabel, pendingLabel } = setup.appearance;
   const heads = slots.map(({ index, kind, title }) => {
     const { help = '', isDurable = false } = setup.columns[index] ?? {};
-    const look = { scope: 'col', class: `kind-${kind}`, title: `${help}${isDurable ? ' Kept on disk.' : ''}` || null };
-    return h('th', look, h('span', { class: kind === 'sequence' && 'visually-hidden', text: title }));
+    const key = kind === 'sequence' ? ` Solid: ${committedLabel}. Outlined: ${pendingLabel}.` : '';
+    const tip = `${help}${isDurable ? ' Kept on disk.' : ''}${key}`.trim();
+    const look = { scope: 'col', class: `kind-${kind}`, title: tip || null };
+    return h('th', look, h('span', { class: kind === 'sequence' && !card && 'visually-hidden', text: title }));
   });
   const corner = h(
     'th',
@@ -267,29 +272,40 @@ function drawColumns({ table, slots, data: { setup, isCompact, isNarrow, heading
   table.tHead?.rows[0]?.replaceChildren(corner, ...heads);
 }
 
-/** Chooses the window of each sequence, and draws its indices in the heading. @param {Table} state */
-function drawWindows(state) {
-  const { frame, setup } = state.data;
+/** Chooses the indices that each sequence shows, and draws them in its heading. @param {Table} state */
+function drawSequences(state) {
+  const { frame, setup, card } = state.data;
   if (state.paged?.frame !== `${frame.branch}.${frame.frame}`) state.paged = null;
-  state.windows = new Map();
+  Object.assign(state, { sequences: new Map(), window: undefined });
   const isViolated = frame.mark === 'failure' || frame.properties.some(({ standing }) => standing === 'broken');
   for (const [place, slot] of state.slots.entries()) {
-    const { index, kind, title, width } = slot;
-    if (kind !== 'sequence') continue;
-    const capacity = indicesIn(state.survey, slot);
-    const slotWidth = `${((width - SEQUENCE_PADDING) / capacity).toFixed(2)}em`;
-    if (state.table.style.getPropertyValue('--slot') !== slotWidth) state.table.style.setProperty('--slot', slotWidth);
-    const window = windowOf(frame.rows, index, capacity, state.paged?.start, isViolated);
-    state.windows.set(index, window);
+    if (slot.kind !== 'sequence') continue;
+    const look =
+      card?.sequence(frame.rows, slot, setup.appearance, { scale: state.survey.scale, isViolated }) ??
+      windowLook(state, slot, isViolated);
+    state.sequences.set(slot.index, look);
     const head = /** @type {HTMLElement} */ (state.table.tHead?.rows[0]?.cells[place + 1]);
-    once(head, `${window.indices}|${window.wide}`, () =>
-      head.replaceChildren(head.firstChild ?? '', sequenceHeading(window, title, setup.appearance.indexPrefix)),
-    );
+    once(head, look.key, () => head.replaceChildren(head.firstChild ?? '', look.heading()));
   }
 }
 
-/** @param {HTMLElement} tr @param {Row} row @param {Table} state */
-function drawRow(tr, row, state) {
+/** @param {Table} state @param {Slot} slot @param {boolean} isViolated @returns {SequenceLook} */
+function windowLook(state, slot, isViolated) {
+  const { frame, setup } = state.data;
+  const capacity = indicesIn(state.survey, slot);
+  const slotWidth = `${((slot.width - SEQUENCE_PADDING) / capacity).toFixed(2)}em`;
+  if (state.table.style.getPropertyValue('--slot') !== slotWidth) state.table.style.setProperty('--slot', slotWidth);
+  const window = windowOf(frame.rows, slot.index, capacity, state.paged?.start, isViolated);
+  state.window ??= window;
+  return {
+    key: JSON.stringify([window.indices, window.wide, window.conflict]),
+    heading: () => sequenceHeading(window, slot.title, setup.appearance.indexPrefix),
+    cell: (row) => sequenceCell(row, slot.index, window, setup.appearance),
+  };
+}
+
+/** @param {HTMLElement} tr @param {Row} row @param {Table} state @param {boolean} startsSide - of a partition */
+function drawRow(tr, row, state, startsSide) {
   const { slots, drawn, data } = state;
   if (!drawn.has(tr)) {
     drawn.set(tr, '');
@@ -301,7 +317,7 @@ function drawRow(tr, row, state) {
       () => h('td', { part: 'cell' }),
     );
   }
-  setAttribute(tr, 'class', row.status);
+  setAttribute(tr, 'class', startsSide ? `${row.status} starts-side` : row.status);
   const term = row.cells[data.setup.columns.findIndex(({ kind }) => kind === 'term')];
   const hue = termClass(term ? Number(term.text) : 1);
   drawName(/** @type {HTMLElement} */ (tr.firstChild), row, state);
@@ -336,31 +352,29 @@ function drawName(/** @type {HTMLElement} */ th, /** @type {Row} */ row, /** @ty
 
 /** @param {HTMLElement} td @param {Row} row @param {Slot} slot @param {string} hue @param {Table} state */
 function drawCell(td, row, slot, hue, state) {
-  const { index, kind, isRoomy } = slot;
-  const { setup, differs, isCompact } = state.data;
+  const { index, kind, width, isRoomy } = slot;
+  const { setup, differs, card, isCompact } = state.data;
   const cell = row.cells[index];
   if (!cell) return;
   const key = `${row.node}:${index}`;
   const id = setup.columns[index]?.id;
   const isDifferent = [key, `${row.node}:${id}`, `${row.name}:${id}`].some((one) => differs?.has(one));
   const isUnfolded = state.unfolded.has(key);
-  const window = state.windows.get(index);
+  const look = state.sequences.get(index);
   const context = [
     row.status,
     row.statusWas,
     cell.drawing?.kind === 'tally' && hue,
     isDifferent,
     isUnfolded,
-    window?.indices,
-    window?.wide,
-    window?.conflict,
+    look?.key,
   ];
   const signature = JSON.stringify([cell, context]);
   if (state.drawn.get(td) === signature) return;
   state.drawn.set(td, signature);
 
   const isDown = row.status === 'crashed' || row.status === 'left';
-  const sequence = window && sequenceOf(cell.drawing) && sequenceCell(row, index, window, setup.appearance);
+  const sequence = sequenceOf(cell.drawing) && look?.cell(row);
   const isLost = isDown && kind !== 'role' && cell.text === '' && !cell.drawing?.kind.startsWith('seq');
   const isBlank = isLost || (row.statusWas === 'absent' && cell.values.length === 0);
   const isChanged = sequence ? sequence.element.querySelector('.changed') !== null : cell.isChanged && !isBlank;
@@ -377,10 +391,18 @@ function drawCell(td, row, slot, hue, state) {
     if (!state.unfolded.delete(key)) state.unfolded.add(key);
     drawCell(td, row, slot, hue, state);
   };
-  const isFixed = state.data.widths !== undefined;
   const fold = { isUnfolded: isUnfolded || Boolean(state.data.isWhole), onUnfold: isCompact ? null : onUnfold };
-  if (!sequence && !isLost)
-    box.append(...cellContent(kind, cell, { row, isRoomy, isFixed, labels: state.labels, hue, fold }));
+  const given = {
+    row,
+    isRoomy,
+    isCard: Boolean(card),
+    labels: state.labels,
+    hue,
+    fold,
+    width,
+    scale: state.survey.scale,
+  };
+  if (!sequence && !isLost) box.append(...(card?.content ?? cellContent)(kind, cell, given));
   const remarks = [cell.isFailed && 'violation', isDifferent && 'differs', isLost && 'lost'].filter(Boolean);
   // Keeping the outer box lets the browser lay out its content alone.
   const outer = td.firstElementChild ?? td.appendChild(h('div'));
@@ -403,14 +425,7 @@ function drawTimer(td, row, hue, { data: { isSkimmed, aheadMs = 0 } }) {
   setAttribute(box, 'class', `cell timeout ${hue}`);
   setAttribute(box, 'title', timer?.title);
   show(meter, timer !== undefined);
-  timers.set(td, row.status === 'running' ? timer : undefined);
-  if (timer) drawTimeLeft(td, timer, aheadMs);
-  else setText(left, isDown ? '' : '–');
-}
-
-/** @param {Element} td @param {Row['timers'][number]} timer @param {number} aheadMs */
-function drawTimeLeft(td, timer, aheadMs) {
-  const [meter, left] = /** @type {[HTMLElement, HTMLElement]} */ ([...(td.firstElementChild?.children ?? [])]);
+  if (!timer) return setText(left, isDown ? '' : '–');
   const leftMs = timer.isHeld ? timer.leftMs : Math.max(0, timer.leftMs - aheadMs);
   meter.style.setProperty('--share', Math.min(1, leftMs / (timer.totalMs || 1)).toFixed(2));
   setText(
@@ -420,7 +435,7 @@ function drawTimeLeft(td, timer, aheadMs) {
 }
 
 /** What filled, hollow and struck entries mean. @param {Setup} setup @param {boolean} hasStruck */
-export function entryKey({ appearance: { committedLabel, pendingLabel } }, hasStruck) {
+function entryKey({ appearance: { committedLabel, pendingLabel } }, hasStruck) {
   const item = (/** @type {string} */ kind, /** @type {string} */ label) =>
     h('span', {}, h('i', { class: `entry t0 ${kind}` }), label);
   return [
@@ -432,9 +447,8 @@ export function entryKey({ appearance: { committedLabel, pendingLabel } }, hasSt
 
 /** The legend of the sequence, buttons that move its window, and the button of the column menu. */
 function drawFoot(/** @type {HTMLElement} */ host, /** @type {Table} */ state) {
-  const { foot, data, table, send } = state;
+  const { foot, data, table, window, send } = state;
   const [pager, key] = /** @type {[HTMLElement, HTMLElement]} */ ([...foot.children]);
-  const [window] = state.windows.values();
   show(foot, !data.isCompact && (window !== undefined || Boolean(data.hasColumnMenu)));
   if (foot.hidden) return;
   const { indexPrefix } = data.setup.appearance;
@@ -466,7 +480,7 @@ function pageButton(host, state, direction) {
     icon(direction < 0 ? 'back' : 'forward'),
   );
   element.addEventListener('click', () => {
-    const [{ indices } = { indices: [] }] = state.windows.values();
+    const indices = state.window?.indices ?? [];
     const { branch, frame } = state.data.frame;
     state.paged = { frame: `${branch}.${frame}`, start: (indices[0] ?? 0) + direction * indices.length };
     draw(host, state);

@@ -74,7 +74,7 @@ eachBrowser.main('the bare address runs Raft on workers, and one key crashes its
   await crash(page);
   await untilTable(page, 'Recovered in');
   const restart = await offered(page, 1);
-  await poll(() => textInPage(page, restart)).match(/^Restart [a-e]$/);
+  await poll(() => textInPage(page, restart)).match(/^Restart [A-E]$/);
   const targets = await clickTargets(page);
   assert.ok(targets.length <= TARGETS_MAX, targets.join(' | '));
 
@@ -110,7 +110,7 @@ eachBrowser('the live card moves, stays in view while one goes back, and has the
   const page = await open(PAGE, LAPTOP);
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.live-card .dart'));
   const heads = () => textsOf(page, '.live-card thead th > :first-child');
-  await poll(heads).deepEqual(['Node', 'Role', 'Term', 'Voted for', 'Votes', 'Timeout', 'Log']);
+  await poll(heads).deepEqual(['Node', 'Role', 'Term', 'Voted for', 'Log']);
   await poll(() => boxOf(page, '.live-card')).satisfies(({ right }) =>
     assert.ok(right > LAPTOP.width - 50, 'it fills the free width'),
   );
@@ -144,7 +144,7 @@ eachBrowser('the live card moves, stays in view while one goes back, and has the
   await poll(async () => {
     const [frame, timeLeft] = await ask(page, ({ frame, shadowRoot }) => [
       frame,
-      shadowRoot.querySelector('.live-card .timer-left').textContent,
+      [...shadowRoot.querySelectorAll('.live-card .node-ring')].map(({ outerHTML }) => outerHTML).join(),
     ]);
     readings.set(frame, (readings.get(frame) ?? new Set()).add(timeLeft));
     return readings.get(frame);
@@ -195,7 +195,7 @@ eachBrowser(
       element.addEventListener('lab-framechange', ({ detail }) => frames.add(detail.frame));
       while (frames.size < 10) {
         await new Promise(requestAnimationFrame);
-        const rings = element.shadowRoot.querySelectorAll('.live-card :is(.node-ring, .timeout)');
+        const rings = element.shadowRoot.querySelectorAll('.live-card .node-ring');
         looks.add([...rings].map(({ innerHTML }) => innerHTML).join());
       }
       return [frames.size, looks.size];

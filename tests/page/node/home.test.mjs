@@ -58,7 +58,7 @@ for (const home of allHomes()) {
 
   test(`${home.tab} has the columns that its cards name, and no warning`, async () => {
     const lab = await openLab(home.script.join('\n'), { seed: '1' });
-    const ids = ['timer', ...lab.setup.columns.map(({ id }) => id)];
+    const ids = lab.setup.columns.map(({ id }) => id);
     for (const id of Object.keys({ ...home.cards.tables, ...home.cards.live })) assert.ok(ids.includes(id), id);
     await lab.advance({ untilMs: 20_000, eventsMax: 100_000 });
     assert.deepEqual(lab.status().notices, []);
@@ -113,9 +113,9 @@ test('in the picture, a newcomer moves no node and covers none', () => {
 
 test('a peer that is added during a partition stays on the side of its contact', async () => {
   const home = allHomes().find(({ key }) => key === 'watercraft');
-  const lab = await openLab([...home.script, 'at 9s partition a | b c | d', 'run 30s'].join('\n'), { seed: '1' });
+  const lab = await openLab([...home.script, 'at 9s partition A | B C | D', 'run 30s'].join('\n'), { seed: '1' });
   await lab.finish();
   const { lines } = offersOf(home, lab.frame(), 1).find(({ title }) => title === 'Add a peer');
-  assert.deepEqual(lines, ['spawn e through b', 'partition a | b c e | d']);
+  assert.deepEqual(lines, ['spawn E through B', 'partition A | B C E | D']);
   lab.dispose();
 });

@@ -9,7 +9,9 @@
  * @typedef {object} Wanted
  * @property {readonly string[]} declared - the ids of the columns that the headline is about, the most important first
  * @property {number} [required] - so many of those are shown even where they do not fit
- * @property {readonly number[]} [named] - the author's columns, which replace the declared and the usual ones
+ * @property {readonly string[] | undefined} [fixed] - the ids of the page's columns for all tables, which replace the
+ *   declared and the usual ones
+ * @property {readonly number[]} [named] - the author's columns, which replace all of those
  * @property {Map<number, boolean>} [choice] - the columns that the reader has turned on or off
  */
 
@@ -19,7 +21,8 @@
  * @param {Wanted} wanted
  * @returns {Map<number, number>} ranks by column index: 0 is always shown, and the others in their order while they fit
  */
-export function cardColumns({ columns, appearance }, rows, { declared, required = 1, named = [], choice = new Map() }) {
+export function cardColumns({ columns, appearance }, rows, wanted) {
+  const { declared, required = 1, fixed, named = [], choice = new Map() } = wanted;
   const all = [...columns.keys()];
   const indicesOf = (/** @type {readonly string[]} */ ids) =>
     [...new Set(ids)].map((id) => columns.findIndex((column) => column.id === id)).filter((index) => index >= 0);
@@ -29,15 +32,32 @@ export function cardColumns({ columns, appearance }, rows, { declared, required 
   if (named.length === 0) {
     const own = indicesOf(declared);
     const failed = all.filter((index) => rows.some(({ cells }) => cells[index]?.isFailed));
-    always.push(...own.slice(0, required));
+    always.push(...(fixed ? indicesOf(fixed) : own.slice(0, required)));
     if (!failed.some((index) => always.includes(index))) always.push(...failed.slice(0, 1));
     const usual = indicesOf(appearance.tableColumns ?? []);
     const others = usual.length > 0 ? usual : undeclared(columns, rows);
+    // The usual columns keep the cards alike. Those of a failure, which requires several, are about its own columns.
+    const steady = required > 1 ? [] : usual.filter((index) => hasValue(rows, index));
     const isEmptyLog = (/** @type {number} */ index) => columns[index]?.kind === 'sequence' && !hasValue(rows, index);
-    further.push(...failed, ...usual.slice(0, 1), ...own, ...others.filter((index) => !isEmptyLog(index)));
+    const rest = [...others.filter((index) => !isEmptyLog(index)), ...others];
+    if (!fixed) further.push(...failed, ...usual.slice(0, 1), ...steady, ...own, ...rest);
   }
   const shown = [...new Set([...always, ...further])].filter((index) => choice.get(index) !== false);
   return new Map(shown.map((index, place) => [index, always.includes(index) ? 0 : place + 1]));
+}
+
+/**
+ * The columns of the live card: the usual ones, and then those in use. They do not depend on what the cells hold now,
+ * except for a violation.
+ * @param {Pick<Setup, 'columns' | 'appearance'>} setup
+ * @param {Row[]} rows
+ * @param {Omit<Wanted, 'declared'> & {used: readonly number[]}} wanted
+ */
+export function liveColumns(setup, rows, { used, ...wanted }) {
+  const inUse = used.flatMap((index) => setup.columns[index] ?? []).sort((one, other) => one.place - other.place);
+  const declared = [...(setup.appearance.tableColumns ?? []), ...inUse.map(({ id }) => id)];
+  const failed = rows.filter(({ cells }) => cells.some(({ isFailed }) => isFailed));
+  return cardColumns(setup, failed, { ...wanted, declared });
 }
 
 /**

@@ -14,7 +14,7 @@ import { valueParts, wasPart } from './was-now.js';
  * @typedef {object} CellContext
  * @property {Row} row
  * @property {boolean} isRoomy
- * @property {boolean} [isFixed] - the column does not widen for its content, which is set briefly
+ * @property {boolean} [isCard] - a change is set on one line, and equal values of peers are named once
  * @property {Map<string, string>} labels - the chip label of every node, in order
  * @property {string} hue - the class of the row's term
  * @property {{isUnfolded: boolean, onUnfold: (() => void) | null}} fold
@@ -54,31 +54,39 @@ export function cellContent(kind, cell, context) {
 }
 
 /** @param {string | null} value @returns {value is string} */
-function isSomething(value) {
+export function isSomething(value) {
   return value !== null && value !== '' && value !== '–';
 }
 
-function none() {
+export function none() {
   return h('span', { class: 'none', text: '–' });
 }
 
 /** @param {string} words */
-function spoken(words) {
+export function spoken(words) {
   return h('span', { class: 'visually-hidden', text: words });
 }
 
-/** A node that is down shows that instead of a role. @param {Cell} cell @param {CellContext} context */
-function role(cell, { row, isRoomy }) {
-  const isDown = row.status === 'crashed' || row.status === 'left';
+/**
+ * A node's role, and its previous one if that differs. A node that is down shows that instead of a role.
+ * @param {Cell} cell @param {Row} row
+ */
+export function roleWords(cell, { status, statusWas }) {
+  const isDown = (/** @type {string} */ one) => one === 'crashed' || one === 'left';
   // The text of a role may start with a symbol.
   const plain = (/** @type {string} */ text) => text.replace(/^[^\p{L}\p{N}]+ /u, '');
-  const word = isDown ? row.status : plain(cell.values[0] ?? cell.text);
-  const tone = isDown || row.status === 'paused' ? row.status : cell.tone;
-  const wasDown = row.statusWas === 'crashed' || row.statusWas === 'left';
-  const was = wasDown ? row.statusWas : typeof cell.was === 'string' ? plain(cell.was) : null;
+  const word = isDown(status) ? status : plain(cell.values[0] ?? cell.text);
+  const was = isDown(statusWas) ? statusWas : plain(cell.was ?? '');
+  return { word, was: isSomething(was) && was !== word ? was : null };
+}
+
+/** @param {Cell} cell @param {CellContext} context */
+function role(cell, { row, isRoomy }) {
+  const { word, was } = roleWords(cell, row);
+  const tone = ['crashed', 'left', 'paused'].includes(row.status) ? row.status : cell.tone;
   const sign = tone === 'leader' ? h('span', { class: 'crown' }, icon('crown')) : icon(ROLE_ICONS[tone] ?? 'ring');
   return [
-    isSomething(was) && was !== word && wasPart(was, !isRoomy),
+    was !== null && wasPart(was, !isRoomy),
     word === '' ? none() : h('span', { class: `role tone-${tone}` }, sign, word),
   ];
 }
@@ -141,7 +149,7 @@ export function nodeSet(labels, members, removed) {
 }
 
 /** @param {Cell} cell @param {CellContext} context */
-function tally({ drawing, drawingWas }, { row, labels, hue, isRoomy, isFixed }) {
+function tally({ drawing, drawingWas }, { row, labels, hue, isRoomy }) {
   if (drawing?.kind !== 'tally') {
     // Without a label, the winner's cleared votes would look lost.
     const hasWon = row.cells.some(({ tone, isChanged }) => tone === 'leader' && isChanged);
@@ -150,7 +158,6 @@ function tally({ drawing, drawingWas }, { row, labels, hue, isRoomy, isFixed }) 
   const { granted, refused, voters, quorum } = drawing;
   const count =
     granted.length >= quorum ? [icon('tick'), spoken('quorum reached')] : [`${granted.length} of ${quorum}`];
-  if (isFixed) return [h('span', { title: granted.join(', '), text: `${granted.length} of ${voters}` })];
   if (Math.max(voters, labels.size) > SLOTS_MAX) {
     const meter = h('i', { class: 'meter', title: granted.join(', ') });
     meter.style.setProperty('--share', String(granted.length / voters));
@@ -191,12 +198,12 @@ function bytes({ drawing }, { labels }) {
 }
 
 /** @param {Cell} cell @param {CellContext} context @returns {Content} */
-function text(cell, { labels, fold, isRoomy, isFixed }) {
+function text(cell, { labels, fold, isRoomy, isCard }) {
   const peers = byPeer(cell.values, labels);
-  const isAbove = !isRoomy && (cell.was?.length ?? 0) + cell.text.length > 4;
+  const isAbove = !isRoomy && !isCard && (cell.was?.length ?? 0) + cell.text.length > 4;
   const before = byPeer(cell.was?.split(' ') ?? [], labels) ?? [];
-  // A fixed column shows no earlier values of peers.
-  const hasWas = isSomething(cell.was) && !(isFixed && before.length > 0);
+  // A card shows no earlier values of peers.
+  const hasWas = isSomething(cell.was) && !(isCard && before.length > 0);
   if (!peers) return isSomething(cell.text) || hasWas ? valueParts(cell, { ...fold, isAbove }) : [none()];
   const isOnly = (/** @type {[string, string][]} */ all, /** @type {string} */ name) =>
     all.filter(([other]) => other === name).length === 1;
@@ -207,8 +214,8 @@ function text(cell, { labels, fold, isRoomy, isFixed }) {
   // A cell that has a value for each of three nodes is not folded, since “+1” would take the third one's place.
   const most = all.length === labels.size && all.length === PEERS_MAX + 1 ? all.length : PEERS_MAX;
   // A card cannot be unfolded, so it names each value once, after all the nodes that have it.
-  const isBrief = all.length <= SLOTS_MAX && new Set(all.map(({ value }) => value)).size <= PEERS_MAX;
-  if (isFixed || (!fold.onUnfold && all.length > most && isBrief)) return byValue(peers, labels, cell.tone);
+  const isBrief = all.length <= SLOTS_MAX && new Set(all.map(({ value }) => value)).size <= PEERS_MAX + 1;
+  if (isBrief && (isCard || (!fold.onUnfold && all.length > most))) return byValue(peers, labels, cell.tone);
   const latest = new Set([...all.filter(({ isNew }) => !isNew), ...all.filter(({ isNew }) => isNew)].slice(-most));
   const shown = fold.isUnfolded ? all : all.filter((one) => latest.has(one));
   const parts = shown.map(({ name, value, was }) =>

@@ -39,12 +39,11 @@
  * @property {boolean} [isNamed] - the author named the columns, in this order
  * @property {Map<number, boolean>} [choice] - the columns that the user turned on or off
  * @property {Map<number, number>} [ranks] - the only columns to choose from, ranked as by `rankColumns`
- * @property {Map<number, number>} [widths] - exactly these columns in this order, each with its least width
  * @property {string[]} [explained] - for a full table: the ids of the columns that an open explanation is about
  * @property {string[]} [preferred] - for a full table: the ids of the columns that a request has changed
  * @property {string} [corner] - the heading of the names, which says when the table is: "After step 6"
  * @property {number} [spread] - how much of the spare width each column may take
- * @property {boolean} [isWhole] - an author's text refers to the cells, so they take all room and are not folded
+ * @property {boolean} [isWhole] - an author's text refers to the cells, so they are not folded
  * @property {boolean} [isCompact]
  * @property {boolean} [isNarrow]
  */
@@ -175,7 +174,6 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
   const longestName = Math.min(TEXT_MAX / 2, Math.max(0, ...names.map(textWidth)));
   const widthFor = (/** @type {number} */ text) => text * survey.scale + (isTight ? 1.15 : 1.6);
   let nameWidth = widthFor(Math.max(isCompact ? 0 : STATUS_WIDTH, wishes.corner ? CORNER_WIDTH : 0, longestName));
-  if (wishes.widths) return planFixed(setup, wishes.widths, nameWidth, hostWidth);
   const { ranks, late } = rankColumns(setup, survey, wishes, rows);
   const sized = (/** @type {number} */ index) => sizeOf(setup, survey, index, isTight);
   let free = hostWidth - nameWidth - 0.4;
@@ -222,7 +220,7 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
     free -= more;
     for (const slot of group) Object.assign(slot, { width: slot.roomy, isRoomy: true });
   }
-  if (!isCompact || wishes.isWhole) widen(sequence, SEQUENCE.most);
+  if (!isCompact) widen(sequence, SEQUENCE.most);
 
   const slots = inOrder(setup, wishes, chosen);
   for (const slot of late.map(sized)) {
@@ -237,28 +235,8 @@ export function planColumns(setup, survey, wishes, rows, hostWidth) {
     const wanted = Math.ceil(lineOf(slot) / TEXT_STEP) * TEXT_STEP;
     widen(slot, Math.min(wanted, slot.width + free / (wrapping.length - done)));
   }
-  const share = Math.min(wishes.spread ?? (wishes.isWhole ? TEXT_MAX : isCompact ? 3 : 0), free / slots.length);
+  const share = Math.min(wishes.spread ?? (isCompact ? 3 : 0), free / slots.length);
   for (const slot of slots) widen(slot, slot.width + share);
-  return { nameWidth, slots };
-}
-
-/**
- * A plan that no content changes. A sequence gets room for two entries first, and all columns share the rest.
- * @param {Setup} setup @param {Map<number, number>} widths @param {number} nameWidth @param {number} hostWidth
- */
-function planFixed({ columns }, widths, nameWidth, hostWidth) {
-  /** @type {Slot[]} */
-  const slots = [...widths].map(([index, width]) => {
-    const { kind, title } = columns[index] ?? { kind: 'timer', title: 'Timeout' };
-    return { index, kind, title, width, isRoomy: false };
-  });
-  const room = hostWidth - nameWidth - 0.4;
-  const total = () => slots.reduce((sum, { width }) => sum + width, 0);
-  const sequence = slots.find(({ kind }) => kind === 'sequence');
-  if (sequence && SEQUENCE.tight - sequence.width <= room - total())
-    sequence.width = Math.max(sequence.width, SEQUENCE.tight);
-  const growth = Math.max(1, room / total());
-  for (const slot of slots) slot.width *= growth;
   return { nameWidth, slots };
 }
 
@@ -350,7 +328,7 @@ function isCrowded(columns) {
  * @param {Wishes} wishes
  * @param {S[]} slots
  */
-function inOrder({ columns }, { columns: named, isNamed }, slots) {
+export function inOrder({ columns }, { columns: named, isNamed }, slots) {
   const placeOf = (/** @type {Slot} */ { index }) =>
     isNamed && named.includes(index) ? named.indexOf(index) - named.length : (columns[index]?.place ?? 0);
   const ordered = slots.filter(({ index }) => index !== TIMER).sort((one, other) => placeOf(one) - placeOf(other));

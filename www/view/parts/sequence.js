@@ -32,12 +32,12 @@ function entryAt(sequence, index) {
 }
 
 /** @param {Sequence} sequence */
-function lastOf({ first, entries }) {
+export function lastOf({ first, entries }) {
   return first + entries.length - 1;
 }
 
 /** @param {Entry | undefined} one @param {Entry | undefined} other */
-function isSame(one, other) {
+export function isSame(one, other) {
   return one?.label === other?.label && one?.term === other?.term;
 }
 
@@ -47,7 +47,7 @@ function isSame(one, other) {
  * @param {Row} row
  * @param {number} column
  */
-function sequencesOf({ cells, status }, column) {
+export function sequencesOf({ cells, status }, column) {
   const isIntact = status === 'crashed' && !(cells[column]?.isChanged && cells[column].text !== '');
   const [now, was] = [sequenceOf(cells[column]?.drawing), sequenceOf(cells[column]?.drawingWas)];
   return { now, was: now && !isIntact ? was : null };
@@ -59,7 +59,7 @@ function sequencesOf({ cells, status }, column) {
  * @param {number} index
  * @returns {{entry?: Entry | undefined, struck?: Entry | undefined, isChanged: boolean}}
  */
-function changeAt({ now, was }, index) {
+export function changeAt({ now, was }, index) {
   const [entry, before] = [entryAt(now, index), entryAt(was, index)];
   if (!now || !was || index < now.first || index < was.first) return { entry, isChanged: false };
   if (isSame(entry, before)) return { entry, isChanged: Boolean(entry?.isCommitted && !before?.isCommitted) };
@@ -72,7 +72,7 @@ function changeAt({ now, was }, index) {
  * @param {number} column
  * @returns {Window['conflict']}
  */
-function conflictOf(rows, column) {
+export function conflictOf(rows, column) {
   const failed = rows.flatMap(({ cells }) => (cells[column]?.isFailed && sequenceOf(cells[column].drawing)) || []);
   if (failed.length === 0) return null;
   const all = rows.flatMap((row) => Object.values(sequencesOf(row, column)).flatMap((one) => one ?? []));
@@ -99,7 +99,7 @@ function conflictOf(rows, column) {
  * @param {Row[]} rows
  * @param {number} column
  */
-function firstMismatch(rows, column) {
+export function firstMismatch(rows, column) {
   /** @type {Map<number, Entry>} */
   const seen = new Map();
   let found = Infinity;
@@ -119,7 +119,7 @@ function firstMismatch(rows, column) {
  * @param {number} column
  * @param {number} overwritten
  */
-function differenceOf(rows, column, overwritten) {
+export function differenceOf(rows, column, overwritten) {
   const failed = rows.filter(({ cells }) => cells.some(({ isFailed }) => isFailed));
   const ends = rows.flatMap(({ cells }) => sequenceOf(cells[column]?.drawing) ?? []).map(lastOf);
   const lacked = new Set(ends).size > 1 ? Math.min(...ends) + 1 : Infinity;
