@@ -325,7 +325,8 @@ function drawer({ root, lab, shown, layout, drawing }) {
     },
     tools: ({ isOpen = !hasTools(shown) }) => {
       const hadFocus = layout.toolPanel.contains(root.activeElement);
-      shown.isToolWanted = isOpen;
+      // A mission needs its tools, and has no button that would open them again.
+      shown.isToolWanted = isOpen || (shown.isGuided && shown.isToolWanted);
       // A trace has no tools besides its explanation.
       if (shown.failure !== undefined) shown.isExplained = isOpen && showsTrace(lab);
       if (isOpen) shown.onTools?.();

@@ -35,6 +35,8 @@ export function drawTimeline(scene, stops) {
   const { outages, isComplete } = outagesOf(scene, numbered);
   if (!isComplete) scene.redraw();
   const timeOf = (/** @type {number} */ frame) => model.marks.find((mark) => mark.frame >= frame)?.timeMs ?? nowMs;
+  // The card that shows a recovery comes a few steps after it.
+  const endOf = (/** @type {number} */ frame) => numbered?.find((moment) => moment.frame >= frame)?.frame ?? frame;
   const placeFrame = (/** @type {number} */ frame) => scale.place({ frame, timeMs: numbered ? 0 : timeOf(frame) });
   renderTimeline(
     layout.timeline,
@@ -43,7 +45,7 @@ export function drawTimeline(scene, stops) {
       scale: `${status.branch}.${model.marks.length}.${outages.length}.${outages.at(-1)?.to}.${scale.scale}`,
       now: hasNow && series?.isAtLiveCard ? null : { frame: status.frame, timeMs: nowMs },
       words: `${placeOf(scene)}, ${clockOf(lab)(nowMs)}: ${model.caption.headline}.`,
-      outages: () => outages.map(({ from, to }) => [placeFrame(from), to === Infinity ? 1 : placeFrame(to)]),
+      outages: () => outages.map(({ from, to }) => [placeFrame(from), to === Infinity ? 1 : placeFrame(endOf(to))]),
       inView: isStrip ? [series?.tables[strip.first]?.frame ?? 0, series?.tables[strip.last]?.frame ?? -1] : null,
       hits: shown.found?.branch === status.branch ? shown.found.hits : isStrip ? [] : stops,
       looks: MARKS,
