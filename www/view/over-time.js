@@ -51,7 +51,7 @@ import { cueScrolling, updateCue } from './parts/scroll-cue.js';
  * @typedef {ReturnType<typeof build> & {data: OverTimeData, send: Send, pitch: number, inset: number, width: number,
  *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean, drawn: string,
  *   redraws: number, labWidth: number, windowHeight: number, nextPart?: number, beside: number, isAtEnd: boolean,
- *   reported: string}} Strip
+ *   reported: string, clientWidth?: number}} Strip
  */
 
 /** How many rows a table has at most where there is room, and where there is none. */
@@ -187,7 +187,8 @@ function inViewOf(strip) {
 
 /** @param {Strip} strip */
 function onScroll(strip) {
-  strip.isAtEnd = inViewOf(strip).isAtEnd;
+  // A new width scrolls too, and the reader has not asked for that.
+  if (strip.scroller.clientWidth === strip.clientWidth) strip.isAtEnd = inViewOf(strip).isAtEnd;
   drawCards(strip);
 }
 
@@ -219,6 +220,7 @@ function build(host) {
 function measure(strip) {
   const { width: pitch } = strip.ruler.getBoundingClientRect();
   const { clientWidth } = strip.scroller;
+  strip.clientWidth = clientWidth;
   const width = strip.beside > 0 ? Math.min(clientWidth, strip.beside * pitch + strip.ruler.offsetLeft) : clientWidth;
   if (pitch === strip.pitch && width === strip.width) return;
   Object.assign(strip, { pitch, width, inset: strip.ruler.offsetLeft, revealed: '' });
