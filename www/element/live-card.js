@@ -26,7 +26,14 @@ export function drawLiveCard(scene, host, edition) {
   const data = known?.key === key ? known.data : present(scene);
   latest.set(host, { key, data });
   const presentMs = scene.lab.realTime?.presentMs(status);
-  const clock = { nowMs: presentMs ?? nowMs, isRunning: presentMs !== undefined || isPlaying, isStill: isStill() };
+  // At top speed the steps come faster than the card could move between them.
+  const rate = presentMs === undefined ? scene.model.rate : 1;
+  const clock = {
+    rate: Number.isFinite(rate) ? rate : 0,
+    nowMs: presentMs ?? nowMs,
+    isRunning: presentMs !== undefined || isPlaying,
+    isStill: isStill(),
+  };
   renderLiveCard(host, data, clock, (command) => {
     const isMenu = typeof command !== 'string' && command.do === 'node-menu';
     scene.send(isMenu ? { do: 'table-node', node: command.node, frame: Number.MAX_SAFE_INTEGER } : command);

@@ -14,7 +14,8 @@ import {
   sideLabel,
   throughHubs,
 } from './picture/ground.js';
-import { layOut, layOutRing, sidesOf, slotsFor } from './picture/layout.js';
+import { layOut, layOutRing, slotsFor } from './picture/layout.js';
+import { sidesAt } from './parts/sides.js';
 import { drawNodes, drawRings, colourOf, timeoutOf } from './picture/nodes.js';
 import { divide } from './picture/sides.js';
 
@@ -168,8 +169,7 @@ function draw(picture) {
     return;
   }
   const names = frame.rows.map(({ name }) => name);
-  const down = new Set(frame.rows.filter(({ status }) => ['crashed', 'left'].includes(status)).map(({ name }) => name));
-  const sides = sidesOf(names, frame.cuts, down);
+  const sides = sidesAt(frame);
   const hasLegend = !isCompact && size.height >= LEGEND_FROM_HEIGHT;
   const height = size.height - (hasLegend ? LEGEND_HEIGHT : 0);
   const slots = slotsFor(data.slots ?? 0, length);

@@ -19,6 +19,7 @@ import { renderTable } from './parts-table.js';
  * @typedef {object} Clock
  * @property {number} nowMs
  * @property {boolean} isRunning
+ * @property {number} rate - of the run's time to the page's
  * @property {boolean} isStill - the reader prefers reduced motion
  */
 /**
@@ -27,9 +28,9 @@ import { renderTable } from './parts-table.js';
  *   countedAt: number, pictured: number, isMoving: boolean}} Card
  */
 
-/** The pause between two positions of a message, and between two readings of a timer. */
+/** The pause between two positions of a message, and between two readings of the clock and the timers. */
 const FLIGHT_MS = 30;
-const COUNT_MS = 100;
+const COUNT_MS = 200;
 /** Heartbeats are all that an idle cluster sends, so the pause between their positions decides its use of the CPU. */
 const HEARTBEAT_FLIGHT_MS = 60;
 /** A lost message is shown until this long after it was sent. */
@@ -93,7 +94,7 @@ function move(card) {
   const { data, clock } = card;
   const { frame } = data.table;
   const at = performance.now();
-  const nowMs = Math.max(frame.timeMs, clock.nowMs + (clock.isRunning ? at - card.renderedAt : 0));
+  const nowMs = Math.max(frame.timeMs, clock.nowMs + (clock.isRunning ? clock.rate * (at - card.renderedAt) : 0));
   const atMs = clock.isStill ? frame.timeMs : nowMs;
   const messages = data.picture.messages.filter((message) => isInPicture(message, nowMs));
   if (messages.length !== card.pictured) renderCluster(card.picture, { ...data.picture, messages, atMs }, card.send);

@@ -80,10 +80,12 @@ eachBrowser('the drawer is beside the same cards, and finds the failure of a rul
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment[aria-current]'));
   await press(page, '.common-rule [name="log_term_vote"]');
   await poll(() => textOf(page, '.rules-off b')).equal('1 rule off');
-  await page.waitForSelector('.checker-without::-p-text(without “Vote only for an up-to-date log”.)');
+  await poll(() => page.$eval('.checker-without', (part) => part.textContent)).match(
+    /without “Vote only for an up-to-date log”\./,
+  );
   await press(page, '.common-rule [name="log_term_vote"]');
   await press(page, '.common-rule [name="vote_once"]');
-  await page.waitForSelector('.checker-without::-p-text(without “One vote per term”.)');
+  await poll(() => page.$eval('.checker-without', (part) => part.textContent)).match(/without “One vote per term”\./);
   await page.locator('#find').click();
   await page.locator('.checker-buttons .main-button').click();
   await poll(() => textOf(page, '.explanation:not([hidden]) .status')).match(/Election safety.*violated/i);
@@ -99,7 +101,7 @@ eachBrowser('Pause stops the home screen’s cluster, and Play continues it', as
     window.paused = lab;
     return status.frames;
   });
-  await page.waitForSelector('#home-lead::-p-text(continues in the simulator)');
+  await poll(() => page.$eval('#home-lead', (part) => part.textContent)).match(/continues in the simulator/);
   await press(page, '.play');
   await poll(() => ask(page, ({ lab, status }) => lab === window.paused && status.frames)).satisfies((now) =>
     assert.ok(now > frames + 10),

@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { offersOf } from '../../../www/element/declared-offers.js';
 import { placeFlights } from '../../../www/view/picture/flights.js';
-import { DISC_SHARE, layOut, layOutRing, sidesOf, slotsFor } from '../../../www/view/picture/layout.js';
+import { DISC_SHARE, layOut, layOutRing, slotsFor } from '../../../www/view/picture/layout.js';
+import { sidesOf } from '../../../www/view/parts/sides.js';
 import { distanceTo, divide, isWithin, placeTitle } from '../../../www/view/picture/sides.js';
 import { allHomes } from '../../../xtask/build/homes.mjs';
 

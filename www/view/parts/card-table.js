@@ -8,7 +8,7 @@ import { logCell, planLog, shownIndices } from './card-log.js';
 import { cellContent, isSomething, none, roleWords, spoken } from './cells.js';
 import { chipLabels } from './chip.js';
 import { SLOTS_MAX, TEXT_MAX, inOrder, textWidth } from './column-plan.js';
-import { rowGroups } from './row-groups.js';
+import { sidesAt } from './sides.js';
 import { wasPart } from './was-now.js';
 
 /** @typedef {import('../../engine/messages.js').Cell} Cell */
@@ -180,12 +180,9 @@ const KINDS = {
  * The names of the nodes on each side of a partition; empty if there is none.
  * @param {Pick<Frame, 'rows' | 'cuts'>} frame
  */
-export function sidesOf({ rows, cuts }) {
-  if (cuts.length === 0) return [];
-  // A side whose nodes are all down is still a side, but a node that is down joins no two sides.
-  const asRunning = rows.map((row) => ({ ...row, status: /** @type {const} */ ('running') }));
-  const groups = [asRunning, rows].map((some) => rowGroups({ rows: some, cuts })).find(({ length }) => length > 1);
-  return groups?.map((side) => side.rows.map(({ name }) => name)) ?? [];
+export function sidesOf(frame) {
+  const sides = sidesAt(frame);
+  return sides.length < 2 ? [] : sides.map((side) => side.map((row) => frame.rows[row]?.name ?? ''));
 }
 
 /**

@@ -58,34 +58,6 @@ const WIDE_FIVE = /** @type {const} */ ([
 ]);
 
 /**
- * The groups of nodes between which no message passes in either direction, as indexes into `names`.
- * @param {string[]} names
- * @param {Cut[]} cuts
- * @param {Set<string>} [down] - these join no two sides; each is on the first side that it could reach
- */
-export function sidesOf(names, cuts, down = new Set()) {
-  if (cuts.length === 0) return [names.map((_, index) => index)];
-  const cut = new Set(cuts.map(({ from, to }) => `${from}\n${to}`));
-  const isCut = (/** @type {number} */ a, /** @type {number} */ b) => cut.has(`${names[a]}\n${names[b]}`);
-  const isDown = (/** @type {number} */ node) => down.has(names[node] ?? '');
-  const left = new Set([...names.keys()].sort((a, b) => Number(isDown(a)) - Number(isDown(b))));
-  /** @type {number[][]} */
-  const sides = [];
-  for (const first of left) {
-    const side = [first];
-    left.delete(first);
-    for (const member of side)
-      for (const other of left)
-        if ((!isDown(member) || isDown(other)) && (!isCut(member, other) || !isCut(other, member))) {
-          left.delete(other);
-          side.push(other);
-        }
-    sides.push(side.sort((a, b) => a - b));
-  }
-  return sides.sort(([a = 0], [b = 0]) => a - b);
-}
-
-/**
  * The large picture: the largest nodes that leave room for their labels, and for messages between them.
  * @param {number} count
  * @param {Size} size
