@@ -17,8 +17,8 @@ use crate::node::{
 use crate::registry::Registry;
 use crate::system_model::{Part, SystemModel};
 use crate::view::{
-    Assessment, Content, Diagram, Drawing, Exhibit, InFlight, MessageStyle, NodeView, Pair, Phrase, RoundTrips,
-    RunView, SheetRows, Warning,
+    Assessment, Content, Diagram, Drawing, Evidence, Exhibit, InFlight, MessageStyle, NodeView, Pair, Phrase, Receipt,
+    RequestInfo, RoundTrips, RunView, SheetRows, Warning,
 };
 
 pub(crate) mod sealed {
@@ -331,6 +331,14 @@ pub trait Presentation: Model {
         None
     }
     #[doc(hidden)]
+    fn request_info(_request: &Self::Request, _node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
+        None
+    }
+    #[doc(hidden)]
+    fn evidence(_receipt: &Receipt, _node: &NodeView<'_, Self>, _notes: &[&Self::Note]) -> Evidence {
+        Evidence::Absent
+    }
+    #[doc(hidden)]
     fn fields_json(_message: &Self::Message) -> String {
         String::new()
     }
@@ -379,6 +387,12 @@ impl<P: Exhibit> Presentation for P {
     }
     fn request_in_words(request: &P::Request, roster: &Roster) -> Option<String> {
         P::request_in_words(request, roster)
+    }
+    fn request_info(request: &P::Request, node: Option<&NodeView<'_, P>>) -> Option<RequestInfo> {
+        P::request_info(request, node)
+    }
+    fn evidence(receipt: &Receipt, node: &NodeView<'_, P>, notes: &[&P::Note]) -> Evidence {
+        P::evidence(receipt, node, notes)
     }
     fn fields_json(message: &P::Message) -> String {
         P::fields_json(message)

@@ -207,6 +207,12 @@ macro_rules! export_core {
                 shown(&self.lab.health(position(frame)))
             }
 
+            /// What has become of the clients' requests at a frame, compared with frame `since`.
+            #[doc(hidden)]
+            pub fn requests(&self, since: f64, frame: f64) -> Result<JsValue, JsValue> {
+                shown(&self.lab.requests(position(since), position(frame)))
+            }
+
             /// The key frames that get their own table.
             pub fn tables(&self) -> Vec<u32> {
                 self.lab.tables().into_iter().map(|frame| frame as u32).collect()

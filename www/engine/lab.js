@@ -316,6 +316,7 @@ function queries(core) {
     tables: () => tablesOf(core),
     writtenTables: () => guarded(() => core.writtenTables?.() ?? []),
     health: (frame) => core.health?.(frame) ?? null,
+    requests: ({ since, frame }) => core.requests?.(since, frame) ?? null,
     grid: (relation, by = {}) => guarded(() => core.grid(relation, by.frame, by.since)),
     sheet: (sheet, by = {}) => guarded(() => core.sheet(sheet, by.node, by.frame, by.since)),
     overTime: (from, count) => core.overTime(from, count),

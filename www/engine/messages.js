@@ -92,6 +92,8 @@
  *   `since`, up to `frame`; the defaults are those of `frame()`
  * @property {() => import('./shapes.js').WrittenTable[]} [writtenTables] - the script's own; throws if one never comes
  * @property {(frame: number) => Health | null} [health] - how the cluster is; null if its protocol does not say
+ * @property {(span: {since: number, frame: number}) => import('./shapes.js').ShownRequests | null} [requests] - what
+ *   has become of the clients' requests at `frame`, compared with `since`; null if the branch has none
  * @property {() => number[]} tables - the frames of the branch that Over time shows as tables; only ever appended to
  * @property {() => number | undefined} mainFailure - the frame of the failure that the branch is about
  * @property {(frame: number) => import('./shapes.js').Explanation | null} failure - what is wrong at the latest failure

@@ -1253,6 +1253,51 @@ export type Remedy = {
 };
 
 /**
+ * The requests of a table.
+ */
+export type ShownRequests = {
+  /**
+   * Those that have changed or are waiting, and then the latest as room allows; in the order in which they were sent.
+   */
+  listed: Array<ShownRequest>;
+  /**
+   * How many others have been sent by then.
+   */
+  omitted: number;
+};
+
+/**
+ * A request on a table.
+ */
+export type ShownRequest = {
+  /**
+   * A few characters: `x=1`, `read x`.
+   */
+  label: string;
+  /**
+   * What has become of it.
+   */
+  state: RequestState;
+  /**
+   * That in a word or two: `stored`, `at B`, or the result.
+   */
+  word: string;
+  /**
+   * The whole request and its outcome, as a sentence.
+   */
+  text: string;
+  /**
+   * Whether its state has changed since the previous table.
+   */
+  isChanged: boolean;
+};
+
+/**
+ * What has become of a request.
+ */
+export type RequestState = 'waiting' | 'done' | 'answered' | 'refused' | 'lost' | 'unknown';
+
+/**
  * What is wrong at a frame, and how it happened.
  */
 export type Explanation = {

@@ -15,8 +15,8 @@ use crate::node::{
 };
 use crate::system_model::Part;
 use crate::view::{
-    Assessment, Content, Diagram, Drawing, Exhibit, InFlight, MessageStyle, NodeView, Pair, Phrase, RoundTrips,
-    RunView, SheetRows, Warning,
+    Assessment, Content, Diagram, Drawing, Evidence, Exhibit, InFlight, MessageStyle, NodeView, Pair, Phrase, Receipt,
+    RequestInfo, RoundTrips, RunView, SheetRows, Warning,
 };
 
 pub(super) struct Adapter<P>(pub PhantomData<fn() -> P>);
@@ -193,6 +193,13 @@ impl<P: Exhibit> DynProtocol for Adapter<P> {
     }
     fn request_in_words(&self, request: &Value, roster: &Roster) -> Option<String> {
         P::request_in_words(request.get::<P, _>(), roster)
+    }
+    fn request_info(&self, request: &Value, node: Option<&NodeView<'_, Erased>>) -> Option<RequestInfo> {
+        P::request_info(request.get::<P, _>(), node.map(node_view).as_ref())
+    }
+    fn evidence(&self, receipt: &Receipt, node: &NodeView<'_, Erased>, notes: &[&Value]) -> Evidence {
+        let notes: Vec<&P::Note> = notes.iter().map(|note| note.get::<P, _>()).collect();
+        P::evidence(receipt, &node_view(node), &notes)
     }
     fn fields_json(&self, message: &Value) -> String {
         P::fields_json(message.get::<P, _>())

@@ -22,8 +22,8 @@ use crate::node::{
 use crate::registry::Registry;
 use crate::system_model::{Part, SystemModel};
 use crate::view::{
-    Assessment, Content, Diagram, Drawing, Exhibit, InFlight, MessageStyle, NodeView, Pair, Phrase, RoundTrips,
-    RunView, SheetRows, Warning,
+    Assessment, Content, Diagram, Drawing, Evidence, Exhibit, InFlight, MessageStyle, NodeView, Pair, Phrase, Receipt,
+    RequestInfo, RoundTrips, RunView, SheetRows, Warning,
 };
 
 pub(crate) use convert::write_call;
@@ -89,6 +89,8 @@ pub(crate) trait DynProtocol: Send + Sync + RefUnwindSafe {
     fn outranks(&self, later: &Value, first: &Value) -> bool;
     fn client_of<'a>(&self, request: &'a Value) -> Option<&'a str>;
     fn request_in_words(&self, request: &Value, roster: &Roster) -> Option<String>;
+    fn request_info(&self, request: &Value, node: Option<&NodeView<'_, Erased>>) -> Option<RequestInfo>;
+    fn evidence(&self, receipt: &Receipt, node: &NodeView<'_, Erased>, notes: &[&Value]) -> Evidence;
     fn fields_json(&self, message: &Value) -> String;
     value_functions!(declare);
 }
@@ -275,6 +277,12 @@ impl Presentation for Erased {
     }
     fn request_in_words(request: &Value, roster: &Roster) -> Option<String> {
         request.protocol().request_in_words(request, roster)
+    }
+    fn request_info(request: &Value, node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
+        request.protocol().request_info(request, node)
+    }
+    fn evidence(receipt: &Receipt, node: &NodeView<'_, Self>, notes: &[&Value]) -> Evidence {
+        node.params.protocol().evidence(receipt, node, notes)
     }
     fn fields_json(message: &Value) -> String {
         message.protocol().fields_json(message)

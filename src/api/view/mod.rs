@@ -10,6 +10,7 @@ mod domain;
 mod frame;
 mod health;
 mod phrase;
+mod request;
 mod role;
 mod runtime;
 mod sheet;
@@ -42,6 +43,8 @@ pub use health::{Assessment, HealthStatus, InFlight, Scheduled};
 #[doc(hidden)]
 pub use phrase::Missed;
 pub use phrase::{Arg, Phrase, ToArg, Voice, count_of, list_of, say};
+#[doc(hidden)]
+pub use request::{Evidence, Receipt, RequestInfo};
 pub use role::RoleInfo;
 #[doc(hidden)]
 pub use runtime::{Obstacle, PeerDiscovery, Recovery, RuntimeTraits, TextLimit};
@@ -528,6 +531,19 @@ pub trait Exhibit: Protocol {
     #[doc(hidden)]
     fn request_in_words(_request: &Self::Request, _roster: &Roster) -> Option<String> {
         None
+    }
+
+    /// How a table shows a request. `node` is its receiver after the step, unless that is down or has refused it.
+    #[doc(hidden)]
+    fn request_info(_request: &Self::Request, _node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
+        None
+    }
+
+    /// What a node shows of the request with this receipt, after a step with these notes. It is asked after each step
+    /// that changes the node's key fields or has more than a routine note.
+    #[doc(hidden)]
+    fn evidence(_receipt: &Receipt, _node: &NodeView<'_, Self>, _notes: &[&Self::Note]) -> Evidence {
+        Evidence::Absent
     }
 
     /// Formats a request in script syntax. The inverse of [`read_request`](Self::read_request).

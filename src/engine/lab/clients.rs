@@ -15,11 +15,11 @@ use consensus_lab_api::loaded::ClientOperation;
 
 use crate::history::{self, Judgement, Limits, Linearization, Model, linearize};
 use crate::model::Presentation;
-use crate::node::{AnswerKind, Finding, NodeId};
+use crate::node::{Answer, AnswerKind, Finding, NodeId};
 use crate::scenario::Diagnostic;
 use crate::timeline::{Cursor, Position, Timeline};
 use crate::view::ClientCall;
-use crate::world::Action;
+use crate::world::{Action, Step};
 
 /// The maximum number of requests listed.
 pub const CALLS_MAX: usize = 500;
@@ -107,6 +107,18 @@ impl<'c> Model for Store<'c> {
     }
 }
 
+/// The position in `waiting` of the call that a step's answer goes to. Among equal requests the oldest is answered first,
+/// unless the newest is rejected on arrival.
+pub(super) fn addressee<P: Presentation>(
+    waiting: &[usize],
+    step: &Step<P>,
+    answer: &Answer,
+    is_meant: impl Fn(&usize) -> bool,
+) -> Option<usize> {
+    let is_rejected = answer.kind() == AnswerKind::Failed && matches!(step.action, Action::Request { .. });
+    if is_rejected { waiting.iter().rposition(is_meant) } else { waiting.iter().position(is_meant) }
+}
+
 impl<P: Presentation> Clients<P> {
     /// Starts collecting the requests of the current branch.
     ///
@@ -173,13 +185,7 @@ impl<P: Presentation> Clients<P> {
         }
         for (request, answer) in &step.replies {
             let is_meant = |at: &usize| step.node == Some(self.asked[*at].0) && self.asked[*at].1 == *request;
-            // Among equal requests the oldest is answered first, unless the newest is rejected on arrival.
-            let is_rejected = answer.kind() == AnswerKind::Failed && matches!(step.action, Action::Request { .. });
-            let mut waiting = self.waiting.iter();
-            let Some(index) = (if is_rejected { waiting.rposition(is_meant) } else { waiting.position(is_meant) })
-            else {
-                continue;
-            };
+            let Some(index) = addressee(&self.waiting, step, answer, is_meant) else { continue };
             let at = self.waiting.remove(index);
             self.end_count += 1;
             self.ends[at] = self.end_count;

@@ -22,6 +22,7 @@ mod moment;
 mod query;
 mod query_syntax;
 mod remote_calls;
+mod requests;
 mod session;
 #[cfg(all(test, feature = "typescript"))]
 mod shapes;
@@ -70,6 +71,8 @@ pub use key_frames::MarkLabel;
 pub use moment::{BareNumber, Moment};
 pub use query::{HITS_MAX, Hit};
 pub use remote_calls::WorkerCommand;
+#[doc(hidden)]
+pub use requests::{RequestState, ShownRequest, ShownRequests};
 pub use session::{Limits, Progress};
 #[doc(hidden)]
 pub use written::{WrittenTable, written_tables};
@@ -186,6 +189,13 @@ pub trait Lab {
     /// How the cluster is at a frame of the current branch, if its protocol says so.
     #[doc(hidden)]
     fn health(&self, _frame: usize) -> Option<Health> {
+        None
+    }
+
+    /// What has become of the clients' requests at a frame of the current branch, compared with frame `since`. `None` if
+    /// the branch has no request.
+    #[doc(hidden)]
+    fn requests(&self, _since: usize, _frame: usize) -> Option<ShownRequests> {
         None
     }
 

@@ -12,7 +12,7 @@ use super::session::{Limits, Progress, Session};
 use super::stored::BareTable;
 use super::words::{explain, mark_word};
 use super::written::{WrittenTable, written_tables};
-use super::{Caption, Explainer, Found, Health, Job, Lab, MarkLabel, Unit, VERSION, WorkerCommand};
+use super::{Caption, Explainer, Found, Health, Job, Lab, MarkLabel, ShownRequests, Unit, VERSION, WorkerCommand};
 use super::{caption, frame, messages, node_id};
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
@@ -438,6 +438,11 @@ impl Lab for SimulatedLab {
 
     fn health(&self, frame: usize) -> Option<Health> {
         self.session.progress[self.session.timeline.position().branch].tables.health.at(frame).cloned()
+    }
+
+    fn requests(&self, since: usize, frame: usize) -> Option<ShownRequests> {
+        let Session { timeline, progress, .. } = &self.session;
+        progress[timeline.position().branch].tables.requests.shown(since, frame, timeline.branch().roster())
     }
 
     fn main_failure(&self) -> Option<usize> {

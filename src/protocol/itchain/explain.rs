@@ -6,7 +6,7 @@ mod envelopes;
 use crate::node::{NodeId, Roster};
 
 use super::agreement::roll_call;
-use super::ledger::block::BlockError;
+use super::ledger::block::{Block, BlockError};
 use super::ledger::contracts::ContractError;
 use super::ledger::members::{Change, NETWORK, removed_by};
 use super::ledger::transaction::{Call, Transaction, TransactionId};
@@ -49,6 +49,34 @@ pub fn describe_transaction(transaction: &Transaction, roster: &Roster) -> Strin
     match removed_by(&transaction.call) {
         Some(node) => format!("remove {}", roster.name(node)),
         None => format_call(&transaction.call),
+    }
+}
+
+/// A call in a few characters: `ann+5` for a mint, `ann→bob` for a transfer, and otherwise its function.
+pub fn call_label(call: &Call) -> String {
+    match (&*call.function, &call.arguments[..]) {
+        ("mint", [account, amount]) => format!("{account}+{amount}"),
+        ("transfer", [from, to, _]) => format!("{from}→{to}"),
+        (function, _) => function.to_owned(),
+    }
+}
+
+/// What a block holds, in a few characters: its first call, or else the member that it admits or removes. An ellipsis
+/// stands for more.
+pub fn block_label(block: &Block, roster: &Roster) -> String {
+    let calls = block.transactions.iter().filter(|transaction| Change::read(transaction).is_none());
+    let mut parts: Vec<String> = calls.take(2).map(|transaction| call_label(&transaction.call)).collect();
+    let Change { old, new } = Change::in_block(block).unwrap_or_default();
+    for (sign, these, others) in [('+', &new, &old), ('−', &old, &new)] {
+        // A founder has no name until it starts.
+        let changed = these.iter().filter(|node| !others.contains(node) && node.index() < roster.len());
+        parts.extend(changed.map(|node| format!("{sign}{}", roster.name(*node))));
+    }
+    match &parts[..] {
+        [] if block.height == 0 => "start".to_owned(),
+        [] => "members".to_owned(),
+        [only] => only.clone(),
+        [first, ..] => format!("{first}…"),
     }
 }
 

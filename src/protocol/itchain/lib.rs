@@ -51,9 +51,9 @@ use crate::node::{
     Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, Sometimes,
 };
 use crate::view::{
-    Appearance, Column, Diagram, Domain, Drawing, Exhibit, FactForm, MessageStyle, NodeView, Pace, PeerDiscovery,
-    Phrase, Proof, Relation, RequestForm, RoleInfo, RoundTrips, RunView, RuntimeTraits, SearchStart, Sheet, Warning,
-    Workload,
+    Appearance, Column, Diagram, Domain, Drawing, Evidence, Exhibit, FactForm, MessageStyle, NodeView, Pace,
+    PeerDiscovery, Phrase, Proof, Receipt, Relation, RequestForm, RequestInfo, RoleInfo, RoundTrips, RunView,
+    RuntimeTraits, SearchStart, Sheet, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -435,6 +435,14 @@ impl Exhibit for ItChain {
 
     fn request_in_words(request: &Request, roster: &Roster) -> Option<String> {
         Some(narration::request_in_words(request, roster))
+    }
+
+    fn request_info(request: &Request, node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
+        ledger::evidence::request_info(request, node)
+    }
+
+    fn evidence(receipt: &Receipt, node: &NodeView<'_, Self>, _: &[&Note]) -> Evidence {
+        ledger::evidence::evidence(receipt, node.state)
     }
 
     fn write_request(request: &Request, roster: &Roster) -> String {

@@ -52,9 +52,9 @@ use strum::VariantNames;
 
 use crate::node::{NodeId, Roster};
 use crate::view::{
-    Appearance, Column, Content, Diagram, Domain, Drawing, Exhibit, FactForm, MessageShape, MessageStyle, NodeView,
-    Obstacle, Pace, Phrase, Proof, Relation, RequestForm, RoleInfo, RoundTrips, RunView, RuntimeTraits, SearchStart,
-    Sheet, TextLimit, Tolerance, Warning, Workload,
+    Appearance, Column, Content, Diagram, Domain, Drawing, Evidence, Exhibit, FactForm, MessageShape, MessageStyle,
+    NodeView, Obstacle, Pace, Phrase, Proof, Receipt, Relation, RequestForm, RequestInfo, RoleInfo, RoundTrips,
+    RunView, RuntimeTraits, SearchStart, Sheet, TextLimit, Tolerance, Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -350,6 +350,21 @@ impl<P: Exhibit> Exhibit for Socketed<P> {
         }
     }
 
+    fn request_info(request: &Request<P>, node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
+        match request {
+            Request::Net(order) => narration::order_info(order),
+            Request::Inner(request) => P::request_info(request, node.map(table::inner).as_ref()),
+        }
+    }
+
+    fn evidence(receipt: &Receipt, node: &NodeView<'_, Self>, notes: &[&Self::Note]) -> Evidence {
+        let inner = notes.iter().filter_map(|note| match note {
+            adapter::socketed::Note::Inner(note) => Some(note),
+            _ => None,
+        });
+        P::evidence(receipt, &table::inner(node), &inner.collect::<Vec<_>>())
+    }
+
     fn write_request(request: &Request<P>, roster: &Roster) -> String {
         match request {
             Request::Net(order) => request::write(order, roster),
@@ -510,6 +525,10 @@ impl Exhibit for NullSink {
 
     fn request_in_words(null_sink::Send { to, text }: &null_sink::Send, roster: &Roster) -> Option<String> {
         Some(format!("send “{text}” to {}", roster.name(*to)))
+    }
+
+    fn request_info(send: &null_sink::Send, _: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
+        Some(narration::text_info(&send.text))
     }
 
     fn write_request(null_sink::Send { to, text }: &null_sink::Send, roster: &Roster) -> String {

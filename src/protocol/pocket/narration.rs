@@ -9,7 +9,7 @@ use crate::node::{Importance, NodeId, Roster};
 use crate::request::Order;
 use crate::socket::note::SocketNote;
 use crate::socket::{CloseCause, Fault};
-use crate::view::{Missed, Phrase, ToArg, count_of, say};
+use crate::view::{Missed, Phrase, RequestInfo, ToArg, count_of, say};
 use crate::wire::domain_message::BroadcastId;
 
 const WRITES: &str = "$1 sent";
@@ -86,17 +86,25 @@ pub fn narrate_in(note: &NetNote, net: Option<&Net>, roster: &Roster) -> Phrase 
         {
             say("@ ~drop a spare socket to $0: the peer ^have closed it", &[peer]).aside().at_most(Importance::Detail)
         }
-        NetNote::Broadcast(BroadcastNote::Broadcasts { id, .. }) => {
+        NetNote::Broadcast(about) => {
             let mut phrase = narrate(note, roster);
+            let (id, plain) = match about {
+                BroadcastNote::Broadcasts { id, .. } => (id, "@ ~send out “$2” to all nodes"),
+                BroadcastNote::Hears { id, is_new: true, .. } => {
+                    (id, "@ ~receive “$3”. a broadcast ^be passed on from node to node")
+                }
+                BroadcastNote::HearsMissed { id, .. } => {
+                    (id, "@ ~catch up on “$2”. nodes *keep recent broadcasts for peers that missed them")
+                }
+                BroadcastNote::FailedToAck { id, .. } => (id, "@ ~wait in vain for $0 to confirm “$2”"),
+                BroadcastNote::SendsInstead { id, .. } => (id, "@ ~send “$2” to $0 instead"),
+                _ => return phrase,
+            };
             let Some(record) = net.and_then(|net| net.broadcasts().iter().find(|record| record.id == *id)) else {
                 return phrase;
             };
             phrase.args.push(record.text.to_arg());
-            phrase.args.push(id.start.to_arg());
-            phrase.plainly(match id.start {
-                1 => "@ ~send out “$2” as broadcast $0",
-                _ => "@ ~send out “$2” as broadcast $0. @ ~have restarted, so ~it ~number ~its broadcasts from $3.1",
-            })
+            phrase.plainly(plain)
         }
         _ => narrate(note, roster),
     }
@@ -131,7 +139,8 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
         NetNote::Floods { to, count } => {
             say("@ ~try to write $1 to $0", &[to, &counted(count, "packet")]).label("$1 for $0")
         }
-        NetNote::PeerConnected { peer, .. } => say("@ ~open a socket to $0. the handshake ^be complete", &[peer]).aside()
+        NetNote::PeerConnected { peer, .. } => say("@ ~open a socket to $0. the handshake ^be complete", &[peer])
+            .aside()
             .plainly("@ ~open a socket to $0. two nodes *open a socket when one ^have something to send")
             .label("socket open"),
         NetNote::PeerDisconnected { peer, .. } => say("@ ~remove a socket to $0 from the pool", &[peer]),
@@ -155,7 +164,7 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
         }
         NetNote::Probes { peer, .. } => say("@ ~probe whether $0 ^be still there", &[peer]),
         NetNote::IsGone { peer, .. } => say("@ ~give up the socket to $0: the probe ^be unanswered", &[peer])
-            .plainly("@ ~close the old socket to $0: that socket ^have gone silent. a node ^dial a new one when it ^have something to send")
+            .plainly("@ ~close the old socket to $0: that socket ^have gone silent")
             .missing(Missed::Named)
             .label("peer is gone"),
         NetNote::IsNotListening(peer) => say("@ ~turn $0 away: ~it ~be not listening", &[peer]),
@@ -216,6 +225,19 @@ pub(crate) fn order_in_words(order: &Order, roster: &Roster) -> Option<String> {
         Order::EndStream { .. } => format!("end the stream to {peer}"),
         Order::Fail { .. } | Order::Stall | Order::Drain => return None,
     })
+}
+
+/// How a table shows an order that sends something. Its answer does not say that anything has arrived.
+pub(crate) fn order_info(order: &Order) -> Option<RequestInfo> {
+    match order {
+        Order::Transmit { text, .. } | Order::Broadcast { text } => Some(text_info(text)),
+        Order::Raw { .. } | Order::Fill { .. } => Some(RequestInfo::new(counted(&order.size(), "byte"), "sent")),
+        _ => None,
+    }
+}
+
+pub(crate) fn text_info(text: &str) -> RequestInfo {
+    RequestInfo::new(format!("“{text}”"), "sent")
 }
 
 /// The phrase for bytes that the protocol above the sockets cannot decode.
@@ -305,7 +327,7 @@ fn socket_note(note: &SocketNote, peer: &NodeId) -> Phrase {
             why @ (StreamError::DialRefused | StreamError::DialTimedOut),
         )) => say("@ ~fail to reach $0: $1", &[peer, &why.to_string()])
             .aside()
-            .plainly("an attempt by @ to connect to $0 ^fail. a node ^try again whenever it ^have something to send, and its socket then ^show “connecting”")
+            .plainly("an attempt by @ to connect to $0 ^fail. a node ^dial again when it ^have something to send")
             .missing(Missed::Named)
             .at_most(Importance::Key)
             .label("dial fails"),

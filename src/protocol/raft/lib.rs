@@ -83,8 +83,9 @@ use crate::node::{
     fingerprint_of,
 };
 use crate::view::{
-    Appearance, Column, Domain, Drawing, Exhibit, FactForm, MessageStyle, NodeView, Obstacle, Pace, Phrase, Proof,
-    Relation, RequestForm, RoleInfo, RoundTrips, RuntimeTraits, SearchStart, Warning, Workload,
+    Appearance, Column, Domain, Drawing, Evidence, Exhibit, FactForm, MessageStyle, NodeView, Obstacle, Pace, Phrase,
+    Proof, Receipt, Relation, RequestForm, RequestInfo, RoleInfo, RoundTrips, RuntimeTraits, SearchStart, Warning,
+    Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -493,6 +494,14 @@ impl Exhibit for Raft {
 
     fn request_in_words(request: &Request, roster: &Roster) -> Option<String> {
         Some(narration::request_in_words(request, roster))
+    }
+
+    fn request_info(request: &Request, node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
+        clients::evidence::request_info(request, node.map(|node| node.state))
+    }
+
+    fn evidence(receipt: &Receipt, node: &NodeView<'_, Self>, _: &[&Note]) -> Evidence {
+        clients::evidence::evidence(receipt, node)
     }
 
     fn write_request(request: &Request, roster: &Roster) -> String {

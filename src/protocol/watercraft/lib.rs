@@ -56,8 +56,9 @@ use crate::node::{
     Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, Sometimes,
 };
 use crate::view::{
-    Appearance, Column, Domain, Exhibit, FactForm, MessageStyle, Obstacle, Pace, PeerDiscovery, Phrase, Proof,
-    Relation, RequestForm, RoleInfo, RoundTrips, RuntimeTraits, SearchStart, Warning, Workload,
+    Appearance, Column, Domain, Evidence, Exhibit, FactForm, MessageStyle, NodeView, Obstacle, Pace, PeerDiscovery,
+    Phrase, Proof, Receipt, Relation, RequestForm, RequestInfo, RoleInfo, RoundTrips, RuntimeTraits, SearchStart,
+    Warning, Workload,
 };
 use consensus_lab_api::registry::Registration;
 
@@ -365,6 +366,14 @@ impl Exhibit for WaterCraft {
 
     fn request_in_words(request: &Request, roster: &Roster) -> Option<String> {
         Some(narration::request_in_words(request, roster))
+    }
+
+    fn request_info(request: &Request, node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
+        versions::evidence::request_info(request, node.filter(|node| node.rules.has_versions()).map(|node| node.state))
+    }
+
+    fn evidence(receipt: &Receipt, node: &NodeView<'_, Self>, notes: &[&Note]) -> Evidence {
+        versions::evidence::evidence(receipt, node.state, notes)
     }
 
     fn write_request(request: &Request, roster: &Roster) -> String {

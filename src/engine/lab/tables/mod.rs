@@ -12,7 +12,9 @@ mod visible;
 
 use self::news::{News, Tier, is_at_rest};
 use super::health::HealthLog;
+use super::requests::RequestLog;
 use crate::model::Presentation;
+use crate::node::NodeId;
 use crate::scenario::Scenario;
 use crate::timeline::{Cursor, Timeline};
 
@@ -48,6 +50,8 @@ struct Burst {
     /// Whether any of its news is so.
     is_labelled: bool,
     is_evident: bool,
+    /// The node that has received its latest request.
+    asked: Option<NodeId>,
 }
 
 /// How many bursts of one kind there were.
@@ -65,6 +69,7 @@ pub(super) struct Tables {
     /// The last frame that has been seen.
     pub seen: usize,
     pub health: HealthLog,
+    pub requests: RequestLog,
     /// The frames that answer a client, in ascending order.
     answers: Vec<usize>,
     burst: Option<Burst>,
@@ -81,7 +86,8 @@ impl Tables {
     pub fn up_to(&self, frame: usize) -> Self {
         let frames = self.frames[..self.frames.partition_point(|table| *table <= frame)].to_vec();
         let answers = self.answers[..self.answers.partition_point(|answer| *answer <= frame)].to_vec();
-        Self { frames, answers, seen: self.seen.min(frame), health: self.health.up_to(frame), ..Self::default() }
+        let (health, requests) = (self.health.up_to(frame), self.requests.up_to(frame));
+        Self { frames, answers, seen: self.seen.min(frame), health, requests, ..Self::default() }
     }
 
     /// Whether a client is answered after frame `since` and by `frame`.
@@ -96,6 +102,7 @@ impl Tables {
         if here.step().is_some_and(|step| !step.replies.is_empty()) {
             self.answers.push(frame);
         }
+        let has_loss = here.step().is_some_and(|step| self.requests.see(step, here.world()));
         if self.burst.is_some_and(|it| now_ms - it.last_ms > PAUSE_MS_MAX || now_ms > it.deadline_ms) {
             self.end_burst(timeline);
         }
@@ -104,7 +111,12 @@ impl Tables {
         if change.is_some() && self.burst.is_some_and(|it| it.is_labelled && it.lead.tier < Tier::Repair) {
             self.end_burst(timeline);
         }
-        if let Some(news) = News::of(scenario, timeline, here, change) {
+        if let Some(news) = News::of(scenario, timeline, here, change, has_loss) {
+            // What happens beyond a cut would take the headline from a request, which has nothing to do with it.
+            let sides = self.burst.and_then(|it| it.asked).zip(news.node);
+            if news.tier >= Tier::Minor && sides.is_some_and(|(from, to)| !here.world().network().is_up(from, to)) {
+                self.end_burst(timeline);
+            }
             self.add(timeline, news, now_ms);
         }
         let Some(burst) = self.burst else { return };
@@ -152,6 +164,7 @@ impl Tables {
             is_needed: false,
             is_labelled: false,
             is_evident: false,
+            asked: None,
         };
         let burst = self.burst.get_or_insert(new);
         if news.tier > burst.lead.tier {
@@ -160,12 +173,15 @@ impl Tables {
         if news.is_labelled {
             burst.deadline_ms = now_ms + AFTER_LABEL_MS_MAX;
         }
+        if news.is_request {
+            burst.asked = news.node;
+        }
         burst.frame = frame;
         burst.last_ms = now_ms;
         burst.is_labelled |= news.is_labelled;
         burst.is_evident |= news.is_evident;
         burst.is_ordered |= news.is_ordered;
-        burst.is_needed |= news.is_by_hand || news.is_labelled || news.tier >= Tier::Repair;
+        burst.is_needed |= news.is_by_hand || news.is_labelled || news.has_loss || news.tier >= Tier::Repair;
     }
 
     fn end_burst<P: Presentation>(&mut self, timeline: &Timeline<P>) {

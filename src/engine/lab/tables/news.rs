@@ -4,7 +4,7 @@ use super::{Burst, PAUSE_MS_MAX};
 use crate::lab::health::StatusChange;
 use crate::model::Presentation;
 use crate::network::{Envelope, Payload};
-use crate::node::{Importance, KeyFields};
+use crate::node::{Importance, KeyFields, NodeId};
 use crate::scenario::Scenario;
 use crate::timeline::{Cursor, KeyKind, Timeline};
 use crate::view::MessageShape;
@@ -35,6 +35,12 @@ pub(super) enum Tier {
 pub(super) struct News {
     pub frame: usize,
     pub tier: Tier,
+    /// The node that takes the step.
+    pub node: Option<NodeId>,
+    /// Whether it is a client's request.
+    pub is_request: bool,
+    /// Whether an earlier request is lost in it.
+    pub has_loss: bool,
     /// Equal for events that differ only in their nodes and values.
     pub kind: &'static str,
     pub term: u64,
@@ -57,6 +63,7 @@ impl News {
         timeline: &Timeline<P>,
         here: &Cursor<P>,
         health: Option<StatusChange>,
+        has_loss: bool,
     ) -> Option<Self> {
         let (step, world, frame) = (here.step()?, here.world(), here.position().frame);
         let keys = timeline.branch().keys();
@@ -68,7 +75,7 @@ impl News {
         let declared = note.and_then(P::importance);
         let is_told = note.is_some() && declared.is_none_or(|it| it >= Importance::Detail);
         let is_changed = step.key_fields.0 != step.key_fields.1;
-        if key.is_none() && !is_told && !is_changed && health.is_none() && step.replies.is_empty() {
+        if key.is_none() && !is_told && !is_changed && health.is_none() && !has_loss && step.replies.is_empty() {
             return None;
         }
 
@@ -86,7 +93,7 @@ impl News {
             }
             _ if is_ordered && matches!(step.action, Action::Spawn { .. }) => Tier::Repair,
             (_, Some(Importance::Major)) | (Some(KeyKind::Leader | KeyKind::Commit), None) => Tier::Major,
-            _ if key.is_some() || health.is_some() => Tier::Minor,
+            _ if key.is_some() || health.is_some() || has_loss => Tier::Minor,
             _ if importance < declared && !is_changed => return None,
             _ if is_told && is_changed => Tier::Detail,
             _ => Tier::Sequel,
@@ -97,6 +104,9 @@ impl News {
         Some(Self {
             frame,
             tier,
+            node: step.node,
+            is_request: matches!(step.action, Action::Request { .. }),
+            has_loss,
             kind,
             term: step.key_fields.1.map_or(0, |fields| fields.term),
             is_declared: declared.is_some(),
@@ -106,6 +116,7 @@ impl News {
             is_evident: line.is_some()
                 || tier >= Tier::Fleeting
                 || health.is_some()
+                || has_loss
                 || !step.replies.is_empty()
                 || counters(step.key_fields.0) != counters(step.key_fields.1),
         })

@@ -2,5 +2,6 @@
 
 pub mod answers;
 pub mod client;
+pub mod evidence;
 pub mod reads;
 pub mod response;

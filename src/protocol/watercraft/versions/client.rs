@@ -95,6 +95,13 @@ impl Hash for Client {
 }
 
 impl Client {
+    /// The id of this node's last change, if that sets this value. `values` are those of its key.
+    pub(super) fn latest_set(&self, text: &str, values: &[Value]) -> Option<ChangeId> {
+        let is_waiting = self.waiting.last().is_some_and(|last| last.change.value.as_deref() == Some(text));
+        let is_applied = values.iter().any(|value| value.id == self.latest && *value.text == *text);
+        (is_waiting || is_applied).then(|| self.latest.clone())
+    }
+
     pub fn record(&mut self, update: &Arc<Register>) {
         if let Some(journal) = &mut self.journal {
             journal.push(Arc::clone(update));

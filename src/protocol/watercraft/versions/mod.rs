@@ -2,6 +2,7 @@
 
 pub mod client;
 pub mod counted;
+pub mod evidence;
 pub mod history;
 pub mod proposals;
 mod records;
