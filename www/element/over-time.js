@@ -22,6 +22,7 @@ import { closeOverTime, renderOverTime } from '../view/over-time.js';
 import { cardColumns } from '../view/parts/card-columns.js';
 import { asCard } from '../view/parts/card-table.js';
 import { renderTable } from '../view/parts-table.js';
+import { renderRequestLine } from '../view/request-line.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
 /** @typedef {import('../engine/messages.js').Frame} Frame */
@@ -173,6 +174,9 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   if (hosts.picture && written) drawWrittenPicture(hosts.picture, lab, pictured, written, send);
   const hasTree =
     hosts.picture !== null && !written && drawCardPicture(hosts.picture, lab, pictured, treeAt(lab, grownAt), send);
+
+  const requests = lab.requests?.(table);
+  if (requests || shown.home || lab.realTime) renderRequestLine(hosts.requests, requests);
 
   const names = frame.rows.map(({ name }) => name);
   const { headline = '', text } = written ?? (table.text === undefined ? caption : table);

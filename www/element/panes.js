@@ -23,6 +23,7 @@ export const loadPaneStyle = () =>
       'style/over-time.css',
       'style/live-card.css',
       'style/card-table.css',
+      'style/request-line.css',
       'style/relations.css',
       'style/lists.css',
       'style/mode.css',

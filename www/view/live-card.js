@@ -8,12 +8,14 @@ import { h, once, setAttribute, setText } from './dom.js';
 import { statusOf } from './health.js';
 import { prose } from './parts/prose.js';
 import { renderTable } from './parts-table.js';
+import { renderRequestLine } from './request-line.js';
 
 /**
  * @typedef {object} LiveData
  * @property {import('./cluster.js').ClusterData} picture
  * @property {import('./state.js').StateData} table
  * @property {import('../engine/messages.js').Health | null | undefined} health
+ * @property {import('../engine/shapes.js').ShownRequests | null | undefined} requests
  */
 /**
  * @typedef {object} Clock
@@ -56,6 +58,7 @@ export function renderLiveCard(host, data, clock, send) {
   if (isNew) {
     card.pictured = -1;
     renderTable(card.table, data.table, send);
+    renderRequestLine(card.requests, data.requests);
     drawWords(card);
   }
   move(card);
@@ -69,12 +72,13 @@ function build(host) {
     status: h('span', { class: 'status' }),
     picture: h('div', { class: 'moment-picture' }),
     table: h('div', { class: 'moment-table', role: 'group', 'aria-label': 'Current table', tabindex: 0 }),
+    requests: h('div'),
     caption: h('div', { class: 'caption', role: 'status' }),
   };
   const { title, time, status, picture, table, caption } = parts;
   const head = h('div', { class: 'moment-head' }, title, time, status);
   const look = { class: 'card moment live-card', role: 'group', 'aria-label': 'The cluster now' };
-  const container = h('div', look, head, picture, table, caption);
+  const container = h('div', look, head, picture, h('div', {}, table, parts.requests), caption);
   host.replaceChildren(container);
   return { ...parts, container };
 }

@@ -13,7 +13,7 @@ import { chooseRows, neededNodes } from './parts/relevance.js';
 import { cueScrolling, updateCue } from './parts/scroll-cue.js';
 
 /** @typedef {import('./dom.js').Send} Send */
-/** @typedef {{picture: HTMLElement | null, table: HTMLElement, caption: HTMLElement}} CardHosts */
+/** @typedef {{picture: HTMLElement | null, table: HTMLElement, requests: HTMLElement, caption: HTMLElement}} CardHosts */
 /** @typedef {{status: string, kind: keyof typeof HEADINGS | ''}} Heading */
 /**
  * `drawTable` draws the rows of the given nodes.
@@ -505,6 +505,7 @@ function fillCard(card, index, strip) {
   const hosts = {
     picture: data.hasPictures ? h('div', { class: 'moment-picture' }) : null,
     table: h('div', { class: 'moment-table', role: 'group', 'aria-label': `Table ${index + 1}`, tabindex: 0 }),
+    requests: h('div'),
     caption: h('div'),
   };
   const frame = data.tables[index]?.frame ?? 0;
@@ -513,7 +514,7 @@ function fillCard(card, index, strip) {
   card.dataset['table'] = String(frame);
   const more = h('button', { type: 'button', class: 'more-rows' });
   more.addEventListener('click', () => drawCards(Object.assign(strip, { hasAllRows: !strip.hasAllRows })));
-  const rows = h('div', {}, cueScrolling(hosts.table), more);
+  const rows = h('div', {}, cueScrolling(hosts.table), more, hosts.requests);
   card.append(head, hosts.picture ?? '', rows, hosts.caption);
   const filled = data.fill(index, hosts);
   if (!filled) return;
