@@ -5,6 +5,7 @@ use crate::view::{Appearance, CellKind, ColumnStyle, Drawing, MessageShape, Mess
 use super::ItChain;
 use super::agreement::consensus::tally;
 use super::agreement::membership::{term_number, votes_needed};
+use super::explain::block_label;
 use super::ledger::block::Block;
 use super::message::{Message, Stage};
 
@@ -26,6 +27,7 @@ const COLUMNS: &[ColumnStyle] = &[
     ColumnStyle::new("chain", CellKind::Sequence).rank(2),
     ColumnStyle::new("height", CellKind::Text).chars(2),
     ColumnStyle::new("world", CellKind::Text).chars(16),
+    ColumnStyle::new("contents", CellKind::Sequence),
 ];
 
 pub fn appearance() -> Appearance {
@@ -43,7 +45,8 @@ pub fn appearance() -> Appearance {
 
 pub fn drawing(node: &NodeView<'_, ItChain>, column: &str) -> Option<Drawing> {
     match column {
-        "chain" => Some(chain(node)),
+        "chain" => Some(chain(node, &|block| block.seal.short())),
+        "contents" => Some(chain(node, &|block| block_label(block, node.roster))),
         "prevotes" => votes(node, Stage::Prevote),
         "precommits" => votes(node, Stage::PreCommit),
         _ => None,
@@ -51,10 +54,10 @@ pub fn drawing(node: &NodeView<'_, ItChain>, column: &str) -> Option<Drawing> {
 }
 
 /// The last stored blocks, followed by the block that is being voted on.
-fn chain(node: &NodeView<'_, ItChain>) -> Drawing {
+fn chain(node: &NodeView<'_, ItChain>, label: &dyn Fn(&Block) -> String) -> Drawing {
     let chain = &node.state.blockchain.chain;
     let first = chain.len().saturating_sub(BLOCKS_MAX);
-    let entry = |block: &Block, is_committed| SequenceEntry { label: block.seal.short(), term: None, is_committed };
+    let entry = |block: &Block, is_committed| SequenceEntry { label: label(block), term: None, is_committed };
     let stored = (first..chain.len()).filter_map(|height| Some(entry(chain.get(height)?, true)));
     let round = node.state.consensus.round.as_ref().filter(|round| round.id.height == chain.len());
     let entries = stored.chain(round.map(|round| entry(&round.block, false))).collect();

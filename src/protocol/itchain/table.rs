@@ -263,6 +263,13 @@ pub static COLUMNS: &[Column<ItChain>] = &[
             node.listed(node.state.members().iter().copied().filter(|member| member.index() < node.roster.len()))
         },
     },
+    Column {
+        id: "contents",
+        title: "Blocks",
+        help: "Blockchain: what its last blocks hold. ann+5 credits an account, and +E or −E changes the members.",
+        is_durable: false,
+        cell: &cells::contents,
+    },
 ];
 
 /// Detail columns, which most readers do not need.
@@ -280,6 +287,7 @@ pub const DETAILS: &[&str] = &[
     "staged",
     "stored",
     "members",
+    "contents",
 ];
 
 /// The node × node grids.

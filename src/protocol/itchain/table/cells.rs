@@ -10,7 +10,7 @@ use crate::view::{Content, NodeView};
 use super::ItChain;
 use crate::agreement::consensus::tally;
 use crate::agreement::membership::votes_needed;
-use crate::explain::format_transaction_id;
+use crate::explain::{block_label, format_transaction_id};
 use crate::message::Stage;
 use crate::state::Round;
 
@@ -41,6 +41,14 @@ pub fn chain(node: &Node<'_>) -> Content {
     values.reverse();
     texts.reverse();
     Content::text(texts.join(" ← "), values)
+}
+
+/// What the last blocks hold.
+pub fn contents(node: &Node<'_>) -> Content {
+    let blocks = node.state.blockchain.chain.iter().rev().take(LISTED_MAX);
+    let mut labels: Vec<String> = blocks.map(|block| block_label(block, node.roster)).collect();
+    labels.reverse();
+    Content::text(labels.join(" ← "), labels)
 }
 
 /// The tree of a block, root first, level by level.

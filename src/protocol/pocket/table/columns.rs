@@ -5,6 +5,7 @@ use super::super::explain::{broadcast, error_name, read_name, reply_name, write_
 use super::super::net::{NetStatus, ReceivedPacket};
 use super::super::socket::{Counters, Kind, ReadRoutine, Socket, WriteRoutine};
 use super::{Node, bad_unless_zero};
+use crate::adapter::null_sink::NullSink;
 use crate::adapter::socketed::Socketed;
 use crate::collections::sort_by_key;
 use crate::view::{Column, Content, Domain, Exhibit};
@@ -27,7 +28,11 @@ pub const DETAILS: &[&str] = &[
     "handed",
     "starts",
     "lost",
+    "texts",
 ];
+
+/// How many of the latest broadcasts the column `texts` spells out.
+const TEXTS_SHOWN: usize = 3;
 
 /// The detail columns underneath another protocol: all except `sockets`.
 pub fn all_but_sockets<P: Exhibit>() -> Vec<&'static str> {
@@ -36,7 +41,7 @@ pub fn all_but_sockets<P: Exhibit>() -> Vec<&'static str> {
 
 /// The columns, in display order.
 pub fn own<P: Exhibit>() -> Vec<Column<Socketed<P>>> {
-    vec![
+    let mut columns = vec![
         column("sockets", "Sockets", "The node's sockets, with the peer and state of each.", &sockets),
         column(
             "routines",
@@ -150,7 +155,18 @@ pub fn own<P: Exhibit>() -> Vec<Column<Socketed<P>>> {
         column("lost", "Lost", "How many of the consensus layer's messages were lost.", &|node| {
             bad_unless_zero(node.state.net.lost().into())
         }),
-    ]
+    ];
+    if P::KEY == NullSink::KEY {
+        columns.push(column("texts", "Texts", "The texts of the broadcasts that it knows; …2 omits two.", &texts));
+    }
+    columns
+}
+
+fn texts<P: Exhibit>(node: &Node<'_, P>) -> Content {
+    let values: Vec<String> = node.state.net.broadcasts().iter().map(|record| record.text.clone()).collect();
+    let omitted = values.len().saturating_sub(TEXTS_SHOWN);
+    let latest = values[omitted..].join(" ");
+    Content::text(if omitted > 0 { format!("…{omitted} {latest}") } else { latest }, values)
 }
 
 /// The possible values of a column.
