@@ -45,13 +45,14 @@ fn a_caption_gives_the_causes_of_its_headline_in_order_and_their_messages() {
     assert_eq!((&*caption.headline, &*caption.label), ("a becomes leader of term 1", "a leads"));
     assert_eq!(
         caption.text,
-        "a was made to time out, so it started an election for term 1. b voted for a. With its own vote, a has 2 of 3, \
-         and logs an empty first entry (no-op)."
+        "b voted for a. a has the 2 votes needed, from a and b. a logs an empty first entry (no-op)."
     );
     let drawn: Vec<_> = caption.messages.iter().map(|(it, _)| (&*it.kind, &*it.from, &*it.to)).collect();
     assert_eq!(drawn, [("RequestVoteResponse", "b", "a")]);
     assert!(caption.events.contains(&"0.11 s: c votes for a.".to_owned()), "{:?}", caption.events);
-    assert_eq!(lab.caption(elected - 1, elected).text, caption.text, "a cause may precede the previous table");
+    assert!(caption.events.iter().any(|it| it.ends_with("a starts an election for term 1.")), "it is too long to tell");
+    let last_step = lab.caption(elected - 1, elected).text;
+    assert!(last_step.starts_with("a has the 2 votes"), "no cause precedes the previous table: {last_step}");
     assert_eq!((caption.since_ms, caption.steps), (0.0, elected - 3));
     assert_eq!(lab.status().frame, lab.status().frames, "the shown frame stays");
 }
@@ -90,8 +91,9 @@ fn a_timeout_is_put_down_to_the_fault_behind_it_on_any_transport_and_disk() {
         ] {
             let script = ELECTION.replace("at 100ms", &format!("{setup}at 100ms"));
             let mut lab = played(&format!("{script}at 2s {fault}\nrun 40s"));
-            let text = table(&mut *lab, "becomes leader of term 2").text;
-            let places = [reason, "heard no heartbeat", "started an election", "voted for"].map(|part| text.find(part));
+            let [since, stands] = [lab.frame_at(2_000, Unit::All), search(&mut *lab, "term some is 2")[0]];
+            let text = lab.caption(since, stands).text;
+            let places = [reason, "heard no heartbeat"].map(|part| text.find(part));
             assert!(places[0].is_some() && places.is_sorted(), "{setup}{fault}: {text}");
         }
     }
@@ -103,7 +105,7 @@ fn a_reunion_is_not_headed_by_what_it_has_undone() {
         "protocol watercraft\nnodes a b c d\nspacing 0ms\nnetwork latency=300ms\nat 8s partition a | b c d\nat 25s merge\nrun 27s",
     );
     let caption = table(&mut *lab, "b, c and d pick a as host");
-    assert!(caption.text.starts_with("The network healed. a tried to reconnect"), "{}", caption.text);
+    assert!(caption.text.starts_with("a tried to reconnect"), "{}", caption.text);
     let since = lab.frame_at(8_000, Unit::All);
     assert_eq!(lab.caption(since, usize::MAX).headline, "The network heals");
 }
@@ -127,10 +129,28 @@ fn a_cause_is_not_merged_with_like_events_of_earlier_tables() {
          at 4s spawn e through a\nat 10s tx mint ann 1 to b\nat 14s tx mint ann 2 to b\nrun 20s",
     );
     let joined = table(&mut *lab, "e accepts a as leader").text;
-    assert!(joined.starts_with("e came online, and contacted a"), "{joined}");
+    assert!(joined == "a introduced itself as the leader.", "{joined}");
     let proposed = table(&mut *lab, "a proposes block 3").text;
-    assert!(proposed.starts_with("A client asked b to credit 2 to the account “ann”. b passed"), "{proposed}");
+    assert!(proposed.starts_with("b passed 1 transaction on to leader a."), "{proposed}");
     assert_eq!(search(&mut *lab, "contacts").len(), 4, "the search knows a caption's words");
+}
+
+#[test]
+fn a_write_to_a_leader_that_is_cut_off_has_its_own_table_while_the_others_elect() {
+    let script = ELECTION.replace("a b c", "a b c d e").replace("10ms", "100ms");
+    let mut lab = played(&format!(
+        "{script}at 2s partition a b | c d e\nat 2.9s force no_leader at c\nat 3s write x=1 to a\nrun 5s"
+    ));
+    let text = table(&mut *lab, "a appends x=1 to its log").text;
+    assert!(text.ends_with("a’s messages do not reach c, d and e."), "{text}");
+}
+
+#[test]
+fn the_picture_has_the_votes_that_were_cast_before_the_previous_table() {
+    let mut lab = played(&format!("{}run 2s", ELECTION.replace("a b c", "a b c d e").replace("10ms", "300ms")));
+    let Caption { text, messages, .. } = table(&mut *lab, "a becomes leader of term 1");
+    assert!(text.starts_with("a has the 3 votes needed, from a, b and c."), "{text}");
+    assert_eq!(messages.iter().map(|(it, _)| &*it.from).collect::<Vec<_>>(), ["c", "b"]);
 }
 
 #[test]
@@ -153,7 +173,7 @@ fn a_corrupt_chunk_is_headed_as_a_fault() {
 #[test]
 fn the_last_of_many_interleaved_events_does_not_split_the_headline() {
     let mut lab = played(include_str!("../scenarios/pocket/p-34b-naive-counts.txt"));
-    assert_eq!(lab.caption(40, usize::MAX).headline, "n02, n03, n04 and 23 others receive broadcast n01#1");
+    assert_eq!(lab.caption(40, usize::MAX).headline, "n02, n03, n04 and 23 others receive “news”");
 }
 
 #[test]
@@ -318,7 +338,7 @@ fn every_table_of_every_scenario_has_a_well_formed_caption() {
 fn an_election_is_not_put_down_to_the_news_of_the_previous_leader() {
     let mut lab = played("protocol itchain\nnodes a b c d\nspacing 0ms\nseed 1\nat 2s crash a\nrun 10s\n");
     let elected = table(&mut *lab, "is chosen as leader").text;
-    assert!(elected.contains("voted for") && !elected.contains("as the leader"), "{elected}");
+    assert!(elected.contains("enough votes") && !elected.contains("as the leader"), "{elected}");
 }
 
 #[test]

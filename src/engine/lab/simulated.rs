@@ -399,7 +399,9 @@ impl Lab for SimulatedLab {
 
     fn caption(&mut self, since: usize, frame: usize) -> Caption {
         let (shown, failed) = (self.session.timeline.position().frame, self.failed_assertions());
-        let mut caption = caption::of_run(&mut self.session.timeline, &failed, since, frame);
+        let Session { timeline, progress, .. } = &mut self.session;
+        let requests = &progress[timeline.position().branch].tables.requests;
+        let mut caption = caption::of_run(timeline, &failed, since, frame, requests.losses(since, frame));
         let Position { branch, frame } = self.session.timeline.position();
         let since = frame - caption.steps;
         let lead = caption.lead().and_then(|lead| lead.facts.last().copied());

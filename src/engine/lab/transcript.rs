@@ -112,7 +112,7 @@ fn transcribe(
     let mut frames = Vec::new();
     let mut emphasis = Emphasis { differences: Vec::new(), columns: Vec::new(), health: Vec::new() };
     for key in keys.iter().take(limit) {
-        let caption = caption::of_run(&mut timeline, &failed, since, key.frame);
+        let caption = caption::of_run(&mut timeline, &failed, since, key.frame, None);
         emphasis.columns.extend(caption.columns.first());
         emphasis.health.push(health_paragraph(&health, since, key));
         let world = timeline.world();

@@ -2,7 +2,7 @@
 
 use crate::Request;
 use crate::agreement::membership::term_number;
-use crate::explain::{format_transaction_id, stage_name, transaction_error};
+use crate::explain::{call_label, format_transaction_id, stage_name, transaction_error};
 use crate::ledger::block::{Block, BlockError};
 use crate::ledger::members::Change;
 use crate::ledger::transaction::TransactionId;
@@ -170,9 +170,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             say("@ ~pick $0, the smallest id, as leader: ~it ~know fewer than four nodes", &[node])
         }
         Note::BeginsElection => say("@ ~start a random election timeout: ~it ~know of no leader", &[])
-            .plainly(
-                "@ ~have no leader. a peer without a leader ^wait a random time (“ticking”), and then ^ask for votes",
-            )
+            .plainly("@ ~have no leader. ~it ~wait a random time (“ticking”), and then ~ask for votes")
             .missing(Missed::Leader)
             .label("no leader"),
         Note::Stands(0) => say("@ ~start an election. ~it ~ask every peer for a vote", &[])
@@ -223,7 +221,8 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::CountsVote(from) => say("@ ~receive a vote from $0", &[from]),
         Note::CountsVoteAgain(from) => say("@ ~receive a duplicate vote from $0", &[from]),
         Note::WinsElection { votes: count } => {
-            say("@ ~win the election after counting $0 from peers", &[&votes(count)]).aside()
+            say("@ ~win the election after counting $0 from peers", &[&votes(count)])
+                .plainly("@ ~get enough votes to win the election")
         }
         Note::IgnoresWinner { winner } => say("@ ~reject $0 as leader", &[winner]),
         Note::Leads(0) => say("@ ~become leader", &[]).after(LEADER_CHOSEN).label("@ ~lead"),
@@ -242,7 +241,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::StaysInOffice => say("@ ~remain leader: rotation ^be off", &[]),
 
         Note::Creates(id) => say("@ ~create transaction $0. it ^go into the pool", &[&tx(id)])
-            .plainly("@ ~accept a transaction. the transaction ^wait until a leader ^put it into a block")
+            .plainly("@ ~accept a transaction. the transaction ^wait for a block")
             .label("new transaction"),
         Note::Pools(id) => say("@ ~add $0 to ~its pool~s", &[&tx(id)]).plainly("@ ~queue a transaction").aside(),
         Note::HasTransaction(id) => say("@ already ~have $0", &[&tx(id)]),
@@ -353,10 +352,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
                 Some(_) if old.iter().any(|node| !new.contains(node)) => {
                     ("@ ~propose block $0. the block $2", &["MissesMember"])
                 }
-                Some(_) => (
-                    "@ ~propose block $0. a new or returning peer may vote only once a block has admitted it. This block $2",
-                    &[],
-                ),
+                Some(_) => ("@ ~propose block $0. the block $2", &[]),
             };
             say("@ ~propose block $0 ($1)", &[&id.height, &seal.short(), &content])
                 .plainly(plain)
@@ -519,8 +515,11 @@ fn content_of(block: &Block, roster: &Roster) -> String {
         let from = if admitted.is_empty() { " from the voting members" } else { "" };
         parts.push(format!("removes {}{from}", list_of(&removed)));
     }
-    if transactions_in(block) > 0 || parts.is_empty() {
-        parts.insert(0, format!("holds {}", count_of(transactions_in(block) as u64, "transaction")));
+    let mut calls = block.transactions.iter().filter(|transaction| Change::read(transaction).is_none());
+    match (calls.next(), transactions_in(block)) {
+        (Some(only), 1) => parts.insert(0, format!("holds the transaction {}", call_label(&only.call))),
+        (_, 0) if !parts.is_empty() => {}
+        (_, count) => parts.insert(0, format!("holds {}", count_of(count as u64, "transaction"))),
     }
     list_of(&parts)
 }

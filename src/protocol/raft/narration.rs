@@ -130,10 +130,10 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             0 => say("@ ~become leader of term $0", &[term]),
             1 => say("@ ~become leader of term $0: ~it ~need no other vote", &[term]),
             2..=VOTERS_NAMED_MAX if voters >= votes.len() => {
-                say("@ ~become leader of term $0: ~it ~have the votes of $1", &[term, votes, &votes.len(), &voters])
+                say("@ ~become leader of term $0: ~it ~have the votes of $1", &[term, votes, &votes.len()])
                     .plainly(match state.and_then(|state| state.log.get(state.log.last_index())) {
-                        Some(last) if last.command == Command::Noop && last.term == *term => "@ ~become leader of term $0. with ~its own vote, @ ~have $2 of $3, and ~log an empty first entry (no-op)",
-                        _ => "@ ~become leader of term $0. with ~its own vote, @ ~have $2 of $3",
+                        Some(last) if last.command == Command::Noop && last.term == *term => "@ ~become leader of term $0. @ ~have the $2 votes needed, from $1. @ ~log an empty first entry (no-op)",
+                        _ => "@ ~become leader of term $0. @ ~have the $2 votes needed, from $1",
                     })
             }
             2..=VOTERS_NAMED_MAX => say("@ ~become leader of term $0: ~it ~have the votes of $1", &[term, votes]),
@@ -255,7 +255,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::BadEntries(from) => say("@ ~ignore invalid entries from $0", &[from]),
         Note::Overwrites { index, old, new } => {
             say("@ ~overwrite $0 with $1 at index $2", &[&command(old), &command(new), index])
-                .plainly("@ ~overwrite $0 with $1 at index $2. where its log ^differ from the leader’s, a follower ^take the leader’s entry")
+                .plainly("@ ~overwrite $0 with $1 at index $2. where logs *differ, the leader’s ^win")
                 .label("index $2 overwritten")
         }
         Note::Removes { count, behind, is_conflict } => {
@@ -334,7 +334,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         Note::Appends { index, term } => {
             let name = name_at(*index).unwrap_or_else(|| "an entry".to_owned());
             say("@ ~append $0 at index $1. the entry ^be from term $2 and not yet committed", &[&name, index, term])
-                .plainly("@ ~append $0 to ~its log. an entry ^be committed only once a majority ^have confirmed it")
+                .plainly("@ ~append $0 to ~its log. the entry ^be not committed yet")
                 .label("index $1 appended")
         }
         Note::WriteVanishes => say("@ ~lose the write: ~it ~keep no log", &[]).label("write lost"),

@@ -11,11 +11,8 @@ use crate::history::Frame;
 use crate::report::Verdict;
 use crate::run::Run;
 
-pub fn verify(interval: &Interval, fact: &Fact, is_cause: bool) -> Verdict {
-    ensure!(
-        (is_cause || interval.since < fact.frame) && fact.frame <= interval.until,
-        "{fact:?} is outside of the interval"
-    );
+pub fn verify(interval: &Interval, fact: &Fact) -> Verdict {
+    ensure!(interval.since < fact.frame && fact.frame <= interval.until, "{fact:?} is outside of the interval");
     let (run, history) = (interval.run, interval.history);
     let frame = history.frame(fact.frame)?;
     let step = &frame.step;

@@ -34,7 +34,7 @@ pub fn check(run: &Run, since: usize, until: usize, caption: &Caption, report: &
     let mut are_facts_true = true;
     for event in interval.events() {
         for fact in &event.facts {
-            let verdict = facts::verify(&interval, fact, interval.causes().any(|cause| cause == event));
+            let verdict = facts::verify(&interval, fact);
             are_facts_true &= verdict.is_ok();
             report.add(Check::CaptionFact, &interval.text, verdict);
         }

@@ -2,7 +2,8 @@
 //!
 //! The cause of an event is the earlier note that its protocol names for it, or else what set off its step: an action, a
 //! timer, or the step that sent its message. So each cause happened before its effect in Lamport's sense. Silence sends
-//! no message, so a timeout ends the chain with the nodes that could not be heard.
+//! no message, so a timeout ends the chain with the nodes that could not be heard. The previous table ends it too: what
+//! happened before that has a caption of its own.
 
 use super::clause::{Clause, around, without_remark};
 use super::collect::{Found, collect};
@@ -33,6 +34,20 @@ pub(super) struct Past {
     pub messages: Vec<Envelope<Value>>,
 }
 
+impl Past {
+    /// Leaves out the earliest part, unless `causes_min` causes or fewer are left. Returns whether it did.
+    pub fn shorten(&mut self, causes_min: usize) -> bool {
+        if self.causes.len() <= causes_min {
+            return false;
+        }
+        if self.absences.is_empty() {
+            self.causes.remove(0);
+        }
+        self.absences.clear();
+        true
+    }
+}
+
 /// Replays the steps before the headline of `interval`, and leaves the timeline at any frame.
 pub(super) fn trace(timeline: &mut Timeline<Erased>, interval: &Found, lead: &Clause) -> Past {
     let main = &interval.items[lead.members[0]];
@@ -55,7 +70,8 @@ pub(super) fn trace(timeline: &mut Timeline<Erased>, interval: &Found, lead: &Cl
         facts.iter().any(|it| it == fact || (it.source == Source::KeyNote && is_key_note(it.frame)))
     });
     let Some(&first) = start.first() else { return Past::default() };
-    let mut chain = Chain { found, interval, told: vec![around(&found.items, first, &start)], repair: None };
+    let mut chain =
+        Chain { found, interval, told: vec![around(&found.items, first, &start)], repair: None, untold: None };
     chain.follow();
     chain.into_past(origin.is_some())
 }
@@ -88,6 +104,8 @@ struct Chain<'a> {
     told: Vec<Clause>,
     /// The item of a repair without which a message of the chain would not have arrived.
     repair: Option<usize>,
+    /// The next cause, if it precedes the previous table. The picture still shows its messages that have arrived since.
+    untold: Option<Clause>,
 }
 
 impl Chain<'_> {
@@ -98,6 +116,10 @@ impl Chain<'_> {
             self.repair = self.repair.or_else(|| self.repair_before(&items[effects[0]]));
             let Some(cause) = cause_of(self.found, effects[0]) else { break };
             let item = &items[cause];
+            if item.fact.frame <= self.interval.since {
+                self.untold = Some(with_peers(self.found, cause, &effects, 0));
+                return;
+            }
             if items.iter().chain(&self.interval.items).any(|later| item.highlight.is_some() && may_undo(later, item)) {
                 break;
             }
@@ -105,11 +127,6 @@ impl Chain<'_> {
             effects.clone_from(&clause.members);
             if self.is_worth_telling(item) {
                 self.told.push(clause);
-                // A turning point before the interval has a table with its own causes.
-                if item.importance == Importance::Major && item.fact.frame <= self.interval.since {
-                    self.repair = self.repair.filter(|repair| *repair > cause);
-                    break;
-                }
             }
         }
         let first = &items[self.told[0].members[0]];
@@ -138,24 +155,22 @@ impl Chain<'_> {
         item.importance >= Importance::Detail || !item.phrase.plain.is_empty()
     }
 
-    /// The repair that let an item's message through, if it is the first to pass or the repair has the previous table.
+    /// The repair that let an item's message through, if it is no earlier than the previous table.
     fn repair_before(&self, item: &Item) -> Option<usize> {
         let envelope = self.found.step(item.fact.frame)?.step.envelope.as_ref()?;
         if !item.absent.is_empty() || matches!(envelope.content, Payload::Refuse) {
             return None;
         }
         let link = (envelope.from, envelope.to);
-        let mut is_first = true;
-        for frame in (0..item.fact.frame).rev() {
+        for frame in (self.interval.since..item.fact.frame).rev() {
             let earlier = self.found.step(frame)?;
             let is_back = matches!(earlier.step.action,
                 Action::Restart { node } | Action::Start { node, .. } | Action::Resume { node } if node == envelope.to);
             if is_back || earlier.healed.contains(&link) {
                 let index = self.found.items_at(frame).next()?;
                 let is_undone = self.found.items.iter().any(|later| may_undo(later, &self.found.items[index]));
-                return (!is_undone && (is_first || frame >= self.interval.since)).then_some(index);
+                return (!is_undone).then_some(index);
             }
-            is_first &= earlier.step.envelope.as_ref().is_none_or(|it| (it.from, it.to) != link);
         }
         None
     }
@@ -165,7 +180,8 @@ impl Chain<'_> {
         let items = &self.found.items;
         let has_action = self.told.last().is_some_and(|root| items[root.members[0]].origin == Origin::Outside);
         let length_max = CAUSES_MAX + usize::from(!is_failure) + usize::from(has_action);
-        let repair = self.repair.filter(|_| !has_action).map(|repair| around(items, repair, &[]));
+        let repair = self.repair.filter(|repair| !has_action && items[*repair].fact.frame > self.interval.since);
+        let repair = repair.map(|repair| around(items, repair, &[]));
         // What was tried in vain before a repair does not explain what follows it.
         if let Some(repair) = &repair {
             let later = self.told.iter().take_while(|clause| clause.members[0] > repair.members[0]).count();
@@ -196,9 +212,10 @@ impl Chain<'_> {
     fn messages(&self) -> Vec<Envelope<Value>> {
         let mut messages = Vec::new();
         for (place, Clause { event, .. }) in self.told.iter().enumerate() {
-            let cause = self.told.get(place + 1).map_or(&[][..], |cause| &cause.event.facts);
+            let cause = self.told.get(place + 1).or(self.untold.as_ref()).map_or(&[][..], |cause| &cause.event.facts);
             let mut inputs = Vec::new();
-            for step in self.found.steps.iter().rev().map(|it| &it.step) {
+            let steps = self.found.steps.iter().rev().map(|it| &it.step);
+            for step in steps.take_while(|step| step.frame > self.interval.since as u64) {
                 let Some(envelope) =
                     step.envelope.as_ref().filter(|it| step.node.is_some() && event.subjects.contains(&it.to))
                 else {
@@ -304,8 +321,8 @@ fn main_item(found: &Found, frame: usize) -> Option<usize> {
     })
 }
 
-/// The clause for a cause, with the like causes of the other `effects`, and with the other answers of a quorum. What a node
-/// has sent unasked counts only if it is later than the previous table, at frame `since`.
+/// The clause for a cause, with the like causes of the other `effects`, and with the other answers of a quorum. All are later
+/// than the previous table, at frame `since`.
 fn with_peers(found: &Found, cause: usize, effects: &[usize], since: usize) -> Clause {
     let (items, effect) = (&found.items, found.items[effects[0]].fact);
     let causes: Vec<usize> = effects.iter().filter_map(|effect| cause_of(found, *effect)).collect();
@@ -313,16 +330,16 @@ fn with_peers(found: &Found, cause: usize, effects: &[usize], since: usize) -> C
     let has_answered = |item: &Item| {
         let mut own =
             found.steps.iter().filter(|it| it.step.node == effect.node && it.step.frame <= effect.frame as u64);
-        let is_recent = item.importance == Importance::Detail && item.fact.frame > since;
         item.value == items[cause].value
             && item.fact.node != items[cause].fact.node
             && items[cause].fact.node != effect.node
-            && asked(&items[cause]).map_or(is_recent, |first| asked(item) >= Some(first))
+            && asked(&items[cause]).map_or(item.importance == Importance::Detail, |first| asked(item) >= Some(first))
             && own.any(|it| it.step.envelope.as_ref().is_some_and(|it| sender_of(found, it) == item.fact.frame))
     };
     let mut peers: Vec<usize> = (0..items.len()).collect();
     peers.retain(|index| {
-        items[*index].kind == items[cause].kind && (causes.contains(index) || has_answered(&items[*index]))
+        let item = &items[*index];
+        item.kind == items[cause].kind && item.fact.frame > since && (causes.contains(index) || has_answered(item))
     });
     around(items, cause, &peers)
 }

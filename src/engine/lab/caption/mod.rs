@@ -44,6 +44,8 @@ const STEPS_MAX: usize = 300;
 /// The last guards against a protocol's very long sentences. The number of clauses keeps other captions far below them.
 const HEADLINE_CHARS_MAX: usize = 140;
 const TEXT_CHARS_MAX: usize = 600;
+/// Three lines of a card. The earliest causes of a longer text are only listed.
+const TEXT_CHARS_AIM: usize = 120;
 /// The number of lines in the list of all events.
 const EVENTS_MAX: usize = 40;
 const LABEL_WORDS_MAX: usize = 4;
@@ -185,12 +187,14 @@ enum Origin {
     Failure,
 }
 
-/// The caption of a frame of the timeline's branch. The timeline is left at that frame.
+/// The caption of a frame of the timeline's branch, ending with the sentence `losses`. The timeline is left at that
+/// frame.
 pub(crate) fn of_run(
     timeline: &mut Timeline<Erased>,
     failed: &[FailedAssertion],
     since: usize,
     frame: usize,
+    losses: Option<String>,
 ) -> Caption {
     let frame = frame.min(timeline.branch().last());
     let since = since.min(frame.saturating_sub(1));
@@ -200,10 +204,10 @@ pub(crate) fn of_run(
         return Caption::new("Nothing has happened yet", &[], "Initial state".to_owned(), since_ms, frame - since);
     };
     let item = &found.items[lead.members[0]];
-    let past = causes::trace(timeline, &found, &lead);
+    let mut past = causes::trace(timeline, &found, &lead);
     timeline.seek(frame);
     let followers = left_behind(&lead.event, timeline);
-    let mut companions = headline::companions(&found, &lead);
+    let companions = headline::companions(&found, &lead);
     let has_sequel = followers.is_some()
         || companions.iter().any(|it| {
             it.subjects.iter().all(|node| lead.event.subjects.contains(node))
@@ -215,31 +219,40 @@ pub(crate) fn of_run(
     }
     let lost = picture::lost(&found, &lead);
     let messages = picture::messages(&found, &lead, &past.messages, &lost, timeline.world());
-    let mut events = past.causes;
-    events.push(lead.event.clone());
-    events.append(&mut companions);
-    let is_told = |item: &Item| events.iter().any(|event| event.facts.contains(&item.fact));
-    let has_more = found.items.iter().any(|item| item.importance >= Importance::Detail && !is_told(item));
-
-    let mut statements: Vec<Statement> = events.into_iter().map(Statement::Event).collect();
-    let is_absent =
-        |node| past.absences.iter().any(|it| matches!(it, Statement::Absent { peers, .. } if peers.contains(node)));
-    let is_loss_explained = lost.iter().all(|(envelope, _)| is_absent(&envelope.to));
-    statements.extend(past.absences);
-    statements.extend(followers);
-    if !is_loss_explained {
-        statements.push(Statement::Lost(lost.iter().map(|(envelope, _)| envelope.to).collect()));
-    }
+    let mut rest = Vec::from_iter(followers);
     if found.is_only_routine() {
-        statements.push(Statement::OnlyRoutine);
+        rest.push(Statement::OnlyRoutine);
     }
     if !found.has_phrases {
-        statements.append(&mut changes::between(timeline, since, frame));
+        rest.append(&mut changes::between(timeline, since, frame));
     }
     // A plug-in's notes are free text, which keeps its tense.
     let tense = if Erased::info(timeline.world().rules()).loaded.is_some() { Tense::Present } else { Tense::Past };
     let mut writer = Writer { roster: timeline.world().roster(), tense, sentences: Vec::new() };
-    let headline = writer.caption(&statements, &lead.event);
+    let unreached: Vec<NodeId> = lost.iter().map(|(envelope, _)| envelope.to).collect();
+    let (statements, headline) = loop {
+        let events = past.causes.iter().chain([&lead.event]).chain(&companions);
+        let mut statements: Vec<Statement> = events.cloned().map(Statement::Event).collect();
+        statements.extend_from_slice(&past.absences);
+        let is_absent =
+            |node| past.absences.iter().any(|it| matches!(it, Statement::Absent { peers, .. } if peers.contains(node)));
+        if !unreached.iter().all(is_absent) {
+            statements.push(Statement::Lost(unreached.clone()));
+        }
+        statements.extend_from_slice(&rest);
+        writer.sentences.clear();
+        let headline = writer.caption(&statements, &lead.event);
+        writer.sentences.extend(losses.clone());
+        // The reader of a failure has come for its causes.
+        let fits = item.origin == Origin::Failure || writer.sentences.join(" ").chars().count() <= TEXT_CHARS_AIM;
+        if fits || !past.shorten(usize::from(losses.is_none())) {
+            break (statements, headline);
+        }
+    };
+    let is_told = |item: &Item| {
+        statements.iter().any(|it| matches!(it, Statement::Event(event) if event.facts.contains(&item.fact)))
+    };
+    let has_more = found.items.iter().any(|item| item.importance >= Importance::Detail && !is_told(item));
     let label = label_of(&english::phrase_of(&lead.event), &lead.event.subjects, writer.roster);
     Caption {
         columns: item.phrase.columns.clone(),

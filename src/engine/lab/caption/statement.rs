@@ -2,8 +2,9 @@
 //!
 //! A caption covers the steps after its earlier frame, up to and including its own frame: the *interval*. A step is
 //! named by the frame that it leads to. A caption's statements begin with its [`Statement::Event`]s: the causes of the
-//! headline in the order of their first steps, the headline, and what came with it. Only a cause may lie before the
-//! interval. The other statements follow.
+//! headline in the order of their first steps, the headline, and what came with it. All lie in the
+//! interval. The other statements follow. A last sentence about lost requests is that of the table's line of requests,
+//! and has no statement.
 
 use crate::node::NodeId;
 use crate::view::Phrase;
