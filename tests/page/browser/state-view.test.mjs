@@ -83,7 +83,7 @@ eachBrowser('cells say what changed, are updated in place, and send commands', a
     return { candidate, differs, sent, isKept, buttons, won, rows: texts('tbody tr > :first-child') };
   });
   assert.deepEqual(found, {
-    candidate: ['Ann', 'follower is now candidate', '0 is now 1', 'Ann', 'Ann 1 of 2'],
+    candidate: ['Ann', 'follower is now candidate', '0 is now 1', 'Ann', 'Ann 1 of 2 needed'],
     differs: ['0 (differs)'],
     sent: [{ do: 'node-menu', node: 1 }, { do: 'column-menu' }],
     isKept: true,
@@ -179,10 +179,7 @@ eachBrowser.slow('it-chain and the sockets have diagrams, and Raft does not load
   await tree.waitForSelector('#lab[ready] > .guide .guide-go:not([aria-disabled="true"])');
   await settle(tree);
   await poll(() => textsOf(tree, '.diagram figcaption b')).deepEqual(['Broadcast n01#1'], 'a tour shows only the tree');
-  await poll(() => textOf(tree, '.story .sentence')).match(
-    /receive broadcast/,
-    'its caption is about the last key moment',
-  );
+  await poll(() => textOf(tree, '.story .sentence')).match(/receive “/, 'its caption is about the last key moment');
 
   const raft = await at('raft/fig-8', 9);
   const loaded = await raft.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));

@@ -100,7 +100,7 @@ function sizeOf({ columns }, { names, widths, scale }, index, rows) {
     term: Math.max(short, scale * word),
     node: short,
     nodes: scale * Math.max(SET_LEAST, textWidth(labels.join(' '))),
-    tally: scale * textWidth(`${names.length} of ${names.length}`),
+    tally: scale * textWidth('needed'),
     text: Math.max(short, scale * (chars > 0 ? 0.6 * chars : guessed)),
     bytes: 12,
     sequence: LOG.usual - PADDING.cell,
@@ -161,10 +161,11 @@ const KINDS = {
   tally(cell, context) {
     if (cell.drawing?.kind !== 'tally') return cellContent('tally', cell, context);
     const { granted, refused, voters, quorum } = cell.drawing;
-    const text = `${granted.length} of ${voters}`;
+    const isReached = granted.length >= quorum;
+    const text = isReached ? String(granted.length) : `${granted.length} of ${quorum} needed`;
     const against = refused.length > 0 ? ` Against: ${refused.join(', ')}.` : '';
-    const label = `${text}, ${quorum} needed. For: ${granted.join(', ') || 'none'}.${against}`;
-    const tick = granted.length >= quorum && fits(text, context, 1) && icon('tick');
+    const label = `${granted.length} of ${voters} voters, ${quorum} needed. For: ${granted.join(', ') || 'none'}.${against}`;
+    const tick = isReached && icon('tick');
     return [h('span', { role: 'img', title: label, 'aria-label': label }, text, tick)];
   },
   text(cell, context) {

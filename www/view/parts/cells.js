@@ -157,7 +157,7 @@ function tally({ drawing, drawingWas }, { row, labels, hue, isRoomy }) {
   }
   const { granted, refused, voters, quorum } = drawing;
   const count =
-    granted.length >= quorum ? [icon('tick'), spoken('quorum reached')] : [`${granted.length} of ${quorum}`];
+    granted.length >= quorum ? [icon('tick'), spoken('quorum reached')] : [`${granted.length} of ${quorum} needed`];
   if (Math.max(voters, labels.size) > SLOTS_MAX) {
     const meter = h('i', { class: 'meter', title: granted.join(', ') });
     meter.style.setProperty('--share', String(granted.length / voters));
