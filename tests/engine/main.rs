@@ -30,6 +30,7 @@ mod properties;
 mod recovery;
 mod register;
 mod registry;
+mod requests;
 mod same_everywhere;
 mod scenarios;
 mod script;

@@ -151,6 +151,22 @@ eachBrowser('the live card moves, stays in view while one goes back, and has the
   }).satisfies((ofFrame) => assert.ok(ofFrame.size > 2));
 });
 
+eachBrowser('the live card says what has become of a write, in a line that does not move', async ({ open }) => {
+  const page = await open(PAGE, LAPTOP);
+  await untilHealth(page, 'working');
+  const line = '.live-card .request-line';
+  await poll(() => textOf(page, `${line} .request-list`)).equal('no request yet');
+  const { height } = await boxOf(page, line);
+  await page.click(await offered(page, 3));
+  await poll(() => textOf(page, `${line} .request-list`)).equal('x=1 ✓ stored');
+  await poll(() => textOf(page, `${line} .visually-hidden`)).match(/^“write x=1” at \w: stored\.$/);
+  await poll(() => textsOf(page, '.strip-track .request-item.is-changed')).satisfies((texts) =>
+    assert.equal(texts.at(-1), 'x=1 ✓ stored'),
+  );
+  const after = await boxOf(page, line);
+  assert.equal(after.height, height);
+});
+
 eachBrowser('all tables have the same columns and places, and the first marks nothing', async ({ open }) => {
   const page = await open(`${PAGE}#home/pocket`, LAPTOP);
   const looks = new Set();
@@ -165,7 +181,7 @@ eachBrowser('all tables have the same columns and places, and the first marks no
     );
     for (const card of cards) looks.add(card);
   };
-  await untilTable(page, 'a#1');
+  await untilTable(page, 'hello');
   await look();
   for (const [index, heading] of [
     [3, 'Fault: corrupt chunk'],
