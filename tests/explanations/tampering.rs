@@ -459,8 +459,9 @@ fn a_caption_with_another_node_in_its_label() {
 
 #[test]
 fn a_caption_with_an_effect_before_its_cause() {
-    let is_election = |frame: &Frame| has_note(frame, "BecomesLeader");
-    tamper_with_caption(ELECTION, is_election, &[Check::CaptionOrder], |_, caption| caption.statements.swap(1, 2));
+    let script = ELECTION.replace("run 1s", "at 500ms write x=1 to a\nrun 1s");
+    let is_commit = |frame: &Frame| has_note(frame, "Commits");
+    tamper_with_caption(&script, is_commit, &[Check::CaptionOrder], |_, caption| caption.statements.swap(1, 2));
 }
 
 #[test]
