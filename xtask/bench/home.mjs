@@ -149,7 +149,7 @@ async function tabRows(page, { key, tab, actions }) {
   });
   return [
     row('clicks to a fault and its recovery', count, CLICKS_MAX),
-    row('click targets, apart from nodes', (await clickTargets(page)).length, TARGETS_MAX),
+    row('click targets, apart from the cards', (await clickTargets(page)).length, TARGETS_MAX),
     row('longest task, in ms of CPU', taskMs, TASK_MS_MAX),
   ];
 }

@@ -51,15 +51,15 @@ eachBrowser.main('a write to each of two leaders is followed, and its link has t
   await writeTo(page, old, 1);
   await writeTo(page, elected, 2);
   const requests = () => textOf(page, '.live-card .request-line');
-  await poll(requests).match(/x=1.*(waits|waiting).*x=2.*stored/);
+  await poll(requests).match(/x=1 … at .*x=2 ✓ stored/);
   await page.click(await offered(page, 2));
-  await poll(requests).match(/x=1.*lost/);
+  await poll(requests).match(/x=1 ✗ lost/);
 
   const own = await frameOf(page);
   assert.deepEqual([own.badge, own.isDrawerOpen], [true, false]);
   const shared = await open((await ask(page, (element) => element.toURL())).replace(/^http:..[^/]*/, ''), LAPTOP);
   await poll(() => frameOf(shared)).deepEqual(own);
-  await poll(() => textOf(shared, '.live-card .request-line')).match(/x=1.*lost/);
+  await poll(() => textOf(shared, '.live-card .request-line')).match(/x=1 ✗ lost/);
 });
 
 eachBrowser('the drawer is beside the same cards, and finds the failure of a rule', async ({ open }) => {

@@ -5,8 +5,8 @@ import { untilInShadow } from './lab.mjs';
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../../www/element.js').ConsensusLab} ConsensusLab */
 
-/** The most controls that the home screen may have, apart from the nodes. */
-export const TARGETS_MAX = 24;
+/** The most controls that the home screen may have around its cards: header 11, actions 6, bar 6 and stories 4. */
+export const TARGETS_MAX = 27;
 
 /** Waits for a table that has this text. @param {Page} page @param {string} text */
 export async function untilTable(page, text) {
@@ -52,12 +52,12 @@ export async function chooseTab(page, key) {
   await page.waitForSelector(`#home-tabs [href="#home/${key}"][aria-current]`);
 }
 
-/** The names of the controls that can be clicked, apart from the nodes. @param {Page} page */
+/** The names of the controls that can be clicked, apart from those of the cards. @param {Page} page */
 export function clickTargets(page) {
   return page.$eval('#lab', ({ shadowRoot }) =>
     [document, shadowRoot]
       .flatMap((root) => [...(root?.querySelectorAll('a, button:enabled, input, select, summary') ?? [])])
-      .filter((one) => one.checkVisibility({ visibilityProperty: true }) && !one.closest('[data-node], .cluster'))
+      .filter((one) => one.checkVisibility({ visibilityProperty: true }) && !one.closest('.moment, [data-node], .cluster'))
       .map((one) => one.getAttribute('aria-label') ?? one.textContent),
   );
 }

@@ -40,5 +40,5 @@ export function placePins(marks, width, numberMax = 0) {
       box: isTaken || isRepeated || mark.label === '' || size > width ? null : { left, width: size },
     });
   }
-  return pins;
+  return pins.sort((a, b) => a.x - b.x);
 }
