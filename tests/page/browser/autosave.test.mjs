@@ -65,9 +65,7 @@ async function actByHand(page) {
     const { frame } = lab.status();
     await element.strike(frame);
     await element.show(1, 16);
-    /** @type {HTMLElement | null | undefined} */ (
-      element.shadowRoot?.querySelector('.view-menu [data-view="messages"]')
-    )?.click();
+    element.view = 'messages';
   });
   await until(page, (element) => element.shownView?.tab === 'messages');
 }

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
 import {
   ask,
+  oneTable,
   pauseLed,
   press,
   replayWithRule,
@@ -13,9 +14,14 @@ import {
   settle,
   textOf,
   textsOf,
+  tool,
+  unfold,
   until,
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
+
+/** The first action above the cards. */
+const CRASH = '.head-offers > [aria-disabled="false"]:first-child';
 
 eachBrowser.main('going back and acting makes a branch, and both can be compared', async ({ open }) => {
   const page = await open();
@@ -26,7 +32,7 @@ eachBrowser.main('going back and acting makes a branch, and both can be compared
     fingerprint: element.lab?.frame().fingerprint,
   }));
   await ask(page, (element) => element.seek('50%'));
-  await press(page, '.try');
+  await press(page, CRASH);
   await until(page, (element) => element.branch === 1);
   await settle(page);
   await poll(() => textOf(page, '.branched')).match(
@@ -75,7 +81,8 @@ eachBrowser(
     // A slider configures the network and shows the current branch's value.
     const latency = () => textOf(page, '.range:has([name="latency"]) > :last-child');
     await page.keyboard.press('Escape');
-    await press(page, '.panel-delays summary');
+    await tool(page, 'faults');
+    await unfold(page, '.panel-delays');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.range input')?.checkVisibility());
     const before = await poll(latency).match(/\d/);
     await page.focus('consensus-lab >>> .range [name="latency"]');
@@ -89,9 +96,9 @@ eachBrowser(
 );
 
 eachBrowser('replaying without an action creates a new branch', async ({ open }) => {
-  const page = await open();
+  const page = await oneTable(await open());
   await pauseLed(page);
-  await press(page, '.try');
+  await press(page, CRASH);
   await until(page, (element) => element.shadowRoot?.querySelector('.state tr.crashed'));
   await settle(page);
   const struck = await ask(page, (element) => ({ frame: element.frame, timeMs: element.status?.timeMs ?? 0 }));
@@ -121,7 +128,7 @@ eachBrowser('replaying without an action creates a new branch', async ({ open })
 });
 
 eachBrowser('stepping back and forward shows identical frames', async ({ open }) => {
-  const page = await open();
+  const page = await oneTable(await open());
   await pauseLed(page);
   await runOn(page, 5000);
   const isSame = await ask(page, async (element) => {

@@ -14,6 +14,7 @@ import {
   textOf,
   textsOf,
   tool,
+  unfold,
   until,
   view,
 } from '../../support/browser/lab.mjs';
@@ -34,7 +35,7 @@ async function openPanel(open, rule) {
 
 /** Searches, and returns the final result. A long search shows partial ones before. @param {import('puppeteer-core').Page} page */
 async function search(page) {
-  await page.click('#checker .main-button');
+  await page.click('#find');
   await page.waitForSelector('.checker-result:not([hidden])');
   await page.waitForSelector('.checker-form .main-button:not([disabled])');
   return page.$eval('.checker-result', (result) => result.textContent ?? '');
@@ -44,7 +45,7 @@ eachBrowser.short(
   'the shortest counterexample without a rule is found, played, and fixed by the rule',
   async ({ open }) => {
     const page = await openPanel(open, 'vote_once');
-    await page.click('#checker .main-button');
+    await page.click('#find');
     await page.waitForSelector('.checker-result li');
     await page.waitForSelector('.checker-form .main-button:not([disabled])');
     const lines = await page.$$eval('.checker-lines li', (items) => items.map((item) => item.textContent ?? ''));
@@ -151,6 +152,7 @@ eachBrowser('a rule’s card says what breaks without it, and shows it', async (
   const page = await open(LESSON_ONE);
   await explore(page);
   await tool(page, 'rules');
+  await unfold(page, '.panel-rules');
   const card = '[data-search^="vote_once "]';
   await poll(() => textOf(page, card)).match(/One vote per term/);
   await poll(() => textOf(page, `${card} .rule-result:not([hidden])`)).match(
@@ -160,6 +162,7 @@ eachBrowser('a rule’s card says what breaks without it, and shows it', async (
   await until(page, (element) => element.lab?.setup.verdict?.fixedBy.includes('vote_once'));
   await settle(page);
   await tool(page, 'rules');
+  await unfold(page, '.panel-rules');
   await press(page, '[data-search^="durable_vote "] .toured button');
   await page.waitForSelector('#lab .guide-head ::-p-text(Lesson 4 · 1 of 7)');
 });

@@ -12,6 +12,7 @@ import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harne
 import {
   ask,
   drop,
+  openEditor,
   press,
   reload,
   settle,
@@ -254,7 +255,7 @@ eachBrowser('a page without a tour fetches none, and its keys work after the Sha
 eachBrowser('a dropped script stops at its failure, and takes the keys from an open editor', async ({ open }) => {
   const page = await open();
   await untilHead(page);
-  await page.locator('#edit').click();
+  await openEditor(page);
   await untilInShadow(page, '#code >>> .cm-content');
   await page.focus('#code >>> .cm-content');
   const script = `title Dropped\nprotocol raft\nnodes a b c\nspacing 0ms\nnetwork latency=10ms\nrules ladder paper -vote_once

@@ -11,6 +11,7 @@ import {
   openChecker,
   reload,
   textOf,
+  tool,
   until,
   untilInShadow,
   untilStoredRun,
@@ -120,7 +121,7 @@ eachBrowser(
     await page.locator('#plugin-close').click();
     await view(page, 'state');
     await openChecker(page);
-    await page.locator('#checker button[type=submit]').click();
+    await page.locator('#find').click();
     await page.waitForSelector('.checker-buttons');
     await page.waitForSelector('.checker-form .main-button:not([disabled])');
     await page.locator('.checker-buttons .main-button').click();
@@ -128,7 +129,7 @@ eachBrowser(
     await page.waitForSelector('#plugin-editor:not([hidden])');
     await edit(page, LOCK);
     await untilVerdict(page, /now holds/);
-    await page.$eval('#find', (button) => button.click());
+    await tool(page, 'rules');
     await page.waitForSelector('.checker-older:not([hidden])');
     await page.locator('#edit-plugin').click();
     await page.waitForSelector('#plugin-editor:not([hidden])');

@@ -4,7 +4,17 @@
 
 import assert from 'node:assert/strict';
 import { LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { choose, early, pauseLed, reload, until, untilHead, write, untilInShadow } from '../../support/browser/lab.mjs';
+import {
+  choose,
+  early,
+  openEditor,
+  pauseLed,
+  reload,
+  until,
+  untilHead,
+  untilInShadow,
+  write,
+} from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** The modifier of the editor's standard keys. */
@@ -24,9 +34,9 @@ expect rol some is leader
 `;
 
 /** Opens the editor and waits for CodeMirror. @param {Page} page */
-async function openEditor(page) {
+async function openCodeMirror(page) {
   await pauseLed(page);
-  await page.locator('#edit').click();
+  await openEditor(page);
   await untilInShadow(page, '#code >>> .cm-content');
 }
 
@@ -49,7 +59,7 @@ async function chord(page, ...keys) {
 
 eachBrowser.short('five errors are shown at once, and each has a one-click fix', async ({ open }) => {
   const page = await open();
-  await openEditor(page);
+  await openCodeMirror(page);
   await write(page, FIVE);
   await poll(() => problems(page)).deepEqual([
     'Line 3: No line starts with “noeds” → nodes',
@@ -82,7 +92,7 @@ eachBrowser.short('five errors are shown at once, and each has a one-click fix',
 
 eachBrowser('F8 goes from problem to problem, and Tab leaves the field', async ({ open }) => {
   const page = await open();
-  await openEditor(page);
+  await openCodeMirror(page);
   await write(page, FIVE);
   await untilProblems(page, 5);
   const selected = () => page.evaluate(() => String(document.getSelection()));
@@ -96,7 +106,7 @@ eachBrowser('F8 goes from problem to problem, and Tab leaves the field', async (
 
 eachBrowser('completions are offered while typing, and every edit can be undone', async ({ open }) => {
   const page = await open();
-  await openEditor(page);
+  await openCodeMirror(page);
   await write(page, 'protocol raft\nnodes Jean Michel\n');
   await page.locator('#code >>> .cm-content').click();
   await chord(page, MOD, 'End');
@@ -123,7 +133,7 @@ eachBrowser('touch devices get a plain field, which also shows diagnostics', asy
     }),
   });
   await pauseLed(page);
-  await page.locator('#edit').click();
+  await openEditor(page);
   await write(page, FIVE);
   await untilProblems(page, 5);
   await page.locator('#problems li button:nth-of-type(2)').click();
@@ -144,7 +154,7 @@ eachBrowser('the editor works under a policy that forbids inline styles', async 
     policy.content = "style-src 'self'; img-src 'self'";
     document.head.append(policy);
   });
-  await page.locator('#edit').click();
+  await openEditor(page);
   await untilInShadow(page, '#code >>> .cm-content');
   await write(page, FIVE);
   await untilProblems(page, 5);
@@ -157,7 +167,7 @@ eachBrowser(
   'a line links to the frame that it caused, and the script can be run up to the current line',
   async ({ open }) => {
     const page = await open();
-    await openEditor(page);
+    await openCodeMirror(page);
     await write(page, 'protocol raft\nnodes Jean Michel Zoé\nat 2s crash Jean\nat 4s restart Jean\nrun 6s\n');
     await untilInShadow(page, '#code >>> .cm-line:nth-of-type(3)');
     await page.locator('#code >>> .cm-line:nth-of-type(3)').click();
@@ -195,7 +205,7 @@ eachBrowser.slow(
       const kept = await scriptOf(page);
       assert.equal(kept, script);
     };
-    await openEditor(page);
+    await openCodeMirror(page);
     await write(page, FIVE);
     await assertReloadKeeps(FIVE);
     await page.keyboard.type('# ');
@@ -218,7 +228,7 @@ eachBrowser.slow(
     await untilHead(page);
     const isClosed = await page.$eval('#editor', (editor) => editor.hidden);
     assert.equal(isClosed, true, 'an unmodified scenario is not a draft');
-    await page.locator('#edit').click();
+    await openEditor(page);
     await page.locator('#restore-draft').click();
     await poll(() => scriptOf(page)).equal(valid, 'the last script is still offered');
 

@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, LIVE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drawn, explore, press, runOn, textOf, textsOf, until } from '../../support/browser/lab.mjs';
+import { ask, drawn, explore, press, runOn, textOf, textsOf, until, view } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -82,10 +82,10 @@ eachBrowser(
         buttons: seen('main button, .waiting').length,
       };
     }, PAGE);
-    assert.match(found.title, /elect a new leader/);
+    assert.equal(found.title, 'Five nodes keep one log');
     assert.equal(found.stories, 4);
     assert.deepEqual(found.heads.slice(0, 2), ['Node', 'Role']);
-    assert.deepEqual(found.nodes, ['a', 'b', 'c', 'd', 'e']);
+    assert.deepEqual(found.nodes, ['A', 'B', 'C', 'D', 'E']);
     assert.equal(found.buttons, 0, 'a button without an effect is hidden');
   },
   { allowed: [/Blocked script execution/] },
@@ -123,12 +123,16 @@ eachBrowser.short('one button drives the story: an election, a write, a crash an
   // Moving the slider shows the text for that moment.
   await ask(page, (element) => element.show(0, 5));
   await page.waitForFunction(() => document.querySelector('.guide-go')?.textContent === 'Watch an election');
-  await page.locator('#all-tools').click();
+  await page.locator('#tools').click();
   await poll(() => page.$('#lab > [slot="guide"]')).equal(null);
-  // The cluster has no leader yet, so it plays on, and a write is suggested once it has one.
+  // The cluster has no leader yet, so it plays on, and one can be crashed once it has been elected.
   await until(page, (element) => element.isFree && !element.paused);
   await runOn(page, 8000);
-  await poll(() => textsOf(page, '.try')).deepEqual(['Crash Michel, the leader', 'Write x=1 through Michel']);
+  await poll(() => textsOf(page, '.head-offers > [aria-disabled="false"]')).deepEqual([
+    'Crash the leader',
+    'Partition the network',
+    'Write a value',
+  ]);
 });
 
 for (const [width, height] of [
@@ -270,45 +274,43 @@ eachBrowser('the story stops once the user changes the run', async ({ open }) =>
   await page.waitForSelector('#lab[ready] > .guide .guide-go::-p-text(Watch an election)');
 });
 
-eachBrowser(
-  'a slow core shows a notice, and on a phone the first button does not move',
-  async ({ open, intercept }) => {
-    let letCoreIn = () => {};
-    const allowed = new Promise((resolve) => {
-      letCoreIn = () => resolve(undefined);
-    });
-    intercept((pathname) => (pathname.endsWith('.wasm') ? allowed : undefined));
-    const page = await open(PAGE, { width: 360, height: 740 });
-    const bottomOf = (/** @type {string} */ part) =>
-      page.$eval(part, (button) => button.getBoundingClientRect().bottom);
-    const before = await bottomOf('#home-actions button');
-    // Set the animation's clock manually: the loading message is driven by CSS alone.
-    const said = await page.$eval('p.waiting', (line) =>
-      [500, 1500, 8500].map((timeMs) => {
-        for (const isHidden of [true, false]) {
-          line.hidden = isHidden;
-          line.getAnimations();
-        }
-        for (const animation of line.getAnimations({ subtree: true })) animation.currentTime = timeMs;
-        const seen = [...line.children].filter((part) => part.checkVisibility({ visibilityProperty: true }));
-        return seen.map((part) => part.textContent).join(' ');
-      }),
-    );
-    assert.deepEqual(said, ['', 'Loading Raft …', 'Loading Raft … Still loading.']);
-    letCoreIn();
-    await page.waitForSelector('#lab[ready]');
-    await drawn(page);
-    const after = await bottomOf('#home-actions button');
-    assert.ok(Math.abs(after - before) < 16, `from ${before} to ${after} px`);
-  },
-);
+eachBrowser('a slow core shows a notice, and on a phone the first card does not move', async ({ open, intercept }) => {
+  let letCoreIn = () => {};
+  const allowed = new Promise((resolve) => {
+    letCoreIn = () => resolve(undefined);
+  });
+  intercept((pathname) => (pathname.endsWith('.wasm') ? allowed : undefined));
+  const page = await open(PAGE, { width: 360, height: 740 });
+  const topOf = (/** @type {string} */ part) => page.$eval(part, (card) => card.getBoundingClientRect().top);
+  const before = await topOf('.opening-card');
+  // Set the animation's clock manually: the loading message is driven by CSS alone.
+  const said = await page.$eval('p.waiting', (line) =>
+    [500, 1500, 8500].map((timeMs) => {
+      for (const isHidden of [true, false]) {
+        line.hidden = isHidden;
+        line.getAnimations();
+      }
+      for (const animation of line.getAnimations({ subtree: true })) animation.currentTime = timeMs;
+      const seen = [...line.children].filter((part) => part.checkVisibility({ visibilityProperty: true }));
+      return seen.map((part) => part.textContent).join(' ');
+    }),
+  );
+  assert.deepEqual(said, ['', 'Loading Raft …', 'Loading Raft … Still loading.']);
+  letCoreIn();
+  await page.waitForSelector('#lab[ready]');
+  await drawn(page);
+  const after = await topOf('#lab >>> .live-card');
+  assert.ok(Math.abs(after - before) < 16, `from ${before} to ${after} px`);
+});
 
-eachBrowser('a history entry seeks to its frame, and a menu opens at its node', async ({ open }) => {
+eachBrowser('a notable step seeks to its frame, and a menu opens at its node', async ({ open }) => {
   const page = await open(LESSON_ONE, { width: 1440, height: 900 });
   await explore(page);
   await ask(page, (element) => element.seek(20));
-  await press(page, '.history-row');
+  await view(page, 'notable');
+  await press(page, '.logs .go');
   await until(page, (element) => element.frame < 20);
+  await view(page, 'state');
   await press(page, '.cluster-node');
   await until(page, ({ shadowRoot }) => {
     const [menu, table] = ['.menu:popover-open', '.state'].map((part) => shadowRoot?.querySelector(part));

@@ -73,7 +73,7 @@ eachBrowser('a notice about workers does not hide that a linked run differs', as
 
 eachBrowser('theme and size can be set after the first run has failed to open', async ({ open }) => {
   const page = await open(`${PAGE}#v9.abc`);
-  await page.waitForSelector('#edit:not([disabled])');
+  await page.waitForSelector('#set-up:not([disabled])');
   await page.click('#set-up');
   await poll(() => page.$eval('#theme', (menu) => menu.checkVisibility())).ok('the Setup sheet is open');
   await page.select('#theme', 'dark');

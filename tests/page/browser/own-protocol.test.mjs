@@ -6,7 +6,17 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, openChecker, settle, textsOf, until, untilHead, untilLed, write } from '../../support/browser/lab.mjs';
+import {
+  ask,
+  openChecker,
+  openEditor,
+  settle,
+  textsOf,
+  until,
+  untilHead,
+  untilLed,
+  write,
+} from '../../support/browser/lab.mjs';
 import { untilText } from '../../support/browser/plugin-editor.mjs';
 import { poll } from '../../support/poll.mjs';
 
@@ -102,7 +112,7 @@ eachBrowser('the lab page finds and plays a counterexample of a custom core', as
   await openChecker(page);
   await page.waitForSelector('#checker-rule option[value="vote_once"]');
   await page.select('#checker-rule', 'vote_once');
-  await page.locator('#checker .main-button').click();
+  await page.locator('#find').click();
   await page.waitForSelector('.checker-result li');
   await page.waitForSelector('.checker-form .main-button:not([disabled])');
   await poll(() => page.$eval('.checker-result', (result) => result.textContent ?? '')).match(/One leader/);
@@ -116,7 +126,9 @@ eachBrowser('the lab page finds and plays a counterexample of a custom core', as
   // The query names the module. The fragment alone does not load it.
   const link = new URL(await ask(page, (element) => element.toURL()));
   const reopened = await open(link.pathname + link.search + link.hash);
-  await poll(() => textsOf(reopened, '.state .tone-leader')).satisfies((leaders) => assert.ok(leaders.length > 1));
+  await poll(() => textsOf(reopened, '.steps-state .state .tone-leader')).satisfies((leaders) =>
+    assert.ok(leaders.length > 1),
+  );
   const bare = await open(link.pathname + link.hash);
   await until(bare, ({ shadowRoot }) => /election/.test(shadowRoot?.querySelector('[role=alert]')?.textContent ?? ''));
 });
@@ -124,7 +136,7 @@ eachBrowser('the lab page finds and plays a counterexample of a custom core', as
 eachBrowser('the editor checks and runs scripts of a custom core', async ({ open }) => {
   const page = await open(`${PAGE}?core=${CORE}`);
   await untilHead(page);
-  await page.click('#edit');
+  await openEditor(page);
   await write(page, `${SCRIPT}rules -vote_onse\n`);
   await untilText(page, '#problems', /vote_once/);
   await write(page, `title Typed\n${SCRIPT}`);

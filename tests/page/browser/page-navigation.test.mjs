@@ -35,7 +35,7 @@ eachBrowser('exploring drops the tour’s script, survives a reload, and Back re
     const script = await ask(page, (element) => element.script);
     assert.doesNotMatch(script, /crash|expect/);
   };
-  await page.click('#all-tools');
+  await page.click('#tools');
   await assertFree();
   await page.evaluate(() => history.back());
   await page.waitForSelector('#lab > .guide');
@@ -71,7 +71,9 @@ eachBrowser('a chapter stays in view until the next has opened', async ({ open }
 eachBrowser('keys reach a run that was just picked, and Home leads to the first slide', async ({ open }) => {
   const page = await open();
   await choose(page, 'raft/r-no-op');
-  await until(page, (element) => element.lab?.setup.endMs && !element.paused);
+  await until(page, (element) => element.lab?.setup.endMs && element.shadowRoot.querySelector('.moment[aria-current]'));
+  await page.keyboard.press(' ');
+  await until(page, (element) => !element.paused);
   await page.keyboard.press(' ');
   await until(page, (element) => element.paused);
   await ask(page, (element) => element.seek('90%'));

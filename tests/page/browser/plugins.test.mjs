@@ -15,10 +15,13 @@ import {
   ask,
   choose,
   drawn,
+  oneTable,
   openChecker,
-  press,
   reload,
   textOf,
+  textsOf,
+  tool,
+  unfold,
   until,
   untilHead,
   untilStoredRun,
@@ -50,7 +53,7 @@ const untilProtocol = (page, key) => poll(() => ask(page, ({ lab }) => lab.setup
 
 /** Starts the open checker, and waits for its last counterexample: a shorter one replaces the buttons. @param {Page} page */
 async function findCounterexample(page) {
-  await page.locator('#checker button[type=submit]').click();
+  await page.locator('#find').click();
   await page.waitForSelector('#checker:has(button[type=submit]:enabled) .checker-buttons');
 }
 
@@ -89,7 +92,7 @@ eachBrowser.main('a shipped plug-in is loaded when it is chosen, and runs in wor
   await page.select('#protocol', 'paxos');
   await untilProtocol(page, 'paxos');
   await runOut(page);
-  await poll(() => textOf(page, '.state')).match(/Chosen.*x/);
+  await poll(() => textOf(page, '.live-card .state')).match(/Chosen.*x/);
   const run = await ask(page, async (element) => [element.lab.engine, element.lab.alive() > 1, await element.toURL()]);
   assert.deepEqual(run.slice(0, 2), ['workers', true]);
   assert.match(run[2], /#v2\./);
@@ -216,7 +219,7 @@ eachBrowser(
     const js = toy(`s.n = '${markup}'; ctx.note(s.n)`).replace("'toy',", `'toy', title: 'Raft', summary: '${markup}',`);
     const page = await open(PAGE + (await linkWith(js)));
     await untilHead(page);
-    await poll(() => textOf(page, '.state')).satisfies((text) => assert.ok(text.includes(markup)));
+    await poll(() => textsOf(page, '.state')).satisfies((tables) => assert.ok(tables.join().includes(markup)));
     const image = await page.$('>>> img');
     assert.equal(image, null);
     await untilText(page, '#protocol-name', /^toy \(code from this link\)$/);
@@ -369,7 +372,8 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
   await untilProtocol(page, 'mine');
   await page.locator('#plugin-close').click();
   await runOut(page);
-  await press(page, '.panel-shake summary');
+  await tool(page, 'faults');
+  await unfold(page, '.panel-shake');
   const go = (/** @type {string} */ words) =>
     page.waitForFunction(
       (text) => {
@@ -387,7 +391,7 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
   );
   await drawn(page);
   const shownTool = await textOf(page, '.tool-tabs [aria-pressed="true"]');
-  assert.equal(shownTool, 'Cluster', 'Minimise stays in view');
+  assert.equal(shownTool, 'Faults', 'Minimise stays in view');
   await go('Minimise');
   await go('Open the minimal run');
   await until(page, (element) => element.hasAttribute('ready') && element.lab.setup.title.includes('violated by'));
@@ -428,7 +432,8 @@ eachBrowser.slow('a plug-in without styles is legible, and is searched as it is'
   );
   await untilProtocol(page, 'plain');
   await page.locator('#plugin-close').click();
-  await poll(() => textOf(page, '.node-role')).match(/^ready, n \d$/);
+  await oneTable(page);
+  await poll(() => textOf(page, '.pane-picture .node-role')).match(/^ready, n \d$/);
   // Closing the editor resizes the table.
   await drawn(page);
   await poll(() =>
@@ -460,6 +465,7 @@ eachBrowser('a plug-in logs with its step, and is searched on all cores without 
   await untilProtocol(page, 'mine');
   await untilText(page, '#plugin-editor', /Warning: line \d+: rules.nope is undefined/);
   await page.locator('#plugin-close').click();
+  await oneTable(page);
   await ask(page, async (element) => {
     await element.pause();
     await element.seek(1);
@@ -475,7 +481,7 @@ eachBrowser('a plug-in logs with its step, and is searched on all cores without 
     };
   });
   await openChecker(page);
-  await page.locator('#checker button[type=submit]').click();
+  await page.locator('#find').click();
   await page.waitForFunction(() => window.posted.filter(({ report }) => report).length > 2);
   const { asked } = await poll(() => page.evaluate(() => window.posted.find(({ lane }) => lane === 1))).ok();
   assert.deepEqual([asked.steps, asked.requests], [[], undefined]);
@@ -489,7 +495,8 @@ eachBrowser('the defaults of Random faults leave out what a plug-in excludes', a
   await untilProtocol(page, 'nocrash');
   await page.locator('#plugin-close').click();
   await runOut(page);
-  await press(page, '.panel-shake summary');
+  await tool(page, 'faults');
+  await unfold(page, '.panel-shake');
   const amounts = () =>
     ask(page, ({ shadowRoot }) => [...shadowRoot.querySelectorAll('.panel-shake select')].map(({ value }) => value));
   await poll(amounts).deepEqual(['none', 'some', 'none']);

@@ -47,12 +47,15 @@ eachBrowser.short('an element runs a tour and continues to the next, also on a p
   await assertAccessible(page, 'consensus-lab');
   const isApart = () =>
     ask(page, ({ shadowRoot }) => {
-      const [walks, tabs] = ['.walks', '.view-tabs'].map((part) =>
-        shadowRoot?.querySelector(part)?.getBoundingClientRect(),
-      );
-      return walks && tabs && walks.right <= tabs.left + 1;
+      const boxes = [...shadowRoot.querySelectorAll('.player > button')]
+        .filter((button) => button.checkVisibility())
+        .map((button) => button.getBoundingClientRect());
+      const overlap = (one, other) =>
+        Math.min(one.right, other.right) > Math.max(one.left, other.left) + 1 &&
+        Math.min(one.bottom, other.bottom) > Math.max(one.top, other.top) + 1;
+      return boxes.length > 1 && boxes.every((one, at) => boxes.slice(0, at).every((other) => !overlap(one, other)));
     });
-  await poll(isApart).ok('the views cover no button of the player');
+  await poll(isApart).ok('no button of the player covers another');
   await press(page, GO);
   await untilAt('Aïcha refuses the second');
   await poll(() => ask(page, (element) => element.branch)).equal(1);

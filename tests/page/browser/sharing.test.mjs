@@ -13,8 +13,8 @@ import {
   runOn,
   textsOf,
   until,
-  view,
   untilToast,
+  view,
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
@@ -30,7 +30,7 @@ function noteAddressWrites() {
 eachBrowser.main('a link leads another reader to the same moment', async ({ open, url }) => {
   const page = await open();
   await pauseLed(page);
-  await press(page, '.try');
+  await press(page, '.head-offers > [aria-disabled="false"]');
   await until(page, ({ hasActions }) => hasActions);
   await runOn(page, 2000);
   await ask(page, (element) => element.seek('70%'));
@@ -63,8 +63,8 @@ eachBrowser('a link restores the verdict, branch, view and recorded length', asy
     await element.lab?.finish();
     await element.seek('40%');
   });
-  await view(page, 'over-time');
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment[aria-current]'));
+  // A run opens on its cards anyway.
+  await view(page, 'state');
   const picture = (of) =>
     ask(of, (element) => ({
       outcome: element.shadowRoot?.querySelector('.outcome')?.className,
@@ -73,7 +73,7 @@ eachBrowser('a link restores the verdict, branch, view and recorded length', asy
       frame: element.frame,
       frames: element.status?.frames,
       name: element.status?.branches.find((one) => one.id === element.branch)?.name,
-      tab: element.shadowRoot?.querySelector('.tab[aria-pressed="true"]')?.textContent,
+      tab: element.shadowRoot?.querySelector('.lab')?.getAttribute('data-view'),
       place: element.shadowRoot?.querySelector('.place .where')?.textContent?.split(' · ')[0],
     }));
   const here = await picture(page);
@@ -88,8 +88,8 @@ eachBrowser('a link restores the verdict, branch, view and recorded length', asy
   // The header stays empty until it can show the right run.
   const head = await reader.waitForFunction(() => {
     const nodes = /** @type {HTMLInputElement} */ (document.querySelector('#nodes'));
-    const menu = /** @type {HTMLInputElement} */ (document.querySelector('#scenario'));
-    return nodes.value === '' && menu.value === '' ? null : [nodes.value, menu.value];
+    const title = document.querySelector('#lab')?.shadowRoot?.querySelector('.title');
+    return nodes.value === '' ? null : [nodes.value, title?.textContent];
   });
   const firstHead = await head.jsonValue();
   const title = await ask(page, (element) => element.lab?.setup.title);
