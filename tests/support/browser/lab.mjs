@@ -129,7 +129,7 @@ export async function resize(page, size) {
 
 /** Waits until a node leads. @param {Page} page */
 export async function untilLed(page) {
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.state .tone-leader'));
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector(':is(.state, .moment) .tone-leader'));
 }
 
 /**
