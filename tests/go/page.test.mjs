@@ -9,7 +9,7 @@ import test from 'node:test';
 import { inflateRawSync } from 'node:zlib';
 import { ROOT } from '../../xtask/shell.mjs';
 import { BROWSER_NAMES, UNWATCHED, launch } from '../../xtask/test/browsers.mjs';
-import { textOf } from '../support/browser/lab.mjs';
+import { textOf, view } from '../support/browser/lab.mjs';
 import { poll } from '../support/poll.mjs';
 import { check, inHandler, lab, placeOf, scratch, student } from './student.mjs';
 
@@ -19,13 +19,6 @@ const heavy = inHandler('for i := 0; i < 4000000; i++ {}; args.Entries[0].Comman
 const large = inHandler(`println("${'x'.repeat(4 << 20)}"[args.Term])`);
 const { failure } = check(student(heavy, large));
 assert.ok(readFileSync(failure.moduleFile).length > 8 << 20);
-
-/** Runs in the page: goes to a frame, and selects a view. */
-async function show(frame, tab) {
-  const element = document.getElementById('lab');
-  await element.seek(frame);
-  element.shadowRoot.querySelector(`.view-menu [data-view="${tab}"]`).click();
-}
 
 /** Runs in the page: a branch with more commands and a crash, from the middle of the run. */
 async function branch(frame) {
@@ -65,6 +58,7 @@ for (const name of BROWSER_NAMES) {
       failure.explanation.chain,
     );
 
+    await view(page, 'state');
     // The failing step applies the entry, and another line has written it.
     assert.equal(`raft.go:${failure.place.line}`, placeOf('rf.log = args.Entries'));
     await poll(() => textOf(page, '.source [aria-current] .source-number')).equal(String(failure.place.line));
@@ -85,7 +79,8 @@ for (const name of BROWSER_NAMES) {
       ['state', 'got 1 entries'],
       ['messages', 'Term: 1, Entries: [{1 101}]'],
     ]) {
-      await page.evaluate(show, frame, tab);
+      await view(page, tab);
+      await element.evaluate((one, at) => one.seek(at), frame);
       await poll(() => element.evaluate((one) => one.shadowRoot.textContent)).satisfies((text) =>
         assert.ok(text.includes(words), words),
       );

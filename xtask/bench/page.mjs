@@ -97,7 +97,7 @@ export async function memoryOf(frames) {
 }
 
 /**
- * Seeks back and forth in the history of the page's first element, as when a user drags the slider.
+ * Seeks back and forth in the history of the page's first element, as when a user drags the slider of One table.
  * @param {number} frames  the minimum length of the history
  * @returns {Promise<{frames: number, median_ms: number, p95_ms: number}>} the time from a seek to the finished layout
  */
@@ -105,6 +105,7 @@ export async function scrubbing(frames) {
   const SEEKS = 300;
   const element = /** @type {any} */ (document.querySelector('consensus-lab'));
   const lab = await element.ready;
+  element.view = 'table';
   await element.pause();
   let reached = -1;
   while (lab.status().frames < frames && lab.status().frames !== reached) {
@@ -112,7 +113,7 @@ export async function scrubbing(frames) {
     await lab.advance({ untilMs: Number.MAX_SAFE_INTEGER, eventsMax: frames - reached });
   }
   const last = lab.status().frames;
-  const table = element.shadowRoot.querySelector('table');
+  const table = element.shadowRoot.querySelector('.pane-state');
   /** @type {number[]} */
   const times_ms = [];
   const nextPicture = () => new Promise((resolve) => requestAnimationFrame(() => resolve(performance.now())));

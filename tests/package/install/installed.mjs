@@ -6,7 +6,16 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { ROOT } from '../../../xtask/shell.mjs';
 import { HANG_MS, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, openChecker, startCourse, until, untilHead, untilInShadow, write } from '../../support/browser/lab.mjs';
+import {
+  ask,
+  openChecker,
+  openEditor,
+  startCourse,
+  until,
+  untilHead,
+  untilInShadow,
+  write,
+} from '../../support/browser/lab.mjs';
 import { README, assertPrints, promisedBy, sessionOf } from '../../support/readme.mjs';
 import { PAGE_HEAD, whileServing, withSite } from './pages.mjs';
 import { MANIFEST, NPX, SCRIPT, offline, succeed, withoutRust, writeFiles } from './projects.mjs';
@@ -131,7 +140,7 @@ async function assertWholePage(page) {
   await page.locator('#checker .main-button').click();
   await page.waitForSelector('.checker-lines li');
 
-  await page.locator('#edit').click();
+  await openEditor(page);
   await untilInShadow(page, '#code >>> .cm-content');
   await write(page, 'protocol raft\nnoeds a b c\n');
   await poll(() => page.$eval('#problems li', (problem) => problem.textContent)).match(/noeds/);

@@ -4,10 +4,22 @@
 //   npm run test:access
 
 import assert from 'node:assert/strict';
-import { TABS } from '../../../www/element/layout.js';
+import { VIEWS } from '../../../www/element/layout.js';
 import { BUDGETS, SMALL } from '../../support/browser/budgets.mjs';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drawn, press, textsOf, tool, until, untilHead, view } from '../../support/browser/lab.mjs';
+import {
+  ask,
+  drawn,
+  openChecker,
+  openEditor,
+  playbackOption,
+  press,
+  textsOf,
+  tool,
+  until,
+  untilHead,
+  view,
+} from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -27,11 +39,9 @@ run       5s
 
 /** Popovers above the element: the button and the popover that it opens. */
 const MENUS = {
-  '.state .node-name': '.menu:popover-open',
+  '.pane-state .node-name': '.menu:popover-open',
   '.more-columns button': '.column-menu:popover-open',
-  '.more-tabs': '.view-menu:popover-open',
-  '.find-button': '.find:popover-open',
-  '.pauses': '.pause-menu:popover-open',
+  '.view-button': '.view-menu:popover-open',
 };
 
 /** The panels make up most of the page and are the same for every view. */
@@ -54,7 +64,7 @@ async function setStage(page) {
 
 /** @param {Page} page @param {Look} look */
 async function sweepElement(page, look) {
-  for (const { id } of TABS.toReversed()) {
+  for (const { id } of VIEWS.toReversed()) {
     await view(page, id);
     if (id === 'over-time') {
       await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment'));
@@ -63,6 +73,9 @@ async function sweepElement(page, look) {
     await drawn(page);
     await look(id, id === 'state' ? 'html' : WITHOUT_PANELS);
   }
+  await view(page, 'notable');
+  await look('the notable steps', WITHOUT_PANELS);
+  await view(page, 'state');
   for (const [opener, menu] of Object.entries(MENUS)) {
     const isThere = await ask(
       page,
@@ -76,6 +89,10 @@ async function sweepElement(page, look) {
     await look(menu, { include: { fromShadowDom: ['consensus-lab', menu] } });
     await page.keyboard.press('Escape');
   }
+  await playbackOption(page, '.find-button');
+  await page.waitForSelector('consensus-lab >>> .find', { visible: true });
+  await look('the search', { include: { fromShadowDom: ['consensus-lab', '.find'] } });
+  await page.keyboard.press('Escape');
   await page.focus('consensus-lab >>> .play');
   await page.keyboard.press('?');
   await page.waitForSelector('consensus-lab >>> .help-panel', { visible: true });
@@ -106,15 +123,11 @@ async function sweepPage(page, look) {
   await page.$eval('.embed consensus-lab', (preview) => /** @type {any} */ (preview).pause());
   await look('the embed dialog', '.embed');
   await page.keyboard.press('Escape');
-  for (const [opener, container, ready] of /** @type {const} */ ([
-    ['#edit', '#editor', '#code >>> .cm-content'],
-    ['#find', '#checker', '.checker-form'],
-  ])) {
-    await click(opener);
-    await page.waitForSelector(ready, { visible: true });
-    await look(container, container);
-    await click(opener);
-  }
+  await openEditor(page);
+  await page.waitForSelector('#code >>> .cm-content', { visible: true });
+  await look('the editor', '#editor');
+  await openChecker(page);
+  await look('the checker', '#checker');
 }
 
 /**
@@ -144,16 +157,18 @@ for (const { name, width, height, isLarge } of BUDGETS) {
     await untilHead(page);
     if (isLarge) await page.select('#size', 'large');
     await setStage(page);
+    await tool(page, 'faults');
     await ask(page, ({ shadowRoot }) => {
       for (const panel of shadowRoot?.querySelectorAll('details') ?? []) panel.open = true;
     });
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.panel-shake form'));
     await sweep(page, async (look) => {
-      for (const name of /** @type {const} */ (['clients', 'rules', 'check', 'faults'])) {
+      for (const name of /** @type {const} */ (['clients', 'rules', 'faults'])) {
         await tool(page, name);
         if (name === 'rules') await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.toured button'));
         await look(name, { include: { fromShadowDom: ['consensus-lab', '.panels'] } });
       }
+      await press(page, '.close-tools');
       await sweepElement(page, look);
       await sweepPage(page, look);
     });

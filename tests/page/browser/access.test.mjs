@@ -8,9 +8,12 @@ import { LIVE, assertAccessible, eachBrowser } from '../../support/browser/harne
 import {
   ask,
   choose,
-  early,
   drawn,
+  early,
   focused,
+  oneTable,
+  openEditor,
+  openTools,
   pageOverflow,
   pauseLed,
   playbackOption,
@@ -21,8 +24,8 @@ import {
   textOf,
   tool,
   until,
-  view,
   untilInShadow,
+  view,
 } from '../../support/browser/lab.mjs';
 import { countTimers, untilIdle } from '../../support/browser/timers.mjs';
 import { poll } from '../../support/poll.mjs';
@@ -55,11 +58,22 @@ for (const scheme of ['light', 'dark']) {
           : { before: (page) => page.emulateMediaFeatures([{ name: 'prefers-color-scheme', value: scheme }]) },
       );
       await setStage(page);
+      await openTools(page);
       await ask(page, (element) => {
         for (const panel of element.shadowRoot?.querySelectorAll('details') ?? []) panel.open = true;
       });
       await until(page, (element) => element.shadowRoot?.querySelector('.panel-shake form'));
-      for (const tab of ['state', 'over-time', 'relations', 'messages', 'picture', 'space-time', 'clients', 'logs']) {
+      for (const tab of [
+        'state',
+        'over-time',
+        'relations',
+        'messages',
+        'picture',
+        'space-time',
+        'clients',
+        'notable',
+        'logs',
+      ]) {
         await view(page, tab);
         // The panels make up most of the page and are the same for every view.
         await assertAccessible(
@@ -67,19 +81,20 @@ for (const scheme of ['light', 'dark']) {
           tab === 'state' ? 'html' : { exclude: { fromShadowDom: ['consensus-lab', '.panels'] } },
         );
       }
-      for (const name of /** @type {const} */ (['clients', 'rules', 'check'])) {
+      for (const name of /** @type {const} */ (['clients', 'rules'])) {
         await tool(page, name);
         await assertAccessible(page, { include: { fromShadowDom: ['consensus-lab', '.panels'] } });
       }
-      await page.locator('#edit').click();
+      await openEditor(page);
       await untilInShadow(page, '#code >>> .cm-content');
       await playbackOption(page, '.help-button');
       await untilInShadow(page, '#lab >>> .help-panel:popover-open');
       await assertAccessible(page);
       // The phone layout has different headings in a different order.
       await page.keyboard.press('Escape');
-      await page.setViewport({ width: 360, height: 740 });
-      await until(page, (element) => element.shadowRoot?.querySelector('.bar > .view-tabs'));
+      await resize(page, { width: 360, height: 740 });
+      await assertAccessible(page);
+      await press(page, '.close-tools');
       await assertAccessible(page);
       // Only over sockets does the Inside view have content. `npm run test:access` covers all views at all sizes.
       await page.select('#transport', 'sockets');
@@ -94,7 +109,7 @@ for (const scheme of ['light', 'dark']) {
 }
 
 eachBrowser.short('playback, stepping and actions work with the keyboard alone', async ({ open }) => {
-  const page = await open();
+  const page = await oneTable(await open());
   await pauseLed(page);
   await ask(page, (element) => /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.lab'))?.focus());
   await page.keyboard.press(' ');
@@ -117,7 +132,7 @@ eachBrowser.short('playback, stepping and actions work with the keyboard alone',
   await until(page, (element) => element.shadowRoot?.querySelector('.help-panel')?.matches(':popover-open'));
   await page.keyboard.press('Escape');
   await until(page, (element) => !element.shadowRoot?.querySelector('.help-panel')?.matches(':popover-open'));
-  // Use Tab and Enter to go from the node's name to the first item of its menu.
+  // Use Tab and Enter to take the first of the actions.
   for (let tabs = 0; tabs < 30 && !(await focused(page)).startsWith('button: Crash'); tabs += 1)
     await page.keyboard.press('Tab');
   await page.keyboard.press('Enter');
@@ -129,11 +144,13 @@ eachBrowser('a node’s menu opens and closes with the keyboard', async ({ open 
   await pauseLed(page);
   await ask(page, async (element) => {
     await element.pause();
-    /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.node-name'))?.focus();
+    /** @type {HTMLElement | null | undefined} */ (element.shadowRoot?.querySelector('.live-card .node-name'))?.focus();
   });
   const name = await focused(page);
   await page.keyboard.press('Enter');
   await until(page, (element) => element.shadowRoot?.querySelector('.menu')?.matches(':popover-open'));
+  await until(page, (element) => element.shadowRoot?.activeElement?.matches('.menu .offer:first-child'));
+  await page.keyboard.press('Tab');
   await poll(() => focused(page)).match(/Crash/);
   await page.keyboard.press('Escape');
   await until(page, (element) => !element.shadowRoot?.querySelector('.menu')?.matches(':popover-open'));
@@ -144,35 +161,39 @@ eachBrowser('a node’s menu opens and closes with the keyboard', async ({ open 
 eachBrowser('focus survives playback, and moves on when its element is removed', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
-  const lost = await ask(page, async (element) => {
-    const root = /** @type {ShadowRoot} */ (element.shadowRoot);
-    element.setAttribute('speed', '16');
-    await element.play();
-    const lost = [];
-    for (const selector of [
-      '.state tbody tr:nth-child(3) .node-name',
-      '.play',
-      '.pane-state',
-      '.story .strike button',
-      '.try',
-    ]) {
-      const part = /** @type {HTMLElement | null} */ (root.querySelector(selector));
-      if (!part) continue;
-      part.focus();
-      const { frame } = element;
-      let isKept = true;
-      while (element.frame < frame + 60) {
-        await new Promise(requestAnimationFrame);
-        if (!root.activeElement) lost.push(selector);
-        if (root.activeElement !== part) isKept = false;
-      }
-      // These are always present.
-      if (!isKept && !/strike|try/.test(selector)) lost.push(`${selector} went to ${root.activeElement?.className}`);
-    }
-    return [...new Set(lost)];
-  });
-  assert.deepEqual(lost, []);
-  await poll(() => textOf(page, '.pause-menu .help-button')).equal('Keyboard shortcuts');
+  const lostOf = (/** @type {string[]} */ selectors) =>
+    ask(
+      page,
+      async (element, parts) => {
+        const root = /** @type {ShadowRoot} */ (element.shadowRoot);
+        element.setAttribute('speed', '16');
+        await element.play();
+        const lost = [];
+        for (const selector of parts) {
+          const part = /** @type {HTMLElement | null} */ (root.querySelector(selector));
+          part.focus();
+          const { frame } = element;
+          let isKept = true;
+          while (element.frame < frame + 60) {
+            await new Promise(requestAnimationFrame);
+            if (!root.activeElement) lost.push(selector);
+            if (root.activeElement !== part) isKept = false;
+          }
+          // These are always present.
+          if (!isKept && !/strike/.test(selector)) lost.push(`${selector} went to ${root.activeElement?.className}`);
+        }
+        return [...new Set(lost)];
+      },
+      selectors,
+    );
+  const thirdName = '.state tbody tr:nth-child(3) .node-name';
+  const lostInCards = await lostOf([`.live-card ${thirdName}`, '.play', '.pane-over-time', '.head-offers > button']);
+  assert.deepEqual(lostInCards, []);
+  await oneTable(page);
+  const lostInTable = await lostOf([`.pane-state ${thirdName}`, '.play', '.pane-state', '.story .strike button']);
+  assert.deepEqual(lostInTable, []);
+  await press(page, '.view-button');
+  await poll(() => textOf(page, '.view-menu .help-button')).equal('Keyboard shortcuts');
 });
 
 eachBrowser('keys pressed outside the element are ignored', async ({ open }) => {
@@ -218,7 +239,7 @@ eachBrowser('a frame change is announced once, with its caption and the number o
 eachBrowser('tables have captions and scoped headers', async ({ open }) => {
   const page = await open();
   await setStage(page);
-  for (const tab of ['state', 'over-time', 'relations', 'messages', 'logs']) {
+  for (const tab of ['state', 'over-time', 'relations', 'messages', 'notable', 'logs']) {
     await view(page, tab);
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.pane:not([hidden]) table'));
     const found = await ask(page, (element) => {
@@ -250,18 +271,19 @@ async function inView(page) {
     const seen = (/** @type {string} */ selector) =>
       [...root.querySelectorAll(selector)].filter(isSeen).map((one) => one.textContent);
     return {
-      rows: [...root.querySelectorAll('.state tbody tr')].filter((row) => row.getBoundingClientRect().bottom <= end)
-        .length,
-      columns: [...root.querySelectorAll('.state thead th')]
+      rows: [...root.querySelectorAll('.pane-state .state tbody tr')].filter(
+        (row) => row.getBoundingClientRect().bottom <= end,
+      ).length,
+      columns: [...root.querySelectorAll('.pane-state .state thead th')]
         .filter((head) => {
           const { x, y, width, height } = head.getBoundingClientRect();
           return head.contains(root.elementFromPoint(x + width / 2, y + height / 2));
         })
         .map((head) => head.textContent),
+      actions: seen('.head-offers > button'),
       more: /** @type {HTMLElement | null} */ (root.querySelector('.pane-state')?.parentElement)?.dataset['more'],
       story: {
         sentences: seen('.story .sentence'),
-        suggestions: seen('.story .try'),
         failures: seen('.story .violation'),
       },
     };
@@ -317,20 +339,16 @@ for (const [text, prepare] of Object.entries(TEXTS)) {
     async ({ open }) => {
       const page = await open(LIVE, { width: 360, height: 740 });
       await prepare(page);
+      await oneTable(page);
       await pauseLed(page);
       // Go to a frame without before/after values, where a row has one line per peer.
       await runOn(page, 3000);
-      await poll(() => inView(page)).satisfies(({ rows, columns, more, story }) => {
+      await poll(() => inView(page)).satisfies(({ rows, columns, more, actions, story }) => {
         assert.ok(rows >= least.rows, `${rows} nodes are in view`);
         assert.ok(columns.length >= 3 && !more, `${columns} fit without scrolling`);
         assert.equal(story.sentences.length, 1);
+        assert.ok(actions.length >= 2, 'the actions are in view');
       });
-      await untilInShadow(page, '#lab >>> .try');
-      await page.focus('#lab >>> .try');
-      await page.keyboard.press('Tab');
-      await poll(() => inView(page)).satisfies(({ story }) =>
-        assert.ok(story.suggestions.length >= 2, 'what to try follows the caption'),
-      );
       await setStage(page);
       for (const tab of ['state', 'over-time', 'relations', 'messages', 'picture', 'space-time', 'logs']) {
         await view(page, tab);
@@ -346,7 +364,10 @@ for (const [text, prepare] of Object.entries(TEXTS)) {
       const small = await ask(
         page,
         (element) =>
-          [...(element.shadowRoot?.querySelectorAll('.walk, .play, .try, .unfold') ?? [])].filter(
+          [
+            ...(element.shadowRoot?.querySelectorAll('.walk, .play, .view-button, .head-offers > button, .unfold') ??
+              []),
+          ].filter(
             (one) =>
               one.getClientRects().length > 0 &&
               (one.getBoundingClientRect().height < 44 || one.getBoundingClientRect().width < 44),
@@ -388,39 +409,51 @@ eachBrowser('nothing overflows on any screen with 120 % text and a wide font', a
   }
 });
 
-eachBrowser('on a phone the player bar never covers the focused element', async ({ open }) => {
+eachBrowser('on a phone neither the bar nor the drawer covers the focused element', async ({ open }) => {
   const page = await open(LIVE, { width: 360, height: 640 });
   await setStage(page);
-  await ask(page, ({ shadowRoot }) => {
-    /** @type {HTMLElement} */ (/** @type {ShadowRoot} */ (shadowRoot).querySelector('.node-name')).focus();
-  });
-  const passed = [];
-  const covered = [];
-  for (let place = ''; place !== 'bar' && passed.length < 120; passed.push(place)) {
-    await page.keyboard.press('Tab');
-    const at = await ask(page, (element) => {
-      const bar = element.shadowRoot?.querySelector('.bar');
-      const part = element.shadowRoot?.activeElement;
-      if (!bar || !part) return { place: 'nowhere', isCovered: true };
-      if (bar.contains(part)) return { place: 'bar', isCovered: false };
-      return {
-        place: part.textContent ?? '',
-        isCovered: part.getBoundingClientRect().bottom > bar.getBoundingClientRect().top + 1,
-      };
-    });
-    ({ place } = at);
-    if (at.isCovered) covered.push(place);
-  }
-  assert.equal(passed.at(-1), 'bar');
+  /** Presses Tab from the first action until the focus is in `last`. @param {string} last */
+  const tabTo = async (last) => {
+    await page.focus('#lab >>> .head-offers > button');
+    const passed = [];
+    const covered = [];
+    for (let place = ''; place !== last && passed.length < 120; passed.push(place)) {
+      await page.keyboard.press('Tab');
+      const at = await ask(
+        page,
+        ({ shadowRoot }, end) => {
+          const part = shadowRoot?.activeElement ?? document.activeElement;
+          const { top, bottom } = part.getBoundingClientRect();
+          const covers = [...shadowRoot.querySelectorAll('.bar, [data-tools] .panels')]
+            .filter((cover) => !cover.contains(part) && !part.closest('.panels'))
+            .map((cover) => cover.getBoundingClientRect());
+          // A region that is higher than the room above a cover only has to begin there.
+          const isUnder = (cover) =>
+            (bottom - top < cover.top ? bottom : top + 16) > cover.top + 1 && top < cover.bottom;
+          return { place: part.closest(end) ? end : (part.textContent ?? ''), isCovered: covers.some(isUnder) };
+        },
+        last,
+      );
+      ({ place } = at);
+      if (at.isCovered) covered.push(place);
+    }
+    assert.equal(passed.at(-1), last);
+    assert.deepEqual(covered, []);
+    return passed;
+  };
+  await tabTo('.bar');
+  await oneTable(page);
+  await tabTo('.bar');
+  await openTools(page);
+  const passed = await tabTo('.invariants');
   assert.ok(
     passed.some((place) => place.startsWith('More faults')),
     passed.join(),
   );
-  assert.deepEqual(covered, []);
 });
 
 /**
- * Opens a scenario with a long description on a phone and plays it to its end, where it fails and offers a fix.
+ * Opens a scenario with a long description on a phone and plays it to its end, where it fails.
  * @param {import('../../support/browser/harness.mjs').Scene['open']} open
  */
 async function openBroken(open) {
@@ -428,20 +461,24 @@ async function openBroken(open) {
   await pauseLed(page);
   await choose(page, 'raft/fig-8');
   await until(page, (element) => element.lab?.setup.endMs);
+  await oneTable(page);
   await settle(page);
   await playbackOption(page, '.finish');
-  await until(
-    page,
-    ({ shadowRoot }) =>
-      shadowRoot?.querySelector('.outcome.broken') && shadowRoot.querySelector('.explanation .button'),
-  );
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.outcome.broken'));
   return page;
+}
+
+/** Opens the explanation of the violation that the table shows. @param {Page} page */
+async function askWhy(page) {
+  await press(page, '.violation .link:last-of-type');
+  await untilInShadow(page, '#lab >>> .explanation .button');
 }
 
 eachBrowser(
   'printing from a phone includes the collapsed sections',
   async ({ open }) => {
     const page = await openBroken(open);
+    await askWhy(page);
     await page.emulateMediaType('print');
     await poll(() =>
       ask(page, (element) =>
@@ -463,9 +500,6 @@ eachBrowser(
       assert.ok(rows >= 5, `${rows} rows are in view`);
       assert.equal(story.failures.length, 1);
     });
-    await poll(() => textOf(page, '.explanation-remedy')).match(
-      /Only commit entries from the current term\.Replay with/,
-    );
     const isUnfolded = await page.$eval('#lab >>> .reasons', (reasons) => reasons.checkVisibility());
     assert.equal(isUnfolded, false);
     await press(page, '.story .unfold');
@@ -473,6 +507,10 @@ eachBrowser(
     await poll(() =>
       ask(page, (element) => element.shadowRoot?.querySelector('.story .unfold')?.getAttribute('aria-expanded')),
     ).equal('true');
+    await askWhy(page);
+    await poll(() => textOf(page, '.explanation-remedy')).match(
+      /Only commit entries from the current term\.Replay with/,
+    );
     // Rotating the phone keeps the focus and the unfolded reasons.
     await ask(page, ({ shadowRoot }) => {
       /** @type {HTMLElement} */ (/** @type {ShadowRoot} */ (shadowRoot).querySelector('.explanation .button')).focus();

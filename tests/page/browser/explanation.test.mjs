@@ -1,4 +1,4 @@
-// How a failure happened: the Why tab beside Now and Over time, Space-time, an embed, a slide and a phone.
+// How a failure happened: the Why tab beside One table and the cards, Space-time, an embed, a slide and a phone.
 //
 // Needs: page, element, raft, watercraft, itchain, raft-sockets, checker, plugin, plugin-tools
 
@@ -101,19 +101,23 @@ eachBrowser('an embed shows the chain on request, and keeps its table and captio
   await until(embed, ({ shadowRoot }) => shadowRoot.querySelector('.explanation').checkVisibility());
 });
 
-eachBrowser('on a phone the page scrolls as one, to the chain and back to the table', async ({ open }) => {
-  const page = await atFailure(open, 'itchain/i-29d-tables-shrink', 'state', { width: 360, height: 740 });
-  await untilChain(page);
-  const scrollers = await scrollersOf(page);
-  assert.deepEqual(scrollers, []);
-  await press(page, '.violation .link:nth-of-type(2)');
-  await until(page, ({ shadowRoot }) => {
-    const [chain, bar] = ['.causes', '.bar'].map((part) => shadowRoot.querySelector(part).getBoundingClientRect());
-    return chain.top > 0 && chain.bottom < bar.top;
-  });
-  await press(page, '.chain-go');
-  await until(page, ({ shadowRoot }) => Math.abs(shadowRoot.querySelector('.main').getBoundingClientRect().top) < 2);
-});
+eachBrowser(
+  'on a phone the page scrolls as one, and a sheet has the chain, which leads back to the table',
+  async ({ open }) => {
+    const page = await atFailure(open, 'itchain/i-29d-tables-shrink', 'state', { width: 360, height: 740 });
+    const scrollers = await scrollersOf(page);
+    assert.deepEqual(scrollers, []);
+    await press(page, '.violation .link:nth-of-type(2)');
+    await until(page, ({ shadowRoot }) => {
+      const [line, sheet] = ['.chain-go', '.explanation-body'].map((part) =>
+        shadowRoot.querySelector(part)?.getBoundingClientRect(),
+      );
+      return line && sheet.top > 0 && line.bottom <= sheet.bottom && sheet.bottom <= innerHeight;
+    });
+    await press(page, '.chain-go');
+    await until(page, ({ shadowRoot }) => Math.abs(shadowRoot.querySelector('.main').getBoundingClientRect().top) < 2);
+  },
+);
 
 eachBrowser('with many nodes the page scrolls as one, and the title and description are whole', async ({ open }) => {
   const page = await atFailure(open, 'itchain/i-29d-tables-shrink', 'state', LAPTOP);
@@ -122,8 +126,8 @@ eachBrowser('with many nodes the page scrolls as one, and the title and descript
   assert.deepEqual(cut, []);
   const about = await ask(page, ({ shadowRoot, lab }) => {
     const description = shadowRoot.querySelector('.description');
-    const { content } = getComputedStyle(description.parentElement, '::before');
-    const hasTitle = content.includes(lab.setup.title) || content.includes('data-title');
+    const title = shadowRoot.querySelector('.title');
+    const hasTitle = title.textContent === lab.setup.title && title.scrollWidth <= title.clientWidth + 2;
     return { hasTitle, isWhole: description.scrollHeight <= description.clientHeight + 2 };
   });
   assert.deepEqual(about, { hasTitle: true, isWhole: true });
@@ -159,7 +163,7 @@ eachBrowser('Why gives way to another tab until x is pressed, and has the only r
   await tool(page, 'faults');
   await ask(page, (element) => element.step(1));
   const selected = await textOf(page, '.tool-tabs [aria-pressed="true"]');
-  assert.equal(selected, 'Cluster');
+  assert.equal(selected, 'Faults');
   await page.keyboard.press('x');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('[data-tool="why"][aria-pressed="true"]'));
 });

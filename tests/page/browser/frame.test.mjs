@@ -1,4 +1,4 @@
-// The frame around the views: workbench, tour mode, tool panel, history, timeline, phone and embed.
+// The frame around the views: the screen of a run, tour mode, the drawer, the time line, phone and embed.
 //
 // Needs: page, raft, watercraft, editor
 
@@ -8,15 +8,19 @@ import {
   ask,
   drawn,
   explore,
+  oneTable,
+  openTools,
   press,
   resize,
   settle,
   textOf,
   textsOf,
   tool,
+  unfold,
   until,
   untilHead,
   untilInShadow,
+  view,
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
@@ -85,44 +89,53 @@ async function seekLesson(page, share) {
   if (share !== '0%') await poll(card).notEqual(before);
 }
 
-const ROWS = ['.state tbody tr:has(.node-name)', '.state tbody tr:last-child'];
+const ROWS = ['.pane-state tbody tr:has(.node-name)', '.pane-state tbody tr:last-child'];
+const CARD = ['.moment-picture', 'tbody tr:last-child', '.caption p'].map((part) => `.moment[aria-current] ${part}`);
 
-eachBrowser.main('the workbench fills the window, and the history keeps its current row in view', async ({ open }) => {
+eachBrowser.main('a run fills the window, and the list of events keeps its current row in view', async ({ open }) => {
   const page = await open();
   await show(page);
-  for (const size of [
-    { width: 1440, height: 900 },
-    { width: 1366, height: 700 },
-  ]) {
-    await resize(page, size);
-    for (const share of ['100%', '10%', '65%']) {
-      await ask(page, (element, at) => element.seek(at), share);
-      await until(page, (element) => {
-        const time = element.shadowRoot?.querySelector('.history [aria-current] .history-time')?.textContent;
-        // A step between two key moments has a row of its own while it is shown.
-        return Number.parseFloat(time ?? '').toFixed(2) === (Number(element.lab?.frame().timeMs) / 1000).toFixed(2);
-      });
-      const parts = [...ROWS, '.story', '.pane-picture', '.history [aria-current]', '.invariants h3', '.play'];
-      await poll(() => outOfSight(page, parts)).deepEqual([], `${size.width} px at ${share}`);
+  await openTools(page);
+  const frame = ['.title', '.head-offers > button', '.invariants > summary', '.rail input', '.play'];
+  const views = {
+    'over-time': ['.moment[aria-current] .moment-head', ...CARD],
+    state: [...ROWS, '.story', '.pane-picture'],
+    notable: ['.logs [aria-current]', '.story'],
+  };
+  for (const [name, parts] of Object.entries(views)) {
+    await view(page, name);
+    for (const size of [
+      { width: 1440, height: 900 },
+      { width: 1366, height: 700 },
+    ]) {
+      await resize(page, size);
+      for (const share of [1, 0.1, 0.65]) {
+        await ask(
+          page,
+          (element, at) => element.seek(element.lab.tables().at(at * (element.lab.tables().length - 1))),
+          share,
+        );
+        await poll(() => outOfSight(page, [...parts, ...frame])).deepEqual([], `${name}, ${size.width} px at ${share}`);
+      }
+      await assertNoScrolling(page, `${name}, ${size.width} px`);
     }
-    await assertNoScrolling(page);
   }
-  await poll(() => textsOf(page, '.history .card-head .node-lanes i')).deepEqual(['A', 'J', 'M', 'N', 'Z']);
-  await poll(async () => (await page.$$('#lab >>> .history [aria-current] .lead')).length).equal(
-    2,
-    'each side has a leader',
-  );
+  await view(page, 'state');
+  await ask(page, (element) => element.seek('65%'));
+  await poll(async () => (await textsOf(page, '.pane-state .tone-leader')).length).equal(2, 'each side has a leader');
+  await view(page, 'over-time');
   const hiddenBadge = await page.$('#lab >>> .rules-off[hidden]');
   assert.ok(hiddenBadge, 'a named rule set does not count as a change');
   await assertAccessible(page);
 });
 
 eachBrowser(
-  'the Cluster tab partitions, heals, crashes and restarts; a badge shows disabled rules',
+  'the Faults tab partitions, heals, crashes and restarts; a badge shows disabled rules',
   async ({ open }) => {
     const page = await open();
     await show(page);
-    await poll(() => textsOf(page, '.side')).deepEqual(['AJ', 'MNZ']);
+    await tool(page, 'faults');
+    await poll(() => textsOf(page, '.panel .side')).deepEqual(['AJ', 'MNZ']);
     await press(page, '.heal');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.heal[hidden]'));
     await press(page, '.choose-sides');
@@ -137,9 +150,9 @@ eachBrowser(
     await ask(page, (element) => element.act('rule vote_once off'));
     await poll(() => textOf(page, '.rules-off b')).equal('1 rule off');
     await press(page, '.rules-off');
-    await press(page, '.unusual li button');
+    await press(page, '.common-rule input:not(:checked)');
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.rules-off[hidden]'));
-    for (const name of /** @type {const} */ (['clients', 'rules', 'check'])) {
+    for (const name of /** @type {const} */ (['faults', 'clients', 'rules'])) {
       await tool(page, name);
       await assertAccessible(page, { include: { fromShadowDom: ['consensus-lab', '.panels'] } });
     }
@@ -163,9 +176,8 @@ eachBrowser('a tour has at most 14 controls beside the nodes and answers, until 
   assert.ok(controls.length <= 14 && controls.includes('Handbook'), controls.join(' | '));
   await poll(() => outOfSight(page, [...ROWS, '.story', '.pane-picture', '.tool-tabs'])).deepEqual(['.tool-tabs']);
   await assertNoScrolling(page);
-  await page.locator('#all-tools').click();
-  await explore(page);
-  await poll(() => outOfSight(page, ['.tool-tabs', '.view-tabs', '.history'])).deepEqual([]);
+  await openTools(page);
+  await poll(() => outOfSight(page, ['.tool-tabs', '.view-button', '.live-card .moment-head'])).deepEqual([]);
 });
 
 eachBrowser('a phone shows picture, all rows, caption and controls without scrolling', async ({ open }) => {
@@ -181,12 +193,13 @@ eachBrowser('a phone shows picture, all rows, caption and controls without scrol
   await assertAccessible(page);
 });
 
-eachBrowser('the timeline shows terms and non-overlapping labels, and seeks to its pins', async ({ open }) => {
+eachBrowser('the time line shows the fault, has non-overlapping labels, and seeks to its pins', async ({ open }) => {
   const page = await open();
   await show(page);
+  await oneTable(page);
   await drawn(page);
-  await poll(() => page.$('#lab >>> .track .t1 + .t2')).ok();
-  await poll(async () => (await page.$$('#lab >>> .parted-span')).length).equal(1);
+  await poll(() => page.$('#lab >>> .marks .mark-fault')).ok();
+  await poll(() => page.$('#lab >>> .outage-span')).ok();
   const ticks = () =>
     page.$$eval('#lab >>> .marks .tick', (all) =>
       all.map((one) => {
@@ -205,7 +218,7 @@ eachBrowser('the timeline shows terms and non-overlapping labels, and seeks to i
 });
 
 eachBrowser('in an untimed run the slider and the clock count steps', async ({ open }) => {
-  const page = await open();
+  const page = await oneTable(await open());
   const steps = ['force no_leader at a', 'deliver RequestVote a -> b', 'deliver RequestVoteResponse b -> a'];
   const lines = steps.map((step) => `at 0s ${step}\n`).join('');
   await show(page, `protocol raft\nnodes a b c\nspacing 0ms\nrules ladder paper\n${lines}run 0s\n`, '100%');
@@ -251,9 +264,11 @@ eachBrowser('an embed follows a dark background, and loads the tool panel only i
   await poll(() => outOfSight(page, [...ROWS, '.story', '.pane-picture', '.play'])).deepEqual([]);
   await page.evaluate(() => document.body.removeAttribute('style'));
   await poll(scheme).equal('normal');
-  const hasTools = () => scene.asked.some((path) => /panels|history/.test(path));
+  const hasTools = () => scene.asked.some((path) => /panels/.test(path));
   assert.equal(hasTools(), false);
   await ask(page, (element) => element.setAttribute('controls', 'full'));
+  await openTools(page);
+  await unfold(page, '.invariants');
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.invariants li'));
   assert.equal(hasTools(), true);
 });

@@ -9,6 +9,8 @@ import {
   ask,
   drawn,
   explore,
+  oneTable,
+  openTools,
   pageOverflow,
   pauseLed,
   press,
@@ -36,9 +38,9 @@ function measure(page) {
     const top = Math.min(play.top, rail.top);
     const sentence = box('.story .sentence');
     return {
-      above: Math.round(box('.state thead').top),
+      above: Math.round(box('.pane-state thead').top),
       player: Math.round(bar.bottom - top),
-      rows: [...root.querySelectorAll('.state tbody tr')].filter((row) => {
+      rows: [...root.querySelectorAll('.pane-state tbody tr')].filter((row) => {
         const { top: start, bottom } = row.getBoundingClientRect();
         return start >= 0 && bottom <= bar.top + 1;
       }).length,
@@ -78,6 +80,7 @@ for (const budget of BUDGETS) {
     const { width, height, above, player, rows, isLarge = false, scrolls = false } = budget;
     const page = await open(`${PAGE}#raft/story-first-minute`, { width, height });
     await untilHead(page);
+    await oneTable(page);
     if (isLarge) await page.select('#size', 'large');
     // Mid-story, when the table is at its fullest.
     await ask(page, async (element) => {
@@ -169,9 +172,8 @@ eachBrowser.slow('no popover leaves the window, at any width', async ({ open }) 
     await poll(() => isInside('#more-tools')).equal('inside', `the settings at ${width} px`);
     await page.keyboard.press('Escape');
     for (const [opener, menu] of [
-      ['.state .node-name', '.menu'],
-      ['.pauses', '.pause-menu'],
-      ['.more-tabs', '.view-menu'],
+      ['.live-card .state .node-name', '.menu'],
+      ['.view-button', '.view-menu'],
     ]) {
       await press(page, opener ?? '');
       await page.waitForSelector(`#lab >>> ${menu}`, { visible: true });
@@ -215,6 +217,7 @@ eachBrowser.slow('no popover leaves the window, at any width', async ({ open }) 
 eachBrowser('the sticky column does not cover a button that is scrolled or tabbed to', async ({ open }) => {
   const page = await open(`${PAGE}#pocket/p-30-09-nodes`, { width: 320, height: 700 });
   await untilHead(page);
+  await oneTable(page);
   await ask(page, async (element) => {
     await element.pause();
     await element.lab?.finish();
@@ -222,7 +225,7 @@ eachBrowser('the sticky column does not cover a button that is scrolled or tabbe
   });
   // The table is drawn again once it knows its width.
   await drawn(page);
-  const fold = await untilInShadow(page, 'consensus-lab >>> .state .fold');
+  const fold = await untilInShadow(page, 'consensus-lab >>> .pane-state .fold');
   const isCovered = () =>
     fold?.evaluate(
       (one) =>
@@ -273,12 +276,14 @@ eachBrowser('ten consecutive refusals take one line, which the next action clear
   const [notice = '', ...others] = await notices();
   assert.match(notice, /nobody9/);
   assert.deepEqual(others, []);
-  await press(page, '.try');
+  await press(page, '.head-offers > button');
   await until(page, (element) => element.shadowRoot?.querySelectorAll('.notice').length === 0);
 });
 
 eachBrowser('on the lab page keys work at once, and deleting a branch can be undone', async ({ open }) => {
   const page = await open(`${PAGE}#raft/story-first-minute`);
+  await untilHead(page);
+  await page.keyboard.press(' ');
   await until(page, (element) => !element.paused);
   await page.keyboard.press(' ');
   await until(page, (element) => element.paused);
@@ -301,14 +306,21 @@ eachBrowser('on the lab page keys work at once, and deleting a branch can be und
 eachBrowser('a phone shows all nodes in fewer columns; a wide screen lists ten moments', async ({ open }) => {
   const page = await open(`${PAGE}#raft/story-first-minute`, { width: 360, height: 740 });
   await untilHead(page);
+  await oneTable(page);
   await ask(page, (element) => element.seek(66));
   await drawn(page);
-  await poll(() => textsOf(page, '.state .role')).deepEqual(['crashed', 'follower', 'follower', 'leader', 'follower']);
+  await poll(() => textsOf(page, '.pane-state .role')).deepEqual([
+    'crashed',
+    'follower',
+    'follower',
+    'leader',
+    'follower',
+  ]);
   await poll(() =>
-    ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.state')?.getBoundingClientRect().right),
+    ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.pane-state .state')?.getBoundingClientRect().right),
   ).satisfies((right) => assert.ok(Number(right) <= 360, `the table ends at ${right} px`));
   await resize(page, { width: 1920, height: 1080 });
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelectorAll('.state tbody .node-name').length === 5);
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelectorAll('.pane-state tbody .node-name').length === 5);
   await view(page, 'over-time');
   await until(page, ({ shadowRoot }) => !shadowRoot?.querySelector('[data-split]'));
   await drawn(page);
@@ -320,24 +332,24 @@ eachBrowser('a phone shows all nodes in fewer columns; a wide screen lists ten m
   await poll(moments).satisfies((count) => assert.ok(count >= 4, `${count} tables are visible`));
 });
 
-eachBrowser('on a phone the name of the shown view covers no button of the player', async ({ open }) => {
+eachBrowser('on a phone the buttons of the bar are in one row, and none covers another', async ({ open }) => {
   const page = await open(`${PAGE}#raft/r-vote-once`, { width: 320, height: 640 });
   await ask(page, async (element) => {
     await element.seek('100%');
     element.view = 'relations';
   });
   await until(page, ({ shadowRoot }) => {
-    const [walks, options, views] = ['.walks', '.pauses', '.more-tabs[aria-label="View: Who sees whom"]'].map((part) =>
-      shadowRoot?.querySelector(part)?.getBoundingClientRect(),
+    const boxes = ['.back', '.forward', '.play', '.view-button'].map((part) =>
+      shadowRoot?.querySelector(`[data-view="relations"] ${part}`)?.getBoundingClientRect(),
     );
-    const isBeside = walks && options && views && walks.right <= options.left && options.right <= views.left;
-    return isBeside && views.right <= innerWidth;
+    return boxes.every((box, at) => box?.width > 0 && box.right <= (boxes[at + 1]?.left ?? innerWidth));
   });
 });
 
 eachBrowser('no column is clipped beside the picture, on a laptop or a large display', async ({ open }) => {
   const page = await open(`${PAGE}#raft/x-partition-two-three`, { width: 1366, height: 650 });
   await untilHead(page);
+  await oneTable(page);
   for (const isLargeDisplay of [false, true]) {
     await ask(
       page,
@@ -365,6 +377,7 @@ eachBrowser(
     const page = await open(LIVE, { before: (one) => one.setViewport({ width: 390, height: 800, hasTouch: true }) });
     await untilHead(page);
     await pauseLed(page);
+    await openTools(page);
     const sizes = await ask(page, ({ shadowRoot }) =>
       [document, shadowRoot].map((root) =>
         [...root.querySelectorAll('input, select, textarea')].map((field) =>

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drawn, explore, resize, untilHead } from '../../support/browser/lab.mjs';
+import { ask, drawn, explore, openTools, resize, untilHead } from '../../support/browser/lab.mjs';
 
 const LAPTOP = { width: 1366, height: 700 };
 const PHONE = { width: 390, height: 800 };
@@ -164,8 +164,7 @@ eachBrowser.short('the first tour is legible at each of its tables', async ({ op
 eachBrowser('a long title leaves room for the header’s controls, and the settings fit their menu', async ({ open }) => {
   const page = await open(`${PAGE}#vr/r-keep-log`, { width: 1440, height: 900 });
   await page.waitForSelector('#lab[ready]');
-  await page.click('#all-tools');
-  await explore(page);
+  await openTools(page);
   await showView(page, 'table');
   const findings = await illegibleTexts(page);
   assert.deepEqual(findings, []);

@@ -9,7 +9,9 @@ import {
   ask,
   drawn,
   explore,
+  oneTable,
   pageOverflow,
+  playbackOption,
   press,
   resize,
   settle,
@@ -27,11 +29,19 @@ import { poll } from '../../support/poll.mjs';
 async function showFailure(page) {
   await explore(page);
   await ask(page, (element) => element.pause());
-  await view(page, 'over-time');
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.explanation button.status'));
-  await press(page, '.explanation button.status');
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.is-told .moment.is-failing[aria-current]'));
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment[aria-current]'));
+  // On a wide screen the explanation opens by itself.
+  if (page.viewport().width >= 1100) await press(page, '.explanation button.status');
+  else await page.keyboard.press('x');
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment.is-failing[aria-current]'));
   await settle(page);
+}
+
+/** The numbers of the tables that the time line marks as in view. @param {Page} page */
+function numbersInView(page) {
+  return ask(page, ({ shadowRoot }) =>
+    [...shadowRoot.querySelectorAll('.timeline-pin.in-view')].map(({ dataset }) => Number(dataset.number)).sort(),
+  );
 }
 
 eachBrowser.short(
@@ -40,7 +50,7 @@ eachBrowser.short(
     const page = await open(`${PAGE}#watercraft/w-03-crossed-dials`, { width: 1440, height: 900 });
     await showFailure(page);
     await poll(() => textOf(page, '.moment.is-failing .caption')).match(/c and d do not use the same connection/);
-    await poll(() => textOf(page, '.table-range')).match(/^Tables 1–3 of/);
+    await poll(() => numbersInView(page)).deepEqual([1, 2, 3]);
     await poll(() => textOf(page, '.explanation h3')).equal('Messages between c and d may never arrive');
     await poll(() => textOf(page, '.explanation')).match(
       /“No deaf pair” is violated.*do not use the same connection.*How it happened.*The rule that prevents it/,
@@ -56,13 +66,13 @@ eachBrowser.short(
       const box = (selector) => shadowRoot.querySelector(selector).getBoundingClientRect();
       const [caption, explanation, bar] = ['.moment.is-failing .caption', '.explanation', '.bar'].map(box);
       // The captions and their explanation fit a laptop’s window.
-      return caption.right <= explanation.left && Math.max(caption.bottom, explanation.bottom) <= bar.top + 1;
+      return caption.right <= explanation.left && caption.bottom <= bar.top + 1 && explanation.bottom <= innerHeight;
     });
 
-    await press(page, '.walk:first-child');
+    await page.keyboard.press('ArrowLeft');
     await settle(page);
     await poll(() => textOf(page, '.moment[aria-current] .sentence')).match(/^c ignores a new connection with d/);
-    await press(page, '.walk:last-child');
+    await page.keyboard.press('ArrowRight');
     await until(page, (element) => element.lab?.frame().mark === 'failure');
 
     await view(page, 'state');
@@ -118,7 +128,7 @@ eachBrowser('each part has its own rows and columns, and a form offers only thos
   await ask(page, (element) => element.setAttribute('controls', 'full'));
   await tool(page, 'clients');
   await poll(() => textsOf(page, '[aria-label="Put: at"] option')).deepEqual(['c']);
-  await poll(() => textsOf(page, '.request-title')).deepEqual(['Put']);
+  await poll(() => textsOf(page, '.request-kind option')).deepEqual(['Put']);
   await assertAccessible(page, 'consensus-lab');
 });
 
@@ -126,7 +136,7 @@ eachBrowser(
   'a link has the columns of earlier frames, and a counterexample opens on one sentence',
   async ({ open }) => {
     const page = await open(`${PAGE}#watercraft/w-03-crossed-dials`, { width: 1900, height: 900 });
-    await explore(page);
+    await oneTable(page);
     const link = await ask(page, async (element) => {
       await element.pause();
       await element.lab.finish();
@@ -147,9 +157,12 @@ eachBrowser(
 eachBrowser('a long run builds only the tables in view, and fits a phone', async ({ open }) => {
   const page = await open(`${PAGE}#raft/fig-8`, { width: 360, height: 740 });
   await showFailure(page);
-  await press(page, '.all-tables');
+  await playbackOption(page, '.other-tables');
   await settle(page);
-  await poll(() => textOf(page, '.table-range')).match(/^Table \d+ of \d\d$/);
+  await until(page, ({ shadowRoot }) => {
+    const [track, card] = ['.strip-track', '.moment'].map((part) => shadowRoot.querySelector(part).offsetWidth);
+    return track > 10 * card && card > innerWidth / 2;
+  });
   await drawn(page);
   const cards = await textsOf(page, '.moment');
   assert.ok(cards.length <= 4, `${cards.length} cards are built`);
@@ -157,23 +170,25 @@ eachBrowser('a long run builds only the tables in view, and fits a phone', async
   assert.equal(overflow, 0);
 });
 
-eachBrowser('a step between key moments has a row in the history while it is shown', async ({ open }) => {
+eachBrowser('a step between key moments is the current row of all steps while it is shown', async ({ open }) => {
   const page = await open(`${PAGE}#raft/f-snapshot-stuck`, { width: 1440, height: 900 });
-  await explore(page);
+  await view(page, 'logs');
   await ask(page, async (element) => {
     await element.pause();
     await element.lab.finish();
     await element.seek((await element.lab.search('c rejects entries'))[0].frame);
   });
   await until(page, ({ shadowRoot }) =>
-    /c tells \w+ that its log is behind/.test(shadowRoot.querySelector('.history [aria-current]').title),
+    /c tells \w+ that its log is behind/.test(
+      shadowRoot.querySelector('.logs tr:has([aria-current]) .sentence')?.textContent,
+    ),
   );
 });
 
 eachBrowser('a failed assertion is said once, in plain words; a late violation names its start', async ({ open }) => {
   const openAtFailure = async (scenario) => {
     const page = await open(`${PAGE}#${scenario}`, { width: 700, height: 900 });
-    await explore(page);
+    await oneTable(page);
     await ask(page, async (element) => {
       await element.pause();
       await element.lab.finish();

@@ -65,7 +65,7 @@ eachBrowser('the bundled page shows a live cluster in workers, and needs few fil
   await page.evaluateOnNewDocument(() => {
     const timer = setInterval(() => {
       const element = document.querySelector('consensus-lab');
-      if (element?.shadowRoot?.querySelectorAll('.state tbody tr').length !== 5 || !element.lab) return;
+      if (element?.shadowRoot?.querySelectorAll('.live-card .state tbody tr').length !== 5 || !element.lab) return;
       clearInterval(timer);
       const paths = performance.getEntriesByType('resource').map(({ name }) => new URL(name).pathname);
       window.found = { engine: element.lab.engine, asked: paths.filter((path) => !path.startsWith('/favicon')) };

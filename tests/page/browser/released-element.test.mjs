@@ -99,7 +99,11 @@ function openEvent(page) {
       event.preventDefault();
       keys = Object.keys(event.detail);
     });
-    element.shadowRoot.querySelector('.tool-tabs [data-tool=rules]').click();
+    for (const part of ['.tools-button', '.tool-tabs [data-tool=rules]', '.panel-rules > summary']) {
+      const control = element.shadowRoot.querySelector(part);
+      await when(() => control.checkVisibility());
+      control.click();
+    }
     const button = () => element.shadowRoot.querySelector('.rule-result:not([hidden]) button:not([hidden])');
     await when(button);
     button().click();

@@ -1,10 +1,10 @@
-// Over time: tables stay put, the clock is at the selected one, and the reader and the author have their way.
+// Over time: tables stay put, the time line is at the selected one, and the reader and the author have their way.
 //
 // Needs: page, element, raft, watercraft, checker
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, choose, explore, press, textOf, textsOf, until, view } from '../../support/browser/lab.mjs';
+import { ask, choose, press, textOf, textsOf, until, view } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 const untilSelected = (page) => until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment[aria-current]'));
@@ -21,9 +21,10 @@ async function embed(open, width, properties) {
     const element = Object.assign(document.createElement('consensus-lab'), { view: 'over-time', versions }, given);
     const root = element.shadowRoot;
     new MutationObserver(() => {
-      const total = root.querySelector('.table-range')?.textContent.split(' ').at(-1);
+      // The track's width is a multiple of the number of tables.
+      const total = root.querySelector('.strip-track:has(.moment)')?.style.width;
       if (total && versions.totals.at(-1) !== total) versions.totals.push(total);
-      for (const card of root.querySelectorAll('.moment')) {
+      for (const card of root.querySelectorAll('.strip-track .moment')) {
         const [number, ...texts] = [
           ...card.querySelectorAll('.moment-number, .moment-head b, thead th > span, h3'),
         ].map(({ textContent }) => textContent);
@@ -32,7 +33,7 @@ async function embed(open, width, properties) {
     }).observe(root, { subtree: true, childList: true, characterData: true });
     document.body.append(element);
   }, properties);
-  await untilSelected(page);
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.moment[aria-current], .is-current > .live-card'));
   return page;
 }
 
@@ -44,13 +45,14 @@ async function assertNoneChanged(page) {
 }
 
 eachBrowser.short(
-  'an embed’s first tables are final, and the selected one is whole and has the clock',
+  'an embed’s first tables are final, and the selected one is whole and marked on the time line',
   async ({ open }) => {
     const page = await embed(open, 656, { scenario: 'raft/fig-8' });
     for (const number of ['1', '2', '3']) {
       await poll(() => textOf(page, '.moment[aria-current] .moment-number')).equal(number);
-      const time = await textOf(page, '.moment[aria-current] .moment-head b');
-      await poll(() => textOf(page, '.clock')).equal(time);
+      await poll(() =>
+        ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.timeline-pin.now')?.dataset.number),
+      ).equal(number);
       await until(page, ({ shadowRoot }) => {
         const box = (part) => shadowRoot.querySelector(part).getBoundingClientRect();
         const [caption, strip, bar] = ['.moment[aria-current] .caption', '.strip-view', '.bar'].map(box);
@@ -80,7 +82,8 @@ eachBrowser('the author’s frames are the tables, and a column that the reader 
     [...shadowRoot.querySelectorAll('.moment')].map(({ dataset }) => dataset.table),
   );
   assert.deepEqual(frames, ['4', '7', '11']);
-  await press(page, '.strip-columns');
+  await press(page, '.view-button');
+  await press(page, '.to-columns');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.column-choices input'));
   await ask(page, ({ shadowRoot, lab }) =>
     shadowRoot
@@ -136,33 +139,38 @@ eachBrowser('a fault from a card, a violation and its explanation only append ta
   const script = 'protocol raft\nnodes a b c\nspacing 0ms\nrules -vote_once\nparams no_leader=10min';
   const page = await embed(open, 1366, { script, controls: 'full', engine: 'in-page', seed: '1', startAt: '1s' });
   await untilFilled(page);
-  const labels = await textsOf(page, '.moment-head .status');
+  const labels = await textsOf(page, '.strip-track .moment-head .status');
   assert.deepEqual(labels, []);
   await press(page, '.moment[aria-current] .node-name');
-  await press(page, '.menu .offers button');
+  await press(page, '.menu .offers button:nth-child(2)');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-fault[aria-current]'));
   await poll(() => textOf(page, '.is-fault .status')).equal('Fault: crash');
-  await press(page, '.strip-actions button');
+  await press(page, '.head-offers > :nth-child(2)');
   await ask(page, async (element) => {
     for (const node of 'ab') await element.act(`force no_leader at ${node}`);
     await element.lab.advance({ untilMs: 2000, eventsMax: 200 });
     await element.seek({ marker: 'failure' });
   });
+  await press(page, '.is-failing .to-why');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.causes') && shadowRoot.querySelector('.is-failing'));
   await ask(page, (element) => element.seek(0));
   await assertNoneChanged(page);
-  await poll(() => textOf(page, '.all-tables')).equal('Main tables');
+  await press(page, '.view-button');
+  await poll(() => textOf(page, '.other-tables')).equal('Main tables');
 });
 
-eachBrowser('the library opens a scenario in the same view, and an address in its own', async ({ open }) => {
-  const page = await open(`${PAGE}#raft/r-vote-once`);
-  await explore(page);
-  await view(page, 'over-time');
-  await untilSelected(page);
-  await choose(page, 'watercraft/w-08-take-over');
-  await until(page, ({ lab }) => lab?.setup.protocol.key === 'watercraft');
-  await untilSelected(page);
-  await poll(() => textOf(page, '.moment[aria-current] .moment-number')).equal('1');
-  await page.evaluate(() => location.assign('#w-02'));
-  await until(page, ({ scenario, shownView }) => scenario === 'w-02' && shownView?.tab === 'state');
-});
+eachBrowser(
+  'the library and an address open a scenario at its first card, whichever view was shown',
+  async ({ open }) => {
+    const page = await open(`${PAGE}#raft/r-vote-once`);
+    await untilSelected(page);
+    await view(page, 'state');
+    await choose(page, 'watercraft/w-08-take-over');
+    await until(page, ({ lab }) => lab?.setup.protocol.key === 'watercraft');
+    await untilSelected(page);
+    await poll(() => textOf(page, '.moment[aria-current] .moment-number')).equal('1');
+    await view(page, 'state');
+    await page.evaluate(() => location.assign('#w-02'));
+    await until(page, ({ scenario, shownView }) => scenario === 'w-02' && shownView?.tab === 'over-time');
+  },
+);

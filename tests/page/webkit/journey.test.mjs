@@ -53,8 +53,8 @@ function heightsOf(_, selector) {
 
 /** Leaves the guide, and waits for the run that replaces the guide's. @param {import('./harness.mjs').Page} page */
 async function explore(page) {
-  await page.click('#all-tools');
-  await page.until(() => document.querySelector('#scenario').value.includes('(free'));
+  await page.click('#tools');
+  await page.see('.live-card');
   await page.until(isReady);
   await page.ask((element) => element.pause());
 }
@@ -62,7 +62,7 @@ async function explore(page) {
 webkitTest('the home screen shows a crash on real workers, and the recovery', async (page) => {
   await page.open(PAGE);
   await page.see('.live-card', 'Working');
-  await page.click('#home-actions > .is-main');
+  await page.click('.head-offers > .primary');
   await page.see('.strip-track', 'Recovered in');
   await page.screenshot('home');
 });
@@ -101,8 +101,8 @@ webkitTest('the checker finds a failure, which is played and explained', async (
   await page.open(`${PAGE}#raft/1-first-steps`);
   await page.until(isReady);
   await explore(page);
-  await page.click('.tool-tabs [data-tool="check"]');
-  await page.click('#find');
+  await page.click('.tool-tabs [data-tool="rules"]');
+  await page.click('.checker-form summary');
   await page.until(() => {
     const rules = findPart('#checker-rule');
     rules.value = 'vote_once';
@@ -117,7 +117,7 @@ webkitTest('the checker finds a failure, which is played and explained', async (
     return hidden;
   });
   assert.ok(hiddenPx <= 0, `a number field hides ${hiddenPx} px of its largest value`);
-  await page.click('#checker .main-button');
+  await page.click('#find');
   await page.see('.checker-result', 'Shortest counterexample: 6 steps');
   await page.see('.checker-chain .is-turn');
   await page.screenshot('checker');
@@ -125,9 +125,10 @@ webkitTest('the checker finds a failure, which is played and explained', async (
   await page.until(
     (element) => element.hasAttribute('ready') && element.lab.setup.verdict.fixedBy.includes('vote_once'),
   );
-  await page.ask(showEnd);
-  await page.click('.tool-tabs [data-tool="why"]');
-  await poll(() => page.see('.explanation:has(.causes) h3')).match(/both led in term/);
+  await page.see('.step.is-failure');
+  await page.click('.all-tables');
+  await page.click('.to-why');
+  await poll(() => page.see('.explanation h3')).match(/both led in term/);
   await page.screenshot('failure');
 });
 
@@ -227,6 +228,7 @@ webkitTest('popovers are as tall as their content', async (page) => {
   const popovers = [
     { name: 'share', selector: '#share-menu', open: () => page.click('#share-more') },
     { name: 'settings', selector: '#more-tools', open: () => page.click('#set-up') },
+    { name: 'view', selector: '.view-menu', open: () => page.click('.view-button') },
     { name: 'search', selector: '.menu.find', open: () => page.type('/') },
   ];
   for (const { name, selector, open } of popovers) {
