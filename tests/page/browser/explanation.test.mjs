@@ -177,7 +177,7 @@ eachBrowser('a slide has the explanation beside its table and picture', async ({
   await poll(() => boxesOf(page, parts)).satisfies(([table, picture, explanation]) =>
     assert.ok(picture.width > 200 && table.right <= picture.left && picture.right <= explanation.left),
   );
-  await press(page, '.explanation-close');
+  await press(page, '.close-tools');
   await until(page, ({ shadowRoot }) => !shadowRoot.querySelector('.panels').checkVisibility());
 });
 

@@ -141,7 +141,7 @@ eachBrowser('a fault from a card, a violation and its explanation only append ta
   await untilFilled(page);
   const labels = await textsOf(page, '.strip-track .moment-head .status');
   assert.deepEqual(labels, []);
-  await press(page, '.moment[aria-current] .node-name');
+  await press(page, '.live-card .node-name');
   await press(page, '.menu .offers button:nth-child(2)');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-fault[aria-current]'));
   await poll(() => textOf(page, '.is-fault .status')).equal('Fault: crash');
