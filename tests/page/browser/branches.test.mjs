@@ -4,20 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import {
-  ask,
-  oneTable,
-  pauseLed,
-  press,
-  replayWithRule,
-  runOn,
-  settle,
-  textOf,
-  textsOf,
-  tool,
-  unfold,
-  until,
-} from '../../support/browser/lab.mjs';
+import { ask, oneTable, pauseLed, press, replayWithRule, runOn, settle, textOf, textsOf, tool, unfold, until } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** The first action above the cards. */
@@ -157,6 +144,8 @@ eachBrowser('the scenario’s verdict follows the shown branch', async ({ open }
   await ask(page, (element) => element.seek('100%'));
   const said = async () => (await textsOf(page, '.about :is(.description, .ruled)')).join(' | ');
   const before = await poll(said).match(/^Aïcha votes .*\| .* without “[^”]*” and “[^”]*”\.$/);
+  // It opens by itself, and Tools would close it again.
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab[data-explained]'));
   await replayWithRule(page);
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
   await ask(page, (element) => element.seek('100%'));

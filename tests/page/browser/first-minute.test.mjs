@@ -182,7 +182,7 @@ eachBrowser(
     const page = await open(LIVE, {
       before: (one) => one.emulateMediaFeatures([{ name: 'prefers-reduced-motion', value: 'reduce' }]),
     });
-    await until(page, (element) => element.shadowRoot?.querySelector('.state .tone-leader'));
+    await poll(() => textsOf(page, '.live-card .role')).satisfies((roles) => assert.ok(roles.includes('host')));
     const found = await ask(page, (element) => [element.lab?.frame().rows.length, element.paused]);
     assert.deepEqual(found, [5, true]);
     const text = await textOf(page, '.lab');

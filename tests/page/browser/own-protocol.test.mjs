@@ -6,17 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import {
-  ask,
-  openChecker,
-  openEditor,
-  settle,
-  textsOf,
-  until,
-  untilHead,
-  untilLed,
-  write,
-} from '../../support/browser/lab.mjs';
+import { ask, openChecker, openEditor, settle, textsOf, until, untilHead, untilLed, write } from '../../support/browser/lab.mjs';
 import { untilText } from '../../support/browser/plugin-editor.mjs';
 import { poll } from '../../support/poll.mjs';
 
