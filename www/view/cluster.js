@@ -178,6 +178,7 @@ function draw(picture) {
   const layoutKey = `${size.width} ${height} ${slots} ${sides.join('|')} ${Boolean(arranged)}`;
   const layout = arranged ?? ((layoutKey === picture.layoutKey && picture.layout) || ring());
   Object.assign(picture, { layout, layoutKey });
+  const down = new Set(frame.rows.filter(({ status }) => ['crashed', 'left'].includes(status)).map(({ name }) => name));
   const cuts = cutLinks(frame.cuts).filter(
     ({ from, to }) => !down.has(from) && !down.has(to) && !areParted(layout, names.indexOf(from), names.indexOf(to)),
   );
