@@ -46,6 +46,8 @@ export function createCommands(needs) {
       await actions.act(command);
       return player.afterAction();
     }
+    // A move to the nearest table that is still due would cancel this one.
+    if (command.do.startsWith('seek')) shown.snapFrom = undefined;
     const status = lab.status();
     const wasPlaying = playback.isPlaying();
     const frame = withinStops(command, stopsOf(shown, status), status.frame);
