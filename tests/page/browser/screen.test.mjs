@@ -130,7 +130,7 @@ eachBrowser('among 500 tables, each fault has a mark, and a violation is one cli
     `at ${15 + at * 10}s restart c`,
   ]);
   const script = ['protocol raft', 'nodes a b c', 'every 2s write x=1 to leader', ...faults.flat()];
-  const violation = ['at 402s rule one_leader off', 'at 402s write y=1 to a', 'at 402s write y=2 to b', 'run 620s'];
+  const violation = ['at 407s rule candidate off', 'at 407s partition a | b | c', 'at 419s merge', 'run 620s'];
   const page = await open(`${PAGE}#raft/story-majority`, LAPTOP);
   await drop(page, [...script, ...violation].join('\n'));
   await until(page, ({ lab, shadowRoot }) => lab?.setup.cast.length === 3 && shadowRoot.querySelector('.moment table'));
