@@ -1,4 +1,4 @@
-// The cluster's status in the workbench and in embeds.
+// The cluster's status in the view One table, with all controls and with few.
 //
 // Needs: element, raft
 
@@ -16,7 +16,7 @@ for (const controls of ['full', 'mini']) {
         await import('/pkg/element.js');
         document.body.append(Object.assign(document.createElement('consensus-lab'), given));
       },
-      { script: SCRIPT, controls, engine: 'in-page', seed: '1', startAt: '25s' },
+      { script: SCRIPT, controls, view: 'table', engine: 'in-page', seed: '1', startAt: '25s' },
     );
     await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.story .health-reason')?.checkVisibility());
     await poll(() => textOf(page, '.health-badge')).equal('Unavailable');

@@ -20,7 +20,7 @@ at 8s     leave E
 run       9s
 `;
 
-/** Plays the script to its end and opens the tab. @param {Page} page */
+/** Plays the script to its end and opens the view. @param {Page} page */
 async function setStage(page) {
   await ask(page, () => undefined);
   await page.evaluate((script) => {
@@ -142,20 +142,12 @@ eachBrowser.slow('the table is accessible, also on a phone', async ({ open }) =>
   }
 });
 
-eachBrowser('a protocol without sheets has no Inside tab, even if it is requested', async ({ open }) => {
+eachBrowser('a protocol without sheets has no Inside view, even if it is requested', async ({ open }) => {
   const page = await open();
   await ask(page, (element) => element.setAttribute('view', 'inside'));
   await settle(page);
-  const tabs = await ask(page, (element) =>
-    [...(element.shadowRoot?.querySelectorAll('.tab[data-tab]:not([hidden])') ?? [])].map((tab) => [
-      tab.getAttribute('data-tab'),
-      tab.getAttribute('aria-pressed'),
-    ]),
-  );
-  const hiddenEntry = await page.$('#lab >>> .view-menu [data-view="inside"][hidden]');
-  assert.ok(hiddenEntry);
-  assert.deepEqual(
-    tabs.find(([, pressed]) => pressed === 'true'),
-    ['state', 'true'],
-  );
+  await press(page, '.view-button');
+  await poll(() => textsOf(page, '.view-menu [data-view][aria-pressed="true"]')).deepEqual(['One table']);
+  const entries = await textsOf(page, '.view-menu [data-view="inside"]');
+  assert.deepEqual(entries, []);
 });

@@ -12,9 +12,10 @@ import {
   runOn,
   textOf,
   textsOf,
+  tool,
+  unfold,
   until,
   untilHead,
-  view,
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
@@ -29,23 +30,26 @@ eachBrowser.main('the page opens with a live cluster of five named nodes in work
     }));
   await poll(cluster).deepEqual({ paused: false, engine: 'workers', workers: 5 });
   // The table updates on the next animation frame.
-  await until(page, (element) => element.shadowRoot?.querySelectorAll('.state tbody th .node-name').length === 5);
-  await poll(() => textOf(page, '.story .sentence')).match(/\S+ .*\./);
+  await until(
+    page,
+    (element) => element.shadowRoot?.querySelectorAll('.live-card .state tbody th .node-name').length === 5,
+  );
+  await poll(() => textOf(page, '.live-card .caption')).match(/\S+ .*\./);
 });
 
 eachBrowser.main('the host is removed with one press, and the page tells what follows', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
   await runOn(page, 3000);
-  const title = await poll(() => textOf(page, '.try')).match(/^Crash \S+, the host$/);
-  const host = title.split(/[ ,]+/)[1] ?? '';
-  await press(page, '.try');
-  await until(page, (element) => element.shadowRoot?.querySelector('.state tr.crashed'));
+  const hostName = () => textOf(page, '.live-card tr:has(.tone-leader) .node-name');
+  const host = await poll(hostName).notEqual('');
+  await poll(() => textOf(page, '.head-offers > .primary')).equal('Crash the host');
+  await press(page, '.head-offers > .primary');
+  await poll(() => textsOf(page, '.live-card tr.crashed .node-name')).deepEqual([host]);
   await runOn(page, 8000);
-  await poll(() => textOf(page, '.state tr:has(.tone-leader) .node-name')).satisfies((next) =>
+  await poll(hostName).satisfies((next) =>
     assert.ok(next !== '' && next !== host, `another node than ${host} is the host`),
   );
-  await view(page, 'over-time');
   await poll(() => textsOf(page, '.moment .caption')).satisfies((captions) =>
     assert.ok(
       captions.some((caption) => caption.includes(host)),
@@ -95,7 +99,8 @@ eachBrowser(
     await choose(page, 'watercraft/w-03-crossed-dials');
     await until(page, (element) => element.lab?.setup.protocol.key === 'watercraft' && element.lab.setup.endMs);
     await ask(page, (element) => element.pause());
-    await press(page, '.panel-faults summary');
+    await tool(page, 'faults');
+    await unfold(page, '.panel-faults');
     await until(page, (element) => element.shadowRoot?.querySelector('.fault-forms form'));
     await assertAccessible(page);
     await press(page, '[aria-label="Clock: apply"]');

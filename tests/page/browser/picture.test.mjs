@@ -9,6 +9,7 @@ import {
   choose,
   drawn,
   focused,
+  oneTable,
   pauseLed,
   press,
   resize,
@@ -48,7 +49,7 @@ async function showAt(page, tab, frame) {
 /** Each node's name, status and role according to the table. @param {Page} page */
 function tableOf(page) {
   return ask(page, (element) =>
-    [...(element.shadowRoot?.querySelectorAll('.state tbody tr:not(.side-heading)') ?? [])].map((row) => {
+    [...(element.shadowRoot?.querySelectorAll('.pane-state .state tbody tr:not(.side-heading)') ?? [])].map((row) => {
       const role = row.querySelector('.tone-leader, .tone-follower, .tone-candidate, .tone-joining');
       const status = ['crashed', 'paused', 'left'].find((one) => row.classList.contains(one)) ?? '';
       const word =
@@ -296,7 +297,7 @@ eachBrowser.short('a message that a partition stops is left to the divide', asyn
 });
 
 eachBrowser('a legend that is wider than the picture wraps', async ({ open }) => {
-  const page = await open();
+  const page = await oneTable(await open());
   await pauseLed(page);
   await drawn(page);
   const clipped = await ask(page, ({ shadowRoot }) => {

@@ -116,6 +116,8 @@ for (const moment of ['before upgrade', 'after upgrade', 'after ready']) {
         await element.ready;
         // Visual changes appear on the next animation frame.
         await new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)));
+        // The View menu shows the speed.
+        element.shadowRoot.querySelector('.view-button').click();
         await element.pause();
         return new Function('element', `return (${looking})(element)`)(element);
       },

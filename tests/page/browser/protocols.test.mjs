@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, choose, until, untilHead } from '../../support/browser/lab.mjs';
+import { ask, choose, textOf, until, untilHead } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 const valueIn = (page, selector) => page.$eval(selector, (field) => field.value);
@@ -95,7 +95,7 @@ eachBrowser('the live cluster stays live over sockets', async ({ open }) => {
   await untilHead(page);
   await page.select('#transport', 'sockets');
   await until(page, (element) => element.lab?.setup.module === 'watercraft-sockets' && element.isFree);
-  await poll(() => valueIn(page, '#scenario')).equal('Free play');
+  await poll(() => textOf(page, '.title')).equal('Free play');
   const endMs = await ask(page, (element) => element.lab?.setup.endMs);
   assert.equal(endMs, null);
 });

@@ -9,6 +9,7 @@ import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs
 import {
   ask,
   drop,
+  playbackOption,
   press,
   reload,
   textOf,
@@ -21,6 +22,9 @@ import { poll } from '../../support/poll.mjs';
 
 const untilMode = (page, words) => poll(async () => (await textsOf(page, '.run-mode > *')).join(' | ')).equal(words);
 const LIVE = 'Real time | Stop';
+
+/** Presses the button beside the kind of the run, which the page has in its View menu. */
+const switchMode = (page) => playbackOption(page, '.run-mode button');
 
 /** Runs in the page: keeps the set of real-time workers that have not been terminated. */
 function countWorkers() {
@@ -70,11 +74,14 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   const page = await open(undefined, COUNTING);
   await untilHead(page);
   await untilMode(page, 'Simulated | Run in real time');
-  await press(page, '.run-mode button');
+  await switchMode(page);
   await untilMode(page, LIVE);
   const names = await ask(page, ({ lab }) => lab.setup.cast);
   await untilWorkers(page, HUB + names.length);
+  await press(page, '.view-button');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.run-mode').checkVisibility());
   await assertAccessible(page, { include: { fromShadowDom: ['#lab', '.run-mode'] } });
+  await page.keyboard.press('Escape');
   const act = (line) => ask(page, (element, one) => element.act(one).then(() => element.branch), line);
   const actOnBranch = async (line, expected) => {
     const branch = await act(line);
@@ -87,10 +94,14 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   await actOnBranch(`isolate ${names[1]}`, 0);
   await until(page, ({ lab }) => lab.messages(50).some(({ cause }) => cause === 'the link is cut'));
   await assert.rejects(act(`wipe ${names[1]}`), /Only the simulator can/);
-  await press(page, 'button[data-node="2"]');
-  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.offer'));
-  const offers = await textsOf(page, '.offers > .offer > :first-child');
-  assert.deepEqual(offers, ['Crash', 'Pause', 'Leave', 'Isolate', 'Send a request'], 'none needs the simulator');
+  await press(page, '.live-card button[data-node="2"]');
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.menu[data-node]:popover-open .offer'));
+  const offers = await textsOf(page, '.menu[data-node] .offer > :first-child');
+  assert.deepEqual(
+    offers,
+    ['Set a value', 'Crash', 'Pause', 'Leave', 'Isolate', 'Another request'],
+    'none needs the simulator',
+  );
   await page.keyboard.press('Escape');
 
   await ask(page, (element) => element.step(-1));
@@ -102,10 +113,10 @@ eachBrowser.main('free play goes to real time, where the past branches and a rel
   await actOnBranch(`crash ${names[2]}`, 1);
   await untilMode(page, 'Simulated | Go to the present');
   await untilWorkers(page, HUB + names.length);
-  await press(page, '.run-mode button');
+  await switchMode(page);
   await untilMode(page, LIVE);
 
-  await press(page, '.run-mode button');
+  await switchMode(page);
   await untilMode(page, 'Real time | Run again');
   await untilWorkers(page, 0);
   const summary = async ({ lab, status, shadowRoot }) => ({
@@ -149,7 +160,8 @@ eachBrowser(
     const page = await embed(open, 'protocol watercraft\nnodes a b c', { view: 'over-time' });
     await untilMode(page, LIVE);
     await ask(page, (element) => element.act('crash c'));
-    await press(page, '.table-back');
+    await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment tr.crashed'));
+    await ask(page, (element) => element.step(-1));
     await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment[aria-current] tr.crashed'));
     await ask(page, (element) => element.seek(3));
     await untilMode(page, 'Real time | Go to the present');
@@ -189,7 +201,7 @@ eachBrowser('a served recording opens at its failure', async ({ open }) => {
   assert.ok(frame > 0);
   assert.equal(frame, failure);
   await untilHead(page);
-  const title = await page.$eval('#scenario', (field) => field.value + field.textContent);
+  const title = await textOf(page, '.title');
   assert.doesNotMatch(title, /Free play/);
 });
 

@@ -1,10 +1,21 @@
-// The request forms: a role as the target, a request that repeats, and what a link keeps of both.
+// The request form: a role as the target, a request that repeats, and what a link keeps of both.
 //
 // Needs: page, raft, watercraft, checker
 
 import assert from 'node:assert/strict';
 import { LESSON_ONE, PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, choose, press, runOn, settle, textOf, tool, until, untilHead } from '../../support/browser/lab.mjs';
+import {
+  ask,
+  choose,
+  chooseRequest,
+  oneTable,
+  press,
+  runOn,
+  settle,
+  textOf,
+  until,
+  untilHead,
+} from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -25,8 +36,7 @@ eachBrowser.short(
       await element.lab?.finish();
       await element.seek(element.lab?.status().frames ?? 0);
     });
-    await press(page, '[data-tool="clients"]');
-    await until(page, (element) => element.shadowRoot?.querySelector('[aria-label="Read: key"]'));
+    await chooseRequest(page, 'Read');
     await ask(page, ({ shadowRoot }) => {
       const field = (/** @type {string} */ name) =>
         /** @type {HTMLInputElement} */ (shadowRoot?.querySelector(`[aria-label="Read: ${name}"]`));
@@ -46,9 +56,8 @@ eachBrowser.short(
     });
     assert.equal((sent?.[1] ?? 0) - (sent?.[0] ?? 0), 500);
     await settle(page);
-    // The read shows the double write, so the panel has turned to Why.
-    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-tool="why"][aria-pressed="true"]'));
-    await press(page, '[data-tool="clients"]');
+    // The read shows the double write, so the drawer offers Why. The form stays.
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-tool="why"]')?.checkVisibility());
     await press(page, '.repeating button');
     await until(page, (element) => !element.shadowRoot?.querySelector('.repeating button'));
     const expected = ['every 500ms read x at leader', 'crash follower', 'cancel every 500ms read x at leader'];
@@ -71,11 +80,13 @@ eachBrowser('a form works as it is, and its answer and its column appear', async
   await choose(page, 'protocol watercraft');
   await until(page, ({ lab }) => lab?.setup.protocol.key === 'watercraft');
   await runOn(page, 5000);
-  await tool(page, 'clients');
+  await chooseRequest(page, 'Send to one node');
   await press(page, '[aria-label="Send: Send to one node"]');
   await until(page, ({ script }) => script.includes('send hello'));
   await runOn(page, 1000);
   await poll(() => textOf(page, '.latest-answer')).match(/^send hello to Zoé at Aïcha: done/);
   await settle(page);
-  await poll(() => textOf(page, '.state')).match(/hello/);
+  await poll(() => textOf(page, '.live-card .state')).match(/hello/);
+  await oneTable(page);
+  await poll(() => textOf(page, '.pane-state .state')).match(/hello/);
 });

@@ -7,7 +7,10 @@ import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs
 import {
   ask,
   choose,
+  oneTable,
+  openEditor,
   pauseLed,
+  playbackOption,
   press,
   replayWithRule,
   runOn,
@@ -15,17 +18,20 @@ import {
   textOf,
   textsOf,
   tool,
+  unfold,
   until,
-  write,
   untilInShadow,
+  write,
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
+
+const FIRST_ACTION = '.head-offers > button';
 
 eachBrowser('an invalid script is reported with line and column, and the run is kept', async ({ open }) => {
   const page = await open();
   await pauseLed(page);
   const before = await ask(page, (element) => element.lab?.setup.seed);
-  await page.locator('#edit').click();
+  await openEditor(page);
   await untilInShadow(page, '#code >>> .cm-content');
   await write(page, 'protocol watercraft\nnodes a b c\nat 1s crsh a\n');
   await page.locator('#run').click();
@@ -45,7 +51,11 @@ eachBrowser.short('a scenario that breaks is marked where it breaks, and one pre
   await choose(page, 'watercraft/w-03-crossed-dials');
   // Each scenario starts at the default speed.
   await until(page, (element) => element.lab?.setup.endMs);
-  await ask(page, (element) => element.setAttribute('speed', 'top'));
+  await oneTable(page);
+  await ask(page, async (element) => {
+    element.setAttribute('speed', 'top');
+    await element.play();
+  });
   await until(page, (element) => element.shadowRoot?.querySelector('.outcome.broken'));
   await until(page, (element) => element.paused);
   await settle(page);
@@ -60,7 +70,8 @@ eachBrowser.short('a scenario that breaks is marked where it breaks, and one pre
   await poll(() => ask(page, (element) => element.frame)).equal(first);
   const sought = await ask(page, (element) => element.seek({ marker: 'failure' }).then(() => element.frame));
   assert.equal(sought, first, 'heading and key lead to the same frame');
-  await tool(page, 'check');
+  await tool(page, 'faults');
+  await unfold(page, '.invariants');
   await until(page, (element) => element.shadowRoot?.querySelector('.checks .broken .link'));
   const linked = await ask(page, async (element) => {
     const frames = [];
@@ -75,9 +86,10 @@ eachBrowser.short('a scenario that breaks is marked where it breaks, and one pre
   await until(page, (element) => element.branch === 1 && element.outcome?.standing === 'holds' && element.paused);
   await ask(page, (element) => element.seek('100%'));
   await poll(() => textOf(page, '.outcome-room .outcome')).equal('works now; the original script fails');
-  await poll(() => textOf(page, '.try')).match(/^Crash /, 'after the end the user controls the cluster');
+  await poll(() => textOf(page, FIRST_ACTION)).match(/^Crash /, 'after the end the user controls the cluster');
   await ask(page, (element) => element.seek(5));
-  await poll(() => textOf(page, '.try')).equal('');
+  await poll(() => textOf(page, FIRST_ACTION)).match(/^Crash /, 'and before it');
+  await poll(() => textsOf(page, '.head-offers > .primary')).deepEqual([], 'no action competes with the scenario');
 });
 
 eachBrowser.slow(
@@ -108,7 +120,7 @@ eachBrowser.slow(
     await poll(async () => (await look()).groups.at(-1)).equal('Cause the failure yourself');
     await page.keyboard.press('ArrowRight');
     await poll(look).satisfies((all) => {
-      assert.deepEqual([all.isOpen, all.active, all.value], ['true', '', 'Free play']);
+      assert.deepEqual([all.isOpen, all.active, all.value], ['true', '', '']);
       assert.ok(all.options.length > 150 && all.groups.includes('Raft: the scenes of the talk'), all.groups.join());
     });
     await assertAccessible(page);
@@ -125,7 +137,7 @@ eachBrowser.slow(
     // Previewing an entry does not select it.
     await page.keyboard.press('Escape');
     const closed = await poll(look).satisfies(({ isOpen }) => assert.equal(isOpen, 'false'));
-    assert.equal(closed.value, 'Free play');
+    assert.equal(closed.value, '');
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('ArrowDown');
     const tour = await poll(look).satisfies(({ active, options }) => assert.equal(active, options[0]));
@@ -136,10 +148,10 @@ eachBrowser.slow(
     const second = await look();
     await page.keyboard.press('Enter');
     await until(page, (element) => element.lab?.setup.endMs);
-    await poll(look).satisfies(({ isOpen, value }) => {
-      assert.doesNotMatch(value, /^[✗✓]/);
-      assert.equal(isOpen, 'false');
-      assert.ok(second.active.endsWith(value), second.active);
+    await poll(look).satisfies(({ isOpen, value }) => assert.deepEqual([isOpen, value], ['false', '']));
+    await poll(() => textOf(page, '.title')).satisfies((title) => {
+      assert.match(title, /^[^✗✓]/);
+      assert.ok(second.active.endsWith(title), second.active);
     });
     await poll(() => page.evaluate(() => document.activeElement?.localName)).equal('body', 'keys go to the run');
     // A protocol's rule descriptions are searchable once it has been loaded.
@@ -153,7 +165,7 @@ eachBrowser.slow(
 );
 
 eachBrowser(
-  'a scenario shows its description, plays to its end at once, and reports the outcome with and without the rule',
+  'a scenario shows its description, is run to its end at once, and reports the outcome with and without the rule',
   async ({ open }) => {
     const page = await open();
     await choose(page, 'raft/a-s12-late-node-wins');
@@ -161,7 +173,7 @@ eachBrowser(
     await settle(page);
     await poll(() => textOf(page, '.about .description')).match(/Entries 2 and 3 are lost/);
     await poll(() => textOf(page, '.about .claim')).match(
-      /^Fails without “No vote for a candidate with a shorter log”, works with it\. Rule set A5 \(“Candidates ask for votes”\)\. Skip to the end$/,
+      /^Fails without “No vote for a candidate with a shorter log”, works with it\. Rule set A5 \(“Candidates ask for votes”\)\. Result: fails/,
     );
     await poll(() =>
       page.evaluate(() =>
@@ -169,9 +181,10 @@ eachBrowser(
       ),
     ).equal(true, 'long text is collapsed');
     await press(page, '.about .unfold');
-    await press(page, '.about .finish-now');
-    await until(page, (element) => element.shadowRoot?.querySelector('.about .outcome'));
+    await until(page, (element) => element.shadowRoot?.querySelector('.about .outcome')?.checkVisibility());
     await poll(() => textOf(page, '.about .measured')).match(/^Result: fails$/);
+    await oneTable(page);
+    await playbackOption(page, '.finish');
     await poll(() => textOf(page, '.place .clock')).equal('20.00 s');
     await replayWithRule(page);
     await poll(async () =>
@@ -215,10 +228,10 @@ eachBrowser('opening another run keeps the previous one, which Back and the list
   await runOn(page, 3000);
   await ask(page, (element) => element.seek('50%'));
   const left = await ask(page, (element) => element.frame);
-  await press(page, '.try');
+  await press(page, FIRST_ACTION);
   await until(page, (element) => element.branch === 1);
   await runOn(page, 1000);
-  await page.locator('#edit').click();
+  await openEditor(page);
   await untilInShadow(page, '#code >>> .cm-content');
   await write(page, 'title A draft\nprotocol watercraft\nnodes a b\n');
   const state = () =>
@@ -307,6 +320,7 @@ eachBrowser.slow('rules are grouped and searchable, with non-default ones first'
   await until(page, (element) => element.lab?.setup.endMs);
   await ask(page, (element) => element.pause());
   await tool(page, 'rules');
+  await unfold(page, '.panel-rules');
   await until(page, (element) => element.shadowRoot?.querySelector('.rules li'));
   const seen = (/** @type {string} */ selector) =>
     ask(
@@ -336,6 +350,7 @@ eachBrowser.slow('rules are grouped and searchable, with non-default ones first'
   await until(page, (element) => element.lab?.setup.protocol.key === 'watercraft' && element.lab.setup.endMs);
   await ask(page, (element) => element.pause());
   await tool(page, 'rules');
+  await unfold(page, '.panel-rules');
   const before = await poll(() => seen('.unusual li')).satisfies((rules) => assert.equal(rules.length, 2));
   await press(page, '.unusual li button');
   await poll(() => seen('.unusual li')).deepEqual(before.slice(1));

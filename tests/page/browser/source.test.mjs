@@ -11,6 +11,7 @@ import {
   drawn,
   drop,
   focused,
+  oneTable,
   openExports,
   pageOverflow,
   press,
@@ -32,7 +33,7 @@ const files = Object.fromEntries(['client.go', 'server.go', 'kv/store.go'].map((
 const SOURCES = JSON.stringify({ version: 1, files });
 
 /**
- * Opens the failure of the fixture, and waits for its chain.
+ * Opens the failure of the fixture in the view One table, and waits for its chain.
  * @param {import('../../support/browser/harness.mjs').Scene['open']} open
  * @param {string} url
  * @param {Parameters<typeof open>[1]} [options]
@@ -40,6 +41,7 @@ const SOURCES = JSON.stringify({ version: 1, files });
 async function openFailure(open, url, options = { width: 1440 }) {
   const page = await open(`${PAGE}course.html`, options);
   await page.goto(url);
+  await oneTable(page);
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes'));
   return page;
 }

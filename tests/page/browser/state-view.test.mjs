@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, choose, drawn, settle, textOf, textsOf, untilHead } from '../../support/browser/lab.mjs';
+import { ask, choose, drawn, oneTable, settle, textOf, textsOf, untilHead } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {typeof import('../../support/browser/state-view.js').stage} Stage */
@@ -148,6 +148,7 @@ eachBrowser.slow('it-chain and the sockets have diagrams, and Raft does not load
   const at = async (scenario, frame) => {
     const page = await open(`/pkg/page/#${scenario}`, { width: 1440, height: 900 });
     await untilHead(page);
+    await oneTable(page);
     await ask(
       page,
       async (element, wanted) => {

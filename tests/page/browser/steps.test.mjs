@@ -9,11 +9,13 @@ import {
   ask,
   focused,
   pageOverflow,
+  playbackOption,
   press,
   resize,
   settle,
   textOf,
   textsOf,
+  tool,
   until,
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
@@ -43,7 +45,8 @@ const untilBothInView = (page) =>
   });
 
 eachBrowser('the rows of a failure replace its chain, and follow the run in both directions', async ({ open }) => {
-  const page = await openRelay(open, 3, { controls: 'full' });
+  const page = await openRelay(open, 3, { controls: 'full', view: 'table' });
+  await tool(page, 'why');
   await press(page, '.show-steps');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.step.is-failure[aria-current]'));
   await poll(() => textOf(page, '.steps h3')).equal('“Fresh” is violated at step 8');
@@ -67,14 +70,14 @@ eachBrowser('the rows of a failure replace its chain, and follow the run in both
   await ask(page, (element) => element.seek(5));
   await poll(() => textsOf(page, '.step[aria-current]')).deepEqual([]);
   await poll(() => textOf(page, '.steps-state th')).equal('After step 5');
-  await press(page, '.table-forward');
+  await press(page, '.forward');
   await until(page, (element) => element.frame === 6);
   await press(page, '.play');
   await until(page, (element) => element.paused && element.frame === 8);
 
   await press(page, '.all-tables');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment table'));
-  await press(page, '.all-tables');
+  await playbackOption(page, '.other-tables');
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.step[aria-current]'));
 });
 

@@ -8,8 +8,10 @@ import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/b
 import {
   ask,
   choose,
+  chooseRequest,
   drawn,
   explore,
+  oneTable,
   openExports,
   pageOverflow,
   press,
@@ -19,6 +21,7 @@ import {
   textOf,
   textsOf,
   tool,
+  unfold,
   until,
   untilHead,
   untilInShadow,
@@ -84,9 +87,9 @@ eachBrowser.short('a tour is found in the library, and its button does what it s
   await page.waitForSelector('#lab[ready] .guide-head ::-p-text(7 of 7)');
   await page.locator(go).click();
   await page.waitForSelector('#lab .guide-go[data-leaves]');
-  await page.locator('#all-tools').click();
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.try')?.checkVisibility());
-  await poll(() => textOf(page, '.try')).match(/^Crash /);
+  await page.locator('#tools').click();
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.head-offers > button')?.checkVisibility());
+  await poll(() => textOf(page, '.head-offers > button')).match(/^Crash /);
 });
 
 /** The mission's status. @param {Page} page @param {string} words */
@@ -148,7 +151,7 @@ eachBrowser.slow('a mission counts actions, gives hints, and compares with par',
 eachBrowser('a condition becomes a column with each node’s previous and current value', async ({ open }) => {
   const page = await open(`${PAGE}#raft/story-first-minute`);
   await untilHead(page);
-  await ask(page, (element) => element.pause());
+  await oneTable(page);
   await press(page, '.more-columns button');
   await press(page, '.own-column input');
   await page.keyboard.type('rol is leader');
@@ -179,6 +182,7 @@ eachBrowser('a condition becomes a column with each node’s previous and curren
 
 eachBrowser('any expectation can be searched for, run to, and paused at', async ({ open }) => {
   const page = await open(`${PAGE}#raft/story-first-minute`);
+  await oneTable(page);
   await standAt(page, 0);
   await page.keyboard.press('/');
   await until(page, (element) => element.shadowRoot?.querySelector('.find:popover-open'));
@@ -216,13 +220,13 @@ eachBrowser('any expectation can be searched for, run to, and paused at', async 
     await element.play();
   });
   await until(page, (element) => element.paused && element.status?.timeMs === 6000);
-  // The player's menu has the most common options.
+  // The View menu has the most common options.
   await press(page, '.find input[type="checkbox"]');
-  await press(page, '.pauses');
-  await press(page, '.pause-menu [name="leader"]');
-  await assertAccessible(page, { exclude: { fromShadowDom: ['consensus-lab', '.panels'] } });
+  await press(page, '.view-button');
+  await press(page, '.view-menu [name="leader"]');
+  await assertAccessible(page);
   await page.keyboard.press('Escape');
-  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.pauses.is-set'));
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.view-button.is-set'));
   await ask(page, (element) => element.play());
   await until(page, (element) => element.paused);
   // `paused` turns true before the last frame is drawn.
@@ -248,14 +252,19 @@ eachBrowser('client responses are listed in order, with the non-linearizable one
 
 eachBrowser('playback follows messages beside the picture, and on request in Over time', async ({ open }) => {
   const page = await open(`${PAGE}#raft/story-first-minute`);
-  const speed = () => ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.speed :checked')?.textContent);
+  const untilSpeed = async (/** @type {string} */ words) => {
+    await press(page, '.view-button');
+    await poll(() => textOf(page, '.view-menu:popover-open .speed :checked')).equal(words);
+    await page.keyboard.press('Escape');
+  };
+  await oneTable(page);
   await standAt(page, 6);
-  await poll(speed).equal('follow messages');
+  await untilSpeed('follow messages');
   await poll(() => textOf(page, '.cluster-flights')).equal('4 × RequestVote');
   await view(page, 'over-time');
-  await poll(speed).equal('1×');
+  await untilSpeed('1×');
   await page.keyboard.press('s');
-  await poll(speed).equal('follow messages');
+  await untilSpeed('follow messages');
 });
 
 eachBrowser('a large cluster starts at once and runs in the page', async ({ open }) => {
@@ -285,10 +294,9 @@ eachBrowser('the next step of a ladder replays the same inputs', async ({ open }
 eachBrowser('each direction of a link has its own latency and loss', async ({ open }) => {
   const page = await open(`${PAGE}#raft/story-first-minute`);
   await standAt(page, 39);
-  await ask(page, (element) => {
-    const panel = /** @type {HTMLDetailsElement} */ (element.shadowRoot?.querySelector('.panel-links'));
-    panel.open = true;
-  });
+  await tool(page, 'faults');
+  await unfold(page, '.panel-delays');
+  await unfold(page, '.panel-links');
   await until(page, (element) => element.shadowRoot?.querySelector('[data-way="Aïcha -> Jean"]'));
   await press(page, '[data-way="Aïcha -> Jean"]');
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.link-form')?.checkVisibility());
@@ -305,6 +313,7 @@ eachBrowser('each direction of a link has its own latency and loss', async ({ op
 
 eachBrowser.slow('a snippet shows the same cells before and after scripts', async ({ open }) => {
   const page = await open(`${PAGE}#raft/r-vote-once`);
+  await oneTable(page);
   await standAt(page, 13);
   await page.evaluate(() => {
     /** @type {string[]} */
@@ -387,7 +396,8 @@ eachBrowser('random faults find a violation, which is shrunk to a few faults', a
   const page = await open(`${PAGE}#raft/story-first-minute`);
   await standAt(page, 20);
   await ask(page, (element) => element.act('rule vote_once off'));
-  await press(page, '.panel-shake summary');
+  await tool(page, 'faults');
+  await unfold(page, '.panel-shake');
   await until(page, (element) => element.shadowRoot?.querySelector('.panel-shake form'));
   await assertAccessible(page);
   const go = async (/** @type {string} */ words) => {
@@ -505,6 +515,7 @@ eachBrowser(
   'a wide table is printed in landscape, and the Share menu starts a presentation',
   async ({ open, browserName }) => {
     const page = await open(`${PAGE}#raft/story-first-minute`);
+    await oneTable(page);
     await standAt(page, 13);
     // Only Chromium can emulate print media.
     for (const columns of browserName === 'chromium' ? ['role,term', 'role,term,log,commit,leader,votes,store'] : []) {
@@ -577,7 +588,7 @@ eachBrowser('the presenter’s notes open in a separate window', async ({ open }
 eachBrowser('a manual compare-and-set shows distinct outcomes in the Clients view', async ({ open }) => {
   const page = await open(`${PAGE}#raft/f-read-empty`);
   await standAt(page, 21);
-  await tool(page, 'clients');
+  await chooseRequest(page, 'Compare and set');
   await ask(page, ({ shadowRoot }) => {
     const fields = shadowRoot?.querySelectorAll('input[aria-label^="Compare and set"]') ?? [];
     for (const [index, field] of [...fields].entries()) Object.assign(field, { value: ['x', '1', '2'][index] });

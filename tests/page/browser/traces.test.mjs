@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { toEmbed } from '../../../www/text/tables.js';
 import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, drop, textOf, textsOf, until, untilToast } from '../../support/browser/lab.mjs';
+import { ask, drop, openTools, textOf, textsOf, until, untilToast } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */
@@ -26,12 +26,14 @@ eachBrowser.short('a trace that is dropped on the page is a run that nobody can 
   });
   await until(page, (element) => element.shadowRoot?.querySelector('.pane-state .changed'));
   await poll(() => textOf(page, '.pane-state table')).match(/world.*free.*held/, 'old and new values are shown');
-  for (const id of ['edit', 'nodes-tool', 'seed-tool', 'protocol-tool'])
+  for (const id of ['nodes-tool', 'seed-tool', 'protocol-tool'])
     await poll(() => page.$eval(`#${id}`, (tool) => /** @type {HTMLElement} */ (tool).hidden)).equal(true, id);
-  const hasChecker = await page.$eval('#find', (tool) => tool.checkVisibility());
-  assert.equal(hasChecker, false);
+  await openTools(page);
+  await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.invariants[open]')?.checkVisibility());
+  const pageTools = await page.$$eval('#editor, #checker', (all) => all.map((tool) => tool.checkVisibility()));
+  assert.deepEqual(pageTools, [false, false]);
   const tools = await ask(page, ({ shadowRoot }) =>
-    [...(shadowRoot?.querySelectorAll('.panel') ?? [])].map((panel) => panel.checkVisibility()),
+    [...(shadowRoot?.querySelectorAll('.panel, .tool-tabs') ?? [])].map((panel) => panel.checkVisibility()),
   );
   assert.ok(tools.length > 0 && !tools.includes(true), 'no tool is offered');
   const refused = await ask(page, (element) => element.act('crash worker').catch((error) => error.message));

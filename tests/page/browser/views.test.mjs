@@ -8,9 +8,9 @@ import {
   ask,
   choose,
   drawn,
+  oneTable,
   pageOverflow,
   pauseLed,
-  yieldsAtTop,
   press,
   resize,
   runOn,
@@ -19,11 +19,12 @@ import {
   until,
   untilLed,
   view,
+  yieldsAtTop,
 } from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 eachBrowser.slow('no column disappears or moves during playback', async ({ open }) => {
-  const page = await open();
+  const page = await oneTable(await open());
   await pauseLed(page);
   const found = await ask(page, async (element) => {
     const root = /** @type {ShadowRoot} */ (element.shadowRoot);
@@ -57,6 +58,7 @@ eachBrowser(
       element.script = 'title Five\nprotocol raft\nnodes Aïcha Jean Michel Noé Zoé\nseed 5\n';
       await element.ready;
     });
+    await oneTable(page);
     await runOn(page, 15_000);
     await untilLed(page);
     const look = () =>
@@ -91,6 +93,7 @@ eachBrowser(
     // The selection carries over to another run of the protocol. That script requests a column, which is shown as well.
     await choose(page, 'raft/a-s17-whole-logs');
     await until(page, (element) => element.lab?.setup.endMs);
+    await oneTable(page);
     await ask(page, async (element) => {
       await element.pause();
       await element.lab?.finish();
@@ -238,8 +241,8 @@ eachBrowser.short('the logs list every step of each node in order, and link to i
   await ask(page, (element) => element.seek(Number.MAX_SAFE_INTEGER));
   const hasYielded = await yieldsAtTop(page);
   assert.ok(hasYielded);
-  const shownView = await textOf(page, '.more-tabs');
-  assert.equal(shownView, 'Event log', 'changing the speed keeps the view');
+  const shownView = await textOf(page, '.event-tabs:not([hidden]) [aria-pressed="true"]');
+  assert.equal(shownView, 'All steps', 'changing the speed keeps the view');
   await until(
     page,
     (element) =>

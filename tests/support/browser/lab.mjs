@@ -436,3 +436,12 @@ export async function yieldsAtTop(page) {
     return isEnough();
   });
 }
+
+/** Opens the Requests tab, and chooses the request of its form. @param {Page} page @param {string} title */
+export async function chooseRequest(page, title) {
+  await tool(page, 'clients');
+  const kind = await untilInShadow(page, 'consensus-lab >>> .request-kind');
+  const line = await kind.evaluate(({ options }, text) => [...options].find((one) => one.text === text).value, title);
+  await kind.select(line);
+  await untilInShadow(page, `consensus-lab >>> form.request[aria-label="${title}"]`);
+}
