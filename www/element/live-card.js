@@ -21,7 +21,7 @@ const latest = new WeakMap();
 /** @param {Scene} scene @param {HTMLElement} host @param {string} edition - changes with the look of the cards */
 export function drawLiveCard(scene, host, edition) {
   const { status, nowMs, isPlaying } = scene.model;
-  const key = `${status.frames} ${edition}`;
+  const key = `${status.frames} ${edition} ${scene.shown.preferred}`;
   const known = latest.get(host);
   const data = known?.key === key ? known.data : present(scene);
   latest.set(host, { key, data });
@@ -54,9 +54,9 @@ function present(scene) {
   const isRunning = (/** @type {number} */ row) => frame.rows[row]?.status === 'running';
   const isPictured = names.length <= NODES_MAX;
   const common = { setup, frame, caption: 'Now', isInteractive: isInteractive(scene) };
-  const { named, columnChoice: choice } = shown;
+  const { named, preferred = [], columnChoice: choice } = shown;
   const fixed = shown.home ? Object.keys(shown.home.live) : undefined;
-  const ranks = liveColumns(setup, frame.rows, { used: shownColumns(scene), fixed, named, choice });
+  const ranks = liveColumns(setup, frame.rows, { used: shownColumns(scene), preferred, fixed, named, choice });
   const wishes = { ranks, columns: named, isNamed: named.length > 0 };
   return {
     picture: {

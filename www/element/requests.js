@@ -100,7 +100,7 @@ export function revealEffect({ lab, layout, model: { frame }, shown, redraw }) {
   );
   if (!column) return;
   rowsBefore.set(action, null);
-  if (drawnColumns(layout.panes.state).includes(columns.indexOf(column))) return;
+  if (shown.tab === 'state' && drawnColumns(layout.panes.state).includes(columns.indexOf(column))) return;
   shown.preferred = [column.id];
   redraw();
 }

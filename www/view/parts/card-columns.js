@@ -51,11 +51,13 @@ export function cardColumns({ columns, appearance }, rows, wanted) {
  * except for a violation.
  * @param {Pick<Setup, 'columns' | 'appearance'>} setup
  * @param {Row[]} rows
- * @param {Omit<Wanted, 'declared'> & {used: readonly number[]}} wanted
+ * @param {Omit<Wanted, 'declared'> & {used: readonly number[], preferred?: readonly string[]}} wanted - `preferred`
+ *   are the ids of the columns that a request has changed, which give way only to the first usual one
  */
-export function liveColumns(setup, rows, { used, ...wanted }) {
+export function liveColumns(setup, rows, { used, preferred = [], ...wanted }) {
   const inUse = used.flatMap((index) => setup.columns[index] ?? []).sort((one, other) => one.place - other.place);
-  const declared = [...(setup.appearance.tableColumns ?? []), ...inUse.map(({ id }) => id)];
+  const usual = [...(setup.appearance.tableColumns ?? []), ...inUse.map(({ id }) => id)];
+  const declared = usual.toSpliced(1, 0, ...preferred);
   const failed = rows.filter(({ cells }) => cells.some(({ isFailed }) => isFailed));
   return cardColumns(setup, failed, { ...wanted, declared });
 }
