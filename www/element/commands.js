@@ -27,7 +27,7 @@ export function createCommands(needs) {
     needs;
   /** @type {Handlers} */
   const handlers = {
-    ...seeking({ host, lab, exclusive, shown, layout, walk, drawing }),
+    ...seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing }),
     ...stepping({ lab, exclusive, shown, layout, playback, player, walk, menus, send }),
     ...playing({ shown, playback, player }),
     ...branching({ host, lab, exclusive, shown, actions }),
@@ -138,8 +138,8 @@ function stepping({ lab, exclusive, shown, layout, playback, player, walk, menus
   });
 }
 
-/** @param {Needs<'host' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'walk' | 'drawing'>} needs */
-function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
+/** @param {Needs<'host' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'walk' | 'drawing'>} needs */
+function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing }) {
   /** Where the explanation is below the view, scrolls to one of them. An embed has room for both without its picture. */
   const reveal = (/** @type {HTMLElement} */ part) => {
     if (shown.controls !== 'full') layout.main.scrollTop = layout.side.offsetHeight;
@@ -162,6 +162,7 @@ function seeking({ host, lab, exclusive, shown, layout, walk, drawing }) {
         const { branch, frame } = lab.status();
         if (!untilMs) shown.recorded.add(branch);
         await (untilMs ? lab.advance({ untilMs, eventsMax: Infinity }) : lab.finish());
+        if (!untilMs) playback.finished();
         lab.seek(frame);
       }),
     mark: ({ by }) => walk.toMark(by),

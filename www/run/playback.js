@@ -51,6 +51,7 @@ const EVENTS_FIRST = 200;
  * @property {(toMs?: number) => void} jumped - continues from the current frame after an external seek, or from
  *   `toMs` if it is the last frame
  * @property {() => number} ranMs - the time up to which the branch has run, which may be after its last event
+ * @property {() => void} finished - notes that the branch has run to the scenario's end, without moving there
  * @property {() => void} dispose
  */
 
@@ -145,6 +146,10 @@ export function createPlayback(options) {
     },
     jumped: (toMs = 0) => jumped(player, toMs),
     ranMs: () => Math.max(lab.status().endMs, player.ran.get(lab.status().branch) ?? 0),
+    finished: () => {
+      const { branch } = lab.status();
+      player.ran.set(branch, Math.max(player.ran.get(branch) ?? 0, lab.setup.endMs ?? 0));
+    },
     dispose: () => {
       transition(player, 'pause');
       ticker.cancel(player.tickId);
