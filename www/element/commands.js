@@ -202,6 +202,8 @@ function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing 
       const seen = shown.seenTables.get(branch) ?? { usual: [], extent: '', added: [] };
       shown.seenTables.set(branch, { ...seen, isTold: true, failure });
       Object.assign(shown, { tab: 'over-time', isToolWanted: false, followed: null });
+      // Otherwise the sheet would come back over the cards when the steps are left.
+      if (!shown.isWide && !shown.isGuided) shown.isExplained = false;
       await walk.seek(failure);
       reveal(layout.main);
     },
