@@ -41,7 +41,12 @@ eachBrowser.main('the host is removed with one press, and the page tells what fo
   const page = await open();
   await pauseLed(page);
   await runOn(page, 3000);
-  const hostName = () => textOf(page, '.live-card tr:has(.tone-leader) .node-name');
+  const hostName = () =>
+    ask(page, ({ shadowRoot }) => {
+      const rows = [...shadowRoot.querySelectorAll('.live-card tbody tr:not(.crashed)')];
+      const row = rows.find((one) => one.querySelector('.role')?.textContent === 'host');
+      return row?.querySelector('.node-name').textContent ?? '';
+    });
   const host = await poll(hostName).notEqual('');
   await poll(() => textOf(page, '.head-offers > .primary')).equal('Crash the host');
   await press(page, '.head-offers > .primary');

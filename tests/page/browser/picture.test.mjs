@@ -65,12 +65,15 @@ function tableOf(page) {
 /** The same for each node according to the picture. @param {Page} page */
 function pictureOf(page) {
   return ask(page, (element) =>
-    [...(element.shadowRoot?.querySelectorAll('.cluster-node') ?? [])].map((node) => ({
+    [...(element.shadowRoot?.querySelectorAll('.pane-picture .cluster-node') ?? [])].map((node) => ({
       name: node.getAttribute('aria-label')?.split(',')[0],
       role: node.querySelector('.node-role')?.textContent ?? '',
     })),
   );
 }
+
+/** Moves the focus to a part of the picture. @param {Page} page @param {string} part */
+const focusOn = (page, part) => page.focus(`consensus-lab >>> .pane-picture ${part}`);
 
 for (const [protocol, id] of /** @type {const} */ ([
   ['watercraft', 'w-20-restart'],
@@ -118,13 +121,13 @@ eachBrowser(
         .messages(80)
         .filter((message) => message.fate === 'in flight' && message.from !== message.to);
       return {
-        darts: [...root.querySelectorAll('.dart.under-way')].map(
+        darts: [...root.querySelectorAll('.pane-picture .dart.under-way')].map(
           (dart) => dart.getAttribute('aria-label')?.split(':')[0],
         ),
         wanted: underWay.map(({ kind, from, to }) => `${kind} ${from} → ${to}`),
-        regions: [...root.querySelectorAll('.cluster-region')].map((region) => region.textContent),
+        regions: [...root.querySelectorAll('.pane-picture .cluster-region')].map((region) => region.textContent),
         cuts: lab.frame().cuts.length,
-        words: root.querySelector('.cluster-cuts')?.textContent ?? '',
+        words: root.querySelector('.pane-picture .cluster-cuts')?.textContent ?? '',
         sentFrame: underWay[0]?.sentFrame ?? -1,
       };
     });
@@ -133,9 +136,7 @@ eachBrowser(
     assert.deepEqual([found.regions, found.cuts], [['Minority 2 of 5', 'Majority 3 of 5'], 12]);
     assert.equal(found.words, 'Partitioned into 2 sides: Michel, Jean-Pierre (2 of 5); Aïcha, Inès, Tom (3 of 5).');
     // With the keyboard: a node's menu opens beside it and restores the focus when it closes.
-    await ask(page, (element) =>
-      /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.cluster-node'))?.focus(),
-    );
+    await focusOn(page, '.cluster-node');
     await page.keyboard.press('Enter');
     await until(page, (element) => element.shadowRoot?.querySelector('.menu:popover-open'));
     await page.keyboard.press('Escape');
@@ -143,42 +144,42 @@ eachBrowser(
     await poll(() => focused(page)).match(/^button: Michel, /);
     const shownFrame = () => ask(page, (element) => element.frame);
     // Tab moves from the last node to each arrow, which is described in the line below.
-    await ask(page, (element) =>
-      /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('li:last-child > .cluster-node'))?.focus(),
-    );
+    await focusOn(page, 'li:last-child > .cluster-node');
     for (const name of found.wanted) {
       do await page.keyboard.press('Tab');
       while (await ask(page, ({ shadowRoot }) => shadowRoot.activeElement.matches('.dart.lost')));
-      await poll(() => textOf(page, '.cluster-said:not([hidden])')).match(new RegExp(`^${name}: arrives in `));
+      await poll(() => textOf(page, '.pane-picture .cluster-said:not([hidden])')).match(
+        new RegExp(`^${name}: arrives in `),
+      );
     }
     // A tap shows the description without seeking; its button seeks to where the message was sent.
     await resize(page, { width: 360, height: 660 });
     const { x, y } = await ask(page, ({ shadowRoot }) => {
       const { left, top, width, height } =
-        shadowRoot?.querySelector('.dart.under-way')?.getBoundingClientRect() ?? new DOMRect();
+        shadowRoot?.querySelector('.pane-picture .dart.under-way')?.getBoundingClientRect() ?? new DOMRect();
       return { x: left + width / 2, y: top + height / 2 };
     });
     await page.touchscreen.tap(x, y);
-    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.is-chosen > .under-way'));
+    await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.pane-picture .is-chosen > .under-way'));
     await settle(page);
-    await poll(() => textOf(page, '.cluster-said:not([hidden])')).match(new RegExp(`^${found.wanted[0]}: `));
+    await poll(() => textOf(page, '.pane-picture .cluster-said:not([hidden])')).match(
+      new RegExp(`^${found.wanted[0]}: `),
+    );
     const frameAfterTap = await shownFrame();
     assert.equal(frameAfterTap, frame);
     const edges = () =>
       ask(page, ({ shadowRoot }) => [
-        shadowRoot?.querySelector('.cluster-said')?.getBoundingClientRect().bottom,
+        shadowRoot?.querySelector('.pane-picture .cluster-said')?.getBoundingClientRect().bottom,
         shadowRoot?.querySelector('.bar')?.getBoundingClientRect().top,
       ]);
     await poll(edges).satisfies(([said = 0, bar = 0]) =>
       assert.ok(said <= bar + 2, `the text ends at ${said} px, the player starts at ${bar}`),
     );
     assert.notEqual(frame, found.sentFrame);
-    await press(page, '.cluster-said button');
+    await press(page, '.pane-picture .cluster-said button');
     await poll(shownFrame).equal(found.sentFrame);
     await ask(page, (element, at) => element.seek(at), frame);
-    await ask(page, (element) =>
-      /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.dart.under-way'))?.focus(),
-    );
+    await focusOn(page, '.dart.under-way');
     await page.keyboard.press('Enter');
     await poll(shownFrame).equal(found.sentFrame);
   },
@@ -224,9 +225,13 @@ eachBrowser('a cluster too large for the picture falls back to the table, with a
   await settle(page);
   await view(page, 'picture');
   await until(page, (element) =>
-    element.shadowRoot?.querySelector('.cluster-notice')?.textContent?.includes('up to 50 nodes. The table has all 51'),
+    element.shadowRoot
+      ?.querySelector('.pane-picture .cluster-notice')
+      ?.textContent?.includes('up to 50 nodes. The table has all 51'),
   );
-  const hasNodes = await ask(page, (element) => element.shadowRoot?.querySelector('.cluster-nodes')?.checkVisibility());
+  const hasNodes = await ask(page, (element) =>
+    element.shadowRoot?.querySelector('.pane-picture .cluster-nodes')?.checkVisibility(),
+  );
   assert.equal(hasNodes, false);
 });
 
@@ -291,7 +296,7 @@ eachBrowser.short('a message that a partition stops is left to the divide', asyn
   await showAt(page, 'picture', lostFrame);
   const counts = () =>
     ask(page, ({ shadowRoot }) =>
-      ['.cluster-region', '.dart.lost'].map((part) => shadowRoot.querySelectorAll(part).length),
+      ['.cluster-region', '.dart.lost'].map((part) => shadowRoot.querySelectorAll(`.pane-picture ${part}`).length),
     );
   await poll(counts).deepEqual([2, 0]);
 });
@@ -301,7 +306,7 @@ eachBrowser('a legend that is wider than the picture wraps', async ({ open }) =>
   await pauseLed(page);
   await drawn(page);
   const clipped = await ask(page, ({ shadowRoot }) => {
-    const legend = shadowRoot.querySelector('.cluster-legend');
+    const legend = shadowRoot.querySelector('.pane-picture .cluster-legend');
     const box = legend.getBoundingClientRect();
     return [...legend.children].map((key) => {
       const { left, right } = key.getBoundingClientRect();

@@ -56,7 +56,7 @@ eachBrowser.slow('heading, table, caption, cursor and clock show the same moment
           const ids = ['.outcome-room', '.story', '.main', '.bar'].map(
             (part) => /** @type {HTMLElement | null} */ (root.querySelector(part))?.dataset['moment'] ?? '',
           );
-          const caption = words('.state caption');
+          const caption = words('.pane-state caption');
           const slider = /** @type {HTMLInputElement} */ (root.querySelector('.rail input'));
           looks.push({
             ids,
@@ -135,20 +135,20 @@ eachBrowser('End seeks to the end time, even if the run ends idle', async ({ ope
 eachBrowser('a fast drag hides the timers, and they are correct when it stops', async ({ open }) => {
   const page = await oneTable(await open());
   await runOn(page, 120_000);
-  const timers = '.state .timer-left';
+  const timers = '.pane-state .timer-left';
   const before = await textsOf(page, timers);
   const dragged = await ask(page, async (element) => {
     const part = (/** @type {string} */ selector) => /** @type {any} */ (element.shadowRoot?.querySelector(selector));
     const changed = new Promise((done) => element.addEventListener('lab-framechange', done, { once: true }));
     Object.assign(part('.rail input'), { value: 300 }).dispatchEvent(new Event('input'));
     await changed;
-    const { visibility } = getComputedStyle(part('.state .timeout'));
-    return { visibility, caption: part('.state caption').textContent, frame: element.frame };
+    const { visibility } = getComputedStyle(part('.pane-state .timeout'));
+    return { visibility, caption: part('.pane-state caption').textContent, frame: element.frame };
   });
   assert.equal(dragged.visibility, 'hidden');
   assert.match(dragged.caption, new RegExp(`^step ${dragged.frame} `));
   await until(page, ({ shadowRoot }) =>
-    shadowRoot?.querySelector('.state .timeout')?.checkVisibility({ visibilityProperty: true }),
+    shadowRoot?.querySelector('.pane-state .timeout')?.checkVisibility({ visibilityProperty: true }),
   );
   const rested = await textsOf(page, timers);
   await ask(page, (element) => element.seek(element.frame));
@@ -165,13 +165,13 @@ eachBrowser('25 nodes at top speed keep the focus and print whole; their history
     const script = `protocol raft\nspacing 0ms\nseed 1\nnodes ${names.join(' ')}`;
     Object.assign(element, { autoplay: false, engine: 'in-page', speed: 'top', script });
     await element.ready;
-    /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.state .node-name'))?.focus();
+    /** @type {HTMLElement | null} */ (element.shadowRoot?.querySelector('.pane-state .node-name'))?.focus();
     await element.play();
   });
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('[data-skimmed] .node-name:focus'));
   const isPrinted = await ask(page, ({ shadowRoot }) => {
     dispatchEvent(new Event('beforeprint'));
-    return shadowRoot?.querySelector('.state .timeout')?.checkVisibility({ visibilityProperty: true });
+    return shadowRoot?.querySelector('.pane-state .timeout')?.checkVisibility({ visibilityProperty: true });
   });
   assert.equal(isPrinted, true);
   await view(page, 'over-time');

@@ -18,6 +18,7 @@ import {
   settle,
   textOf,
   textsOf,
+  tool,
   until,
   view,
 } from '../../support/browser/lab.mjs';
@@ -42,6 +43,8 @@ async function openFailure(open, url, options = { width: 1440 }) {
   const page = await open(`${PAGE}course.html`, options);
   await page.goto(url);
   await oneTable(page);
+  // On a phone the drawer does not open by itself.
+  if (options.width < 1100) await tool(page, 'why');
   await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes'));
   return page;
 }
@@ -197,7 +200,8 @@ eachBrowser('the source is in no link, store, export or print, and in no other r
 
 eachBrowser('a failure without sources loads no code for them, and leads to its client history', async ({ open }) => {
   await withServed('clerks', undefined, async (url) => {
-    const page = await openFailure(open, url);
+    const page = await open(`${PAGE}course.html`, { width: 1440 });
+    await page.goto(url);
     // Without sources, the plug-in's own code opens in the place of the explanation.
     await page.locator('#edit-plugin[aria-expanded="true"]').click();
     await until(page, ({ shadowRoot }) => shadowRoot?.querySelector('.causes')?.checkVisibility());

@@ -163,10 +163,10 @@ eachBrowser('a condition becomes a column with each node’s previous and curren
     /** @type {HTMLInputElement} */ (field).value = 'role is leader';
   });
   await page.keyboard.press('Enter');
-  const firstColumn = () => textOf(page, '.state thead th:nth-child(2)');
+  const firstColumn = () => textOf(page, '.pane-state thead th:nth-child(2)');
   await poll(firstColumn).equal('role is leader');
   await page.keyboard.press('Escape');
-  const answers = () => textsOf(page, '.state tbody td:nth-child(2)');
+  const answers = () => textsOf(page, '.pane-state tbody td:nth-child(2)');
   // Aïcha becomes leader with one frame, Noé with the other.
   await ask(page, (element) => element.seek(12));
   await poll(answers).deepEqual(['✗ → is now ✓', '✗', '✗', '✗', '✗']);
@@ -260,7 +260,7 @@ eachBrowser('playback follows messages beside the picture, and on request in Ove
   await oneTable(page);
   await standAt(page, 6);
   await untilSpeed('follow messages');
-  await poll(() => textOf(page, '.cluster-flights')).equal('4 × RequestVote');
+  await poll(() => textOf(page, '.pane-picture .cluster-flights')).equal('4 × RequestVote');
   await view(page, 'over-time');
   await untilSpeed('1×');
   await page.keyboard.press('s');

@@ -35,7 +35,7 @@ eachBrowser.slow('no column disappears or moves during playback', async ({ open 
     const wrong = [];
     for (let at = 0; at < 150; at += 1) {
       await new Promise(requestAnimationFrame);
-      const heads = [...root.querySelectorAll('.state thead th')];
+      const heads = [...root.querySelectorAll('.pane-state thead th')];
       const now = new Map(heads.map((head) => [head.firstChild?.textContent ?? '', head.getBoundingClientRect().left]));
       for (const [title, left] of lefts) {
         if (!now.has(title)) wrong.push(`${title} is gone`);
@@ -84,7 +84,7 @@ eachBrowser(
     await assertAccessible(page);
     await press(page, '.column-choices li:nth-child(9) input');
     await until(page, (element) =>
-      [...(element.shadowRoot?.querySelectorAll('.state thead th') ?? [])].some((head) =>
+      [...(element.shadowRoot?.querySelectorAll('.pane-state thead th') ?? [])].some((head) =>
         head.textContent?.startsWith('Last index'),
       ),
     );

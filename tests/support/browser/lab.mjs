@@ -271,6 +271,14 @@ export async function explore(page) {
 
 /** Opens the drawer, if it is closed, with the button of the page or of an embed. @param {Page} page */
 export async function openTools(page) {
+  // A failure's explanation opens the drawer when its cards are ready, and a press just then would close it.
+  await until(
+    page,
+    ({ shadowRoot }) =>
+      !shadowRoot
+        ?.querySelector('.pane:not([hidden]) .strip-empty:not([hidden])')
+        ?.textContent?.startsWith('Preparing'),
+  );
   const isOpen = await ask(page, ({ shadowRoot }) => shadowRoot?.querySelector('.lab[data-tools]') !== null);
   if (isOpen) return;
   if (await page.$('#tools')) await page.locator('#tools').click();
