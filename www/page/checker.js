@@ -146,6 +146,7 @@ function createResult(host, search) {
   const cards = search.setup.rules.filter((rule) => search.rules.includes(rule.id));
   const purpose = h('p', { text: cards.map((rule) => `Without “${rule.title}”: ${rule.breaksWithout}`).join(' ') });
   let [drawn, other] = ['', ''];
+  let hasOutcome = false;
   const others = h(
     'p',
     {},
@@ -169,6 +170,10 @@ function createResult(host, search) {
     show(others, other !== '');
     setText(othersText, known.other ? othersWords(known.others, titleOf(known.other.property)) : '');
     show(host, true);
+    if (hasOutcome || !(known.found || known.isOver)) return;
+    hasOutcome = true;
+    // The form may fill the drawer.
+    (schedule.firstElementChild ?? view.heading).scrollIntoView({ block: 'nearest' });
   };
 }
 
