@@ -30,7 +30,9 @@ export function renderHealthBadge(host, health) {
 export function renderHealthReason(host, health, names) {
   show(host, Boolean(health));
   once(host, `${health?.headline} ${health?.text}`, () => {
-    const parts = health ? [h('b', {}, ...prose(`${health.headline}. `, names)), ...prose(health.text, names)] : [];
+    const parts = health
+      ? [h('b', {}, ...prose(`${health.headline}. `, names)), h('span', {}, ...prose(health.text, names))]
+      : [];
     host.replaceChildren(...parts);
   });
 }
