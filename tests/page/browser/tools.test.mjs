@@ -411,7 +411,11 @@ eachBrowser('random faults find a violation, which is shrunk to a few faults', a
   const result = () => textOf(page, '.panel-shake [role="status"]');
   await go('Find a failing seed');
   await poll(result).match(/^✕ Violated after/);
-  await poll(() => ask(page, (element) => element.branch)).equal(1, 'the original run is kept as a branch');
+  // The cards have run the branch without the rule to its end, so the faults begin another.
+  await poll(() => ask(page, ({ branch, status }) => [branch, status.branches.map(({ parent }) => parent)])).deepEqual(
+    [2, [null, 0, 1]],
+    'the earlier runs are kept as branches',
+  );
   await go('Minimise');
   await poll(result).match(/Each is needed\.$/);
   await assertAccessible(page);
