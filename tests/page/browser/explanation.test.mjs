@@ -194,6 +194,8 @@ const MEASURED = [
 for (const scenario of sampled(MEASURED, (_, index) => index > 0 && index < 4))
   eachBrowser(`at 1366 × 768 Over time shows the pictures and whole captions of ${scenario}`, async ({ open }) => {
     const page = await atFailure(open, scenario, 'over-time', LAPTOP);
+    // A story tells its failure itself, so its explanation does not open unasked.
+    await tool(page, 'why');
     await untilChain(page);
     await until(page, ({ shadowRoot, lab }) => {
       const box = (part) => part.getBoundingClientRect();
