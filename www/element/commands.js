@@ -168,8 +168,8 @@ function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing 
     mark: ({ by }) => walk.toMark(by),
     failure: async () => {
       await walk.toFailure();
-      // The explanation opens again, even if it was put away.
-      shown.isExplained ||= null;
+      // The explanation opens again, even if it was put away, and takes the place of an open tool.
+      shown.isExplained ||= (shown.isToolWanted && !shown.isGuided) || null;
       shown.followed = null;
       // A long table makes the page scroll, which only the lab's own page may do unasked.
       if (!host.hasAttribute('data-framed') || !shown.isWide) return;

@@ -8,6 +8,9 @@ import { PANELS } from './layout.js';
  * @param {import('./needs.js').Needs<'root' | 'layout' | 'shown' | 'drawing' | 'signal'>} needs
  */
 export function createMenus({ root, layout, shown, drawing, signal }) {
+  /** The button that has opened the node menu. @type {HTMLElement | null} */
+  let anchor = null;
+
   /** @param {string} node @returns {HTMLElement | null} */
   function nodeButton(node) {
     const pane = layout.panes[shown.tab];
@@ -20,7 +23,7 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
     shown.menuNode = node;
     // The picture and the tool panel have buttons for nodes too.
     const pressed = /** @type {HTMLElement | null} */ (layout.body.querySelector(`[data-node="${node}"]:focus`));
-    const anchor = pressed ?? nodeButton(String(node));
+    anchor = pressed ?? nodeButton(String(node));
     drawing.draw();
     layout.menu.showPopover();
     if (anchor) placeBeside(layout.menu, anchor);
@@ -81,7 +84,7 @@ export function createMenus({ root, layout, shown, drawing, signal }) {
       shown.menuNode = null;
       // Browsers do not agree on where the focus goes from here.
       if (!root.activeElement || layout.menu.contains(root.activeElement))
-        nodeButton(layout.menu.dataset['node'] ?? '')?.focus();
+        (anchor?.isConnected ? anchor : nodeButton(layout.menu.dataset['node'] ?? ''))?.focus();
     },
     { signal },
   );
