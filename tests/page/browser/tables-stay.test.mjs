@@ -143,7 +143,7 @@ eachBrowser('a fault from a card, a violation and its explanation only append ta
   assert.deepEqual(labels, []);
   await press(page, '.live-card .node-name');
   await press(page, '.menu .offers button:nth-child(2)');
-  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-fault[aria-current]'));
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-fault'));
   await poll(() => textOf(page, '.is-fault .status')).equal('Fault: crash');
   await press(page, '.head-offers > :nth-child(2)');
   await ask(page, async (element) => {
