@@ -178,6 +178,9 @@ function isTooSoon(pane, isPlaying) {
   return false;
 }
 
+/** The height of the cue that covers the end of a pane that scrolls, as in base.css. */
+const CUE_PX = 24;
+
 /**
  * Scrolls a row into view without scrolling the pane's ancestors.
  * @param {HTMLElement} pane
@@ -190,7 +193,7 @@ function keepInView(pane, selector) {
   const head = [...heads].reduce((sum, { offsetHeight }) => sum + offsetHeight, 0);
   const [bounds, place] = [pane.getBoundingClientRect(), row.getBoundingClientRect()];
   const above = place.top - bounds.top - head;
-  const below = place.bottom - bounds.top - pane.clientHeight;
+  const below = place.bottom - bounds.top - pane.clientHeight + CUE_PX;
   if (above < 0) pane.scrollTop += above;
   else if (below > 0) pane.scrollTop += below;
 }
