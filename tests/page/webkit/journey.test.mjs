@@ -125,10 +125,9 @@ webkitTest('the checker finds a failure, which is played and explained', async (
   await page.until(
     (element) => element.hasAttribute('ready') && element.lab.setup.verdict.fixedBy.includes('vote_once'),
   );
-  await page.see('.step.is-failure');
-  await page.click('.all-tables');
-  await page.click('.to-why');
-  await poll(() => page.see('.explanation h3')).match(/both led in term/);
+  await page.ask(showEnd);
+  await page.click('.tool-tabs [data-tool="why"]');
+  await poll(() => page.see('.explanation:has(.causes) h3')).match(/both led in term/);
   await page.screenshot('failure');
 });
 
