@@ -84,7 +84,7 @@ function isResized({ root, width }) {
 /** @param {HTMLElement} host @param {StepsData} data @param {Send} send */
 function createView(host, data, send) {
   /** @type {View} */
-  const view = { ...build(send), data, rows: [], width: 0 };
+  const view = { ...build(), data, rows: [], width: 0 };
   host.replaceChildren(view.root);
   views.set(host, view);
   view.body.addEventListener('keydown', (event) => {
@@ -103,8 +103,7 @@ function createView(host, data, send) {
   return view;
 }
 
-/** @param {Send} send */
-function build(_send) {
+function build() {
   const headings = { number: 'Step', node: 'Node', input: 'Handles', effects: 'Changes', sends: 'Sends' };
   const heads = Object.entries(headings).map(([name, text]) =>
     h('div', { role: 'columnheader', class: `step-${name}` }, h('span', { text })),

@@ -129,18 +129,17 @@ eachBrowser('among 500 tables, each fault has a mark, and a violation is one cli
     `at ${10 + at * 10}s crash c`,
     `at ${15 + at * 10}s restart c`,
   ]);
-  const script = ['protocol raft', 'nodes a b c', 'every 2s write x=1 to leader', ...faults.flat()];
+  const script = ['protocol raft', 'nodes a b c', 'every 1500ms write x=1 to leader', ...faults.flat()];
   const violation = ['at 407s rule candidate off', 'at 407s partition a | b | c', 'at 419s merge', 'run 620s'];
   const page = await open(`${PAGE}#raft/story-majority`, LAPTOP);
   await drop(page, [...script, ...violation].join('\n'));
   await until(page, ({ lab, shadowRoot }) => lab?.setup.cast.length === 3 && shadowRoot.querySelector('.moment table'));
   await press(page, '.view-button');
   await press(page, '.other-tables');
-  const lastNumber = () =>
-    ask(page, ({ shadowRoot }) =>
-      Math.max(...[...shadowRoot.querySelectorAll('.timeline-pin')].map((pin) => pin.dataset.number)),
-    );
-  await poll(lastNumber).satisfies((number) => assert.ok(number >= 480, String(number)));
+  await page.keyboard.press('End');
+  await poll(() => textOf(page, '.moment[aria-current] .moment-number')).satisfies((last) =>
+    assert.ok(last >= 500, last),
+  );
   await poll(async () => (await textsOf(page, '.marks > .mark-fault')).length).satisfies((marks) =>
     assert.ok(marks >= 60, String(marks)),
   );

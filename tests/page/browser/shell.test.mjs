@@ -103,9 +103,10 @@ eachBrowser('every screen has the same header, and one control that goes back', 
     if (address === '#live') {
       await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment'));
     }
-    const header = ['Consensus Lab', 'Raft', 'WaterCraft', 'it-chain', 'Sockets', '', 'Lessons', 'Handbook'];
+    const header = ['Consensus Lab', 'Raft', 'WaterCraft', 'it-chain', 'Sockets', ''];
     await poll(() => clickTargets(page)).satisfies((names) => {
       assert.deepEqual(names.slice(0, header.length), header, address);
+      for (const name of ['Handbook', 'Share', 'Tools']) assert.ok(names.includes(name), `${address}: ${name}`);
       assert.equal(names.filter((name) => name === 'Back').length, 1, address);
     });
   }
