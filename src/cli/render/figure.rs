@@ -222,7 +222,7 @@ impl Figure {
 
     /// The indices of the columns to show at `frame`: those that have a value now or had one at an earlier moment.
     /// Detail columns, and the all-zero columns of a wide table, are omitted unless the headline or an expectation is
-    /// about them, or they show a violation. `www/element/columns.js` makes a similar choice for the element.
+    /// about them, or they show a violation. The element makes a similar choice, in `columnsAt`.
     pub fn columns(&self, frame: &Frame) -> Vec<usize> {
         let columns = &self.setup.columns;
         if let Some(table) = self.written.iter().find(|it| it.frame == frame.frame && !it.columns.is_empty()) {
