@@ -16,6 +16,9 @@ import { show } from '../view/dom.js';
 /** @typedef {import('../view/dom.js').PageCommand} PageCommand */
 /** @typedef {{[Name in PageCommand['do']]: (command: Extract<PageCommand, {do: Name}>) => unknown}} Handlers */
 
+/** The cards wait for at most so many steps, which every built-in scenario fits. A longer script goes on when asked. */
+const RECORDED_MAX = 25_000;
+
 /**
  * @param {Needs<'host' | 'root' | 'signal' | 'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'player' | 'walk' |
  *   'actions' | 'menus' | 'drawing' | 'send' | 'showError'>} needs
@@ -97,7 +100,7 @@ function stepping({ lab, exclusive, shown, layout, playback, player, walk, menus
     if (shown.series?.steps) return walk.seek(frame ?? status.frame);
     if (by > 0 && frame === undefined && shown.series?.hasLiveCard) return toNow();
     if (frame !== undefined) return walk.seek(frame);
-    const isOver = shown.recorded.has(status.branch) && !shown.hasActions;
+    const isOver = shown.recorded.has(status.branch) && !shown.hasActions && !shown.series?.canGoOn;
     if (by < 0 || shown.series?.isPending || isOver || stopsOf(shown, status).length > 0) return;
     await walk.seek(status.frames);
     await walk.step(1, 'key');
@@ -160,9 +163,12 @@ function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing 
     record: ({ untilMs }) =>
       exclusive(async () => {
         const { branch, frame } = lab.status();
-        if (!untilMs) shown.recorded.add(branch);
-        await (untilMs ? lab.advance({ untilMs, eventsMax: Infinity }) : lab.finish());
-        if (!untilMs) playback.finished();
+        if (untilMs) await lab.advance({ untilMs, eventsMax: Infinity });
+        else {
+          shown.recorded.add(branch);
+          const { frames } = await lab.advance({ untilMs: lab.setup.endMs ?? 0, eventsMax: RECORDED_MAX });
+          if (frames < RECORDED_MAX) await lab.finish().then(playback.finished);
+        }
         lab.seek(frame);
       }),
     mark: ({ by }) => walk.toMark(by),

@@ -41,12 +41,19 @@ async function openFile(page, text, name) {
   /** @type {HTMLElement | null} */ (focused)?.blur();
 }
 
-/** A script without an end plays as it opens. @param {HTMLElement} element */
+/**
+ * A script without an end plays as it opens, and any other is recorded at once.
+ * @param {import('../element.js').ConsensusLab} element
+ */
 function pauseAtFailure(element) {
-  const command = /** @type {const} */ ({ do: 'pause-on', pause: 'failure', isOn: true });
-  element.addEventListener('lab-ready', () => element.hasAttribute('paused') || sendCommand(element, command), {
-    once: true,
-  });
+  const stop = async () => {
+    if (!element.paused) return sendCommand(element, { do: 'pause-on', pause: 'failure', isOn: true });
+    // This waits for the recording.
+    await sendCommand(element, { do: 'redraw' });
+    const frame = element.lab?.mainFailure();
+    if (frame !== undefined) await sendCommand(element, { do: 'seek', frame });
+  };
+  element.addEventListener('lab-ready', () => void stop(), { once: true });
 }
 
 /**
