@@ -89,9 +89,9 @@ eachBrowser(
     await poll(() => panelOf(page)).match(/^The lab could not be loaded\..*player\.css answered 404/);
     restore();
     await choose(page, 'Try again');
-    await poll(() => ask(page, ({ shadowRoot }) => getComputedStyle(shadowRoot.querySelector('.bar')).position)).equal(
-      'relative',
-    );
+    await poll(() =>
+      ask(page, ({ shadowRoot }) => getComputedStyle(shadowRoot.querySelector('.player')).display),
+    ).equal('contents');
   },
   { allowed: [/404/] },
 );

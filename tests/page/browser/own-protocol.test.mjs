@@ -6,7 +6,17 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, openChecker, openEditor, settle, textsOf, until, untilHead, untilLed, write } from '../../support/browser/lab.mjs';
+import {
+  ask,
+  openChecker,
+  openEditor,
+  settle,
+  textsOf,
+  until,
+  untilHead,
+  untilLed,
+  write,
+} from '../../support/browser/lab.mjs';
 import { untilText } from '../../support/browser/plugin-editor.mjs';
 import { poll } from '../../support/poll.mjs';
 
@@ -116,8 +126,8 @@ eachBrowser('the lab page finds and plays a counterexample of a custom core', as
   // The query names the module. The fragment alone does not load it.
   const link = new URL(await ask(page, (element) => element.toURL()));
   const reopened = await open(link.pathname + link.search + link.hash);
-  await poll(() => textsOf(reopened, '.steps-state .state .tone-leader')).satisfies((leaders) =>
-    assert.ok(leaders.length > 1),
+  await poll(() => textsOf(reopened, ':is(.steps-state, .moment[aria-current]) .role')).satisfies((roles) =>
+    assert.deepEqual(roles.toSorted(), ['follower', 'leader', 'leader']),
   );
   const bare = await open(link.pathname + link.hash);
   await until(bare, ({ shadowRoot }) => /election/.test(shadowRoot?.querySelector('[role=alert]')?.textContent ?? ''));
