@@ -7,6 +7,7 @@ import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/b
 import {
   ask,
   explore,
+  oneTable,
   openChecker,
   press,
   reload,
@@ -121,6 +122,8 @@ eachBrowser.slow('a counterexample can be compared with the fixed run and turned
   }
   await press(recipient, '.compare-head button');
   await until(recipient, () => location.hash.startsWith('#v2.'));
+  // The cards have no clock.
+  await oneTable(recipient);
   const place = await textsOf(recipient, '.place > span');
   assert.deepEqual(place, ['Step 5', 'of 6']);
   await poll(() => textOf(recipient, '.outcome-room .outcome')).match(/fails at step 6/);
