@@ -151,9 +151,11 @@ eachBrowser.slow('x scrolls a long table to its red cell', async ({ open }) => {
 eachBrowser('Why gives way to another tab until x is pressed, and has the only replay button', async ({ open }) => {
   const page = await atFailure(open, 'raft/b-11b-two-leaders', 'state', LAPTOP);
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.show-steps'));
-  const buttons = () => ask(page, ({ shadowRoot }) => [...shadowRoot.querySelectorAll('button')].filter((one) => one.checkVisibility()).map((one) => one.textContent));
-  const replays = async () =>
-    (await buttons()).filter((words) => /replay (with |$)|and replay/i.test(words));
+  const buttons = () =>
+    ask(page, ({ shadowRoot }) =>
+      [...shadowRoot.querySelectorAll('button')].filter((one) => one.checkVisibility()).map((one) => one.textContent),
+    );
+  const replays = async () => (await buttons()).filter((words) => /replay (with |$)|and replay/i.test(words));
   await poll(async () => (await replays()).length).equal(1);
   // On a ladder the panel keeps to the script's rule, and does not claim that it prevents this earlier violation.
   await poll(() => textOf(page, '.explanation-remedy .label')).equal('The rule that the script names');

@@ -179,9 +179,7 @@ eachBrowser('a step between key moments is the current row of all steps while it
     await element.seek((await element.lab.search('c rejects entries'))[0].frame);
   });
   await until(page, ({ shadowRoot }) =>
-    /^c rejects entries/.test(
-      shadowRoot.querySelector('.logs tr:has([aria-current]) .sentence')?.textContent,
-    ),
+    /^c rejects entries/.test(shadowRoot.querySelector('.logs tr:has([aria-current]) .sentence')?.textContent),
   );
 });
 
