@@ -3,9 +3,9 @@
  * viewport. Disconnecting the element stops everything that connecting it started.
  */
 
-import { ATTRIBUTES, observed, put, upgradeProperties, withProperties } from './element/attributes.js';
-import { watchCspViolations } from './element/csp.js';
-import { panelOf, errorPanel } from './element/error-panel.js';
+import { ATTRIBUTES, observed, put, upgradeProperties, withProperties } from './element/shell/attributes.js';
+import { watchCspViolations } from './element/shell/csp.js';
+import { panelOf, errorPanel } from './element/shell/error-panel.js';
 import { prefetchCore } from './engine/prefetch.js';
 import { EngineError, withTimeout } from './engine/engine-error.js';
 
@@ -177,7 +177,7 @@ export class ConsensusLab extends withProperties(Base) {
   }
 
   /**
-   * @param {import('./element/attributes.js').AttributeName} name
+   * @param {import('./element/shell/attributes.js').AttributeName} name
    * @param {string | null} before
    * @param {string | null} after
    */
@@ -188,7 +188,7 @@ export class ConsensusLab extends withProperties(Base) {
       if (frame !== null && this.#stage && !this.#isStale) void this.seek(frame);
     } else if (before === after) {
       return;
-    } else if (/** @type {import('./element/attributes.js').Attribute} */ (ATTRIBUTES[name]).changes === 'run') {
+    } else if (/** @type {import('./element/shell/attributes.js').Attribute} */ (ATTRIBUTES[name]).changes === 'run') {
       if (SOURCES.includes(name)) this.#script = null;
       this.#reopen();
     } else if (name === 'autoplay') {
@@ -273,7 +273,7 @@ export class ConsensusLab extends withProperties(Base) {
   /** Prefetches what the run needs. The rendering code comes last, so a slow connection shows the preview sooner. */
   #load() {
     const core = this.#isPlain() && prefetchCore(this.#text(), this);
-    const opening = import('./element/open-run.js');
+    const opening = import('./element/shell/open-run.js');
     const engine = this.#opener ?? import('./engine/lab.js');
     const staging = Promise.allSettled([core]).then(loadStage);
     // Errors are reported where these promises are awaited.
@@ -299,7 +299,7 @@ export class ConsensusLab extends withProperties(Base) {
 
   /**
    * @param {unknown} error
-   * @param {import('./element/error-panel.js').PanelAction[]} [actions]
+   * @param {import('./element/shell/error-panel.js').PanelAction[]} [actions]
    */
   #showError(error, actions = error instanceof EngineError ? [{ words: 'Try again', go: () => this.#restart() }] : []) {
     const { panel, words } = errorPanel(error, actions);
@@ -345,7 +345,7 @@ export class ConsensusLab extends withProperties(Base) {
     ]);
   }
 
-  /** @param {import('./element/error-panel.js').PanelAction} stop */
+  /** @param {import('./element/shell/error-panel.js').PanelAction} stop */
   #showProgress(stop) {
     const panel = panelOf('status', '', [stop]);
     this.#showPanel(panel);

@@ -27,10 +27,10 @@ test('every documented member of the element exists', () => {
   for (const { name } of [...PROPERTIES, ...METHODS]) assert.ok(there.includes(name), name);
   const code = [
     'element.js',
-    'element/actions.js',
+    'element/actions/actions.js',
     'element/commands.js',
-    'element/player.js',
-    'element/reflect.js',
+    'element/playback/player.js',
+    'element/shell/reflect.js',
     'element/stage.js',
   ];
   const eventLiterals = code.flatMap((file) => read(`www/${file}`).match(/'lab-[a-z]+'/g) ?? []);

@@ -7,14 +7,14 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { namedColumns } from '../../www/element/columns.js';
+import { namedColumns } from '../../www/element/table/columns.js';
 import { CHECKS, allTours, readTour, readTry } from '../../xtask/build/tours.mjs';
 import { holdsNow, stopTimeMs, toMoment } from '../../www/run/moment.js';
 import { scriptOf, tryOut } from '../../www/run/chapter.js';
 import { turnOf } from '../../www/run/tour.js';
 import { toursByRule } from '../../www/run/tours-by-rule.js';
 import { isPlayedOut } from '../../www/run/tour-progress.js';
-import { tourNamed } from '../../www/element/tour.js';
+import { tourNamed } from '../../www/element/tour/tour.js';
 import { answersAt } from '../../www/text/lessons.js';
 import { openLab } from '../support/core.mjs';
 

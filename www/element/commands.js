@@ -2,7 +2,7 @@
  * The handlers of the commands that views, keys and the page send, grouped by what they act on.
  */
 
-import { addColumn, namedColumns, removeColumn } from './columns.js';
+import { addColumn, namedColumns, removeColumn } from './table/columns.js';
 import { loadDetails, loadPanes, loadTools, loadView, loadedDetails, loadedPanes, loadedTools } from './load-parts.js';
 import { hasTools, nameOf, showsTrace } from './scene.js';
 import { note } from './view-state.js';
@@ -351,7 +351,7 @@ function drawer({ root, lab, shown, layout, drawing }) {
   });
 }
 
-/** @param {Parameters<typeof import('./offers.js').createOffers>[0]} needs */
+/** @param {Parameters<typeof import('./actions/offers.js').createOffers>[0]} needs */
 function offering(needs) {
   /** @type {((index: number) => Promise<void>) | undefined} */
   let take;
@@ -409,13 +409,13 @@ function tools({ root, signal, lab, exclusive, shown, layout, playback, walk, ac
   });
 }
 
-/** Its code is loaded on first use. @param {Parameters<typeof import('./real-time.js').createRealTime>[0]} needs */
+/** Its code is loaded on first use. @param {Parameters<typeof import('./playback/real-time.js').createRealTime>[0]} needs */
 function realTime(needs) {
-  /** @type {ReturnType<typeof import('./real-time.js').createRealTime> | undefined} */
+  /** @type {ReturnType<typeof import('./playback/real-time.js').createRealTime> | undefined} */
   let created;
   return /** @satisfies {Partial<Handlers>} */ ({
     'real-time': async ({ what }) => {
-      const { createRealTime } = await import('./real-time.js');
+      const { createRealTime } = await import('./playback/real-time.js');
       created ??= createRealTime(needs);
       await created[what]();
     },

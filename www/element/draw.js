@@ -3,13 +3,13 @@
  */
 
 import { withoutFrameNumber } from '../engine/fallbacks.js';
-import { drawBar } from './bar.js';
+import { drawBar } from './playback/bar.js';
 import { VIEWS, arrange } from './layout.js';
 import { loadedDetails, loadedExplanation, loadedPanes, loadedTools } from './load-parts.js';
-import { drawPicture } from './picture.js';
+import { drawPicture } from './table/picture.js';
 import { clockOf, hasTools, isInteractive, isSplit, isTimeless } from './scene.js';
-import { drawTable } from './table.js';
-import { violationAt, withoutRepeats } from './violation.js';
+import { drawTable } from './table/table.js';
+import { violationAt, withoutRepeats } from './failure/violation.js';
 import { isAssertionAt, isChanged, isScriptsRun, mainFailureOf } from '../run/marks.js';
 import { stepOf } from '../run/steps.js';
 import { verdictOf } from '../run/verdict.js';

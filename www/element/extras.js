@@ -3,7 +3,7 @@
  * common code into more chunks.
  */
 
-export { createComparison } from './compare.js';
-export { createSearch } from './find.js';
-export { buildRandomFaults } from './random-faults.js';
-export { openChapter } from './tour.js';
+export { createComparison } from './views/compare.js';
+export { createSearch } from './views/find.js';
+export { buildRandomFaults } from './tools/random-faults.js';
+export { openChapter } from './tour/tour.js';

@@ -27,7 +27,7 @@ export function loadedExplanation() {
   return panes?.explanation;
 }
 
-/** @type {typeof import('./detail-panes.js') | null} */
+/** @type {typeof import('./views/detail-panes.js') | null} */
 let details = null;
 
 /** The remaining views and the menus, or null before they have loaded. */
@@ -37,7 +37,7 @@ export function loadedDetails() {
 
 export async function loadDetails() {
   const load = async () => {
-    const [loaded] = await Promise.all([import('./detail-panes.js'), loadPanes()]);
+    const [loaded] = await Promise.all([import('./views/detail-panes.js'), loadPanes()]);
     await loaded.loadDetailStyle();
     return loaded;
   };
@@ -51,7 +51,7 @@ export function loadView(tab) {
   return details ? null : loadDetails();
 }
 
-/** @type {(typeof import('./tools.js') & {sheet: CSSStyleSheet}) | null} */
+/** @type {(typeof import('./tools/tools.js') & {sheet: CSSStyleSheet}) | null} */
 let tools = null;
 
 /** What only `controls="full"` shows, or null before it has loaded. */
@@ -61,7 +61,7 @@ export function loadedTools() {
 
 export async function loadTools() {
   const load = async () => {
-    const [loaded] = await Promise.all([import('./tools.js'), loadDetails()]);
+    const [loaded] = await Promise.all([import('./tools/tools.js'), loadDetails()]);
     return { ...loaded, sheet: await loaded.loadToolStyle() };
   };
   tools ??= await withTimeout(load(), 'The lab could not be loaded.');
@@ -79,7 +79,7 @@ export function loadedDiagrams() {
 /** Does nothing for a protocol without diagrams. @param {import('../engine/messages.js').Setup} setup */
 export async function loadDiagrams({ appearance }) {
   const load = async () => {
-    const { drawDiagrams, loadStyle } = await import('./diagrams.js');
+    const { drawDiagrams, loadStyle } = await import('./table/diagrams.js');
     const sheet = await loadStyle();
     return (/** @type {import('./scene.js').Scene} */ scene) => drawDiagrams(scene, sheet);
   };

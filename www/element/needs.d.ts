@@ -14,11 +14,11 @@ interface Dependencies {
   forks: Map<number, number>;
   layout: import('./layout.js').Layout;
   playback: import('../run/playback.js').Playback;
-  player: ReturnType<typeof import('./player.js').createPlayer>;
+  player: ReturnType<typeof import('./playback/player.js').createPlayer>;
   walk: ReturnType<typeof import('../run/navigation.js').createWalk>;
-  actions: ReturnType<typeof import('./actions.js').createActions>;
-  menus: ReturnType<typeof import('./menus.js').createMenus>;
-  reflection: ReturnType<typeof import('./reflect.js').createReflection>;
+  actions: ReturnType<typeof import('./actions/actions.js').createActions>;
+  menus: ReturnType<typeof import('./input/menus.js').createMenus>;
+  reflection: ReturnType<typeof import('./shell/reflect.js').createReflection>;
   drawing: import('./redraw.js').Drawing;
   /** Dispatches an event from the element. */
   emit: (name: string, detail?: object) => void;

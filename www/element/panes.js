@@ -6,10 +6,10 @@
 import { insertStyle } from './style.js';
 import { fetchCss } from '../view/css.js';
 
-export * as explanation from './explanation.js';
-export { loadSteps, withViolations } from './failures.js';
-export { drawMode } from './mode.js';
-export { drawOverTime } from './over-time.js';
+export * as explanation from './failure/explanation.js';
+export { loadSteps, withViolations } from './failure/failures.js';
+export { drawMode } from './playback/mode.js';
+export { drawOverTime } from './cards/over-time.js';
 export { nextTable } from '../run/tables.js';
 export { scrollTables, scrollToNow } from '../view/over-time.js';
 export { renderTable } from '../view/parts-table.js';

@@ -6,7 +6,7 @@
  */
 
 import { drawScene } from './draw.js';
-import { keepFocus } from './focus.js';
+import { keepFocus } from './input/focus.js';
 import { noteFromEngine } from './view-state.js';
 import { hasTools, isPictured, isStill } from './scene.js';
 import { createMarks } from '../run/marks.js';

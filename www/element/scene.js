@@ -23,8 +23,8 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {number | undefined} failure - the frame of the failure that there is to explain
  * @property {boolean | null} isExplained - whether its explanation is open; null until it first opens or is put away
  * @property {{branch: number, frame: number} | null} followed - the failure whose chain the user is following backwards
- * @property {import('./table-series.js').Series | null} [series] - the tables of Over time, while it is shown
- * @property {Map<number, import('./table-series.js').Seen>} seenTables - by branch
+ * @property {import('./cards/table-series.js').Series | null} [series] - the tables of Over time, while it is shown
+ * @property {Map<number, import('./cards/table-series.js').Seen>} seenTables - by branch
  * @property {import('../engine/shapes.js').WrittenTable[]} written - the script's own tables
  * @property {number | undefined} snapFrom - if the run is at this frame, Over time moves it to a table
  * @property {number | undefined} placedFrame - the frame at which Over time was told to open, until it has a table
@@ -33,8 +33,8 @@ import { MARKS, clock, grouped } from '../text/format.js';
  *   reach in the table, and are not moved on to a card
  * @property {boolean} isFramed - it is the run of the lab's page, which adds the script and the model checker
  * @property {boolean} [isStory] - the page shows it as a story, so the drawer does not open by itself
- * @property {import('./declared-offers.js').Home | null} declared - what its protocol declares for the lab's page
- * @property {import('./home-tables.js').HomeCards | null} home - the columns of the home screen's cluster, if it is one
+ * @property {import('./actions/declared-offers.js').Home | null} declared - what its protocol declares for the lab's page
+ * @property {import('./cards/home-tables.js').HomeCards | null} home - the columns of the home screen's cluster, if it is one
  * @property {(scene: Scene) => void} [restrict] - disables the controls that a real-time cluster lacks
  * @property {() => void} [onDraw] - lets the page's editor follow the run
  * @property {() => void} [onTools] - tells that editor to uncover the drawer

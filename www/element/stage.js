@@ -4,20 +4,20 @@
  */
 
 import { createCommands } from './commands.js';
-import { namedColumns } from './columns.js';
-import { createActions } from './actions.js';
+import { namedColumns } from './table/columns.js';
+import { createActions } from './actions/actions.js';
 import { createDrawing } from './redraw.js';
-import { followMoment, pointAtLab } from './lab-link.js';
+import { followMoment, pointAtLab } from './shell/lab-link.js';
 import { createLayout } from './layout.js';
-import { listen, listenToPage, lookForGuide, measure } from './listen.js';
+import { listen, listenToPage, lookForGuide, measure } from './input/listen.js';
 import { loadDiagrams, loadLinks, loadTools, loadView, loadedTools } from './load-parts.js';
-import { readLook, readPart } from './settings.js';
-import { createMenus } from './menus.js';
-import { createPlayer } from './player.js';
-import { createReflection } from './reflect.js';
+import { readLook, readPart } from './shell/settings.js';
+import { createMenus } from './input/menus.js';
+import { createPlayer } from './playback/player.js';
+import { createReflection } from './shell/reflect.js';
 import { isStill } from './scene.js';
 import { createShown, note, tabOf, usualTab } from './view-state.js';
-import { browserTicker } from './ticker.js';
+import { browserTicker } from './playback/ticker.js';
 import { BrokenCoreError } from '../engine/engine-error.js';
 import { diagnosticOf, messageOf } from '../run/open.js';
 import { createPace } from '../run/pace.js';
@@ -45,7 +45,7 @@ export { loadStyle } from './style.js';
 
 /**
  * The settings that can change while the lab is open.
- * @typedef {import('./settings.js').Look} Look
+ * @typedef {import('./shell/settings.js').Look} Look
  */
 
 /**
@@ -66,10 +66,10 @@ export { loadStyle } from './style.js';
  */
 
 /**
- * @param {import('./settings.js').ConsensusLab} host
+ * @param {import('./shell/settings.js').ConsensusLab} host
  * @param {ShadowRoot} root
  * @param {StageOptions} given
- * @param {Awaited<ReturnType<typeof import('./open-run.js').openRun>>} opened
+ * @param {Awaited<ReturnType<typeof import('./shell/open-run.js').openRun>>} opened
  * @param {AbortSignal} signal
  * @returns {Stage}
  */
@@ -265,7 +265,10 @@ function arrived({ lab, shown, playback }, isOtherBranch, end) {
 function configure({ host, lab, shown, layout, playback }, { tab, controls, speed, hasKeys, label, labPage, columns }) {
   if (tab) shown.isExact = false;
   if (tab !== undefined)
-    shown.tab = tabOf(lab, tab ?? usualTab(lab, readLook(/** @type {import('./settings.js').ConsensusLab} */ (host))));
+    shown.tab = tabOf(
+      lab,
+      tab ?? usualTab(lab, readLook(/** @type {import('./shell/settings.js').ConsensusLab} */ (host))),
+    );
   if (controls) shown.controls = controls;
   if (speed !== undefined) {
     playback.setSpeed(speed);

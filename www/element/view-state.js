@@ -3,7 +3,7 @@
  */
 
 import { TOOLS, VIEWS } from './layout.js';
-import { choiceFor, restoreComputed } from './columns.js';
+import { choiceFor, restoreComputed } from './table/columns.js';
 import { isOffered, showsHistory, showsTrace } from './scene.js';
 import { claimOf } from '../text/about.js';
 import { NODES_MAX } from '../view/cluster.js';
@@ -13,8 +13,8 @@ import { NODES_MAX } from '../view/cluster.js';
 
 /**
  * The initial view state.
- * @param {Awaited<ReturnType<typeof import('./open-run.js').openRun>>} opened
- * @param {import('./settings.js').Look & Pick<import('./stage.js').StageOptions, 'wanted'>} options
+ * @param {Awaited<ReturnType<typeof import('./shell/open-run.js').openRun>>} opened
+ * @param {import('./shell/settings.js').Look & Pick<import('./stage.js').StageOptions, 'wanted'>} options
  * @returns {Shown}
  */
 export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces, notices, own }, options) {
@@ -102,7 +102,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
  * The view of an element that names none. With all controls that is the cards, except for a guide, which needs its large
  * picture, and for what cards have no room for: a crowd of nodes, and the many columns of a trace.
  * @param {Lab} lab
- * @param {Pick<import('./settings.js').Look, 'controls' | 'hasGuide'>} look
+ * @param {Pick<import('./shell/settings.js').Look, 'controls' | 'hasGuide'>} look
  * @returns {import('../view/dom.js').Tab}
  */
 export function usualTab(lab, { controls, hasGuide }) {

@@ -8,7 +8,7 @@ import { noteChapter, noteStars } from './guide-progress.js';
 import { FIRST_LESSON } from './routes.js';
 import { OWN, hasWork } from './runs.js';
 import { entryOf } from './screens.js';
-import { STAGING } from '../element/question.js';
+import { STAGING } from '../element/tour/question.js';
 import { isStill } from '../element/scene.js';
 import { chapterIndex, findTour, guideAddress, splitAddress } from '../run/address.js';
 import { freePlayFrom } from '../run/free-play.js';
@@ -19,7 +19,7 @@ import { placeInTour } from '../run/tour-progress.js';
 /** @typedef {import('./runs.js').Run} Run */
 /** @typedef {import('../engine/messages.js').Tour} Tour */
 /** @typedef {import('../engine/messages.js').Mission} Mission */
-/** @typedef {import('../element/tour-card.js').Bookmark} Bookmark */
+/** @typedef {import('../element/tour/tour-card.js').Bookmark} Bookmark */
 /** @typedef {Pick<import('./lab-page.js').Parts, 'runs' | 'navigation' | 'catalog' | 'warn'> & Callbacks} Page */
 /**
  * @typedef {object} Callbacks
@@ -31,7 +31,7 @@ import { placeInTour } from '../run/tour-progress.js';
 
 /**
  * The place of a run in a tour or a mission. `lines` are the actions of the tour's buttons.
- * @typedef {{tour: string, edition?: number, lines: string[], place: Partial<import('../element/tour-card.js').Progress>}
+ * @typedef {{tour: string, edition?: number, lines: string[], place: Partial<import('../element/tour/tour-card.js').Progress>}
  *   | {mission: import('../engine/messages.js').Mission, isShown: boolean}} Guide
  */
 
@@ -134,7 +134,7 @@ export async function takeTour(page, id, place = { at: 0, focus: null }, isInPla
     loadGuides(page),
     page.catalog.listing,
     import('../run/chapter.js'),
-    import('../element/tour-card.js'),
+    import('../element/tour/tour-card.js'),
   ]);
   const tour = tours.find((one) => one.id === id);
   const chapter = tour?.chapters[place.at];
@@ -148,7 +148,7 @@ export async function takeTour(page, id, place = { at: 0, focus: null }, isInPla
 
 /** @param {Page} page @param {Run} run @param {Tour} tour @param {Bookmark} place */
 async function showTourCard(page, run, tour, place) {
-  const { createTourCard } = await import('../element/tour-card.js');
+  const { createTourCard } = await import('../element/tour/tour-card.js');
   const lines = tour.chapters.flatMap(({ tries }) => tries);
   const card = createTourCard(run.element, tour, place, {
     tours: page.catalog.tours,

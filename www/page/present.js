@@ -3,7 +3,7 @@
  * who can mark the class's answer with its number.
  */
 
-import { controlOf } from '../element/keys.js';
+import { controlOf } from '../element/input/keys.js';
 import { sendCommand } from '../view/guide.js';
 import { byId } from './by-id.js';
 import { openNotes } from './notes.js';

@@ -4,7 +4,7 @@
  */
 
 import { screenOf } from './screens.js';
-import { STAGING } from '../element/question.js';
+import { STAGING } from '../element/tour/question.js';
 
 /** @typedef {import('../element.js').ConsensusLab} ConsensusLab */
 

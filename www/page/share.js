@@ -2,7 +2,7 @@
  * The Share menu, loaded on first use: links, the embed dialog, tables, pictures, slides and exports.
  */
 
-import { freshColumns, noteUsedColumns, shownColumns } from '../element/columns.js';
+import { freshColumns, noteUsedColumns, shownColumns } from '../element/table/columns.js';
 import { clockOf, showsTrace, nameOf } from '../element/scene.js';
 import { writeItf } from '../engine/checker.js';
 import { captureRun } from '../run/capture.js';

@@ -2,7 +2,7 @@
  * The Share button and the key that presents. The share menu and the presenter are loaded on first use.
  */
 
-import { controlOf } from '../element/keys.js';
+import { controlOf } from '../element/input/keys.js';
 import { placeSheet } from './appearance.js';
 
 /** A table with more columns beside the names is printed in landscape. */

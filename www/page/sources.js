@@ -24,7 +24,7 @@ export function createSources(warn) {
     if (element.plugin && !element.pluginCode && !plugin.from) served = plugin;
     // The lines of other code are not those of these files.
     if (plugin.wasm !== served?.wasm || plugin.js !== served?.js) return;
-    loading ??= import('../element/source.js')
+    loading ??= import('../element/failure/source.js')
       .then(({ loadSource }) => loadSource(url))
       .catch((error) => warn(`The plug-in's source cannot be shown. ${messageOf(error)}`));
     const draw = await loading;

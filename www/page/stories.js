@@ -17,7 +17,7 @@ import { list } from '../text/format.js';
 import { setAttribute, setText, show } from '../view/dom.js';
 
 /** @typedef {Pick<import('./lab-page.js').Parts, 'runs' | 'navigation' | 'catalog' | 'warn'>} Page */
-/** @typedef {import('../element/declared-offers.js').Home} Home */
+/** @typedef {import('../element/actions/declared-offers.js').Home} Home */
 /** @typedef {import('./runs.js').Run} Run */
 /** @typedef {import('./catalog.js').Scenario} Scenario */
 /** @typedef {import('../engine/messages.js').Setup} Setup */

@@ -3,7 +3,7 @@
  * Presentation remotes send Page Up and Page Down.
  */
 
-import { controlOf } from '../element/keys.js';
+import { controlOf } from '../element/input/keys.js';
 import { sendCommand } from '../view/guide.js';
 
 /** @type {Record<string, 1 | -1>} */

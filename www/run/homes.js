@@ -4,7 +4,7 @@
  * the usual actions.
  */
 
-/** @typedef {import('../element/declared-offers.js').Home} Home */
+/** @typedef {import('../element/actions/declared-offers.js').Home} Home */
 
 /** @type {Promise<Home[]>} */
 let provided = Promise.resolve([]);

@@ -24,16 +24,16 @@ const CHANGELOG = path.join(PKG, 'CHANGELOG.md');
 
 /** What the element loads on demand: `open` shows the first table, and `stage` is the live lab. */
 const CHUNKS = {
-  open: ['element/open-run.js', 'engine/lab.js'],
+  open: ['element/shell/open-run.js', 'engine/lab.js'],
   stage: ['element/stage.js'],
   links: ['run/link.js', 'run/reopen.js', 'run/capture-link.js'],
   panes: ['element/panes.js'],
-  details: ['element/detail-panes.js'],
-  steps: ['element/steps.js'],
-  tools: ['element/tools.js'],
-  diagrams: ['element/diagrams.js'],
+  details: ['element/views/detail-panes.js'],
+  steps: ['element/failure/failure-steps.js'],
+  tools: ['element/tools/tools.js'],
+  diagrams: ['element/table/diagrams.js'],
   extras: ['element/extras.js', 'run/capture.js', 'run/record.js'],
-  'real-time': ['element/real-time.js', 'run/real-time.js'],
+  'real-time': ['element/playback/real-time.js', 'run/real-time.js'],
 };
 const BASES = {
   stage: 'open',

@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { Stop } from '../shell.mjs';
 import { allHomes } from './homes.mjs';
 import { allScenarios } from './scenarios.mjs';
-import { columnsAt } from '../../www/element/columns.js';
+import { columnsAt } from '../../www/element/table/columns.js';
 import { parserOf } from '../../www/engine/script.js';
 
 /** The maximum number of events before the prerendered frame. */

@@ -41,11 +41,11 @@ const LIB = path.join(PKG, 'lib');
 const CHUNKS = {
   run: [
     'engine/lab.js',
-    'element/open-run.js',
+    'element/shell/open-run.js',
     'element/stage.js',
     'element/panes.js',
-    'element/detail-panes.js',
-    'element/tools.js',
+    'element/views/detail-panes.js',
+    'element/tools/tools.js',
     'run/link.js',
     'run/reopen.js',
     'run/capture-link.js',
@@ -57,7 +57,7 @@ const CHUNKS = {
   ],
   extras: [
     'element/extras.js',
-    'element/tour-card.js',
+    'element/tour/tour-card.js',
     'page/checker.js',
     'page/checker-form.js',
     'page/knowledge.js',
@@ -68,13 +68,13 @@ const CHUNKS = {
     'page/share.js',
     'run/chapter.js',
   ],
-  diagrams: ['element/diagrams.js'],
+  diagrams: ['element/table/diagrams.js'],
   'rule-set': ['run/rule-set.js'],
   editor: ['engine/editor.js'],
   'plugin-editor': ['page/plugin-editor.js'],
-  source: ['element/source.js'],
-  steps: ['element/steps.js'],
-  'real-time': ['element/real-time.js', 'run/real-time.js'],
+  source: ['element/failure/source.js'],
+  steps: ['element/failure/failure-steps.js'],
+  'real-time': ['element/playback/real-time.js', 'run/real-time.js'],
 };
 const BASES = {
   extras: 'run',

@@ -10,12 +10,12 @@ import { isUpToDate, modifiedMs, writeList } from './files.mjs';
 import { PLUGIN, openShipped } from './plugins.mjs';
 import { LIST } from './scenarios.mjs';
 import { ROOT, announced } from '../shell.mjs';
-import { columnsAt } from '../../www/element/columns.js';
+import { columnsAt } from '../../www/element/table/columns.js';
 import { parserOf } from '../../www/engine/script.js';
 import { CATALOGUE_SEED } from '../../www/run/open.js';
 import { cellsOf } from '../../www/text/tables.js';
 
-/** @typedef {import('../../www/element/preview.js').Preview} Preview */
+/** @typedef {import('../../www/element/shell/preview.js').Preview} Preview */
 
 export const PREVIEWS = path.join(ROOT, 'pkg', 'previews');
 
@@ -30,7 +30,7 @@ const SOURCES = [
   'xtask/build/previews.mjs',
   'www/run/open.js',
   'www/run/verdict.js',
-  'www/element/columns.js',
+  'www/element/table/columns.js',
   'www/text/tables.js',
 ].map((name) => path.join(ROOT, name));
 

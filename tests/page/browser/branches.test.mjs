@@ -4,7 +4,20 @@
 
 import assert from 'node:assert/strict';
 import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
-import { ask, oneTable, pauseLed, press, replayWithRule, runOn, settle, textOf, textsOf, tool, unfold, until } from '../../support/browser/lab.mjs';
+import {
+  ask,
+  oneTable,
+  pauseLed,
+  press,
+  replayWithRule,
+  runOn,
+  settle,
+  textOf,
+  textsOf,
+  tool,
+  unfold,
+  until,
+} from '../../support/browser/lab.mjs';
 import { poll } from '../../support/poll.mjs';
 
 /** The first action above the cards. */

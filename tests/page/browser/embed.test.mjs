@@ -37,9 +37,9 @@ eachBrowser('an off-screen element requests only its shell', async ({ open, aske
   // The bundle has these in one file, which contains no other part of the lab.
   const shell = [
     'element.js',
-    'element/attributes.js',
-    'element/csp.js',
-    'element/error-panel.js',
+    'element/shell/attributes.js',
+    'element/shell/csp.js',
+    'element/shell/error-panel.js',
     'engine/addresses.js',
     'engine/prefetch.js',
     'engine/files.js',

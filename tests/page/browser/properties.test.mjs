@@ -3,12 +3,12 @@
 // Needs: element, raft, watercraft, raft-sockets
 
 import assert from 'node:assert/strict';
-import { ATTRIBUTES } from '../../../www/element/attributes.js';
+import { ATTRIBUTES } from '../../../www/element/shell/attributes.js';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 
 const BLANK = '/tests/data/pages/blank.html';
 
-/** @typedef {import('../../../www/element/attributes.js').Attribute} Attribute */
+/** @typedef {import('../../../www/element/shell/attributes.js').Attribute} Attribute */
 /** @typedef {{attribute: string, property: string, isFlag: boolean}} Pair */
 
 /** @type {Pair[]} */

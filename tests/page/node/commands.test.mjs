@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createCommands } from '../../../www/element/commands.js';
-import { createPlayer } from '../../../www/element/player.js';
+import { createPlayer } from '../../../www/element/playback/player.js';
 import { openRaft } from '../../support/core.mjs';
 
 /** The commands, over parts that record their calls. @param {{isPlaying?: boolean}} [how] */

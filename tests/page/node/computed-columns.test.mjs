@@ -13,7 +13,7 @@ import {
   noteUsedColumns,
   removeColumn,
   shownColumns,
-} from '../../../www/element/columns.js';
+} from '../../../www/element/table/columns.js';
 import { loadParser, openLab } from '../../support/core.mjs';
 
 const { parseScript } = await loadParser();

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { mock, test } from 'node:test';
-import { targetOf } from '../../../www/element/explanation.js';
-import { failureAt } from '../../../www/element/failures.js';
-import { chooseTables } from '../../../www/element/table-series.js';
-import { remedyAt } from '../../../www/element/remedy.js';
+import { targetOf } from '../../../www/element/failure/explanation.js';
+import { failureAt } from '../../../www/element/failure/failures.js';
+import { chooseTables } from '../../../www/element/cards/table-series.js';
+import { remedyAt } from '../../../www/element/failure/remedy.js';
 import { explaining } from '../../../www/engine/explaining.js';
 import { placeOf } from '../../../www/text/chain.js';
 import { createSurvey, observe, planColumns } from '../../../www/view/parts/column-plan.js';

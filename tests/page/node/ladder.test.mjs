@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ladderData } from '../../../www/element/ladder.js';
+import { ladderData } from '../../../www/element/tools/ladder.js';
 import { replayWith } from '../../../www/run/replay.js';
 import { openLab } from '../../support/core.mjs';
 

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, test } from 'node:test';
-import { describeResult } from '../../../www/element/random-faults.js';
+import { describeResult } from '../../../www/element/tools/random-faults.js';
 import { loadChecker, openLab } from '../../../www/engine/lab.js';
 import { withJournal } from '../../../www/run/journal.js';
 import {

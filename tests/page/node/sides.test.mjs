@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { offersOf } from '../../../www/element/declared-offers.js';
+import { offersOf } from '../../../www/element/actions/declared-offers.js';
 import { placeFlights } from '../../../www/view/picture/flights.js';
 import { DISC_SHARE, layOut, layOutRing, slotsFor } from '../../../www/view/picture/layout.js';
 import { sidesOf } from '../../../www/view/parts/sides.js';

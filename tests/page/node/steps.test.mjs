@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
-import { restOf, stateColumns } from '../../../www/element/steps-state.js';
+import { restOf, stateColumns } from '../../../www/element/failure/steps-state.js';
 import { explainOnce } from '../../../www/run/explain-once.js';
 import { toSlides } from '../../../www/text/slides.js';
 import { lineWords, stepRows, withFailure } from '../../../www/text/steps.js';

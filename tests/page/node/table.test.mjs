@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { freshColumns, noteUsedColumns, shownColumns } from '../../../www/element/columns.js';
+import { freshColumns, noteUsedColumns, shownColumns } from '../../../www/element/table/columns.js';
 import { drawnFrame, styledMessages, styledSetup } from '../../../www/engine/appearance.js';
 import { parserOf } from '../../../www/engine/script.js';
 import { placeTree } from '../../../www/view/picture/tree.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { pinsOf } from '../../../www/element/timeline.js';
+import { pinsOf } from '../../../www/element/playback/timeline.js';
 import { axisOf, momentAt, positionOf } from '../../../www/run/axis.js';
 import { createOutages } from '../../../www/run/outages.js';
 import { placePins } from '../../../www/view/parts/pins.js';

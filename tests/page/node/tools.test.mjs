@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { actionsIn } from '../../../www/engine/script.js';
 import { suspectedRules } from '../../../www/page/checker-form.js';
-import { usualRequest } from '../../../www/element/usual-offers.js';
+import { usualRequest } from '../../../www/element/actions/usual-offers.js';
 import { rulesOff } from '../../../www/text/enabled-rules.js';
 import { secondSideOf } from '../../../www/view/partition.js';
 import { loadParser } from '../../support/core.mjs';

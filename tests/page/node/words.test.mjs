@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { offersOf } from '../../../www/element/declared-offers.js';
-import { proposedSide, usualFaults, usualRequest } from '../../../www/element/usual-offers.js';
+import { offersOf } from '../../../www/element/actions/declared-offers.js';
+import { proposedSide, usualFaults, usualRequest } from '../../../www/element/actions/usual-offers.js';
 import { clock, count, left, nextSpeed, speedWords } from '../../../www/text/format.js';
 import { openRaft } from '../../support/core.mjs';
 

@@ -57,7 +57,9 @@ export function clickTargets(page) {
   return page.$eval('#lab', ({ shadowRoot }) =>
     [document, shadowRoot]
       .flatMap((root) => [...(root?.querySelectorAll('a, button:enabled, input, select, summary') ?? [])])
-      .filter((one) => one.checkVisibility({ visibilityProperty: true }) && !one.closest('.moment, [data-node], .cluster'))
+      .filter(
+        (one) => one.checkVisibility({ visibilityProperty: true }) && !one.closest('.moment, [data-node], .cluster'),
+      )
       .map((one) => one.getAttribute('aria-label') ?? one.textContent),
   );
 }

@@ -20,7 +20,7 @@ export class HomeCluster {
   #isTouched = false;
   #isStepBuilt = false;
 
-  /** @param {import('../../element.js').ConsensusLab} element - has not opened yet @param {import('../../element/declared-offers.js').Home} home */
+  /** @param {import('../../element.js').ConsensusLab} element - has not opened yet @param {import('../../element/actions/declared-offers.js').Home} home */
   constructor(element, home) {
     this.element = element;
     this.home = home;

@@ -11,7 +11,7 @@ import { OWN, isHome } from '../runs.js';
 import { entryOf, setScreen } from '../screens.js';
 import { setText, show } from '../../view/dom.js';
 
-/** @typedef {import('../../element/declared-offers.js').Home} Home */
+/** @typedef {import('../../element/actions/declared-offers.js').Home} Home */
 
 const DRAW_EVERY_MS = 500;
 

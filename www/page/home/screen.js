@@ -3,7 +3,7 @@
 import { byId } from '../by-id.js';
 import { h, once, setAttribute } from '../../view/dom.js';
 
-/** @typedef {import('../../element/declared-offers.js').Home} Home */
+/** @typedef {import('../../element/actions/declared-offers.js').Home} Home */
 
 const PACKAGE = new URL('../../../pkg/', import.meta.url);
 

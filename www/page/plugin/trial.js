@@ -3,7 +3,7 @@
  * run and is compared with it, until the user changes the run itself.
  */
 
-import { explainedOn } from '../../element/failures.js';
+import { explainedOn } from '../../element/failure/failures.js';
 import { whatRuns, withLine } from '../../engine/fallbacks.js';
 import { actionsIn } from '../../engine/script.js';
 import { replay, withJournal } from '../../run/journal.js';
