@@ -6,9 +6,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { cards } from '../../www/engine/cores.js';
-import { emptyCatalog, groupsOf, storiesIn } from '../../www/page/catalog.js';
-import { filterGroups } from '../../www/page/picker.js';
-import { brokenScript } from '../../www/page/stories.js';
+import { emptyCatalog, groupsOf, storiesIn } from '../../www/page/library/catalog.js';
+import { filterGroups } from '../../www/page/library/picker.js';
+import { brokenScript } from '../../www/page/library/stories.js';
 import { replayWith } from '../../www/run/replay.js';
 import { allScenarios } from '../../xtask/build/scenarios.mjs';
 import { allTours } from '../../xtask/build/tours.mjs';

@@ -2,7 +2,7 @@
  * Adds the reader's progress to the contents page, which xtask/build/course.mjs writes. The page works without it.
  */
 
-import { chaptersDone, starsWon } from './guide-progress.js';
+import { chaptersDone, starsWon } from './guides/guide-progress.js';
 import { guideAddress } from '../run/address.js';
 import { starWords } from '../text/missions.js';
 

@@ -1,22 +1,22 @@
 /** What the page adds to the element's drawer: the script's editor, the checker, and in its place the code of a plug-in. */
 
 import { byId } from './by-id.js';
-import { createChecking } from './checking.js';
-import { readCoreQuery } from './core-query.js';
-import { createEditor } from './editor.js';
+import { createChecking } from './checker/checking.js';
+import { readCoreQuery } from './runs/core-query.js';
+import { createEditor } from './editor/editor.js';
 import { inRun } from './in-run.js';
-import { createPlugins } from './plugins.js';
+import { createPlugins } from './plugin/plugins.js';
 import { showsTrace } from '../element/scene.js';
 import { ownPlugin } from '../run/plugin-code.js';
 import { sendCommand } from '../view/guide.js';
 
-/** @typedef {ReturnType<typeof import('./draft.js').loadDraft>} Draft */
+/** @typedef {ReturnType<typeof import('./editor/draft.js').loadDraft>} Draft */
 /**
  * @typedef {Pick<import('./lab-page.js').Parts, 'runs' | 'navigation' | 'editor'> &
  *   Pick<Parameters<typeof createChecking>[0], 'takeMission' | 'copyLink' | 'notify'>} Page
  */
 
-/** @param {import('./runs.js').Runs} runs @param {Draft} draft @param {(words: string) => void} warn */
+/** @param {import('./runs/runs.js').Runs} runs @param {Draft} draft @param {(words: string) => void} warn */
 export function createScriptEditor(runs, draft, warn) {
   return createEditor({
     container: byId('editor'),
@@ -112,7 +112,7 @@ export class Drawers {
     this.checking.open(tool === 'rules');
   }
 
-  /** Follows the shown run. @param {import('./runs.js').Run} run @param {import('../engine/messages.js').Lab} lab */
+  /** Follows the shown run. @param {import('./runs/runs.js').Run} run @param {import('../engine/messages.js').Lab} lab */
   show(run, lab) {
     const { editor } = this.#page;
     const { element, draft, isEdited } = run;

@@ -2,13 +2,13 @@
 
 import { createLooks, createSheet } from './appearance.js';
 import { byId } from './by-id.js';
-import { CONTENTS } from './catalog.js';
+import { CONTENTS } from './library/catalog.js';
 import { loadHomes } from './home/screen.js';
-import { screenOf } from './screens.js';
+import { screenOf } from './runs/screens.js';
 import { transportsOf } from './settings.js';
 import { h, setAttribute } from '../view/dom.js';
 
-/** @param {import('./runs.js').Runs} runs */
+/** @param {import('./runs/runs.js').Runs} runs */
 export function createHeader(runs) {
   const applyLooks = createLooks({ theme: byId('theme'), size: byId('size') }, () => runs.shown().element);
   createSheet({ opener: byId('set-up'), sheet: byId('more-tools'), ends: byId('ends') });

@@ -3,29 +3,29 @@
  */
 
 import '../element.js';
-import { createAutosave } from './autosave.js';
+import { createAutosave } from './storage/autosave.js';
 import { byId } from './by-id.js';
-import { emptyCatalog, fetchScenarios } from './catalog.js';
-import { loadDraft } from './draft.js';
+import { emptyCatalog, fetchScenarios } from './library/catalog.js';
+import { loadDraft } from './editor/draft.js';
 import { Drawers, createScriptEditor } from './drawers.js';
-import { listenToFiles, openServedRun } from './files.js';
-import { leaveGuide, restart, resumeGuide, takeMission, takeSlides, takeTour } from './guides.js';
+import { listenToFiles, openServedRun } from './runs/files.js';
+import { leaveGuide, restart, resumeGuide, takeMission, takeSlides, takeTour } from './guides/guides.js';
 import { createHeader, enableHeader } from './header.js';
 import { HomeScreen } from './home/index.js';
 import { loadHomes, untilFirstTable } from './home/screen.js';
 import { moveInto } from './in-run.js';
-import { LibraryMenu, plainScenario, scenarioOf } from './library-menu.js';
-import { Navigation } from './navigation.js';
+import { LibraryMenu, plainScenario, scenarioOf } from './library/library-menu.js';
+import { Navigation } from './runs/navigation.js';
 import { createNotices } from './notices.js';
-import { startRouter } from './router.js';
-import { FIRST_LESSON } from './routes.js';
-import { OWN, createRuns } from './runs.js';
-import { entryOf, screenOf, setScreen } from './screens.js';
+import { startRouter } from './runs/router.js';
+import { FIRST_LESSON } from './runs/routes.js';
+import { OWN, createRuns } from './runs/runs.js';
+import { entryOf, screenOf, setScreen } from './runs/screens.js';
 import { drawSettings, listenToSettings } from './settings.js';
-import { createSharing } from './sharing.js';
-import { createSources } from './sources.js';
-import { createStoryLinks } from './stories.js';
-import { listenToTurningKeys } from './turning.js';
+import { createSharing } from './share/sharing.js';
+import { createSources } from './runs/sources.js';
+import { createStoryLinks } from './library/stories.js';
+import { listenToTurningKeys } from './guides/turning.js';
 import { provideHomes } from '../run/homes.js';
 import { isLink } from '../run/link.js';
 import { ownPlugin } from '../run/plugin-code.js';
@@ -33,9 +33,9 @@ import { ownPlugin } from '../run/plugin-code.js';
 /**
  * Each part names those that it needs.
  * @typedef {object} Parts
- * @property {import('./runs.js').Runs} runs
+ * @property {import('./runs/runs.js').Runs} runs
  * @property {Navigation} navigation
- * @property {import('./catalog.js').Catalog} catalog
+ * @property {import('./library/catalog.js').Catalog} catalog
  * @property {ReturnType<typeof createScriptEditor>} editor
  * @property {Drawers} drawers
  * @property {ReturnType<typeof createAutosave>} autosave
@@ -61,7 +61,7 @@ const draft = loadDraft();
 const editor = createScriptEditor(runs, draft, warn);
 const navigation = new Navigation(runs, editor, () => void showRun());
 
-/** @type {import('./guides.js').Page} */
+/** @type {import('./guides/guides.js').Page} */
 const guided = {
   runs,
   navigation,

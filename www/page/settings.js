@@ -1,7 +1,7 @@
 /** The settings that open another run: protocol, transport, number of nodes and seed. */
 
 import { byId } from './by-id.js';
-import { OWN } from './runs.js';
+import { OWN } from './runs/runs.js';
 import { showsTrace } from '../element/scene.js';
 import { withTransport } from '../engine/fallbacks.js';
 import { lineOf, linesWithout, textOf } from '../engine/script.js';

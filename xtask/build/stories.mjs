@@ -13,7 +13,7 @@ import { SCENARIOS } from './scenario-folders.mjs';
 
 /**
  * @param {string} folder
- * @returns {[id: string, story: import('../../www/page/catalog.js').Story][]}
+ * @returns {[id: string, story: import('../../www/page/library/catalog.js').Story][]}
  */
 export function storiesOf(folder) {
   const file = path.join(SCENARIOS, folder, 'STORIES');

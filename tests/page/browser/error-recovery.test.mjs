@@ -69,7 +69,7 @@ for (const [what, response] of /** @type {[string, {status: number, contentType:
 eachBrowser(
   'a truncated page script is reported',
   async ({ open, intercept }) => {
-    const restore = failResponse(intercept, 'page/runs.js', { status: 404 });
+    const restore = failResponse(intercept, 'page/runs/runs.js', { status: 404 });
     const page = await open(PLAIN);
     await poll(() => page.$eval('#diagnostic', (panel) => panel.checkVisibility() && panel.textContent)).equal(
       'A part of this page could not be loaded. Try again',

@@ -23,7 +23,7 @@ async function withTexts({ browser, url }, check) {
 
 eachBrowser.both('the page reads long runs from its store', async (scene) => {
   const areWhole = await withTexts(scene, async () => {
-    const { load, put } = await import('/www/page/store.js');
+    const { load, put } = await import('/www/page/storage/store.js');
     for (const [key, text] of window.texts.entries()) await put({ [key]: { format: 1, text, savedAt: 1 } });
     const entries = await load();
     return window.texts.map((text, key) => entries.get(String(key)).text === text);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { readCoreQuery } from '../../../www/page/core-query.js';
+import { readCoreQuery } from '../../../www/page/runs/core-query.js';
 
 /** @param {string} core */
 const read = (core, page = 'https://lab.test/page/') => readCoreQuery(`${page}?core=${encodeURIComponent(core)}`);

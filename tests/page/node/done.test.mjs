@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { chaptersDone, noteChapter, noteStars, starsWon } from '../../../www/page/guide-progress.js';
+import { chaptersDone, noteChapter, noteStars, starsWon } from '../../../www/page/guides/guide-progress.js';
 import { allTours } from '../../../xtask/build/tours.mjs';
 
 let stored = 'damaged';

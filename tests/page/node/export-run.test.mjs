@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { toItf } from '../../support/checker.mjs';
 import { isTrace } from '../../../www/engine/fallbacks.js';
-import { csvOf, jsonLinesOf, mermaidOf, shiVizOf } from '../../../www/page/export-run.js';
+import { csvOf, jsonLinesOf, mermaidOf, shiVizOf } from '../../../www/page/share/export-run.js';
 import { openLab } from '../../support/core.mjs';
 import { readCsv } from '../../support/csv.mjs';
 

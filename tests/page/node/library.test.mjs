@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { missionEntry, scenarioEntry, search, tourEntry } from '../../../www/page/library.js';
+import { missionEntry, scenarioEntry, search, tourEntry } from '../../../www/page/library/library.js';
 import { allMissions } from '../../../xtask/build/missions.mjs';
 import { allTours } from '../../../xtask/build/tours.mjs';
 

@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { overTimeCells } from '../../../www/page/over-time-cells.js';
+import { overTimeCells } from '../../../www/page/share/over-time-cells.js';
 import { openLab } from '../../support/core.mjs';
 
 /** The final rows of a Raft run, one line each. @param {string} script */

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { aimAtPauses, dropAim } from '../../../www/element/playback/goal.js';
-import { minorMarks } from '../../../www/page/slides.js';
+import { minorMarks } from '../../../www/page/share/slides.js';
 import { createPlayback } from '../../../www/run/playback.js';
 import { createQueue } from '../../../www/run/queue.js';
 import { mostImportant } from '../../../www/text/slides.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { filterGroups } from '../../../www/page/picker.js';
+import { filterGroups } from '../../../www/page/library/picker.js';
 
 const entry = (/** @type {string} */ id, /** @type {string} */ words, search = '') => ({ id, words, search });
 const GROUPS = [

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { rankOf } from '../../../www/page/code.js';
-import { rangeOf } from '../../../www/page/problems.js';
+import { rankOf } from '../../../www/page/editor/code.js';
+import { rangeOf } from '../../../www/page/editor/problems.js';
 
 /**
  * The part of a text that a diagnostic is about.

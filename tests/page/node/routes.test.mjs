@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { routeOf } from '../../../www/page/routes.js';
+import { routeOf } from '../../../www/page/runs/routes.js';
 
 it('an address alone decides its route', () => {
   const routes = {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { actionsIn } from '../../../www/engine/script.js';
-import { suspectedRules } from '../../../www/page/checker-form.js';
+import { suspectedRules } from '../../../www/page/checker/checker-form.js';
 import { usualRequest } from '../../../www/element/actions/usual-offers.js';
 import { rulesOff } from '../../../www/text/enabled-rules.js';
 import { secondSideOf } from '../../../www/view/partition.js';

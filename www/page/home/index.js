@@ -7,8 +7,8 @@ import { HomeCluster } from './cluster.js';
 import { forgetCluster, keepCluster, keptCluster } from './kept.js';
 import { homePart, loadHomes } from './screen.js';
 import { inRun } from '../in-run.js';
-import { OWN, isHome } from '../runs.js';
-import { entryOf, setScreen } from '../screens.js';
+import { OWN, isHome } from '../runs/runs.js';
+import { entryOf, setScreen } from '../runs/screens.js';
 import { setText, show } from '../../view/dom.js';
 
 /** @typedef {import('../../element/actions/declared-offers.js').Home} Home */

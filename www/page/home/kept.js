@@ -3,7 +3,7 @@
  * go with it, so a new visit starts on real workers, and the library does not fill up with them.
  */
 
-import { isSaving, setSetting, setting } from '../store.js';
+import { isSaving, setSetting, setting } from '../storage/store.js';
 import { captureRun } from '../../run/capture.js';
 import { readRecord } from '../../run/record.js';
 

@@ -103,7 +103,7 @@ function rangeOf(text, number) {
   return { from: to - (lines.at(-1) ?? '').trimStart().length, to };
 }
 
-/** @param {import('../plugins.js').Tools['createScriptField']} createScriptField @param {() => void} onInput */
+/** @param {import('./plugins.js').Tools['createScriptField']} createScriptField @param {() => void} onInput */
 export function createPane(createScriptField, onInput) {
   const parts = createParts();
   const { container, buttons, field, host, status, search } = parts;
@@ -114,7 +114,7 @@ export function createPane(createScriptField, onInput) {
     onInput,
     onFrame() {},
     look: { label: 'Protocol code', complete: async () => [], hasFrames: false },
-    loadLanguage: async () => (await import('../code-javascript.js')).JAVASCRIPT,
+    loadLanguage: async () => (await import('../editor/code-javascript.js')).JAVASCRIPT,
   });
   /** @param {number} line */
   function goTo(line) {

@@ -51,7 +51,7 @@ export function qualified(search, text, isFailing) {
 }
 
 /**
- * @param {import('../plugins.js').Page} page
+ * @param {import('./plugins.js').Page} page
  * @param {import('./session.js').Session} session
  * @param {Searching} searching
  */

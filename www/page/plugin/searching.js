@@ -65,7 +65,7 @@ export function createSearching({ onChange, onFound }) {
     try {
       const [{ searchPlugin }, { memoryLimit }] = await Promise.all([
         import('./search.js'),
-        import('../checker-form.js'),
+        import('../checker/checker-form.js'),
       ]);
       const protocol = await withLab({ plugin, signal }, (lab) => lab);
       const script = await firstFailing(

@@ -2,14 +2,14 @@
 
 import { messageOf } from '../../run/open.js';
 import { sendCommand } from '../../view/guide.js';
-import { readCoreQuery } from '../core-query.js';
+import { readCoreQuery } from '../runs/core-query.js';
 import { withoutMap } from './bundle.js';
 import { createPane } from './pane.js';
 import { createDrafts, createStore } from './store.js';
 import { comparisonOf, tryOut } from './trial.js';
 
 /** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
-/** @typedef {import('../plugins.js').Page} Page */
+/** @typedef {import('./plugins.js').Page} Page */
 /** @typedef {ReturnType<typeof createSession>} Session */
 /**
  * @typedef {object} State
@@ -64,7 +64,7 @@ function placed(error) {
 
 /**
  * @param {Page} page
- * @param {import('../plugins.js').Tools} tools
+ * @param {import('./plugins.js').Tools} tools
  * @param {{onEdit: () => void, onChange: () => void}} listener
  */
 export function createSession(page, { SAVED, createScriptField }, { onEdit, onChange }) {

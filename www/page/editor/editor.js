@@ -1,0 +1,137 @@
+/**
+ * The script editor: shows the script of the shown run, keeps the user's draft, and checks a script before it is run.
+ */
+
+import { pageCore } from '../runs/core-query.js';
+import { diagnosticOf, loadEngine, messageOf } from '../../run/open.js';
+import { createDraftSaver } from './draft.js';
+import { createProblems } from './problems.js';
+import { createScriptField } from './script-field.js';
+
+/** @typedef {import('../../engine/messages.js').Lab} Lab */
+
+/**
+ * @param {object} options
+ * @param {HTMLElement} options.container
+ * @param {HTMLTextAreaElement} options.field
+ * @param {HTMLElement} options.host - for the code editor, once it has loaded
+ * @param {HTMLElement} options.list - for the problems in the text
+ * @param {HTMLElement} options.undo - the button that restores a replaced text
+ * @param {HTMLElement} options.diagnostic
+ * @param {() => Lab | null} options.lab - returns the current run's lab
+ * @param {(frame: number) => void} options.onFrame - the user asks for the frame that a line produced
+ * @param {Omit<Parameters<typeof createDraftSaver>[0], 'onRestore'>} options.drafts
+ */
+export function createEditor({ container, field, host, list, undo, diagnostic, lab, onFrame, drafts }) {
+  /** The script that the current run was opened with. */
+  let own = '';
+  /** Whether that script is the user's work, and so worth keeping even if it is unchanged. */
+  let isOwnEdited = false;
+  const saveDraft = createDraftSaver({ ...drafts, onRestore: (text) => script.put(text) });
+  const onInput = () => {
+    keep();
+    problems.checkSoon();
+  };
+  const script = createScriptField({ field, host, undo, onInput, onFrame });
+  if (drafts.draft?.isShown) script.begin(drafts.draft.text);
+  const problems = createProblems(list, script);
+  const isShown = () => !container.hidden && script.text() === own;
+  /** @type {ReturnType<typeof import('./progress.js').createProgress> | null} */
+  let progress = null;
+
+  function keep() {
+    saveDraft(script.text() !== own || isOwnEdited ? script.text() : null, !container.hidden);
+  }
+
+  /** Loaded when the editor first opens. */
+  async function loadProgress() {
+    const { createProgress } = await import('./progress.js');
+    progress ??= createProgress({ script, lab, isShown, showError });
+    return progress;
+  }
+
+  /** @param {boolean} isOpen */
+  function open(isOpen) {
+    container.hidden = !isOpen;
+    keep();
+    if (!isOpen) return;
+    script.focus();
+    void Promise.all([loadProgress(), script.improve()]).then(([{ follow }]) => follow());
+    void problems.check();
+  }
+
+  /**
+   * Shows the current run's script.
+   * @param {string} text
+   * @param {string | null} draft - the unsaved text from when that run was last shown
+   * @param {boolean} isEdited - whether the user wrote the run's script
+   */
+  function show(text, draft, isEdited) {
+    own = text;
+    isOwnEdited = text !== '' && (isEdited || draft === text);
+    script.begin(draft ?? text);
+    keep();
+    diagnostic.hidden = true;
+    if (!container.hidden) void problems.check();
+    progress?.follow();
+  }
+
+  /** @param {{message: string, detail: import('../../engine/messages.js').Diagnostic | null}} error */
+  function showError({ message, detail }) {
+    diagnostic.textContent = message;
+    diagnostic.hidden = false;
+    if (detail?.line && !container.hidden) problems.go(detail);
+  }
+
+  /**
+   * Validates a script by opening it in a temporary lab, and shows any error.
+   * @param {string} text
+   * @returns {Promise<boolean>} whether it can be run
+   */
+  async function check(text) {
+    try {
+      const { openLab } = await loadEngine();
+      // An invalid script must not replace the shown run.
+      (await openLab(text, { engine: 'in-page', core: pageCore() })).dispose();
+      return true;
+    } catch (error) {
+      const detail = diagnosticOf(error);
+      const where = detail?.line ? `Line ${detail.line}${detail.column ? `, column ${detail.column}` : ''}: ` : '';
+      // A position is only useful while the text is visible.
+      showError({ message: (container.hidden ? '' : where) + messageOf(error), detail });
+      return false;
+    }
+  }
+
+  dismissOnReturn(diagnostic, lab);
+  container.addEventListener('keydown', (event) => {
+    if (event.key !== 'F8') return;
+    event.preventDefault();
+    problems.selectNext();
+  });
+
+  return {
+    open,
+    isOpen: () => !container.hidden,
+    text: script.text,
+    draft: () => (script.text() === own ? null : script.text()),
+    put: script.put,
+    show,
+    showError,
+    check,
+    follow: () => progress?.follow(),
+    upToCaret: async () => (await loadProgress()).upToCaret(),
+  };
+}
+
+/**
+ * The error message covers the run, so interacting with the run dismisses it.
+ * @param {HTMLElement} diagnostic
+ * @param {() => Lab | null} lab
+ */
+function dismissOnReturn(diagnostic, lab) {
+  const dismiss = (/** @type {Event} */ { target }) => {
+    if (lab() && target instanceof Element && target.closest('main')) diagnostic.hidden = true;
+  };
+  for (const type of ['pointerdown', 'keydown']) document.addEventListener(type, dismiss);
+}

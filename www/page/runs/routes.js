@@ -1,0 +1,41 @@
+/**
+ * What an address opens. That never depends on what was shown before, so a click and a link from outside agree.
+ */
+
+import { isGuideAddress } from '../../run/address.js';
+import { isLink } from '../../run/link.js';
+import { SHORT_ID } from '../../run/short-id.js';
+
+/**
+ * `name` is a protocol's key for `home`, '' for the first one. `guide` is a lesson, a mission or a talk. `query` is the
+ * run of `?core=`, `?plugin=` or `?src=`.
+ * @typedef {{kind: 'home' | 'story' | 'broken' | 'guide' | 'scenario' | 'live' | 'link' | 'query' | 'unknown',
+ *   name: string}} Route
+ */
+
+/** The first lesson of the course. Its scenario's address opens it too. */
+export const FIRST_LESSON = { id: 'raft/1-first-steps', scenario: 'raft/story-first-steps' };
+
+/** Follows a story's id in the address of that story without its rules. */
+export const BROKEN = '/broken';
+
+/**
+ * index.html repeats the rule for `home`.
+ * @param {{hash: string, search: string}} address
+ * @param {string[]} stories - their ids
+ * @returns {Route}
+ */
+export function routeOf({ hash, search }, stories) {
+  const name = hash.slice(1);
+  const [isHome, key = ''] = /^home(?:\/(.*))?$/.exec(name) ?? [];
+  if (isHome) return { kind: 'home', name: key };
+  if (name === '') return { kind: /[?&](core|plugin|src)=/.test(search) ? 'query' : 'home', name };
+  if (isLink(hash)) return { kind: 'link', name };
+  if (isGuideAddress(hash)) return { kind: 'guide', name };
+  if (name === FIRST_LESSON.scenario) return { kind: 'guide', name: FIRST_LESSON.id };
+  if (name === 'live') return { kind: 'live', name };
+  if (stories.includes(name)) return { kind: 'story', name };
+  const broken = stories.find((id) => id + BROKEN === name);
+  if (broken) return { kind: 'broken', name: broken };
+  return { kind: /^[\w-]+\/[\w-]+$/.test(name) || SHORT_ID.test(name) ? 'scenario' : 'unknown', name };
+}

@@ -1,0 +1,113 @@
+/**
+ * Collects what the *Share* menu's text files need from a lab. `text/exports.js` and `text/tables.js` have the formats.
+ */
+
+import { showsTrace } from '../../element/scene.js';
+import { toJsonLines, toMermaid, toShiViz } from '../../text/exports.js';
+import { toCsv } from '../../text/tables.js';
+
+/** @typedef {import('../../engine/messages.js').Lab} Lab */
+/** A file that covers the frames `from` to `to`. @typedef {{text: string, from: number, to: number}} Excerpt */
+
+/** The most frames and messages in a diagram. */
+export const DIAGRAM = { frames: 40, messages: 160 };
+/** The most frames and messages in a ShiViz log. The lab does not look further back for messages. */
+const LOG = { frames: 2_000, messages: 1_000 };
+/** The most story lines that the lab returns per call. */
+const PAGE_LINES = 1_000;
+
+/** All key moments of the shown branch. @param {Lab} lab */
+export function keyMomentsOf(lab) {
+  /** @type {import('../../engine/messages.js').Moment[]} */
+  const moments = [];
+  const { keys } = lab.status();
+  while (moments.length < keys) {
+    const more = lab.overTime(moments.length, keys - moments.length);
+    if (more.length === 0) break;
+    moments.push(...more);
+  }
+  return moments;
+}
+
+/** The table at each key moment. A trace has no times, and its first state is part of its data. @param {Lab} lab */
+function tablesOf(lab) {
+  const isTrace = showsTrace(lab);
+  const frames = keyMomentsOf(lab).map(({ frame }) => frame);
+  return (isTrace ? [0, ...frames] : frames).map((frame) => {
+    const { timeMs, sentence, rows } = lab.frame({ frame });
+    return { frame, timeMs: isTrace ? null : timeMs, sentence, rows };
+  });
+}
+
+/** One row per node and key moment. @param {Lab} lab */
+export function csvOf(lab) {
+  const rows = tablesOf(lab).flatMap(({ frame, timeMs, sentence, rows }) =>
+    rows.map(({ name, status, cells }) => [
+      `${frame}`,
+      `${timeMs ?? ''}`,
+      sentence,
+      name,
+      status,
+      ...cells.map(({ text }) => text),
+    ]),
+  );
+  const heads = ['frame', 'time_ms', 'what happened', 'node', 'status', ...columnNamesOf(lab)];
+  return toCsv([heads, ...rows]);
+}
+
+/** @param {Lab} lab */
+export function jsonLinesOf(lab) {
+  return toJsonLines(tablesOf(lab), columnNamesOf(lab));
+}
+
+/** The columns' ids, numbered where one is taken: a protocol and its transport may share an id. @param {Lab} lab */
+function columnNamesOf(lab) {
+  const taken = new Set(['frame', 'time_ms', 'node', 'status']);
+  return lab.setup.columns.map(({ id }) => {
+    let name = id;
+    for (let number = 2; taken.has(name); number += 1) name = `${id}_${number}`;
+    taken.add(name);
+    return name;
+  });
+}
+
+/**
+ * Exports the run up to the current frame, as far back as all messages are known. A trace without messages is exported
+ * whole.
+ * @param {Lab} lab
+ * @returns {Excerpt}
+ */
+export function shiVizOf(lab) {
+  const { frame, rows } = lab.frame();
+  if (showsTrace(lab) && lab.setup.kinds.length === 0) {
+    // Such a trace does not record which node acted, so every changed row gets an event.
+    const events = keyMomentsOf(lab).flatMap(({ frame, sentence, cells }) =>
+      cells.map(({ node }) => ({ frame, node, sentence })),
+    );
+    return { text: toShiViz(events, [], rows), from: 1, to: lab.status().frames };
+  }
+  const messages = lab.messages(LOG.messages);
+  const known = messages.length < LOG.messages ? 1 : (messages[0]?.sentFrame ?? 0) + 1;
+  const from = Math.max(1, frame - LOG.frames + 1, known);
+  return { text: toShiViz(storyOf(lab, from, frame), messages, rows), from, to: frame };
+}
+
+/**
+ * Exports the last frames up to the current one.
+ * @param {Lab} lab
+ * @returns {Excerpt}
+ */
+export function mermaidOf(lab) {
+  const { frame, rows } = lab.frame();
+  const from = Math.max(1, frame - DIAGRAM.frames + 1);
+  return { text: toMermaid(storyOf(lab, from, frame), lab.messages(DIAGRAM.messages), rows), from, to: frame };
+}
+
+/** @param {Lab} lab @param {number} from @param {number} to - inclusive */
+function storyOf(lab, from, to) {
+  /** @type {import('../../engine/messages.js').StoryLine[]} */
+  const story = [];
+  for (let next = from; next <= to; next += PAGE_LINES)
+    story.push(...lab.story(next, Math.min(PAGE_LINES, to + 1 - next)));
+  return story;
+}

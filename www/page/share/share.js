@@ -1,0 +1,403 @@
+/**
+ * The Share menu, loaded on first use: links, the embed dialog, tables, pictures, slides and exports.
+ */
+
+import { freshColumns, noteUsedColumns, shownColumns } from '../../element/table/columns.js';
+import { clockOf, showsTrace, nameOf } from '../../element/scene.js';
+import { writeItf } from '../../engine/checker.js';
+import { captureRun } from '../../run/capture.js';
+import { linkAt } from '../../run/link.js';
+import { toSlides } from '../../text/slides.js';
+import { cellsOf } from '../../text/tables.js';
+import { fetchCss } from '../../view/css.js';
+import { h } from '../../view/dom.js';
+import { openEmbed, openMissionEmbed } from './embed.js';
+import { DIAGRAM, csvOf, jsonLinesOf, keyMomentsOf, mermaidOf, shiVizOf } from './export-run.js';
+import { overTimeCells } from './over-time-cells.js';
+import { fillSlides } from './slides.js';
+
+/** A scenario is recorded up to this frame when the user chooses among its moments. */
+const AHEAD_MAX = 300;
+
+/** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
+/** @typedef {import('../../engine/messages.js').Lab} Lab */
+/** @typedef {import('../../run/journal.js').JournalledLab} JournalledLab */
+
+const PICTURE_MESSAGES = 80;
+
+/**
+ * @typedef {object} Page
+ * @property {() => ConsensusLab} shown
+ * @property {() => string} scenario - the current scenario's id, or '' if the run was modified
+ * @property {(text: string) => Promise<boolean>} copy
+ * @property {() => Promise<void>} copyLink
+ * @property {(words: string) => void} notify
+ * @property {() => string} address - a URL for the run that is short enough to type from a printout
+ * @property {() => void} present
+ */
+
+/**
+ * The columns that the table shows at any of these frames.
+ * @param {Lab} lab
+ * @param {import('../../engine/messages.js').Frame[]} frames
+ */
+function columnsOf(lab, frames) {
+  const shown = freshColumns();
+  const scenes = frames.map((frame) => /** @type {any} */ ({ lab, model: { frame }, shown }));
+  scenes.forEach(noteUsedColumns);
+  return [...new Set(scenes.flatMap((scene) => shownColumns(scene)))].sort((a, b) => a - b);
+}
+
+/**
+ * Converts a frame to the figure renderer's input format.
+ * @param {Lab} lab
+ * @param {import('../../engine/messages.js').Frame} frame
+ * @param {import('../../engine/messages.js').Message[]} [messages]
+ */
+function snapshotOf({ setup }, frame, messages = []) {
+  return { ...frame, columns: setup.columns, messages, story: [] };
+}
+
+/**
+ * A table with typed cells.
+ * @param {Lab} lab
+ * @param {import('../../engine/messages.js').Frame} frame
+ * @param {number[]} shown
+ */
+function typedCells(lab, frame, shown) {
+  return { ...cellsOf(lab.setup, frame, shown), snapshot: snapshotOf(lab, frame), shown };
+}
+
+/** The data about the current frame that all export formats share. @param {ConsensusLab} element */
+async function momentOf(element) {
+  const lab = await element.ready;
+  const frame = lab.frame();
+  return {
+    lab,
+    frame,
+    title: frame.branch === 0 ? lab.setup.title : `${lab.setup.title} (branch “${nameOf(lab.status(), frame.branch)}”)`,
+    cells: cellsOf(lab.setup, frame, columnsOf(lab, [frame])),
+    words: `${clockOf(lab)(frame.timeMs)}: ${frame.sentence}`,
+  };
+}
+
+/**
+ * Imported on first use: tours and the checker are bundled with this file, and must not wait for the editor's module.
+ * @type {typeof import('../../engine/editor.js').render}
+ */
+const render = async (use) => (await import('../../engine/editor.js')).render(use);
+
+/** @param {ConsensusLab} element */
+async function markdown(element) {
+  const { title, cells, words } = await momentOf(element);
+  const text = await render(
+    ({ escapeMarkdown, tableMarkdown }) =>
+      `**${escapeMarkdown(title.trim())}**, ${escapeMarkdown(words)}\n\n${tableMarkdown(cells)}`,
+  );
+  return `${text}\n[Open this moment](${await element.toURL()})\n`;
+}
+
+/** @param {import('../../text/tables.js').Cells} cells */
+function toHtml(cells) {
+  return render(({ tableHtml }) => tableHtml(cells));
+}
+
+/** Exports the whole branch as ITF, with one state per frame. @param {ConsensusLab} element */
+async function itf(element) {
+  const lab = await element.ready;
+  // The checker's module writes ITF, and is built without the socket layer to keep it small.
+  if (lab.setup.transport === 'sockets' && !lab.setup.core)
+    throw new Error('The page cannot write ITF for a run over sockets. Save the script, and use “run --itf”.');
+  return writeItf({ script: element.script, frames: lab.status().frames, core: lab.setup.core });
+}
+
+/** The file that the page and `consensus-lab run` open again. @param {ConsensusLab} element */
+async function savedRun(element) {
+  await element.pause();
+  const lab = /** @type {JournalledLab} */ (await element.ready);
+  const written = captureRun(lab, { isFree: element.isFree, address: '', ...element.shownView });
+  if ('error' in written) throw new Error(`This run cannot be saved: ${written.error}.`);
+  return written.text;
+}
+
+/** @param {Page} page */
+async function embed({ shown, scenario, copy }) {
+  const element = shown();
+  await element.pause();
+  const lab = await element.ready;
+  const address = element.hasAttribute('data-story') ? undefined : element.dataset['address'];
+  const link = address ? new URL(address, location.href).href : await element.toURL();
+  if (address && element.querySelector(':scope > .mission')) return openMissionEmbed(link, copy);
+  const source = new URL('../../element.js', location.href).href;
+  const run = { title: lab.setup.title, source, scenario: scenario(), script: element.script, tour: address?.slice(1) };
+  const figureOf = async (/** @type {Lab} */ from, /** @type {number} */ at) => {
+    const frame = from.frame({ frame: at });
+    const table = await toHtml(cellsOf(from.setup, frame, columnsOf(from, [frame])));
+    const fingerprint = /** @type {JournalledLab} */ (from).fingerprints.at(frame.branch, frame.frame);
+    return { frame: at, table, link: address ? link : await linkAt(link, { frame: at, fingerprint }) };
+  };
+  await openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, figureOf, recordAhead, copy });
+}
+
+/** Draws the shown moment as SVG. @typedef {(element: ConsensusLab, address: string) => Promise<string>} Draw */
+
+/** @type {Draw} */
+async function table(element, address) {
+  const { lab, frame, title, words } = await momentOf(element);
+  const cells = typedCells(lab, frame, columnsOf(lab, [frame]));
+  return render(({ tableSvg }) => tableSvg(cells, { title, caption: words, url: address }));
+}
+
+/** @type {Draw} */
+async function overTime(element, address) {
+  const { lab, title } = await momentOf(element);
+  const { cells, words } = overTimeCells(lab);
+  return render(({ tableSvg }) => tableSvg(cells, { title, caption: words, url: address }));
+}
+
+/** The key moments as sentences, one per line. @param {ConsensusLab} element */
+async function sentences(element) {
+  const lab = await element.ready;
+  const lines = keyMomentsOf(lab).map(({ timeMs, sentence }) => `${clockOf(lab)(timeMs)}: ${sentence}\n`);
+  return `${lab.setup.title}\n\n${lines.join('')}`;
+}
+
+/** @type {Draw} */
+async function picture(element, address) {
+  const { lab, frame, title, words } = await momentOf(element);
+  const snapshot = snapshotOf(lab, frame, lab.messages(PICTURE_MESSAGES));
+  return render(({ pictureSvg }) => pictureSvg(snapshot, { title, caption: words, url: address }));
+}
+
+/** @type {Draw} */
+async function spaceTime(element, address) {
+  const { lab, frame, title, words } = await momentOf(element);
+  const from = Math.max(1, frame.frame - DIAGRAM.frames + 1);
+  const story = lab.story(from, frame.frame - from + 1);
+  const snapshot = { ...frame, messages: lab.messages(DIAGRAM.messages), story };
+  return render(({ spaceTimeSvg }) => spaceTimeSvg(snapshot, { title, caption: words, url: address }));
+}
+
+/**
+ * Exports the given frames of the current branch as HTML slides.
+ * @param {ConsensusLab} element
+ * @param {number[]} frames
+ */
+async function slides(element, frames) {
+  const lab = await element.ready;
+  const { frame: shown } = lab.status();
+  const moments = frames.map((number) => {
+    // `messages` reads at the current frame.
+    lab.seek(number);
+    return { frame: lab.frame(), messages: lab.messages(PICTURE_MESSAGES) };
+  });
+  lab.seek(shown);
+  const explanations = await Promise.all(
+    moments.map(({ frame }) => frame.mark === 'failure' && lab.explain(frame.frame)),
+  );
+  const columns = columnsOf(
+    lab,
+    moments.map(({ frame }) => frame),
+  );
+  const made = await render(({ tableHtml, pictureSvg }) =>
+    moments.map(({ frame, messages }, index) => ({
+      explanation: explanations[index] || null,
+      time: clockOf(lab)(frame.timeMs),
+      sentence: frame.sentence,
+      table: tableHtml(typedCells(lab, frame, columns)),
+      columns: columns.length + 1,
+      picture: pictureSvg(snapshotOf(lab, frame, messages), null),
+      notes: frame.reasons.map(({ text }) => text),
+    })),
+  );
+  const [link, css] = await Promise.all([element.toURL(), fetchCss(import.meta.url, 'slides.css')]);
+  return toSlides({ title: lab.setup.title, link, slides: made, start: lab.startFrame() }, css);
+}
+
+/**
+ * Rasterizes an SVG at 2× resolution.
+ * @param {string} svg
+ * @returns {Promise<Blob>}
+ */
+async function toPng(svg) {
+  const image = new Image();
+  const address = URL.createObjectURL(new Blob([svg], { type: 'image/svg+xml' }));
+  try {
+    image.src = address;
+    await image.decode();
+    const canvas = document.createElement('canvas');
+    Object.assign(canvas, { width: image.naturalWidth * 2, height: image.naturalHeight * 2 });
+    canvas.getContext('2d')?.drawImage(image, 0, 0, canvas.width, canvas.height);
+    return await new Promise((done, fail) =>
+      canvas.toBlob((blob) => (blob ? done(blob) : fail(new Error('The picture could not be made.'))), 'image/png'),
+    );
+  } finally {
+    URL.revokeObjectURL(address);
+  }
+}
+
+/** @param {string} name @param {Blob} blob */
+function save(name, blob) {
+  const link = h('a', { href: URL.createObjectURL(blob), download: name });
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 1000);
+}
+
+/** A file name derived from the run's title and frame. @param {ConsensusLab} element @param {string} ending */
+function fileName(element, ending) {
+  const title = (element.lab?.setup.title ?? 'run')
+    .normalize('NFD')
+    .replace(/[^\w]+/g, '-')
+    .toLowerCase();
+  return `${title.replace(/^-|-$/g, '').slice(0, 60)}-${element.frame}.${ending}`;
+}
+
+/**
+ * Saves a file that may cover only part of the run, and says so if it does.
+ * @param {Page} page
+ * @param {string} ending
+ * @param {(lab: Lab) => import('./export-run.js').Excerpt} make
+ */
+async function saveExcerpt({ shown, notify }, ending, make) {
+  const lab = await shown().ready;
+  const { text, from, to } = make(lab);
+  save(fileName(shown(), ending), new Blob([text], { type: 'text/plain' }));
+  const { frames } = lab.status();
+  if (from > 1 || to < frames) notify(`Saved steps ${Math.min(from, to)} to ${to} of ${frames}.`);
+}
+
+/**
+ * The button that replaces the menu's content with the slide picker.
+ * @param {HTMLElement} container
+ * @param {Page} page
+ */
+function slidesEntry(container, { shown, notify }) {
+  const opener = h('button', { type: 'button', text: 'Slides …' });
+  opener.addEventListener('click', async () => {
+    const element = shown();
+    const lab = await recordAhead(element);
+    fillSlides(container, lab, async (frames) => {
+      container.hidePopover();
+      try {
+        const text = await slides(element, frames);
+        save(fileName(element, 'html'), new Blob([text], { type: 'text/html' }));
+        notify('Saved. Arrow keys change the slide, and n shows the notes.');
+      } catch (error) {
+        notify(error instanceof Error ? error.message : String(error));
+      }
+    });
+  });
+  return opener;
+}
+
+/**
+ * @param {HTMLElement} container - the menu's container
+ * @param {Page} page
+ */
+export function fillShare(container, page) {
+  const { shown, copy, notify } = page;
+  const { lab } = shown();
+  // Browsers allow a clipboard write only shortly after the click, so load early. A failed load is retried on use.
+  render(() => {}).catch(() => {});
+  const isOurs = lab === null || !showsTrace(lab);
+  /** @param {string} words @param {() => Promise<unknown> | unknown} go */
+  const entry = (words, go) => {
+    const button = h('button', { type: 'button', text: words });
+    button.addEventListener('click', async () => {
+      container.hidePopover();
+      try {
+        await go();
+      } catch (error) {
+        notify(error instanceof Error ? error.message : String(error));
+      }
+    });
+    return button;
+  };
+  const copied = (/** @type {string} */ what, /** @type {() => Promise<string>} */ make) => async () =>
+    notify((await copy(await make())) ? `Copied ${what}.` : 'Not copied: the browser denied access to the clipboard.');
+  const svg = (/** @type {Draw} */ draw) => async () =>
+    save(fileName(shown(), 'svg'), new Blob([await draw(shown(), page.address())], { type: 'image/svg+xml' }));
+  const png = (/** @type {Draw} */ draw) => async () =>
+    save(fileName(shown(), 'png'), await toPng(await draw(shown(), page.address())));
+  const text =
+    (/** @type {string} */ ending, /** @type {(element: ConsensusLab) => Promise<string>} */ make) => async () =>
+      save(fileName(shown(), ending), new Blob([await make(shown())], { type: 'text/plain' }));
+  const group = (/** @type {string} */ title, /** @type {HTMLElement[]} */ ...buttons) =>
+    h('div', { role: 'group', 'aria-label': title }, h('h2', { text: title }), ...buttons);
+  const exports = h(
+    'details',
+    { open: container.querySelector('details')?.open },
+    h('summary', { text: 'Export' }),
+    group(
+      'Copy the table',
+      entry(
+        'Markdown table',
+        copied('the table as Markdown', () => markdown(shown())),
+      ),
+      entry(
+        'HTML table',
+        copied('the table as HTML', async () => toHtml((await momentOf(shown())).cells)),
+      ),
+    ),
+    group(
+      'Slides and paper',
+      slidesEntry(container, page),
+      entry('Print', () => window.print()),
+    ),
+    group('Save the table', entry('SVG', svg(table)), entry('PNG', png(table))),
+    group('Save the table over time', entry('SVG', svg(overTime)), entry('PNG', png(overTime))),
+    group('Save the picture', entry('SVG', svg(picture)), entry('PNG', png(picture))),
+    group('Save the space-time diagram', entry('SVG', svg(spaceTime)), entry('PNG', png(spaceTime))),
+    group(
+      'Save the whole run',
+      ...(isOurs ? [entry('Run with all branches', text('run.txt', savedRun))] : []),
+      entry('Table (CSV)', async () =>
+        save(fileName(shown(), 'csv'), new Blob([csvOf(await shown().ready)], { type: 'text/csv' })),
+      ),
+      entry('Sentences', text('story.txt', sentences)),
+      entry(
+        'JSON lines',
+        text('jsonl', async ({ ready }) => jsonLinesOf(await ready)),
+      ),
+      ...(isOurs ? [entry('Trace for Quint and Apalache (ITF)', text('itf.json', itf))] : []),
+      entry(
+        isOurs ? 'Script' : 'The file that was opened',
+        text(isOurs ? 'txt' : 'json', async ({ script }) => script),
+      ),
+    ),
+    group(
+      'Save the messages',
+      entry('Log for ShiViz', () => saveExcerpt(page, 'shiviz.log', shiVizOf)),
+      entry('Sequence diagram (Mermaid)', () => saveExcerpt(page, 'mmd', mermaidOf)),
+    ),
+  );
+  container.replaceChildren(
+    group(
+      `Share this ${subjectOf(shown())}`,
+      Object.assign(entry('Copy link', page.copyLink), { id: 'share', className: 'main-button' }),
+      entry('Embed …', () => embed(page)),
+      entry('Present (p)', page.present),
+    ),
+    exports,
+  );
+}
+
+/** What a copied link opens. @param {ConsensusLab} element */
+function subjectOf({ dataset }) {
+  if (!dataset['address']) return 'moment';
+  return 'story' in dataset ? 'story' : 'card';
+}
+
+/**
+ * Records the rest of a scenario, so that its moments can be chosen. The current frame is unchanged.
+ * @param {ConsensusLab} element
+ */
+async function recordAhead(element) {
+  await element.pause();
+  const lab = await element.ready;
+  const { frame, frames } = lab.status();
+  if (element.isFree || showsTrace(lab) || lab.setup.endMs === null || frames >= AHEAD_MAX) return lab;
+  await lab.advance({ untilMs: lab.setup.endMs, eventsMax: AHEAD_MAX - frames });
+  await element.seek(frame);
+  return lab;
+}
