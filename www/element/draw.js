@@ -14,14 +14,14 @@ import { isAssertionAt, isChanged, isScriptsRun, mainFailureOf } from '../run/ma
 import { stepOf } from '../run/steps.js';
 import { verdictOf } from '../run/verdict.js';
 import { button, h, icon, keep, setAttribute, setText, show } from '../view/dom.js';
-import { renderCaption } from '../view/caption.js';
-import { needsHelp, renderHealthBadge, renderHealthReason } from '../view/health.js';
+import { renderCaption } from '../view/cards/caption.js';
+import { needsHelp, renderHealthBadge, renderHealthReason } from '../view/cards/health.js';
 import { renderOutcome } from '../view/outcome.js';
-import { renderStory } from '../view/story.js';
-import { renderViolation } from '../view/violation.js';
+import { renderStory } from '../view/table/story.js';
+import { renderViolation } from '../view/failure/violation.js';
 
 /** @typedef {import('./scene.js').Scene} Scene */
-/** @typedef {import('../view/violation.js').Violation} Violation */
+/** @typedef {import('../view/failure/violation.js').Violation} Violation */
 
 /** A table with at most this many rows takes priority over its caption for space. */
 const FEW_ROWS = 7;

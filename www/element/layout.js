@@ -5,7 +5,7 @@
 
 import { button, h, icon } from '../view/dom.js';
 import { cueScrolling } from '../view/parts/scroll-cue.js';
-import { createPlayerParts } from '../view/player.js';
+import { createPlayerParts } from '../view/bar/player.js';
 
 /** @typedef {import('../view/dom.js').Send} Send */
 /** @typedef {import('../view/dom.js').Tab} Tab */

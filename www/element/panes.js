@@ -11,8 +11,8 @@ export { loadSteps, withViolations } from './failure/failures.js';
 export { drawMode } from './playback/mode.js';
 export { drawOverTime } from './cards/over-time.js';
 export { nextTable } from '../run/tables.js';
-export { scrollTables, scrollToNow } from '../view/over-time.js';
-export { renderTable } from '../view/parts-table.js';
+export { scrollTables, scrollToNow } from '../view/cards/over-time.js';
+export { renderTable } from '../view/table/parts-table.js';
 
 export const loadPaneStyle = () =>
   insertStyle(

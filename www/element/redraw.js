@@ -15,7 +15,7 @@ import { createSkim } from '../run/skim.js';
 import { createThrottle } from '../run/throttle.js';
 import { createViewModel } from '../run/view-model.js';
 import { createStoryLog } from '../run/story-log.js';
-import { NODES_MAX, moveMessages } from '../view/cluster.js';
+import { NODES_MAX, moveMessages } from '../view/picture/cluster.js';
 import { setAttribute } from '../view/dom.js';
 
 /** @import { Needs } from './needs.js' */

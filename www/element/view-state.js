@@ -6,7 +6,7 @@ import { TOOLS, VIEWS } from './layout.js';
 import { choiceFor, restoreComputed } from './table/columns.js';
 import { isOffered, showsHistory, showsTrace } from './scene.js';
 import { claimOf } from '../text/about.js';
-import { NODES_MAX } from '../view/cluster.js';
+import { NODES_MAX } from '../view/picture/cluster.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('./scene.js').Shown} Shown */

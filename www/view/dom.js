@@ -53,7 +53,7 @@
  *   | {do: 'ask', name: string}
  *   | {do: 'strike', frame: number, line: string}
  *   | {do: 'rename', branch: number, name: string}
- *   | {do: 'compare', a: number, b: number, at?: number, search?: import('./compare.js').Search}
+ *   | {do: 'compare', a: number, b: number, at?: number, search?: import('./failure/compare.js').Search}
  *   | {do: 'remove-branch', branch: number, isGone: boolean}
  *   | {do: 'compare-at', at: number}
  *   | {do: 'compare-close'}

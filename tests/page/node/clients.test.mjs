@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { labelOf, lanesOf } from '../../../www/view/clients.js';
+import { labelOf, lanesOf } from '../../../www/view/events/clients.js';
 import { pageOf } from '../../../www/view/parts/calls-page.js';
 
 const call = (words, node, client) => ({ words, node, client, standing: 'done', answer: 'ok', fits: true });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { formsOf, lineOf } from '../../../www/view/faults.js';
+import { formsOf, lineOf } from '../../../www/view/tools/faults.js';
 
 const DATA = {
   standing: [],
@@ -41,7 +41,7 @@ test('a form with no options is not offered', () => {
 
 /**
  * Whether a form can produce a line: fixed words must match, and text fields match anything.
- * @param {import('../../../www/view/faults.js').Form['parts']} parts
+ * @param {import('../../../www/view/tools/faults.js').Form['parts']} parts
  * @param {string} line
  */
 function makes(parts, line) {

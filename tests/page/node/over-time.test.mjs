@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createMarks, eachAction } from '../../../www/run/marks.js';
 import { appended, nextTable, tablesToEnd } from '../../../www/run/tables.js';
-import { cardsInView } from '../../../www/view/over-time.js';
+import { cardsInView } from '../../../www/view/cards/over-time.js';
 import { proseParts } from '../../../www/view/parts/prose.js';
 import { throughHubs } from '../../../www/view/picture/ground.js';
 import { openLab } from '../../support/core.mjs';

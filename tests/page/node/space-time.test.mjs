@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { placeArrows, placeLines } from '../../../www/view/space-time.js';
+import { placeArrows, placeLines } from '../../../www/view/events/space-time.js';
 
 const NODES = [
   { node: 0, name: 'a', status: /** @type {const} */ ('running') },

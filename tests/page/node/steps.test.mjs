@@ -5,7 +5,7 @@ import { explainOnce } from '../../../www/run/explain-once.js';
 import { toSlides } from '../../../www/text/slides.js';
 import { lineWords, stepRows, withFailure } from '../../../www/text/steps.js';
 import { changesShown } from '../../../www/view/parts/step-row.js';
-import { pageOf } from '../../../www/view/steps.js';
+import { pageOf } from '../../../www/view/failure/step-list.js';
 
 const change = (column, before, after) => ({ column, title: column, before, after, isViolating: false });
 

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { render } from '../../../www/engine/editor.js';
 import { cellsOf, toCsv, toEmbed } from '../../../www/text/tables.js';
-import { rowsOf } from '../../../www/view/clients.js';
+import { rowsOf } from '../../../www/view/events/clients.js';
 import { readCsv } from '../../support/csv.mjs';
 import { openRaft } from '../../support/core.mjs';
 

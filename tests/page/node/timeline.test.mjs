@@ -4,7 +4,7 @@ import { pinsOf } from '../../../www/element/playback/timeline.js';
 import { axisOf, momentAt, positionOf } from '../../../www/run/axis.js';
 import { createOutages } from '../../../www/run/outages.js';
 import { placePins } from '../../../www/view/parts/pins.js';
-import { markAt } from '../../../www/view/timeline.js';
+import { markAt } from '../../../www/view/bar/timeline.js';
 
 /** Key moments at these times, ten frames apart. @param {number[]} timesMs */
 const marksAt = (timesMs) => timesMs.map((timeMs, index) => ({ frame: 10 * (index + 1), timeMs }));

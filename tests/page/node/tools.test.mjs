@@ -6,7 +6,7 @@ import { actionsIn } from '../../../www/engine/script.js';
 import { suspectedRules } from '../../../www/page/checker/checker-form.js';
 import { usualRequest } from '../../../www/element/actions/usual-offers.js';
 import { rulesOff } from '../../../www/text/enabled-rules.js';
-import { secondSideOf } from '../../../www/view/partition.js';
+import { secondSideOf } from '../../../www/view/tools/partition.js';
 import { loadParser } from '../../support/core.mjs';
 
 const { parseScript } = await loadParser();

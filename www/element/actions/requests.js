@@ -5,8 +5,8 @@
 
 import { actionsIn } from '../../engine/script.js';
 import { piecesOf, takes } from '../../run/request-defaults.js';
-import { renderRequests } from '../../view/requests.js';
-import { drawnColumns } from '../../view/state.js';
+import { renderRequests } from '../../view/tools/requests.js';
+import { drawnColumns } from '../../view/table/state.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../engine/messages.js').ClientCall} ClientCall */

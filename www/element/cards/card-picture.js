@@ -3,7 +3,7 @@
  */
 
 import { messagesOf } from '../../run/written-tables.js';
-import { renderCluster, resizeRing } from '../../view/cluster.js';
+import { renderCluster, resizeRing } from '../../view/picture/cluster.js';
 import { connectionsOf } from '../../view/picture/ground.js';
 import { slotsFor } from '../../view/picture/layout.js';
 import { edgesOf, layOutTree } from '../../view/picture/tree.js';
@@ -84,7 +84,7 @@ export function drawCardPicture(host, lab, still, grown, send) {
     ? edgesOf(tree?.nodes ?? [], names).filter(({ a, b }) => isUp(a) && isUp(b))
     : closedConnections(lab, frame, connectionsOf(links, rows));
   const isTree = shape !== undefined && still.slots > RING_NODES_MAX;
-  /** @type {import('../../view/cluster.js').ClusterData['arrange']} */
+  /** @type {import('../../view/picture/cluster.js').ClusterData['arrange']} */
   const arrange = isTree ? (size) => layOutTree(shape.nodes, names, size) : undefined;
   renderCluster(
     host,

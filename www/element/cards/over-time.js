@@ -13,16 +13,16 @@ import { violationAt } from '../failure/violation.js';
 import { stepOf } from '../../run/steps.js';
 import { stopsOf } from '../../run/stops.js';
 import { grouped } from '../../text/format.js';
-import { renderCaption } from '../../view/caption.js';
-import { NODES_MAX } from '../../view/cluster.js';
+import { renderCaption } from '../../view/cards/caption.js';
+import { NODES_MAX } from '../../view/picture/cluster.js';
 import { h } from '../../view/dom.js';
-import { addMistake } from '../../view/explanation.js';
-import { needsHelp, renderHealthReason } from '../../view/health.js';
-import { closeOverTime, renderOverTime } from '../../view/over-time.js';
+import { addMistake } from '../../view/failure/explanation.js';
+import { needsHelp, renderHealthReason } from '../../view/cards/health.js';
+import { closeOverTime, renderOverTime } from '../../view/cards/over-time.js';
 import { cardColumns } from '../../view/parts/card-columns.js';
 import { asCard } from '../../view/parts/card-table.js';
-import { renderTable } from '../../view/parts-table.js';
-import { renderRequestLine } from '../../view/request-line.js';
+import { renderTable } from '../../view/table/parts-table.js';
+import { renderRequestLine } from '../../view/cards/request-line.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
@@ -130,8 +130,8 @@ function timeOf(scene, table, frame) {
  * @param {Scene} scene
  * @param {Series} series
  * @param {number} index
- * @param {import('../../view/over-time.js').CardHosts} hosts
- * @returns {import('../../view/over-time.js').Card}
+ * @param {import('../../view/cards/over-time.js').CardHosts} hosts
+ * @returns {import('../../view/cards/over-time.js').Card}
  */
 function fillCard(scene, { tables, told, explanation }, index, hosts) {
   const { lab, shown, model } = scene;
@@ -166,7 +166,7 @@ function fillCard(scene, { tables, told, explanation }, index, hosts) {
   // A table that has none before it would mark every cell.
   const isFirst = frame.rows.every(({ statusWas }) => statusWas === 'absent');
   const marked = isFirst ? withViolations(lab, lab.frame({ frame: table.frame, since: table.frame })) : frame;
-  /** @type {import('../../view/over-time.js').Card['drawTable']} */
+  /** @type {import('../../view/cards/over-time.js').Card['drawTable']} */
   const drawTable = (nodes) => renderTable(hosts.table, asCard({ ...still, ...wishes, frame: marked, nodes }), send);
   const named = table.text === undefined ? caption.messages.map(([message, style]) => ({ ...message, ...style })) : [];
   const pictured = { ...still, named, slots: slotsOf(scene, frame) };
@@ -227,7 +227,7 @@ function isOffTopic({ shown, model }, { written }, { timeMs }, { highlight }) {
  * @param {Table} table
  * @param {Frame} frame
  * @param {import('../../engine/messages.js').Caption} caption
- * @returns {import('../../view/over-time.js').Heading}
+ * @returns {import('../../view/cards/over-time.js').Heading}
  */
 function headingOf(scene, table, frame, { highlight }) {
   const violation = violationAt(scene, frame);

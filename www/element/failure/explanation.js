@@ -10,7 +10,7 @@ import { mainFailureOf } from '../../run/marks.js';
 import { stopsOf } from '../../run/stops.js';
 import { hasSteps, lastFrameOf, placeOf, shortChainOf } from '../../text/chain.js';
 import { once, show } from '../../view/dom.js';
-import { renderExplanation } from '../../view/explanation.js';
+import { renderExplanation } from '../../view/failure/explanation.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../engine/shapes.js').Explanation} Explanation */
@@ -22,7 +22,7 @@ const COLUMNS_MAX = 4;
  * Decides whether the explanation is open. It opens by itself at a failure, unless the user has put it away, a guide is
  * telling the story, or an embed has not been asked for it.
  * @param {Scene} scene
- * @param {import('../../view/violation.js').Violation | null} violation - that of the shown frame
+ * @param {import('../../view/failure/violation.js').Violation | null} violation - that of the shown frame
  * @returns {number | undefined} the frame of the failure that there is to explain
  */
 export function chooseFailure(scene, violation) {

@@ -11,10 +11,10 @@ import { stepOf } from '../../run/steps.js';
 import { grouped } from '../../text/format.js';
 import { placeWords, stepRows, withFailure } from '../../text/steps.js';
 import { fetchCss, lazySheet } from '../../view/css.js';
-import { renderTable } from '../../view/parts-table.js';
-import { drawnColumns } from '../../view/state.js';
-import { renderSteps } from '../../view/steps.js';
-import { addendumOf } from '../../view/violation.js';
+import { renderTable } from '../../view/table/parts-table.js';
+import { drawnColumns } from '../../view/table/state.js';
+import { renderSteps } from '../../view/failure/step-list.js';
+import { addendumOf } from '../../view/failure/violation.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
@@ -121,7 +121,7 @@ function headOf(scene, explanation, failed) {
 /** @param {Scene} scene @param {Explanation} explanation @param {Frame | null} failed */
 function linksOf(scene, { frame, requests }, failed) {
   const { controls, isGuided } = scene.shown;
-  /** @type {import('../../view/steps.js').Link[]} */
+  /** @type {import('../../view/failure/step-list.js').Link[]} */
   const links = [];
   const remedy = failed && remedyAt(scene, failed, []);
   if (remedy?.action) links.push({ ...remedy.action, help: `${remedy.label}: ${remedy.words}` });

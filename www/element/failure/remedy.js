@@ -23,7 +23,7 @@ function some(words) {
  * @param {Scene} scene
  * @param {Frame} frame - a frame with a violation
  * @param {readonly string[]} proven - the ids of the rules that prevent it when they are switched
- * @returns {import('../../view/explanation.js').Remedy | null}
+ * @returns {import('../../view/failure/explanation.js').Remedy | null}
  */
 export function remedyAt(scene, frame, proven) {
   const { lab, model, shown } = scene;

@@ -11,7 +11,7 @@ import { grouped } from '../../text/format.js';
 import { filesOf, marksOf, placeFinder } from '../../text/places.js';
 import { fetchCss, lazySheet } from '../../view/css.js';
 import { h, setAttribute, show } from '../../view/dom.js';
-import { placeButton, renderSource } from '../../view/source.js';
+import { placeButton, renderSource } from '../../view/failure/source.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../text/places.js').Files} Files */

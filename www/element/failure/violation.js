@@ -8,7 +8,7 @@ import { grouped } from '../../text/format.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
-/** @typedef {import('../../view/violation.js').Violation} Violation */
+/** @typedef {import('../../view/failure/violation.js').Violation} Violation */
 /** @typedef {import('../../engine/shapes.js').Explanation | null} Summary */
 
 /** What is wrong at each failure of a branch, by its marks. @type {WeakMap<object, Map<number, Summary>>} */

@@ -3,7 +3,7 @@
  */
 
 import { MARKS } from '../../text/format.js';
-import { renderHelp } from '../../view/help.js';
+import { renderHelp } from '../../view/bar/help.js';
 
 /** What `?` shows, in this order. */
 const HELP = [

@@ -10,8 +10,8 @@ import { stepOf } from '../../run/steps.js';
 import { stopsOf } from '../../run/stops.js';
 import { SPEEDS, clock, grouped, rateWords, speedWords } from '../../text/format.js';
 import { show } from '../../view/dom.js';
-import { renderPlayer } from '../../view/player.js';
-import { renderViewMenu } from '../../view/view-menu.js';
+import { renderPlayer } from '../../view/bar/player.js';
+import { renderViewMenu } from '../../view/bar/view-menu.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 

@@ -3,7 +3,7 @@
  */
 
 import { stopTimeMs } from '../../run/moment.js';
-import { hasNewLeader } from '../../view/cluster.js';
+import { hasNewLeader } from '../../view/picture/cluster.js';
 
 /** @import { Needs } from '../needs.js' */
 

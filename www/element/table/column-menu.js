@@ -2,8 +2,8 @@
  * Feeds the menu of the state table's columns, while it is open.
  */
 
-import { renderColumns } from '../../view/columns.js';
-import { drawnColumns } from '../../view/state.js';
+import { renderColumns } from '../../view/table/columns.js';
+import { drawnColumns } from '../../view/table/state.js';
 
 /** @param {import('../scene.js').Scene} scene */
 export function drawColumnMenu(scene) {

@@ -4,7 +4,7 @@
 
 import { isSplit } from '../scene.js';
 import { fetchCss, lazySheet } from '../../view/css.js';
-import { renderDiagrams } from '../../view/diagrams.js';
+import { renderDiagrams } from '../../view/table/diagrams.js';
 import { h } from '../../view/dom.js';
 import { cueScrolling } from '../../view/parts/scroll-cue.js';
 

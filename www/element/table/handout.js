@@ -6,7 +6,7 @@ import { namedFor, noteUsedColumns, shownColumns } from './columns.js';
 import { clockOf } from '../scene.js';
 import { stopsOf } from '../../run/stops.js';
 import { h } from '../../view/dom.js';
-import { renderTable } from '../../view/parts-table.js';
+import { renderTable } from '../../view/table/parts-table.js';
 
 /** @param {import('../needs.js').Needs<'lab' | 'shown' | 'layout' | 'send'>} needs */
 export function drawHandout({ lab, shown, layout, send }) {

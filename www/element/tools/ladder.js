@@ -7,7 +7,7 @@ import { isBranchOfStep } from '../../engine/fallbacks.js';
 import { ladderLines } from '../../run/tour.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
-/** @typedef {import('../../view/ladder.js').Card} Card */
+/** @typedef {import('../../view/tools/ladder.js').Card} Card */
 /** @typedef {import('../../engine/messages.js').Setup['presets'][number]} Preset */
 
 /** The ladder of a step id: "A" for "A5". Ids without a number form one ladder. @param {string} id */
@@ -18,7 +18,7 @@ const NAMED_MAX = 3;
 
 /**
  * @param {Scene} scene
- * @returns {import('../../view/ladder.js').LadderData} no cards if the script names no ladder step, or the ladder has
+ * @returns {import('../../view/tools/ladder.js').LadderData} no cards if the script names no ladder step, or the ladder has
  *   only one
  */
 export function ladderData({ lab: { setup }, model: { status }, shown }) {

@@ -11,18 +11,18 @@ import { proposedSide } from '../actions/usual-offers.js';
 import { baselineOf, rulesOf } from '../../text/enabled-rules.js';
 import { describeCounterexample } from '../../text/counterexample.js';
 import { clock, left } from '../../text/format.js';
-import { renderChecks } from '../../view/checks.js';
-import { renderChoices } from '../../view/choices.js';
-import { renderCommonRules } from '../../view/common-rules.js';
+import { renderChecks } from '../../view/tools/checks.js';
+import { renderChoices } from '../../view/tools/choices.js';
+import { renderCommonRules } from '../../view/tools/common-rules.js';
 import { setAttribute, setText, show } from '../../view/dom.js';
-import { renderFaults } from '../../view/faults.js';
-import { renderLadder } from '../../view/ladder.js';
-import { linkOptions, renderLinks } from '../../view/links.js';
-import { freeName, renderNewNode } from '../../view/new-node.js';
-import { renderNodeTools } from '../../view/node-tools.js';
-import { renderNetworkSliders, renderParams } from '../../view/params.js';
-import { renderPartition } from '../../view/partition.js';
-import { renderRules } from '../../view/rules.js';
+import { renderFaults } from '../../view/tools/faults.js';
+import { renderLadder } from '../../view/tools/ladder.js';
+import { linkOptions, renderLinks } from '../../view/tools/links.js';
+import { freeName, renderNewNode } from '../../view/tools/new-node.js';
+import { renderNodeTools } from '../../view/tools/node-tools.js';
+import { renderNetworkSliders, renderParams } from '../../view/tools/params.js';
+import { renderPartition } from '../../view/tools/partition.js';
+import { renderRules } from '../../view/tools/rules.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../layout.js').PanelId} PanelId */

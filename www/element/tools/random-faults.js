@@ -19,7 +19,7 @@ import {
 } from '../../run/random-faults.js';
 import { clock, count, left } from '../../text/format.js';
 import { h, setText, show } from '../../view/dom.js';
-import { KINDS, createSearchResult } from '../../view/search-result.js';
+import { KINDS, createSearchResult } from '../../view/failure/search-result.js';
 
 /**
  * @typedef {import('../needs.js').Needs<'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'walk' | 'actions' |
@@ -28,7 +28,7 @@ import { KINDS, createSearchResult } from '../../view/search-result.js';
 /** @typedef {import('../../run/random-faults.js').Amount} Amount */
 /** @typedef {import('../../run/random-faults.js').FaultResult} FaultResult */
 /** @typedef {import('../../run/random-faults.js').Start} Start */
-/** @typedef {import('../../view/search-result.js').SearchResult} SearchResult */
+/** @typedef {import('../../view/failure/search-result.js').SearchResult} SearchResult */
 
 /** The maximum duration of the faults, in seconds. */
 const SECONDS_MAX = 600;

@@ -16,7 +16,7 @@ import { count } from '../../text/format.js';
 import { renderAbout } from '../../view/about.js';
 import { fetchCss, lazySheet } from '../../view/css.js';
 import { h, icon, once, setAttribute, show } from '../../view/dom.js';
-import { renderNodeMenu } from '../../view/node-menu.js';
+import { renderNodeMenu } from '../../view/tools/node-menu.js';
 
 export { createOffers } from '../actions/offers.js';
 export { toursByRule } from '../../run/tours-by-rule.js';

@@ -8,7 +8,7 @@ import { nameOf } from '../scene.js';
 import { violatedAt } from '../failure/violation.js';
 import { contrastsOf, firstVisible, inEach, stepsOf } from '../../run/comparison.js';
 import { clock } from '../../text/format.js';
-import { renderCompare, splitStep } from '../../view/compare.js';
+import { renderCompare, splitStep } from '../../view/failure/compare.js';
 import { show } from '../../view/dom.js';
 
 /** @import { Needs } from '../needs.js' */
@@ -19,8 +19,8 @@ import { show } from '../../view/dom.js';
  * @property {import('../../engine/messages.js').Difference} found
  * @property {import('../../run/comparison.js').Contrast[]} moments
  * @property {boolean} isStepwise
- * @property {import('../../view/compare.js').Side['violation'][]} violations
- * @property {import('../../view/compare.js').Search | undefined} search
+ * @property {import('../../view/failure/compare.js').Side['violation'][]} violations
+ * @property {import('../../view/failure/compare.js').Search | undefined} search
  * @property {number} first - the index of the first difference that can be seen; -1 if it is not among the moments
  * @property {number} at - the index of the shown moment
  */

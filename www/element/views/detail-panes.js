@@ -8,11 +8,11 @@ import { clockOf, isInteractive, showsHistory, showsTrace, nameOf, placeOf, sinc
 import { insertStyle } from '../style.js';
 import { keysUpTo } from '../../run/marks.js';
 import { count } from '../../text/format.js';
-import { renderClients } from '../../view/clients.js';
+import { renderClients } from '../../view/events/clients.js';
 import { fetchCss } from '../../view/css.js';
-import { renderMessages } from '../../view/messages.js';
+import { renderMessages } from '../../view/events/messages.js';
 import { renderRelations } from '../../view/relations.js';
-import { renderSpaceTime } from '../../view/space-time.js';
+import { renderSpaceTime } from '../../view/events/space-time.js';
 import { renderSheets } from '../../view/sheets.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */

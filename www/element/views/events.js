@@ -5,7 +5,7 @@
 import { clockOf, isOffered, lookOf } from '../scene.js';
 import { keysUpTo } from '../../run/marks.js';
 import { button, keep, setAttribute, show } from '../../view/dom.js';
-import { renderLogs } from '../../view/logs.js';
+import { renderLogs } from '../../view/events/logs.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 

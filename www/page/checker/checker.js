@@ -16,7 +16,7 @@ import {
 } from '../../text/checker.js';
 import { withStepCount } from '../../text/counted-script.js';
 import { h, setText, show } from '../../view/dom.js';
-import { createSearchResult } from '../../view/search-result.js';
+import { createSearchResult } from '../../view/failure/search-result.js';
 import { renderChainOf } from './checker-chain.js';
 import { createForm } from './checker-form.js';
 import { download } from '../share/download.js';
@@ -37,7 +37,7 @@ const OLDER = 'This result is for older code. Search again to check the current 
  * @property {HTMLElement} container - an empty section
  * @property {(script: string) => void} play - opens a result
  * @property {(script: string, frame: number) => void} show - opens a result at a frame
- * @property {(script: string, rules: string[], search: import('../../view/compare.js').Search) => void} compare - compares
+ * @property {(script: string, rules: string[], search: import('../../view/failure/compare.js').Search) => void} compare - compares
  *   a result with the rules off and on
  * @property {(script: string) => void} share - opens a result and copies its link
  * @property {(find: import('../guides/missions.js').Find) => void} challenge - turns a result into a mission

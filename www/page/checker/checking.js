@@ -116,7 +116,7 @@ async function showOutcome(element, frame) {
  * Plays a counterexample with the rules off and on, and opens a comparison at the first difference.
  * @param {ConsensusLab} element
  * @param {string[]} rules - the ids of the disabled rules
- * @param {import('../../view/compare.js').Search} search
+ * @param {import('../../view/failure/compare.js').Search} search
  */
 async function compareWith(element, rules, search) {
   element.removeAttribute('autoplay');

@@ -1,7 +1,7 @@
 /** The pane beside the run: the verdict and the search above the code, and messages and further buttons below it. */
 
 import { h, setAttribute, setText, show } from '../../view/dom.js';
-import { SIGNS, createSearchResult } from '../../view/search-result.js';
+import { SIGNS, createSearchResult } from '../../view/failure/search-result.js';
 import { inBundle } from './bundle.js';
 
 /** @typedef {import('./verdict.js').Verdict} Verdict */

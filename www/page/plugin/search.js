@@ -3,7 +3,7 @@
 import { startSearch } from '../../engine/checker.js';
 
 /** @typedef {import('../../engine/checker.js').TestKnown} Known */
-/** `script` is that of a failure. @typedef {import('../../view/search-result.js').SearchResult & {script?: string}} Result */
+/** `script` is that of a failure. @typedef {import('../../view/failure/search-result.js').SearchResult & {script?: string}} Result */
 
 /** @param {Known | undefined} known - the last report @param {string} [error] @returns {Result} */
 export function resultOfSearch(known, error) {

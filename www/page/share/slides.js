@@ -5,7 +5,7 @@
 import { mostImportant } from '../../text/slides.js';
 import { clockOf } from '../../element/scene.js';
 import { count } from '../../text/format.js';
-import { hasNewLeader } from '../../view/cluster.js';
+import { hasNewLeader } from '../../view/picture/cluster.js';
 import { h, setText } from '../../view/dom.js';
 
 /** How many moments are listed, and how many are preselected. */

@@ -5,7 +5,7 @@ const PAGE_FRAMES = 40;
 
 /**
  * The calls and faults on the page that contains the shown frame, with the page's first and last frame.
- * @template {Pick<import('../clients.js').ClientsData, 'calls' | 'faults' | 'frame' | 'frames'>} Data
+ * @template {Pick<import('../events/clients.js').ClientsData, 'calls' | 'faults' | 'frame' | 'frames'>} Data
  * @param {Data} data
  * @returns {Data & {first: number}}
  */

@@ -41,8 +41,8 @@ const SPACING = 0.25;
 
 /**
  * Makes a table that of a card, with the columns of its `ranks`.
- * @param {import('../state.js').StateData} data
- * @returns {import('../state.js').StateData}
+ * @param {import('../table/state.js').StateData} data
+ * @returns {import('../table/state.js').StateData}
  */
 export function asCard(data) {
   return { ...data, isCompact: true, card: cardLook(data.frame) };
@@ -221,7 +221,7 @@ function cardLook(frame) {
      * @param {import('./column-plan.js').Slot} slot
      * @param {Setup['appearance']} words
      * @param {{scale: number, isViolated: boolean}} context
-     * @returns {import('../state.js').SequenceLook}
+     * @returns {import('../table/state.js').SequenceLook}
      */
     sequence(rows, { index, width }, words, context) {
       const plan = planLog(rows, index, width - PADDING.log, context);

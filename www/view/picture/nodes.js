@@ -9,7 +9,7 @@ import { textWidth } from '../parts/column-plan.js';
 
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
 /** @typedef {import('../../engine/messages.js').Row} Row */
-/** @typedef {import('../cluster.js').ClusterData} ClusterData */
+/** @typedef {import('./cluster.js').ClusterData} ClusterData */
 /** @typedef {import('./layout.js').Layout} Layout */
 
 const ROLE_TONES = ['leader', 'follower', 'candidate', 'joining'];

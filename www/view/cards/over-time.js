@@ -1,0 +1,531 @@
+/**
+ * Over time: a strip of cards, one for each table.
+ *
+ * Only the cards in view exist, so the number of tables does not matter. This view builds their frames; `fill` draws
+ * the picture, the table and the caption into them. All cards have the same rows, at the same heights. No caption is
+ * cut: the lab grows, or in an embed `saveHeight` says what gives way.
+ *
+ * The strip of a running cluster ends in a live card. It is pinned beside the tables if one of them fits there too.
+ */
+
+import { button, h, icon, keep, setAttribute, setText, show } from '../dom.js';
+import { chooseRows, neededNodes } from '../parts/relevance.js';
+import { cueScrolling, updateCue } from '../parts/scroll-cue.js';
+
+/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {{picture: HTMLElement | null, table: HTMLElement, requests: HTMLElement, caption: HTMLElement}} CardHosts */
+/** @typedef {{status: string, kind: keyof typeof HEADINGS | ''}} Heading */
+/**
+ * `drawTable` draws the rows of the given nodes.
+ * @typedef {Heading & {when: string, frame: import('../../engine/messages.js').Frame, hasTree: boolean,
+ *   drawTable: (nodes: readonly string[]) => void}} Card
+ */
+
+/** `first` and `last` are indices of tables. @typedef {{first: number, last: number, isAtStart: boolean, isAtEnd: boolean}} InView */
+
+/**
+ * @typedef {object} OverTimeData
+ * @property {readonly {frame: number, key: string}[]} tables - a card is built once for each key
+ * @property {number} told - so many of the first tables tell a failure, and are kept in view together
+ * @property {number} current - the index of the last table that is not after the shown frame; -1 before the first
+ * @property {boolean} isSelected - false while the run is paused between two tables, or is at its live card
+ * @property {boolean} isWaiting - tables will come without the reader's help
+ * @property {boolean} isLive - a real-time cluster is being followed, so cards are built in several short tasks
+ * @property {boolean} isAtLiveCard - the strip follows new tables for as long as it is scrolled to its end
+ * @property {string} edition - changes whenever a table of the same frame would look different
+ * @property {boolean} hasPictures
+ * @property {boolean} hasOwnColumns - the reader or the author has chosen columns, and the cards widen for them
+ * @property {boolean} isWritten - an author has written the tables, whose texts rely on their pictures
+ * @property {boolean} hasWhy - the card of a violation has a button for its explanation
+ * @property {((host: HTMLElement) => void) | null} drawLiveCard
+ * @property {{card: number, live: number} | null} leastEm - replaces the usual least widths of the cards
+ * @property {number | undefined} lastAction - its frame; a strip that is at its live card returns to its end for a new one
+ * @property {number} nodes - how many the run has
+ * @property {readonly string[] | undefined} [named] - the nodes whose rows are shown in preference to others
+ * @property {(inView: InView) => void} onView - other cards have come into view
+ * @property {(index: number, hosts: CardHosts) => Card | null} fill - null once the run is closed
+ */
+
+/**
+ * `beside` is the number of tables that fit beside a pinned live card, or else 0.
+ * @typedef {ReturnType<typeof build> & {data: OverTimeData, send: Send, pitch: number, inset: number, width: number,
+ *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean, drawn: string,
+ *   redraws: number, labWidth: number, windowHeight: number, nextPart?: number, beside: number, isAtEnd: boolean,
+ *   reported: string, clientWidth?: number}} Strip
+ */
+
+/** How many rows a table has at most where there is room, and where there is none. */
+const ROWS_MAX = 9;
+const ROWS_MIN = 5;
+/** A tree shows every node, so its table can do with fewer. */
+const TREE_ROWS_MIN = 3;
+/** How often the cards are redrawn for a new width within one frame. */
+const REDRAWS_MAX = 8;
+
+/** No scrollbar is wider. */
+const SCROLLBAR_PX = 20;
+/** Between two cards, as in over-time.css. */
+const SPACE_PX = 14;
+/** The least width of a card, in em: usually, and where that keeps a failure's tables or a whole story in view. */
+const CARD_EM = { usual: 20.5, told: 19.5, story: 13 };
+/** A story of so few tables has narrow cards if all of them then fit. */
+const SHORT_STORY = 3;
+/** On a wide screen, the cards grow rather than have more tables than this beside the live one. */
+const BESIDE_MAX = 4;
+
+/** The classes of a card and of its label, and the label's icon. */
+const HEADINGS = /** @type {const} */ ({
+  fault: { card: 'is-fault', label: 'fault', sign: null },
+  recovery: { card: 'is-recovery', label: 'recovery', sign: 'tick' },
+  loss: { card: 'is-recovery', label: 'recovery', sign: 'alert' },
+  unavailable: { card: 'is-outage', label: 'outage', sign: 'alert' },
+  split: { card: 'is-outage', label: 'outage', sign: 'alert' },
+  turn: { card: 'is-mistake', label: 'turn', sign: 'branch' },
+  violation: { card: 'is-failing', label: 'bad', sign: 'alert' },
+  violated: { card: 'is-violated', label: 'bad', sign: 'alert' },
+});
+
+/** @type {WeakMap<Element, Card & {index: number}>} */
+const cards = new WeakMap();
+
+/** The heights that the rows of a card have by themselves. @type {WeakMap<Element, number[]>} */
+const rowHeights = new WeakMap();
+
+/** @type {WeakMap<HTMLElement, Strip>} */
+const strips = new WeakMap();
+
+/**
+ * The indices of the cards to build: those in view, and one more on each side.
+ * @param {{left: number, width: number, pitch: number}} view - in pixels; `pitch` is from one card to the next
+ * @param {number} total
+ */
+export function cardsInView({ left, width, pitch }, total) {
+  const first = Math.max(0, Math.floor(left / pitch) - 1);
+  const end = Math.min(total, Math.ceil((left + width) / pitch) + 1);
+  return Array.from({ length: Math.max(0, end - first) }, (_, offset) => first + offset);
+}
+
+/**
+ * @param {HTMLElement} host
+ * @param {OverTimeData} data
+ * @param {Send} send
+ */
+export function renderOverTime(host, data, send) {
+  let strip = strips.get(host);
+  if (!strip) {
+    const fitting = { rows: [], fitted: '', rowsMax: ROWS_MAX, hasAllRows: false, drawn: '', redraws: 0 };
+    const geometry = { pitch: 0, inset: 0, width: 0, labWidth: 0, windowHeight: 0, beside: 0, isAtEnd: true };
+    const made = { ...build(host), ...fitting, ...geometry, data, send, revealed: '', reported: '' };
+    made.scroller.addEventListener('scroll', () => onScroll(made), { passive: true });
+    const sizes = new ResizeObserver(() =>
+      requestAnimationFrame(() => {
+        if (strips.get(host) !== made) return sizes.disconnect();
+        draw(made);
+        fit(made);
+      }),
+    );
+    for (const part of [host, made.scroller, made.ruler]) sizes.observe(part);
+    // Tables also redraw by themselves, once they know their width.
+    new MutationObserver((changes) => onChange(made, changes)).observe(made.track, { childList: true, subtree: true });
+    strips.set(host, made);
+    strip = made;
+  }
+  if (data.lastAction !== strip.data.lastAction) Object.assign(strip, { isAtEnd: true, revealed: '' });
+  Object.assign(strip, { data, send });
+  // Most steps of a running cluster change no table, and then nothing is measured or drawn.
+  const drawn = JSON.stringify(data);
+  if (drawn !== strip.drawn || strip.width === 0) {
+    strip.drawn = drawn;
+    draw(strip);
+  }
+  data.drawLiveCard?.(strip.live);
+}
+
+/**
+ * Scrolls by one card.
+ * @param {HTMLElement} host
+ * @param {-1 | 1} by
+ * @returns {InView | null} null if the strip was at that end already
+ */
+export function scrollTables(host, by) {
+  const strip = strips.get(host);
+  if (!strip || inViewOf(strip)[by < 0 ? 'isAtStart' : 'isAtEnd']) return null;
+  strip.scroller.scrollLeft = (Math.round(strip.scroller.scrollLeft / strip.pitch) + by) * strip.pitch;
+  onScroll(strip);
+  return inViewOf(strip);
+}
+
+/** Scrolls to the live card. @param {HTMLElement} host */
+export function scrollToNow(host) {
+  const strip = strips.get(host);
+  if (!strip) return;
+  strip.scroller.scrollLeft = strip.scroller.scrollWidth;
+  onScroll(strip);
+}
+
+/** @param {Strip} strip @returns {InView} */
+function inViewOf(strip) {
+  const { scroller, pitch, width, data } = strip;
+  const { scrollWidth, clientWidth, scrollLeft } = scroller;
+  const capacity = capacityOf(strip);
+  // At the end of the strip, the last card is whole and the first may be cut.
+  const start = Math.max(
+    Math.round(scrollLeft / pitch),
+    capacityOf({ ...strip, width: scrollLeft + width }) - capacity,
+  );
+  // A live card that is not pinned takes the place of a table.
+  const total = data.tables.length + Number(data.drawLiveCard !== null && strip.beside === 0);
+  const first = Math.max(0, Math.min(total - capacity, start));
+  const last = Math.min(data.tables.length, first + capacity) - 1;
+  return {
+    first,
+    last,
+    isAtStart: scrollLeft < pitch / 2,
+    isAtEnd: scrollWidth - clientWidth - scrollLeft < pitch / 2,
+  };
+}
+
+/** @param {Strip} strip */
+function onScroll(strip) {
+  // A new width scrolls too, and the reader has not asked for that.
+  if (strip.scroller.clientWidth === strip.clientWidth) strip.isAtEnd = inViewOf(strip).isAtEnd;
+  drawCards(strip);
+}
+
+/** Frees the host for another view. @param {HTMLElement} host */
+export function closeOverTime(host) {
+  const strip = strips.get(host);
+  if (!strip) return;
+  setTall(strip, false);
+  host.classList.remove('has-live-card', 'is-pinned');
+  host.replaceChildren();
+  strips.delete(host);
+}
+
+/** @param {HTMLElement} host */
+function build(host) {
+  const parts = {
+    ruler: h('i', { class: 'strip-ruler' }),
+    track: h('ol', { class: 'strip-track' }),
+    live: h('div', { class: 'strip-live', hidden: true }),
+    empty: h('p', { class: 'help strip-empty' }),
+  };
+  const { ruler, track, live, empty } = parts;
+  const scroller = cueScrolling(h('div', { class: 'strip-view' }, ruler, track, live));
+  host.replaceChildren(scroller, empty);
+  return { ...parts, host, scroller };
+}
+
+/** Measures the card geometry. @param {Strip} strip */
+function measure(strip) {
+  const { width: pitch } = strip.ruler.getBoundingClientRect();
+  const { clientWidth } = strip.scroller;
+  strip.clientWidth = clientWidth;
+  const width = strip.beside > 0 ? Math.min(clientWidth, strip.beside * pitch + strip.ruler.offsetLeft) : clientWidth;
+  if (pitch === strip.pitch && width === strip.width) return;
+  Object.assign(strip, { pitch, width, inset: strip.ruler.offsetLeft, revealed: '' });
+}
+
+/** @param {Strip} strip */
+function draw(strip) {
+  const { tables, current, hasPictures, edition, drawLiveCard, isAtLiveCard, nodes } = strip.data;
+  strip.host.classList.toggle('has-live-card', drawLiveCard !== null);
+  show(strip.live, drawLiveCard !== null);
+  strip.live.classList.toggle('is-current', isAtLiveCard);
+  strip.host.style.setProperty('--rows', String(Math.min(nodes, ROWS_MAX)));
+  // Not a custom property, which every cell would inherit and be restyled for.
+  strip.track.style.width = `calc(${tables.length} * var(--pitch) + 2 * var(--inset) - var(--space))`;
+  strip.track.classList.toggle('has-pictures', hasPictures);
+  strip.empty.hidden = tables.length > 0 || drawLiveCard !== null;
+  setText(strip.empty, strip.data.isWaiting ? 'Preparing the tables …' : 'Nothing has happened yet. Press Forward.');
+  measure(strip);
+  if (strip.width === 0) return;
+  // A scrollbar must not change the cards, and neither must an embed's explanation of a new failure.
+  const labWidth = (isEmbedded(strip) ? strip.host.closest('.lab') : strip.host)?.clientWidth ?? 0;
+  if (Math.abs(labWidth - strip.labWidth) > SCROLLBAR_PX) strip.labWidth = labWidth;
+  const em = Number.parseFloat(getComputedStyle(strip.host).fontSize);
+  const fitted = [edition, tables.length > 0, strip.labWidth, em].join();
+  if (fitted !== strip.fitted || innerHeight !== strip.windowHeight) {
+    Object.assign(strip, { rowsMax: ROWS_MAX, windowHeight: innerHeight });
+    for (const card of strip.track.children) rowHeights.delete(card);
+    strip.track.classList.remove('is-short');
+    setTall(strip, false);
+  }
+  if (fitted !== strip.fitted) {
+    strip.fitted = fitted;
+    sizeCards(strip, em);
+  }
+  const wanted = `${edition}.${current}.${tables[current]?.frame}.${isAtLiveCard}`;
+  if (wanted !== strip.revealed) reveal(strip);
+  strip.revealed = wanted;
+  drawCards(strip);
+}
+
+/** Makes a whole number of cards fill the strip. @param {Strip} strip @param {number} em - in pixels */
+function sizeCards(strip, em) {
+  const { host, scroller, inset, data } = strip;
+  const room = scroller.clientWidth - 2 * inset + SPACE_PX;
+  const least = em * (data.leastEm?.card ?? (data.told > 0 ? CARD_EM.told : CARD_EM.usual)) + SPACE_PX;
+  const live = em * (data.leastEm?.live ?? CARD_EM.usual) + SPACE_PX;
+  const fitting = Math.max(1, Math.floor(room / least));
+  let across = data.told > 1 ? Math.min(data.told, fitting) : fitting;
+  const { length } = data.tables;
+  if (data.isWritten && length <= SHORT_STORY && length * (em * CARD_EM.story + SPACE_PX) <= room)
+    across = Math.max(across, length);
+  strip.beside = data.drawLiveCard ? Math.max(0, Math.min(BESIDE_MAX, Math.floor((room - live) / least))) : 0;
+  if (data.drawLiveCard) across = strip.beside > 0 ? strip.beside + live / least : 1;
+  host.classList.toggle('is-pinned', strip.beside > 0);
+  strip.live.style.setProperty('--beside', String(strip.beside));
+  host.style.setProperty('--least', `${Math.floor(room / across) - SPACE_PX}px`);
+  host.style.removeProperty('--needed');
+  measure(strip);
+}
+
+/** How many cards fit side by side. @param {Strip} strip */
+function capacityOf({ width, inset, pitch }) {
+  return Math.max(1, Math.floor((width - inset) / pitch + 0.05));
+}
+
+/** Scrolls until the current table is in view, with its neighbours where there is room. @param {Strip} strip */
+function reveal(strip) {
+  const { scroller, pitch, data } = strip;
+  if (data.isAtLiveCard) {
+    if (strip.isAtEnd) scroller.scrollLeft = scroller.scrollWidth;
+    return;
+  }
+  // The reader has scrolled it into view, or clicked it there.
+  const inView = inViewOf(strip);
+  if (strip.revealed !== '' && data.current >= inView.first && data.current <= inView.last) return;
+  const capacity = capacityOf(strip);
+  if (data.current < data.told) {
+    scroller.scrollLeft = Math.max(0, Math.min(data.current, data.told - capacity)) * pitch;
+    return;
+  }
+  const [before, after] = [capacity > 1 ? 1 : 0, capacity > 2 ? 1 : 0];
+  const first = Math.max(data.current + after - capacity + 1, Math.round(scroller.scrollLeft / pitch));
+  scroller.scrollLeft = Math.max(0, Math.min(first, data.current - before)) * pitch;
+}
+
+/**
+ * @param {Strip} strip
+ * @param {number} [parts] - how many cards and tables may be built now; each further one gets a task of its own
+ */
+function drawCards(strip, parts = strip.data.isLive ? 0 : Infinity) {
+  let built = 0;
+  const mayBuild = () => {
+    built += 1;
+    if (built <= parts) return true;
+    strip.nextPart ??= window.setTimeout(() => {
+      strip.nextPart = undefined;
+      if (strip.scroller.clientWidth > 0) drawCards(strip, 1);
+      else strip.drawn = '';
+    });
+    return false;
+  };
+  const { scroller, track, pitch, width, data } = strip;
+  const { tables, current, isSelected } = data;
+  if (width === 0) return;
+  const left = scroller.scrollLeft;
+  const indices = cardsInView({ left, width, pitch }, tables.length);
+  track.style.paddingLeft = `calc(${indices[0] ?? 0} * var(--pitch) + var(--inset))`;
+  keep(
+    track,
+    indices,
+    (index) => `${strip.fitted}.${index}.${tables[index]?.key}`,
+    () => h('li', { 'aria-busy': 'true' }),
+    (card, index) => {
+      // The table and the picture measure their hosts, so the card is filled once it is in the document.
+      if (!card.firstChild && mayBuild()) fillCard(card, index, strip);
+      setAttribute(card, 'aria-current', index === current && isSelected ? 'step' : null);
+    },
+  );
+  const inView = inViewOf(strip);
+  drawTables(strip, inView.first, inView.last, mayBuild);
+  const report = JSON.stringify(inView);
+  if (report !== strip.reported) data.onView(inView);
+  strip.reported = report;
+}
+
+/** The cards that exist, each with its element. @param {Strip} strip */
+function cardsOf({ track }) {
+  return [...track.children].flatMap((element) => {
+    const card = cards.get(element);
+    return card ? [{ ...card, element }] : [];
+  });
+}
+
+/**
+ * Gives all cards the rows that matter most to those in view.
+ * @param {Strip} strip
+ * @param {number} first - the index of the first card in view
+ * @param {number} last
+ * @param {() => boolean} mayBuild
+ */
+function drawTables(strip, first, last, mayBuild) {
+  const { current, named } = strip.data;
+  const all = cardsOf(strip);
+  const inView = all.filter(({ index }) => index >= first && index <= last);
+  inView.sort((one, other) => Math.abs(one.index - current) - Math.abs(other.index - current));
+  const total = Math.max(0, ...inView.map(({ frame }) => frame.rows.length));
+  const frames = inView.map(({ frame }) => frame);
+  const needed = inView.some(({ hasTree }) => hasTree) ? 0 : neededNodes(frames, named).length;
+  const room = Math.max(strip.rowsMax, Math.min(ROWS_MAX, needed));
+  // The button would take the place of a single hidden row.
+  const isFoldable = total > Math.max(room, ROWS_MIN) + 1;
+  const most = isFoldable && !strip.hasAllRows ? room : Infinity;
+  strip.rows = chooseRows(frames, most, { named, before: strip.rows });
+  for (const { element, frame, drawTable } of all) {
+    const more = /** @type {HTMLElement} */ (element.querySelector('.more-rows'));
+    const rows = `${isFoldable} ${strip.rows}`;
+    if (more.dataset['rows'] === rows || !mayBuild()) continue;
+    more.dataset['rows'] = rows;
+    element.removeAttribute('aria-busy');
+    drawTable(strip.rows);
+    const hidden = frame.rows.filter(({ name }) => !strip.rows.includes(name));
+    const failed = hidden.filter(({ cells }) => cells.some(({ isFailed }) => isFailed)).length;
+    const words = `${hidden.length} more ${hidden.length === 1 ? 'node' : 'nodes'}`;
+    show(more, isFoldable && (strip.hasAllRows || hidden.length > 0));
+    setText(more, strip.hasAllRows ? 'Fewer nodes' : failed > 0 ? `${words}, ${failed} failing` : words);
+    setAttribute(more, 'aria-expanded', String(strip.hasAllRows));
+  }
+}
+
+/** Fits the cards again, unless only pictures have changed. @param {Strip} strip @param {MutationRecord[]} changes */
+function onChange(strip, changes) {
+  const parts = new Set(changes.map(({ target }) => /** @type {Element} */ (target)));
+  const changed = [...parts].filter((part) => !part.closest('.moment-picture'));
+  for (const part of changed) rowHeights.delete(part.closest('.moment') ?? part);
+  if (changed.length === 0) return;
+  if (strip.data.isLive) setTimeout(() => fit(strip));
+  else fit(strip);
+}
+
+/** Gives the same row the same height in all cards, and returns those heights. @param {Element[]} all */
+function alignRows(all) {
+  // A card has a table for each part.
+  const rowsOf = (/** @type {Element} */ card) => [...card.querySelectorAll('tr')];
+  const fresh = all.filter((card) => !rowHeights.has(card));
+  for (const row of fresh.flatMap(rowsOf)) row.style.height = '';
+  for (const card of fresh)
+    rowHeights.set(
+      card,
+      rowsOf(card).map((row) => row.getBoundingClientRect().height),
+    );
+  /** @type {number[]} */
+  const heights = [];
+  for (const card of all)
+    for (const [place, own] of rowHeights.get(card)?.entries() ?? [])
+      heights[place] = Math.max(heights[place] ?? 0, own);
+  for (const card of all)
+    for (const [place, row] of rowsOf(card).entries())
+      row.style.height = rowHeights.get(card)?.[place] === heights[place] ? '' : `${heights[place]}px`;
+  return heights;
+}
+
+/**
+ * Lines up the rows of all cards, widens the cards for the chosen columns, and saves height if the strip overflows.
+ * @param {Strip} strip
+ */
+function fit(strip) {
+  const { host, track, scroller } = strip;
+  const tables = [...track.querySelectorAll('table')];
+  if (scroller.clientWidth === 0) return;
+  const excess = Math.max(0, ...tables.map((table) => table.offsetWidth - (table.parentElement?.clientWidth ?? 0)));
+  const width = track.firstElementChild?.getBoundingClientRect().width ?? 0;
+  const heights = alignRows([...track.children]);
+  if (excess > 1 && strip.data.hasOwnColumns && !strip.data.drawLiveCard)
+    host.style.setProperty('--needed', `${width + excess + 6}px`);
+  measure(strip);
+  if (strip.revealed === '') redraw(strip);
+
+  updateCue(scroller);
+  if (isEmbedded(strip)) saveHeight(strip, heights.at(-1) || 1);
+}
+
+/**
+ * Draws the cards for a new width. A tall card can bring a scrollbar, with which that card is out of view and the
+ * scrollbar goes again. `saveHeight` ends this in a later frame, so the redraws must let that frame come.
+ * @param {Strip} strip
+ */
+function redraw(strip) {
+  if (strip.redraws === 0)
+    requestAnimationFrame(() => {
+      const wasPostponed = strip.redraws > REDRAWS_MAX;
+      strip.redraws = 0;
+      if (wasPostponed) fit(strip);
+    });
+  strip.redraws += 1;
+  if (strip.redraws <= REDRAWS_MAX) draw(strip);
+}
+
+/**
+ * Takes these steps in turn, while an embed's cards are too high: fewer rows, and no pictures. If that is not enough,
+ * the element grows.
+ * @param {Strip} strip
+ * @param {number} rowHeight - in pixels
+ */
+function saveHeight(strip, rowHeight) {
+  const { track, scroller } = strip;
+  const overflow = () => scroller.scrollHeight - scroller.clientHeight - 1;
+  if (overflow() <= 0) return;
+  if (!strip.hasAllRows && !strip.data.drawLiveCard) {
+    const hasTree = cardsOf(strip).some((card) => card.hasTree);
+    const fitting = strip.rows.length - 1 - Math.ceil(overflow() / rowHeight);
+    const rowsMax = Math.max(hasTree ? TREE_ROWS_MIN : ROWS_MIN, fitting);
+    if (rowsMax < strip.rowsMax) {
+      // The new rows call `fit` again, unless they are the same.
+      const before = strip.rows.join();
+      drawCards(Object.assign(strip, { rowsMax }));
+      if (strip.rows.join() !== before) return;
+    }
+    // The table cannot stand in for a tree.
+    if (!hasTree && !strip.data.isWritten) track.classList.add('is-short');
+  }
+  if (overflow() > 0) setTall(strip, true);
+}
+
+/** @param {Strip} strip */
+function isEmbedded({ host }) {
+  return host.closest('[data-controls="full"]') === null;
+}
+
+/** Lets the element grow with its cards, unless its author has given it a height. @param {Strip} strip @param {boolean} isTall */
+function setTall(strip, isTall) {
+  const { host } = strip;
+  const element = /** @type {ShadowRoot} */ (host.getRootNode()).host;
+  if (isTall && element?.hasAttribute('data-tall')) return;
+  host.classList.toggle('is-tall', isTall);
+  const mayGrow = isTall && getComputedStyle(host).getPropertyValue('--lab-height') === '';
+  element?.toggleAttribute('data-tall', mayGrow);
+}
+
+/** @param {HTMLElement} card @param {number} index @param {Strip} strip */
+function fillCard(card, index, strip) {
+  const { data, send } = strip;
+  const hosts = {
+    picture: data.hasPictures ? h('div', { class: 'moment-picture' }) : null,
+    table: h('div', { class: 'moment-table', role: 'group', 'aria-label': `Table ${index + 1}`, tabindex: 0 }),
+    requests: h('div'),
+    caption: h('div'),
+  };
+  const frame = data.tables[index]?.frame ?? 0;
+  const head = button(send, { do: 'seek', frame }, { class: 'moment-head' });
+  card.className = 'card moment';
+  card.dataset['table'] = String(frame);
+  const more = h('button', { type: 'button', class: 'more-rows' });
+  more.addEventListener('click', () => drawCards(Object.assign(strip, { hasAllRows: !strip.hasAllRows })));
+  const rows = h('div', {}, cueScrolling(hosts.table), more, hosts.requests);
+  card.append(head, hosts.picture ?? '', rows, hosts.caption);
+  const filled = data.fill(index, hosts);
+  if (!filled) return;
+  const { when, status, kind, hasTree } = filled;
+  cards.set(card, { ...filled, index });
+  card.classList.toggle('has-tree', hasTree);
+  head.append(h('span', { class: 'moment-number', text: index + 1 }), h('b', { text: when }));
+  if (kind === '') return;
+  if (kind === 'violation' && data.hasWhy)
+    hosts.caption.append(button(send, { do: 'explain', isOpen: true, frame }, { class: 'link to-why', text: 'Why?' }));
+  const { card: cardClass, label, sign } = HEADINGS[kind];
+  card.classList.add(cardClass);
+  head.append(h('span', { class: `status ${label}` }, sign && icon(sign), status));
+}

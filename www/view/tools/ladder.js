@@ -1,0 +1,60 @@
+/**
+ * The steps of a ladder (rule sets in increasing order) as a row of buttons, and a button that replays the run with the
+ * next step.
+ */
+
+import { button, h, icon, keep, onPress, setAttribute, setText, show } from '../dom.js';
+
+/** @typedef {import('../dom.js').Send} Send */
+/** @typedef {import('../dom.js').PageCommand} PageCommand */
+
+/**
+ * `standing` is the run's result with this rule set, if it has been played.
+ * @typedef {{id: string, title: string, standing: 'open' | 'holds' | 'broken', command: PageCommand}} Card
+ */
+
+/**
+ * @typedef {object} LadderData
+ * @property {Card[]} cards
+ * @property {string} shown - the id of the current run's rule set, or ''
+ * @property {(Card & {help: string}) | null} next - the next step with different rules, and a description of the
+ *   changes
+ */
+
+/**
+ * @param {HTMLElement} host
+ * @param {LadderData} data
+ * @param {Send} send
+ */
+export function renderLadder(host, { cards, shown, next: after }, send) {
+  if (!host.firstChild)
+    host.replaceChildren(
+      h('span', { class: 'ladder-cards', role: 'group', 'aria-label': 'Replay with another rule set' }),
+      button(send, { do: 'help' }, { class: 'button ladder-next' }),
+    );
+  const [list, next] = /** @type {HTMLElement[]} */ ([...host.children]);
+  if (!list || !next || cards.length === 0) return;
+  keep(
+    list,
+    cards,
+    ({ id, standing }) => `${id}.${standing}`,
+    ({ id, standing, command }) => {
+      const sign = standing === 'holds' ? icon('tick') : standing === 'broken' ? icon('cross') : null;
+      const said =
+        standing === 'open'
+          ? null
+          : h('span', { class: 'visually-hidden', text: standing === 'holds' ? ', passes' : ', fails' });
+      return button(send, command, { class: `tiny rung standing-${standing}` }, sign, id, said);
+    },
+    (element, { id, title, command }) => {
+      setAttribute(element, 'aria-pressed', String(id === shown));
+      setAttribute(element, 'title', title);
+      onPress(element, send, command);
+    },
+  );
+  show(next, after !== null);
+  if (!after) return;
+  setText(next, `Next rule set: “${after.title}”`);
+  setAttribute(next, 'title', after.help);
+  onPress(next, send, after.command);
+}
