@@ -13,7 +13,7 @@ const FIRST = 'raft';
 if (document.documentElement.hasAttribute('data-home')) {
   const key = location.hash.split('/')[1] ?? FIRST;
   const loadStep = async () => stepModule(key);
-  void Promise.allSettled([loadCore(`protocol ${key}`), loadStep(), import('./run/real-time.js')]);
+  void Promise.allSettled([loadCore(`protocol ${key}`), loadStep(), import('./run/play/real-time.js')]);
 } else {
   warmUp();
 }

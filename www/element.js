@@ -143,7 +143,7 @@ export class ConsensusLab extends withProperties(Base) {
       // A page that manages its own runs cancels the event, which leaves this run unchanged.
       const isFree = this.dispatchEvent(new CustomEvent('lab-address', { bubbles: true, cancelable: true }));
       if (!isFree) return;
-      // A link replaces a script that was set. This is `isLink` of run/link.js, which the shell does not load.
+      // A link replaces a script that was set. This is `isLink` of run/saved/link.js, which the shell does not load.
       if (/^#v\d*(\.|$)/.test(location.hash)) this.#script = null;
       this.#reopen();
     };
@@ -327,7 +327,7 @@ export class ConsensusLab extends withProperties(Base) {
   /**
    * Reports a crashed core, and offers to resume from the last known frame in a new one.
    * @param {EngineError} broken
-   * @param {import('./run/record.js').Record} record
+   * @param {import('./run/saved/record.js').Record} record
    */
   #offerRecovery(broken, record) {
     const refuse = (/** @type {string} */ reason) => {

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { allMissions, readMission } from '../../xtask/build/missions.mjs';
-import { followMission, missionOf, missionScript, starsFor } from '../../www/run/mission.js';
+import { followMission, missionOf, missionScript, starsFor } from '../../www/run/guides/mission.js';
 import { rulesOff } from '../../www/text/enabled-rules.js';
 import { doneWords, foundWords, hintsOf } from '../../www/text/missions.js';
 import { startChecker } from '../support/checker.mjs';

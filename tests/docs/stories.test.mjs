@@ -9,7 +9,7 @@ import { cards } from '../../www/engine/cores.js';
 import { emptyCatalog, groupsOf, storiesIn } from '../../www/page/library/catalog.js';
 import { filterGroups } from '../../www/page/library/picker.js';
 import { brokenScript } from '../../www/page/library/stories.js';
-import { replayWith } from '../../www/run/replay.js';
+import { replayWith } from '../../www/run/saved/replay.js';
 import { allScenarios } from '../../xtask/build/scenarios.mjs';
 import { allTours } from '../../xtask/build/tours.mjs';
 import { openLab } from '../support/core.mjs';

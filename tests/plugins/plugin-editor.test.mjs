@@ -14,8 +14,8 @@ import { qualified, savedTestOf } from '../../www/page/plugin/results.js';
 import { resultOfSearch } from '../../www/page/plugin/search.js';
 import { comparisonOf, tryOut } from '../../www/page/plugin/trial.js';
 import { failureOf, judge } from '../../www/page/plugin/verdict.js';
-import { replay, withJournal } from '../../www/run/journal.js';
-import { placeWords } from '../../www/text/steps.js';
+import { replay, withJournal } from '../../www/run/saved/journal.js';
+import { placeWords } from '../../www/text/step-text.js';
 import { openLab } from '../support/core.mjs';
 import { GENEROUS, LOCK, TWO_HOLDERS } from '../support/lock.mjs';
 

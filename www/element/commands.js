@@ -7,8 +7,8 @@ import { loadDetails, loadPanes, loadTools, loadView, loadedDetails, loadedPanes
 import { hasTools, nameOf, showsTrace } from './scene.js';
 import { note } from './view-state.js';
 import { loadEngine } from '../run/open.js';
-import { FOLLOW } from '../run/playback.js';
-import { stopsOf, withinStops } from '../run/stops.js';
+import { FOLLOW } from '../run/play/playback.js';
+import { stopsOf, withinStops } from '../run/play/stops.js';
 import { nextSpeed } from '../text/format.js';
 import { show } from '../view/dom.js';
 

@@ -88,5 +88,5 @@ export async function loadDiagrams({ appearance }) {
 
 /** The code that writes a link to the shown run. */
 export function loadLinks() {
-  return withTimeout(import('../run/capture-link.js'), 'The link could not be made.');
+  return withTimeout(import('../run/saved/capture-link.js'), 'The link could not be made.');
 }

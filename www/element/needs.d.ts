@@ -6,16 +6,16 @@ interface Dependencies {
   root: ShadowRoot;
   /** Aborted when the run is closed. */
   signal: AbortSignal;
-  lab: import('../run/journal.js').JournalledLab;
+  lab: import('../run/saved/journal.js').JournalledLab;
   /** Runs a task when no other task is using the lab. */
   exclusive: <T>(task: () => T | Promise<T>) => Promise<T>;
   shown: import('./scene.js').Shown;
   /** The time at which each branch forked, by branch id. */
   forks: Map<number, number>;
   layout: import('./layout.js').Layout;
-  playback: import('../run/playback.js').Playback;
+  playback: import('../run/play/playback.js').Playback;
   player: ReturnType<typeof import('./playback/player.js').createPlayer>;
-  walk: ReturnType<typeof import('../run/navigation.js').createWalk>;
+  walk: ReturnType<typeof import('../run/play/navigation.js').createWalk>;
   actions: ReturnType<typeof import('./actions/actions.js').createActions>;
   menus: ReturnType<typeof import('./input/menus.js').createMenus>;
   reflection: ReturnType<typeof import('./shell/reflect.js').createReflection>;

@@ -9,12 +9,12 @@ import { drawScene } from './draw.js';
 import { keepFocus } from './input/focus.js';
 import { noteFromEngine } from './view-state.js';
 import { hasTools, isPictured, isStill } from './scene.js';
-import { createMarks } from '../run/marks.js';
-import { FOLLOW } from '../run/playback.js';
-import { createSkim } from '../run/skim.js';
-import { createThrottle } from '../run/throttle.js';
+import { createMarks } from '../run/time/marks.js';
+import { FOLLOW } from '../run/play/playback.js';
+import { createSkim } from '../run/time/skim.js';
+import { createThrottle } from '../run/play/throttle.js';
 import { createViewModel } from '../run/view-model.js';
-import { createStoryLog } from '../run/story-log.js';
+import { createStoryLog } from '../run/time/story-log.js';
 import { NODES_MAX, moveMessages } from '../view/picture/cluster.js';
 import { setAttribute } from '../view/dom.js';
 
@@ -29,7 +29,7 @@ const RUSH_NODES = 24;
  * @property {() => void} request - draws on the next animation frame
  * @property {() => void} onTick - handles a playback tick, drawing unless throttled; a later tick or the pause
  *   catches up
- * @property {import('../run/skim.js').Skim['moved']} sliderMoved
+ * @property {import('../run/time/skim.js').Skim['moved']} sliderMoved
  * @property {() => void} dispose
  */
 

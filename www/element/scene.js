@@ -2,7 +2,7 @@
  * The state that rendering depends on, and helpers that the renderers share.
  */
 
-import { stepOf } from '../run/steps.js';
+import { stepOf } from '../run/play/step-number.js';
 import { MARKS, clock, grouped } from '../text/format.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -50,7 +50,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {boolean} isNamedByGuide - `named` comes from the guide, and ends with it
  * @property {{branches: number[], frames: number[][], labels: string[]} | null} steps - the steps of the compared
  *   counterexample, each with its frame in both branches and its label in the first
- * @property {import('../run/link.js').Comparison | null} comparison - the one that was last drawn
+ * @property {import('../run/saved/link.js').Comparison | null} comparison - the one that was last drawn
  * @property {string[]} computed - the conditions of computed columns, which follow the others in `setup`
  * @property {string} columnError - the error for the last condition entered, or ''
  * @property {Set<number>} usedColumns - the columns that have had content
@@ -88,7 +88,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  *   found - the search query and its matches
  * @property {{branch: number, frames: number, calls: import('../engine/messages.js').ClientCall[]} | null} calls - the
  *     client history, as last fetched
- * @property {import('../run/stops.js').Stop[]} stops - the frames to show as slides
+ * @property {import('../run/play/stops.js').Stop[]} stops - the frames to show as slides
  * @property {string} pauseOn - a search query at whose matches playback pauses, or ''
  * @property {Set<import('../view/dom.js').Pause>} pauses - other pause conditions
  * @property {boolean} isWatching - the lab stops advancing at matches of a query
@@ -108,7 +108,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
 
 /**
  * @typedef {object} Scene
- * @property {import('../run/journal.js').JournalledLab} lab
+ * @property {import('../run/saved/journal.js').JournalledLab} lab
  * @property {Layout} layout
  * @property {Shown} shown
  * @property {Send} send

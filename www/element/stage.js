@@ -20,11 +20,11 @@ import { createShown, note, tabOf, usualTab } from './view-state.js';
 import { browserTicker } from './playback/ticker.js';
 import { BrokenCoreError } from '../engine/engine-error.js';
 import { diagnosticOf, messageOf } from '../run/open.js';
-import { createPace } from '../run/pace.js';
-import { createPlayback } from '../run/playback.js';
+import { createPace } from '../run/play/pace.js';
+import { createPlayback } from '../run/play/playback.js';
 import { ownPlugin } from '../run/plugin-code.js';
-import { createQueue } from '../run/queue.js';
-import { createNavigation } from '../run/navigation.js';
+import { createQueue } from '../run/play/queue.js';
+import { createNavigation } from '../run/play/navigation.js';
 import { h, setText } from '../view/dom.js';
 
 export { loadStyle } from './style.js';
@@ -39,7 +39,7 @@ export { loadStyle } from './style.js';
  * @property {string} frames - the frames to show as slides, such as "3,7,9"
  * @property {() => void} reopen - makes the element reopen its run
  * @property {boolean} ownsHash
- * @property {(broken: BrokenCoreError, run: import('../run/record.js').Record) => void} onBroken - called when the
+ * @property {(broken: BrokenCoreError, run: import('../run/saved/record.js').Record) => void} onBroken - called when the
  *   core has crashed, with the last known state of the run
  */
 
@@ -50,7 +50,7 @@ export { loadStyle } from './style.js';
 
 /**
  * @typedef {object} Stage
- * @property {import('../run/journal.js').JournalledLab} lab
+ * @property {import('../run/saved/journal.js').JournalledLab} lab
  * @property {(command: Command) => Promise<unknown>} send - runs a command and redraws; resolves with the error if it
  *   was refused
  * @property {() => Promise<void>} rest - pauses and releases the workers while the element is out of view

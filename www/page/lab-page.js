@@ -27,7 +27,7 @@ import { createSources } from './runs/sources.js';
 import { createStoryLinks } from './library/stories.js';
 import { listenToTurningKeys } from './guides/turning.js';
 import { provideHomes } from '../run/homes.js';
-import { isLink } from '../run/link.js';
+import { isLink } from '../run/saved/link.js';
 import { ownPlugin } from '../run/plugin-code.js';
 
 /**

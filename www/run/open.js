@@ -3,14 +3,14 @@
  */
 
 import { lacksRuleSet, withoutTables } from '../engine/fallbacks.js';
-import { FRAMES_MAX, runTo, withJournal } from './journal.js';
-import { toMoment } from './moment.js';
+import { FRAMES_MAX, runTo, withJournal } from './saved/journal.js';
+import { toMoment } from './time/moment.js';
 import { loadScenario } from '../engine/catalogue.js';
 import { fetchFile } from '../engine/files.js';
 import { readText } from '../engine/text-file.js';
 import { EngineError, withTimeout } from '../engine/engine-error.js';
 import { readPlugin, restorePlugin } from './plugin-code.js';
-import { fullIds } from './short-id.js';
+import { fullIds } from './saved/short-id.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/plugins.js').Plugin} Plugin */
@@ -46,7 +46,7 @@ import { fullIds } from './short-id.js';
  * @property {string} fragment - the URL fragment, which may be a link to a run
  * @property {Past | null} past - a saved run to restore; takes precedence over everything else
  * @property {Engine | null} opener - a replacement for lab.js
- * @property {import('./journal.js').Watcher} [watcher] - receives progress while replaying to the requested frame
+ * @property {import('./saved/journal.js').Watcher} [watcher] - receives progress while replaying to the requested frame
  * @property {(outline: import('../engine/cores.js').Outline) => void} [onOutline] - called with the run's outline
  *   before its core has loaded
  */
@@ -54,22 +54,22 @@ import { fullIds } from './short-id.js';
 /**
  * A saved run to be reopened.
  * @typedef {object} Past
- * @property {Promise<import('./record.js').Record | null>} record - null if there is none after all
+ * @property {Promise<import('./saved/record.js').Record | null>} record - null if there is none after all
  * @property {(why: string) => void} refuse - called if it cannot be opened
  * @property {() => void} [onDiffer] - called if it opens, but not as it was saved
  */
 
 /**
  * @typedef {object} Opened
- * @property {import('./journal.js').JournalledLab} lab
+ * @property {import('./saved/journal.js').JournalledLab} lab
  * @property {string[]} notices
  * @property {'key' | 'all' | null} unit
  * @property {string} tab
  * @property {boolean} isPlaced - a specific moment was requested
  * @property {boolean} isLinked - it came from a link or saved run, so it may contain user actions
  * @property {boolean} isFree - the cluster runs without a scenario
- * @property {import('./link.js').Comparison} [comparison] - to be shown
- * @property {import('./journal.js').Traces | null} traces - the branch metadata of a restored run
+ * @property {import('./saved/link.js').Comparison} [comparison] - to be shown
+ * @property {import('./saved/journal.js').Traces | null} traces - the branch metadata of a restored run
  */
 
 /** The default seed of built-in scenarios, so that everyone sees the same frames. */
@@ -88,7 +88,7 @@ export async function openWanted(given, signal) {
   const record = (await wanted.past?.record) ?? null;
   if (!record && !wanted.fragment) return openPlain(engine, wanted, signal);
   const [{ readLink }, { reopenLink, reopenRecord }] = await withTimeout(
-    Promise.all([import('./link.js'), import('./reopen.js')]),
+    Promise.all([import('./saved/link.js'), import('./reopen.js')]),
     'The lab could not be loaded.',
   );
   if (record) {
@@ -114,7 +114,7 @@ export async function openWanted(given, signal) {
     const { comparison, plugin } = link;
     if (!comparison)
       return await reopen(engine, wanted, link, signal, (lab) => reopenLink(lab, link, signal, wanted.watcher));
-    const { readRecord } = await withTimeout(import('./record.js'), 'The comparison could not be loaded.');
+    const { readRecord } = await withTimeout(import('./saved/record.js'), 'The comparison could not be loaded.');
     const saved = readRecord(comparison.run);
     if ('error' in saved) throw new Error(`Its comparison cannot be opened: ${saved.error}.`);
     // Only the link's own code has been allowed.
@@ -149,7 +149,7 @@ export async function loadEngine() {
  * Opens the script of a link or a saved run with the settings that it recorded.
  * @param {Engine} engine
  * @param {Wanted} wanted
- * @param {Pick<import('./link.js').Kept, 'script' | 'settings' | 'plugin'> & {seed?: string}} stored
+ * @param {Pick<import('./saved/link.js').Kept, 'script' | 'settings' | 'plugin'> & {seed?: string}} stored
  * @param {AbortSignal} signal
  * @param {(lab: Opened['lab']) => Promise<Opened>} play
  */
@@ -196,7 +196,7 @@ async function openPlain(engine, wanted, signal) {
     /** @type {Opened} */
     const opened = { lab, notices, unit: null, tab: '', isPlaced: false, isLinked: false, isFree, traces: null };
     if (!wanted.isRealTime) return { ...opened, isPlaced: await place(lab, wanted, signal) };
-    const { openRealTime } = await withTimeout(import('./real-time.js'), 'The lab could not be loaded.');
+    const { openRealTime } = await withTimeout(import('./play/real-time.js'), 'The lab could not be loaded.');
     return { ...opened, isFree: true, ...(await openRealTime(lab, (own) => engine.openLab(own, options), signal)) };
   } catch (error) {
     lab.dispose();

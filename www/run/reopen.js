@@ -4,18 +4,18 @@
  */
 
 import { EngineError } from '../engine/engine-error.js';
-import { firstDifference, fromFrame } from './fingerprints.js';
-import { FRAMES_MAX, replay, runTo } from './journal.js';
-import { isDecided } from './verdict.js';
+import { firstDifference, fromFrame } from './saved/fingerprints.js';
+import { FRAMES_MAX, replay, runTo } from './saved/journal.js';
+import { isDecided } from './failure/verdict.js';
 
-/** @typedef {import('./journal.js').JournalledLab} JournalledLab */
+/** @typedef {import('./saved/journal.js').JournalledLab} JournalledLab */
 /** @typedef {import('./open.js').Opened} Opened */
 
 /**
  * @param {JournalledLab} lab - opened with the link's script and settings
- * @param {import('./link.js').Kept} link
+ * @param {import('./saved/link.js').Kept} link
  * @param {AbortSignal} signal
- * @param {import('./journal.js').Watcher} [watcher]
+ * @param {import('./saved/journal.js').Watcher} [watcher]
  * @returns {Promise<Opened>}
  */
 export async function reopenLink(lab, link, signal, watcher) {
@@ -45,7 +45,7 @@ export async function reopenLink(lab, link, signal, watcher) {
 
 /**
  * @param {JournalledLab} lab - opened with the record's script, settings and seed
- * @param {import('./record.js').Record} record
+ * @param {import('./saved/record.js').Record} record
  * @param {AbortSignal} signal
  * @returns {Promise<Opened>}
  */
@@ -70,7 +70,7 @@ export async function reopenRecord(lab, record, signal) {
 /**
  * @param {string} subject
  * @param {'linked' | 'saved'} stored
- * @param {() => Promise<import('./fingerprints.js').FrameRange | null>} compare
+ * @param {() => Promise<import('./saved/fingerprints.js').FrameRange | null>} compare
  * @param {AbortSignal} signal
  */
 async function differenceNotices(subject, stored, compare, signal) {

@@ -3,9 +3,9 @@
  * timeline always show the same moment.
  */
 
-import { keysUpTo } from './marks.js';
-import { stopsOf } from './stops.js';
-import { isDecided } from './verdict.js';
+import { keysUpTo } from './time/marks.js';
+import { stopsOf } from './play/stops.js';
+import { isDecided } from './failure/verdict.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
 /** @typedef {import('../engine/messages.js').Frame} Frame */
@@ -37,7 +37,7 @@ import { isDecided } from './verdict.js';
  * The view and playback state that a snapshot depends on.
  * @typedef {object} ViewState
  * @property {'key' | 'all'} unit
- * @property {import('./stops.js').Stop[]} [stops] - each of these frames is compared with the one before it
+ * @property {import('./play/stops.js').Stop[]} [stops] - each of these frames is compared with the one before it
  * @property {{branch: number, frame: number, since: number} | null} [since] - a frame whose previous table is given
  * @property {boolean} isFollowing - the run plays or has just stopped; the last key frame's changes then stay marked
  * @property {boolean} [isSkimmed] - frames pass too fast to read, so only the last step is named, and no change is

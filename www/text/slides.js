@@ -4,7 +4,7 @@
  */
 
 import { hasSteps, placeOf, shortChainOf } from './chain.js';
-import { stepRows, withFailure } from './steps.js';
+import { stepRows, withFailure } from './step-text.js';
 import { escaped } from './tables.js';
 
 /** @typedef {import('../engine/messages.js').Mark} Mark */
@@ -144,7 +144,7 @@ function stepSlides(explanation, start) {
   ]);
 }
 
-/** A row, and an estimate of its height. @param {import('./steps.js').StepRow} row */
+/** A row, and an estimate of its height. @param {import('./step-text.js').StepRow} row */
 function stepHtml({ step, number, time, fields, sent, repeats, changes, messages }) {
   const plain = (/** @type {string[]} */ ...texts) => texts.filter(Boolean).map((text) => ({ text, tag: 'div' }));
   const changed = [true, false].map((isRed) => {

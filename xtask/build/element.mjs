@@ -26,14 +26,14 @@ const CHANGELOG = path.join(PKG, 'CHANGELOG.md');
 const CHUNKS = {
   open: ['element/shell/open-run.js', 'engine/lab.js'],
   stage: ['element/stage.js'],
-  links: ['run/link.js', 'run/reopen.js', 'run/capture-link.js'],
+  links: ['run/saved/link.js', 'run/reopen.js', 'run/saved/capture-link.js'],
   panes: ['element/panes.js'],
   details: ['element/views/detail-panes.js'],
   steps: ['element/failure/failure-steps.js'],
   tools: ['element/tools/tools.js'],
   diagrams: ['element/table/diagrams.js'],
-  extras: ['element/extras.js', 'run/capture.js', 'run/record.js'],
-  'real-time': ['element/playback/real-time.js', 'run/real-time.js'],
+  extras: ['element/extras.js', 'run/saved/capture.js', 'run/saved/record.js'],
+  'real-time': ['element/playback/real-time.js', 'run/play/real-time.js'],
 };
 const BASES = {
   stage: 'open',

@@ -29,7 +29,7 @@ const BYTES_MIN = 4096;
 const SOURCES = [
   'xtask/build/previews.mjs',
   'www/run/open.js',
-  'www/run/verdict.js',
+  'www/run/failure/verdict.js',
   'www/element/table/columns.js',
   'www/text/tables.js',
 ].map((name) => path.join(ROOT, name));

@@ -137,7 +137,7 @@ export async function writeStoredRuns(folder, recordings) {
   const { fetch } = globalThis;
   globalThis.fetch = async (url) => new Response(readFileSync(new URL(String(url))));
   const [{ openLab }, { withJournal }, { captureLink }, { captureRun }] = await Promise.all(
-    ['engine/lab.js', 'run/journal.js', 'run/capture-link.js', 'run/capture.js'].map(load),
+    ['engine/lab.js', 'run/saved/journal.js', 'run/saved/capture-link.js', 'run/saved/capture.js'].map(load),
   );
   mkdirSync(path.join(folder, 'records'), { recursive: true });
   const links = [];

@@ -1,4 +1,4 @@
-//! The screens of the tours: each chapter where it opens, and after its button. This follows `www/run/tour.js`, and
+//! The screens of the tours: each chapter where it opens, and after its button. This follows `www/run/guides/tour.js`, and
 //! `xtask/build/tours.mjs` describes the files.
 
 use consensus_lab::lab::{BareNumber, Found, Job, Lab, Limits, Moment, Unit};

@@ -226,8 +226,8 @@ eachBrowser('a saved run that diverges opens, reports where, and keeps the origi
   const run = await untilStored(page);
   await page.goto(`${url}/tests/data/pages/blank.html`);
   const forged = await page.evaluate(async (text) => {
-    const { readRecord, writeRecord } = /** @type {typeof import('../../../www/run/record.js')} */ (
-      await import(/** @type {any} */ ('/www/run/record.js'))
+    const { readRecord, writeRecord } = /** @type {typeof import('../../../www/run/saved/record.js')} */ (
+      await import(/** @type {any} */ ('/www/run/saved/record.js'))
     );
     const reading = readRecord(text);
     const written = 'record' in reading ? writeRecord({ ...reading.record, fingerprint: '00000000' }) : reading;

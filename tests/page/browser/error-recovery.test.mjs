@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { ask, until } from '../../support/browser/lab.mjs';
-import { writeLink } from '../../../www/run/link.js';
+import { writeLink } from '../../../www/run/saved/link.js';
 import { poll } from '../../support/poll.mjs';
 
 /** @typedef {import('puppeteer-core').Page} Page */

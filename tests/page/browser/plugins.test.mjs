@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { readLink, writeLink } from '../../../www/run/link.js';
+import { readLink, writeLink } from '../../../www/run/saved/link.js';
 import { commandLine, targetFolder } from '../../../xtask/build/index.mjs';
 import { ROOT } from '../../../xtask/shell.mjs';
 import { FAILURES, toy, wasmToy } from '../../support/plugins.mjs';
@@ -407,7 +407,7 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
   );
 
   const saved = await ask(page, async ({ lab }) => {
-    const { captureRun } = await import('/www/run/capture.js');
+    const { captureRun } = await import('/www/run/saved/capture.js');
     return captureRun(lab, { isFree: false, address: '' }).text;
   });
   const other = await open();

@@ -3,7 +3,7 @@
 // Needs: page, raft, checker, editor
 
 import assert from 'node:assert/strict';
-import { readLink } from '../../../www/run/link.js';
+import { readLink } from '../../../www/run/saved/link.js';
 import { LESSON_ONE, PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
 import {
   ask,

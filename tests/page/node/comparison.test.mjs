@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { contrastsOf } from '../../../www/run/comparison.js';
+import { contrastsOf } from '../../../www/run/failure/comparison.js';
 import { describeCuts } from '../../../www/view/parts/cuts.js';
 import { openLab } from '../../support/core.mjs';
 

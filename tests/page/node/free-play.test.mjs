@@ -6,11 +6,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { freePlayFrom } from '../../../www/run/free-play.js';
-import { withJournal } from '../../../www/run/journal.js';
-import { toMoment } from '../../../www/run/moment.js';
+import { freePlayFrom } from '../../../www/run/guides/free-play.js';
+import { withJournal } from '../../../www/run/saved/journal.js';
+import { toMoment } from '../../../www/run/time/moment.js';
 import { reopenRecord } from '../../../www/run/reopen.js';
-import { scriptOf, tryOut } from '../../../www/run/chapter.js';
+import { scriptOf, tryOut } from '../../../www/run/guides/chapter.js';
 import { allTours } from '../../../xtask/build/tours.mjs';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { openLab } from '../../support/core.mjs';

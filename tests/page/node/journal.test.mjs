@@ -4,7 +4,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { replay, runTo, withJournal } from '../../../www/run/journal.js';
+import { replay, runTo, withJournal } from '../../../www/run/saved/journal.js';
 import { openRaft } from '../../support/core.mjs';
 
 const SCRIPT = 'nodes b c d\nrun 60s\n';
@@ -20,7 +20,7 @@ async function playedLab() {
   return lab;
 }
 
-/** @param {import('../../../www/run/journal.js').JournalledLab} lab @returns {import('../../../www/run/record.js').Record} */
+/** @param {import('../../../www/run/saved/journal.js').JournalledLab} lab @returns {import('../../../www/run/saved/record.js').Record} */
 function recordOf(lab) {
   const { branch, frame, branches } = lab.status();
   const { version, title, script, seed } = lab.setup;

@@ -4,13 +4,13 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createPace } from '../../../www/run/pace.js';
-import { FOLLOW, createPlayback } from '../../../www/run/playback.js';
-import { createQueue } from '../../../www/run/queue.js';
+import { createPace } from '../../../www/run/play/pace.js';
+import { FOLLOW, createPlayback } from '../../../www/run/play/playback.js';
+import { createQueue } from '../../../www/run/play/queue.js';
 import { placeFlights } from '../../../www/view/picture/flights.js';
 import { layOut } from '../../../www/view/picture/layout.js';
 import { cards } from '../../../www/engine/cores.js';
-import { toMoment } from '../../../www/run/moment.js';
+import { toMoment } from '../../../www/run/time/moment.js';
 import { openLab } from '../../support/core.mjs';
 import { createTicker } from '../../support/fake-playback.js';
 

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { toLine } from '../../../www/run/moment.js';
+import { toLine } from '../../../www/run/time/moment.js';
 
 // Read the lab's files from the local folder.
 Object.assign(globalThis, {

@@ -4,11 +4,11 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { writeLink } from '../../../www/run/link.js';
+import { writeLink } from '../../../www/run/saved/link.js';
 import { openWanted } from '../../../www/run/open.js';
 import { RAFT, openLab } from '../../support/core.mjs';
 
-/** @param {number} frame @param {import('../../../www/run/journal.js').Watcher} watcher */
+/** @param {number} frame @param {import('../../../www/run/saved/journal.js').Watcher} watcher */
 async function openLink(frame, watcher) {
   const script = `${RAFT}nodes b c d\n`;
   const seen = { frames: frame, isEnded: true, branch: '', tab: '' };

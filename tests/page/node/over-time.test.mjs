@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createMarks, eachAction } from '../../../www/run/marks.js';
-import { appended, nextTable, tablesToEnd } from '../../../www/run/tables.js';
+import { createMarks, eachAction } from '../../../www/run/time/marks.js';
+import { appended, nextTable, tablesToEnd } from '../../../www/run/time/tables.js';
 import { cardsInView } from '../../../www/view/cards/over-time.js';
 import { proseParts } from '../../../www/view/parts/prose.js';
 import { throughHubs } from '../../../www/view/picture/ground.js';

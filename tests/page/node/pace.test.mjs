@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createPace, rateOf } from '../../../www/run/pace.js';
+import { createPace, rateOf } from '../../../www/run/play/pace.js';
 
 /** @typedef {import('../../../www/engine/messages.js').Message} Message */
 /** @param {number} flightMs @param {Message['fate']} [fate] */

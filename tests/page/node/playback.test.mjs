@@ -4,8 +4,8 @@
 
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
-import { FOLLOW, createPlayback } from '../../../www/run/playback.js';
-import { createQueue } from '../../../www/run/queue.js';
+import { FOLLOW, createPlayback } from '../../../www/run/play/playback.js';
+import { createQueue } from '../../../www/run/play/queue.js';
 import { openRaft } from '../../support/core.mjs';
 import { createTicker, every, createFakePlayback } from '../../support/fake-playback.js';
 

@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { after, test } from 'node:test';
 import { describeResult } from '../../../www/element/tools/random-faults.js';
 import { loadChecker, openLab } from '../../../www/engine/lab.js';
-import { withJournal } from '../../../www/run/journal.js';
+import { withJournal } from '../../../www/run/saved/journal.js';
 import {
   findSeed,
   chaosLine,
@@ -15,8 +15,8 @@ import {
   scriptOf,
   shrinkFaults,
   extractFaults,
-} from '../../../www/run/random-faults.js';
-import { withoutChecker } from '../../../www/run/without-checker.js';
+} from '../../../www/run/play/random-faults.js';
+import { withoutChecker } from '../../../www/run/failure/without-checker.js';
 
 // Node.js cannot fetch `file:` URLs, which is how the core is loaded.
 const browserFetch = globalThis.fetch;

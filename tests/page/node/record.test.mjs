@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32 } from '../../../www/engine/crc32.js';
-import { CHARS_MAX, FRAMES_MAX, readRecord, writeRecord } from '../../../www/run/record.js';
+import { CHARS_MAX, FRAMES_MAX, readRecord, writeRecord } from '../../../www/run/saved/record.js';
 
-/** @type {import('../../../www/run/record.js').Record} */
+/** @type {import('../../../www/run/saved/record.js').Record} */
 const RECORD = {
   version: '0.1.0',
   title: 'A live cluster',
@@ -33,7 +33,7 @@ const RECORD = {
   unit: 'all',
 };
 
-/** @param {import('../../../www/run/record.js').Record} record */
+/** @param {import('../../../www/run/saved/record.js').Record} record */
 function textOf(record) {
   const written = writeRecord(record);
   assert.ok('text' in written);

@@ -8,17 +8,17 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { runTo, withJournal } from '../../../www/run/journal.js';
-import { captureLink } from '../../../www/run/capture-link.js';
-import { captureRun } from '../../../www/run/capture.js';
-import { readLink } from '../../../www/run/link.js';
-import { readRecord } from '../../../www/run/record.js';
+import { runTo, withJournal } from '../../../www/run/saved/journal.js';
+import { captureLink } from '../../../www/run/saved/capture-link.js';
+import { captureRun } from '../../../www/run/saved/capture.js';
+import { readLink } from '../../../www/run/saved/link.js';
+import { readRecord } from '../../../www/run/saved/record.js';
 import { reopenLink, reopenRecord } from '../../../www/run/reopen.js';
 import { sampled } from '../../../xtask/test/tier.mjs';
 import { plugins, protocols } from '../../../pkg/wasm/protocols.js';
 import { openLab } from '../../support/core.mjs';
 
-/** @typedef {import('../../../www/run/journal.js').JournalledLab} JournalledLab */
+/** @typedef {import('../../../www/run/saved/journal.js').JournalledLab} JournalledLab */
 
 const ALIVE = new AbortController().signal;
 const FOLDER = fileURLToPath(new URL('../../scenarios/', import.meta.url));

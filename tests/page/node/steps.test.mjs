@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { mock, test } from 'node:test';
 import { restOf, stateColumns } from '../../../www/element/failure/steps-state.js';
-import { explainOnce } from '../../../www/run/explain-once.js';
+import { explainOnce } from '../../../www/run/failure/explain-once.js';
 import { toSlides } from '../../../www/text/slides.js';
-import { lineWords, stepRows, withFailure } from '../../../www/text/steps.js';
+import { lineWords, stepRows, withFailure } from '../../../www/text/step-text.js';
 import { changesShown } from '../../../www/view/parts/step-row.js';
 import { pageOf } from '../../../www/view/failure/step-list.js';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pinsOf } from '../../../www/element/playback/timeline.js';
-import { axisOf, momentAt, positionOf } from '../../../www/run/axis.js';
-import { createOutages } from '../../../www/run/outages.js';
+import { axisOf, momentAt, positionOf } from '../../../www/run/time/axis.js';
+import { createOutages } from '../../../www/run/time/outages.js';
 import { placePins } from '../../../www/view/parts/pins.js';
 import { markAt } from '../../../www/view/bar/timeline.js';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { verdictOf } from '../../../www/run/verdict.js';
+import { verdictOf } from '../../../www/run/failure/verdict.js';
 
 /** @typedef {import('../../../www/engine/messages.js').Standing} Standing */
 /** @typedef {import('../../../www/engine/messages.js').Outcome} Outcome */

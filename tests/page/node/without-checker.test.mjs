@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { openLab } from '../../../www/engine/lab.js';
-import { chaosLine, runWithFaults } from '../../../www/run/random-faults.js';
+import { chaosLine, runWithFaults } from '../../../www/run/play/random-faults.js';
 
 globalThis.fetch = async (url) =>
   String(url).includes('/checker/') ? new Response('', { status: 404 }) : new Response(await readFile(new URL(url)));

@@ -4,7 +4,7 @@
  */
 
 import { nameOf } from '../scene.js';
-import { replayWith as replay } from '../../run/replay.js';
+import { replayWith as replay } from '../../run/saved/replay.js';
 import { clock } from '../../text/format.js';
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */

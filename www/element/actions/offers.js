@@ -6,7 +6,7 @@ import { linesOf } from './requests.js';
 import { isInteractive } from '../scene.js';
 import { note } from '../view-state.js';
 import { nextNumber, offersOf, requestTo } from './declared-offers.js';
-import { createQueue } from '../../run/queue.js';
+import { createQueue } from '../../run/play/queue.js';
 import { usualFaults, usualRequest } from './usual-offers.js';
 import { renderOffers } from '../../view/offers.js';
 

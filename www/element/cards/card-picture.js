@@ -2,7 +2,7 @@
  * Feeds the picture of a card in Over time: a ring of nodes, or in a large cluster the tree of a broadcast.
  */
 
-import { messagesOf } from '../../run/written-tables.js';
+import { messagesOf } from '../../run/time/written-tables.js';
 import { renderCluster, resizeRing } from '../../view/picture/cluster.js';
 import { connectionsOf } from '../../view/picture/ground.js';
 import { slotsFor } from '../../view/picture/layout.js';

@@ -2,7 +2,7 @@
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
 /** @typedef {import('../../engine/messages.js').Mark} Mark */
-/** @typedef {import('../../run/tables.js').Span} Span */
+/** @typedef {import('../../run/time/tables.js').Span} Span */
 /** Column ids, each with what it adds to the least width of a card, in a cell's em. @typedef {Record<string, number>} Columns */
 /**
  * The value of `data-home`, as JSON.

@@ -9,11 +9,11 @@
 import { explainedOn, failureAt } from '../failure/failures.js';
 import { isNews } from './home-tables.js';
 import { initialSwitches } from '../failure/remedy.js';
-import { isChanged, mainFailureOf } from '../../run/marks.js';
-import { stepOf } from '../../run/steps.js';
-import { stopsOf } from '../../run/stops.js';
-import { appended, tablesToEnd } from '../../run/tables.js';
-import { firstActionOf } from '../../run/written-tables.js';
+import { isChanged, mainFailureOf } from '../../run/time/marks.js';
+import { stepOf } from '../../run/play/step-number.js';
+import { stopsOf } from '../../run/play/stops.js';
+import { appended, tablesToEnd } from '../../run/time/tables.js';
+import { firstActionOf } from '../../run/time/written-tables.js';
 import { hasSteps, lastFrameOf } from '../../text/chain.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */

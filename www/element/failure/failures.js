@@ -3,8 +3,8 @@
  */
 
 import { withTimeout } from '../../engine/engine-error.js';
-import { explainOnce } from '../../run/explain-once.js';
-import { mainFailureOf } from '../../run/marks.js';
+import { explainOnce } from '../../run/failure/explain-once.js';
+import { mainFailureOf } from '../../run/time/marks.js';
 import { hasSteps } from '../../text/chain.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */

@@ -2,7 +2,7 @@
  * Finds the rule that would prevent a failure.
  */
 
-import { isScriptsRun, unscripted } from '../../run/marks.js';
+import { isScriptsRun, unscripted } from '../../run/time/marks.js';
 import { rulesOff } from '../../text/enabled-rules.js';
 import { list } from '../../text/format.js';
 

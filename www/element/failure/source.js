@@ -5,8 +5,8 @@
  */
 
 import { drawDiagnosis, isDiagnosis } from './diagnosis.js';
-import { mainFailureOf } from '../../run/marks.js';
-import { stepOf } from '../../run/steps.js';
+import { mainFailureOf } from '../../run/time/marks.js';
+import { stepOf } from '../../run/play/step-number.js';
 import { grouped } from '../../text/format.js';
 import { filesOf, marksOf, placeFinder } from '../../text/places.js';
 import { fetchCss, lazySheet } from '../../view/css.js';

@@ -3,7 +3,7 @@
  */
 
 import { clockOf, isCounted } from '../scene.js';
-import { stepOf } from '../../run/steps.js';
+import { stepOf } from '../../run/play/step-number.js';
 import { grouped } from '../../text/format.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */

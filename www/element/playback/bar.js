@@ -5,9 +5,9 @@
 import { VIEWS } from '../layout.js';
 import { frameOf, isInteractive, isOffered, isStill, isTimeless } from '../scene.js';
 import { comparedSteps, drawTimeline } from './timeline.js';
-import { FOLLOW } from '../../run/playback.js';
-import { stepOf } from '../../run/steps.js';
-import { stopsOf } from '../../run/stops.js';
+import { FOLLOW } from '../../run/play/playback.js';
+import { stepOf } from '../../run/play/step-number.js';
+import { stopsOf } from '../../run/play/stops.js';
 import { SPEEDS, clock, grouped, rateWords, speedWords } from '../../text/format.js';
 import { show } from '../../view/dom.js';
 import { renderPlayer } from '../../view/bar/player.js';
@@ -54,7 +54,7 @@ export function drawBar(scene) {
   drawTimeline(scene, stops);
 }
 
-/** The two lines of the clock. @param {Scene} scene @param {import('../../run/stops.js').Stop[]} stops */
+/** The two lines of the clock. @param {Scene} scene @param {import('../../run/play/stops.js').Stop[]} stops */
 function clockWords(scene, stops) {
   const { lab, shown, model } = scene;
   const { status, start } = model;

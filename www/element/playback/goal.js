@@ -2,7 +2,7 @@
  * Sets the point at which playback stops: a time, or a match of a search query.
  */
 
-import { stopTimeMs } from '../../run/moment.js';
+import { stopTimeMs } from '../../run/time/moment.js';
 import { hasNewLeader } from '../../view/picture/cluster.js';
 
 /** @import { Needs } from '../needs.js' */
@@ -11,7 +11,7 @@ import { hasNewLeader } from '../../view/picture/cluster.js';
  * Sets the playback goal without starting playback.
  * @param {Needs<'lab' | 'exclusive' | 'playback' | 'shown'>} needs
  * @param {string} until - `end`, a time, or a search query
- * @param {import('../../run/playback.js').Goal['isMeant']} [isMeant]
+ * @param {import('../../run/play/playback.js').Goal['isMeant']} [isMeant]
  */
 export async function aim({ lab, exclusive, playback, shown }, until, isMeant) {
   const untilMs = stopTimeMs(lab, until);

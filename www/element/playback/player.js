@@ -5,9 +5,9 @@
 import { aim, aimAtPauses, dropAim } from './goal.js';
 import { showsTrace } from '../scene.js';
 import { note } from '../view-state.js';
-import { isAssertionAt, isChanged, isScriptsRun } from '../../run/marks.js';
-import { nextStop, stopsOf } from '../../run/stops.js';
-import { verdictOf } from '../../run/verdict.js';
+import { isAssertionAt, isChanged, isScriptsRun } from '../../run/time/marks.js';
+import { nextStop, stopsOf } from '../../run/play/stops.js';
+import { verdictOf } from '../../run/failure/verdict.js';
 
 /** @import { Needs } from '../needs.js' */
 
@@ -67,7 +67,7 @@ export function createPlayer({ lab, exclusive, shown, playback, walk, reflection
       await walk.finish();
       onEnd();
     },
-    /** @param {import('../../run/playback.js').PauseCause} cause */
+    /** @param {import('../../run/play/playback.js').PauseCause} cause */
     onPause(cause) {
       emit('lab-pause', { cause });
       reflection.settle();

@@ -8,7 +8,7 @@ const CALM_MS = 100;
 /**
  * Ticks at each animation frame, or by a timer while `isCalm`. The ids of timers are negative.
  * @param {() => boolean} isCalm
- * @returns {import('../../run/playback.js').Ticker}
+ * @returns {import('../../run/play/playback.js').Ticker}
  */
 export function browserTicker(isCalm) {
   return {

@@ -4,8 +4,8 @@
  */
 
 import { clockOf, isInteractive, isTimeless, placeOf } from '../scene.js';
-import { axisOf, momentAt, positionOf } from '../../run/axis.js';
-import { createOutages } from '../../run/outages.js';
+import { axisOf, momentAt, positionOf } from '../../run/time/axis.js';
+import { createOutages } from '../../run/time/outages.js';
 import { MARKS } from '../../text/format.js';
 import { renderTimeline } from '../../view/bar/timeline.js';
 
@@ -22,7 +22,7 @@ const STORY_MIN_MS = 10_000;
 /** @type {WeakMap<object, ReturnType<typeof createOutages>>} */
 const outagesOfLabs = new WeakMap();
 
-/** @param {Scene} scene @param {import('../../run/stops.js').Stop[]} stops */
+/** @param {Scene} scene @param {import('../../run/play/stops.js').Stop[]} stops */
 export function drawTimeline(scene, stops) {
   const { layout, lab, shown, send, model } = scene;
   const { status, nowMs } = model;

@@ -12,8 +12,8 @@ import { withTimeout } from '../../engine/engine-error.js';
 import { homeOf } from '../../run/homes.js';
 import { openWanted } from '../../run/open.js';
 import { ownPlugin } from '../../run/plugin-code.js';
-import { readStops, recordStops } from '../../run/stops.js';
-import { readWritten } from '../../run/written-tables.js';
+import { readStops, recordStops } from '../../run/play/stops.js';
+import { readWritten } from '../../run/time/written-tables.js';
 import { plainTitle } from '../../text/about.js';
 import { cellsOf } from '../../text/tables.js';
 
@@ -88,7 +88,7 @@ export async function openRun(host, given, show, signal) {
  * @param {import('../../run/open.js').Opened} opened
  * @param {import('../../engine/shapes.js').WrittenTable[]} written
  * @param {AbortSignal} signal
- * @returns {Promise<import('../../run/stops.js').Stop[]>} one for each table, if the story is told
+ * @returns {Promise<import('../../run/play/stops.js').Stop[]>} one for each table, if the story is told
  */
 async function beginStory(host, { text, src }, opened, written, signal) {
   const view = host.getAttribute('view');
@@ -183,7 +183,7 @@ export async function showOpened(host, lab, signal) {
 /**
  * Shows progress and a stop button during a long replay to the requested frame.
  * @param {ShowProgress} show
- * @returns {import('../../run/journal.js').Watcher}
+ * @returns {import('../../run/saved/journal.js').Watcher}
  */
 function watcherOf(show) {
   let isCancelled = false;

@@ -12,7 +12,7 @@ const SETTLE_MS = 250;
  * @param {object} options
  * @param {HTMLElement} options.host
  * @param {import('../../engine/messages.js').Lab} options.lab
- * @param {import('../../run/playback.js').Playback} options.playback
+ * @param {import('../../run/play/playback.js').Playback} options.playback
  * @param {(name: string, detail?: object) => void} options.emit
  * @param {(words: string) => void} options.speak
  * @param {(() => Promise<string>) | null} options.link - returns the current URL fragment; null unless the element

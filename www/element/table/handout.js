@@ -4,7 +4,7 @@
 
 import { namedFor, noteUsedColumns, shownColumns } from './columns.js';
 import { clockOf } from '../scene.js';
-import { stopsOf } from '../../run/stops.js';
+import { stopsOf } from '../../run/play/stops.js';
 import { h } from '../../view/dom.js';
 import { renderTable } from '../../view/table/parts-table.js';
 

@@ -5,7 +5,7 @@
 import { namedFor, noteUsedColumns, shownColumns } from './columns.js';
 import { loadedDiagrams, loadedExplanation, loadedPanes } from '../load-parts.js';
 import { clockOf, isInteractive, placeOf, showsTrace, sinceOf } from '../scene.js';
-import { stopsOf } from '../../run/stops.js';
+import { stopsOf } from '../../run/play/stops.js';
 import { count } from '../../text/format.js';
 import { renderState } from '../../view/table/state.js';
 

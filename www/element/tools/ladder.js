@@ -4,7 +4,7 @@
  */
 
 import { isBranchOfStep } from '../../engine/fallbacks.js';
-import { ladderLines } from '../../run/tour.js';
+import { ladderLines } from '../../run/guides/tour.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../view/tools/ladder.js').Card} Card */

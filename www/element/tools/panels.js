@@ -2,7 +2,7 @@
  * Draws the drawer of tools: the visible sections of the selected tab, and the status of the invariants.
  */
 
-import { isChanged } from '../../run/marks.js';
+import { isChanged } from '../../run/time/marks.js';
 import { ladderData } from './ladder.js';
 import { PANELS } from '../layout.js';
 import { drawRequests, linesOf } from '../actions/requests.js';

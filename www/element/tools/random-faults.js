@@ -16,7 +16,7 @@ import {
   scriptOf,
   shrinkFaults,
   extractFaults,
-} from '../../run/random-faults.js';
+} from '../../run/play/random-faults.js';
 import { clock, count, left } from '../../text/format.js';
 import { h, setText, show } from '../../view/dom.js';
 import { KINDS, createSearchResult } from '../../view/failure/search-result.js';
@@ -25,9 +25,9 @@ import { KINDS, createSearchResult } from '../../view/failure/search-result.js';
  * @typedef {import('../needs.js').Needs<'lab' | 'exclusive' | 'shown' | 'layout' | 'playback' | 'walk' | 'actions' |
  *   'drawing' | 'send' | 'signal'>} PanelNeeds
  */
-/** @typedef {import('../../run/random-faults.js').Amount} Amount */
-/** @typedef {import('../../run/random-faults.js').FaultResult} FaultResult */
-/** @typedef {import('../../run/random-faults.js').Start} Start */
+/** @typedef {import('../../run/play/random-faults.js').Amount} Amount */
+/** @typedef {import('../../run/play/random-faults.js').FaultResult} FaultResult */
+/** @typedef {import('../../run/play/random-faults.js').Start} Start */
 /** @typedef {import('../../view/failure/search-result.js').SearchResult} SearchResult */
 
 /** The maximum duration of the faults, in seconds. */
@@ -39,7 +39,7 @@ const SEED_MAX = 1_000_000_000;
  * @typedef {object} Panel
  * @property {HTMLFormElement} form
  * @property {HTMLInputElement} seed
- * @property {() => import('../../run/random-faults.js').FaultProfile} profile - the fault profile that the form describes
+ * @property {() => import('../../run/play/random-faults.js').FaultProfile} profile - the fault profile that the form describes
  * @property {(result: SearchResult | string) => void} showResult - shows a result or a message, and announces it to screen readers
  * @property {(words: string) => void} showProgress - shows progress
  * @property {{result: FaultResult, start: Start, branch: number, frame: number} | null} last - the last result, where its
@@ -273,7 +273,7 @@ async function opener({ core }) {
 }
 
 /**
- * @param {import('../../run/random-faults.js').Conclusion} conclusion
+ * @param {import('../../run/play/random-faults.js').Conclusion} conclusion
  * @param {string} title - what has happened in the page's own runs
  * @returns {SearchResult}
  */

@@ -8,7 +8,7 @@ import { drawPanels } from './panels.js';
 import { revealEffect } from '../actions/requests.js';
 import { hasTools } from '../scene.js';
 import { whyNotReal } from '../playback/simulator-only.js';
-import { isScriptsRun } from '../../run/marks.js';
+import { isScriptsRun } from '../../run/time/marks.js';
 import { takes } from '../../run/request-defaults.js';
 import { ofOriginal } from '../../text/about.js';
 import { rulesOf, rulesOff } from '../../text/enabled-rules.js';
@@ -19,7 +19,7 @@ import { h, icon, once, setAttribute, show } from '../../view/dom.js';
 import { renderNodeMenu } from '../../view/tools/node-menu.js';
 
 export { createOffers } from '../actions/offers.js';
-export { toursByRule } from '../../run/tours-by-rule.js';
+export { toursByRule } from '../../run/guides/tours-by-rule.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 

@@ -7,12 +7,12 @@
 import { createNotes } from './card-notes.js';
 import { createQuestion } from './question.js';
 import { CHANGED_CARD, lessonHead } from '../../text/lessons.js';
-import { runToCondition } from '../../run/chapter.js';
-import { FOLLOW } from '../../run/playback.js';
-import { holdsNow, stopTimeMs, toMoment } from '../../run/moment.js';
-import { labelledAnswer } from '../../run/stored-answer.js';
-import { turnOf } from '../../run/tour.js';
-import { changesOf, onlyPlays, placeInTour, playsToEnd } from '../../run/tour-progress.js';
+import { runToCondition } from '../../run/guides/chapter.js';
+import { FOLLOW } from '../../run/play/playback.js';
+import { holdsNow, stopTimeMs, toMoment } from '../../run/time/moment.js';
+import { labelledAnswer } from '../../run/failure/stored-answer.js';
+import { turnOf } from '../../run/guides/tour.js';
+import { changesOf, onlyPlays, placeInTour, playsToEnd } from '../../run/guides/tour-progress.js';
 import { h, setText, show } from '../../view/dom.js';
 import { compareWith, drawGuide, guideCard, isAtOnce, sendCommand, showColumns } from '../../view/guide.js';
 

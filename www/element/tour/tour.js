@@ -7,7 +7,7 @@ import { createTourCard } from './tour-card.js';
 import { withTimeout } from '../../engine/engine-error.js';
 import { CATALOGUE_SEED, loadEngine, notFound, wantedScript } from '../../run/open.js';
 import { chapterIndex, findTour, guideAddress, splitAddress } from '../../run/address.js';
-import { scriptOf } from '../../run/chapter.js';
+import { scriptOf } from '../../run/guides/chapter.js';
 import { fetchCss, lazySheet } from '../../view/css.js';
 import { setAttribute } from '../../view/dom.js';
 

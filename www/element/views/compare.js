@@ -6,7 +6,7 @@ import { columnsAt } from '../table/columns.js';
 import { keepFocus } from '../input/focus.js';
 import { nameOf } from '../scene.js';
 import { violatedAt } from '../failure/violation.js';
-import { contrastsOf, firstVisible, inEach, stepsOf } from '../../run/comparison.js';
+import { contrastsOf, firstVisible, inEach, stepsOf } from '../../run/failure/comparison.js';
 import { clock } from '../../text/format.js';
 import { renderCompare, splitStep } from '../../view/failure/compare.js';
 import { show } from '../../view/dom.js';
@@ -17,7 +17,7 @@ import { show } from '../../view/dom.js';
  * @typedef {object} Compared
  * @property {number[]} branches
  * @property {import('../../engine/messages.js').Difference} found
- * @property {import('../../run/comparison.js').Contrast[]} moments
+ * @property {import('../../run/failure/comparison.js').Contrast[]} moments
  * @property {boolean} isStepwise
  * @property {import('../../view/failure/compare.js').Side['violation'][]} violations
  * @property {import('../../view/failure/compare.js').Search | undefined} search

@@ -6,7 +6,7 @@ import { drawLog } from './events.js';
 import { failureAt, failureFor } from '../failure/failures.js';
 import { clockOf, isInteractive, showsHistory, showsTrace, nameOf, placeOf, sinceOf } from '../scene.js';
 import { insertStyle } from '../style.js';
-import { keysUpTo } from '../../run/marks.js';
+import { keysUpTo } from '../../run/time/marks.js';
 import { count } from '../../text/format.js';
 import { renderClients } from '../../view/events/clients.js';
 import { fetchCss } from '../../view/css.js';

@@ -3,7 +3,7 @@
  */
 
 import { clockOf, isOffered, lookOf } from '../scene.js';
-import { keysUpTo } from '../../run/marks.js';
+import { keysUpTo } from '../../run/time/marks.js';
 import { button, keep, setAttribute, show } from '../../view/dom.js';
 import { renderLogs } from '../../view/events/logs.js';
 

@@ -4,7 +4,7 @@
  */
 
 import { note } from '../view-state.js';
-import { findNext } from '../../run/moment.js';
+import { findNext } from '../../run/time/moment.js';
 import { clockOf } from '../scene.js';
 import { count } from '../../text/format.js';
 import { h, icon, setText, show } from '../../view/dom.js';

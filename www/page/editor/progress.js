@@ -3,8 +3,8 @@
  */
 
 import { pageCore } from '../runs/core-query.js';
-import { createMarks, eachAction } from '../../run/marks.js';
-import { toLine } from '../../run/moment.js';
+import { createMarks, eachAction } from '../../run/time/marks.js';
+import { toLine } from '../../run/time/moment.js';
 import { loadEngine } from '../../run/open.js';
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */

@@ -11,10 +11,10 @@ import { entryOf } from '../runs/screens.js';
 import { STAGING } from '../../element/tour/question.js';
 import { isStill } from '../../element/scene.js';
 import { chapterIndex, findTour, guideAddress, splitAddress } from '../../run/address.js';
-import { freePlayFrom } from '../../run/free-play.js';
+import { freePlayFrom } from '../../run/guides/free-play.js';
 import { CATALOGUE_SEED, messageOf, notFound } from '../../run/open.js';
 import { awaitedRole } from '../../run/request-defaults.js';
-import { placeInTour } from '../../run/tour-progress.js';
+import { placeInTour } from '../../run/guides/tour-progress.js';
 
 /** @typedef {import('../runs/runs.js').Run} Run */
 /** @typedef {import('../../engine/messages.js').Tour} Tour */
@@ -133,7 +133,7 @@ export async function takeTour(page, id, place = { at: 0, focus: null }, isInPla
   const [{ tours }, scenarios, { scriptOf }] = await Promise.all([
     loadGuides(page),
     page.catalog.listing,
-    import('../../run/chapter.js'),
+    import('../../run/guides/chapter.js'),
     import('../../element/tour/tour-card.js'),
   ]);
   const tour = tours.find((one) => one.id === id);
@@ -252,7 +252,7 @@ export async function leaveGuide({ runs, navigation }) {
   if (!guided.lab) await guided.ready.catch(() => {});
   const { lab, shownView } = guided;
   if (!lab || !shownView || guided !== runs.shown().element) return;
-  const record = freePlayFrom(/** @type {import('../../run/journal.js').JournalledLab} */ (lab), {
+  const record = freePlayFrom(/** @type {import('../../run/saved/journal.js').JournalledLab} */ (lab), {
     ...shownView,
     tab: 'over-time',
   });

@@ -2,12 +2,12 @@
  * The card of a mission: it states the goal, counts the user's actions and compares them with par.
  */
 
-import { followMission, missionOf, panelFor, starsFor } from '../../run/mission.js';
+import { followMission, missionOf, panelFor, starsFor } from '../../run/guides/mission.js';
 import { doneWords, foundWords, hintsOf, scoreWords, starWords } from '../../text/missions.js';
 import { h, setText, show } from '../../view/dom.js';
 import { drawGuide, guideCard, sendCommand } from '../../view/guide.js';
 
-export { missionScript } from '../../run/mission.js';
+export { missionScript } from '../../run/guides/mission.js';
 
 /** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../../engine/messages.js').Mission} Mission */
@@ -100,7 +100,7 @@ export function createMissionCard(element, { mission, isShown, hasFocus }, page)
   return panel.container;
 }
 
-/** @param {Panel} panel @param {import('../../run/mission.js').Standing} standing */
+/** @param {Panel} panel @param {import('../../run/guides/mission.js').Standing} standing */
 function draw({ element, mission, isShown, hints, ...parts }, { actions, spoiled, isDone }) {
   const isWon = isDone && spoiled === '';
   const all = hintsOf(mission, element.lab);

@@ -4,7 +4,7 @@ import { untilStepBuilt } from '../../engine/compiling.js';
 import { EngineError } from '../../engine/engine-error.js';
 import { sendCommand } from '../../view/guide.js';
 
-/** @typedef {import('../../run/journal.js').JournalledLab} Lab */
+/** @typedef {import('../../run/saved/journal.js').JournalledLab} Lab */
 /** @typedef {'real' | 'no-workers' | 'compiling' | 'continued'} Mode */
 
 /** The cluster is stopped here, before its recording is full. That takes Raft about half an hour. */

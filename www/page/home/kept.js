@@ -4,8 +4,8 @@
  */
 
 import { isSaving, setSetting, setting } from '../storage/store.js';
-import { captureRun } from '../../run/capture.js';
-import { readRecord } from '../../run/record.js';
+import { captureRun } from '../../run/saved/capture.js';
+import { readRecord } from '../../run/saved/record.js';
 
 /** The sessionStorage prefix of a protocol's saved run. */
 const KEPT = 'consensus-lab.home.';
@@ -15,7 +15,7 @@ export function forgetCluster(key) {
   setSetting(KEPT + key, null, 'sessionStorage');
 }
 
-/** @param {string} key @param {import('../../run/journal.js').JournalledLab} lab */
+/** @param {string} key @param {import('../../run/saved/journal.js').JournalledLab} lab */
 export function keepCluster(key, lab) {
   if (!isSaving()) return forgetCluster(key);
   // Trails would take too long while the page closes, and a recording has checksums of its own.

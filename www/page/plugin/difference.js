@@ -1,7 +1,7 @@
 /** Finds the step from which a run differs after an edit of its plug-in. */
 
 import { nextTask } from '../../engine/drive.js';
-import { stepOf } from '../../run/steps.js';
+import { stepOf } from '../../run/play/step-number.js';
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
 /** @typedef {import('../../engine/messages.js').Frame} Frame */

@@ -6,7 +6,7 @@
 import { explainedOn } from '../../element/failure/failures.js';
 import { whatRuns, withLine } from '../../engine/fallbacks.js';
 import { actionsIn } from '../../engine/script.js';
-import { replay, withJournal } from '../../run/journal.js';
+import { replay, withJournal } from '../../run/saved/journal.js';
 import { loadEngine } from '../../run/open.js';
 import { hasSteps } from '../../text/chain.js';
 import { findDifference, matchingFrames } from './difference.js';
@@ -14,8 +14,8 @@ import { testOf } from './saved-test.js';
 import { failureOf } from './verdict.js';
 
 /** @typedef {import('../../engine/plugins.js').Plugin} Plugin */
-/** @typedef {import('../../run/journal.js').JournalledLab} Lab */
-/** @typedef {import('../../run/record.js').Record} Record */
+/** @typedef {import('../../run/saved/journal.js').JournalledLab} Lab */
+/** @typedef {import('../../run/saved/record.js').Record} Record */
 /**
  * `frames` are those of the failure's rows.
  * @typedef {{plugin: Plugin, record: Record, failure: import('./verdict.js').Failure, test: string,

@@ -1,6 +1,6 @@
 /** Says whether a run fails, and compares that with the failure that the user is fixing. */
 
-import { stepOf } from '../../run/steps.js';
+import { stepOf } from '../../run/play/step-number.js';
 import { count } from '../../text/format.js';
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */

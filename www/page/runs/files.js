@@ -4,7 +4,7 @@ import { byId } from '../by-id.js';
 import { examine, receiveFiles } from './open-file.js';
 import { readText } from '../../engine/text-file.js';
 import { restorePlugin } from '../../run/plugin-code.js';
-import { isSavedRun, readRecord } from '../../run/record.js';
+import { isSavedRun, readRecord } from '../../run/saved/record.js';
 import { sendCommand } from '../../view/guide.js';
 
 /** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'editor' | 'drawers' | 'notify'>} Page */

@@ -3,8 +3,8 @@
  */
 
 import { isGuideAddress } from '../../run/address.js';
-import { isLink } from '../../run/link.js';
-import { SHORT_ID } from '../../run/short-id.js';
+import { isLink } from '../../run/saved/link.js';
+import { SHORT_ID } from '../../run/saved/short-id.js';
 
 /**
  * `name` is a protocol's key for `home`, '' for the first one. `guide` is a lesson, a mission or a talk. `query` is the

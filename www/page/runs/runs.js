@@ -180,7 +180,7 @@ function isWorthKeeping(run) {
 
 /** @param {Run} run */
 function actionsOf({ element }) {
-  return /** @type {import('../../run/journal.js').JournalledLab | null} */ (element.lab)?.actions() ?? [];
+  return /** @type {import('../../run/saved/journal.js').JournalledLab | null} */ (element.lab)?.actions() ?? [];
 }
 
 /**
@@ -191,11 +191,11 @@ export function hasWork(run) {
   const { guide, given } = run;
   const lines = guide && 'tour' in guide ? guide.lines : null;
   const isSwitch = (/** @type {string} */ line) => run.element.lab?.parseAction(line).verb === 'rule';
-  const isOwn = (/** @type {import('../../run/record.js').Action} */ action) =>
+  const isOwn = (/** @type {import('../../run/saved/record.js').Action} */ action) =>
     lines === null ||
     (action.do === 'act' ? !(lines.includes(action.line) || isSwitch(action.line)) : action.do === 'strike');
   const actions = given === null ? [] : actionsOf(run).slice(given);
-  const { realTime } = /** @type {import('../../run/journal.js').JournalledLab | null} */ (run.element.lab) ?? {};
+  const { realTime } = /** @type {import('../../run/saved/journal.js').JournalledLab | null} */ (run.element.lab) ?? {};
   return run.hasWork || realTime?.hasActed || run.isEdited || run.draft !== null || actions.some(isOwn);
 }
 
@@ -225,7 +225,7 @@ function putAside({ element, cluster }) {
   const stop = async (/** @type {import('../../engine/messages.js').Lab} */ lab) => {
     await element.pause();
     if (cluster?.isChanged()) cluster.leave();
-    else await /** @type {import('../../run/journal.js').JournalledLab} */ (lab).realTime?.stop();
+    else await /** @type {import('../../run/saved/journal.js').JournalledLab} */ (lab).realTime?.stop();
     // A few large clusters would exhaust the browser's memory for workers. Workers are respawned on demand.
     if (element.hidden && lab.frame().rows.length > NODES_KEPT_MAX) await lab.rest();
   };

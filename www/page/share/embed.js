@@ -7,7 +7,7 @@ import { VIEWS } from '../../element/layout.js';
 import { isOffered } from '../../element/scene.js';
 import { messageOf } from '../../run/open.js';
 import { ownPlugin } from '../../run/plugin-code.js';
-import { readStops } from '../../run/stops.js';
+import { readStops } from '../../run/play/stops.js';
 import { mostImportant } from '../../text/slides.js';
 import { escaped, toEmbed } from '../../text/tables.js';
 import { minorMarks } from './slides.js';

@@ -3,7 +3,7 @@
  */
 
 import { clockOf } from '../../element/scene.js';
-import { tablesToEnd } from '../../run/tables.js';
+import { tablesToEnd } from '../../run/time/tables.js';
 
 const ROWS_MAX = 40;
 /** With more nodes than this, their columns would leave no room for the captions. */

@@ -5,8 +5,8 @@
 import { freshColumns, noteUsedColumns, shownColumns } from '../../element/table/columns.js';
 import { clockOf, showsTrace, nameOf } from '../../element/scene.js';
 import { writeItf } from '../../engine/checker.js';
-import { captureRun } from '../../run/capture.js';
-import { linkAt } from '../../run/link.js';
+import { captureRun } from '../../run/saved/capture.js';
+import { linkAt } from '../../run/saved/link.js';
 import { toSlides } from '../../text/slides.js';
 import { cellsOf } from '../../text/tables.js';
 import { fetchCss } from '../../view/css.js';
@@ -21,7 +21,7 @@ const AHEAD_MAX = 300;
 
 /** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
-/** @typedef {import('../../run/journal.js').JournalledLab} JournalledLab */
+/** @typedef {import('../../run/saved/journal.js').JournalledLab} JournalledLab */
 
 const PICTURE_MESSAGES = 80;
 

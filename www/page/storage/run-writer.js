@@ -4,7 +4,7 @@
  */
 
 import { BrokenCoreError } from '../../engine/engine-error.js';
-import { captureRun } from '../../run/capture.js';
+import { captureRun } from '../../run/saved/capture.js';
 import { ownPlugin } from '../../run/plugin-code.js';
 import { aboutOf, hasWork, isHome } from '../runs/runs.js';
 import { claimKey } from './stored-runs.js';
@@ -59,7 +59,7 @@ export function createRunWriter({ write, isFirstScreen, warn }) {
   /** @param {Run} run @param {boolean} isCurrent */
   function capture(run, isCurrent) {
     const { element, address } = run;
-    const lab = /** @type {import('../../run/journal.js').JournalledLab | null} */ (element.lab);
+    const lab = /** @type {import('../../run/saved/journal.js').JournalledLab | null} */ (element.lab);
     // The home screen keeps its own clusters, but one on which the tools have been used has its entry here too.
     if (!lab || (isHome(run) && !run.hasUsedTools)) return;
     run.hasWork = hasWork(run);

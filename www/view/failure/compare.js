@@ -34,7 +34,7 @@ import { renderTable } from '../table/parts-table.js';
  * @property {Search | undefined} search
  * @property {import('../../engine/messages.js').Difference} found
  * @property {Side[]} sides - two, at the shown moment
- * @property {import('../../run/comparison.js').Contrast[]} moments
+ * @property {import('../../run/failure/comparison.js').Contrast[]} moments
  * @property {boolean} isStepwise - the moments are the steps of a counterexample
  * @property {number} first - the index of the first difference that can be seen; -1 if it is not among the moments
  * @property {number} at - the index of the shown moment

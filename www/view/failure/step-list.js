@@ -16,7 +16,7 @@ import { stepRow } from '../parts/step-row.js';
  * @typedef {object} StepsData
  * @property {string} title
  * @property {string} summary
- * @property {import('../../text/steps.js').StepRow[]} rows - they are built again only for another array
+ * @property {import('../../text/step-text.js').StepRow[]} rows - they are built again only for another array
  * @property {string[]} names - of all nodes
  * @property {string[]} terms - the titles of the columns that the property reads
  * @property {number | undefined} failure - its frame, unless the steps no longer fail

@@ -7,7 +7,7 @@ import { h } from '../dom.js';
 import { chip } from './chip.js';
 import { textWidth } from './column-plan.js';
 
-/** @typedef {import('../../text/steps.js').StepRow} StepRow */
+/** @typedef {import('../../text/step-text.js').StepRow} StepRow */
 /** @typedef {StepRow['changes'][number]} Change */
 
 /** What a change needs besides its words, in em: the arrow, the padding and the gap. */
