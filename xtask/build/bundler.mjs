@@ -89,7 +89,7 @@ export function moduleBesideIt({ glue, pkg }) {
         contents: inlineCss(readFileSync(file, 'utf8'), file).replace(TO_PKG, pkg),
         loader: 'js',
       }));
-      plugin.onResolve({ filter: /^\.\.?\/(?:wasm|checker|editor)\/\w+\.js$/ }, ({ path: specifier }) =>
+      plugin.onResolve({ filter: /^\.\.?\/(?:wasm\/\w+|(?:checker|editor)\/core)\.js$/ }, ({ path: specifier }) =>
         glue === 'outside' ? { path: specifier, external: true } : { path: path.join(PKG, specifier) },
       );
       // In inlined glue the default URL of the module is wrong, and bundlers would try to follow it. It is not needed:
