@@ -100,7 +100,7 @@ function sizeOf({ columns }, { names, widths, scale }, index, rows) {
     term: Math.max(short, scale * word),
     node: short,
     nodes: scale * Math.max(SET_LEAST, textWidth(labels.join(' '))),
-    tally: scale * textWidth('needed'),
+    tally: scale * textWidth(`${names.length} of ${names.length} needed`),
     text: Math.max(short, scale * (chars > 0 ? 0.6 * chars : guessed)),
     bytes: 12,
     sequence: LOG.usual - PADDING.cell,
