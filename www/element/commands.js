@@ -162,14 +162,14 @@ function seeking({ host, lab, exclusive, shown, layout, playback, walk, drawing 
     },
     record: ({ untilMs }) =>
       exclusive(async () => {
-        const { branch, frame } = lab.status();
-        if (untilMs) await lab.advance({ untilMs, eventsMax: Infinity });
-        else {
-          shown.recorded.add(branch);
-          const { frames } = await lab.advance({ untilMs: lab.setup.endMs ?? 0, eventsMax: RECORDED_MAX });
-          if (frames < RECORDED_MAX) await lab.finish().then(playback.finished);
-        }
-        lab.seek(frame);
+        if (untilMs) return lab.advance({ untilMs, eventsMax: Infinity, returns: true });
+        const { branch } = lab.status();
+        shown.recorded.add(branch);
+        const after = await lab.advance({ untilMs: lab.setup.endMs ?? 0, eventsMax: RECORDED_MAX, returns: true });
+        // The host's script may have moved in the run meanwhile, which cancels the recording.
+        if (after.isCancelled) shown.recorded.delete(branch);
+        else if (after.frames < RECORDED_MAX) playback.finished();
+        return after;
       }),
     mark: ({ by }) => walk.toMark(by),
     failure: async () => {

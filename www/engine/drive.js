@@ -20,6 +20,7 @@ const WORK_MS = 8;
  * @property {(() => void) | null} wake - resolves the pending wait for a response
  * @property {Promise<unknown>} last - the tail of the operation queue
  * @property {number} turn - a generation counter; operations of an older generation are cancelled
+ * @property {number | null} origin - the frame to which the running operation must return, even if it is cancelled
  */
 
 /** @param {Core} core @returns {Drive} */
@@ -33,6 +34,7 @@ export function createDrive(core) {
     wake: null,
     last: Promise.resolve(),
     turn: 0,
+    origin: null,
   };
 }
 
@@ -67,8 +69,16 @@ export function eventsFor(drive) {
  * @returns {() => boolean} whether this generation is still current
  */
 export function takeTurn(drive) {
+  returnToOrigin(drive);
   drive.turn += 1;
   return sameTurn(drive);
+}
+
+/** @param {Drive} drive */
+export function returnToOrigin(drive) {
+  const { core, origin } = drive;
+  drive.origin = null;
+  if (origin !== null && !drive.isDisposed && !drive.isBroken) guarded(() => core.seek(origin));
 }
 
 /** Joins the current generation. @param {Drive} drive @returns {() => boolean} whether it is still current */

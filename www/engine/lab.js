@@ -16,7 +16,19 @@ import {
   overTransport,
   resetCore,
 } from './cores.js';
-import { abandon, createDrive, dispose, eventsFor, inTurn, runJob, rest, run, sameTurn, takeTurn } from './drive.js';
+import {
+  abandon,
+  createDrive,
+  dispose,
+  eventsFor,
+  inTurn,
+  returnToOrigin,
+  runJob,
+  rest,
+  run,
+  sameTurn,
+  takeTurn,
+} from './drive.js';
 import { LabError, guarded } from './error.js';
 import { explaining } from './explaining.js';
 import { RULE_RESULTS, SCENARIOS, TOURS, fetchFile } from './files.js';
@@ -362,8 +374,9 @@ function actions(drive, endMs) {
     advance(limits) {
       const isWanted = sameTurn(drive);
       return inTurn(drive, async () => {
-        const isFound = await run(drive, limits, isWanted);
-        return { ...status(), isFound };
+        if (limits.returns && isWanted()) drive.origin = status().frame;
+        const isFound = await run(drive, limits, isWanted).finally(() => returnToOrigin(drive));
+        return { ...status(), isFound, ...(limits.returns && { isCancelled: !isWanted() }) };
       });
     },
     watch: (words) => guarded(() => core.watch(words ?? undefined)),

@@ -131,9 +131,10 @@
  *   there is a leader, or else that of the last node start; it may not be recorded yet
  * @property {(line: string, at?: {timeMs?: number}) => Promise<Status>} act - runs one script line at the current
  *   frame, or at `timeMs` if no event comes first; acting in the past creates a branch
- * @property {(limits: {untilMs: number, eventsMax: number}) => Promise<Status & {isFound?: boolean}>} advance - seeks
- *   to the end of the branch and continues the run; resolves at a limit, when no events remain, or at a frame that
- *   matches the watched query
+ * @property {(limits: {untilMs: number, eventsMax: number, returns?: boolean}) =>
+ *   Promise<Status & {isFound?: boolean, isCancelled?: boolean}>} advance - seeks to the end of the branch and
+ *   continues the run; resolves at a limit, when no events remain, or at a frame that matches the watched query. With
+ *   `returns` it goes back to the current frame afterwards, or at once if `seek`, `act` or `finish` cancels it.
  * @property {(words: string | null) => void} watch - sets a search query at whose next match `advance` stops
  * @property {(frames: number[]) => Promise<import('./shapes.js').Explanation | null>} [rowsAt] - only the steps at these
  *   sorted frames, of a plug-in's run that need not fail

@@ -195,3 +195,23 @@ eachBrowser('a program reaches the same frames in the cards of an embed as in it
   assert.deepEqual(inCards, inTable);
   assert.equal(new Set(inTable).size, 4);
 });
+
+eachBrowser.main('a host’s script is not disturbed by the cards’ recording', async ({ open }) => {
+  const page = await open(PAGE, LAPTOP);
+  await untilHealth(page, 'working');
+  const found = await page.evaluate(async () => {
+    const element = document.createElement('consensus-lab');
+    for (const [name, value] of Object.entries({ scenario: 'raft/fig-8', controls: 'full', paused: '', frame: '3' }))
+      element.setAttribute(name, value);
+    document.body.prepend(element);
+    const lab = await element.ready;
+    const atReady = lab.status();
+    const recording = lab.advance({ untilMs: 600_000, eventsMax: Infinity, returns: true });
+    await new Promise((resolve) => setTimeout(resolve));
+    const { branch, frame } = await lab.act('crash s1');
+    return { atReady, branch, frame, isCancelled: (await recording).isCancelled };
+  });
+  assert.equal(found.atReady.frame, 3);
+  assert.ok(found.atReady.frames > 100, 'the scenario has been recorded');
+  assert.deepEqual([found.isCancelled, found.branch, found.frame], [true, 1, 4]);
+});
