@@ -367,7 +367,7 @@ function sizeOf(setup, { names, widths, scale }, index, isTight) {
     term: [term, 0],
     node: [3.7, names.every((name) => name.length <= 2) ? 4 : 4.4 + longestName],
     nodes: hasSlots ? [names.length * CHIP - 0.1, 0] : [9, 0],
-    tally: hasSlots ? [tally, tally + 3.2 * scale] : [8, 0],
+    tally: hasSlots ? [tally, tally + 6.4 * scale] : [5 + 6.4 * scale, 0],
     timer: [(isTight ? 1.7 : 2.3) + 2.6 * scale, 8.2],
     bytes: [(isTight ? 5 : 8) + 7 * scale, 23],
     sequence: [(isTight ? SEQUENCE.tight : isCrowded(setup.columns) ? SEQUENCE.crowded : SEQUENCE.least) - padding, 0],
