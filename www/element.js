@@ -268,7 +268,8 @@ export class ConsensusLab extends withProperties(Base) {
     const frame = readFrame(this.getAttribute('frame'));
     if (frame !== null && frame !== options.wanted.frame) await stage.send({ do: 'seek', frame });
     // The cards run a scenario to its end and come back. A host's script gets the lab after that.
-    if (!options.isFramed && stage.shownView().tab === 'over-time') await stage.send({ do: 'redraw' });
+    const isEmbed = !this.hasAttribute('data-framed');
+    if (isEmbed && stage.shownView().tab === 'over-time') await stage.send({ do: 'redraw' });
     return stage;
   }
 

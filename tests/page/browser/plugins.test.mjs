@@ -332,7 +332,7 @@ eachBrowser.both('the terminal replays the page’s run of a plug-in with the sa
   const page = await scene.open('/tests/data/pages/blank.html');
   const saved = await page.evaluate(
     async (text, core) => {
-      const files = ['engine/lab', 'run/journal', 'run/capture'].map((name) => import(`/www/${name}.js`));
+      const files = ['engine/lab', 'run/saved/journal', 'run/saved/capture'].map((name) => import(`/www/${name}.js`));
       const [{ openLab }, { withJournal }, { captureRun }] = await Promise.all(files);
       const lab = withJournal(await openLab(text, { core, seed: '7' }));
       await lab.finish();

@@ -1,7 +1,5 @@
 // Drives the home screen, for its tests and its benchmarks.
 
-import { untilInShadow } from './lab.mjs';
-
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../../www/element.js').ConsensusLab} ConsensusLab */
 
@@ -42,7 +40,14 @@ export const action = (index) => `#lab >>> .head-offers > :nth-child(${index + 1
 
 /** Waits until an action is offered, and returns its selector. @param {Page} page @param {number} index */
 export async function offered(page, index) {
-  await untilInShadow(page, `${action(index)}[aria-disabled="false"]`);
+  await page.waitForFunction(
+    (at) => {
+      const offers = document.querySelector('#lab')?.shadowRoot?.querySelector('.head-offers');
+      return offers?.children[at]?.getAttribute('aria-disabled') === 'false';
+    },
+    { polling: 50 },
+    index,
+  );
   return action(index);
 }
 
