@@ -180,15 +180,16 @@ function inViewOf(strip) {
   return {
     first,
     last,
-    isAtStart: scrollLeft < pitch / 2,
-    isAtEnd: scrollWidth - clientWidth - scrollLeft < pitch / 2,
+    isAtStart: scrollLeft < SPACE_PX,
+    isAtEnd: scrollWidth - clientWidth - scrollLeft < SPACE_PX,
   };
 }
 
 /** @param {Strip} strip */
 function onScroll(strip) {
+  const { scrollWidth, clientWidth, scrollLeft } = strip.scroller;
   // A new width scrolls too, and the reader has not asked for that.
-  if (strip.scroller.clientWidth === strip.clientWidth) strip.isAtEnd = inViewOf(strip).isAtEnd;
+  if (clientWidth === strip.clientWidth) strip.isAtEnd = scrollWidth - clientWidth - scrollLeft < strip.pitch / 2;
   drawCards(strip);
 }
 
