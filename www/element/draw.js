@@ -7,7 +7,7 @@ import { drawBar } from './playback/bar.js';
 import { VIEWS, arrange } from './layout.js';
 import { loadedDetails, loadedExplanation, loadedPanes, loadedTools } from './load-parts.js';
 import { drawPicture } from './table/picture.js';
-import { clockOf, hasTools, isInteractive, isSplit, isTimeless } from './scene.js';
+import { clockOf, hasTools, isEmbeddedStory, isInteractive, isSplit, isTimeless } from './scene.js';
 import { drawTable } from './table/table.js';
 import { violationAt, withoutRepeats } from './failure/violation.js';
 import { isAssertionAt, isChanged, isScriptsRun, mainFailureOf } from '../run/time/marks.js';
@@ -60,7 +60,8 @@ function isPictureHeld({ shown }) {
 }
 
 /** Sets the data attributes that the CSS layout depends on. @param {Scene} scene */
-function drawFrame({ layout, shown, model }) {
+function drawFrame(scene) {
+  const { layout, shown, model } = scene;
   const { body } = layout;
   setAttribute(body, 'data-view', shown.tab);
   setAttribute(body, 'data-split', isSplit(shown));
@@ -68,6 +69,7 @@ function drawFrame({ layout, shown, model }) {
   setAttribute(body, 'data-explained', !layout.explanation.hidden);
   setAttribute(body, 'data-steps', Boolean(shown.series?.steps));
   setAttribute(body, 'data-few', shown.rowsMax <= FEW_ROWS);
+  setAttribute(body, 'data-written', isEmbeddedStory(scene));
   setAttribute(body, 'data-free', shown.isFree);
   setAttribute(body, 'data-skimmed', shown.isSkimmed);
   setAttribute(body, 'data-picture-held', isPictureHeld({ shown }));

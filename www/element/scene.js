@@ -240,3 +240,10 @@ export function sinceOf({ lab, model: { frame, sinceMs, start } }) {
 export function nameOf(status, id) {
   return status.branches.find((branch) => branch.id === id)?.name ?? '';
 }
+
+/** Whether an embed shows the tables that its script has written. @param {Scene} scene */
+export function isEmbeddedStory({ shown, model: { status } }) {
+  const { controls, tab, written, series } = shown;
+  if (controls === 'full' || tab !== 'over-time' || status.branch !== 0 || written.length === 0) return false;
+  return !series || series.isPending || series.tables.some((table) => table.written);
+}

@@ -6,6 +6,7 @@ import { failureAt, failureFor } from './failures.js';
 import { remedyAt } from './remedy.js';
 import { chooseTables, replayedBy, scopeOf } from '../cards/table-series.js';
 import { violationAt } from './violation.js';
+import { isEmbeddedStory } from '../scene.js';
 import { mainFailureOf } from '../../run/time/marks.js';
 import { stopsOf } from '../../run/play/stops.js';
 import { hasSteps, lastFrameOf, placeOf, shortChainOf } from '../../text/chain.js';
@@ -31,9 +32,8 @@ export function chooseFailure(scene, violation) {
   if (shown.followed?.branch !== branch || frame > shown.followed.frame || model.isPlaying) shown.followed = null;
   const isOverTime = shown.tab === 'over-time';
   shown.series = isOverTime ? chooseTables(scene) : null;
-  // An embedded story explains its failure itself.
-  const isWritten = shown.controls !== 'full' && branch === 0 && shown.series?.tables.some(({ written }) => written);
-  if (isWritten) return undefined;
+  // It explains its failure itself.
+  if (isEmbeddedStory(scene)) return undefined;
   const failure = shown.series
     ? failureFor(scene, shown.series.tables.findLast((table) => table.frame <= frame)?.frame ?? 0)
     : (shown.followed?.frame ?? violation?.frame ?? mainFailureOf(lab, model.marks));

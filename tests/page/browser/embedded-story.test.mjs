@@ -1,0 +1,93 @@
+// A story in a host page: its title, its cards and one time line.
+//
+// Needs: raft, checker
+
+import assert from 'node:assert/strict';
+import { eachBrowser } from '../../support/browser/harness.mjs';
+import { ask, press, textsOf, until } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
+
+const STALE_READ = `title An old value
+protocol raft
+nodes a b c
+rules default -read_index -check_quorum
+at 1s force no_leader at a
+at 2s write k=1 to a
+at 5s isolate a
+at 20s write k=2 to b
+at 22s read k at a
+run 23s
+table One leader
+when role a is leader
+table Cut off
+when isolate a
+table The end
+when read k at a`;
+
+const WIDE = `title Long names
+protocol raft
+nodes northernmostdatacentre b c
+at 1s force no_leader at b
+at 3s write k=1 to b
+at 5s crash b
+run 20s
+table Elected
+when role b is leader
+columns role term leader store log
+table Stored
+when store b has k=1
+columns role term leader store log
+table Crashed
+when crash b
+columns role term leader store log`;
+
+async function embed(open, script) {
+  const page = await open('/tests/data/pages/blank.html', { width: 700, height: 800 });
+  await page.evaluate(async (text) => {
+    await import('/www/element.js');
+    const element = document.createElement('consensus-lab');
+    element.append(Object.assign(document.createElement('script'), { type: 'text/consensus-lab', text }));
+    document.body.append(element);
+  }, script);
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment table'));
+  return page;
+}
+
+async function forwardToEnd(page) {
+  const isAtEnd = () => ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.forward').ariaDisabled === 'true');
+  while (!(await isAtEnd())) await press(page, '.forward');
+}
+
+eachBrowser('a story that violates an invariant has no status line, and loads no checker', async ({ open, asked }) => {
+  const page = await embed(open, STALE_READ);
+  await forwardToEnd(page);
+  await poll(() => textsOf(page, '.moment.is-failing h3')).deepEqual(['The end']);
+  await poll(() =>
+    ask(page, ({ shadowRoot }) =>
+      [...shadowRoot.querySelectorAll('.head :is(h2, button, .outcome), .bar button')]
+        .filter((part) => part.checkVisibility() && !part.closest('.timeline'))
+        .map(({ textContent }) => textContent),
+    ),
+  ).deepEqual(['An old value', 'Back', 'Forward']);
+  const checker = asked.filter((name) => name.startsWith('/pkg/checker/'));
+  assert.deepEqual(checker, []);
+});
+
+eachBrowser('Forward goes on until the last card is whole', async ({ open }) => {
+  const page = await embed(open, WIDE);
+  const pitch = await ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.strip-ruler').offsetWidth);
+  // So that the last press has only a third of a card to scroll.
+  await page.setViewport({ width: Math.round(pitch * 1.7) + 30, height: 800 });
+  await forwardToEnd(page);
+  await poll(() =>
+    ask(page, ({ shadowRoot }) => {
+      const [strip, card] = ['.strip-view', '.moment:last-child'].map((part) =>
+        shadowRoot.querySelector(part).getBoundingClientRect(),
+      );
+      return {
+        isWide: card.width > 0.53 * strip.width && card.width < 0.64 * strip.width,
+        isWhole: card.right <= strip.right,
+      };
+    }),
+  ).deepEqual({ isWide: true, isWhole: true });
+});
