@@ -189,7 +189,7 @@ impl<'a> KeyFrames<'a> {
         self.failing_at(frame).filter(|assertion| !assertion.is_turning_point)
     }
 
-    fn is_turning_point(self, frame: usize) -> bool {
+    pub fn is_turning_point(self, frame: usize) -> bool {
         self.failing_at(frame).is_some_and(|assertion| assertion.is_turning_point)
     }
 

@@ -6,6 +6,8 @@ pub(crate) mod actions;
 mod active_faults;
 mod branch_progress;
 pub(crate) mod caption;
+#[doc(hidden)]
+pub mod card;
 mod clients;
 #[cfg(any(test, not(clippy)))]
 mod compat;
@@ -197,6 +199,18 @@ pub trait Lab {
     #[doc(hidden)]
     fn requests(&self, _since: usize, _frame: usize) -> Option<ShownRequests> {
         None
+    }
+
+    /// Whether a frame of the current branch is a failure only because an assertion of the script fails.
+    #[doc(hidden)]
+    fn is_assertion_failure(&self, _frame: usize) -> bool {
+        false
+    }
+
+    /// Whether an assertion about a mechanism fails at a frame of the current branch, before a graver failure.
+    #[doc(hidden)]
+    fn is_turning_point(&self, _frame: usize) -> bool {
+        false
     }
 
     /// The frame of the failure that the current branch is about.

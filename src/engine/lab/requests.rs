@@ -4,7 +4,7 @@
 //! confirm a value that is undone later. So a protocol can give a request a receipt, and say what each node's state shows
 //! of it. Each step is seen once and only changes are kept, so a frame's requests are a look-up.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::actions::request_text;
 use super::clients::addressee;
@@ -24,7 +24,7 @@ const WORD_CHARS_MAX: usize = 16;
 const ANSWER_CHARS_MAX: usize = 120;
 
 /// What has become of a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
@@ -44,7 +44,7 @@ pub enum RequestState {
 }
 
 /// A request on a table.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
@@ -62,7 +62,7 @@ pub struct ShownRequest {
 }
 
 /// The requests of a table.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct ShownRequests {

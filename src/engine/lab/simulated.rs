@@ -447,6 +447,14 @@ impl Lab for SimulatedLab {
         progress[timeline.position().branch].tables.requests.shown(since, frame, timeline.branch().roster())
     }
 
+    fn is_assertion_failure(&self, frame: usize) -> bool {
+        self.key_frames(&self.failed_assertions()).assertion_at(frame).is_some_and(|it| it.property().is_none())
+    }
+
+    fn is_turning_point(&self, frame: usize) -> bool {
+        self.key_frames(&self.failed_assertions()).is_turning_point(frame)
+    }
+
     fn main_failure(&self) -> Option<usize> {
         self.key_frames(&self.failed_assertions()).main_failure()
     }

@@ -1,0 +1,97 @@
+//! The label at the head of a card.
+
+use serde::{Deserialize, Serialize};
+
+use super::{CardRequest, frame_at};
+use crate::lab::{Highlight, Lab};
+use crate::view::{Frame, HealthStatus};
+
+/// What sets a card apart from ordinary ones.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct Badge {
+    /// How it is drawn.
+    pub kind: BadgeKind,
+    /// Its words, such as `Fault: crash`.
+    pub text: String,
+}
+
+/// The kind of a [`Badge`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub enum BadgeKind {
+    /// A fault is injected.
+    Fault,
+    /// The cluster works again.
+    Recovery,
+    /// It works again, but has lost confirmed data.
+    Loss,
+    /// It is unavailable or split until it is repaired.
+    Outage,
+    /// The mistake or the turning point that leads to a failure.
+    Turn,
+    /// An invariant or an assertion fails here.
+    Violation,
+    /// An invariant has been violated earlier, and still is.
+    Violated,
+    /// Where a story stands between a fault and its end: `Recovering` or `Healed`.
+    Progress,
+}
+
+/// The lab is left at any frame.
+pub(super) fn choose(
+    lab: &mut dyn Lab,
+    request: &CardRequest,
+    frame: &Frame,
+    highlight: Option<&Highlight>,
+) -> Option<Badge> {
+    let badge = |kind, text: &str| Some(Badge { kind, text: text.to_owned() });
+    if request.is_mistake && !request.is_failure {
+        return badge(BadgeKind::Turn, "The mistake");
+    }
+    let is_violated = frame.properties.iter().any(|property| property.standing == "broken");
+    if frame.mark == "failure" {
+        let text = if lab.is_assertion_failure(frame.frame) { "Assertion fails" } else { "Invariant violated" };
+        return badge(BadgeKind::Violation, text);
+    }
+    // An explanation's table has a headline of its own, and may span faults that it is not about.
+    let is_own = request.text.is_none() || request.is_written() || frame.mark == "fault";
+    if let Some(highlight) = highlight.filter(|_| is_own) {
+        let kind = match highlight.kind {
+            "fault" => BadgeKind::Fault,
+            "violation" => BadgeKind::Violation,
+            "recovery" if highlight.is_data_lost => BadgeKind::Loss,
+            "recovery" => BadgeKind::Recovery,
+            _ => BadgeKind::Outage,
+        };
+        let began_ms = frame.time_ms - highlight.took_ms.unwrap_or(0.0);
+        if matches!(kind, BadgeKind::Fault | BadgeKind::Violation)
+            || (!is_violated && (!request.is_written() || tells_fault(lab, request, began_ms)))
+        {
+            return badge(kind, &highlight.text);
+        }
+    }
+    if is_violated {
+        return badge(BadgeKind::Violated, "Still violated");
+    }
+    if lab.is_turning_point(frame.frame) {
+        return badge(BadgeKind::Turn, "Turning point");
+    }
+    if !request.is_written() || !tells_fault(lab, request, frame.time_ms) {
+        return None;
+    }
+    if frame.cuts.is_empty() && !frame_at(lab, frame.since, frame.since).cuts.is_empty() {
+        return badge(BadgeKind::Progress, "Healed");
+    }
+    let health = lab.health(frame.frame).filter(|it| it.status != HealthStatus::Working && !it.is_starting)?;
+    badge(if health.status.needs_repair() { BadgeKind::Outage } else { BadgeKind::Progress }, health.status.title())
+}
+
+/// Whether the story has a table for a fault by that time. Otherwise a label about health would be unexplained.
+fn tells_fault(lab: &dyn Lab, request: &CardRequest, by_ms: f64) -> bool {
+    let marks = lab.marks(0);
+    marks.iter().any(|mark| mark.kind == "fault" && mark.time_ms <= by_ms && request.story_frames.contains(&mark.frame))
+}

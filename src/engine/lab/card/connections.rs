@@ -1,0 +1,110 @@
+//! The lines between the nodes of a card: the protocol's connections, and the tree of a broadcast.
+
+use super::{CardConnection, ConnectionLook, frame_at, is_down};
+use crate::lab::{Lab, Unit};
+use crate::view::{DiagramBody, Frame, Setup};
+
+/// With more nodes than this, a picture has no room for closed connections.
+const CLOSED_NODES_MAX: usize = 9;
+/// With more connections, only those that are opening or faulty are drawn.
+const CONNECTIONS_MAX: usize = 300;
+/// Where to look for connections that have closed, as shares of the time since the previous table.
+const LOOKBACKS: [f64; 2] = [0.5, 0.9];
+
+/// An author's picture has only the present connections. The lab has to be at `frame`, and is left at any frame.
+pub(super) fn of(lab: &mut dyn Lab, setup: &Setup, frame: &Frame, is_written: bool) -> Vec<CardConnection> {
+    let appearance = lab.appearance();
+    let by_id = setup.relations.iter().map(|relation| relation.id).find(|id| *id == "connection");
+    let relation = appearance.link_relation.or(by_id);
+    let mut lines = relation.map(|relation| present(lab, relation, frame, frame.frame)).unwrap_or_default();
+    if !is_written {
+        match (tree(lab, frame), relation) {
+            (Some(edges), _) => lines.extend(edges),
+            (None, Some(relation)) if frame.rows.len() <= CLOSED_NODES_MAX => {
+                add_closed(lab, relation, frame, &mut lines)
+            }
+            (None, _) => {}
+        }
+    }
+    match setup.columns.iter().position(|column| Some(column.id) == appearance.hub_column) {
+        Some(column) => through_hubs(&lines, frame, column),
+        None => lines,
+    }
+}
+
+/// The connections between the nodes of `frame` that are up at frame `at`. A half-open one counts as opening.
+fn present(lab: &mut dyn Lab, relation: &str, frame: &Frame, at: usize) -> Vec<CardConnection> {
+    let Ok(grid) = lab.grid(relation, Some(at), Some(at)) else { return Vec::new() };
+    let row_of = |place: usize| {
+        let node = grid.nodes.get(place).filter(|node| !is_down(node.status))?;
+        frame.rows.iter().position(|row| row.node == node.node)
+    };
+    let end = |from: usize, to: usize| Some(&grid.pairs.get(from)?.get(to)?.pair).filter(|pair| pair.holds);
+    let mut lines = Vec::new();
+    for one in 0..grid.nodes.len() {
+        for other in 0..one {
+            let tones: Vec<&str> = [end(one, other), end(other, one)].iter().flatten().map(|pair| pair.tone).collect();
+            let look = match tones.len() {
+                0 => continue,
+                _ if tones.contains(&"bad") => ConnectionLook::Faulty,
+                2 if !tones.contains(&"joining") => ConnectionLook::Open,
+                _ => ConnectionLook::Opening,
+            };
+            if let (Some(a), Some(b)) = (row_of(one), row_of(other)) {
+                lines.push(CardConnection { a, b, look });
+            }
+        }
+    }
+    if lines.len() > CONNECTIONS_MAX {
+        lines.retain(|line| line.look != ConnectionLook::Open);
+    }
+    lines
+}
+
+/// Adds the connections that were open at or since the previous table, and are gone.
+fn add_closed(lab: &mut dyn Lab, relation: &str, frame: &Frame, lines: &mut Vec<CardConnection>) {
+    let since_ms = frame_at(lab, frame.since, frame.since).time_ms;
+    let between =
+        LOOKBACKS.map(|share| lab.frame_at((since_ms + share * (frame.time_ms - since_ms)) as u64, Unit::All));
+    let between = between.into_iter().filter(|at| *at > frame.since && *at < frame.frame);
+    for at in [frame.since].into_iter().chain(between) {
+        for CardConnection { a, b, look } in present(lab, relation, frame, at) {
+            if look == ConnectionLook::Open && lines.iter().all(|line| (line.a, line.b) != (a, b)) {
+                lines.push(CardConnection { a, b, look: ConnectionLook::Closed });
+            }
+        }
+    }
+}
+
+/// The edges of the protocol's first tree, if it has one.
+fn tree(lab: &mut dyn Lab, frame: &Frame) -> Option<Vec<CardConnection>> {
+    let nodes = lab.diagrams().into_iter().find_map(|diagram| match diagram.body {
+        DiagramBody::Tree { nodes } => Some(nodes),
+        _ => None,
+    })?;
+    let up = |name: &str| frame.rows.iter().position(|row| row.name == name && !is_down(row.status));
+    let edges = nodes.iter().filter_map(|node| {
+        let look = if node.is_reached { ConnectionLook::Tree } else { ConnectionLook::Opening };
+        Some(CardConnection { a: up(node.parent.as_deref()?)?, b: up(&node.name)?, look })
+    });
+    Some(edges.collect())
+}
+
+/// Where traffic goes through a hub, the other open connections are idle, and the line to a hub that is down is lost.
+fn through_hubs(lines: &[CardConnection], frame: &Frame, column: usize) -> Vec<CardConnection> {
+    let is_up = |row: usize| !is_down(frame.rows[row].status);
+    let hub_of = |row: usize| {
+        let name = frame.rows[row].cells.get(column)?.values.first()?;
+        frame.rows.iter().position(|row| row.name == *name)
+    };
+    let mut all = Vec::new();
+    for a in (0..frame.rows.len()).filter(|row| is_up(*row)) {
+        all.extend(hub_of(a).filter(|hub| !is_up(*hub)).map(|b| CardConnection { a, b, look: ConnectionLook::Lost }));
+    }
+    for line in lines.iter().filter(|line| is_up(line.a) && is_up(line.b)) {
+        let is_used = hub_of(line.a) == Some(line.b) || hub_of(line.b) == Some(line.a);
+        let look = if line.look == ConnectionLook::Open && !is_used { ConnectionLook::Idle } else { line.look };
+        all.push(CardConnection { look, ..*line });
+    }
+    all
+}
