@@ -1,4 +1,5 @@
 """Sphinx: the directive consensus-lab renders the script in its body, or the one that :src: names.
+Beside :src:, the body may have the script's tables.
 
 Install the npm package consensus-lab beside conf.py, and write there:
 

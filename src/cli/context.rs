@@ -82,7 +82,21 @@ impl Context {
     }
 
     pub fn lint(&self, script: &str) -> Result<Vec<Diagnostic>, Diagnostic> {
-        scenario::redundant_lines_with(&self.registry, script, SEED)
+        let mut redundant = scenario::redundant_lines_with(&self.registry, script, SEED)?;
+        let scenario = self.read(script, None)?;
+        lab::spare_lines_of_tables(&scenario, script, scenario.seed.unwrap_or(SEED), &mut redundant);
+        Ok(redundant)
+    }
+
+    /// The warnings about a script's text and its tables, in line order. `seed` applies if the script has none.
+    pub fn warnings(&self, script: &str, seed: u64) -> Vec<Diagnostic> {
+        let mut warnings = self.diagnose(script, None);
+        warnings.retain(|diagnostic| diagnostic.is_warning);
+        if let Ok(scenario) = self.read(script, None) {
+            warnings.extend(lab::table_warnings(&scenario, scenario.seed.unwrap_or(seed)));
+        }
+        warnings.sort_by_key(|warning| warning.line);
+        warnings
     }
 
     pub fn open(&self, script: &str, seed: Option<&str>) -> Result<Box<dyn Lab>, Diagnostic> {

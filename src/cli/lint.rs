@@ -7,8 +7,9 @@ use consensus_lab_api::view::count_of;
 
 use super::files::{find_files, read_script};
 use super::output::fitted;
+use super::report::print_warning;
 use super::system::shown;
-use super::{CallError, Context, Status};
+use super::{CallError, Context, SEED, Status};
 
 /// List the lines of scenarios that have no effect on the verdict
 ///
@@ -29,7 +30,11 @@ impl Lint {
         let mut done = Status::Passed;
         let mut lines = 0;
         for path in &files {
-            let (diagnostics, of) = match read_script(path).and_then(|text| cx.lint(&text)) {
+            let text = read_script(path);
+            for warning in text.iter().flat_map(|text| cx.warnings(text, SEED)) {
+                print_warning(&shown(path), 0, warning);
+            }
+            let (diagnostics, of) = match text.and_then(|text| cx.lint(&text)) {
                 Ok(diagnostics) if diagnostics.is_empty() => continue,
                 Ok(diagnostics) => (diagnostics, Status::Failed),
                 Err(error) => (vec![error], Status::Invalid),

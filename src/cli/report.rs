@@ -15,8 +15,8 @@ use super::system::shown;
 use super::{Context, NAME, SEED, Status, explanation, tables};
 use consensus_lab_api::erased::Erased;
 use consensus_lab_api::view::Outcome;
-use consensus_lab_engine::lab::written_tables;
 use consensus_lab_engine::lab::{Explanation, swarm};
+use consensus_lab_engine::lab::{table_warnings, written_tables};
 use consensus_lab_engine::scenario::{
     Claim, Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play, saved_failure,
     unmatched_values, without_impossible_actions,
@@ -148,9 +148,18 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         let mut unmatched = unmatched_values(scenario, *seed);
         unmatched.retain(|warning| others.iter().all(|other| other.line != warning.line));
         others.append(&mut unmatched);
+        if is_as_written {
+            others.extend(table_warnings(scenario, *seed));
+        }
     }
     others.extend(skipped);
     Report { file: shown(path), done, tables, outcome, others, saved: None }
+}
+
+/// Prints a warning about a script that starts after line `offset` of the file `name`, on standard error.
+pub fn print_warning(name: &str, offset: usize, warning: Diagnostic) {
+    let line = offset + warning.line.unwrap_or_default() as usize;
+    crate::output::print_error(&format!("{name}:{line}: warning: {}", Diagnostic { line: None, ..warning }));
 }
 
 /// An explanation plays the run again, so it is only sought where there is a failure.

@@ -125,3 +125,74 @@ fn only_a_correct_figure_replaces_the_output_file() {
     assert_fails_with(&call(&["render", "--output", &lost, &script]), "cannot be written");
     assert_fails_with(&call(&["render", "--output", &file, "--check", &file, &script]), "cannot be used with");
 }
+
+/// Ten lines. Its own table is replaced by those of a block.
+const PARTITION: &str = "protocol raft\nnodes a b c\nrules -pre_vote\nat 1s force no_leader at a\nat 5s isolate c\n\
+    table Of the file\nwhen isolate c\nat 6s write x=1 to a\nat 7s read x at b\nrun 30s\n";
+
+fn render_story(test: &str, options: &str, body: &str) -> Output {
+    let page = format!("Text\n\n{}", block(&format!("src=run.txt {options}"), body));
+    render_page(test, &page, &[("run.txt", PARTITION)])
+}
+
+/// The frames of a figure in JSON, which follows the text of `render_story`.
+fn frames_of(output: &Output) -> Vec<u64> {
+    assert_passes(output);
+    let figure: serde_json::Value = serde_json::from_str(out(output).trim_start_matches("Text")).expect("it is JSON");
+    let moments = figure["moments"].as_array().expect("it has moments");
+    moments.iter().filter_map(|moment| moment["frame"]["frame"].as_u64()).collect()
+}
+
+#[test]
+fn the_body_of_a_block_has_the_tables_of_its_file() {
+    let body = "table Early\nwhen at 4.5s\n\n# The last one.\ntable Late\nwhen at end\ntext Mine.\n";
+    for rules in ["", "rules=+pre_vote"] {
+        let output = render_story("body-tables", rules, body);
+        let html = out(&output);
+        assert!(html.contains("Mine.") && html.contains("4.50 s") && !html.contains("Of the file"), "{html}");
+        assert_eq!(errors(&output), "");
+        assert_eq!(
+            frames_of(&render_story("body-tables", &format!("as=json {rules}"), body)),
+            frames_of(&render_story("body-tables", &format!("as=json at=4.5s,end {rules}"), ""))
+        );
+    }
+    let said = errors(&render_story("body-tables", "", "table T\nwhen at 40s\n"));
+    assert!(said.contains("page.md:5: The run ends at 30s, before 40s."), "{said}");
+    let said = errors(&render_story("body-tables", "", "table T\nwhen not role a is leadr\n"));
+    assert!(said.contains("page.md:5: warning: The column role never shows “leadr”"), "{said}");
+}
+
+#[test]
+fn any_other_body_beside_a_file_is_ignored_with_a_warning() {
+    for (body, line) in [("text about it\n", 4), ("table T\nwen at end\n", 5)] {
+        let output = render_story("body-ignored", "", body);
+        assert_passes(&output);
+        assert!(out(&output).contains("Of the file"));
+        assert!(errors(&output).contains(&format!("page.md:{line}: warning: The body of this block is ignored")));
+    }
+}
+
+#[test]
+fn a_block_with_other_rules_shows_the_end() {
+    let frames = |options| frames_of(&render_story("rules-end", options, ""));
+    assert_eq!(frames("as=json rules=+pre_vote"), frames("as=json rules=+pre_vote at=end"));
+}
+
+#[test]
+fn every_command_warns_of_a_doubtful_table_and_still_passes() {
+    let story = "protocol raft\nnodes a b c\nat 1s crash c\nrun 2s\ntable T\nwhen crashes c\n";
+    for command in ["run", "render", "lint"] {
+        let output = call_with(&[command, "-"], story);
+        assert_passes(&output);
+        let said = out(&output) + &errors(&output);
+        assert_eq!(said.matches("“crashes c” is not a phrase").count(), 1, "{command}: {said}");
+    }
+}
+
+#[test]
+fn lint_spares_the_lines_that_a_table_needs() {
+    let listed = out(&call_with(&["lint", "-"], PARTITION));
+    assert!(!listed.contains("isolate c") && listed.contains("Without “at 6s write x=1 to a”"), "{listed}");
+    let listed = out(&call_with(&["lint", "-"], &format!("{PARTITION}table Stored\nwhen at end\ncolumns store\n")));
+    assert!(!listed.contains("write x=1") && listed.contains("Without “at 7s read x at b”"), "{listed}");
+}

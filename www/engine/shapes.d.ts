@@ -1193,6 +1193,14 @@ export type WrittenTable = {
    * The ids of the messages in its picture.
    */
   messages: Array<number>;
+  /**
+   * The time that heads it, in milliseconds, if its `when` line names one. Its frame may be earlier.
+   */
+  timeMs: number | null;
+  /**
+   * Why it may not be at the moment that its author meant.
+   */
+  warnings: Array<Diagnostic>;
 };
 
 /**

@@ -17,9 +17,11 @@ use std::path::Path;
 use consensus_lab_engine::scenario::Diagnostic;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 
-use super::super::files::read_text;
+use super::super::files::{composed, read_text};
+use super::super::report::print_warning;
+use super::block_tables::{Story, first_foreign_line, has_only_tables};
 use super::figure::FigureError;
-use super::{FigureOptions, Protocols, draw, shown, warn};
+use super::{FigureOptions, Protocols, draw, shown, switched, warn};
 
 const LANGUAGE: &str = "consensus-lab";
 
@@ -201,16 +203,45 @@ fn figure_of<'w>(
     let plugins = protocols.plugins;
     let cx = protocols.context(defaults.plugin.take().map(|file| fence.folder.join(file)))?;
     let Some(source) = defaults.source.take() else {
-        warn(cx, fence.file, fence.line, script);
-        return draw(cx, plugins, script, fence.line, &defaults, prose);
+        let drawn = draw(cx, plugins, script, fence.line, &defaults, prose);
+        warn(cx, fence.file, fence.line, script, defaults.seed);
+        return drawn;
     };
-    let path = fence.folder.join(source);
-    let script = read_text(&path).map_err(|error| invalid(format!("{}: {error}", shown(&path))))?;
-    warn(cx, &shown(&path), 0, &script);
+    let (body, path) = (script, fence.folder.join(source));
+    let name = shown(&path);
     // Line numbers in these errors refer to the script's file, not to the document.
-    draw(cx, plugins, &script, 0, &defaults, prose).map_err(|error| match error {
-        FigureError::Invalid(diagnostic) => invalid(format!("{}: {diagnostic}", shown(&path))),
-        FigureError::Mismatch(words) => FigureError::Mismatch(format!("{}: {words}", shown(&path))),
+    let in_file = |error| match error {
+        FigureError::Invalid(diagnostic) => invalid(format!("{name}: {diagnostic}")),
+        FigureError::Mismatch(words) => FigureError::Mismatch(format!("{name}: {words}")),
+    };
+    let script = read_text(&path).map_err(|error| invalid(format!("{name}: {error}")))?;
+    if let Some(line) = first_foreign_line(body) {
+        let message = "The body of this block is ignored: beside “src”, it can only have tables.";
+        print_warning(fence.file, fence.line, Diagnostic::at_line(line, message));
+    }
+    if !has_only_tables(body) {
+        let drawn = draw(cx, plugins, &script, 0, &defaults, prose);
+        warn(cx, &name, 0, &script, defaults.seed);
+        return drawn.map_err(in_file);
+    }
+    // The body describes the run with the block's rules, so those are switched first.
+    let script = match defaults.rules.take() {
+        Some(rules) => {
+            switched::script(cx, &composed(&script), &rules, defaults.seed).map_err(|it| in_file(it.into()))?
+        }
+        None => script,
+    };
+    let story = Story::new(&script, body);
+    let drawn = draw(cx, plugins, &story.text, 0, &defaults, prose);
+    for warning in cx.warnings(&composed(&story.text), defaults.seed) {
+        match story.in_body(&warning) {
+            Some(warning) => print_warning(fence.file, fence.line, warning),
+            None => print_warning(&name, 0, warning),
+        }
+    }
+    drawn.map_err(|error| {
+        let in_body = if let FigureError::Invalid(diagnostic) = &error { story.in_body(diagnostic) } else { None };
+        in_body.map_or_else(|| in_file(error), FigureError::Invalid)
     })
 }
 

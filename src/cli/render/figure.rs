@@ -284,7 +284,9 @@ impl Figure {
         if self.start_frame > 0 {
             return frame_label(frame.frame, self.start_frame);
         }
-        let place = format!("frame {} of {} · {}", frame.frame, self.frames, clock(frame.time_ms));
+        let written_ms = self.written.iter().find(|table| table.frame == frame.frame).and_then(|table| table.time_ms);
+        let place =
+            format!("frame {} of {} · {}", frame.frame, self.frames, clock(written_ms.unwrap_or(frame.time_ms)));
         // A deadline may expire long after the last step.
         let mut failures = self.moments.iter().filter_map(|moment| moment.explanation.as_ref());
         match failures.find(|it| it.frame == frame.frame && it.time_ms > frame.time_ms).map(|it| clock(it.time_ms)) {

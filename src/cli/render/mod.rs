@@ -3,6 +3,7 @@
 //! The input is a script, or a Markdown document with embedded scripts. A run that does not end as declared is an
 //! error, so a published figure always agrees with the simulator.
 
+mod block_tables;
 mod blocks;
 mod claim;
 mod document;
@@ -21,6 +22,7 @@ use consensus_lab_engine::scenario::Diagnostic;
 
 use super::files::{as_script, composed, read_document, read_text, refused};
 use super::output_file::protect_inputs;
+use super::report::print_warning;
 use super::system::{cannot_write, portable, shown};
 use super::{CallError, Context, Plugins, SEED, Status, args};
 use figure::{Figure, FigureError};
@@ -64,7 +66,7 @@ const CONTROLS: [&str; 3] = ["mini", "full", "none"];
 // The options of a figure, given on the command line or after the fence of a block.
 #[derive(Clone, Debug, clap::Args)]
 struct FigureOptions {
-    /// A frame (37), a time (4s), opening, first-failure or end; of several (3,7,9) each is compared with the previous [default: the script's tables, or opening]
+    /// A frame (37), a time (4s), opening, first-failure or end; of several (3,7,9) each is compared with the previous [default: the script's tables, or opening; with --rules, end]
     // The full path makes clap parse the list as one value.
     #[arg(long = "at", visible_alias = "frames", value_parser = moments)]
     moments: Option<std::vec::Vec<Moment>>,
@@ -83,7 +85,7 @@ struct FigureOptions {
     /// The seed for a script that has none
     #[arg(long, value_name = "N", default_value_t = SEED, value_parser = args::seed)]
     seed: u64,
-    /// The file with the script, if the block itself is empty.
+    /// The file with a block's script.
     #[arg(skip)]
     source: Option<PathBuf>,
     /// The file with a block's protocol.
@@ -127,7 +129,9 @@ impl Default for FigureOptions {
 
 impl FigureOptions {
     fn moments(&self) -> &[Moment] {
-        self.moments.as_deref().unwrap_or(&[Moment::Opening])
+        // What other rules change is seen at the end. The opening is the same with most of them.
+        let usual: &[Moment] = if self.rules.is_some() { &[Moment::End] } else { &[Moment::Opening] };
+        self.moments.as_deref().unwrap_or(usual)
     }
 
     fn view(&self) -> View {
@@ -244,8 +248,9 @@ impl Render {
             blocks::render_blocks(&mut Protocols::new(cx, plugins), &name, &text, &self.options, folder)
         } else {
             as_script(&text).map_err(|error| refused(&self.path, &error))?;
-            warn(cx, &name, 0, &text);
-            draw(cx, plugins, &text, 0, &self.options, "").map_err(|error| vec![(0, error)])
+            let drawn = draw(cx, plugins, &text, 0, &self.options, "");
+            warn(cx, &name, 0, &text, self.options.seed);
+            drawn.map_err(|error| vec![(0, error)])
         };
         let drawn = match drawn {
             Ok(drawn) => drawn,
@@ -274,11 +279,11 @@ impl Render {
     }
 }
 
-/// Prints the warnings about a script that starts after line `offset` of the file `name`.
-fn warn(cx: &Context, name: &str, offset: usize, script: &str) {
-    for warning in cx.diagnose(&composed(script), None).into_iter().filter(|found| found.is_warning) {
-        let line = offset + warning.line.unwrap_or_default() as usize;
-        crate::output::print_error(&format!("{name}:{line}: warning: {}", Diagnostic { line: None, ..warning }));
+/// Prints the warnings about a script that starts after line `offset` of the file `name`. That may play the script, so
+/// it comes after [`draw`], which has to be the first to see a plug-in fail.
+fn warn(cx: &Context, name: &str, offset: usize, script: &str, seed: u64) {
+    for warning in cx.warnings(&composed(script), seed) {
+        print_warning(name, offset, warning);
     }
 }
 

@@ -31,11 +31,13 @@ mod shapes;
 pub(crate) mod simulated;
 pub mod slice;
 pub mod stored;
+mod table_lint;
 mod tables;
 mod task;
 mod trace_lab;
 mod trace_search;
 pub mod transcript;
+mod when;
 pub mod words;
 mod written;
 
@@ -76,6 +78,8 @@ pub use remote_calls::WorkerCommand;
 #[doc(hidden)]
 pub use requests::{RequestState, ShownRequest, ShownRequests};
 pub use session::{Limits, Progress};
+#[doc(hidden)]
+pub use table_lint::{spare_lines_of_tables, table_warnings};
 #[doc(hidden)]
 pub use written::{WrittenTable, written_tables};
 
@@ -471,7 +475,15 @@ pub trait Lab {
 
 /// All errors and warnings for a script, for an editor to display. An empty script is valid.
 pub fn diagnose_with(registry: &Registry, script: &str) -> Vec<Diagnostic> {
-    if script.trim().is_empty() { Vec::new() } else { scenario::diagnose_with(registry, script, None) }
+    if script.trim().is_empty() {
+        return Vec::new();
+    }
+    let mut found = scenario::diagnose_with(registry, script, None);
+    if let Ok(scenario) = scenario::read_with(registry, script, None) {
+        found.extend(table_lint::diagnose_when_lines(&scenario, script));
+        crate::collections::sort_by_key(&mut found, |diagnostic| (diagnostic.line, diagnostic.column));
+    }
+    found
 }
 
 /// Opens a script or a recorded trace. An empty script opens the first protocol's default scenario. `seed` is used if

@@ -11,8 +11,8 @@ use crate::collections::SortedMap;
 use crate::info::ProtocolInfo;
 use crate::model::Model;
 use crate::model::Presentation;
-use crate::node::NodeId;
-use crate::scenario::{Diagnostic, Scenario, Watch, envelope_kind, showing, spaced};
+use crate::node::{NodeId, Roster};
+use crate::scenario::{Diagnostic, Scenario, Watch, envelope_kind, inclusive_bound, showing, spaced};
 use crate::timeline::{Cursor, Key, Position, Timeline};
 use crate::view::{Tense, Voice};
 use crate::world::{Action, Step, World};
@@ -45,8 +45,8 @@ impl Query {
         let roster = scenario.cast(timeline.branch().roster());
         let mut conditions = Vec::new();
         let clauses = query_syntax::parse(words, str::to_ascii_lowercase, &mut |text| {
-            let Some(condition) = condition(scenario.info()?, text) else { return Ok(None) };
-            conditions.push(Watch::read_for(scenario.info()?, &roster, &condition)?);
+            let Some(watch) = read_condition(scenario.info()?, &roster, text)? else { return Ok(None) };
+            conditions.push(watch);
             Ok(Some(conditions.len() - 1))
         })?;
         let cells = clauses.iter().any(Clause::has_words).then(SortedMap::new);
@@ -70,8 +70,14 @@ impl Query {
     }
 }
 
+/// Parses a term if it is a condition.
+pub(super) fn read_condition(info: &ProtocolInfo, roster: &Roster, text: &str) -> Result<Option<Watch>, Diagnostic> {
+    let Some(condition) = condition(info, text) else { return Ok(None) };
+    Watch::read_for(info, roster, &condition).map(Some).map_err(|error| inclusive_bound(&condition).unwrap_or(error))
+}
+
 /// Normalizes a term if it is a condition, that is, a claim about a column, a property, an answer or a count.
-pub(super) fn condition(info: &ProtocolInfo, text: &str) -> Option<String> {
+fn condition(info: &ProtocolInfo, text: &str) -> Option<String> {
     let spaced = spaced(text);
     let mut words: Vec<&str> = spaced.split_whitespace().collect();
     let first = usize::from(words.first() == Some(&"not"));
@@ -89,7 +95,7 @@ pub(super) fn condition(info: &ProtocolInfo, text: &str) -> Option<String> {
     is_condition.then(|| words.join(" "))
 }
 
-/// The searchable text of a frame, in lowercase.
+/// The searchable text of a frame, in lowercase. Each of its parts is a line.
 pub(super) fn searchable<P: Presentation>(here: &Cursor<P>, cells: &mut SortedMap<NodeId, Vec<String>>) -> String {
     let (Some(step), world) = (here.step(), here.world()) else { return String::new() };
     let (mut searchable, reasons) = explain(step, world);
@@ -117,8 +123,7 @@ pub(super) fn searchable<P: Presentation>(here: &Cursor<P>, cells: &mut SortedMa
         for (index, (column, was)) in columns.iter().zip(before).enumerate() {
             let now = P::cell(&showing, index).text;
             if now != *was {
-                add(column.title);
-                add(&now);
+                add(&[column.title, &now].join(" "));
                 *was = now;
             }
         }
@@ -133,9 +138,7 @@ fn add_messages<P: Presentation>(step: &Step<P>, world: &World<P>, add: &mut dyn
     let posted = step.posted.iter().filter_map(|id| world.network().envelope(*id));
     let delivered = step.envelope.iter().filter(|_| matches!(step.action, Action::Deliver { .. }));
     for envelope in posted.chain(delivered) {
-        for word in [envelope_kind::<P>(envelope), roster.name(envelope.from), "to", roster.name(envelope.to)] {
-            add(word);
-        }
+        add(&[envelope_kind::<P>(envelope), roster.name(envelope.from), "to", roster.name(envelope.to)].join(" "));
     }
 }
 

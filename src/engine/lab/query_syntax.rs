@@ -9,10 +9,7 @@
 //!
 //! `not` before a term negates it. In quotes it is an ordinary word.
 
-use crate::scenario::Diagnostic;
-
-const MARKS: [&str; 9] =
-    ["failure", "recovered", "fault", "repair", "action", "leader", "commit", "membership", "news"];
+use crate::scenario::{Diagnostic, MARKS};
 
 /// Terms joined by `and`.
 #[derive(Clone, Debug)]
@@ -82,12 +79,22 @@ impl Clause {
     /// Evaluates it for a frame with this mark and this lowercase text. Conditions may keep state between frames, so
     /// every one is evaluated, even after a term has failed.
     pub fn holds(&self, mark: &str, text: &str, condition: &mut dyn FnMut(usize) -> bool) -> bool {
+        self.holds_with(mark, &|words| words.iter().all(|word| text.contains(word.as_str())), condition)
+    }
+
+    /// As [`holds`](Self::holds), where `has_words` says whether the frame's text has a term's words.
+    pub fn holds_with(
+        &self,
+        mark: &str,
+        has_words: &dyn Fn(&[String]) -> bool,
+        condition: &mut dyn FnMut(usize) -> bool,
+    ) -> bool {
         let mut holds = true;
         for Term { is_negated, test } in &self.0 {
             let is_true = match test {
                 Test::Condition(index) => condition(*index),
                 Test::Mark(wanted) => mark == *wanted,
-                Test::Words(words) => words.iter().all(|word| text.contains(word.as_str())),
+                Test::Words(words) => has_words(words),
             };
             holds &= is_true != *is_negated;
         }

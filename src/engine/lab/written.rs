@@ -1,25 +1,27 @@
 //! Finds the frames of the tables that a script writes itself.
 //!
-//! The script is played once by itself, up to its last table. So the result is the same whatever a reader has done, and
+//! The script is played by itself, up to its last table. So the result is the same whatever a reader has done, and
 //! a table whose moment never comes is reported before anything is shown.
 
 use serde::Serialize;
 
-use super::query::{condition, searchable};
-use super::query_syntax::{self, Clause};
-use super::words::mark_word;
+use super::query::searchable;
+use super::when::When;
 use crate::collections::SortedMap;
 use crate::erased::Erased;
-use crate::node::{NodeId, Roster, write_duration_ms};
-use crate::scenario::{Diagnostic, PlannedTable, Run, Scenario, Watch, envelope_kind};
-use crate::timeline::{Cursor, Timeline};
+use crate::node::{NodeId, write_duration_ms};
+use crate::scenario::{Diagnostic, PlannedTable, Run, Scenario, TableTime, envelope_kind};
+use crate::timeline::Cursor;
 
 /// The search blocks the page that opens the script, so it gives up after this many frames.
 const FRAMES_MAX: usize = 50_000;
+/// A phrase that is not found costs a whole run. After this many, all words are read loosely.
+const RETRIES_MAX: usize = 4;
 
 /// A table of a script, at its place in the script's own run.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
+#[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct WrittenTable {
     /// The frame that it shows.
@@ -34,144 +36,123 @@ pub struct WrittenTable {
     pub columns: Vec<&'static str>,
     /// The ids of the messages in its picture.
     pub messages: Vec<f64>,
+    /// The time that heads it, in milliseconds, if its `when` line names one. Its frame may be earlier.
+    pub time_ms: Option<f64>,
+    /// Why it may not be at the moment that its author meant.
+    pub warnings: Vec<Diagnostic>,
 }
 
 /// The tables of a script, in order. Each is at the first frame after the previous one at which its `when` is true.
+/// Words that occur nowhere as a phrase are sought loosely, and their table gets a warning.
 ///
 /// # Errors
 /// A `when` line is invalid or never true, or a `show` line matches no message.
 pub fn written_tables(scenario: &Scenario, seed: u64) -> Result<Vec<WrittenTable>, Diagnostic> {
-    let mut written: Vec<WrittenTable> = Vec::new();
-    if scenario.tables.is_empty() {
-        return Ok(written);
-    }
-    let mut triggers = Vec::new();
+    let mut whens = Vec::new();
     for table in &scenario.tables {
-        let placed = |error| Diagnostic { line: Some(table.when_line), column: None, to: None, ..error };
-        triggers.push(Trigger::read(scenario, &table.when).map_err(placed)?);
+        whens.push(When::read(scenario, table)?);
     }
-    let needs_text = triggers.iter().any(Trigger::needs_text);
+    if whens.is_empty() {
+        return Ok(Vec::new());
+    }
+    let mut retries = 0;
+    let error = loop {
+        let mut written = Vec::new();
+        let Err(error) = find_tables(scenario, seed, whens.clone(), &mut written) else { return Ok(written) };
+        let missed = &mut whens[written.len()];
+        if retries == RETRIES_MAX || missed.is_loose || !missed.has_words() || missed.time().is_some() {
+            break error;
+        }
+        missed.is_loose = true;
+        retries += 1;
+    };
+    if whens.iter().all(|when| when.is_loose || !when.has_words()) {
+        return Err(error);
+    }
+    // A phrase or a time can move a table beyond a later one. A script that a release accepted still has to open.
+    for when in &mut whens {
+        when.is_loose = true;
+    }
+    let mut written = Vec::new();
+    find_tables(scenario, seed, whens, &mut written).map(|()| written).map_err(|_| error)
+}
+
+/// Plays the script once, and appends each table that it finds. An error is about the next one.
+fn find_tables(
+    scenario: &Scenario,
+    seed: u64,
+    mut whens: Vec<When<'_>>,
+    written: &mut Vec<WrittenTable>,
+) -> Result<(), Diagnostic> {
+    let needs_text = whens.iter().any(|when| when.has_words() && when.time().is_none());
     let mut run = Run::<Erased>::new(scenario, seed)?;
     let mut cells = SortedMap::new();
+    let mut previous_ms = None;
     for (index, table) in scenario.tables.iter().enumerate() {
         let since = run.here().position().frame;
-        let since_ms = run.here().world().now_ms();
-        let mut arrows = Vec::new();
+        let time = whens[index].time();
+        let refuse = |problem: String| Err(Diagnostic::at_line(table.when_line, problem));
+        let time_ms = match time {
+            Some(TableTime::Ms(at_ms)) if at_ms > scenario.end_ms() => {
+                let (end, at) = (write_duration_ms(scenario.end_ms()), write_duration_ms(at_ms));
+                return refuse(format!("The run ends at {end}, before {at}."));
+            }
+            Some(TableTime::Ms(at_ms)) => Some(at_ms),
+            Some(TableTime::End) => Some(scenario.end_ms()),
+            Some(TableTime::Frame(_)) | None => None,
+        };
+        let extent = match previous_ms {
+            Some(at_ms) => format!("after the previous table, which is at {}", write_duration_ms(at_ms)),
+            None => "in this run".to_owned(),
+        };
+        let (mut arrows, mut text) = (Vec::new(), String::new());
         note_messages(table, run.here(), false, &mut arrows);
         loop {
-            let is_cut_short = run.here().position().frame == FRAMES_MAX;
-            if is_cut_short || !run.advance_skipping()? {
-                return Err(never(table, (index > 0).then_some(since_ms), is_cut_short));
-            }
-            note_messages(table, run.here(), true, &mut arrows);
-            let text = if needs_text { searchable(run.here(), &mut cells) } else { String::new() };
-            // A count starts at the beginning of the run, so the later tables see every frame too.
-            for later in &mut triggers[index + 1..] {
-                later.see(run.timeline(), "");
-            }
-            if triggers[index].see(run.timeline(), &text) {
+            let frame = run.here().position().frame;
+            let is_found = match (time, time_ms) {
+                (Some(TableTime::Frame(wanted)), _) => frame >= wanted,
+                (_, Some(at_ms)) => run.next_ms().is_none_or(|next_ms| next_ms > at_ms),
+                _ => frame > since && whens[index].holds(run.timeline(), &text, whens[index].is_loose),
+            };
+            if is_found {
                 break;
             }
+            if frame == FRAMES_MAX || !run.advance_skipping()? {
+                let limit = format!("in the first {FRAMES_MAX} steps, which is as far as a table can be");
+                let extent = if frame == FRAMES_MAX { &limit } else { &extent };
+                return Err(whens[index].never(scenario.info()?, run.timeline(), since, extent));
+            }
+            note_messages(table, run.here(), true, &mut arrows);
+            if needs_text {
+                text = searchable(run.here(), &mut cells);
+            }
+            // A count starts at the beginning of the run, so the later tables see every frame too.
+            for when in &mut whens[index..] {
+                when.see(run.here());
+            }
+        }
+        let frame = run.here().position().frame;
+        if frame == since {
+            let problem = if time_ms > previous_ms { "comes before the next step" } else { "is not" };
+            return refuse(format!("“{}” {problem} {extent}. Each table needs a later step.", table.when));
         }
         if let Some(shown) = table.shown.iter().find(|shown| arrows.iter().all(|arrow| arrow.line != shown.line)) {
             let message = format!("No such {} travels between the previous table and this one.", shown.kind);
             return Err(Diagnostic::at_line(shown.line, message));
         }
+        previous_ms = time_ms.or(Some(run.here().world().now_ms()));
         written.push(WrittenTable {
-            frame: run.here().position().frame,
+            frame,
             since,
             headline: table.headline.clone(),
             text: table.text.clone(),
             columns: table.columns.clone(),
             messages: arrows.iter().map(|arrow| arrow.id as f64).collect(),
+            time_ms: time_ms.map(|at_ms| at_ms as f64),
+            warnings: whens[index].warnings(run.timeline(), &text),
         });
     }
-    Ok(written)
-}
-
-fn never(table: &PlannedTable, previous_ms: Option<u64>, is_cut_short: bool) -> Diagnostic {
-    let extent = match previous_ms {
-        _ if is_cut_short => format!("in the first {FRAMES_MAX} steps, which is as far as a table can be"),
-        Some(at_ms) => format!("after the previous table, which is at {}", write_duration_ms(at_ms)),
-        None => "in this run".to_owned(),
-    };
-    let message = format!("The moment of this table never comes: “{}” does not happen {extent}.", table.when);
-    Diagnostic::at_line(table.when_line, message)
-}
-
-/// A `when` line.
-struct Trigger {
-    clauses: Vec<Clause>,
-    terms: Vec<Term>,
-}
-
-/// A search may find too much, but a table has to be at the right step. So two kinds of words are read more strictly.
-enum Term {
-    Condition(Box<Watch>),
-    /// An action of the script, such as `crash b`.
-    Action(String),
-    /// Words that begin with a node's name, such as `b crashes`. The step has to be about that node.
-    Event {
-        subject: String,
-        rest: String,
-    },
-}
-
-impl Trigger {
-    fn read(scenario: &Scenario, query: &str) -> Result<Self, Diagnostic> {
-        let (info, cast) = (scenario.info()?, scenario.cast(&Roster::default()));
-        let mut terms = Vec::new();
-        let clauses = query_syntax::parse(query, str::to_ascii_lowercase, &mut |text| {
-            let (subject, rest) = text.split_once(' ').unwrap_or((text, ""));
-            terms.push(if scenario.plans(text) {
-                Term::Action(text.to_owned())
-            } else if let Some(condition) = condition(info, text) {
-                Term::Condition(Box::new(Watch::read_for(info, &cast, &condition)?))
-            } else if cast.find(subject).is_some() {
-                Term::Event { subject: subject.to_owned(), rest: rest.to_ascii_lowercase() }
-            } else if crate::scenario::is_verb(subject) {
-                return Err(Diagnostic::plain(format!("The script has no action “{text}”.")));
-            } else {
-                return Ok(None);
-            });
-            Ok(Some(terms.len() - 1))
-        })?;
-        Ok(Self { clauses, terms })
-    }
-
-    fn needs_text(&self) -> bool {
-        self.clauses.iter().any(Clause::has_words) || self.terms.iter().any(|term| matches!(term, Term::Event { .. }))
-    }
-
-    /// Whether it is true at the last frame, whose searchable text is given.
-    fn see(&mut self, timeline: &Timeline<Erased>, text: &str) -> bool {
-        let key = timeline.branch().keys().last().filter(|key| key.frame == timeline.position().frame);
-        let mark = key.map_or("", |key| mark_word(key.kind));
-        let mut is_true = false;
-        for clause in &self.clauses {
-            is_true |= clause.holds(mark, text, &mut |index| self.terms[index].see(timeline, text));
-        }
-        is_true
-    }
-}
-
-impl Term {
-    fn see(&mut self, timeline: &Timeline<Erased>, text: &str) -> bool {
-        match self {
-            Self::Condition(watch) => watch.see(timeline.here()),
-            Self::Action(words) => {
-                let line = timeline.entry(timeline.position().frame).and_then(|entry| entry.line.as_ref());
-                line.is_some_and(|line| *line.words == **words)
-            }
-            Self::Event { subject, rest } => {
-                let is_about = match timeline.step().and_then(|step| step.node) {
-                    Some(node) => timeline.world().roster().name(node) == subject,
-                    None => text.split(' ').next().is_some_and(|first| first.eq_ignore_ascii_case(subject)),
-                };
-                is_about && rest.split(' ').all(|word| text.contains(word))
-            }
-        }
-    }
+    Ok(())
 }
 
 /// The latest message on one link that a `show` line matches.

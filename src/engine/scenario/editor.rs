@@ -28,7 +28,7 @@ pub fn diagnose_with(registry: &Registry, text: &str, over: Option<Transport>) -
     let mut errors = Errors::up_to(MISTAKES_MAX);
     if let Some(draft) = Draft::cut(text, &mut errors) {
         let scenario = draft.read(registry, over, &|module| registry.info(module).map(Vocabulary::of), &mut errors);
-        let lints = scenario.map(|scenario| lint(&draft, &scenario)).unwrap_or_default();
+        let lints = scenario.map(|scenario| lint(text, &draft, &scenario)).unwrap_or_default();
         draft.lines().flat_map(Line::take_warnings).chain(lints).for_each(|warning| errors.push(warning));
     }
     sort_by_key(&mut errors.found, |diagnostic| (diagnostic.line, diagnostic.column));

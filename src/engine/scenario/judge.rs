@@ -284,6 +284,14 @@ impl Case {
         self.look(expected, here, false).is_true
     }
 
+    /// What a claim without a time has found at the last frame that it has seen, as a sentence.
+    pub(super) fn latest_finding<P: Presentation>(&mut self, expected: &Expectation, here: &Cursor<P>) -> String {
+        match expected.claim {
+            Claim::Count { .. } | Claim::Notes { .. } => format!("The count ends at {}.", self.evaluation.counted),
+            _ => self.look(expected, here, true).words,
+        }
+    }
+
     /// Evaluates the claim at this frame. `is_last` means that this may be the last relevant frame.
     fn look<P: Presentation>(&mut self, expected: &Expectation, here: &Cursor<P>, is_last: bool) -> Observation {
         let frame = here.position().frame;

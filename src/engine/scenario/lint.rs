@@ -6,8 +6,9 @@
 use super::diagnostic::{Diagnostic, choices, nearest, quoted};
 use super::expectation::{Claim, Expectation, Operator, Who};
 use super::grammar::Draft;
-use super::lexer::{Line, QUOTES, Word};
+use super::lexer::{Line, QUOTES, Word, without_comment};
 use super::plan::Scenario;
+use super::watch::Watch;
 use crate::info::ProtocolInfo;
 use crate::node::{Roster, read_duration_ms};
 use crate::view::Domain;
@@ -17,7 +18,8 @@ const CONJUNCTIONS: [&str; 5] = ["and", "or", "plus", "then", "with"];
 /// Words with a meaning of their own in an expected answer. The first has it in a cell too.
 pub(super) const KEYWORDS: [&str; 7] = ["nothing", "pending", "empty", "done", "refused", "failed", "unknown"];
 
-pub(super) fn lint(draft: &Draft<'_>, scenario: &Scenario) -> Vec<Diagnostic> {
+/// `draft` and `scenario` are those of `script`.
+pub(super) fn lint(script: &str, draft: &Draft<'_>, scenario: &Scenario) -> Vec<Diagnostic> {
     let Some(info) = scenario.registry().info(scenario.module.key) else { return Vec::new() };
     let roster = scenario.cast(&Roster::default());
     let known = script_words(scenario, &roster);
@@ -25,6 +27,9 @@ pub(super) fn lint(draft: &Draft<'_>, scenario: &Scenario) -> Vec<Diagnostic> {
     for line in draft.lines() {
         if line.words[0].text == "nodes" {
             warnings.extend(prose_among_names(line));
+        }
+        if line.words[0].text == "title" {
+            warnings.extend(cut_title(script, line));
         }
         if let Some(expected) = scenario.expectations.iter().find(|expected| Some(expected.line) == line.number) {
             warnings.extend(
@@ -37,6 +42,23 @@ pub(super) fn lint(draft: &Draft<'_>, scenario: &Scenario) -> Vec<Diagnostic> {
         }
     }
     warnings.into_iter().map(|warning| Diagnostic { is_warning: true, ..warning }).collect()
+}
+
+/// `title Issue #42` is the title “Issue”. A comment that is meant as one has a space after its sign.
+fn cut_title(script: &str, line: &Line<'_>) -> Option<Diagnostic> {
+    let text = script.lines().nth(line.number?.checked_sub(1)? as usize)?;
+    let kept = without_comment(text);
+    let word = text[kept.len()..].split_whitespace().next().filter(|word| word.chars().any(|sign| sign != '#'))?;
+    let word = Word { text: word, column: kept.chars().count() as u32 + 1 };
+    let message = format!("{} starts a comment, so the title ends before it.", quoted(word.text));
+    Some(Diagnostic { nearest: Some(format!("({})", word.text)), ..line.diagnose(Some(word), message) })
+}
+
+impl Watch {
+    /// As [`impossible_value`].
+    pub(crate) fn impossible_value(&self, info: &ProtocolInfo, roster: &Roster) -> Option<Diagnostic> {
+        impossible_value(info, roster, &Line::cut(None, &self.expected.text)?, &self.expected)
+    }
 }
 
 /// The keys and values of a script's requests, and the names of its nodes.

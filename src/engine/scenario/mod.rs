@@ -69,6 +69,7 @@ mod parsed_action;
 mod plan;
 #[doc(hidden)]
 pub mod provenance;
+mod query_advice;
 #[doc(hidden)]
 pub mod real_time;
 mod recording;
@@ -115,6 +116,7 @@ pub use opening::opening;
 pub use parsed_action::TIME_MS_MAX;
 pub(crate) use parsed_action::is_verb;
 pub use plan::{At, Fix, PlannedAction, Scenario, Verdict};
+pub(crate) use query_advice::{inclusive_bound, is_in_word};
 pub use redundancy::redundant_lines_with;
 pub use run::{Measured, Played, measure, play, play_up_to};
 #[doc(hidden)]
@@ -122,9 +124,9 @@ pub use run::{Remarks, measure_fully, without_impossible_actions};
 pub(crate) use run::{Run, measure_strictly};
 pub use script_cursor::{Next, ScriptCursor};
 pub use stored::{DEEDS, RestoredScript, restore_script_with, settings_with};
-pub(crate) use tables::PlannedTable;
 #[doc(hidden)]
 pub use tables::is_table_line;
+pub(crate) use tables::{MARKS, PlannedTable, TableTime};
 #[doc(hidden)]
 pub use unmatched::unmatched_values;
 #[doc(hidden)]

@@ -21,7 +21,7 @@ use crate::network::Options;
 use crate::node::{NodeId, ParamSet, Roster};
 use crate::registry::Registry;
 use crate::timeline;
-use crate::world::{Action, Recording, World, WorldConfig};
+use crate::world::{Action, RecordedInput, Recording, World, WorldConfig};
 
 /// How long a headless run without a `run` line continues after its last planned action.
 const RUN_ON_MS: u64 = 10_000;
@@ -222,9 +222,16 @@ impl Scenario {
         planned.map(|planned| planned.line)
     }
 
-    /// Whether one of its actions has these words.
-    pub(crate) fn plans(&self, words: &str) -> bool {
-        self.timed.iter().chain(&self.framed).any(|planned| *planned.words == *words)
+    /// The words of its actions, including those of its recording.
+    pub(crate) fn action_lines(&self) -> Vec<Arc<str>> {
+        let mut lines: Vec<_> =
+            self.timed.iter().chain(&self.framed).map(|planned| Arc::clone(&planned.words)).collect();
+        for record in self.recording.iter().flat_map(|recording| recording.records()) {
+            if let RecordedInput::Line { words, .. } = &record.input {
+                lines.push(Arc::clone(words));
+            }
+        }
+        lines
     }
 
     /// Whether another action of the script follows `done`, which led to `frame`, before anything else can happen.

@@ -142,6 +142,16 @@ impl<'s, P: Presentation> Run<'s, P> {
         }
     }
 
+    /// The time of the frame that [`advance_skipping`](Self::advance_skipping) would add; `None` if the run is over.
+    pub fn next_ms(&mut self) -> Option<u64> {
+        loop {
+            match self.next() {
+                Ok(next) => return next?.at_ms(),
+                Err(_) => self.plan.skip(),
+            }
+        }
+    }
+
     /// The line of the next action: `Some(None)` if it is not a planned one, and `None` if the run is over.
     pub fn next_line(&mut self) -> Result<Option<Option<u32>>, Diagnostic> {
         Ok(self.next()?.map(|_| self.plan.offered(self.scenario).map(|planned| planned.line)))

@@ -5,19 +5,31 @@
 use super::completion::List;
 use super::diagnostic::{Diagnostic, Errors, choices, quoted};
 use super::lexer::{Line, Reader};
-use super::parsed_action::Known;
+use super::parsed_action::{Known, time_ms};
 use crate::node::read_duration_ms;
 
 /// The keywords, with their help texts. The first begins a table, and the others belong to the one above them.
 pub(super) const TABLE_LINES: [(&str, &str); 5] = [
     ("table", "Begins a table with this headline"),
-    ("when", "The event or condition that the table shows"),
+    ("when", "The event, condition or time that the table shows"),
     ("columns", "The columns of this table and the following ones"),
     ("show", "The messages in the table’s picture"),
     ("text", "The text below the table"),
 ];
 /// As many as the element's attribute `frames` takes.
 const TABLES_MAX: usize = 100;
+/// The kinds of marks that a query can name.
+pub(crate) const MARKS: [&str; 9] =
+    ["failure", "recovered", "fault", "repair", "action", "leader", "commit", "membership", "news"];
+
+/// What follows `when at`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TableTime {
+    /// After all steps at or before this time.
+    Ms(u64),
+    Frame(usize),
+    End,
+}
 
 /// A table as its script describes it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -27,6 +39,8 @@ pub(crate) struct PlannedTable {
     /// A query, with single spaces.
     pub when: String,
     pub when_line: u32,
+    /// Present if the query has the form of a time.
+    pub time: Option<TableTime>,
     /// Empty if the script has named none so far.
     pub columns: Vec<&'static str>,
     pub shown: Vec<ShownMessages>,
@@ -101,9 +115,10 @@ impl PlannedTable {
                 words.seek(List::Columns);
                 let first = words.clone().word("an event or a condition, like: role some is leader")?;
                 if words.rest().len() == 1 && (first.text == "end" || read_duration_ms(first.text).is_some()) {
-                    let message = "A table is tied to an event or a condition, not to a time: when role some is leader";
-                    return Err(line.diagnose(Some(first), message));
+                    let error = line.diagnose(Some(first), "A time needs “at” before it.");
+                    return Err(Diagnostic { nearest: Some(format!("at {}", first.text)), ..error });
                 }
+                self.time = table_time(words.clone());
                 self.when = words.rest().iter().map(|word| word.text).collect::<Vec<_>>().join(" ");
                 self.when_line = line.number.unwrap_or_default();
             }
@@ -121,6 +136,25 @@ impl PlannedTable {
         }
         Ok(())
     }
+}
+
+/// Reads `at 4.5s`, `at frame 37` or `at end`. Anything else is left to the query language.
+fn table_time(mut words: Reader<'_, '_>) -> Option<TableTime> {
+    if words.take("mark") {
+        words.line.seek_words(words.peek()?, &MARKS);
+        return None;
+    }
+    if !words.take("at") {
+        return None;
+    }
+    let time = if words.take("end") {
+        TableTime::End
+    } else if words.take("frame") {
+        TableTime::Frame(words.word("").ok()?.text.parse().ok()?)
+    } else {
+        TableTime::Ms(time_ms(&mut words, "").ok()?)
+    };
+    words.peek().is_none().then_some(time)
 }
 
 /// All that follows the keyword.

@@ -16,8 +16,8 @@ use crate::view::Exhibit;
 /// first frame that it sees.
 #[derive(Clone, Debug)]
 pub struct Watch {
-    expected: Expectation,
-    case: Case,
+    pub(super) expected: Expectation,
+    pub(super) case: Case,
 }
 
 impl Watch {

@@ -1,6 +1,6 @@
 //! The tables that a script writes itself.
 
-use consensus_lab::lab::{WrittenTable, written_tables};
+use consensus_lab::lab::{WrittenTable, diagnose, written_tables};
 use consensus_lab::scenario::read;
 
 /// Seven lines. a leads, c crashes, and then b does.
@@ -42,7 +42,28 @@ fn an_error_names_its_line() {
         ("table T\nwhen a crashes", "Line 9: The moment of this table never comes"),
         ("table T\nwhen crash b\ntable U\nwhen crash c", "Line 11: The moment of this table never comes"),
         ("table T\nwhen crash a", "Line 9: The script has no action “crash a”."),
-        ("table T\nwhen 2s", "Line 9, column 6: A table is tied to an event or a condition"),
+        ("table T\nwhen 2s", "Line 9, column 6: A time needs “at” before it. Did you mean “at 2s”?"),
+        ("table T\nwhen at 6s", "Line 9: The run ends at 5s, before 6s."),
+        (
+            "table T\nwhen at 4.5s\ntable U\nwhen at 2.5s",
+            "Line 11: “at 2.5s” is not after the previous table, which is at 4.5s.",
+        ),
+        ("table T\nwhen crash b\ntable U\nwhen at 3001ms", "Line 11: “at 3001ms” comes before the next step after the"),
+        ("table T\nwhen at frame 9999", "Line 9: The moment of this table never comes"),
+        ("table T\nwhen term some >= 4", "Line 9: There is no “>=”. Write: term some > 3"),
+        ("table T\nwhen term<=4", "Line 9: There is no “<=”. Write: term some < 5"),
+        (
+            "table T\nwhen count RequestVote a -> b >= 2",
+            "Line 9: There is no “>=”. Write: count RequestVote a -> b is at least 2",
+        ),
+        (
+            "table T\nwhen role a is not leader",
+            "Line 9: “not” is compared as a value here. Write: not role a is leader",
+        ),
+        (
+            "table T\nwhen role everyone is not leader",
+            "Line 9: “not” is compared as a value here. Write: role nobody is leader",
+        ),
         ("table T\nwhen role d is leader", "Line 9: There is no node"),
         ("table T\nwhen crash c\nshow RequestVote b -> any", "Line 10: No such RequestVote"),
         ("table T\nwhen crash c\nshow Vote", "Line 10, column 6: There is no message “Vote”"),
@@ -56,4 +77,84 @@ fn an_error_names_its_line() {
         let error = tables(lines).expect_err(lines);
         assert!(error.starts_with(expected), "{lines}: {error}");
     }
+}
+
+fn table(when: &str) -> Result<WrittenTable, String> {
+    tables(&format!("table T\nwhen {when}\n")).map(|mut tables| tables.remove(0))
+}
+
+fn warnings(when: &str) -> String {
+    table(when).expect(when).warnings.iter().map(ToString::to_string).collect()
+}
+
+#[test]
+fn a_time_is_the_last_step_up_to_it_and_heads_its_table() {
+    let crash = frames(&["crash b"])[0];
+    let at = |when| table(when).map(|table| (table.frame, table.time_ms, table.warnings.len()));
+    assert_eq!(at("at 3001ms"), Ok((crash, Some(3_001.0), 0)));
+    assert_eq!(at("at 2999ms"), Ok((crash - 1, Some(2_999.0), 0)));
+    assert_eq!(at("at end"), at("at 5s"));
+    assert_eq!(at("at frame 7"), Ok((7, None, 0)));
+    assert_eq!(at("crash b"), Ok((crash, None, 0)));
+}
+
+#[test]
+fn words_match_as_a_phrase() {
+    let (voted, elected) = (frames(&["voted_for b is a"]), frames(&["role a is leader"]));
+    assert_eq!(frames(&["b votes"]), voted);
+    assert_eq!(frames(&["becomes leader"]), elected);
+    assert_eq!(warnings("b votes") + &warnings("becomes leader"), "");
+}
+
+#[test]
+fn words_that_are_no_phrase_still_find_their_step_with_a_warning() {
+    assert_eq!(frames(&["crashes c"]), frames(&["crash c"]));
+    let warning = warnings("crashes c");
+    assert!(warning.starts_with("Line 9: “crashes c” is not a phrase") && warning.contains("“c crashes"), "{warning}");
+    // A release read this as words, and found them before the crash.
+    let story = tables("table T\nwhen at end\ntable U\nwhen crash c\n").expect("a release accepted it");
+    assert!(story[0].warnings[0].message.starts_with("“at end” is not a time that fits"), "{story:?}");
+}
+
+#[test]
+fn a_misspelling_gets_a_suggestion_even_where_a_table_is_found() {
+    for (term, meant) in
+        [("role a is leadr", "leader"), ("rol a is leader", "role"), ("mark falt", "fault"), ("leader b is A", "a")]
+    {
+        let suggestion = format!("Did you mean “{meant}”?");
+        assert!(table(term).is_err_and(|error| error.ends_with(&suggestion)), "{term}");
+        assert!(warnings(&format!("not {term}")).ends_with(&suggestion), "{term}");
+    }
+    for (term, meant) in [("RequestVoet", "RequestVote"), ("crash cc", "crash c"), ("crahs c", "crash c")] {
+        assert!(table(term).is_err_and(|error| error.ends_with(&format!("Did you mean “{meant}”?"))), "{term}");
+    }
+}
+
+#[test]
+fn a_moment_that_never_comes_says_what_was_found() {
+    for (when, found) in [
+        ("role b is leader", "At b, the column role held “follower”."),
+        ("term some > 7", "At the nodes, the column term held “0” and “1”."),
+        ("count RequestVote a -> any is 7", "The count ends at 2."),
+    ] {
+        let error = table(when).expect_err(when);
+        assert!(error.ends_with(found), "{error}");
+    }
+}
+
+#[test]
+fn the_editor_marks_the_word_that_a_suggestion_replaces() {
+    let found = |lines: &str| diagnose(&format!("{RUN}{lines}")).iter().map(ToString::to_string).collect::<String>();
+    assert!(found("table T\nwhen not role a is leadr").starts_with("Line 9, column 20: The column role never shows"));
+    assert!(found("table T\nwhen not term a is high").starts_with("Line 9: The column term never shows “high”"));
+    assert!(found("title Issue #42").starts_with("Line 8, column 13: “#42” starts a comment"));
+    assert_eq!(found("title Issue # a comment\ntable T\nwhen at end\ntable U\nwhen b votes"), "");
+}
+
+#[test]
+fn an_action_of_a_recording_can_be_named() {
+    let recorded = "protocol raft\nnodes a\n> recording 3 0.0.0\n> 0 - spawn a | a\n> 40 - crash a\n";
+    let scenario = read(&format!("{recorded}table T\nwhen crash b\n")).expect("the script is valid");
+    let error = written_tables(&scenario, 1).expect_err("b is no node").to_string();
+    assert_eq!(error, "Line 7: The script has no action “crash b”. Did you mean “crash a”?");
 }

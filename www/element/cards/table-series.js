@@ -111,7 +111,10 @@ function storyOf(scene, seen) {
   const acted = shown.hasActions ? firstActionOf(lab, model.marks) : Infinity;
   const own = shown.written
     .filter(({ frame }) => frame < acted && frame <= model.status.frames)
-    .map((written) => ({ frame: written.frame, since: written.since, label: written.headline, written }));
+    .map((written) => {
+      const { frame, since, timeMs, headline } = written;
+      return { frame, since, timeMs: timeMs ?? undefined, label: headline, written };
+    });
   if (own.length === 0) return null;
   const canTell = shown.controls === 'full';
   seen.isTold ??= true;

@@ -62,7 +62,7 @@ export async function openRun(host, given, show, signal) {
         .pop(),
   );
   if (isFull) await loadDiagrams(opened.lab.setup).catch(({ message }) => opened.notices.push(message));
-  const written = frames.length > 0 || wanted.rules ? [] : readWritten(opened);
+  const written = frames.length > 0 || wanted.rules ? [] : readWritten(opened, isFull);
   const slides = await beginStory(host, wanted, opened, written, signal);
   const stops = slides.length > 0 && !isFull ? slides : await recordStops(opened.lab, frames, signal, watcher);
   signal.throwIfAborted();

@@ -11,13 +11,21 @@ const MESSAGES_MAX = 1000;
 
 /**
  * @param {import('../open.js').Opened} opened
+ * @param {boolean} isForAuthor - warnings become notices. A reader of a document could do nothing about them.
  * @returns {WrittenTable[]}
  * @throws {Error} if the moment of a table never comes. A link or a saved run opens anyway, with a notice.
  */
-export function readWritten({ lab, isLinked, notices }) {
+export function readWritten({ lab, isLinked, notices }, isForAuthor) {
   if (lab.realTime) return [];
   try {
-    return lab.writtenTables?.() ?? [];
+    const tables = lab.writtenTables?.() ?? [];
+    // An older core has no warnings.
+    for (const { line, message, nearest } of tables.flatMap(({ warnings }) => warnings ?? [])) {
+      const text = `Line ${line}: ${message}${nearest ? ` Did you mean “${nearest}”?` : ''}`;
+      console.warn(`consensus-lab: ${text}`);
+      if (isForAuthor) notices.push(text);
+    }
+    return tables;
   } catch (error) {
     if (!isLinked) {
       lab.dispose();
@@ -30,12 +38,17 @@ export function readWritten({ lab, isLinked, notices }) {
 
 /**
  * The frame of the reader's first action on the script's own branch, or Infinity.
- * @param {import('../../engine/messages.js').Lab} lab
+ * @param {import('../saved/journal.js').JournalledLab} lab
  * @param {import('../../engine/messages.js').Mark[]} marks
  */
 export function firstActionOf(lab, marks) {
+  // The actions of a recording were made by hand too, but are now the script's. Only the journal tells them apart.
+  const first = lab.actions().find((it) => it.do === 'act' && it.branch === 0 && it.frame === it.frames);
+  if (first?.do !== 'act') return Infinity;
   // The faults that a `chaos` line draws have no script line either.
-  return unscripted(marks).find(({ frame }) => lab.frame({ frame, isTextOnly: true }).isByHand)?.frame ?? Infinity;
+  const isOwn = (/** @type {{frame: number}} */ { frame }) =>
+    frame > first.frame && lab.frame({ frame, isTextOnly: true }).isByHand;
+  return unscripted(marks).find(isOwn)?.frame ?? Infinity;
 }
 
 /** The messages of a table's picture. @param {import('../../engine/messages.js').Lab} lab @param {WrittenTable} table */

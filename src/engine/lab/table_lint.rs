@@ -1,0 +1,107 @@
+//! Checks of a script's tables for the editor and the command line. The protocols' wasm modules do not contain them.
+
+use super::frame::{contents, cuts};
+use super::when::When;
+use super::written::written_tables;
+use crate::erased::Erased;
+use crate::node::Roster;
+use crate::scenario::{Diagnostic, Run, Scenario, nearest_word, read_with};
+
+/// The errors and warnings of the `when` lines that need no run.
+fn check_when_lines(scenario: &Scenario) -> Vec<Diagnostic> {
+    let Ok(info) = scenario.info() else { return Vec::new() };
+    let cast = scenario.cast(&Roster::default());
+    let mut found = Vec::new();
+    for table in &scenario.tables {
+        match When::read(scenario, table) {
+            Err(error) => found.push(error),
+            Ok(when) if when.advice.iter().any(|advice| advice.is_warning) => {
+                found.extend(when.advice.into_iter().filter(|advice| advice.is_warning));
+            }
+            Ok(mut when) => {
+                for lint in when.conditions().filter_map(|watch| watch.impossible_value(info, &cast)) {
+                    let warning = Diagnostic::at_line(table.when_line, lint.message);
+                    found.push(Diagnostic { nearest: lint.nearest, is_warning: true, ..warning });
+                }
+            }
+        }
+    }
+    found
+}
+
+/// As [`check_when_lines`], for an editor, which puts a suggestion in the place of the text that is marked.
+pub(super) fn diagnose_when_lines(scenario: &Scenario, script: &str) -> Vec<Diagnostic> {
+    let mut found = check_when_lines(scenario);
+    for diagnostic in &mut found {
+        let (Some(line), Some(meant)) = (diagnostic.line, diagnostic.nearest.take()) else { continue };
+        let text = script.lines().nth((line as usize).saturating_sub(1)).unwrap_or_default();
+        let mut column = 1;
+        for word in text.split(char::is_whitespace) {
+            let to = column + word.chars().count() as u32;
+            if diagnostic.message.contains(&format!("“{word}”")) && nearest_word(word, &[&meant]).is_some() {
+                (diagnostic.column, diagnostic.to) = (Some(column), Some(to));
+            }
+            column = to + 1;
+        }
+        if diagnostic.column.is_some() {
+            diagnostic.nearest = Some(meant);
+        } else {
+            diagnostic.message += &format!(" Did you mean “{meant}”?");
+        }
+    }
+    found
+}
+
+/// All warnings about a script's tables, in line order. It plays the script if that has any tables.
+pub fn table_warnings(scenario: &Scenario, seed: u64) -> Vec<Diagnostic> {
+    let mut warnings = check_when_lines(scenario);
+    warnings.retain(|diagnostic| diagnostic.is_warning);
+    match written_tables(scenario, seed) {
+        Ok(tables) => {
+            for warning in tables.into_iter().flat_map(|table| table.warnings) {
+                if !warnings.contains(&warning) {
+                    warnings.push(warning);
+                }
+            }
+        }
+        Err(error) => warnings.retain(|warning| warning.message != error.message),
+    }
+    warnings.sort_by_key(|warning| warning.line);
+    warnings
+}
+
+/// Removes from the lines that make no difference to the verdict those without which a table would be missing, or would
+/// show something else. `scenario` is what `script` parses to.
+pub fn spare_lines_of_tables(scenario: &Scenario, script: &str, seed: u64, redundant: &mut Vec<Diagnostic>) {
+    let Some(usual) = shown(scenario, seed).filter(|shown| !shown.is_empty()) else { return };
+    redundant.retain(|diagnostic| {
+        if scenario.expectations.iter().any(|expected| Some(expected.line) == diagnostic.line) {
+            return true;
+        }
+        let lines = (1..).zip(script.lines()).filter(|(number, _)| Some(*number) != diagnostic.line);
+        let without: String = lines.flat_map(|(_, text)| [text, "\n"]).collect();
+        let other = read_with(scenario.registry(), &without, None).ok().and_then(|other| shown(&other, seed));
+        other.as_ref() == Some(&usual)
+    });
+}
+
+/// The texts that the tables show, one after the other; `None` if a table is not found.
+fn shown(scenario: &Scenario, seed: u64) -> Option<Vec<String>> {
+    let columns = &scenario.info().ok()?.columns;
+    let mut run = Run::<Erased>::new(scenario, seed).ok()?;
+    let mut texts = Vec::new();
+    for table in written_tables(scenario, seed).ok()? {
+        while run.here().position().frame < table.frame && run.advance_skipping().ok()? {}
+        let world = run.here().world();
+        texts.extend(cuts(world).into_iter().flat_map(|cut| [cut.from, cut.to]));
+        for (_, (status, cells)) in contents(world).iter() {
+            texts.push((*status).to_owned());
+            for (column, cell) in columns.iter().zip(cells) {
+                if table.columns.contains(&column.id) || (table.columns.is_empty() && !column.is_detail) {
+                    texts.push(cell.text.clone());
+                }
+            }
+        }
+    }
+    Some(texts)
+}
