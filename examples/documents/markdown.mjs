@@ -177,6 +177,12 @@ function protectElements({ tokens, env }) {
   }
 }
 
+/** The files that a block names. @param {string[]} options @param {string} file - its document */
+function filesOf(options, file) {
+  const named = options.flatMap((option) => /^(?:src|plugin)=(.+)/.exec(option)?.[1] ?? []);
+  return named.map((name) => path.resolve(path.dirname(file), name));
+}
+
 /** @param {any} md - a MarkdownIt */
 export function markdownItLab(md) {
   md.block.ruler.before('html_block', LANGUAGE, elementBlock);
@@ -192,7 +198,7 @@ export function markdownItLab(md) {
   /**
    * @param {Token[]} tokens
    * @param {number} at
-   * @param {[settings: unknown, env?: {path?: string, realPath?: string}]} rest
+   * @param {[settings: unknown, env?: {path?: string, realPath?: string, includes?: string[]}]} rest
    */
   md.renderer.rules.fence = (tokens, at, ...rest) => {
     const token = tokens[at];
@@ -206,7 +212,10 @@ export function markdownItLab(md) {
     };
     // After one of VitePress's `rewrites`, only `realPath` exists on the disk.
     const [, env] = rest;
-    const html = draw(block, { file: env?.realPath ?? env?.path, text: texts.get(tokens) ?? '' });
+    const file = env?.realPath ?? env?.path;
+    // `vitepress dev` renders the page again when one of these changes.
+    if (file && isVitePress(/** @type {object} */ (env))) env?.includes?.push(...filesOf(wordsOf(token), file));
+    const html = draw(block, { file, text: texts.get(tokens) ?? '' });
     // VitePress compiles pages as Vue templates. Without v-pre, Vue would treat the element as an unknown component.
     return `<div v-pre>${html}</div>\n`;
   };

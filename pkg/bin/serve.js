@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -53,6 +53,20 @@ function ownFile(parameter, file) {
   }
 }
 
+/**
+ * A file as it is now. A pipe, such as /dev/stdin, can be read only once.
+ * @param {string} file
+ * @param {Buffer} first - its contents at the start
+ * @returns {Buffer | undefined} undefined while it is missing
+ */
+function latest(file, first) {
+  try {
+    return statSync(file).isFile() ? readFileSync(file) : first;
+  } catch {
+    return undefined;
+  }
+}
+
 /** @param {string} file */
 async function pluginFile(file) {
   const own = ownFile('plugin', file);
@@ -98,7 +112,9 @@ export async function serveLab(args) {
     HOME + files.map(({ parameter, address }, index) => `${index ? '&' : '?'}${parameter}=${address}`).join('');
   /** @type {import('./file-server.js').Interceptor} */
   const intercept = (pathname) => {
-    const body = files.find(({ address }) => address === pathname)?.body;
+    const own = files.find(({ address }) => address === pathname);
+    // The page follows a script at its first address. A plug-in is loaded once, and a later failure might not fit it.
+    const body = src && own && !plugin ? latest(src, own.body) : own?.body;
     return body && { status: 200, contentType: 'application/octet-stream', body };
   };
   const { url } = await serveFiles({ root: PACKAGE, home: HOME }, { port, intercept });

@@ -1,4 +1,4 @@
-// `consensus-lab serve` on a plug-in and a scenario, with or without a sources.json beside them.
+// `consensus-lab serve` on files in a temporary folder.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -21,8 +21,20 @@ export async function withServed(name, sources, use) {
     return path.join(folder, `${name}.${ending}`);
   });
   if (sources !== undefined) writeFileSync(path.join(folder, 'sources.json'), sources);
+  return serving(folder, ['--plugin', plugin, script], use);
+}
+
+/** Serves a script, which `use` can save again. */
+export async function withServedScript(text, use) {
+  const folder = mkdtempSync(path.join(os.tmpdir(), 'consensus-lab-served-'));
+  const save = (changed) => writeFileSync(path.join(folder, 'story.txt'), changed);
+  save(text);
+  return serving(folder, [path.join(folder, 'story.txt')], (url) => use(url, save));
+}
+
+async function serving(folder, args, use) {
   const launcher = path.join(ROOT, 'pkg', 'bin', 'consensus-lab.js');
-  const server = spawn(process.execPath, [launcher, 'serve', '--port', '0', '--plugin', plugin, script]);
+  const server = spawn(process.execPath, [launcher, 'serve', '--port', '0', ...args]);
   let errors = '';
   server.stderr.on('data', (text) => (errors += text));
   const closed = once(server, 'close');

@@ -4,6 +4,7 @@ import { byId } from './by-id.js';
 import { createChecking } from './checker/checking.js';
 import { readCoreQuery } from './runs/core-query.js';
 import { createEditor } from './editor/editor.js';
+import { placeOf, returnTo } from './editor/keep-place.js';
 import { inRun } from './in-run.js';
 import { createPlugins } from './plugin/plugins.js';
 import { showsTrace } from '../element/scene.js';
@@ -145,7 +146,10 @@ function listenToEditor({ runs, navigation, editor }) {
       return;
     }
     const end = isUpToCaret ? await editor.upToCaret() : {};
-    if (end) navigation.openOwn(text, end);
+    if (!end) return;
+    const place = placeOf(shown());
+    const { element } = navigation.openOwn(text, end);
+    if (!isUpToCaret) returnTo(element, place);
   }
   for (const change of ['lab-ready', 'lab-framechange', 'lab-branch', 'lab-pause'])
     document.addEventListener(change, ({ target }) => target === shown() && editor.follow());

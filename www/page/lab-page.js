@@ -17,6 +17,7 @@ import { moveInto } from './in-run.js';
 import { LibraryMenu, plainScenario, scenarioOf } from './library/library-menu.js';
 import { Navigation } from './runs/navigation.js';
 import { createNotices } from './notices.js';
+import { followServedScript } from './runs/preview.js';
 import { startRouter } from './runs/router.js';
 import { FIRST_LESSON } from './runs/routes.js';
 import { OWN, createRuns } from './runs/runs.js';
@@ -166,4 +167,4 @@ byId('new-protocol').addEventListener('click', () => {
 listenToSettings(page);
 listenToFiles(page);
 listenToTurningKeys(runs.shown);
-void startRouter(page);
+void startRouter(page).then(() => followServedScript({ ...page, retract }));

@@ -272,6 +272,10 @@ test('remark and markdown-it render a figure and reject a false claim', async ()
     remark: (value) => String(remark().use(remarkLab).processSync({ path: chapter, value })),
     'markdown-it': (text) => markdownIt().use(markdownItLab).render(text, { path: chapter }),
   };
+  // VitePress watches the files that a page includes.
+  const includes = [];
+  markdownIt().use(markdownItLab).render(PLUGIN_BLOCK, { path: chapter, relativePath: 'hosts.md', includes });
+  assert.deepEqual(includes, [path.join(folder, '_mine.js')]);
   for (const [host, draw] of Object.entries(hosts)) {
     rmSync(chapter, { force: true });
     assertFigure(host, draw(markdown(SCRIPT)));

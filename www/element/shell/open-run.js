@@ -95,7 +95,9 @@ async function beginStory(host, { text, src }, opened, written, signal) {
   const isFull = host.getAttribute('controls') === 'full';
   const hasCards = view ? view === 'over-time' : host.hasAttribute('data-framed');
   const isPlain = isFull || (text === null && !src);
-  if (!written[0] || opened.isPlaced || (isPlain && !hasCards)) return [];
+  // The lab's page opens a file at its failure, unless the file tells a story.
+  const isPreview = host.hasAttribute('data-framed') && Boolean(src) && !opened.isLinked;
+  if (!written[0] || (opened.isPlaced && !isPreview) || (isPlain && !hasCards)) return [];
   if (!view) opened.tab = 'over-time';
   const frames = written.map(({ frame }) => frame);
   const stops = await recordStops(opened.lab, frames, signal);

@@ -2,8 +2,7 @@
  * The script editor: shows the script of the shown run, keeps the user's draft, and checks a script before it is run.
  */
 
-import { pageCore } from '../runs/core-query.js';
-import { diagnosticOf, loadEngine, messageOf } from '../../run/open.js';
+import { errorIn } from './check-script.js';
 import { createDraftSaver } from './draft.js';
 import { createProblems } from './problems.js';
 import { createScriptField } from './script-field.js';
@@ -84,23 +83,15 @@ export function createEditor({ container, field, host, list, undo, diagnostic, l
   }
 
   /**
-   * Validates a script by opening it in a temporary lab, and shows any error.
+   * Validates a script, and shows any error.
    * @param {string} text
    * @returns {Promise<boolean>} whether it can be run
    */
   async function check(text) {
-    try {
-      const { openLab } = await loadEngine();
-      // An invalid script must not replace the shown run.
-      (await openLab(text, { engine: 'in-page', core: pageCore() })).dispose();
-      return true;
-    } catch (error) {
-      const detail = diagnosticOf(error);
-      const where = detail?.line ? `Line ${detail.line}${detail.column ? `, column ${detail.column}` : ''}: ` : '';
-      // A position is only useful while the text is visible.
-      showError({ message: (container.hidden ? '' : where) + messageOf(error), detail });
-      return false;
-    }
+    const error = await errorIn(text);
+    // A position is only useful while the text is visible.
+    if (error) showError({ message: (container.hidden ? '' : error.where) + error.message, detail: error.detail });
+    return error === null;
   }
 
   dismissOnReturn(diagnostic, lab);

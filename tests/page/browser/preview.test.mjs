@@ -1,0 +1,94 @@
+// Writing a story: `consensus-lab serve` follows its file, and the page's editor keeps the place too.
+//
+// Needs: page, watercraft, editor
+
+import { PAGE, eachBrowser } from '../../support/browser/harness.mjs';
+import { ask, drop, openEditor, press, reload, textOf, until, write } from '../../support/browser/lab.mjs';
+import { poll } from '../../support/poll.mjs';
+import { withServedScript } from '../../support/served.mjs';
+
+const LAPTOP = { width: 1366, height: 768 };
+
+const story = (headline, { crashAt = '4s', when = 'crash kiwi' } = {}) => `title A short story
+protocol watercraft
+nodes kiwi lime plum
+at ${crashAt} crash kiwi
+run 20s
+table The group forms
+when host everyone is kiwi
+table ${headline}
+when ${when}
+table A new host
+when role lime is host
+`;
+
+const selected = (page) => textOf(page, '.moment[aria-current] h3');
+const warning = (page) => page.$eval('#warning', ({ hidden, textContent }) => (hidden ? '' : textContent));
+const runsOf = (page) => page.$$eval('consensus-lab', (all) => all.length);
+
+async function visit(open, url) {
+  const page = await open('/tests/data/pages/blank.html', LAPTOP);
+  await page.goto(url);
+  return page;
+}
+
+async function toSecondTable(page, headline) {
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelectorAll('.moment table').length === 3);
+  await press(page, '.moment:nth-child(2) .moment-head');
+  await poll(() => selected(page)).equal(headline);
+}
+
+eachBrowser.main('a served story follows each save, and an error leaves the last run', async ({ open }) => {
+  await withServedScript(story('First draft'), async (url, save) => {
+    const page = await visit(open, url);
+    await poll(() => selected(page)).equal('The group forms');
+    await toSecondTable(page, 'First draft');
+
+    save(story('Second draft', { crashAt: '9s' }));
+    await poll(() => selected(page)).equal('Second draft');
+    await poll(() => runsOf(page)).equal(1);
+
+    save(story('Third draft', { when: 'crash plum' }));
+    await poll(() => warning(page)).match(/cannot be run\. Line 9\b/);
+    await poll(() => selected(page)).equal('Second draft');
+
+    save(story('Fourth draft'));
+    await poll(() => selected(page)).equal('Fourth draft');
+    await poll(() => warning(page)).equal('');
+
+    await reload(page);
+    save(story('Fifth draft'));
+    await poll(() => selected(page)).equal('Fifth draft');
+
+    await ask(page, (element) => element.act('crash plum'));
+    save(story('Sixth draft'));
+    await poll(() => selected(page)).equal('Sixth draft');
+    await poll(() => runsOf(page)).equal(2);
+  });
+});
+
+eachBrowser('a served story that begins with an error opens once that is mended', async ({ open }) => {
+  await withServedScript(story('First draft').replace('run 20s', 'rnu 20s'), async (url, save) => {
+    const page = await visit(open, url);
+    await page.waitForSelector('#diagnostic:not([hidden])');
+    save(story('Second draft'));
+    await toSecondTable(page, 'Second draft');
+    await page.waitForSelector('#diagnostic[hidden]');
+  });
+});
+
+eachBrowser('the editor keeps the place in a story, and the run if a table never comes', async ({ open }) => {
+  const page = await open(`${PAGE}#watercraft/story-group`, LAPTOP);
+  await drop(page, story('First draft'));
+  await until(page, ({ lab }) => lab?.setup.title === 'A short story');
+  await toSecondTable(page, 'First draft');
+  await openEditor(page);
+  await write(page, story('Second draft', { crashAt: '9s' }));
+  await page.click('#run');
+  await poll(() => selected(page)).equal('Second draft');
+
+  await write(page, story('Third draft', { when: 'crash plum' }));
+  await page.click('#run');
+  await poll(() => page.$eval('#diagnostic', ({ hidden, textContent }) => !hidden && textContent)).match(/^Line 9\b/);
+  await poll(() => selected(page)).equal('Second draft');
+});

@@ -1,0 +1,26 @@
+/** Tries a script in a temporary lab, so that an invalid one does not replace the shown run. */
+
+import { pageCore } from '../runs/core-query.js';
+import { diagnosticOf, loadEngine, messageOf } from '../../run/open.js';
+
+/**
+ * @param {string} text
+ * @returns {Promise<{message: string, where: string, detail: ReturnType<typeof diagnosticOf>} | null>} null if it can
+ *   be run; `where` is a prefix such as "Line 3, column 7: ", or ''
+ */
+export async function errorIn(text) {
+  try {
+    const { openLab } = await loadEngine();
+    const lab = await openLab(text, { engine: 'in-page', core: pageCore() });
+    try {
+      lab.writtenTables?.();
+    } finally {
+      lab.dispose();
+    }
+    return null;
+  } catch (error) {
+    const detail = diagnosticOf(error);
+    const where = detail?.line ? `Line ${detail.line}${detail.column ? `, column ${detail.column}` : ''}: ` : '';
+    return { message: messageOf(error), where, detail };
+  }
+}
