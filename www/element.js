@@ -23,7 +23,7 @@ const SOURCES = ['scenario', 'src'];
 const SHELL_STYLE =
   ':host{display:block;overflow:auto}' +
   ':host(:not([controls=full])){height:var(--lab-height,40em);min-height:var(--lab-min-height,auto)}' +
-  ':host([controls=none]){height:var(--lab-height,28em)}:host([hidden]){display:none}' +
+  ':host([controls=none]:not([view=over-time])){height:var(--lab-height,28em)}:host([hidden]){display:none}' +
   '.trouble{margin:1em 0;padding:.6em .9em;border-left:3px solid #b3261e;font:inherit}' +
   '.trouble pre{overflow:auto;margin:.5em 0 0}';
 

@@ -126,7 +126,7 @@ export const STYLES = [
   {
     name: '--lab-height',
     words:
-      'The fixed height: 40em by default, or 28em with `controls="none"`. Longer content scrolls; with `auto` the element grows to fit.',
+      'The fixed height: 40em by default, or 28em with `controls="none"` and no `view="over-time"`. Longer content scrolls; with `auto` the element grows to fit.',
   },
   { name: '--lab-min-height', words: 'The minimum height. It takes precedence over `--lab-height`.' },
 ];

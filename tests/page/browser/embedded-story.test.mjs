@@ -41,8 +41,8 @@ table Crashed
 when crash b
 columns role term leader store log`;
 
-async function embed(open, script) {
-  const page = await open('/tests/data/pages/blank.html', { width: 700, height: 800 });
+async function embed(open, script, width = 700) {
+  const page = await open('/tests/data/pages/blank.html', { width, height: 800 });
   await page.evaluate(async (text) => {
     await import('/www/element.js');
     const element = document.createElement('consensus-lab');
@@ -90,4 +90,38 @@ eachBrowser('Forward goes on until the last card is whole', async ({ open }) => 
       };
     }),
   ).deepEqual({ isWide: true, isWhole: true });
+});
+
+eachBrowser('a story keeps its height from the first card to the last', async ({ open }) => {
+  const late = ['4s', '6s', '8s'].map((at, index) => `at ${at} write k=${index} to a`).join('\n');
+  const tables = [0, 1, 2].map((index) => `table Write ${index}\nwhen write k=${index} to a`).join('\n');
+  const text = 'text This sentence makes the last card much higher than the others.\n'.repeat(8);
+  const script = `protocol raft\nnodes a b c\nat 1s force no_leader at a\n${late}\nrun 9s
+table Elected\nwhen role a is leader\n${tables}\n${text}`;
+  const page = await embed(open, script, 390);
+  const height = () => ask(page, (element) => element.offsetHeight);
+  await until(page, (element) => element.hasAttribute('data-tall'));
+  const first = await height();
+  await forwardToEnd(page);
+  await poll(() => textsOf(page, '.moment:last-child h3')).deepEqual(['Write 2']);
+  await poll(height).equal(first);
+});
+
+eachBrowser('on a phone, the changed column of a wide table is in view beside the names', async ({ open }) => {
+  const page = await embed(open, WIDE, 390);
+  await press(page, '.forward');
+  await poll(() =>
+    ask(page, ({ shadowRoot }) => {
+      const host = shadowRoot.querySelector('.moment:nth-child(2) .moment-table');
+      const box = host.getBoundingClientRect();
+      const name = host.querySelector('tbody th').getBoundingClientRect();
+      const cells = [...host.querySelectorAll('td.changed')].map((cell) => cell.getBoundingClientRect());
+      const last = cells.sort((one, other) => other.right - one.right)[0];
+      return {
+        isWide: host.scrollWidth > host.clientWidth,
+        hasNames: name.left >= box.left - 1,
+        hasChange: last.left >= name.right - 1 && last.right <= box.right + 1,
+      };
+    }),
+  ).deepEqual({ isWide: true, hasNames: true, hasChange: true });
 });

@@ -8,6 +8,7 @@
  * The strip of a running cluster ends in a live card. It is pinned beside the tables if one of them fits there too.
  */
 
+import { revealKeyColumn } from './key-column.js';
 import { button, h, icon, keep, setAttribute, setText, show } from '../dom.js';
 import { chooseRows, neededNodes } from '../parts/relevance.js';
 import { cueScrolling, updateCue } from '../parts/scroll-cue.js';
@@ -70,6 +71,8 @@ const SPACE_PX = 14;
 const CARD_EM = { usual: 20.5, told: 19.5, story: 13 };
 /** A story of so few tables has narrow cards if all of them then fit. */
 const SHORT_STORY = 3;
+/** As many tables as a script can write. */
+const WHOLE_STORY_MAX = 100;
 /** On a wide screen, the cards grow rather than have more tables than this beside the live one. */
 const BESIDE_MAX = 4;
 
@@ -327,7 +330,9 @@ function drawCards(strip, parts = strip.data.isLive ? 0 : Infinity) {
   const { tables, current, isSelected } = data;
   if (width === 0) return;
   const left = scroller.scrollLeft;
-  const indices = cardsInView({ left, width, pitch }, tables.length);
+  // An embedded story is as high as its highest card, whichever are in view.
+  const isWhole = data.isWritten && tables.length <= WHOLE_STORY_MAX && isEmbedded(strip);
+  const indices = isWhole ? [...tables.keys()] : cardsInView({ left, width, pitch }, tables.length);
   track.style.paddingLeft = `calc(${indices[0] ?? 0} * var(--pitch) + var(--inset))`;
   keep(
     track,
@@ -438,7 +443,7 @@ function fit(strip) {
     host.style.setProperty('--needed', `${width + excess + 6}px`);
   measure(strip);
   if (strip.revealed === '') redraw(strip);
-
+  for (const table of track.querySelectorAll('.moment-table')) revealKeyColumn(/** @type {HTMLElement} */ (table));
   updateCue(scroller);
   if (isEmbedded(strip)) saveHeight(strip, heights.at(-1) || 1);
 }
