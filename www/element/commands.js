@@ -372,6 +372,11 @@ function popups({ host, layout, menus, send }) {
     panel: ({ panel }) => menus.openPanel(panel),
     'node-menu': ({ node }) => menus.openMenu(node),
     ask: ({ name }) => menus.ask(name),
+    'try-it': () => {
+      // The button is about to go.
+      layout.body.focus({ preventScroll: true });
+      host.setAttribute('controls', 'full');
+    },
     'compare-close': () => show(layout.compare, false),
     help: async () => {
       await loadDetails();

@@ -77,7 +77,8 @@ function headOf(send) {
   // The lab's page puts its ways to another run here, such as Start again.
   const actions = h('div', { class: 'head-actions' }, offers, h('slot', { name: 'links' }), toolsButton);
   const notes = h('div', { class: 'head-notes' }, about, outcome, rulesOff);
-  const head = h('header', { class: 'head' }, title, actions, notes);
+  const tryIt = button(send, { do: 'try-it' }, { class: 'button quiet try-it', text: 'Try it' });
+  const head = h('header', { class: 'head' }, title, actions, notes, tryIt);
   return { head, title, outcome, rulesOff, offers, toolsButton, about };
 }
 

@@ -56,7 +56,7 @@
  *   | {do: 'compare', a: number, b: number, at?: number, search?: import('./failure/compare.js').Search}
  *   | {do: 'remove-branch', branch: number, isGone: boolean}
  *   | {do: 'compare-at', at: number}
- *   | {do: 'compare-close'}
+ *   | {do: 'compare-close'} | {do: 'try-it'}
  *   | {do: 'dismiss', notice?: number}
  *   | {do: 'redraw'}
  *   | {do: 'source', draw: (scene: any) => void}

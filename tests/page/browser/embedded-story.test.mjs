@@ -68,7 +68,7 @@ eachBrowser('a story that violates an invariant has no status line, and loads no
         .filter((part) => part.checkVisibility() && !part.closest('.timeline'))
         .map(({ textContent }) => textContent),
     ),
-  ).deepEqual(['An old value', 'Back', 'Forward']);
+  ).deepEqual(['An old value', 'Try it', 'Back', 'Forward']);
   const checker = asked.filter((name) => name.startsWith('/pkg/checker/'));
   assert.deepEqual(checker, []);
 });
@@ -124,4 +124,13 @@ eachBrowser('on a phone, the changed column of a wide table is in view beside th
       };
     }),
   ).deepEqual({ isWide: true, hasNames: true, hasChange: true });
+});
+
+eachBrowser('Try it brings the actions, which go on from the story’s cards', async ({ open }) => {
+  const page = await embed(open, WIDE);
+  await press(page, '.try-it');
+  await poll(async () => (await textsOf(page, '.head-offers button')).join()).match(/Crash/);
+  await poll(async () => (await textsOf(page, '.moment h3'))[0]).equal('Elected');
+  await press(page, '.head-offers button');
+  await poll(async () => (await textsOf(page, '.moment.is-fault .status')).join()).match(/crash/i);
 });
