@@ -40,6 +40,9 @@ for (const [question, address] of [
 
 test('the id of a rule finds its reference', () => assertFinds('pre_vote', 'reference/raft.html#stable-leadership'));
 
+test('the words of a figure’s tables find its section', () =>
+  assertFinds('suspended virtual machine', 'raft-reads.html#leases'));
+
 test('a word may be half typed, misspelled, or missing from the handbook', () => {
   for (const query of ['joint consen', 'joint concensus', 'joint consensus xyzzy'])
     assertFinds(query, 'raft-membership.html#joint-consensus');

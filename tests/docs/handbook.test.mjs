@@ -9,7 +9,7 @@ import { test } from 'node:test';
 import { commandLine } from '../../xtask/build/cargo.mjs';
 import { addressOf, brokenAnchors, chapters, renderChapter } from '../../xtask/docs/chapters.mjs';
 import { commandSection } from '../../xtask/docs/command-reference.mjs';
-import { figureErrors, withMoments } from '../../xtask/docs/figures.mjs';
+import { figureErrors } from '../../xtask/docs/figures.mjs';
 import { buildHandbook } from '../../xtask/docs/handbook.mjs';
 import { withLabPage } from '../../xtask/docs/layout.mjs';
 import { messageIn, referencePages, timersIn } from '../../xtask/docs/reference.mjs';
@@ -21,20 +21,22 @@ const withFigure = (words) => `${words}\n\n<div class="lab-embed">\n<consensus-l
 
 const figure = (frames, inside = '') =>
   `<div class="lab-embed">\n<consensus-lab frame="3" label="Two" frames="${frames}">\n${inside}</consensus-lab>\n</div>\n`;
-const LIST = '<ol>\n<li>One</li>\n<li>Two</li>\n</ol>\n';
 
-test('the list directly above a figure gets its frames, and no other list does', () => {
-  const html = `${LIST}<p>Text</p>\n${LIST}${figure('3,7')}${LIST}${figure('')}`;
-  assert.deepEqual(figureErrors(html), []);
-  const tied = '<ol class="moments">\n<li data-frame="3">One</li>\n<li data-frame="7">Two</li>\n</ol>\n';
-  assert.equal(withMoments(html), `${LIST}<p>Text</p>\n${tied}${figure('3,7')}${LIST}${figure('')}`);
+test('a figure with several moments is reported, unless they are written tables', () => {
+  const tables = '<pre>nodes a&#10;table One&#10;when at 1s&#10;table Two&#10;when at end&#10;</pre>';
+  assert.deepEqual(figureErrors(figure('', tables) + figure('')), []);
+  assert.deepEqual(figureErrors(figure('', tables) + figure('3,7', tables)), [
+    '“Two” has several moments: write a table for each, in place of “frames”',
+  ]);
 });
 
-test('a figure without one sentence for each frame is reported', () => {
-  assert.deepEqual(figureErrors(`${LIST}${figure('3,7,9')}${LIST}<p>Text</p>\n${figure('3,7')}`), [
-    '“Two” has 3 frames, but the numbered list directly above it has 2 items',
-    '“Two” has 2 frames, but the numbered list directly above it has 0 items',
-  ]);
+test('a section’s searchable text has the words of its written tables, and nothing else of a figure', async () => {
+  const script =
+    'title T&#10;table  a &lt; b&#10;when crash a&#10;text One&#10;text two.&#10;table End&#10;when at end&#10;';
+  const chapter = { file: 'a.md' };
+  const markdown = `# A\n\nBefore.\n\n${figure('', `<p>leader</p><pre>${script}</pre>\n`)}\nAfter.`;
+  const { sections } = await renderChapter(chapter, markdown, [chapter]);
+  assert.deepEqual(sections, [{ id: 'a', heading: 'A', text: 'Before. a < b. One two. End. After.' }]);
 });
 
 test('a failing run that is shown without a red cell is reported', () => {

@@ -1,9 +1,7 @@
-/**
- * What scripts add to a page of the handbook: the search dialog, a table of contents that shows the current chapter,
- * and sentences that follow their figure.
- */
+/** What scripts add to a page of the handbook: the search dialog, and contents that show the current chapter. */
 
-import { tieToFigure } from './moments.js';
+// Without an import, this marks the file as a module for the type checker.
+export {};
 
 /** @template {Element} T @param {string} selector @param {new () => T} type @returns {T} */
 function find(selector, type) {
@@ -77,5 +75,3 @@ const showCurrent = () => {
 };
 contents.addEventListener('toggle', showCurrent);
 showCurrent();
-
-for (const list of document.querySelectorAll('.moments')) tieToFigure(list);

@@ -3,6 +3,7 @@
 import path from 'node:path';
 import { readText, withLf } from '../build/files.mjs';
 import { ROOT } from '../shell.mjs';
+import { withFiguresAsWords } from './figures.mjs';
 import { placeInLab } from './runs.mjs';
 
 export const DOCS = path.join(ROOT, 'docs');
@@ -58,9 +59,6 @@ function slugOf(heading) {
 
 /** An address with a scheme. */
 const EXTERNAL = /^\w+:/;
-
-/** A rendered figure. Markdown must not touch it, and the search does not index it. */
-const FIGURE = /^<div class="lab-embed">.*?<\/consensus-lab>\n<\/div>/gms;
 
 /**
  * @param {Chapter} chapter
@@ -120,7 +118,7 @@ export async function renderChapter(chapter, markdown, all) {
     },
   });
   const html = await marked.parse(withLf(markdown));
-  const parts = html.replace(FIGURE, '').matchAll(/<h\d id="(.*?)">(.*?)<\/h\d>(.*?)(?=<h\d id=|$)/gs);
+  const parts = withFiguresAsWords(html).matchAll(/<h\d id="(.*?)">(.*?)<\/h\d>(.*?)(?=<h\d id=|$)/gs);
   const sections = [...parts].map(([, id = '', heading = '', text = '']) => ({
     id,
     heading: textOf(heading),

@@ -2,7 +2,6 @@
 // it works without JavaScript, except for the search, which its script reveals.
 
 import { addressOf } from './chapters.mjs';
-import { withMoments } from './figures.mjs';
 
 /** @typedef {import('./chapters.mjs').Chapter} Chapter */
 
@@ -81,7 +80,7 @@ ${contents(file, all)}
 </nav>
 <main id="chapter">
 <p class="part">${escaped(group ? `${part} › ${group}` : part)}</p>
-${withLabPage(withMoments(html), `${top}/../page/`)}<nav class="neighbours" aria-label="Previous and next chapter">${neighbours(file, all)}</nav>
+${withLabPage(html, `${top}/../page/`)}<nav class="neighbours" aria-label="Previous and next chapter">${neighbours(file, all)}</nav>
 </main>
 <dialog id="search" aria-label="Search the handbook">
 <form><input type="search" aria-label="Search the handbook" placeholder="Search the handbook" autocomplete="off"><button type="button">Close</button></form>

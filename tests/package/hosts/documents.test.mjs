@@ -188,7 +188,7 @@ eachBrowser('mdBook builds the handbook, and an arrow key in a lab does not leav
   handbook ??= buildHandbook();
   const page = await open(`${handbook}handbook/first-minute.html`);
   await assertLive(page);
-  await page.click('consensus-lab >>> .clock');
+  await page.click('consensus-lab >>> .head h2');
   // The URL changes only some time after a navigation has begun.
   await page.evaluate(() => addEventListener('beforeunload', () => (window.isLeaving = true)));
   await page.keyboard.press('ArrowRight');

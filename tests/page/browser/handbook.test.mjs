@@ -93,45 +93,40 @@ eachBrowser.slow(
   WITHOUT_SCRIPTS,
 );
 
+/** The headlines of the first figure's cards that are mostly in view. */
+const headlinesInView = (page) =>
+  ask(page, ({ shadowRoot }) => {
+    const strip = shadowRoot.querySelector('.strip-view')?.getBoundingClientRect();
+    const isInView = ({ left, right }) => strip.left < (left + right) / 2 && (left + right) / 2 < strip.right;
+    return [...shadowRoot.querySelectorAll('.moment')]
+      .filter((card) => isInView(card.getBoundingClientRect()))
+      .map((card) => card.querySelector('h3')?.textContent);
+  });
+
 eachBrowser.short(
-  'a figure of the handbook becomes live on a phone, and steps through its moments',
+  'a figure of the handbook becomes live on a phone, and steps through its tables',
   async ({ open }) => {
     const page = await open(`${BOOK}handbook/first-minute.html`, PHONE);
     const lab = await page.$('consensus-lab');
     await lab.scrollIntoView();
-    const [first, second] = await lab.evaluate((element) => element.getAttribute('frames').split(',').map(Number));
-    const frame = () => ask(page, (element) => element.frame);
-    await poll(frame).equal(first);
-    await press(page, '.clock');
+    await poll(() => headlinesInView(page)).deepEqual(['Michel is elected']);
+    await press(page, '.forward');
+    await poll(() => headlinesInView(page)).deepEqual(['A write reaches every node']);
     await page.keyboard.press('ArrowRight');
-    await poll(frame).equal(second);
+    await poll(() => headlinesInView(page)).deepEqual(['Michel crashes']);
     await drawn(page);
     const overflow = await pageOverflow(page);
     assert.equal(overflow, 0);
   },
 );
 
-eachBrowser('the sentences above a figure follow its frames, and lead to them', async ({ open }) => {
+eachBrowser('a library scenario is told in the chapter’s own tables, and shows its failure', async ({ open }) => {
   const page = await open(`${BOOK}handbook/raft-commit.html`);
   const lab = await page.$('consensus-lab');
   await lab.scrollIntoView();
-  const frames = await lab.evaluate((element) => element.getAttribute('frames').split(',').map(Number));
-  const shown = () =>
-    ask(page, ({ frame }) => {
-      const items = [...document.querySelector('.moments').children];
-      return { frame, current: items.flatMap((item, place) => (item.ariaCurrent === 'step' ? place : [])) };
-    });
-  const isAt = (index) => poll(shown).deepEqual({ frame: frames[index], current: [index] });
-  await isAt(0);
+  await poll(() => headlinesInView(page)).satisfies(([first]) => assert.equal(first, 'Michel answers too early'));
   await untilInShadow(page, 'consensus-lab >>> [part~=cell-failed]');
-  await page.click('.moments li:nth-child(3)');
-  await isAt(2);
-  await lab.evaluate((element) => element.step(-1));
-  await isAt(1);
-  await page.focus('.moments button');
-  await page.keyboard.press('Enter');
-  await isAt(0);
-  await assertAccessible(page, '.moments');
+  await assertAccessible(page, '.lab-embed:first-of-type');
 });
 
 eachBrowser('a line of the algorithm opens the run that fails without it', async ({ open }) => {
