@@ -98,6 +98,7 @@ pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
 
 fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
     let mut skipped = Vec::new();
+    let mut has_own_tables = false;
     // With another seed or transport, an impossible line says nothing about the code.
     let is_as_written = run.seed.is_none() && run.transport.is_none();
     let outcome = prepare(cx, run, text).and_then(|(mut scenario, seed, seed_label)| {
@@ -117,7 +118,7 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         }
         let (measured, remarks) = measured?;
         if is_as_written && measured.is_as_declared {
-            written_tables(&scenario, seed)?;
+            has_own_tables = !written_tables(&scenario, seed)?.is_empty();
         }
         let ids: Vec<&str> = scenario.info()?.columns.iter().map(|column| column.id).collect();
         run.layout.named(&ids)?;
@@ -135,9 +136,19 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
     let has_transcript = run.has_tables || run.has_notes;
     let transcribed = if has_transcript { outcome.as_ref().ok() } else { None };
     let tables = transcribed.map(|Played { scenario, seed, start_frame, .. }| {
-        let text = |made: Result<String, Diagnostic>| made.unwrap_or_else(|error| one_line(&error.to_string()) + "\n");
-        let tables = run.has_tables.then(|| text(tables::key_frames(scenario, *seed, *start_frame, &run.layout)));
-        let notes = run.has_notes.then(|| text(tables::notes(scenario, *seed)));
+        let printed =
+            |made: Result<String, Diagnostic>| made.unwrap_or_else(|error| one_line(&error.to_string()) + "\n");
+        // The author's words describe the run as it is written, and no other.
+        let is_story = has_own_tables && run.rules.is_none() && skipped.is_empty();
+        let tables = run.has_tables.then(|| {
+            printed(if is_story {
+                let lab = cx.open(text, Some(&seed.to_string()));
+                lab.and_then(|mut lab| tables::written(&mut *lab, scenario.end_ms(), *start_frame, &run.layout))
+            } else {
+                tables::key_frames(scenario, *seed, *start_frame, &run.layout)
+            })
+        });
+        let notes = run.has_notes.then(|| printed(tables::notes(scenario, *seed)));
         let title = fitted(&format!("{}\n", one_line(&scenario.title)));
         format!("{title}\n{}{}\n", tables.unwrap_or_default(), fitted(&notes.unwrap_or_default()))
     });

@@ -62,6 +62,11 @@ impl Layout {
         is_named.then(|| self.columns.iter().map(find).collect()).transpose()
     }
 
+    /// As [`named`](Self::named), except that `all` is every column.
+    pub fn chosen(&self, ids: &[&str]) -> Result<Option<Vec<usize>>, Diagnostic> {
+        if self.columns == ["all"] { Ok(Some((0..ids.len()).collect())) } else { self.named(ids) }
+    }
+
     /// The columns to show beside names of this width, and a line about those that are left out. A column that is not
     /// `is_used` is shown only if it is named.
     pub fn choose<'c>(

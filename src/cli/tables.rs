@@ -1,11 +1,14 @@
-//! Text tables: the key frames and the notes of a run.
+//! Text tables: the tables that a script writes, and the key frames and the notes of a run.
 
 use std::fmt::Write as _;
 
 use consensus_lab_api::info::ProtocolInfo;
 use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_api::view::Row;
+use consensus_lab_engine::lab::card::{CardSource, TableCard, table_card};
+use consensus_lab_engine::lab::figure::Cards;
 use consensus_lab_engine::lab::transcript::{self, Difference, SheetChange};
+use consensus_lab_engine::lab::{Lab, Limits, Progress};
 use consensus_lab_engine::scenario::{Diagnostic, Scenario};
 use unicode_width::UnicodeWidthStr;
 
@@ -18,6 +21,37 @@ pub const TABLES_MAX: usize = 2_000;
 const NOTES_MAX: usize = 20_000;
 /// A column that a headline is about comes after the protocol's fourth; see [`rank`].
 const HEADLINE_RANK: u32 = 45;
+
+/// The tables that a script writes, with the columns and the words of their cards.
+pub fn written(lab: &mut dyn Lab, end_ms: u64, start_frame: usize, layout: &Layout) -> Result<String, Diagnostic> {
+    while lab.run(Limits { until_ms: end_ms, events_max: usize::MAX })? == Progress::Behind {}
+    let (tables, columns) = (lab.written_tables()?, lab.setup().columns);
+    let card = |index| table_card(lab, CardSource::Written(&tables, index), &[], None);
+    let cards: Vec<TableCard> = (0..tables.len()).map(card).collect();
+    let chosen = layout.chosen(&Vec::from_iter(columns.iter().map(|column| column.id)))?;
+    let screen = layout.screen();
+    let mut text = String::new();
+    for (card, own) in cards.iter().zip(Cards::new("", &cards).columns()) {
+        lab.seek(card.frame, None)?;
+        // The first table would mark every cell.
+        let rows = lab.frame(Some(if card.since == 0 { card.frame } else { card.since })).rows;
+        let rows: Vec<Row> = card.sides.concat().into_iter().filter_map(|row| rows.get(row).cloned()).collect();
+        let candidate = |index: &usize| {
+            let column = &columns[*index];
+            Candidate { index: *index, id: column.id, title: column.title, rank: 0, width: 0 }
+        };
+        let shown: Vec<Candidate<'_>> = chosen.as_ref().unwrap_or(&own).iter().map(candidate).collect();
+        let badge = card.badge.as_ref().map(|badge| format!("  {}", badge.text)).unwrap_or_default();
+        text += &screen.paragraph(&format!("{}  {}{badge}", frame_label(card.frame, start_frame), card.when));
+        text.extend([card.headline.as_str()].into_iter().chain(card.paragraphs()).map(|line| screen.paragraph(line)));
+        text.extend(card.faults().iter().map(|fault| screen.paragraph(&format!("{fault}."))));
+        text += &state_table(&rows, &Vec::from_iter(&shown), screen);
+        let lines = [card.messages_line(), card.requests_line()];
+        text.extend(lines.iter().filter(|line| !line.is_empty()).map(|line| screen.paragraph(line)));
+        text.push('\n');
+    }
+    Ok(text)
+}
 
 /// The state table of each key frame, followed by the changed rows of the protocol's sheets.
 pub fn key_frames(scenario: &Scenario, seed: u64, start_frame: usize, layout: &Layout) -> Result<String, Diagnostic> {
@@ -37,13 +71,15 @@ pub fn key_frames(scenario: &Scenario, seed: u64, start_frame: usize, layout: &L
     let (columns, left_out) = layout.choose(&candidates, is_used, name_width(&rows))?;
     let screen = layout.screen();
     let mut text = String::new();
-    for (key, health) in keys.frames.iter().zip(&emphasis.health) {
+    for ((key, health), faults) in keys.frames.iter().zip(&emphasis.health).zip(&emphasis.faults) {
         let time = write_duration_ms(key.at_ms);
         let differences: Vec<&Difference> = emphasis.differences.iter().filter(|it| it.frame == key.frame).collect();
         let table = table_with_excerpts(&key.rows, &columns, screen, &differences);
         let place = frame_label(key.frame, start_frame);
         let health = health.as_ref().map(|health| screen.paragraph(health)).unwrap_or_default();
-        let _ = writeln!(text, "{place}  {time}  {}\n{}{health}{table}", key.mark, screen.paragraph(&key.sentence));
+        let faults: String = faults.iter().map(|fault| screen.paragraph(&format!("{fault}."))).collect();
+        let sentence = screen.paragraph(&key.sentence);
+        let _ = writeln!(text, "{place}  {time}  {}\n{sentence}{health}{faults}{table}", key.mark);
         text.extend(key.sheets.iter().map(|sheet| changed_rows(sheet, screen) + "\n"));
     }
     if keys.omitted > 0 {

@@ -44,7 +44,10 @@ fn a_story_is_its_own_tables_until_a_rule_is_switched() {
     assert_eq!(render(&["--as", "markdown"]).matches("| Node | Role | Host |\n").count(), 2);
     for form in ["html", "svg"] {
         let figure = render(&["--as", form]);
-        assert!(figure.contains("Bob is the new host. Ann’s pings") && figure.contains("&lt;b&gt;#1"), "{figure}");
+        assert!(
+            [">Bob is the new host<", ">Ann’s pings", "&lt;b&gt;#1"].iter().all(|it| figure.contains(it)),
+            "{figure}"
+        );
     }
     assert!(render(&[]).contains("<consensus-lab seed=\"1\" label=\"Bob takes over\" view=\"over-time\">"));
     assert!(!render(&["--rules", "-take_over"]).contains("new host"));
@@ -195,4 +198,37 @@ fn lint_spares_the_lines_that_a_table_needs() {
     assert!(!listed.contains("isolate c") && listed.contains("Without “at 6s write x=1 to a”"), "{listed}");
     let listed = out(&call_with(&["lint", "-"], &format!("{PARTITION}table Stored\nwhen at end\ncolumns store\n")));
     assert!(!listed.contains("write x=1") && listed.contains("Without “at 7s read x at b”"), "{listed}");
+}
+
+const SPLIT: &str = "protocol raft\nnodes east west north\nat 1s force no_leader at east\nat 3s write x=1 to east\n\
+    at 4s disk west 9ms\nat 5s partition east north | west\nat 5.2s cut north -> east\nrun 6s\n\
+    table The network splits\nwhen cut north -> east\ncolumns term role\ntext 1. West is alone.\n";
+
+#[test]
+fn every_form_has_the_same_table_with_its_faults_and_the_words_of_its_author() {
+    for args in [&["render", "--as", "markdown"][..], &["render"], &["render", "--as", "svg"], &["run", "--tables"]] {
+        let output = call_with(&[args, &["-"]].concat(), SPLIT);
+        assert_passes(&output);
+        let text = out(&output).replace('\\', "");
+        let faults = ["Partition: east, north | west.", "Link cut: north → east.", "In effect: disk west 9ms."];
+        for words in faults.iter().chain(&["The network splits", "1. West is alone.", "x=1 ✓ stored"]) {
+            assert!(text.contains(words), "{words}: {text}");
+        }
+        assert!(text.find("Term") < text.find("Role") && !text.contains("Log"), "{text}");
+    }
+}
+
+#[test]
+fn a_run_that_is_not_as_written_has_key_frames_with_their_faults() {
+    let text = out(&call_with(&["run", "--tables", "--rules=-pre_vote", "-"], SPLIT));
+    assert!(text.contains("\nPartition: east, north | west.\n") && !text.contains("West is alone"), "{text}");
+}
+
+#[test]
+fn a_partition_is_drawn_as_sides() {
+    for view in [&[][..], &["--view", "picture"]] {
+        let svg = out(&call_with(&[&["render", "--as", "svg", "-"], view].concat(), SPLIT));
+        assert!(svg.contains(">2 of 3</text>") && svg.contains(">1 of 3</text>"), "{svg}");
+        assert!(!svg.contains("<script") && !svg.contains("foreignObject") && !svg.contains("var("), "{svg}");
+    }
 }

@@ -480,25 +480,26 @@ fn the_element_of_a_sequence_steps_through_its_frames() {
 
 #[test]
 fn each_view_is_rendered_in_its_own_form() {
-    let view_of = |text: &str| match [">Node<", "<circle", "| Node |"].map(|sign| text.contains(sign)) {
-        [true, false, false] | [false, false, true] => "table",
-        [false, true, false] if text.contains("r=\"2.3\"") => "picture",
-        [false, true, false] => "space-time",
+    let view_of = |text: &str| match [">Role</text>", " r=\"17\"", "font-size=\"1\""].map(|sign| text.contains(sign)) {
+        [true, true, false] => "card",
+        [true, false, false] => "table",
+        [false, true, false] => "picture",
+        [false, false, true] => "space-time",
         _ => panic!("{text}"),
     };
     for view in ["table", "picture", "space-time"] {
         for form in ["html", "svg"] {
             assert_eq!(view_of(&figure(&format!("--at end --as {form} --view {view}"), GOOD)), view, "{form}");
         }
-        let stack = figure(&format!("--frames 3,5,7 --as svg --view {view}"), GOOD);
-        assert_eq!((view_of(&stack), stack.matches("<svg").count()), (view, 1));
-        let tops = stack.split("<g transform=\"translate(0 ").skip(1).filter_map(|rest| rest.split(')').next());
-        let tops: Vec<f64> = tops.map(|top| top.parse().expect("the value is a number")).collect();
-        assert!(tops.len() == 3 && tops[0] < tops[1] && tops[1] < tops[2], "{tops:?}");
-        assert!(["3", "5", "7"].iter().all(|frame| stack.contains(&format!(">frame {frame} of "))), "{stack}");
+        let cards = figure(&format!("--frames 3,5,7 --as svg --view {view}"), GOOD);
+        assert_eq!((view_of(&cards), cards.matches("<svg").count()), (view, 1));
+        assert_eq!(cards.matches("rx=\"12\" fill=\"#fff\"").count(), 3, "{cards}");
+        assert!(["3", "5", "7"].iter().all(|frame| cards.contains(&format!("frame {frame} of "))), "{cards}");
     }
-    assert_eq!(view_of(&figure("--at end --as svg", GOOD)), "picture");
-    assert_eq!(view_of(&figure("--at end --as markdown --view table", GOOD)), "table");
+    for form in ["html", "svg"] {
+        assert_eq!(view_of(&figure(&format!("--at end --as {form}"), GOOD)), "card");
+    }
+    assert!(figure("--at end --as markdown --view table", GOOD).contains("| Node | Role |"));
 }
 
 #[test]

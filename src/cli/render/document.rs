@@ -1,9 +1,12 @@
-//! Writes a figure as HTML, Markdown or SVG. Tables and drawings come from `lab::figure`; this adds the title, the
-//! sentences and the verdict around them. Each document ends with a newline.
+//! Writes a figure as HTML, Markdown or SVG. `lab::figure` draws the cards; this adds the explanation of a failure, the
+//! verdict and the element around them. Each document ends with a newline.
 
 use std::fmt::Write as _;
 
-use consensus_lab_engine::lab::figure::{Drawing, Snapshot, Style, Table, escape_html, escape_markdown};
+use consensus_lab_engine::lab::card::TableCard;
+use consensus_lab_engine::lab::figure::{
+    CardBody, Cards, Drawing, Section, Snapshot, Style, escape_html, escape_markdown,
+};
 use consensus_lab_engine::lab::{ChainEvent, Explanation};
 
 use super::super::explanation::{lines_after_rows, rows};
@@ -40,24 +43,7 @@ pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
     }
     // Some Markdown parsers only start an HTML block at an element that they know.
     let _ = writeln!(out, "<div class=\"lab-embed\">\n<consensus-lab {attributes}>\n<figure class=\"lab-figure\">");
-    let _ = writeln!(out, "<p class=\"lab-title\">{title}</p>");
-    for capture in &figure.moments {
-        let content = match view {
-            View::Table | View::OverTime => table(figure, capture).html(&figure.place(&capture.frame)),
-            _ => draw(figure, capture, view).svg(&label(figure, std::slice::from_ref(capture))),
-        };
-        let _ = writeln!(out, "<div class=\"lab-scroll\">{content}</div>");
-        let _ = writeln!(out, "<p class=\"lab-sentence\">{}</p>", escape_html(&paragraph(capture, view)));
-        let reasons: String = violations(capture).map(|text| format!("<li>{}</li>", escape_html(text))).collect();
-        if !reasons.is_empty() {
-            let _ = writeln!(out, "<ul class=\"lab-reasons\">{reasons}</ul>");
-        }
-        let chain: String = chain(figure, capture).map(|text| format!("<li>{}</li>", escape_html(&text))).collect();
-        if !chain.is_empty() {
-            let how = escape_html(&introduction(capture));
-            let _ = writeln!(out, "<p class=\"lab-sentence\">{how}</p>\n<ol class=\"lab-reasons\">{chain}</ol>");
-        }
-    }
+    out += &with_cards(figure, options, |cards| cards.html());
     let _ = writeln!(out, "<figcaption>{}</figcaption>", escape_html(&figure.verdict));
     // The element reads its script from here.
     let script = escape_html(figure.setup.script.trim_end()).replace('\n', "&#10;");
@@ -66,75 +52,51 @@ pub fn html(figure: &Figure, options: &FigureOptions, plugin: &str) -> String {
 }
 
 /// Tables only, for pages that do not allow HTML.
-pub fn markdown(figure: &Figure) -> String {
-    let mut out = format!("**{}**\n", escape_markdown(&figure.setup.title));
-    for capture in &figure.moments {
-        let _ = writeln!(
-            out,
-            "\n{}\n{}\n",
-            table(figure, capture).markdown(),
-            escape_markdown(&paragraph(capture, View::Table))
-        );
-        for text in violations(capture) {
-            let _ = writeln!(out, "- {}", escape_markdown(text));
-        }
-        let gap = if violations(capture).next().is_none() { "" } else { "\n" };
-        out += gap;
-        if capture.explanation.is_some() {
-            let lines: String = chain(figure, capture).map(|text| format!("1. {}\n", escape_markdown(&text))).collect();
-            let _ = writeln!(out, "{}\n\n{lines}", escape_markdown(&introduction(capture)));
-        }
-        let _ = writeln!(out, "*{}*", escape_markdown(&figure.place(&capture.frame)));
-    }
-    format!("{out}\n{}\n", escape_markdown(&figure.verdict))
+pub fn markdown(figure: &Figure, options: &FigureOptions) -> String {
+    format!("{}\n{}\n", with_cards(figure, options, |cards| cards.markdown()), escape_markdown(&figure.verdict))
 }
 
-/// One SVG file. Tables, and several moments of any view, are stacked with their sentences. The chain of each failure
-/// follows them.
-pub fn svg(figure: &Figure, view: View) -> String {
-    let is_written = !figure.written.is_empty();
-    let caption_of = |it: &Capture| if is_written { paragraph(it, view) } else { it.caption.headline.clone() };
-    let captions: Vec<String> = figure.moments.iter().map(caption_of).collect();
-    let mut drawing =
-        match (figure.moments.as_slice(), view) {
-            ([capture], View::Picture | View::SpaceTime) if !is_written => draw(figure, capture, view),
-            (all, _) => Drawing::stack(all.iter().zip(&captions).map(|(capture, caption)| {
-                (draw(figure, capture, view), caption.as_str(), figure.place(&capture.frame))
-            })),
-        };
-    let mut label = label(figure, &figure.moments);
+/// One SVG file.
+pub fn svg(figure: &Figure, options: &FigureOptions) -> String {
+    with_cards(figure, options, |cards| cards.svg())
+}
+
+fn with_cards(figure: &Figure, options: &FigureOptions, write: fn(&Cards<'_>) -> String) -> String {
+    let cards: Vec<TableCard> = figure.moments.iter().map(|capture| capture.card.clone()).collect();
+    let places: Vec<String> = figure.moments.iter().map(|capture| figure.place(&capture.frame)).collect();
+    let diagrams: Vec<Drawing>;
+    let body = match options.view {
+        None | Some(View::OverTime) => CardBody::Whole,
+        Some(View::Table) => CardBody::Table,
+        Some(View::Picture) => CardBody::Picture,
+        Some(View::SpaceTime) => {
+            let diagram = |it: &Capture| Snapshot::new(&it.frame, &it.messages, &it.story).space_time(Style::Inline);
+            diagrams = figure.moments.iter().map(diagram).collect();
+            CardBody::Diagrams(&diagrams)
+        }
+    };
+    write(&Cards { title: &figure.setup.title, cards: &cards, body, places: &places, sections: &sections(figure) })
+}
+
+/// The violated properties, and then the chain of each failure.
+fn sections(figure: &Figure) -> Vec<Section> {
+    let mut violations = Vec::new();
+    for reason in figure.moments.iter().flat_map(|capture| &capture.frame.reasons) {
+        let item = (reason.text.clone(), false);
+        if reason.text.starts_with('✗') && !violations.contains(&item) {
+            violations.push(item);
+        }
+    }
+    let mut sections = vec![Section { heading: None, items: violations }];
     for capture in &figure.moments {
         let Some(explanation) = &capture.explanation else { continue };
         let turns = events(figure, explanation).iter().map(|event| !event.instead.is_empty());
         let turns = rows::shown(explanation).iter().map(|_| false).chain(turns);
-        let how = introduction(capture);
-        drawing = drawing.with_list(&format!("{}.\n{how}", explanation.headline), chain(figure, capture).zip(turns));
-        // A screen reader gets only the label of an image.
-        let _ = write!(label, " {how} {}", chain(figure, capture).collect::<Vec<_>>().join(" "));
+        sections
+            .push(Section { heading: Some(introduction(capture)), items: chain(figure, capture).zip(turns).collect() });
     }
-    drawing.svg(&label) + "\n"
-}
-
-/// A moment's caption. A view that draws no messages lists those of the `show` lines: `Messages: ping (a → b, a → c).`
-fn paragraph(capture: &Capture, view: View) -> String {
-    let mut text = capture.caption.paragraph();
-    let shown = capture.shown.as_deref().unwrap_or_default();
-    if shown.is_empty() || matches!(view, View::Picture | View::SpaceTime) {
-        return text;
-    }
-    let groups = shown.chunk_by(|one, next| one.label == next.label).map(|group| {
-        let links = group.iter().map(|message| {
-            format!("{} → {}{}", message.from, message.to, if message.fate == "lost" { " lost" } else { "" })
-        });
-        format!("{} ({})", group[0].label, Vec::from_iter(links).join(", "))
-    });
-    let _ = write!(text, " Messages: {}.", Vec::from_iter(groups).join("; "));
-    text
-}
-
-/// The properties that are violated at a moment, a sentence each.
-fn violations(capture: &Capture) -> impl Iterator<Item = &str> {
-    capture.frame.reasons.iter().map(|reason| reason.text.as_str()).filter(|text| text.starts_with('✗'))
+    sections.retain(|section| !section.items.is_empty());
+    sections
 }
 
 /// What stands above the lines of a failure.
@@ -161,31 +123,4 @@ fn chain(figure: &Figure, capture: &Capture) -> impl Iterator<Item = String> {
 /// The captions of an explanation's own tables have all its events, so the short chain is enough there.
 fn events<'e>(figure: &Figure, explanation: &'e Explanation) -> &'e [ChainEvent] {
     lines_after_rows(explanation, if figure.tells_failure { &explanation.short_chain } else { &explanation.chain })
-}
-
-fn table(figure: &Figure, capture: &Capture) -> Table {
-    Table::of_snapshot(&snapshot(figure, capture, View::Table), &figure.columns(&capture.frame))
-}
-
-fn snapshot(figure: &Figure, capture: &Capture, view: View) -> Snapshot {
-    let snapshot = match &capture.shown {
-        Some(shown) if view == View::Picture => Snapshot::showing(&capture.frame, shown),
-        _ => Snapshot::new(&capture.frame, &capture.messages, &capture.story),
-    };
-    snapshot.with_columns(&figure.setup.columns, &figure.appearance, &capture.drawings)
-}
-
-fn draw(figure: &Figure, capture: &Capture, view: View) -> Drawing {
-    let snapshot = snapshot(figure, capture, view);
-    match view {
-        View::Table | View::OverTime => table(figure, capture).draw(Style::Inline),
-        View::Picture => snapshot.picture(Style::Inline),
-        View::SpaceTime => snapshot.space_time(Style::Inline),
-    }
-}
-
-fn label(figure: &Figure, moments: &[Capture]) -> String {
-    let parts =
-        moments.iter().map(|capture| format!(" {}. {}", figure.place(&capture.frame), paragraph(capture, View::Table)));
-    format!("{}:{}", figure.setup.title, parts.collect::<String>())
 }

@@ -3,8 +3,10 @@
 use std::collections::BTreeSet;
 
 use consensus_lab_api::node::write_duration_ms;
-use consensus_lab_api::view::{Appearance, Card, ColumnInfo, EnvelopeInfo, Frame, RowDrawings, Setup, StoryLine};
+use consensus_lab_api::view::{Card, ColumnInfo, EnvelopeInfo, Frame, Setup, StoryLine};
+use consensus_lab_engine::lab::card::{CardSource, TableCard, table_card};
 use consensus_lab_engine::lab::{Caption, Explanation, Lab, Limits, Moment, Progress, Unit, WrittenTable};
+use consensus_lab_engine::scenario::provenance::counted_steps;
 use consensus_lab_engine::scenario::{Diagnostic, Measured, Scenario, measure_fully};
 use serde::Serialize;
 
@@ -22,10 +24,6 @@ const MESSAGES_MAX: usize = 200;
 const SHOWN_MESSAGES_MAX: usize = 1_000;
 /// The number of frames in a space-time diagram, as on the page.
 pub const STORY_LINES_MAX: usize = 40;
-/// A table with more columns than this, not counting node names, is treated as wide, as on the page.
-const WIDE_COLUMNS: usize = 7;
-/// The number of an explanation's columns that its tables have.
-const TOLD_COLUMNS: usize = 5;
 
 /// Why a figure could not be rendered.
 #[derive(Debug)]
@@ -45,7 +43,6 @@ impl From<Diagnostic> for FigureError {
 /// A finished run and the moments to show.
 pub struct Figure {
     pub setup: Setup,
-    pub appearance: Appearance,
     /// The last frame of the run.
     pub frames: usize,
     /// The outcome as human-readable text.
@@ -79,18 +76,18 @@ pub struct Capture {
     /// Descriptions of the most recent frames up to this one.
     pub story: Vec<StoryLine>,
     #[serde(skip)]
-    pub drawings: Vec<RowDrawings>,
+    pub card: TableCard,
 }
 
 impl Capture {
-    fn at(lab: &mut dyn Lab, since: usize, frame: usize) -> Result<Self, Diagnostic> {
+    fn at(lab: &mut dyn Lab, since: usize, frame: usize, card: TableCard) -> Result<Self, Diagnostic> {
         lab.seek(frame, None)?;
         let from = (frame + 1).saturating_sub(STORY_LINES_MAX).max(1);
         Ok(Self {
             frame: lab.frame(Some(since)),
             caption: lab.caption(since, frame),
             explanation: None,
-            drawings: lab.drawings(since),
+            card,
             messages: lab.messages(MESSAGES_MAX),
             shown: None,
             story: lab.story(from, frame + 1 - from.min(frame + 1)),
@@ -98,22 +95,30 @@ impl Capture {
     }
 
     /// As in the page, a moment is compared with the one before it, and the first with the previous key frame.
-    fn of_frames(lab: &mut dyn Lab, frames: BTreeSet<usize>) -> Result<Vec<Self>, FigureError> {
+    fn of_frames(lab: &mut dyn Lab, frames: BTreeSet<usize>, start: Option<usize>) -> Result<Vec<Self>, FigureError> {
         let mut captures: Vec<Self> = Vec::new();
         for frame in frames {
             lab.seek(frame, None)?;
             let since = captures.last().map_or_else(|| lab.neighbour(-1, Unit::Key), |before| before.frame.frame);
             let explainer = lab.explainer(frame).filter(|explainer| explainer.summary().frame == frame);
             let explanation = explainer.and_then(|mut explainer| explainer.advance(usize::MAX));
-            captures.push(Self { explanation, ..Self::at(lab, since, frame)? });
+            let card = table_card(lab, CardSource::Frame { since, frame }, &[], start);
+            captures.push(Self { explanation, ..Self::at(lab, since, frame, card)? });
         }
         Ok(captures)
     }
 
-    fn of_written(lab: &mut dyn Lab, table: &WrittenTable) -> Result<Self, Diagnostic> {
+    fn of_written(
+        lab: &mut dyn Lab,
+        tables: &[WrittenTable],
+        index: usize,
+        start: Option<usize>,
+    ) -> Result<Self, Diagnostic> {
+        let table = &tables[index];
+        let card = table_card(lab, CardSource::Written(tables, index), &[], start);
         // A table that has none before it would mark every cell.
         let since = if table.since == 0 { table.frame } else { table.since };
-        let mut capture = Self::at(lab, since, table.frame)?;
+        let mut capture = Self::at(lab, since, table.frame, card)?;
         capture.caption.headline.clone_from(&table.headline);
         capture.caption.text.clone_from(&table.text);
         let mut shown = lab.messages(SHOWN_MESSAGES_MAX);
@@ -123,14 +128,15 @@ impl Capture {
     }
 
     /// The tables of the latest failure up to `frame`, or else of the main one.
-    fn of_failure(lab: &mut dyn Lab, frame: usize) -> Result<Vec<Self>, FigureError> {
+    fn of_failure(lab: &mut dyn Lab, frame: usize, start: Option<usize>) -> Result<Vec<Self>, FigureError> {
         let Some(explanation) = lab.explainer(frame).and_then(|mut explainer| explainer.advance(usize::MAX)) else {
             let words = "Nothing fails in this run, so the view “over-time” needs its moments, such as 3,7,9.";
             return Err(FigureError::Mismatch(words.to_owned()));
         };
         let mut captures = Vec::new();
-        for table in &explanation.tables {
-            let mut capture = Self::at(lab, table.since, table.frame)?;
+        for (index, table) in explanation.tables.iter().enumerate() {
+            let card = table_card(lab, CardSource::Explained(&explanation, index), &[], start);
+            let mut capture = Self::at(lab, table.since, table.frame, card)?;
             if !table.headline.is_empty() {
                 capture.caption.headline.clone_from(&table.headline);
                 capture.caption.columns.clone_from(&table.columns);
@@ -179,14 +185,15 @@ impl Figure {
             written.clear();
         }
         let tells_failure = written.is_empty() && options.tells_failure();
-        let mut moments = match frames.first() {
-            _ if !written.is_empty() => {
-                written.iter().map(|table| Capture::of_written(&mut *lab, table)).collect::<Result<_, _>>()?
-            }
-            Some(frame) if tells_failure => Capture::of_failure(&mut *lab, *frame)?,
-            _ => Capture::of_frames(&mut *lab, frames)?,
-        };
         let start_frame = start_frame(text, &scenario, seed);
+        let start = counted_steps(text).map(|_| start_frame);
+        let mut moments = match frames.first() {
+            _ if !written.is_empty() => (0..written.len())
+                .map(|index| Capture::of_written(&mut *lab, &written, index, start))
+                .collect::<Result<_, _>>()?,
+            Some(frame) if tells_failure => Capture::of_failure(&mut *lab, *frame, start)?,
+            _ => Capture::of_frames(&mut *lab, frames, start)?,
+        };
         for explanation in moments.iter_mut().filter_map(|moment| moment.explanation.as_mut()) {
             explanation.start_frame = start_frame;
         }
@@ -199,7 +206,6 @@ impl Figure {
         let claim = claim_of(&scenario, &measured);
         Ok(Self {
             setup: lab.setup(),
-            appearance: lab.appearance(),
             frames: lab.status().frames,
             verdict,
             claim,
@@ -210,57 +216,9 @@ impl Figure {
         })
     }
 
-    /// How its moments are drawn.
+    /// The view of the element that replaces it.
     pub fn view(&self, options: &FigureOptions) -> View {
         if options.view.is_none() && !self.written.is_empty() { View::OverTime } else { options.view() }
-    }
-
-    /// The explanation that has chosen the moments, if one has. It chooses the columns too.
-    fn told(&self) -> Option<&Explanation> {
-        self.moments.last()?.explanation.as_ref().filter(|_| self.tells_failure)
-    }
-
-    /// The indices of the columns to show at `frame`: those that have a value now or had one at an earlier moment.
-    /// Detail columns, and the all-zero columns of a wide table, are omitted unless the headline or an expectation is
-    /// about them, or they show a violation. The element makes a similar choice, in `columnsAt`.
-    pub fn columns(&self, frame: &Frame) -> Vec<usize> {
-        let columns = &self.setup.columns;
-        if let Some(table) = self.written.iter().find(|it| it.frame == frame.frame && !it.columns.is_empty()) {
-            return table.columns.iter().filter_map(|id| columns.iter().position(|column| column.id == *id)).collect();
-        }
-        let capture = self.moments.iter().find(|capture| capture.frame.frame == frame.frame);
-        let of_headline = capture.and_then(|capture| capture.caption.columns.first().copied());
-        if let Some(explanation) = self.told().filter(|it| !it.columns.is_empty()) {
-            let is_told =
-                |id| of_headline == Some(id) || explanation.columns.iter().take(TOLD_COLUMNS).any(|told| *told == id);
-            return (0..columns.len()).filter(|place| is_told(columns[*place].id)).collect();
-        }
-        let cells = |place: usize| {
-            let so_far = self.moments.iter().filter(|capture| capture.frame.frame <= frame.frame);
-            so_far.flat_map(|capture| &capture.frame.rows).filter_map(move |row| Some((row, row.cells.get(place)?)))
-        };
-        let lines = self.setup.script.lines().filter(|line| line.starts_with("expect"));
-        let expected: Vec<&str> = lines.flat_map(str::split_whitespace).collect();
-        let is_needed = |place: usize| {
-            let is_failed = frame.rows.iter().any(|row| row.cells.get(place).is_some_and(|cell| cell.is_failed));
-            is_failed || of_headline == Some(columns[place].id) || expected.contains(&columns[place].id)
-        };
-        let is_used = |place: usize| {
-            cells(place).any(|(row, cell)| {
-                !cell.values.is_empty() || cell.is_failed || (cell.is_changed && row.status_was.is_empty())
-            })
-        };
-        let is_usual = |place: &usize| is_used(*place) && (!columns[*place].is_detail || is_needed(*place));
-        let is_zero = |place: &usize| {
-            !is_needed(*place)
-                && cells(*place).all(|(_, cell)| !cell.is_failed && cell.values.iter().all(|value| value == "0"))
-        };
-        let mut places: Vec<usize> = (0..columns.len()).filter(is_usual).collect();
-        // A single all-zero column stays: it is probably a counter that has not started yet.
-        if places.len() > WIDE_COLUMNS && places.iter().copied().filter(is_zero).count() > 1 {
-            places.retain(|place| !is_zero(place));
-        }
-        places
     }
 
     /// Serializes the figure as JSON, without a trailing newline.

@@ -73,7 +73,7 @@ struct FigureOptions {
     /// The output format; html is the page's element with the figure inside
     #[arg(long = "as", value_name = "FORMAT", default_value = "html")]
     form: Format,
-    /// What to draw; over-time is the script's tables, or the set-up, the mistake and the failure; markdown has tables only [default: picture in svg, otherwise table]
+    /// What a card shows; over-time is the script's tables, or the set-up, the mistake and the failure; markdown has tables only [default: the picture and the table]
     #[arg(long)]
     view: Option<View>,
     /// Switch rules after the script's own, as in "+a -b"; the verdict is ignored and all expectations must hold
@@ -135,7 +135,7 @@ impl FigureOptions {
     }
 
     fn view(&self) -> View {
-        self.view.unwrap_or(if self.form == Format::Svg { View::Picture } else { View::Table })
+        self.view.unwrap_or(View::Table)
     }
 
     /// Whether the explanation of a failure chooses the tables. Several moments are the author's own choice.
@@ -210,8 +210,8 @@ fn draw(
                 cx.plugin_file(figure.setup.protocol.key).map(|file| plugin::data_url(plugins, file)).transpose()?;
             Ok(document::html(&figure, options, &plugin.unwrap_or_default()))
         }
-        Format::Markdown => Ok(document::markdown(&figure)),
-        Format::Svg => Ok(document::svg(&figure, figure.view(options))),
+        Format::Markdown => Ok(document::markdown(&figure, options)),
+        Format::Svg => Ok(document::svg(&figure, options)),
         Format::Json => Ok(format!("{}\n", figure.json())),
     }
 }

@@ -1,7 +1,7 @@
-//! Renders static figures of a run: tables as HTML, Markdown or SVG, and the cluster picture and the space-time diagram
-//! as SVG. The CLI's `render` and the page's exports both use it.
+//! Renders static figures of a run: cards and single tables as HTML, Markdown or SVG, and the cluster picture and the
+//! space-time diagram as SVG. The CLI's `render` and the page's exports both use it.
 //!
-//! It works on plain data, a [`Table`] or a [`Snapshot`], so it needs no protocol and also draws recorded traces. The
+//! It works on plain data, such as a [`Table`] or a [`Snapshot`], so it needs no protocol and also draws recorded traces. The
 //! output is deterministic and self-contained: it refers to no script, font or other file.
 //!
 //! ```
@@ -13,15 +13,27 @@
 //! assert!(table.draw(Style::Inline).svg("Roles").starts_with("<svg"));
 //! ```
 
+mod canvas;
+mod card;
+mod cards;
+mod cast;
+mod grid;
+mod log;
 mod picture;
+mod ring;
+mod scene;
 mod snapshot;
 mod space_time;
 mod svg;
 mod table;
 #[cfg(test)]
 mod tests;
+mod text;
 mod tokens;
+mod words;
 
+#[doc(hidden)]
+pub use cards::{CardBody, Cards, Section};
 pub use snapshot::Snapshot;
 pub use svg::{Drawing, Style};
 pub use table::Table;

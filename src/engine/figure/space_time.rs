@@ -5,11 +5,13 @@ use std::fmt::Write as _;
 use super::escape_html;
 use super::snapshot::{Message, Snapshot};
 use super::svg::{ACCENT, BOLD, Drawing, FAILED, Point, Style, angle, line, round, text};
+use super::text::Font;
 
 const HEADER: f64 = 2.0;
 const ROW: f64 = 1.9;
 const SENTENCE_WIDTH: f64 = 30.0;
-const SENTENCE_CHARS_MAX: usize = 58;
+/// In em of the sentence's font.
+const SENTENCE_ROOM: f64 = 31.0;
 /// The fraction of its way that is drawn of a message that is lost or still in flight.
 const UNDELIVERED_SHARE: f64 = 0.6;
 const DASHED: &str = " stroke-dasharray=\".35 .25\"";
@@ -33,10 +35,9 @@ impl Snapshot {
         }
         for event in &self.story {
             let y = y_of(event.frame);
-            let mut sentence: String = event.sentence.chars().take(SENTENCE_CHARS_MAX).collect();
-            if sentence.len() < event.sentence.len() {
-                sentence.push('…');
-            }
+            let font = if event.mark.is_empty() { Font::plain(1.0) } else { Font::bold(1.0) };
+            let lines = font.wrap(&event.sentence, SENTENCE_ROOM);
+            let sentence = lines.first().cloned().unwrap_or_default() + if lines.len() > 1 { "…" } else { "" };
             let (weight, radius) = if event.mark.is_empty() { ("", 0.2) } else { (BOLD, 0.35) };
             let number = event.frame.to_string();
             text(&mut body, Point { x: 0.2, y: y + 0.3 }, "", " font-size=\".8\" opacity=\".75\"", &number);

@@ -3,12 +3,13 @@
 use std::fmt::Write as _;
 
 use super::escape_html;
+use super::text::Font;
 
 /// The reader's font is unknown, so this is the average width in a wide one.
-pub(super) const CHAR_WIDTH: f64 = 0.66;
+const CHAR_WIDTH: f64 = 0.66;
 pub(super) const LINE: f64 = 1.45;
 pub(super) const PADDING: f64 = 0.5;
-const PX_PER_EM: f64 = 15.0;
+pub(super) const PX_PER_EM: f64 = 15.0;
 const CAPTION_CHARS: usize = 60;
 const MARGIN: f64 = 1.6;
 const TITLE_SIZE: f64 = 1.2;
@@ -31,7 +32,7 @@ pub enum Style {
     /// In a column of text, light or dark: compact, and in the colour of the surrounding text. Users commit these
     /// figures and compare them with `render --check`, so every change to the output belongs in the changelog.
     Inline,
-    /// On a white background, as on a slide: with wider cells, and messages placed so that they do not overlap.
+    /// On a white background, as on a slide: with wider cells and a wider picture.
     Standalone,
 }
 
@@ -57,7 +58,7 @@ impl Drawing {
             let _ = write!(body, "<g transform=\"translate(0 {})\">{}</g>", round(top), part.body);
             width = width.max(part.width);
             top += part.height;
-            for row in wrap(caption, CAPTION_CHARS, Style::Inline) {
+            for row in wrap(caption, CAPTION_CHARS) {
                 top += LINE;
                 text(&mut body, Point { x: PADDING, y: top }, "", "", &row);
             }
@@ -67,30 +68,9 @@ impl Drawing {
         Self { width: round(width), height: round(top), body }
     }
 
-    /// Adds a heading and a numbered list below the drawing. An item with `true` is emphasised.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_list(self, heading: &str, items: impl IntoIterator<Item = (String, bool)>) -> Self {
-        const INDENT: f64 = 2.2;
-        let Self { width, height: mut y, mut body } = self;
-        for row in wrap(heading, CAPTION_CHARS, Style::Standalone) {
-            y += LINE;
-            text(&mut body, Point { x: PADDING, y }, "", BOLD, &row);
-        }
-        for (number, (item, is_emphasised)) in (1..).zip(items) {
-            text(&mut body, Point { x: PADDING, y: y + LINE }, "", MUTED, &format!("{number}."));
-            for row in wrap(&item, CAPTION_CHARS, Style::Standalone) {
-                y += LINE;
-                text(&mut body, Point { x: INDENT, y }, "", if is_emphasised { BOLD } else { "" }, &row);
-            }
-        }
-        Self { width: round(width.max(INDENT + CAPTION_CHARS as f64 * CHAR_WIDTH)), height: round(y + PADDING), body }
-    }
-
     /// An SVG file with a white background, the title above the drawing, and the caption and the run's URL below it.
     pub fn sheet(&self, title: &str, caption: &str, url: &str) -> String {
-        let width_of = |text: &str| text.chars().count() as f64 * CHAR_WIDTH;
-        let width = self.width.max(TITLE_SIZE * width_of(title)).max(width_of(url)).max(SHEET_WIDTH_MIN);
+        let width = self.width.max(TITLE_SIZE * text_width(title)).max(text_width(url)).max(SHEET_WIDTH_MIN);
         let mut body = format!("<title>{}</title>", escape_html(title));
         body +=
             "<rect width=\"100%\" height=\"100%\" fill=\"#fff\" stroke=\"none\"/><g color=\"#111\" stroke=\"#111\">";
@@ -99,7 +79,7 @@ impl Drawing {
         let top = 2.0 * MARGIN;
         let _ = write!(body, "<g transform=\"translate({MARGIN} {top})\">{}</g>", self.body);
         let mut bottom = top + self.height + PADDING;
-        let rows = wrap(caption, (width / CHAR_WIDTH) as usize, Style::Standalone);
+        let rows = wrap(caption, (width / CHAR_WIDTH) as usize);
         for row in rows.iter().map(String::as_str).chain([url]) {
             bottom += LINE;
             text(&mut body, Point { x: MARGIN, y: bottom }, "", " opacity=\".75\"", row);
@@ -175,20 +155,12 @@ pub(super) fn hue(term: u64) -> &'static str {
     HUES[term.checked_sub(1).map_or(0, |term| 1 + (term % 5) as usize)]
 }
 
-/// Wraps text at `chars_max` characters and at newlines. A longer word is split, except in an inline figure.
-pub(super) fn wrap(text: &str, chars_max: usize, style: Style) -> Vec<String> {
-    let word_max = if style == Style::Inline { usize::MAX } else { chars_max };
-    let mut rows: Vec<String> = Vec::new();
-    for paragraph in text.lines() {
-        let first = rows.len();
-        for word in paragraph.split_whitespace() {
-            for piece in word.chars().collect::<Vec<char>>().chunks(word_max) {
-                match rows[first..].last_mut() {
-                    Some(row) if row.chars().count() + piece.len() < chars_max => row.extend([' '].iter().chain(piece)),
-                    _ => rows.push(piece.iter().collect()),
-                }
-            }
-        }
-    }
-    rows
+/// The most that a text can take, even in bold.
+pub(super) fn text_width(text: &str) -> f64 {
+    Font::bold(1.0).width(text)
+}
+
+/// Wraps text at the width of `chars_max` average characters, and at newlines.
+pub(super) fn wrap(text: &str, chars_max: usize) -> Vec<String> {
+    Font::bold(1.0).wrap(text, chars_max as f64 * CHAR_WIDTH)
 }

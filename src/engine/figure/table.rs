@@ -2,12 +2,13 @@
 
 use std::iter::once;
 
-use super::snapshot::{Snapshot, Value};
+use super::snapshot::Snapshot;
 use super::svg::{
-    BOLD, CHANGED, CHAR_WIDTH, Drawing, LINE, PADDING, Point, Style, VIOLATED, line, rect, round, text, wrap,
+    BOLD, CHANGED, Drawing, LINE, PADDING, Point, Style, VIOLATED, line, rect, round, text, text_width, wrap,
 };
 use super::tokens::{self, Token, cell_tokens, sequence_tokens, sequence_window, width_of};
 use super::{escape_html, escape_markdown};
+use crate::lab::card::{CardCell, CardColumn, CardNode};
 
 /// Text in rows and columns. The first column holds the row headings.
 #[derive(Clone, Debug)]
@@ -41,22 +42,27 @@ impl Table {
     /// The state of the nodes, with changes and violations marked. `shown` are indices of the snapshot's
     /// [columns](Snapshot::with_columns); unknown ones are left out.
     pub fn of_snapshot(snapshot: &Snapshot, shown: &[usize]) -> Self {
-        let (mut heads, empty) = (vec!["Node".to_owned()], Value::default());
+        Self::of_nodes(&snapshot.columns, &Vec::from_iter(&snapshot.rows), shown)
+    }
+
+    pub(super) fn of_nodes(columns: &[CardColumn], nodes: &[&CardNode], shown: &[usize]) -> Self {
+        let terms = columns.iter().position(|column| column.kind == "term");
+        let (mut heads, empty) = (vec!["Node".to_owned()], CardCell::default());
         let mut rows: Vec<TableRow> = Vec::new();
-        for node in &snapshot.rows {
+        for node in nodes {
             let status = Some(node.status.clone()).filter(|status| status != "running");
             rows.push(TableRow { name: node.name.clone(), status, fields: Vec::new() });
         }
-        for (index, column) in shown.iter().filter_map(|index| Some((*index, snapshot.columns.get(*index)?))) {
-            let cells: Vec<&Value> = snapshot.rows.iter().map(|node| node.cells.get(index).unwrap_or(&empty)).collect();
+        for (index, column) in shown.iter().filter_map(|index| Some((*index, columns.get(*index)?))) {
+            let cells: Vec<&CardCell> = nodes.iter().map(|node| node.cells.get(index).unwrap_or(&empty)).collect();
             let window = (column.kind == "sequence").then(|| sequence_window(&cells)).flatten();
             let start = window.as_ref().map(|window| *window.start()).filter(|start| *start > 1);
             heads.push(start.map_or_else(|| column.title.clone(), |start| format!("{} from #{start}", column.title)));
             let mut sequences = window.map(|window| sequence_tokens(&cells, window)).unwrap_or_default().into_iter();
-            for ((row, node), cell) in rows.iter_mut().zip(&snapshot.rows).zip(cells) {
+            for ((row, node), cell) in rows.iter_mut().zip(nodes).zip(cells) {
                 let sequence = sequences.next();
                 let is_lost = node.is_down() && cell.text.is_empty() && column.kind != "role";
-                let term = snapshot.term_of(node).unwrap_or(1);
+                let term = terms.and_then(|terms| node.cells.get(terms)?.text.parse().ok()).unwrap_or(1);
                 row.fields.push(Field {
                     text: cell.text.clone(),
                     was: cell.was.clone().filter(|was| !was.is_empty() && !is_lost),
@@ -120,12 +126,9 @@ impl Table {
         let plain = |text: String| Field { text, ..Field::default() };
         let mut rows: Vec<Vec<Field>> = vec![self.heads.iter().cloned().map(plain).collect()];
         rows.extend(self.rows.iter().map(|row| once(plain(row.heading())).chain(row.fields.iter().cloned()).collect()));
-        let lines =
-            |field: &Field| if field.tokens.is_empty() { wrap(&field.marked(), chars_max, style) } else { Vec::new() };
-        let content_width = |field: &Field| {
-            let chars = lines(field).iter().map(|line| line.chars().count()).max().unwrap_or(0);
-            (chars as f64 * CHAR_WIDTH).max(width_of(&field.tokens))
-        };
+        let lines = |field: &Field| if field.tokens.is_empty() { wrap(&field.marked(), chars_max) } else { Vec::new() };
+        let content_width =
+            |field: &Field| lines(field).iter().map(|line| text_width(line)).fold(width_of(&field.tokens), f64::max);
         let column_width =
             |at: usize| rows.iter().map(|row| content_width(&row[at])).fold(0.0, f64::max) + 3.0 * PADDING;
         let widths: Vec<f64> = (0..self.heads.len()).map(column_width).collect();

@@ -1,4 +1,5 @@
 use super::*;
+use crate::lab::card::{CardCell, CardColumn, CardNode, CardSource, ShownColumn, TableCard, table_card};
 
 fn table(rows: &[&[&str]]) -> Table {
     let mut rows = rows.iter().map(|row| row.iter().map(|text| (*text).to_owned()).collect());
@@ -35,7 +36,7 @@ fn long_text_is_wrapped_without_loss_or_overlap() {
     let lines = texts(&svg);
     let all: String = lines.iter().map(|line| line.2).collect();
     assert_eq!(all.replace(' ', ""), format!("Log{long}end{long}https://example.org/").replace(' ', ""));
-    assert!(lines.iter().all(|line| line.2.len() < 80), "{svg}");
+    assert!(lines.iter().all(|line| svg::text_width(line.2) < 60.0), "{svg}");
     assert!(lines[1..].windows(2).all(|pair| pair[1].1 > pair[0].1 + 1.0), "{svg}");
     assert!(lines.iter().all(|line| line.1 * 15.0 < number(&svg, "height")), "{svg}");
 }
@@ -71,5 +72,65 @@ fn a_log_is_aligned_by_index_and_an_overwritten_entry_is_struck() {
 fn a_node_is_drawn_with_its_term_and_role() {
     let svg = overwrite().picture(Style::Inline).svg("");
     let words: Vec<&str> = texts(&svg).iter().map(|text| text.2).collect();
-    assert_eq!(words, ["s1", "term 2", "follower", "s2", "term 2", "leader", "s3", "term 2", "crashed"]);
+    assert_eq!(words, ["follower, term 2", "leader, term 2", "crashed, term 2", "s1", "s2", "s3"]);
+}
+
+fn last_card(script: &str, columns: &[&str]) -> TableCard {
+    let mut lab = crate::testing::open(script, Some("7"), false).expect("the script is valid");
+    lab.run(crate::lab::Limits { until_ms: 4_000, events_max: 100_000 }).expect("it runs");
+    let frame = lab.status().frames;
+    table_card(&mut *lab, CardSource::Frame { since: frame, frame }, columns, None)
+}
+
+#[test]
+fn a_long_log_shows_where_it_differs_and_names_the_indices_in_view() {
+    let writes: String = (1..=30).map(|n| format!("at {}ms write x={n} to s2\n", 1_000 + 20 * n)).collect();
+    let script = format!(
+        "protocol raft\nnodes s1 s2 s3\nspacing 0ms\nnetwork latency=10ms\nrules ladder paper -no_op\n\
+         at 0ms force no_leader at s1\nat 500ms cut s1\nat 600ms write y=0 to s1\nat 700ms force no_leader at s2\n{writes}"
+    );
+    let svg = Cards::new("", &[last_card(&script, &["log"])]).svg();
+    let words: Vec<&str> = texts(&svg).iter().map(|text| text.2).collect();
+    assert!(["y=0", "x=1", "…", "x=30"].iter().all(|word| words.contains(word)), "{words:?}");
+    assert!(words.iter().any(|word| word.starts_with("Log #1, ") && word.ends_with("–30")), "{words:?}");
+}
+
+#[test]
+fn a_caption_stays_text_and_within_its_card() {
+    let text = format!("- <b>{}\n\n{}", "과반수의 서버로부터 ".repeat(20), "W".repeat(100));
+    let cards = [TableCard { headline: "</svg> *a*".into(), text: text.clone(), ..TableCard::default() }];
+    let figure = Cards::new("A & B", &cards);
+    let svg = figure.svg();
+    let lines = texts(&svg);
+    let drawn: String = lines.iter().map(|line| line.2).collect();
+    assert!(drawn.replace(' ', "").ends_with(&escape_html(&text).replace([' ', '\n'], "")), "{drawn}");
+    // Each of these letters is about 1 em wide.
+    let letters = |line: &str| line.chars().filter(|sign| sign.is_alphabetic()).count() as f64;
+    assert!(lines.iter().all(|line| 14.0 * letters(line.2) < number(&svg, "width")), "{svg}");
+    assert!(svg.contains("<title>A &amp; B</title>") && svg.matches("</svg>").count() == 1, "{svg}");
+    assert!(!figure.html().contains("\n\n") && figure.html().contains("- &lt;b&gt;"));
+    assert!(figure.markdown().contains("**\\</svg\\> \\*a\\***\n\n\\- \\<b\\>"), "{}", figure.markdown());
+}
+
+#[test]
+fn a_card_with_any_number_of_nodes_and_wrong_indices_is_drawn() {
+    for count in [0, 1, 2, 7, 100] {
+        let cell = CardCell { text: "a long value ".repeat(40), ..CardCell::default() };
+        let node = |n| CardNode { name: format!("node-{n}"), cells: vec![cell.clone(); n % 2], ..CardNode::default() };
+        for sides in [Vec::from_iter((0..count).map(|row| vec![row])), vec![vec![0, 0], vec![], vec![usize::MAX]]] {
+            let cards = [TableCard {
+                rows: (0..count).map(node).collect(),
+                sides,
+                columns: vec![CardColumn { title: "Value".into(), kind: "sequence".into() }],
+                shown: vec![ShownColumn { index: 0, rank: 0 }, ShownColumn { index: 9, rank: 0 }],
+                ..TableCard::default()
+            }];
+            let figure = Cards::new("", &cards);
+            let svg = figure.svg();
+            assert!(!svg.contains("NaN") && !svg.contains("inf"), "{svg}");
+            for written in [svg, figure.html(), figure.markdown()] {
+                assert!(cards[0].rows.iter().all(|node| written.contains(&node.name)), "{written}");
+            }
+        }
+    }
 }

@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 use std::ops::RangeInclusive;
 
 use super::escape_html;
-use super::snapshot::{Entry, Node, Typed, Value};
-use super::svg::{BOLD, CHANGED, CHAR_WIDTH, MUTED, Point, WHITE, crown, hue, line, rect, text};
+use super::svg::{BOLD, CHANGED, MUTED, Point, WHITE, crown, hue, line, rect, text, text_width};
+use crate::lab::card::{CardCell, CardDrawing, CardEntry, CardNode};
 
 /// How many indices of a sequence are shown.
 const INDICES_MAX: u64 = 8;
@@ -54,12 +54,12 @@ fn token(look: Look, text: &str, term: u64) -> Token {
         Look::Open => 1.5,
         _ => 0.85,
     };
-    let width = text.chars().count() as f64 * CHAR_WIDTH * if look == Look::Text { 1.0 } else { 0.92 } + padding;
+    let width = text_width(text) * if look == Look::Text { 1.0 } else { 0.92 } + padding;
     Token { look, text: text.to_owned(), term, width, is_changed: false, is_wide: false }
 }
 
 /// The tokens of a cell that is not a sequence; none if it is plain text.
-pub(super) fn cell_tokens(kind: &str, cell: &Value, node: &Node, term: u64) -> Vec<Token> {
+pub(super) fn cell_tokens(kind: &str, cell: &CardCell, node: &CardNode, term: u64) -> Vec<Token> {
     let was = cell.was.as_deref().filter(|was| !["", "–"].contains(was));
     let after_was = |was: Option<&str>, now| was.map(|was| token(Look::Was, was, 0)).into_iter().chain([now]).collect();
     match (kind, &cell.drawing, cell.values.as_slice()) {
@@ -84,7 +84,7 @@ pub(super) fn cell_tokens(kind: &str, cell: &Value, node: &Node, term: u64) -> V
     }
 }
 
-fn tally_tokens(Typed { granted, refused, voters, quorum, .. }: &Typed, term: u64) -> Vec<Token> {
+fn tally_tokens(CardDrawing { granted, refused, voters, quorum, .. }: &CardDrawing, term: u64) -> Vec<Token> {
     let mut tokens = Vec::new();
     if *voters <= NAMES_MAX {
         tokens.extend(granted.iter().map(|name| token(Look::Vote, name, term)));
@@ -101,13 +101,13 @@ fn tally_tokens(Typed { granted, refused, voters, quorum, .. }: &Typed, term: u6
     tokens
 }
 
-fn entry_at(sequence: Option<&Typed>, index: u64) -> Option<&Entry> {
+fn entry_at(sequence: Option<&CardDrawing>, index: u64) -> Option<&CardEntry> {
     let sequence = sequence?;
     sequence.entries.get(usize::try_from(index.checked_sub(sequence.first)?).ok()?)
 }
 
 /// The entry at an index, the one that it replaced or that was removed, and whether anything changed there.
-fn change_at(cell: &Value, index: u64) -> (Option<&Entry>, Option<&Entry>, bool) {
+pub(super) fn change_at(cell: &CardCell, index: u64) -> (Option<&CardEntry>, Option<&CardEntry>, bool) {
     let (now, was) = (cell.drawing.as_ref(), cell.drawing_was.as_ref().filter(|_| cell.is_changed));
     let (entry, before) = (entry_at(now, index), entry_at(was, index));
     let is_comparable = [now, was].iter().all(|sequence| sequence.is_some_and(|sequence| index >= sequence.first));
@@ -121,7 +121,7 @@ fn change_at(cell: &Value, index: u64) -> (Option<&Entry>, Option<&Entry>, bool)
 }
 
 /// The last indices of a column of sequences, or those from the first overwrite on.
-pub(super) fn sequence_window(cells: &[&Value]) -> Option<RangeInclusive<u64>> {
+pub(super) fn sequence_window(cells: &[&CardCell]) -> Option<RangeInclusive<u64>> {
     let all = cells.iter().flat_map(|cell| [&cell.drawing, &cell.drawing_was].map(|sequence| (cell, sequence)));
     let indices = all.flat_map(|(cell, sequence)| {
         let (first, length) = sequence.as_ref().map_or((0, 0), |one| (one.first, one.entries.len() as u64));
@@ -135,11 +135,11 @@ pub(super) fn sequence_window(cells: &[&Value]) -> Option<RangeInclusive<u64>> {
 }
 
 /// The tokens of each cell of a column of sequences. Equal indices have equal offsets.
-pub(super) fn sequence_tokens(cells: &[&Value], window: RangeInclusive<u64>) -> Vec<Vec<Token>> {
+pub(super) fn sequence_tokens(cells: &[&CardCell], window: RangeInclusive<u64>) -> Vec<Vec<Token>> {
     let mut rows = vec![Vec::new(); cells.len()];
     for index in window.clone() {
         let changes: Vec<_> = cells.iter().map(|cell| change_at(cell, index)).collect();
-        let boxed = |entry: &Entry, look| {
+        let boxed = |entry: &CardEntry, look| {
             let mut label: String = entry.label.chars().take(LABEL_CHARS_MAX).collect();
             label.extend((label.len() < entry.label.len()).then_some('…'));
             label.extend(entry.term.map(|term| format!(" T{term}")));
@@ -150,7 +150,7 @@ pub(super) fn sequence_tokens(cells: &[&Value], window: RangeInclusive<u64>) -> 
         let is_wide = changes.iter().any(|(entry, struck, _)| entry.is_some() && struck.is_some());
         for ((row, cell), (entry, struck, is_changed)) in rows.iter_mut().zip(cells).zip(changes) {
             let Some(sequence) = &cell.drawing else { continue };
-            let look = |entry: &Entry| if entry.is_committed { Look::Committed } else { Look::Pending };
+            let look = |entry: &CardEntry| if entry.is_committed { Look::Committed } else { Look::Pending };
             let (now, struck) =
                 (entry.map(|entry| boxed(entry, look(entry))), struck.map(|was| boxed(was, Look::Struck)));
             if let (Some(struck), Some(now)) = (&struck, &now) {

@@ -1,10 +1,12 @@
 //! Plays a scenario once, front to back, and returns its key frames or its notes as plain data.
 
+use super::active_faults::active_faults;
 use super::caption;
+use super::card::{CardFault, CardLink, CardNode, CardSetting, TableCard};
 #[doc(hidden)]
 pub use super::difference::Difference;
 use super::difference::differences;
-use super::frame::{Contents, contents, rows};
+use super::frame::{Contents, contents, cuts, params, rows};
 use super::health::HealthLog;
 use super::key_frames::{self, failed_assertions};
 use super::listing::{Filled, compare, fill_sheet};
@@ -14,6 +16,7 @@ use crate::model::Presentation;
 use crate::scenario::{Diagnostic, Played, Scenario, play};
 use crate::timeline::{Key, KeyKind, Position, Timeline};
 use crate::view::{Listing, Row};
+use crate::world::World;
 
 /// The key frames of a run.
 pub struct KeyFrames {
@@ -82,6 +85,8 @@ pub struct Emphasis {
     pub columns: Vec<&'static str>,
     /// For each key frame, the cluster's health as a paragraph if it has changed.
     pub health: Vec<Option<String>>,
+    /// For each key frame, the faults that stand there, in words.
+    pub faults: Vec<Vec<String>>,
 }
 
 /// As [`key_frames`], with what to emphasise, and with each frame at which the status of the health changes.
@@ -110,7 +115,8 @@ fn transcribe(
     let (mut was, mut since) = (Contents::default(), 0);
     let mut sheets_were: Vec<_> = scenario.info()?.sheets.iter().map(|sheet| (sheet, Filled::default())).collect();
     let mut frames = Vec::new();
-    let mut emphasis = Emphasis { differences: Vec::new(), columns: Vec::new(), health: Vec::new() };
+    let mut emphasis =
+        Emphasis { differences: Vec::new(), columns: Vec::new(), health: Vec::new(), faults: Vec::new() };
     for key in keys.iter().take(limit) {
         let caption = caption::of_run(&mut timeline, &failed, since, key.frame, None);
         emphasis.columns.extend(caption.columns.first());
@@ -131,6 +137,7 @@ fn transcribe(
         if matches!(key.kind, KeyKind::Failure(_)) || timeline.standings().iter().any(|standing| standing.is_broken) {
             emphasis.differences.extend(differences(key.frame, world, scenario.info()?, &rows));
         }
+        emphasis.faults.push(standing_faults(scenario, world, &rows));
         frames.push(KeyFrame {
             frame: key.frame,
             at_ms: key.at_ms,
@@ -143,6 +150,21 @@ fn transcribe(
     }
     let columns = scenario.info()?.columns.iter().map(|column| column.title.to_owned()).collect();
     Ok((KeyFrames { columns, omitted: keys.len() - frames.len(), frames }, emphasis))
+}
+
+fn standing_faults(scenario: &Scenario, world: &World<Erased>, rows: &[Row]) -> Vec<String> {
+    let node = |row: &Row| CardNode { name: row.name.clone(), status: row.status.to_owned(), ..CardNode::default() };
+    let standing = active_faults(scenario, world).into_iter();
+    let network = params(&world.network().options).into_iter();
+    let mut card = TableCard {
+        rows: rows.iter().map(node).collect(),
+        cuts: cuts(world).into_iter().map(|cut| CardLink { from: cut.from, to: cut.to }).collect(),
+        standing: standing.map(|it| CardFault { words: it.words, undo: it.undo, node: it.node }).collect(),
+        network: network.map(|it| CardSetting { id: it.id.to_owned(), value: it.value }).collect(),
+        ..TableCard::default()
+    };
+    card.find_sides();
+    card.faults()
 }
 
 /// The health of a run for its first `limit` key frames, to which it adds each change of status.

@@ -52,7 +52,8 @@ pub fn table_card(lab: &mut dyn Lab, source: CardSource<'_>, named: &[&str], sta
     // A deadline may expire long after the last step.
     let failure = if frame.mark == "failure" { lab.explainer(frame.frame) } else { None };
     let deadline_ms = failure.as_ref().map(|it| it.summary()).filter(|it| it.frame == frame.frame).map(|it| it.time_ms);
-    let time_ms = told.map(|table| table.time_ms).or(deadline_ms).unwrap_or(frame.time_ms);
+    let written_ms = if let CardSource::Written(tables, index) = source { tables[index].time_ms } else { None };
+    let time_ms = told.map(|table| table.time_ms).or(written_ms).or(deadline_ms).unwrap_or(frame.time_ms);
     let mut notes = told.map(|table| table.messages.clone()).unwrap_or_default();
     notes.extend(plan.health.iter().map(|health| format!("{}. {}", health.headline, health.text)));
     let has_named_messages = !plan.caption.messages.is_empty();

@@ -1,6 +1,6 @@
 //! The faults that stand at a card's frame, as links to draw and in words.
 
-use super::{CardFault, CardNode, TableCard};
+use super::{CardFault, CardNode, TableCard, sides};
 use crate::scenario::syntax::parse_action;
 
 /// A link within one side that is cut or loses messages.
@@ -17,6 +17,22 @@ pub struct BrokenLink {
 }
 
 impl TableCard {
+    /// Sets its sides from its rows and cuts, for a card that no lab has planned.
+    pub(crate) fn find_sides(&mut self) {
+        let count = self.rows.len();
+        if self.cuts.is_empty() {
+            self.sides = vec![(0..count).collect()];
+            return;
+        }
+        let mut is_cut = vec![false; count * count];
+        for cut in &self.cuts {
+            if let (Some(from), Some(to)) = (self.row_of(&cut.from), self.row_of(&cut.to)) {
+                is_cut[from * count + to] = true;
+            }
+        }
+        self.sides = sides::group(count, &is_cut, &|row| self.rows[row].is_down());
+    }
+
     /// The cut and lossy links between nodes that are up, except those that the divide of a partition stands for.
     pub fn broken_links(&self) -> Vec<BrokenLink> {
         let cuts = self.cuts.iter().map(|cut| (cut.from.clone(), cut.to.clone(), None));

@@ -35,11 +35,16 @@ pub(super) fn of(rows: &[Row], cuts: &[CutLink]) -> Vec<Vec<usize>> {
             is_cut[from * count + to] = true;
         }
     }
+    group(count, &is_cut, &|row| is_down(rows[row].status))
+}
+
+/// `is_cut` has a row of `count` receivers for each sender.
+pub(super) fn group(count: usize, is_cut: &[bool], is_down: &dyn Fn(usize) -> bool) -> Vec<Vec<usize>> {
     // Each side is named after the row from which it was found. Nodes that are up are tried first.
     let mut seeds = vec![usize::MAX; count];
     for turn in 0..2 * count {
         let seed = turn % count;
-        if seeds[seed] != usize::MAX || (turn < count && is_down(rows[seed].status)) {
+        if seeds[seed] != usize::MAX || (turn < count && is_down(seed)) {
             continue;
         }
         seeds[seed] = seed;
@@ -48,7 +53,7 @@ pub(super) fn of(rows: &[Row], cuts: &[CutLink]) -> Vec<Vec<usize>> {
             for other in 0..count {
                 if seeds[other] == usize::MAX
                     && !(is_cut[member * count + other] && is_cut[other * count + member])
-                    && (!is_down(rows[member].status) || is_down(rows[other].status))
+                    && (!is_down(member) || is_down(other))
                 {
                     seeds[other] = seed;
                     unvisited.push(other);
