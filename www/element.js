@@ -24,6 +24,7 @@ const SHELL_STYLE =
   ':host{display:block;overflow:auto}' +
   ':host(:not([controls=full])){height:var(--lab-height,40em);min-height:var(--lab-min-height,auto)}' +
   ':host([controls=none]:not([view=over-time])){height:var(--lab-height,28em)}:host([hidden]){display:none}' +
+  '@media print{:host{height:auto!important}}' +
   '.trouble{margin:1em 0;padding:.6em .9em;border-left:3px solid #b3261e;font:inherit}' +
   '.trouble pre{overflow:auto;margin:.5em 0 0}';
 

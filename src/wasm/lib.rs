@@ -7,6 +7,7 @@
 
 #![cfg(all(target_arch = "wasm32", target_os = "unknown"))]
 
+mod card;
 mod checker;
 mod editor;
 mod error;
@@ -35,6 +36,7 @@ pub mod support {
     pub use wasm_bindgen::{self, prelude::*};
     pub use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
+    pub use crate::card::card_plan;
     pub use crate::figure;
     pub use crate::object::*;
 }

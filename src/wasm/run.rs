@@ -202,6 +202,12 @@ macro_rules! export_core {
                 shown(&self.lab.caption(position(since), position(frame)))
             }
 
+            /// What the card of a table shows.
+            #[doc(hidden)]
+            pub fn card(&mut self, request: JsValue) -> Result<JsValue, JsValue> {
+                card_plan(self.lab.as_mut(), request)
+            }
+
             /// How the cluster is at a frame, if its protocol says so.
             pub fn health(&self, frame: f64) -> Result<JsValue, JsValue> {
                 shown(&self.lab.health(position(frame)))

@@ -26,6 +26,7 @@ const RUSH_NODES = 24;
 /**
  * @typedef {object} Drawing
  * @property {() => void} draw - draws immediately, or once a pressed control is released
+ * @property {() => import('./scene.js').Scene} scene - the one that was drawn last
  * @property {() => void} request - draws on the next animation frame
  * @property {() => void} onTick - handles a playback tick, drawing unless throttled; a later tick or the pause
  *   catches up
@@ -50,6 +51,8 @@ export function createDrawing(needs) {
   /** How many of the lab's notices have been shown. */
   let noticesSeen = 0;
   let isPressed = false;
+  /** @type {import('./scene.js').Scene} */
+  let scene;
 
   /** @param {Event} event */
   function onPointer(event) {
@@ -80,9 +83,8 @@ export function createDrawing(needs) {
     noticesSeen = status.notices.length;
     const isRushing = nodes > RUSH_NODES && model.isPlaying && model.speed === Infinity;
     shown.isSkimmed = isSkimmed || isRushing;
-    keepFocus(root, layout.body, () =>
-      drawScene({ lab, layout, shown, send, model, storyLog, forks, redraw: request }),
-    );
+    scene = { lab, layout, shown, send, model, storyLog, forks, redraw: request };
+    keepFocus(root, layout.body, () => drawScene(scene));
     reflection.reflect(model, isSkimmed);
     if (shown.isFramed) reflectTool(root.host, shown);
     drawnAt = momentOf(status);
@@ -99,6 +101,7 @@ export function createDrawing(needs) {
 
   return {
     draw,
+    scene: () => scene,
     request,
     onTick: () => {
       if (signal.aborted) return;

@@ -15,6 +15,7 @@ import { readLook, readPart } from './shell/settings.js';
 import { createMenus } from './input/menus.js';
 import { createPlayer } from './playback/player.js';
 import { createReflection } from './shell/reflect.js';
+import { hasStaticFigure } from './shell/static-figure.js';
 import { isStill } from './scene.js';
 import { createShown, note, tabOf, usualTab } from './view-state.js';
 import { browserTicker } from './playback/ticker.js';
@@ -102,6 +103,7 @@ export function createStage(host, root, given, opened, signal) {
   const from = ownPlugin(lab.setup)?.from;
   if (from) layout.bar.append(h('strong', { class: 'badge off foreign-code', text: `code from this ${from}` }));
   root.replaceChildren(layout.body);
+  if (hasStaticFigure(host)) root.append(h('slot', { class: 'static-figure' }));
   opened.chapter?.showCard({ root, layout });
   lookForGuide({ layout, shown });
   measure({ host, layout, shown });
@@ -112,7 +114,7 @@ export function createStage(host, root, given, opened, signal) {
   drawing.draw();
   // The width of the timeline is known only after the first draw.
   if (measure({ host, layout, shown })) drawing.draw();
-  listen({ host, root, signal, lab, shown, layout, playback, drawing, send });
+  listen({ host, root, signal, shown, layout, playback, drawing, send });
   followMoment({ layout, playback, showError, signal }, async () => host.dataset['address'] ?? link());
   if (options.hasPageKeys) listenToPage({ host, signal, shown, send });
   // `controls` or `view` may have been set while the run was opening.

@@ -325,6 +325,7 @@ function queries(core) {
       at(frame, () => (isTextOnly ? core.frame(since) : drawnFrame(core, since))),
     caption: ({ since, frame = core.neighbour(0, 'all') } = {}) =>
       captionOf(core, since ?? Math.max(0, frame - 1), frame),
+    card: (request) => core.card?.(request) ?? null,
     tables: () => tablesOf(core),
     writtenTables: () => guarded(() => core.writtenTables?.() ?? []),
     health: (frame) => core.health?.(frame) ?? null,

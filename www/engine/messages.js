@@ -19,6 +19,13 @@
 /** @typedef {import('./shapes.js').ListedNode} ListedNode */
 /** @typedef {import('./shapes.js').ListedRow} ListedRow */
 /** @typedef {Partial<import('./shapes.js').HuntAsked>} HuntAsked */
+/** `sides` follow from `cuts` where they are missing. @typedef {Omit<import('./shapes.js').CardPlan, 'sides'> & {sides?: number[][]}} CardPlan */
+/**
+ * The table that a card is wanted for. `CardRequest` in src/engine/lab/card describes the fields.
+ * @typedef {{since: number, frame: number, headline: string | undefined, text: string | undefined,
+ *   storyFrames: number[], messageIds: number[], ownColumns: number[], sharedColumns: number[], isTold: boolean,
+ *   isFailure: boolean, isMistake: boolean}} CardRequest
+ */
 /** @typedef {import('./shapes.js').RoadMap & {requests?: string[]}} RoadMap */
 /** @typedef {import('./shapes.js').Road} Road */
 /** @typedef {import('./shapes.js').KnowledgeTable} KnowledgeTable */
@@ -91,6 +98,7 @@
  * @property {(options?: {since?: number, frame?: number}) => Caption} caption - describes what happened after
  *   `since`, up to `frame`; the defaults are those of `frame()`
  * @property {() => import('./shapes.js').WrittenTable[]} [writtenTables] - the script's own; throws if one never comes
+ * @property {(request: CardRequest) => CardPlan | null} [card] - what the card of a table shows; null from an older core
  * @property {(frame: number) => Health | null} [health] - how the cluster is; null if its protocol does not say
  * @property {(span: {since: number, frame: number}) => import('./shapes.js').ShownRequests | null} [requests] - what
  *   has become of the clients' requests at `frame`, compared with `since`; null if the branch has none

@@ -1166,6 +1166,71 @@ export type Highlight = {
 };
 
 /**
+ * What a card shows of its frame.
+ */
+export type CardPlan = {
+  /**
+   * The frame that changes are marked against. The first table is compared with itself, or every cell would be marked.
+   */
+  since: number;
+  /**
+   * What sets it apart from ordinary cards.
+   */
+  badge: Badge | null;
+  /**
+   * The groups of rows between which no message passes. There is one unless the network is partitioned.
+   */
+  sides: Array<Array<number>>;
+  /**
+   * The cut links, one entry per direction.
+   */
+  cuts: Array<CutLink>;
+  /**
+   * The indices of its columns, the most important first.
+   */
+  columns: Array<number>;
+  /**
+   * So many of those are shown even where they do not fit.
+   */
+  required: number;
+  /**
+   * Its headline and text, and the messages that they are about.
+   */
+  caption: Caption;
+  /**
+   * Recent messages, of which the picture has those in flight or lost. Empty if the caption has messages.
+   */
+  messages: Caption['messages'];
+  /**
+   * What has become of the clients' requests.
+   */
+  requests: ShownRequests | null;
+  /**
+   * The cluster's health, if the card has to explain it.
+   */
+  health: Health | null;
+};
+
+/**
+ * What sets a card apart from ordinary ones.
+ */
+export type Badge = {
+  /**
+   * How it is drawn.
+   */
+  kind: BadgeKind;
+  /**
+   * Its words, such as `Fault: crash`.
+   */
+  text: string;
+};
+
+/**
+ * The kind of a [`Badge`].
+ */
+export type BadgeKind = 'fault' | 'recovery' | 'loss' | 'outage' | 'turn' | 'violation' | 'violated' | 'progress';
+
+/**
  * A table of a script, at its place in the script's own run.
  */
 export type WrittenTable = {

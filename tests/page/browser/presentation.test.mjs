@@ -99,10 +99,12 @@ eachBrowser('selected frames are stepped through like slides, and all are printe
   const pdf = Buffer.from(await page.pdf({ format: 'A4' })).toString('latin1');
   const pages = pdf.match(/\/Type \/Page\b/g)?.length ?? 0;
   assert.ok(pages > 1 && pages <= 12, `${pages} pages`);
-  await poll(async () => (await textsOf(page, '.handout tbody tr')).length).equal(12 * 5);
+  // The cards exist only while the browser prints.
+  await page.evaluate(() => dispatchEvent(new Event('beforeprint')));
+  await poll(async () => (await textsOf(page, '.printout tbody tr')).length).equal(12 * 5);
   await page.emulateMediaType('print');
   const cut = await ask(page, ({ shadowRoot }) =>
-    [...(shadowRoot?.querySelectorAll('.handout td') ?? [])]
+    [...(shadowRoot?.querySelectorAll('.printout td') ?? [])]
       .filter((cell) => !cell.checkVisibility() || cell.getBoundingClientRect().right > innerWidth)
       .map((cell) => cell.textContent),
   );

@@ -52,7 +52,7 @@ import { hasSteps, lastFrameOf } from '../../text/chain.js';
  */
 
 /** A line of an explanation brings in its own column, unless that is among so many of the explanation's. */
-export const REQUIRED_COLUMNS = 2;
+const REQUIRED_COLUMNS = 2;
 
 /** Whether the scenario has yet to be run to its end. A guide reveals it step by step instead. @param {Scene} scene */
 export function isUnrecorded({ lab, shown, model: { isToRun, status } }) {

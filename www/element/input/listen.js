@@ -4,7 +4,8 @@
 
 import { followBackdrop } from '../shell/backdrop.js';
 import { keepClear } from './focus.js';
-import { drawHandout } from '../table/handout.js';
+import { hasStaticFigure } from '../shell/static-figure.js';
+import { loadedPanes } from '../load-parts.js';
 import { commandFor, controlOf, keepKeys } from './keys.js';
 import { watchEdges } from './edges.js';
 import { note } from '../view-state.js';
@@ -27,8 +28,8 @@ const HAS_OWN_KEYS = 'consensus-lab,dialog,:popover-open,[type=radio]';
 /** Keys sent by presentation remotes, used when frames are shown as slides. @type {Record<string, string>} */
 const CLICKER = { PageUp: 'ArrowLeft', PageDown: 'ArrowRight' };
 
-/** @param {Needs<'host' | 'root' | 'signal' | 'lab' | 'shown' | 'layout' | 'playback' | 'drawing' | 'send'>} needs */
-export function listen({ host, root, signal, lab, shown, layout, playback, drawing, send }) {
+/** @param {Needs<'host' | 'root' | 'signal' | 'shown' | 'layout' | 'playback' | 'drawing' | 'send'>} needs */
+export function listen({ host, root, signal, shown, layout, playback, drawing, send }) {
   const onOwnKey = (/** @type {Event} */ event) => onKey({ shown, send }, /** @type {KeyboardEvent} */ (event));
   root.addEventListener('keydown', onOwnKey, { signal });
   keepKeys(root, signal);
@@ -40,15 +41,19 @@ export function listen({ host, root, signal, lab, shown, layout, playback, drawi
     note(shown, 'Paused while you were away.', 'note', { words: 'Continue', command: { do: 'play' } });
   };
   document.addEventListener('visibilitychange', onHidden, { signal });
+  const removePrintout = () => layout.main.querySelector('.printout')?.remove();
   const onPrint = () => {
+    if (hasStaticFigure(host)) return;
     if (shown.isSkimmed) {
       playback.pause();
       drawing.sliderMoved(false);
       drawing.draw();
     }
-    drawHandout({ lab, shown, layout, send });
+    removePrintout();
+    loadedPanes()?.drawPrintout(drawing.scene());
   };
   window.addEventListener('beforeprint', onPrint, { signal });
+  window.addEventListener('afterprint', removePrintout, { signal });
   const sizes = new ResizeObserver(() => {
     if (measure({ host, layout, shown })) drawing.request();
   });
@@ -65,6 +70,10 @@ export function listen({ host, root, signal, lab, shown, layout, playback, drawi
     detail.done = send(detail.command).then(() => {});
   };
   host.addEventListener('lab-command', onCommand, { signal });
+  // Lets the host page export the cards as they are shown.
+  const onScene = (/** @type {Event} */ event) =>
+    Object.assign(/** @type {CustomEvent} */ (event).detail, { scene: drawing.scene() });
+  host.addEventListener('lab-scene', onScene, { signal });
   signal.addEventListener('abort', () => sizes.disconnect());
   watchEdges(Object.values(layout.panes), signal);
   keepClear(root, layout.bar, signal);

@@ -3,6 +3,7 @@
  * available.
  */
 
+import { hasStaticFigure } from './static-figure.js';
 import { isUntitledTrace } from '../../engine/fallbacks.js';
 import { loadDiagrams, loadPanes, loadTools, loadView } from '../load-parts.js';
 import { columnsAt } from '../table/columns.js';
@@ -69,7 +70,9 @@ export async function openRun(host, given, show, signal) {
   // A link names its own view, and a history of client requests opens in theirs.
   const isHistory = opened.lab.setup.protocol.key === 'history';
   // Even a plain embed says that its run is a real-time one, and groups its rows by part.
-  const panes = (opened.lab.follower?.recording || opened.lab.setup.parts?.length) && loadPanes();
+  const needsPanes = opened.lab.follower?.recording || opened.lab.setup.parts?.length;
+  // The author's frames are printed as cards, and nothing can be loaded once the browser prints.
+  const panes = (needsPanes || (stops.length > 0 && !hasStaticFigure(host))) && loadPanes();
   await Promise.all([parts, panes, loadView(isHistory ? 'clients' : opened.tab)]).catch((error) => {
     opened.lab.dispose();
     throw error;

@@ -6,9 +6,6 @@ import { unscripted } from './marks.js';
 
 /** @typedef {import('../../engine/shapes.js').WrittenTable} WrittenTable */
 
-/** The most messages that a core lists. */
-const MESSAGES_MAX = 1000;
-
 /**
  * @param {import('../open.js').Opened} opened
  * @param {boolean} isForAuthor - warnings become notices. A reader of a document could do nothing about them.
@@ -49,9 +46,4 @@ export function firstActionOf(lab, marks) {
   const isOwn = (/** @type {{frame: number}} */ { frame }) =>
     frame > first.frame && lab.frame({ frame, isTextOnly: true }).isByHand;
   return unscripted(marks).find(isOwn)?.frame ?? Infinity;
-}
-
-/** The messages of a table's picture. @param {import('../../engine/messages.js').Lab} lab @param {WrittenTable} table */
-export function messagesOf(lab, { frame, messages }) {
-  return messages.length === 0 ? [] : lab.messages(MESSAGES_MAX, { frame }).filter(({ id }) => messages.includes(id));
 }

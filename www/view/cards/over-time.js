@@ -15,12 +15,12 @@ import { cueScrolling, updateCue } from '../parts/scroll-cue.js';
 
 /** @typedef {import('../dom.js').Send} Send */
 /** @typedef {{picture: HTMLElement | null, table: HTMLElement, requests: HTMLElement, caption: HTMLElement}} CardHosts */
-/** @typedef {{status: string, kind: keyof typeof HEADINGS | ''}} Heading */
 /**
  * `drawTable` draws the rows of the given nodes.
- * @typedef {Heading & {when: string, frame: import('../../engine/messages.js').Frame, hasTree: boolean,
- *   drawTable: (nodes: readonly string[]) => void}} Card
+ * @typedef {{when: string, badge: import('../../engine/shapes.js').Badge | null, hasTree: boolean,
+ *   frame: import('../../engine/messages.js').Frame, drawTable: (nodes: readonly string[]) => void}} Card
  */
+/** What any card is built from. @typedef {Pick<OverTimeData, 'tables' | 'hasPictures' | 'hasWhy' | 'fill'>} CardsData */
 
 /** `first` and `last` are indices of tables. @typedef {{first: number, last: number, isAtStart: boolean, isAtEnd: boolean}} InView */
 
@@ -81,8 +81,8 @@ const HEADINGS = /** @type {const} */ ({
   fault: { card: 'is-fault', label: 'fault', sign: null },
   recovery: { card: 'is-recovery', label: 'recovery', sign: 'tick' },
   loss: { card: 'is-recovery', label: 'recovery', sign: 'alert' },
-  unavailable: { card: 'is-outage', label: 'outage', sign: 'alert' },
-  split: { card: 'is-outage', label: 'outage', sign: 'alert' },
+  outage: { card: 'is-outage', label: 'outage', sign: 'alert' },
+  progress: { card: 'is-progress', label: 'progress', sign: null },
   turn: { card: 'is-mistake', label: 'turn', sign: 'branch' },
   violation: { card: 'is-failing', label: 'bad', sign: 'alert' },
   violated: { card: 'is-violated', label: 'bad', sign: 'alert' },
@@ -341,7 +341,7 @@ function drawCards(strip, parts = strip.data.isLive ? 0 : Infinity) {
     () => h('li', { 'aria-busy': 'true' }),
     (card, index) => {
       // The table and the picture measure their hosts, so the card is filled once it is in the document.
-      if (!card.firstChild && mayBuild()) fillCard(card, index, strip);
+      if (!card.firstChild && mayBuild()) addCard(card, index, strip);
       setAttribute(card, 'aria-current', index === current && isSelected ? 'step' : null);
     },
   );
@@ -506,8 +506,18 @@ function setTall(strip, isTall) {
 }
 
 /** @param {HTMLElement} card @param {number} index @param {Strip} strip */
-function fillCard(card, index, strip) {
-  const { data, send } = strip;
+function addCard(card, index, strip) {
+  const filled = fillCard(card, index, strip.data, strip.send);
+  if (filled) cards.set(card, { ...filled, index });
+  const toggleRows = () => drawCards(Object.assign(strip, { hasAllRows: !strip.hasAllRows }));
+  card.querySelector('.more-rows')?.addEventListener('click', toggleRows);
+}
+
+/**
+ * Builds a card, except for the rows of its table.
+ * @param {HTMLElement} card @param {number} index @param {CardsData} data @param {Send} send
+ */
+export function fillCard(card, index, data, send) {
   const hosts = {
     picture: data.hasPictures ? h('div', { class: 'moment-picture' }) : null,
     table: h('div', { class: 'moment-table', role: 'group', 'aria-label': `Table ${index + 1}`, tabindex: 0 }),
@@ -519,19 +529,18 @@ function fillCard(card, index, strip) {
   card.className = 'card moment';
   card.dataset['table'] = String(frame);
   const more = h('button', { type: 'button', class: 'more-rows' });
-  more.addEventListener('click', () => drawCards(Object.assign(strip, { hasAllRows: !strip.hasAllRows })));
   const rows = h('div', {}, cueScrolling(hosts.table), more, hosts.requests);
   card.append(head, hosts.picture ?? '', rows, hosts.caption);
   const filled = data.fill(index, hosts);
-  if (!filled) return;
-  const { when, status, kind, hasTree } = filled;
-  cards.set(card, { ...filled, index });
+  if (!filled) return null;
+  const { when, badge, hasTree } = filled;
   card.classList.toggle('has-tree', hasTree);
   head.append(h('span', { class: 'moment-number', text: index + 1 }), h('b', { text: when }));
-  if (kind === '') return;
-  if (kind === 'violation' && data.hasWhy)
+  if (!badge) return filled;
+  if (badge.kind === 'violation' && data.hasWhy)
     hosts.caption.append(button(send, { do: 'explain', isOpen: true, frame }, { class: 'link to-why', text: 'Why?' }));
-  const { card: cardClass, label, sign } = HEADINGS[kind];
+  const { card: cardClass, label, sign } = HEADINGS[badge.kind];
   card.classList.add(cardClass);
-  head.append(h('span', { class: `status ${label}` }, sign && icon(sign), status));
+  head.append(h('span', { class: `status ${label}` }, sign && icon(sign), badge.text));
+  return filled;
 }

@@ -42,10 +42,11 @@ const SPACING = 0.25;
 /**
  * Makes a table that of a card, with the columns of its `ranks`.
  * @param {import('../table/state.js').StateData} data
+ * @param {number[][]} [sides] - of a partition, as indices of rows; by default they follow from the cuts
  * @returns {import('../table/state.js').StateData}
  */
-export function asCard(data) {
-  return { ...data, isCompact: true, card: cardLook(data.frame) };
+export function asCard(data, sides) {
+  return { ...data, isCompact: true, card: cardLook(sidesOf(data.frame, sides)) };
 }
 
 /** The width of a text that wraps at hyphens and spaces. @param {string} text */
@@ -181,8 +182,7 @@ const KINDS = {
  * The names of the nodes on each side of a partition; empty if there is none.
  * @param {Pick<Frame, 'rows' | 'cuts'>} frame
  */
-export function sidesOf(frame) {
-  const sides = sidesAt(frame);
+export function sidesOf(frame, sides = sidesAt(frame)) {
   return sides.length < 2 ? [] : sides.map((side) => side.map((row) => frame.rows[row]?.name ?? ''));
 }
 
@@ -205,10 +205,9 @@ export function bySide(rows, sides) {
 
 /**
  * The parts of a table that a card draws in its own way.
- * @param {Frame} frame - with the rows of all parts, which its sides depend on
+ * @param {string[][]} sides - with the nodes of all parts
  */
-function cardLook(frame) {
-  const sides = sidesOf(frame);
+function cardLook(sides) {
   return {
     plan: planCard,
     remark: sides.length > 0 ? `. The network is partitioned: ${sides.map((side) => side.join(', ')).join(' | ')}` : '',

@@ -32,6 +32,7 @@ export { hasNewLeader } from './nodes.js';
  * @property {import('./ground.js').Connection[]} [lines] - drawn in addition to those connections
  * @property {((size: import('./layout.js').Size) => Layout) | undefined} [arrange] - replaces the ring of nodes,
  *   unless the network is partitioned
+ * @property {number[][] | undefined} [sides] - of a partition, as indices of rows; by default they follow from the cuts
  * @property {number} [slots] - how many places a card's ring has; by default, one for each node
  * @property {boolean} [isSkimmed] - frames pass too fast to read, so the timeout rings are not updated
  * @property {boolean} [isCompact] - the picture of a card, without labels or legend
@@ -80,7 +81,7 @@ export function renderCluster(host, data, send) {
   const picture = { ...build(host), data, send, size, layout: null, layoutKey: '', flights: [], chosen: null };
   pictures.set(host, picture);
   draw(picture);
-  sizes ??= new ResizeObserver(onResize);
+  sizes ??= new ResizeObserver((entries) => fitPictures(entries.map(({ target }) => target)));
   // The probe is one em wide, so a change of font size is seen too.
   for (const part of [picture.container, picture.probe]) sizes.observe(part);
 }
@@ -103,10 +104,10 @@ export function resizeRing(host, slots) {
   if (picture) draw(Object.assign(picture, { data: { ...picture.data, slots } }));
 }
 
-/** @param {ResizeObserverEntry[]} entries */
-function onResize(entries) {
+/** Draws pictures for the size that they have now. @param {Element[]} parts - a part of each */
+export function fitPictures(parts) {
   // All are measured before any is drawn, so that the page is laid out once.
-  const measured = entries.flatMap(({ target }) => {
+  const measured = parts.flatMap((target) => {
     const picture = pictures.get(target.closest('.cluster')?.parentElement ?? target);
     if (!picture) return [];
     const { clientWidth, clientHeight } = picture.container;
@@ -161,7 +162,7 @@ function draw(picture) {
     return;
   }
   const names = frame.rows.map(({ name }) => name);
-  const sides = sidesAt(frame);
+  const sides = data.sides ?? sidesAt(frame);
   const hasLegend = !isCompact && size.height >= LEGEND_FROM_HEIGHT;
   const height = size.height - (hasLegend ? LEGEND_HEIGHT : 0);
   const slots = slotsFor(data.slots ?? 0, length);

@@ -102,7 +102,7 @@ fn request_of(setup: &Setup, source: CardSource<'_>) -> CardRequest {
                 headline: table.headline.clone(),
                 text: Some(table.text.clone()),
                 story_frames: tables.iter().map(|table| table.frame).collect(),
-                message_ids: table.messages.clone(),
+                message_ids: table.messages.iter().map(|id| *id as usize).collect(),
                 ..CardRequest::default()
             }
         }

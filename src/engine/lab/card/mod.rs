@@ -46,7 +46,7 @@ pub struct CardRequest {
     /// If an author has written this table, the frames of all their tables. Otherwise empty.
     pub story_frames: Vec<usize>,
     /// The ids of the messages that the author shows.
-    pub message_ids: Vec<f64>,
+    pub message_ids: Vec<usize>,
     /// The indices of the columns that an explanation's headline is about.
     pub own_columns: Vec<usize>,
     /// The indices of the columns that all tables of its explanation share.
@@ -116,7 +116,7 @@ fn plan_at(lab: &mut dyn Lab, request: &CardRequest, frame: &Frame) -> CardPlan 
     let mut messages = Vec::new();
     if !request.message_ids.is_empty() {
         caption.messages = lab.styled_messages(SEARCHED_MESSAGES);
-        caption.messages.retain(|(message, _)| request.message_ids.contains(&message.id));
+        caption.messages.retain(|(message, _)| request.message_ids.contains(&(message.id as usize)));
     } else if caption.messages.is_empty() && !request.is_written() {
         messages = recent_messages(lab, frame);
     }
