@@ -1,16 +1,35 @@
 //! The figure renderer for the page's exports. It needs no protocol, so only the editor module has it, which the page
 //! loads on demand.
 
-use consensus_lab_engine::lab::figure::{Drawing, Snapshot, Table};
+use consensus_lab_engine::lab::card::TableCard;
+use consensus_lab_engine::lab::figure::{Cards, Drawing, Section, Snapshot, Table};
 use serde::Deserialize;
 use serde_wasm_bindgen::from_value;
 use wasm_bindgen::JsValue;
 
-/// Exports the functions that render tables, pictures and space-time diagrams.
+/// Exports the functions that render cards, tables, pictures and space-time diagrams.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! export_figures {
     () => {
+        /// Renders `{title, cards, notes}` as an SVG file. Each card is a `TableCard`, and each note a line below them.
+        #[wasm_bindgen(js_name = cardsSvg, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn cards_svg(given: JsValue) -> Result<String, JsValue> {
+            figure::cards(given, |cards| cards.svg())
+        }
+
+        /// Renders the same as HTML with inline styles.
+        #[wasm_bindgen(js_name = cardsHtml, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn cards_html(given: JsValue) -> Result<String, JsValue> {
+            figure::cards(given, |cards| cards.html())
+        }
+
+        /// Renders the same as Markdown.
+        #[wasm_bindgen(js_name = cardsMarkdown, wasm_bindgen = $crate::support::wasm_bindgen)]
+        pub fn cards_markdown(given: JsValue) -> Result<String, JsValue> {
+            figure::cards(given, |cards| cards.markdown())
+        }
+
         /// Renders `{heads, rows}`, both of strings, as an HTML table.
         #[wasm_bindgen(js_name = tableHtml, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn table_html(cells: JsValue) -> Result<String, JsValue> {
@@ -50,6 +69,20 @@ macro_rules! export_figures {
             figure::svg(&drawing, sheet, "The messages over time")
         }
     };
+}
+
+/// Reads `{title, cards, notes}`, and writes it in one format.
+pub fn cards(given: JsValue, write: fn(&Cards<'_>) -> String) -> Result<String, JsValue> {
+    #[derive(Deserialize)]
+    struct Figure {
+        title: String,
+        cards: Vec<TableCard>,
+        notes: Vec<String>,
+    }
+    let Figure { title, cards, notes } = from_value(given)?;
+    let items: Vec<_> = notes.into_iter().map(|note| (note, false)).collect();
+    let sections = Vec::from_iter((!items.is_empty()).then_some(Section { heading: None, items }));
+    Ok(write(&Cards { sections: &sections, ..Cards::new(&title, &cards) }))
 }
 
 /// Reads `{heads, rows}`. With `snapshot` and `shown` too, it is the table of those columns with typed cells.

@@ -78,7 +78,7 @@ export async function complete(script, line, column, url = '') {
 
 /**
  * @typedef {Pick<typeof core, 'tableHtml' | 'tableMarkdown' | 'escapeMarkdown' | 'tableSvg' | 'pictureSvg' |
- *   'spaceTimeSvg'>} Renderer
+ *   'spaceTimeSvg' | 'cardsSvg' | 'cardsHtml' | 'cardsMarkdown'>} Renderer
  */
 
 /**

@@ -479,11 +479,11 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
     await until(page, () => /** @type {any} */ (window).saved);
     return page.evaluate(() => /** @type {string} */ (/** @type {any} */ (window).saved));
   };
-  const markdown = await exported('::-p-text(Markdown)');
+  const markdown = await exported('::-p-text(Markdown table)');
   assert.match(markdown, /\| Node \| Role \|.*\| Michel \| ♛ leader \|.*\(http.*#v2\./s);
   const csv = await exported('::-p-text(CSV)');
   assert.match(csv, /^frame,time_ms,what happened,node,status,role,.*,Michel,running,♛ leader,/s);
-  for (const drawing of ['picture', 'space-time diagram', 'over time']) {
+  for (const drawing of ['picture', 'space-time diagram', 'Save the cards']) {
     const svg = await exported(`[aria-label$="${drawing}"] button`);
     assert.match(svg, /^<svg.*<title>.*>Jean-Pierre</s, drawing);
   }
@@ -491,8 +491,7 @@ eachBrowser.slow('key moments are exported as offline slides with keyboard navig
     const svg = new DOMParser().parseFromString(await /** @type {any} */ (window).saved, 'image/svg+xml');
     return [...svg.querySelectorAll('text')].map((one) => one.textContent).join('|');
   });
-  assert.match(history, /What happened\|Michel\|Jean-Pierre\|Aïcha\|.*\|leader\|candidate\|follower\|/);
-  assert.match(history, /✗\|[^✗]*\|leader\|leader\|follower\|Tables 1 to \d+, up to step 13.*#raft\/r-vote-once$/);
+  assert.match(history, /\|Invariant violated\|.*\|Jean-Pierre\|.*#raft\/r-vote-once$/);
 
   const slides = await open('/tests/data/pages/blank.html');
   await slides.setContent(text);

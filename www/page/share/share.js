@@ -1,5 +1,5 @@
 /**
- * The Share menu, loaded on first use: links, the embed dialog, tables, pictures, slides and exports.
+ * The Share menu, loaded on first use: links, the embed dialog, cards, pictures, slides and exports.
  */
 
 import { freshColumns, noteUsedColumns, shownColumns } from '../../element/table/columns.js';
@@ -11,9 +11,9 @@ import { toSlides } from '../../text/slides.js';
 import { cellsOf } from '../../text/tables.js';
 import { fetchCss } from '../../view/css.js';
 import { h } from '../../view/dom.js';
+import { figureOfMoment, figureOfRun } from './cards.js';
 import { openEmbed, openMissionEmbed } from './embed.js';
 import { DIAGRAM, csvOf, jsonLinesOf, keyMomentsOf, mermaidOf, shiVizOf } from './export-run.js';
-import { overTimeCells } from './over-time-cells.js';
 import { fillSlides } from './slides.js';
 
 /** A scenario is recorded up to this frame when the user chooses among its moments. */
@@ -76,7 +76,6 @@ async function momentOf(element) {
     lab,
     frame,
     title: frame.branch === 0 ? lab.setup.title : `${lab.setup.title} (branch “${nameOf(lab.status(), frame.branch)}”)`,
-    cells: cellsOf(lab.setup, frame, columnsOf(lab, [frame])),
     words: `${clockOf(lab)(frame.timeMs)}: ${frame.sentence}`,
   };
 }
@@ -87,14 +86,25 @@ async function momentOf(element) {
  */
 const render = async (use) => (await import('../../engine/editor.js')).render(use);
 
-/** @param {ConsensusLab} element */
-async function markdown(element) {
-  const { title, cells, words } = await momentOf(element);
-  const text = await render(
-    ({ escapeMarkdown, tableMarkdown }) =>
-      `**${escapeMarkdown(title.trim())}**, ${escapeMarkdown(words)}\n\n${tableMarkdown(cells)}`,
-  );
+/** @typedef {(element: ConsensusLab) => Promise<import('./cards.js').Figure>} Choose */
+
+/** The shown step as one card, with the columns of the table. @type {Choose} */
+async function figureOfTable(element) {
+  const lab = await element.ready;
+  return figureOfMoment(element, columnsOf(lab, [lab.frame()]));
+}
+
+/** @param {ConsensusLab} element @param {Choose} choose */
+async function markdown(element, choose) {
+  const figure = await choose(element);
+  const text = await render(({ cardsMarkdown }) => cardsMarkdown(figure));
   return `${text}\n[Open this moment](${await element.toURL()})\n`;
+}
+
+/** @param {ConsensusLab} element @param {Choose} choose */
+async function html(element, choose) {
+  const figure = await choose(element);
+  return render(({ cardsHtml }) => cardsHtml(figure));
 }
 
 /** @param {import('../../text/tables.js').Cells} cells */
@@ -141,19 +151,11 @@ async function embed({ shown, scenario, copy }) {
 
 /** Draws the shown moment as SVG. @typedef {(element: ConsensusLab, address: string) => Promise<string>} Draw */
 
-/** @type {Draw} */
-async function table(element, address) {
-  const { lab, frame, title, words } = await momentOf(element);
-  const cells = typedCells(lab, frame, columnsOf(lab, [frame]));
-  return render(({ tableSvg }) => tableSvg(cells, { title, caption: words, url: address }));
-}
-
-/** @type {Draw} */
-async function overTime(element, address) {
-  const { lab, title } = await momentOf(element);
-  const { cells, words } = overTimeCells(lab);
-  return render(({ tableSvg }) => tableSvg(cells, { title, caption: words, url: address }));
-}
+/** @param {Choose} choose @returns {Draw} */
+const cards = (choose) => async (element, address) => {
+  const figure = await choose(element);
+  return render(({ cardsSvg }) => cardsSvg({ ...figure, notes: [...figure.notes, address] }));
+};
 
 /** The key moments as sentences, one per line. @param {ConsensusLab} element */
 async function sentences(element) {
@@ -214,6 +216,9 @@ async function slides(element, frames) {
   return toSlides({ title: lab.setup.title, link, slides: made, start: lab.startFrame() }, css);
 }
 
+/** @param {string} svg */
+const svgBlob = (svg) => new Blob([svg], { type: 'image/svg+xml' });
+
 /**
  * Rasterizes an SVG at 2× resolution.
  * @param {string} svg
@@ -221,7 +226,7 @@ async function slides(element, frames) {
  */
 async function toPng(svg) {
   const image = new Image();
-  const address = URL.createObjectURL(new Blob([svg], { type: 'image/svg+xml' }));
+  const address = URL.createObjectURL(svgBlob(svg));
   try {
     image.src = address;
     await image.decode();
@@ -313,12 +318,17 @@ export function fillShare(container, page) {
     });
     return button;
   };
-  const copied = (/** @type {string} */ what, /** @type {() => Promise<string>} */ make) => async () =>
-    notify((await copy(await make())) ? `Copied ${what}.` : 'Not copied: the browser denied access to the clipboard.');
-  const svg = (/** @type {Draw} */ draw) => async () =>
-    save(fileName(shown(), 'svg'), new Blob([await draw(shown(), page.address())], { type: 'image/svg+xml' }));
-  const png = (/** @type {Draw} */ draw) => async () =>
-    save(fileName(shown(), 'png'), await toPng(await draw(shown(), page.address())));
+  const copies = (/** @type {string} */ what, /** @type {Choose} */ choose, noun = '') =>
+    Object.entries({ Markdown: markdown, HTML: html }).map(([format, write]) =>
+      entry(format + noun, async () => {
+        const isCopied = await copy(await write(shown(), choose));
+        notify(isCopied ? `Copied ${what} as ${format}.` : 'Not copied: the browser denied access to the clipboard.');
+      }),
+    );
+  const images = (/** @type {Draw} */ draw) => [
+    entry('SVG', async () => save(fileName(shown(), 'svg'), svgBlob(await draw(shown(), page.address())))),
+    entry('PNG', async () => save(fileName(shown(), 'png'), await toPng(await draw(shown(), page.address())))),
+  ];
   const text =
     (/** @type {string} */ ending, /** @type {(element: ConsensusLab) => Promise<string>} */ make) => async () =>
       save(fileName(shown(), ending), new Blob([await make(shown())], { type: 'text/plain' }));
@@ -328,26 +338,17 @@ export function fillShare(container, page) {
     'details',
     { open: container.querySelector('details')?.open },
     h('summary', { text: 'Export' }),
-    group(
-      'Copy the table',
-      entry(
-        'Markdown table',
-        copied('the table as Markdown', () => markdown(shown())),
-      ),
-      entry(
-        'HTML table',
-        copied('the table as HTML', async () => toHtml((await momentOf(shown())).cells)),
-      ),
-    ),
+    group('Copy the cards', ...copies('the cards', figureOfRun)),
+    group('Save the cards', ...images(cards(figureOfRun))),
+    group('Copy the table', ...copies('the table', figureOfTable, ' table')),
     group(
       'Slides and paper',
       slidesEntry(container, page),
       entry('Print', () => window.print()),
     ),
-    group('Save the table', entry('SVG', svg(table)), entry('PNG', png(table))),
-    group('Save the table over time', entry('SVG', svg(overTime)), entry('PNG', png(overTime))),
-    group('Save the picture', entry('SVG', svg(picture)), entry('PNG', png(picture))),
-    group('Save the space-time diagram', entry('SVG', svg(spaceTime)), entry('PNG', png(spaceTime))),
+    group('Save the table', ...images(cards(figureOfTable))),
+    group('Save the picture', ...images(picture)),
+    group('Save the space-time diagram', ...images(spaceTime)),
     group(
       'Save the whole run',
       ...(isOurs ? [entry('Run with all branches', text('run.txt', savedRun))] : []),

@@ -323,13 +323,13 @@ function isCrowded(columns) {
 
 /**
  * Orders the columns from left to right. The timer follows the role and the term.
- * @template {Slot} S
+ * @template {Pick<Slot, 'index'> & Partial<Slot>} S
  * @param {Setup} setup
  * @param {Wishes} wishes
  * @param {S[]} slots
  */
 export function inOrder({ columns }, { columns: named, isNamed }, slots) {
-  const placeOf = (/** @type {Slot} */ { index }) =>
+  const placeOf = (/** @type {S} */ { index }) =>
     isNamed && named.includes(index) ? named.indexOf(index) - named.length : (columns[index]?.place ?? 0);
   const ordered = slots.filter(({ index }) => index !== TIMER).sort((one, other) => placeOf(one) - placeOf(other));
   const after = ordered.findLastIndex(({ kind }) => kind === 'role' || kind === 'term');
