@@ -58,13 +58,13 @@ export function escaped(text) {
  * @param {string} moment.source - the address of the element's script
  * @param {string} moment.scenario - the scenario's id, or '' to embed `script` instead
  * @param {string} moment.script - the script of a run that is not a built-in scenario
- * @param {number} moment.frame
+ * @param {number} [moment.frame] - without it, the script tells its story
  * @param {string} [moment.tour] - the tour and its chapter, which take the place of the scenario and the frame
  * @param {string} [moment.js] - the source of the run's plug-in
  * @param {Record<string, string>} [look] - further attributes of the element; an empty one is left out
  */
 export function toEmbed({ table, sentence, title, link, source, scenario, script, frame, tour, js }, look = {}) {
-  const opening = tour ? { tour } : { scenario, frame: look['frames'] ? '' : String(frame) };
+  const opening = tour ? { tour } : { scenario, frame: look['frames'] ? '' : String(frame ?? '') };
   const attributes = Object.entries({ ...opening, controls: 'mini', ...look, 'lab-page': link.replace(/#.*$/, '') })
     .filter(([, value]) => value !== '')
     .map(([name, value]) => ` ${name}="${escaped(value)}"`);

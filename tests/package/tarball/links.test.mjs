@@ -75,7 +75,7 @@ async function linksOfLab(page, base) {
   links.push(...(await linksOf(page)));
 
   // A snippet is pasted into other sites, so its addresses must be whole.
-  const snippet = await linksOf(page, await page.$eval('.embed textarea', (field) => field.value));
+  const snippet = await linksOf(page, await page.$eval('.embed textarea[readonly]', (field) => field.value));
   const addresses = snippet.map(({ address }) => address.replace(/[?#].*/, ''));
   assert.deepEqual(addresses, [`${base}element.js`, `${base}page/`, `${base}page/`]);
   await page.keyboard.press('Escape');

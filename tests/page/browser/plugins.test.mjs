@@ -399,7 +399,7 @@ eachBrowser.slow('random faults, the embed dialog and a saved run’s file keep 
 
   await page.locator('#share-more').click();
   await page.locator('#share-menu button::-p-text(Embed)').click();
-  await poll(() => page.$eval('dialog.embed textarea', (field) => field.value)).satisfies((snippet) =>
+  await poll(() => page.$eval('dialog.embed textarea[readonly]', (field) => field.value)).satisfies((snippet) =>
     assert.ok(snippet.includes(js.trim())),
   );
   await poll(() => page.$eval('dialog consensus-lab', async (one) => (await one.ready).setup.protocol.key)).equal(

@@ -338,7 +338,7 @@ eachBrowser.slow('a snippet shows the same cells before and after scripts', asyn
   );
   await page.select('.embed [name="frame"]', frame);
   await page.waitForSelector(`.embed consensus-lab[frame="${frame}"]`);
-  const earlier = await poll(() => page.$eval('.embed textarea', ({ value }) => value)).satisfies((text) =>
+  const earlier = await poll(() => page.$eval('.embed textarea[readonly]', ({ value }) => value)).satisfies((text) =>
     assert.ok(Number(frame) < 13 && text.includes(` frame="${frame}"`) && text.includes(sentence), text),
   );
   const linked = await readLink(/#v2[^"]*/.exec(earlier)?.[0] ?? '');

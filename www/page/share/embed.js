@@ -1,16 +1,19 @@
 /**
  * The embed dialog: writes an HTML snippet for the shown run, and previews it. It never changes the shown run; moments
  * that are not recorded yet come from the preview's own lab.
+ *
+ * The cards are embedded as a story, whose script the user can reword here. Any other view is embedded at its steps.
  */
 
 import { VIEWS } from '../../element/layout.js';
-import { isOffered } from '../../element/scene.js';
-import { messageOf } from '../../run/open.js';
+import { isOffered, showsTrace } from '../../element/scene.js';
+import { diagnosticOf, messageOf } from '../../run/open.js';
 import { ownPlugin } from '../../run/plugin-code.js';
 import { readStops } from '../../run/play/stops.js';
 import { mostImportant } from '../../text/slides.js';
 import { escaped, toEmbed } from '../../text/tables.js';
 import { minorMarks } from './slides.js';
+import { createStoryField } from './story-field.js';
 import { h, setAttribute, setText } from '../../view/dom.js';
 
 /** @typedef {Parameters<typeof toEmbed>[0]} Embedded */
@@ -20,6 +23,7 @@ import { h, setAttribute, setText } from '../../view/dom.js';
  * @typedef {object} Offer
  * @property {import('../../engine/messages.js').Lab} lab
  * @property {string} tab - the shown view
+ * @property {import('./story-field.js').StoryOffer} story
  * @property {Omit<Embedded, keyof Figure | 'sentence'>} run
  * @property {(lab: Offer['lab'], frame: number) => Promise<Figure>} figureOf
  * @property {(element: import('../../element.js').ConsensusLab) => Promise<Offer['lab']>} recordAhead
@@ -77,20 +81,26 @@ function fieldsOf({ lab, tab }) {
   return fields;
 }
 
+/** The element's style, and the attributes that name no step. @param {ReturnType<typeof fieldsOf>} fields */
+function lookOf({ Width, Height, View, Controls, Theme }) {
+  return {
+    style: [Width.value, Height.disabled ? '' : Height.value].filter((part) => part !== '').join('; '),
+    view: View.value,
+    controls: Controls.value,
+    theme: Theme.value,
+  };
+}
+
 /**
- * The attributes for the element. Throws if a chosen step is not in the run.
+ * The chosen steps. Throws if one is not in the run.
  * @param {ReturnType<typeof fieldsOf>} fields
  * @param {import('../../engine/messages.js').Status} status
  */
-function choiceOf({ Width, Height, View, Controls, Theme, 'Opens at': opening, 'Only these steps': chosen }, status) {
+function stepsOf({ 'Opens at': opening, 'Only these steps': chosen }, status) {
   const frames = readStops(chosen.value);
   if (frames.some((frame) => frame > status.frames))
     throw new Error(`Only ${status.frames} steps of this run are recorded.`);
-  return {
-    frame: frames[0] ?? Number(opening.value),
-    style: [Width.value, Height.disabled ? '' : Height.value].filter((part) => part !== '').join('; '),
-    look: { frames: frames.join(), view: View.value, controls: Controls.value, theme: Theme.value },
-  };
+  return { frame: frames[0] ?? Number(opening.value), frames: frames.join() };
 }
 
 /** @param {string} source - the address of element.js */
@@ -148,63 +158,96 @@ export function openMissionEmbed(link, copy) {
   );
 }
 
+/** An element for the run, which has yet to be given its script. @param {Offer['lab']} lab */
+function previewOf({ setup }) {
+  const preview = /** @type {import('../../element.js').ConsensusLab} */ (document.createElement('consensus-lab'));
+  Object.assign(preview, { label: 'Preview', labPage: location.href, pluginCode: ownPlugin(setup) });
+  if (typeof setup.core === 'string' && setup.core) preview.core = setup.core;
+  // Keep the page from handling the preview's `lab-open` events.
+  preview.addEventListener('lab-open', (event) => event.stopPropagation());
+  return preview;
+}
+
+/** Calls `draw` after a change, and in a pause of typing. @param {HTMLElement[]} parts @param {() => void} draw */
+function onEdit(parts, draw) {
+  let typing = 0;
+  for (const part of parts) {
+    part.addEventListener('input', () => {
+      clearTimeout(typing);
+      typing = window.setTimeout(draw, TYPING_MS);
+    });
+    part.addEventListener('change', () => {
+      clearTimeout(typing);
+      draw();
+    });
+  }
+}
+
 /** @param {Offer} offer */
 export async function openEmbed(offer) {
   const { lab, run, figureOf, recordAhead, copy } = offer;
   const fields = fieldsOf(offer);
   const frames = fields['Only these steps'];
-  const preview = /** @type {import('../../element.js').ConsensusLab} */ (document.createElement('consensus-lab'));
-  Object.assign(preview, { label: 'Preview' }, sourceOf(run));
-  preview.labPage = location.href;
+  const preview = previewOf(lab);
   const core = typeof lab.setup.core === 'string' ? lab.setup.core : '';
-  if (core) preview.core = core;
   const own = ownPlugin(lab.setup);
-  preview.pluginCode = own;
   // A wasm plug-in does not fit into a snippet, so its file goes next to the page.
   const plugin = own?.wasm ? `${lab.setup.protocol.key}.wasm` : '';
-  // Keep the page from handling the preview's `lab-open` events.
-  preview.addEventListener('lab-open', (event) => event.stopPropagation());
   const { snippet, statusLine, take, buttons } = snippetParts(copy, () => drawn);
   const suggest = h('button', { type: 'button', text: 'Use the main tables' });
   // A tour chooses its own moments.
   const offered = Object.entries(fields).filter(([, { name }]) => !(run.tour && name.startsWith('frame')));
   const labels = offered.map(([text, field]) => h('label', {}, h('span', { text }), field));
   const choices = h('div', { class: 'embed-choices' }, ...labels, run.tour ? null : suggest);
+  const story = run.tour || showsTrace(lab) ? null : createStoryField(lab, offer.story);
+  /** The script of the story in the preview; '' while that has the run itself. @type {string | undefined} */
+  let previewed;
+  const showInPreview = (/** @type {string} */ script) => {
+    if (script !== previewed) Object.assign(preview, script ? { script } : { script: null, ...sourceOf(run) });
+    previewed = script;
+  };
+  const momentFigure = async () => {
+    showInPreview('');
+    const isAhead = readStops(frames.value).some((at) => at > lab.status().frames);
+    const source = isAhead ? await recordAhead(preview) : lab;
+    const steps = stepsOf(fields, source.status());
+    return { ...steps, sentence: headlineAt(source, steps.frame), ...(await figureOf(source, steps.frame)) };
+  };
   const drawNow = async () => {
     // The full lab sizes itself.
     fields.Height.disabled = fields.Controls.value === 'full';
     // With `frames`, the element opens at the first one.
     fields['Opens at'].disabled = frames.value.trim() !== '';
+    const isStory = story !== null && fields.View.value === 'over-time';
+    for (const part of [fields['Opens at'].parentElement, frames.parentElement, suggest])
+      part?.toggleAttribute('hidden', isStory);
+    story?.part.toggleAttribute('hidden', !isStory);
     let message = '';
     try {
-      const isAhead = readStops(frames.value).some((at) => at > lab.status().frames);
-      const source = isAhead ? await recordAhead(preview) : lab;
-      const { frame, style, look } = choiceOf(fields, source.status());
-      snippet.value = toEmbed(
-        { ...run, js: own?.js, sentence: headlineAt(source, frame), ...(await figureOf(source, frame)) },
-        { core, plugin, ...look, style },
-      );
+      const told = isStory ? await story.read() : null;
+      const figure = told ? { ...told, scenario: '', frame: undefined, frames: '' } : await momentFigure();
+      const { style, ...rest } = lookOf(fields);
+      const look = { frames: figure.frames, ...rest };
+      snippet.value = toEmbed({ ...run, js: own?.js, ...figure }, { core, plugin, ...look, style });
       for (const [name, value] of Object.entries(look)) setAttribute(preview, name, value || null);
-      if (!run.tour) setAttribute(preview, 'frame', frame);
+      if (!run.tour) setAttribute(preview, 'frame', figure.frame);
+      if (told) showInPreview(told.script);
       preview.style.cssText = style;
     } catch (error) {
-      message = messageOf(error);
+      const line = diagnosticOf(error)?.line;
+      message = `${line ? `Line ${line}: ` : ''}${messageOf(error)}`;
     }
     setText(statusLine, message);
-    setAttribute(frames, 'aria-invalid', message !== '');
+    setAttribute(frames, 'aria-invalid', message !== '' && !isStory);
+    if (story) setAttribute(story.field, 'aria-invalid', message !== '' && isStory);
     take.disabled = message !== '';
+    preview.hidden = previewed === undefined;
   };
   let drawn = Promise.resolve();
   const draw = () => {
     drawn = drawn.then(drawNow);
   };
-  choices.addEventListener('change', draw);
-  let typing = 0;
-  choices.addEventListener('input', () => {
-    clearTimeout(typing);
-    typing = window.setTimeout(draw, TYPING_MS);
-  });
-  choices.addEventListener('change', () => clearTimeout(typing));
+  onEdit(story ? [choices, story.field] : [choices], draw);
   suggest.addEventListener('click', () => {
     const fill = async () => {
       frames.value = String(keyFramesOf(await recordAhead(preview)));
@@ -218,6 +261,7 @@ export async function openEmbed(offer) {
   showDialog(
     run.tour ? 'Embed this lesson' : 'Embed this run',
     choices,
+    ...(story ? [story.part] : []),
     snippet,
     hostingNote(run.source),
     buttons,

@@ -146,7 +146,17 @@ async function embed({ shown, scenario, copy }) {
     const fingerprint = /** @type {JournalledLab} */ (from).fingerprints.at(frame.branch, frame.frame);
     return { frame: at, table, link: address ? link : await linkAt(link, { frame: at, fingerprint }) };
   };
-  await openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, figureOf, recordAhead, copy });
+  /** @type {import('./story-field.js').StoryOffer} */
+  const story = {
+    series: element.shownSeries,
+    tableOf(from, { frame: at, columns }) {
+      const frame = from.frame({ frame: at });
+      const named = columns.map((id) => from.setup.columns.findIndex((column) => column.id === id));
+      return toHtml(cellsOf(from.setup, frame, named.length > 0 ? named : columnsOf(from, [frame])));
+    },
+    save: (ending, blob) => save(fileName(element, ending), blob),
+  };
+  await openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, story, figureOf, recordAhead, copy });
 }
 
 /** Draws the shown moment as SVG. @typedef {(element: ConsensusLab, address: string) => Promise<string>} Draw */

@@ -16,9 +16,7 @@ export function readWritten({ lab, isLinked, notices }, isForAuthor) {
   if (lab.realTime) return [];
   try {
     const tables = lab.writtenTables?.() ?? [];
-    // An older core has no warnings.
-    for (const { line, message, nearest } of tables.flatMap(({ warnings }) => warnings ?? [])) {
-      const text = `Line ${line}: ${message}${nearest ? ` Did you mean “${nearest}”?` : ''}`;
+    for (const text of warningsOf(tables)) {
       console.warn(`consensus-lab: ${text}`);
       if (isForAuthor) notices.push(text);
     }
@@ -31,6 +29,13 @@ export function readWritten({ lab, isLinked, notices }, isForAuthor) {
     notices.push(`The script’s own tables are left out. ${/** @type {Error} */ (error).message}`);
     return [];
   }
+}
+
+/** The warnings about tables, each with its line. An older core has none. @param {WrittenTable[]} tables */
+export function warningsOf(tables) {
+  return tables
+    .flatMap(({ warnings }) => warnings ?? [])
+    .map(({ line, message, nearest }) => `Line ${line}: ${message}${nearest ? ` Did you mean “${nearest}”?` : ''}`);
 }
 
 /**
