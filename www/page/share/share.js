@@ -138,7 +138,7 @@ async function embed({ shown, scenario, copy }) {
   const address = element.hasAttribute('data-story') ? undefined : element.dataset['address'];
   const link = address ? new URL(address, location.href).href : await element.toURL();
   if (address && element.querySelector(':scope > .mission')) return openMissionEmbed(link, copy);
-  const source = new URL('../../element.js', location.href).href;
+  const source = new URL('../element.js', location.href).href;
   const run = { title: lab.setup.title, source, scenario: scenario(), script: element.script, tour: address?.slice(1) };
   const figureOf = async (/** @type {Lab} */ from, /** @type {number} */ at) => {
     const frame = from.frame({ frame: at });
