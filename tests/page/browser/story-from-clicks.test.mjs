@@ -56,7 +56,7 @@ eachBrowser('clicks on home become a story in the author’s words', async ({ op
   await assertAccessible(page, '.embed');
 
   await write(page, script.replace(crash, 'table T\nwhen role A is leadr'));
-  await poll(() => page.$eval('.embed > .embed-buttons', (part) => part.textContent)).match(/Line \d+: .*“leader”\?/);
+  await poll(() => page.$eval('.embed > .embed-buttons', (part) => part.textContent)).match(/Line \d+: .*never shows “leadr”/);
   await page.waitForSelector('.embed .main-button:disabled');
 
   const mine = 'Our <b>#1</b> is gone';
@@ -111,9 +111,9 @@ eachBrowser(
   'the page warns of a doubtful table, heads one by its time, and embeds both as written',
   async ({ open }) => {
     const tables = 'table Mine\nwhen crashes c\n\ntable Later\nwhen at 4.321s\n';
-    const page = await run(open, `protocol raft\nnodes a b c\nat 1s crash c\nrun 5s\n${tables}`);
+    const page = await run(open, `protocol raft\nnodes a b c\nat 1s crash c\nat 2s force no_leader at a\nrun 5s\n${tables}`);
     await poll(() => ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.notices').textContent)).match(
-      /Line 6: “crashes c” is not a phrase/,
+      /Line 7: “crashes c” is not a phrase/,
     );
     await untilTable(page, '4.32');
     const script = await openDialog(page);

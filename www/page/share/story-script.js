@@ -117,7 +117,7 @@ async function draftTables(lab, series) {
       headline: headline || `Step ${frame}`,
       text,
       columns,
-      whens: whenLines(lab, frame, caption.columns),
+      whens: whenLines(lab, table, caption.columns),
     };
   });
   return { drafts, count: all.length };

@@ -17,17 +17,19 @@ export const scriptTime = (timeMs) => `${Math.ceil(timeMs) / 1000}s`;
  * The candidates for a step, best first. Actions and conditions come before times, because they still select the
  * right step after an edit of the script. The last one is always right.
  * @param {Lab} lab
- * @param {number} at - the step's frame
+ * @param {{frame: number, timeMs?: number}} table - its time is later than its step's if a deadline expires then
  * @param {string[]} columns - the ids of the columns that its table is about
  */
-export function whenLines(lab, at, columns) {
+export function whenLines(lab, { frame: at, timeMs = 0 }, columns) {
   const frame = lab.frame({ frame: at, since: at - 1, isTextOnly: true });
   const mark = frame.mark ? [`mark ${frame.mark}`] : [];
   const lines = [
+    ...(timeMs > frame.timeMs ? [`at ${scriptTime(timeMs)}`] : []),
     ...(frame.mark === 'failure' ? mark : []),
     ...(frame.isByHand ? [frame.line] : []),
     ...conditionsAt(lab, frame, columns).slice(0, CONDITIONS_MAX),
     ...(frame.mark === 'news' ? [] : mark),
+    ...(at === lab.status().frames ? ['at end'] : []),
     ...(lab.frameAt(frame.timeMs, 'all') === at ? [`at ${scriptTime(frame.timeMs)}`] : []),
     `at frame ${at}`,
   ];
