@@ -449,11 +449,6 @@ export class ConsensusLab extends withProperties(Base) {
     return this.#stage?.shownView() ?? null;
   }
 
-  /** The tables of the cards, for the lab's own page. */
-  get shownSeries() {
-    return this.#stage?.series();
-  }
-
   /** Whether the user has changed the run, so that the scenario and seed alone do not reproduce it. */
   get hasActions() {
     return this.#stage?.hasActions() ?? false;

@@ -61,7 +61,6 @@ export { loadStyle } from './style.js';
  * @property {boolean} isFree - the cluster runs without a scenario
  * @property {() => {tab: import('../view/dom.js').Tab, unit: 'key' | 'all', removed: number[]}} shownView - the
  *   current view, the step unit and the deleted branches
- * @property {() => import('./cards/table-series.js').Series | undefined} series - the tables, if the cards are shown
  * @property {() => boolean} hasActions - the user has changed the run, or it came from a link that may have changes
  * @property {() => Promise<string>} link - the URL fragment for the current frame
  * @property {(attribute: string) => void} configure - applies the current value of an attribute
@@ -146,7 +145,6 @@ export function createStage(host, root, given, opened, signal) {
     },
     shownView: () => ({ tab: shown.tab, unit: shown.unit, removed: [...shown.removed] }),
     isPlaying: playback.isPlaying,
-    series: () => (shown.tab === 'over-time' && shown.series) || undefined,
     hasActions: () => shown.hasActions,
     speed: playback.speed,
   };

@@ -133,7 +133,7 @@ fn find_tables(
         }
         let frame = run.here().position().frame;
         if frame == since {
-            let problem = if time_ms > previous_ms { "comes before the next step" } else { "is not" };
+            let problem = if time_ms > previous_ms { "shows no new step" } else { "is not" };
             return refuse(format!("“{}” {problem} {extent}. Each table needs a later step.", table.when));
         }
         if let Some(shown) = table.shown.iter().find(|shown| arrows.iter().all(|arrow| arrow.line != shown.line)) {

@@ -48,7 +48,7 @@ fn an_error_names_its_line() {
             "table T\nwhen at 4.5s\ntable U\nwhen at 2.5s",
             "Line 11: “at 2.5s” is not after the previous table, which is at 4.5s.",
         ),
-        ("table T\nwhen crash b\ntable U\nwhen at 3001ms", "Line 11: “at 3001ms” comes before the next step after the"),
+        ("table T\nwhen crash b\ntable U\nwhen at 3001ms", "Line 11: “at 3001ms” shows no new step after the"),
         ("table T\nwhen at frame 9999", "Line 9: The moment of this table never comes"),
         ("table T\nwhen term some >= 4", "Line 9: There is no “>=”. Write: term some > 3"),
         ("table T\nwhen term<=4", "Line 9: There is no “<=”. Write: term some < 5"),

@@ -75,7 +75,8 @@ async function linksOfLab(page, base) {
   links.push(...(await linksOf(page)));
 
   // A snippet is pasted into other sites, so its addresses must be whole.
-  const snippet = await linksOf(page, await page.$eval('.embed textarea[readonly]', (field) => field.value));
+  const written = await poll(() => page.$eval('.embed textarea[readonly]', (field) => field.value)).ok();
+  const snippet = await linksOf(page, written);
   const addresses = snippet.map(({ address }) => address.replace(/[?#].*/, ''));
   assert.deepEqual(addresses, [`${base}element.js`, `${base}page/`, `${base}page/`]);
   await page.keyboard.press('Escape');

@@ -1,6 +1,6 @@
-// The embed dialog writes a run as a story, whose words then appear in an embed and in its link.
+// The embed dialog writes a run as a story, whose words then appear in its SVG, in an embed and in its link.
 //
-// Needs: page, raft, step-raft, editor, checker
+// Needs: page, element, raft, step-raft, editor, checker
 
 import assert from 'node:assert/strict';
 import { PAGE, assertAccessible, eachBrowser } from '../../support/browser/harness.mjs';
@@ -18,7 +18,7 @@ const textIn = (page, selector) => page.$eval(selector, ({ value }) => value);
 async function openDialog(page) {
   await page.locator('#share-more').click();
   await page.locator('#share-menu ::-p-text(Embed)').click();
-  await page.waitForSelector('.embed consensus-lab[ready]');
+  await poll(() => textIn(page, SNIPPET)).ok();
   return textIn(page, SCRIPT);
 }
 
@@ -30,7 +30,22 @@ function write(page, script) {
   );
 }
 
-const shownFrames = (page) => ask(page, ({ shownSeries }) => shownSeries.tables.map(({ frame }) => frame));
+/** The frames of the cards of a branch, once they are settled. */
+function shownFrames(page, branch = 0) {
+  const read = (element, wanted) => {
+    const detail = {};
+    element.dispatchEvent(new CustomEvent('lab-scene', { detail }));
+    const series = detail.scene?.shown.series;
+    return (
+      series?.branch === wanted &&
+      !series.isPending &&
+      series.tables.length > 0 &&
+      series.tables.map(({ frame }) => frame)
+    );
+  };
+  return poll(() => ask(page, read, branch)).ok();
+}
+
 const storyFrames = (page) =>
   page.$eval('.embed consensus-lab', ({ lab }) => lab.writtenTables().map(({ frame }) => frame));
 
@@ -38,7 +53,7 @@ async function run(open, script) {
   const page = await open(`${PAGE}#raft/r-vote-once`, LAPTOP);
   await until(page, ({ lab }) => lab);
   await ask(page, (element, text) => Object.assign(element, { script: text }).ready.then(() => {}), script);
-  await until(page, ({ shownSeries }) => shownSeries?.tables.length > 0 && !shownSeries.isPending);
+  await shownFrames(page);
   return page;
 }
 
@@ -56,13 +71,25 @@ eachBrowser('clicks on home become a story in the author’s words', async ({ op
   await assertAccessible(page, '.embed');
 
   await write(page, script.replace(crash, 'table T\nwhen role A is leadr'));
-  await poll(() => page.$eval('.embed > .embed-buttons', (part) => part.textContent)).match(/Line \d+: .*never shows “leadr”/);
+  await poll(() => page.$eval('.embed > .embed-buttons', (part) => part.textContent)).match(
+    /Line \d+: .*never shows “leadr”/,
+  );
   await page.waitForSelector('.embed .main-button:disabled');
 
   const mine = 'Our <b>#1</b> is gone';
   await write(page, script.replace(crash, `table ${mine}\n$1`));
-  const snippet = await poll(() => textIn(page, SNIPPET)).match(/<b>Our &lt;b&gt;#1/);
+  const snippet = await poll(() => textIn(page, SNIPPET)).match(/Our &lt;b&gt;#1/);
   assert.doesNotMatch(snippet, / frames?=/);
+
+  await page.evaluate(() => {
+    URL.createObjectURL = (blob) => {
+      window.saved = blob;
+      return 'about:blank';
+    };
+    HTMLAnchorElement.prototype.click = () => {};
+  });
+  await page.locator('.embed ::-p-text(Save as SVG)').click();
+  await poll(() => page.evaluate(() => window.saved?.text() ?? '')).match(/^<svg[\s\S]*Our &lt;b&gt;#1/);
 
   const host = await open('/tests/data/pages/blank.html', LAPTOP);
   const link = await host.evaluate(async (html) => {
@@ -76,7 +103,7 @@ eachBrowser('clicks on home become a story in the author’s words', async ({ op
 
 eachBrowser('a failure keeps its tables and its verdict, and a branch loses its assertions', async ({ open }) => {
   const page = await open(`${PAGE}#raft/a-s20-same-length`, LAPTOP);
-  await until(page, ({ shownSeries }) => shownSeries?.tables.length > 0 && !shownSeries.isPending);
+  await shownFrames(page);
   const script = await openDialog(page);
   const [frames, shown] = [await storyFrames(page), await shownFrames(page)];
   assert.ok(frames.length > 1 && frames.every((frame) => shown.includes(frame)), script);
@@ -89,7 +116,7 @@ eachBrowser('a failure keeps its tables and its verdict, and a branch loses its 
     await element.act(`crash ${name}`);
     return name;
   });
-  await until(page, ({ shownSeries }) => shownSeries?.branch === 1 && !shownSeries.isPending);
+  await shownFrames(page, 1);
   const branch = await openDialog(page);
   assert.match(branch, new RegExp(`^when +crash ${node}$`, 'm'));
   assert.doesNotMatch(branch, /^(expect|verdict) /m);
@@ -111,7 +138,10 @@ eachBrowser(
   'the page warns of a doubtful table, heads one by its time, and embeds both as written',
   async ({ open }) => {
     const tables = 'table Mine\nwhen crashes c\n\ntable Later\nwhen at 4.321s\n';
-    const page = await run(open, `protocol raft\nnodes a b c\nat 1s crash c\nat 2s force no_leader at a\nrun 5s\n${tables}`);
+    const page = await run(
+      open,
+      `protocol raft\nnodes a b c\nat 1s crash c\nat 2s force no_leader at a\nrun 5s\n${tables}`,
+    );
     await poll(() => ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.notices').textContent)).match(
       /Line 7: “crashes c” is not a phrase/,
     );

@@ -66,7 +66,7 @@ export async function figureOfMoment(element, columns) {
 }
 
 /** What the element shows now. @param {ConsensusLab} element @returns {Promise<Scene>} */
-async function sceneOf(element) {
+export async function sceneOf(element) {
   await element.ready;
   /** @type {import('../../element/input/listen.js').Asked & {scene?: Scene}} */
   const detail = { command: { do: 'redraw' } };

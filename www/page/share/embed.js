@@ -23,11 +23,13 @@ import { h, setAttribute, setText } from '../../view/dom.js';
  * @typedef {object} Offer
  * @property {import('../../engine/messages.js').Lab} lab
  * @property {string} tab - the shown view
- * @property {import('./story-field.js').StoryOffer} story
+ * @property {import('../../element/cards/table-series.js').Series | undefined} series - its tables, if it has cards
  * @property {Omit<Embedded, keyof Figure | 'sentence'>} run
  * @property {(lab: Offer['lab'], frame: number) => Promise<Figure>} figureOf
  * @property {(element: import('../../element.js').ConsensusLab) => Promise<Offer['lab']>} recordAhead
+ * @property {(element: import('../../element.js').ConsensusLab) => Promise<string>} cardsOf - as static HTML
  * @property {(text: string) => Promise<boolean>} copy
+ * @property {(ending: string, blob: Blob) => void} save
  */
 
 /** “Use the main tables” fills in at most this many. */
@@ -161,7 +163,7 @@ export function openMissionEmbed(link, copy) {
 /** An element for the run, which has yet to be given its script. @param {Offer['lab']} lab */
 function previewOf({ setup }) {
   const preview = /** @type {import('../../element.js').ConsensusLab} */ (document.createElement('consensus-lab'));
-  Object.assign(preview, { label: 'Preview', labPage: location.href, pluginCode: ownPlugin(setup) });
+  Object.assign(preview, { hidden: true, label: 'Preview', labPage: location.href, pluginCode: ownPlugin(setup) });
   if (typeof setup.core === 'string' && setup.core) preview.core = setup.core;
   // Keep the page from handling the preview's `lab-open` events.
   preview.addEventListener('lab-open', (event) => event.stopPropagation());
@@ -183,12 +185,50 @@ function onEdit(parts, draw) {
   }
 }
 
+/**
+ * The preview, with the functions that give it a run and return what the snippet needs of that.
+ * @param {Offer} offer
+ * @param {ReturnType<typeof fieldsOf>} fields
+ */
+function createPreview({ lab, run, figureOf, cardsOf, recordAhead }, fields) {
+  const preview = previewOf(lab);
+  /** The script of the story that it has; '' for the run itself. @type {string | undefined} */
+  let shown;
+  const show = (/** @type {string} */ script) => {
+    if (script !== shown) Object.assign(preview, script ? { script } : { script: null, ...sourceOf(run) });
+    shown = script;
+    preview.hidden = false;
+  };
+  async function showSteps() {
+    show('');
+    const isAhead = readStops(fields['Only these steps'].value).some((at) => at > lab.status().frames);
+    const source = isAhead ? await recordAhead(preview) : lab;
+    const { frame, frames } = stepsOf(fields, source.status());
+    const figure = await figureOf(source, frame);
+    setAttribute(preview, 'frames', frames || null);
+    if (!run.tour) setAttribute(preview, 'frame', frame);
+    return { ...figure, frames, sentence: headlineAt(source, frame) };
+  }
+  /** @param {string} script */
+  async function showStory(script) {
+    for (const name of ['frame', 'frames']) preview.removeAttribute(name);
+    show(script);
+    // This opens it even if it is scrolled out of view.
+    await preview.pause();
+    const { title } = (await preview.ready).setup;
+    // A long recording does not fit into a link.
+    const link = await preview.toURL().catch(() => location.href.replace(/#.*$/, ''));
+    return { script, scenario: '', frames: '', title, sentence: '', link, table: await cardsOf(preview) };
+  }
+  return { preview, showSteps, showStory };
+}
+
 /** @param {Offer} offer */
 export async function openEmbed(offer) {
-  const { lab, run, figureOf, recordAhead, copy } = offer;
+  const { lab, run, recordAhead, copy } = offer;
   const fields = fieldsOf(offer);
   const frames = fields['Only these steps'];
-  const preview = previewOf(lab);
+  const { preview, showSteps, showStory } = createPreview(offer, fields);
   const core = typeof lab.setup.core === 'string' ? lab.setup.core : '';
   const own = ownPlugin(lab.setup);
   // A wasm plug-in does not fit into a snippet, so its file goes next to the page.
@@ -199,49 +239,36 @@ export async function openEmbed(offer) {
   const offered = Object.entries(fields).filter(([, { name }]) => !(run.tour && name.startsWith('frame')));
   const labels = offered.map(([text, field]) => h('label', {}, h('span', { text }), field));
   const choices = h('div', { class: 'embed-choices' }, ...labels, run.tour ? null : suggest);
-  const story = run.tour || showsTrace(lab) ? null : createStoryField(lab, offer.story);
-  /** The script of the story in the preview; '' while that has the run itself. @type {string | undefined} */
-  let previewed;
-  const showInPreview = (/** @type {string} */ script) => {
-    if (script !== previewed) Object.assign(preview, script ? { script } : { script: null, ...sourceOf(run) });
-    previewed = script;
+  const untilPreviewed = async () => {
+    await drawn;
+    if (take.disabled) throw new Error('Correct the script first.');
+    return preview;
   };
-  const momentFigure = async () => {
-    showInPreview('');
-    const isAhead = readStops(frames.value).some((at) => at > lab.status().frames);
-    const source = isAhead ? await recordAhead(preview) : lab;
-    const steps = stepsOf(fields, source.status());
-    return { ...steps, sentence: headlineAt(source, steps.frame), ...(await figureOf(source, steps.frame)) };
-  };
+  const story = run.tour || showsTrace(lab) ? null : createStoryField(offer, untilPreviewed);
+  const chosenStory = () => (fields.View.value === 'over-time' ? story : null);
   const drawNow = async () => {
     // The full lab sizes itself.
     fields.Height.disabled = fields.Controls.value === 'full';
     // With `frames`, the element opens at the first one.
     fields['Opens at'].disabled = frames.value.trim() !== '';
-    const isStory = story !== null && fields.View.value === 'over-time';
+    const told = chosenStory();
     for (const part of [fields['Opens at'].parentElement, frames.parentElement, suggest])
-      part?.toggleAttribute('hidden', isStory);
-    story?.part.toggleAttribute('hidden', !isStory);
+      part?.toggleAttribute('hidden', told !== null);
+    story?.part.toggleAttribute('hidden', told === null);
+    const { style, ...look } = lookOf(fields);
+    for (const [name, value] of Object.entries(look)) setAttribute(preview, name, value || null);
+    preview.style.cssText = style;
     let message = '';
     try {
-      const told = isStory ? await story.read() : null;
-      const figure = told ? { ...told, scenario: '', frame: undefined, frames: '' } : await momentFigure();
-      const { style, ...rest } = lookOf(fields);
-      const look = { frames: figure.frames, ...rest };
-      snippet.value = toEmbed({ ...run, js: own?.js, ...figure }, { core, plugin, ...look, style });
-      for (const [name, value] of Object.entries(look)) setAttribute(preview, name, value || null);
-      if (!run.tour) setAttribute(preview, 'frame', figure.frame);
-      if (told) showInPreview(told.script);
-      preview.style.cssText = style;
+      const { frames: steps, ...figure } = told ? await showStory(await told.read()) : await showSteps();
+      snippet.value = toEmbed({ ...run, js: own?.js, ...figure }, { core, plugin, frames: steps, ...look, style });
     } catch (error) {
       const line = diagnosticOf(error)?.line;
       message = `${line ? `Line ${line}: ` : ''}${messageOf(error)}`;
     }
     setText(statusLine, message);
-    setAttribute(frames, 'aria-invalid', message !== '' && !isStory);
-    if (story) setAttribute(story.field, 'aria-invalid', message !== '' && isStory);
+    setAttribute(told?.field ?? frames, 'aria-invalid', message !== '');
     take.disabled = message !== '';
-    preview.hidden = previewed === undefined;
   };
   let drawn = Promise.resolve();
   const draw = () => {
@@ -257,7 +284,9 @@ export async function openEmbed(offer) {
       .then(drawNow)
       .catch((error) => setText(statusLine, messageOf(error)));
   });
-  await drawNow();
+  // A story's snippet has the cards of the preview, which opens only in the document.
+  if (chosenStory()) draw();
+  else await drawNow();
   showDialog(
     run.tour ? 'Embed this lesson' : 'Embed this run',
     choices,

@@ -11,7 +11,7 @@ import { toSlides } from '../../text/slides.js';
 import { cellsOf } from '../../text/tables.js';
 import { fetchCss } from '../../view/css.js';
 import { h } from '../../view/dom.js';
-import { figureOfMoment, figureOfRun } from './cards.js';
+import { figureOfMoment, figureOfRun, sceneOf } from './cards.js';
 import { openEmbed, openMissionEmbed } from './embed.js';
 import { DIAGRAM, csvOf, jsonLinesOf, keyMomentsOf, mermaidOf, shiVizOf } from './export-run.js';
 import { fillSlides } from './slides.js';
@@ -136,27 +136,28 @@ async function embed({ shown, scenario, copy }) {
   await element.pause();
   const lab = await element.ready;
   const address = element.hasAttribute('data-story') ? undefined : element.dataset['address'];
-  const link = address ? new URL(address, location.href).href : await element.toURL();
-  if (address && element.querySelector(':scope > .mission')) return openMissionEmbed(link, copy);
+  const link = async () => (address ? new URL(address, location.href).href : element.toURL());
+  if (address && element.querySelector(':scope > .mission')) return openMissionEmbed(await link(), copy);
   const source = new URL('../element.js', location.href).href;
   const run = { title: lab.setup.title, source, scenario: scenario(), script: element.script, tour: address?.slice(1) };
   const figureOf = async (/** @type {Lab} */ from, /** @type {number} */ at) => {
     const frame = from.frame({ frame: at });
     const table = await toHtml(cellsOf(from.setup, frame, columnsOf(from, [frame])));
     const fingerprint = /** @type {JournalledLab} */ (from).fingerprints.at(frame.branch, frame.frame);
-    return { frame: at, table, link: address ? link : await linkAt(link, { frame: at, fingerprint }) };
+    return { frame: at, table, link: address ? await link() : await linkAt(await link(), { frame: at, fingerprint }) };
   };
-  /** @type {import('./story-field.js').StoryOffer} */
-  const story = {
-    series: element.shownSeries,
-    tableOf(from, { frame: at, columns }) {
-      const frame = from.frame({ frame: at });
-      const named = columns.map((id) => from.setup.columns.findIndex((column) => column.id === id));
-      return toHtml(cellsOf(from.setup, frame, named.length > 0 ? named : columnsOf(from, [frame])));
-    },
+  const { tab, series } = (await sceneOf(element)).shown;
+  await openEmbed({
+    lab,
+    tab,
+    series: (tab === 'over-time' && series) || undefined,
+    run,
+    figureOf,
+    cardsOf: (preview) => html(preview, figureOfRun),
+    recordAhead,
+    copy,
     save: (ending, blob) => save(fileName(element, ending), blob),
-  };
-  await openEmbed({ lab, tab: element.shownView?.tab ?? 'state', run, story, figureOf, recordAhead, copy });
+  });
 }
 
 /** Draws the shown moment as SVG. @typedef {(element: ConsensusLab, address: string) => Promise<string>} Draw */

@@ -1,24 +1,18 @@
 /**
- * The embed dialog's field with the script of a story, and the buttons that save it.
+ * The embed dialog's field with the script of a story, and the buttons that save the story.
  */
 
 import { messageOf } from '../../run/open.js';
-import { captureLink } from '../../run/saved/capture-link.js';
 import { warningsOf } from '../../run/time/written-tables.js';
-import { escaped } from '../../text/tables.js';
 import { h, setText } from '../../view/dom.js';
-import { playStory, withLab, writeStory } from './story-script.js';
+import { cardsSvg } from './cards.js';
+import { withLab, writeStory } from './story-script.js';
 
-/** @typedef {import('../../engine/messages.js').Lab} Lab */
 /**
- * @typedef {object} StoryOffer
- * @property {import('../../element/cards/table-series.js').Series | undefined} series - the tables on the screen
- * @property {(lab: Lab, table: import('../../engine/shapes.js').WrittenTable) => Promise<string>} tableOf - as HTML
- * @property {(ending: string, blob: Blob) => void} save
+ * @param {Pick<import('./embed.js').Offer, 'lab' | 'series' | 'save'>} offer
+ * @param {() => Promise<import('../../element.js').ConsensusLab>} untilPreviewed - rejects if the script is invalid
  */
-
-/** @param {Lab} lab - the shown one @param {StoryOffer} offer */
-export function createStoryField(lab, { series, tableOf, save }) {
+export function createStoryField({ lab, series, save }, untilPreviewed) {
   const field = h('textarea', { name: 'script', rows: 10, spellcheck: 'false' });
   const remarks = h('p', { role: 'status' });
   /** @param {string} text @param {string} ending @param {string} type @param {() => Promise<string> | string} make */
@@ -42,35 +36,25 @@ export function createStoryField(lab, { series, tableOf, save }) {
       'p',
       { class: 'embed-buttons' },
       saver('Save the script', 'txt', 'text/plain', () => field.value),
+      saver('Save as SVG', 'svg', 'image/svg+xml', async () => cardsSvg(await untilPreviewed())),
     ),
   );
   /** Says which tables are left out; undefined until the script is written. @type {string | undefined} */
   let note;
 
-  /** What a snippet needs of the story in the field. Rejects if its script is invalid. */
+  /** The script in the field, which the first call writes. Rejects unless it is a valid story. */
   async function read() {
     if (note === undefined) {
-      const story = await writeStory(lab, series);
+      setText(remarks, 'Writing the tables …');
+      const story = await writeStory(lab, series).finally(() => setText(remarks, ''));
       field.value = story.script;
       note = story.note;
     }
     const script = field.value;
-    return withLab(lab, script, async (own) => {
-      const tables = await playStory(own);
-      setText(remarks, [note, ...warningsOf(tables)].join(' ').trim());
-      const parts = tables.map(
-        async (table) => `<p><b>${escaped(table.headline)}</b> ${escaped(table.text)}</p>${await tableOf(own, table)}`,
-      );
-      const table = (await Promise.all(parts)).join('\n    ');
-      const fragment = await captureLink(own, { unit: 'key', isFree: false, tab: 'over-time', hasActions: false });
-      return {
-        script,
-        table,
-        title: own.setup.title,
-        sentence: '',
-        link: location.href.replace(/#.*$/, '') + fragment,
-      };
-    });
+    const tables = await withLab(lab, script, (own) => own.writtenTables?.() ?? []);
+    if (tables.length === 0) throw new Error('A story needs a table, such as “table The end” and “when at end”.');
+    setText(remarks, [note, ...warningsOf(tables)].join(' ').trim());
+    return script;
   }
 
   return { part, field, read };

@@ -8,13 +8,11 @@
 import { lineOf, linesWithout, textOf } from '../../engine/script.js';
 import { diagnosticOf, loadEngine } from '../../run/open.js';
 import { branchScript } from '../../run/saved/capture-link.js';
-import { runTo, withJournal } from '../../run/saved/journal.js';
 import { tablesToEnd } from '../../run/time/tables.js';
 import { withDescription } from '../../text/about.js';
 import { scriptTime, whenLines } from './when-lines.js';
 
 /** @typedef {import('../../engine/messages.js').Lab} Lab */
-/** @typedef {import('../../run/saved/journal.js').JournalledLab} JournalledLab */
 /** @typedef {import('../../element/cards/table-series.js').Series} Series */
 /** @typedef {import('../../element/cards/table-series.js').Table} Table */
 /**
@@ -34,13 +32,13 @@ const TOLD_COLUMNS = 5;
  * @template T
  * @param {Pick<Lab, 'setup'>} like
  * @param {string} script
- * @param {(lab: JournalledLab) => T | Promise<T>} use
+ * @param {(lab: Lab) => T | Promise<T>} use
  */
 export async function withLab({ setup }, script, use) {
   const { openLab } = await loadEngine();
   const lab = await openLab(script, { engine: 'in-page', ...(setup.core ? { core: setup.core } : {}) });
   try {
-    return await use(withJournal(lab));
+    return await use(lab);
   } finally {
     lab.dispose();
   }
@@ -167,18 +165,4 @@ async function settleWhens(lab, drafts, scriptOf) {
       if (whens.length === 0) throw new Error(`No “when” line selects step ${frame}, so this run has no story.`);
     }
   }
-}
-
-/**
- * Plays a story up to its last table, and goes to its first.
- * @param {Lab} lab - a temporary one
- * @throws {Error} if it has no tables, or the moment of one never comes
- */
-export async function playStory(lab) {
-  const tables = lab.writtenTables?.() ?? [];
-  const [first, last] = [tables[0], tables.at(-1)];
-  if (!first || !last) throw new Error('A story needs a table, such as “table The end” and “when at end”.');
-  await runTo(lab, last.frame, new AbortController().signal);
-  lab.seek(first.frame);
-  return tables;
 }
