@@ -43,7 +43,9 @@ pub fn written(lab: &mut dyn Lab, end_ms: u64, start_frame: usize, layout: &Layo
         let shown: Vec<Candidate<'_>> = chosen.as_ref().unwrap_or(&own).iter().map(candidate).collect();
         let badge = card.badge.as_ref().map(|badge| format!("  {}", badge.text)).unwrap_or_default();
         text += &screen.paragraph(&format!("{}  {}{badge}", frame_label(card.frame, start_frame), card.when));
-        text.extend([card.headline.as_str()].into_iter().chain(card.paragraphs()).map(|line| screen.paragraph(line)));
+        text.extend(
+            [card.headline.as_str()].into_iter().chain(card.paragraphs_and_notes()).map(|line| screen.paragraph(line)),
+        );
         text.extend(card.faults().iter().map(|fault| screen.paragraph(&format!("{fault}."))));
         text += &state_table(&rows, &Vec::from_iter(&shown), screen);
         let lines = [card.messages_line(), card.requests_line()];

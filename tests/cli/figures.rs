@@ -201,7 +201,7 @@ fn lint_spares_the_lines_that_a_table_needs() {
 }
 
 const SPLIT: &str = "protocol raft\nnodes east west north\nat 1s force no_leader at east\nat 3s write x=1 to east\n\
-    at 4s disk west 9ms\nat 5s partition east north | west\nat 5.2s cut north -> east\nrun 6s\n\
+    at 4s disk latency=9ms\nat 5s partition east north | west\nat 5.2s cut north -> east\nrun 6s\n\
     table The network splits\nwhen cut north -> east\ncolumns term role\ntext 1. West is alone.\n";
 
 #[test]
@@ -210,7 +210,7 @@ fn every_form_has_the_same_table_with_its_faults_and_the_words_of_its_author() {
         let output = call_with(&[args, &["-"]].concat(), SPLIT);
         assert_passes(&output);
         let text = out(&output).replace('\\', "");
-        let faults = ["Partition: east, north | west.", "Link cut: north → east.", "In effect: disk west 9ms."];
+        let faults = ["Partition: east, north | west.", "Link cut: north → east.", "In effect: disk latency=9ms."];
         for words in faults.iter().chain(&["The network splits", "1. West is alone.", "x=1 ✓ stored"]) {
             assert!(text.contains(words), "{words}: {text}");
         }

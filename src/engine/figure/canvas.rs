@@ -21,6 +21,7 @@ pub(super) const GOLD: &str = "#ffcb3d";
 
 pub(super) const WHITE: &str = " fill=\"#fff\"";
 pub(super) const MUTED: &str = " opacity=\".72\"";
+pub(super) const STRUCK: &str = " text-decoration=\"line-through\" fill-opacity=\".66\"";
 pub(super) const MIDDLE: &str = " text-anchor=\"middle\"";
 pub(super) const END: &str = " text-anchor=\"end\"";
 pub(super) const HAIRLINE: &str = " stroke=\"currentColor\" opacity=\".15\"";
@@ -108,9 +109,21 @@ pub(super) struct Canvas(pub String);
 impl Canvas {
     /// One line of text, whose middle is at the height of `place`.
     pub fn text(&mut self, place: Point, font: Font, look: &str, content: &str) {
-        if content.is_empty() {
-            return;
+        if !content.is_empty() {
+            self.markup(place, font, look, &escape_html(content));
         }
+    }
+
+    /// One line in which some words are struck out.
+    pub fn text_with_struck(&mut self, place: Point, font: Font, content: &str, is_struck: impl Fn(&str) -> bool) {
+        let words = content.split(' ').map(|word| match is_struck(word) {
+            true => format!("<tspan{STRUCK}>{}</tspan>", escape_html(word)),
+            false => escape_html(word),
+        });
+        self.markup(place, font, "", &Vec::from_iter(words).join(" "));
+    }
+
+    fn markup(&mut self, place: Point, font: Font, look: &str, markup: &str) {
         let _ = write!(self.0, "<text x=\"{}\" y=\"{}\"", tenths(place.x), tenths(place.y + 0.35 * font.size));
         if font.size != USUAL_SIZE {
             let _ = write!(self.0, " font-size=\"{}\"", tenths(font.size));
@@ -121,7 +134,7 @@ impl Canvas {
         if font.is_serif {
             let _ = write!(self.0, " font-family=\"{SERIF}\"");
         }
-        let _ = write!(self.0, "{look}>{}</text>", escape_html(content).replace('\n', " "));
+        let _ = write!(self.0, "{look}>{}</text>", markup.replace('\n', " "));
     }
 
     /// Wraps a text below `corner`, and returns its height.

@@ -128,6 +128,9 @@ impl Sheet {
         for text in card.paragraphs() {
             height += 4.0 + part.paragraph(at(INSET, height + 4.0), room, TEXT, " opacity=\".82\"", text);
         }
+        for note in &card.notes {
+            height += 4.0 + part.paragraph(at(INSET, height + 4.0), room, LINE, MUTED, note);
+        }
         self.add((part, height + INSET));
     }
 }

@@ -146,6 +146,9 @@ impl<'c> Cards<'c> {
                 let _ =
                     write!(out, "<p class=\"lab-sentence\" style=\"margin:.25em .8em 0\">{}</p>", escape_line(text));
             }
+            for note in &card.notes {
+                let _ = write!(out, "<p style=\"margin:.25em .8em 0\"><small>{}</small></p>", escape_line(note));
+            }
             let table = table(card, grid).html(&self.head(index).join(" · ")).replace('\n', "&#10;");
             let drawn = escape_line(&sentences([card.faults_line(), card.messages_line(), card.requests_line()]));
             let _ = writeln!(out, "<div class=\"lab-data\" style=\"{UNSEEN_STYLE}\">{table}{drawn}</div></div>");
@@ -175,7 +178,7 @@ impl<'c> Cards<'c> {
             let head = self.head(index).into_iter().map(|part| format!("*{}*", escape_markdown(part)));
             let headline = Some(format!("**{headline}**")).filter(|_| !headline.is_empty());
             blocks.push(Vec::from_iter(headline.into_iter().chain(head)).join(" · "));
-            blocks.extend(card.paragraphs().map(markdown_paragraph));
+            blocks.extend(card.paragraphs_and_notes().map(markdown_paragraph));
             blocks.push(table(card, &grid).markdown().trim_end().to_owned());
             let lines = [card.faults_line(), card.messages_line(), card.requests_line()];
             let lines = lines.iter().filter(|line| !line.is_empty()).map(|line| format!("- {}", escape_markdown(line)));
@@ -264,7 +267,7 @@ impl<'c> Cards<'c> {
         let mut parts = Vec::new();
         for (index, (card, grid)) in self.cards.iter().zip(grids).enumerate() {
             parts.extend([self.head(index).join(", "), card.headline.clone()]);
-            parts.extend(card.paragraphs().map(str::to_owned));
+            parts.extend(card.paragraphs_and_notes().map(str::to_owned));
             parts.extend([card.faults_line(), card.messages_line(), card.requests_line()]);
             for node in &card.rows {
                 let cells = grid.shown().into_iter().filter_map(|column| {

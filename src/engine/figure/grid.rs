@@ -1,6 +1,6 @@
 //! The table of a card: which of its columns fit, how wide each is, and how it is drawn.
 
-use super::canvas::{CHANGED, Canvas, HAIRLINE, MUTED, USUAL_SIZE, VIOLATED, area, at};
+use super::canvas::{CHANGED, Canvas, HAIRLINE, MUTED, STRUCK, USUAL_SIZE, VIOLATED, area, at};
 use super::cast::{Cast, sides_of};
 use super::log::{Log, shown_indices};
 use super::svg::FAILED;
@@ -20,6 +20,7 @@ const NAME_WIDTH_MAX: f64 = 120.0;
 const TEXT_USUAL: f64 = 130.0;
 /// A text is wrapped down to this width, or to that of its longest word, before the card grows.
 const TEXT_LEAST: f64 = 60.0;
+const LOG_AMPLE: f64 = 600.0;
 const LOG_USUAL: f64 = 230.0;
 const LOG_LEAST: f64 = 120.0;
 /// The last of so many lines of a cell says how many more there are.
@@ -47,7 +48,7 @@ impl<'c> Grid<'c> {
     /// A table with all the columns that the card may show.
     pub fn new(card: &'c TableCard, cast: &'c Cast) -> Self {
         let name_width =
-            LEFT + cast.names().map(|name| NAME.width(name)).fold(0.0, f64::max).min(NAME_WIDTH_MAX).ceil();
+            LEFT + PADDING + cast.names().map(|name| NAME.width(name)).fold(0.0, f64::max).min(NAME_WIDTH_MAX).ceil();
         let mut grid = Self { card, cast, name_width, columns: Vec::new() };
         let known = card.shown.iter().filter(|shown| shown.index < card.columns.len());
         grid.columns = known.map(|shown| grid.measure(*shown)).collect();
@@ -74,6 +75,7 @@ impl<'c> Grid<'c> {
         if let Some(log) = &log {
             usual = usual.max(log.usual_width().min(LOG_USUAL));
             least = least.max(usual.min(LOG_LEAST));
+            ample = ample.max(log.whole_width().min(LOG_AMPLE));
         } else {
             for (node, cell) in self.cells(shown.index) {
                 let Wordings { change, whole, brief } = self.wordings(&column.kind, node, cell);
@@ -83,11 +85,13 @@ impl<'c> Grid<'c> {
                 ample = ample.max(CELL.width(&change)).max(CELL.width(&whole));
             }
         }
+        ample = ample.max(HEADING.width(&column.title));
         let [least, usual, ample] = [least, usual.max(least), ample].map(|width| (width + 2.0 * PADDING).ceil());
         Column { shown, log, least, usual, ample, width: least }
     }
 
     fn wordings(&self, kind: &str, node: &CardNode, cell: &CardCell) -> Wordings {
+        let removed = self.removed(kind, node, cell);
         let whole = match (kind, &cell.drawing) {
             ("role", _) if node.is_down() => node.status.clone(),
             ("role", _) => cell.values.first().unwrap_or(&cell.text).clone(),
@@ -95,14 +99,17 @@ impl<'c> Grid<'c> {
                 format!("{} of {} needed", it.granted.len(), it.quorum)
             }
             ("tally", Some(it)) => format!("{} ✓", it.granted.len()),
+            ("nodes", _) if !removed.is_empty() => {
+                Vec::from_iter(cell.values.iter().map(String::as_str).chain(removed)).join(" ")
+            }
             ("bytes", Some(it)) => format!("{} {}", it.peer, it.label),
             _ if cell.text.is_empty() && !node.is_down() => "–".to_owned(),
             _ => cell.text.clone(),
         };
         let was = cell.was.as_deref().filter(|was| !["", "–", &cell.text].contains(was) && !whole.is_empty());
         let change = match was {
-            Some(was) if ["term", "node"].contains(&kind) => format!("{was}→{whole}"),
-            Some(was) if ["text", "nodes"].contains(&kind) => format!("{was} → {whole}"),
+            Some(was) if ["term", "node"].contains(&kind) && whole != "–" => format!("{was}→{whole}"),
+            Some(was) if ["text", "term", "node"].contains(&kind) => format!("{was} → {whole}"),
             _ => whole.clone(),
         };
         let brief = match kind {
@@ -110,6 +117,13 @@ impl<'c> Grid<'c> {
             _ => whole.clone(),
         };
         Wordings { change, whole, brief }
+    }
+
+    /// The nodes that a set has just lost. They are struck out after those that it has.
+    fn removed<'w>(&self, kind: &str, node: &CardNode, cell: &'w CardCell) -> Vec<&'w str> {
+        let was = cell.was.as_deref().filter(|_| kind == "nodes" && !node.is_down()).unwrap_or_default();
+        let is_gone = |name: &&str| self.card.row_of(name).is_some() && cell.values.iter().all(|now| now != name);
+        was.split(' ').filter(is_gone).collect()
     }
 
     /// The least and the usual width of the table with the columns that it has to show.
@@ -136,10 +150,11 @@ impl<'c> Grid<'c> {
         }
         self.columns.retain(|column| !left_out.contains(&column.shown));
         let room = width - self.name_width - RIGHT;
+        // The names of nodes can be abbreviated, so their columns come second.
+        let card = self.card;
+        let has_names = |column: &Column<'_>| card.columns[column.shown.index].kind == "node";
+        self.grow(room, |column| if has_names(column) { column.least } else { column.usual });
         self.grow(room, |column| column.usual);
-        if self.columns.iter().any(|column| column.log.is_some()) {
-            self.grow(room, |column| if column.log.is_some() { room } else { column.usual });
-        }
         self.grow(room, |column| column.ample);
         self.grow(room, |column| column.width + 3.0 * PADDING);
     }
@@ -179,7 +194,7 @@ impl<'c> Grid<'c> {
             for (place, node) in side.iter().map(|row| &self.card.rows[*row]).enumerate() {
                 let divide = " stroke=\"currentColor\" stroke-width=\"1.8\" stroke-dasharray=\"6 4\" opacity=\".8\"";
                 canvas.path(&[at(0.0, top), at(width, top)], if number > 0 && place == 0 { divide } else { HAIRLINE });
-                let look = if node.is_down() { " text-decoration=\"line-through\" opacity=\".72\"" } else { "" };
+                let look = if node.is_down() { STRUCK } else { "" };
                 let corner = at(LEFT, top + ROW_PADDING);
                 let mut height = canvas.paragraph(corner, self.name_width - LEFT, NAME, look, &node.name);
                 for (column, (left, places)) in self.columns.iter().zip(&plans) {
@@ -195,8 +210,12 @@ impl<'c> Grid<'c> {
                         canvas.rect(frame, 6.0, CHANGED);
                     }
                     let start = at(left + PADDING, top + ROW_PADDING + CELL.line_height() / 2.0);
+                    let removed = self.removed(&self.card.columns[column.shown.index].kind, node, cell);
+                    let is_struck =
+                        |word: &str| removed.iter().any(|name| *name == word || self.cast.label(name) == word);
                     for (down, line) in lines.iter().enumerate() {
-                        canvas.text(at(start.x, start.y + down as f64 * CELL.line_height()), CELL, "", line);
+                        let place = at(start.x, start.y + down as f64 * CELL.line_height());
+                        canvas.text_with_struck(place, CELL, line, is_struck);
                     }
                     if let Some(log) = log {
                         log.draw(&mut canvas, cell, places, start);

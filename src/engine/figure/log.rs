@@ -77,6 +77,11 @@ impl<'c> Log<'c> {
         total(&self.places(&wanted.map(|index| (*index, self.width_at(*index))).collect()))
     }
 
+    /// The width that shows all indices.
+    pub fn whole_width(&self) -> f64 {
+        GAP_WIDTH + self.entries.keys().map(|index| self.width_at(*index)).sum::<f64>()
+    }
+
     fn has_terms(&self, index: u64) -> bool {
         self.entries.get(&index).is_some_and(|all| all.iter().any(|entry| entry.term != all[0].term))
     }

@@ -36,7 +36,7 @@ impl Ring {
     /// the space above and below the nodes.
     pub fn new(count: usize, slots: usize, sides: &[Vec<usize>], size: Point, margin: f64) -> Self {
         let span_y = size.y - 2.0 * (RADIUS_MAX + margin);
-        let span_x = (size.x - 2.0 * (RADIUS_MAX + 24.0)).min(span_y.max(80.0) * ASPECT_MAX);
+        let span_x = (size.x - 2.0 * (RADIUS_MAX + 24.0)).min(span_y.max(100.0) * ASPECT_MAX);
         let scaled =
             |unit: Point| at((size.x / 2.0 + unit.x * span_x).round(), (size.y / 2.0 + unit.y * span_y).round());
         let ring: Vec<Point> = unit_ring(slots.max(count)).into_iter().map(scaled).collect();

@@ -22,6 +22,8 @@ const MESSAGE_WIDTH_MAX: f64 = 170.0;
 /// Where a message's label may be: so far along its arrow, and so many label heights beside it.
 const MESSAGE_SHARES: [f64; 7] = [0.5, 0.38, 0.62, 0.27, 0.73, 0.16, 0.84];
 const MESSAGE_OFFSETS: [f64; 5] = [0.0, 0.7, -0.7, 1.3, -1.3];
+/// With more messages, labels would hide the arrows, so they are all listed below the picture.
+const LABELLED_MAX: usize = 16;
 const CROSS_RADIUS: f64 = 8.0;
 /// With more cuts, only their crosses are drawn.
 const CUT_LINES_MAX: usize = 60;
@@ -55,7 +57,7 @@ pub(super) fn draw(card: &TableCard, cast: &Cast, width: f64, has_roles: bool) -
     }
     let is_abbreviated = cast.names().any(|name| name_size(name, RADIUS_MAX) < NAME_SIZE_MIN);
     let lines = if cast.slots > CAPTIONED_MAX { 0 } else { u8::from(is_abbreviated) + u8::from(has_roles) };
-    let margin = 11.0 + f64::from(lines) * SMALL.line_height();
+    let margin = 12.0 + f64::from(lines) * SMALL.line_height();
     let span = match cast.slots {
         0..=2 => 56.0,
         3 => 104.0,
@@ -69,12 +71,13 @@ pub(super) fn draw(card: &TableCard, cast: &Cast, width: f64, has_roles: bool) -
     let taken = ring.places.iter().map(|place| Area::around(*place, reach, reach)).collect();
     let mut painter = Painter { card, cast, sides: &sides, ring, size, canvas: Canvas::default(), taken };
     painter.ground();
-    painter.broken_links();
+    let signs = painter.broken_links();
     if lines > 0 {
         painter.captions(is_abbreviated, has_roles);
     }
     painter.counts();
     let unlabelled = painter.arrows();
+    painter.canvas.0 += &signs.0;
     painter.nodes();
     let mut canvas = painter.canvas;
     let list = messages_in_words(&unlabelled);
@@ -93,6 +96,11 @@ impl<'c> Painter<'c> {
         let (from, to) = (self.ring.places[from], self.ring.places[to]);
         let reach = (self.ring.radius + gap).min(0.45 * from.distance(to));
         [from.moved(from.heading(to), reach), to.moved(to.heading(from), reach)]
+    }
+
+    /// The upper left corner of a disc for -1, and the upper right for 1.
+    fn badge_centre(&self, place: Point, side: f64) -> Point {
+        at(place.x + side * 0.9 * self.ring.radius, place.y - 0.8 * self.ring.radius)
     }
 
     fn ground(&mut self) {
@@ -123,8 +131,8 @@ impl<'c> Painter<'c> {
     }
 
     /// A broken link is dashed, and has a cross or its share of losses. If only one direction is broken, an arrow from the
-    /// sender runs into that sign.
-    fn broken_links(&mut self) {
+    /// sender runs into that sign. Returns the signs, which go on top of the messages.
+    fn broken_links(&mut self) -> Canvas {
         let links = self.card.broken_links();
         let radius = CROSS_RADIUS.min(self.ring.radius);
         let mut crosses = Canvas::default();
@@ -155,7 +163,7 @@ impl<'c> Painter<'c> {
             }
             self.taken.push(sign);
         }
-        self.canvas.0 += &crosses.0;
+        crosses
     }
 
     /// Writes whole names and roles outside the ring.
@@ -167,7 +175,7 @@ impl<'c> Painter<'c> {
             let room = beside.map(|other| (other.x - place.x).abs()).fold(150.0, f64::min) - 6.0;
             let name = if has_names && node.name != self.cast.label(&node.name) { node.name.as_str() } else { "" };
             let role = if has_roles { role_and_term(self.card, node) } else { String::new() };
-            let mut y = place.y + (self.ring.radius + 10.0) * if is_above { -1.0 } else { 1.0 };
+            let mut y = place.y + if is_above { -self.ring.radius - 12.0 } else { self.ring.radius + 10.0 };
             for line in [name, &role].into_iter().filter(|line| !line.is_empty()) {
                 let line = SMALL.shorten(line, room);
                 let width = SMALL.width(&line);
@@ -211,7 +219,8 @@ impl<'c> Painter<'c> {
             }
             let text =
                 if copies.len() > 1 { format!("{} ×{}", arrow.label, copies.len()) } else { arrow.label.clone() };
-            let Some(place) = self.label_area(MESSAGE.width(&text) + 10.0, start, end) else {
+            let place = self.label_area(MESSAGE.width(&text) + 10.0, start, end);
+            let Some(place) = place.filter(|_| all.len() <= LABELLED_MAX) else {
                 unlabelled.extend(copies);
                 continue;
             };
@@ -231,7 +240,14 @@ impl<'c> Painter<'c> {
         let aside = if has_reply { 0.55 * self.ring.radius } else { 0.0 };
         let [start, end] = [start, end].map(|point| point.moved(start.heading(end).turned(), aside));
         let look = format!(" stroke=\"{colour}\" stroke-width=\"1.6\"");
-        let tip = if arrow.is_lost { start.towards(end, 0.85) } else { end };
+        let badge = badge_of(&self.card.rows[arrow.to]).map(|_| self.badge_centre(self.ring.places[arrow.to], -1.0));
+        let tip = match badge {
+            _ if arrow.is_lost => start.towards(end, 0.85),
+            Some(badge) if badge.distance(end) < 0.6 * self.ring.radius => {
+                end.moved(start.heading(end), -0.6 * self.ring.radius)
+            }
+            _ => end,
+        };
         let neck = tip.moved(start.heading(end), -4.0);
         let shade = if arrow.is_lost { " stroke-dasharray=\"4 3\"" } else { " opacity=\".7\"" };
         self.canvas.path(&[start, neck], &format!("{look}{shade}"));
@@ -278,26 +294,32 @@ impl<'c> Painter<'c> {
                 self.canvas.text(*place, Font::bold(size), &format!("{MIDDLE}{ink}"), text);
             }
             let badge_radius = (0.48 * radius).max(4.5);
-            let corner = |side: f64| at(place.x + side * 0.9 * radius, place.y - 0.8 * radius);
             if self.card.is_failed(node) {
                 self.canvas.circle(
                     *place,
                     radius + 2.0,
                     &format!(" fill=\"none\" stroke=\"{FAILED}\" stroke-width=\"2.5\""),
                 );
-                self.canvas.cross(corner(1.0), badge_radius, FAILED);
+                self.canvas.cross(self.badge_centre(*place, 1.0), badge_radius, FAILED);
             }
-            let (shape, colour) = match (node.status.as_str(), node.role().map_or("", |(_, tone)| tone)) {
-                ("crashed", _) => (BOLT, "#fff"),
-                ("left", _) => (EXIT, "#fff"),
-                ("paused", _) => (PAUSE, "#fff"),
-                (_, "leader") => (CROWN, GOLD),
-                (_, "candidate") => (FLAG, "#fff"),
-                (_, "joining") => (HOURGLASS, "#fff"),
-                _ => continue,
-            };
-            self.canvas.badge(corner(-1.0), badge_radius, INK, shape, &format!(" fill=\"{colour}\""));
+            if let Some((shape, colour)) = badge_of(node) {
+                let centre = self.badge_centre(*place, -1.0);
+                self.canvas.badge(centre, badge_radius, INK, shape, &format!(" fill=\"{colour}\""));
+            }
         }
+    }
+}
+
+/// The shape and the colour of a node's sign.
+fn badge_of(node: &CardNode) -> Option<(&'static str, &'static str)> {
+    match (node.status.as_str(), node.role().map_or("", |(_, tone)| tone)) {
+        ("crashed", _) => Some((BOLT, "#fff")),
+        ("left", _) => Some((EXIT, "#fff")),
+        ("paused", _) => Some((PAUSE, "#fff")),
+        (_, "leader") => Some((CROWN, GOLD)),
+        (_, "candidate") => Some((FLAG, "#fff")),
+        (_, "joining") => Some((HOURGLASS, "#fff")),
+        _ => None,
     }
 }
 

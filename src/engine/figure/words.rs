@@ -62,9 +62,13 @@ impl TableCard {
         if items.is_empty() { String::new() } else { format!("Client: {}", items.join("; ")) }
     }
 
-    /// The paragraphs below its headline.
+    /// The paragraphs below its headline, before its notes.
     pub fn paragraphs(&self) -> impl Iterator<Item = &str> {
-        let all = [&self.instead, &self.text].into_iter().chain(&self.notes);
-        all.map(|text| text.trim()).filter(|text| !text.is_empty())
+        [self.instead.trim(), self.text.trim()].into_iter().filter(|text| !text.is_empty())
+    }
+
+    /// Those paragraphs and its notes.
+    pub fn paragraphs_and_notes(&self) -> impl Iterator<Item = &str> {
+        self.paragraphs().chain(self.notes.iter().map(|note| note.trim()))
     }
 }

@@ -15,7 +15,8 @@ const PROGRAM = await commandLine();
 const PAGE = '/tests/data/pages/blank.html';
 const BLOCKS = [
   'src=raft/fig-8.txt at=first-failure',
-  'src=raft/r-vote-once.txt frames=3,9,13',
+  // Not frame 3, where all nodes start: the view Table marks every cell there, and a card marks none.
+  'src=raft/r-vote-once.txt frames=4,9,13',
   'src=raft/a-s20-same-length.txt rules=+log_term_vote',
   'src=pocket/p-06-hello-world.txt at=end',
 ];
@@ -24,9 +25,9 @@ const BLOCKS = [
  * Runs in the page: reads the caption and each node's name, role, term and violations, which must match between a
  * figure and the element. The other columns depend on the width.
  * @param {Element} table
- * @param {Element | null | undefined} sentence
+ * @param {(Element | null | undefined)[]} caption - its paragraphs
  */
-function shownIn(table, sentence) {
+function shownIn(table, caption) {
   const wordsOf = (/** @type {Element} */ cell) => {
     const now = /** @type {Element} */ (cell.cloneNode(true));
     for (const other of now.querySelectorAll('del, small, .visually-hidden')) other.remove();
@@ -38,7 +39,8 @@ function shownIn(table, sentence) {
   const shared = (rows[0] ?? []).flatMap((head, at) => (['Node', 'Role', 'Term'].includes(head) ? [at] : []));
   return {
     rows: rows.map((row) => shared.map((at) => row[at]).join(' | ')).sort(),
-    sentence: sentence?.textContent.replace(/\s/g, ' '),
+    // A card's headline is a paragraph of its own, without a full stop.
+    sentence: caption.map((part) => part?.textContent.replace(/\s/g, ' ').replace(/(?<![.?!])$/, '.')).join(' '),
   };
 }
 
@@ -56,8 +58,10 @@ eachBrowser.short(
     await page.evaluate(`window.shownIn = ${shownIn}`);
     const written = await page.$$eval('consensus-lab', (labs) =>
       labs.map((lab) =>
-        [...lab.querySelectorAll('table')].map((table, at) =>
-          shownIn(table, lab.querySelectorAll('.lab-sentence')[at]),
+        [...lab.querySelectorAll('.lab-card')].map((card) =>
+          shownIn(/** @type {Element} */ (card.querySelector('table')), [
+            ...card.querySelectorAll('.lab-headline, .lab-sentence'),
+          ]),
         ),
       ),
     );
@@ -94,7 +98,7 @@ eachBrowser.short(
             'consensus-lab',
             (labs, one) => {
               const part = (/** @type {string} */ selector) => labs[one]?.shadowRoot?.querySelector(selector);
-              return shownIn(/** @type {Element} */ (part('table.state')), part('.story .caption > p'));
+              return shownIn(/** @type {Element} */ (part('table.state')), [part('.story .caption > p')]);
             },
             place,
           );
