@@ -1,4 +1,4 @@
-// The README's example of `find` is what the program prints, and its install lines name this version.
+// The README's story and its example of `find` are what the program prints, and its install lines name this version.
 //
 // Needs: program
 
@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { commandLine, workspace } from '../../xtask/build/cargo.mjs';
+import { ROOT } from '../../xtask/shell.mjs';
 import { assertPrints, sessionOf } from '../support/readme.mjs';
 
 test('find prints what the README shows', async () => {
@@ -14,6 +15,14 @@ test('find prints what the README shows', async () => {
   const { status, stdout, stderr } = spawnSync(await commandLine(), args, { encoding: 'utf8' });
   assert.equal(status, 0, stderr);
   assertPrints(stdout, shown);
+});
+
+test('the README’s image is its story, as rendered now', async () => {
+  const mode = process.env['CONSENSUS_LAB_UPDATE'] ? '--output' : '--check';
+  const args = ['render', '--as', 'svg', mode, 'docs/story.svg', 'docs/story.txt'];
+  const { status, stderr } = spawnSync(await commandLine(), args, { cwd: ROOT, encoding: 'utf8' });
+  assert.deepEqual({ status, stderr }, { status: 0, stderr: '' }, `${stderr}CONSENSUS_LAB_UPDATE=1 writes it again.`);
+  assert.match(readFileSync(new URL('../../README.md', import.meta.url), 'utf8'), /!\[.+\]\(docs\/story\.svg\)/);
 });
 
 test('the install lines name the tarball of this version', async () => {

@@ -32,6 +32,7 @@ import { LIVE_MAX_MS, TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
 import { commandLine } from '../build/cargo.mjs';
 import { bugRows } from './bugs.mjs';
 import { detectionRows } from './detection.mjs';
+import { figureRows } from './figures.mjs';
 import { stallRows } from './stalls.mjs';
 import { mutantRows } from './mutants.mjs';
 import { homeRows } from './home.mjs';
@@ -122,6 +123,7 @@ const GROUPS = {
   embed: { about: 'an embed on a slow connection', rows: embedRows },
   home: { about: 'the home screen: first table, clicks, controls, longest task', rows: homeRows },
   sizes: { about: 'download sizes', rows: sizeRows },
+  figures: { about: 'the size of a story as SVG', rows: figureRows, isNative: true },
   memory: { about: 'the memory of 1,000 nodes', rows: memoryRows },
   soak: { about: 'the memory of a real-time cluster over ten minutes', rows: soakRows, isExtra: true },
   detection: {
