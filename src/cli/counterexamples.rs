@@ -11,6 +11,7 @@ use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_api::view::Rule;
 use consensus_lab_api::view::count_of;
+use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::lab::checker::{Ending, Query, Report, RuleEffect, Search, SearchStatus, rule_effect};
 use consensus_lab_engine::scenario::{Scenario, measure};
 use serde_json::{Map, Value, json};
@@ -64,10 +65,20 @@ struct Searched {
     seed: u64,
 }
 
+/// Less is better: a counterexample that needs no changed setting comes before a shorter one that does.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+struct Rank {
+    needs_settings: bool,
+    steps: usize,
+}
+
 impl Searched {
-    /// The length of its counterexample; the largest number if it has none.
-    fn steps(&self) -> usize {
-        self.known.found.as_ref().map_or(usize::MAX, |found| found.lines.len())
+    /// The rank of its counterexample; the worst if it has none.
+    fn rank(&self) -> Rank {
+        match &self.known.found {
+            Some(found) => Rank { needs_settings: !self.report.settings.is_empty(), steps: found.lines.len() },
+            None => Rank { needs_settings: true, steps: usize::MAX },
+        }
     }
 }
 
@@ -96,11 +107,12 @@ impl Counterexamples {
                 }
                 // After a signal no table is written: it would suggest that the other rules have no counterexample.
                 let name = format!("{}/{}.txt", module.protocol, rule.id);
-                let listed = old_row.and_then(steps_of).filter(|_| still_fails(cx, &self.folder.join(&name), rule));
+                let listed =
+                    old_row.and_then(steps_of).and_then(|steps| rank_of(cx, &self.folder.join(&name), rule, steps));
                 let Some(searched) = self.search_seeds(cx, module, rule, listed, &supervisor)? else {
                     return Ok(Status::Failed);
                 };
-                if let Some(row) = old_row.filter(|_| listed.is_some_and(|listed| listed < searched.steps())) {
+                if let Some(row) = old_row.filter(|_| listed.is_some_and(|listed| listed < searched.rank())) {
                     writeln!(out, "{name} is kept: it still fails, and this search has found nothing as short.")?;
                     rows.push(row.to_owned());
                     continue;
@@ -127,22 +139,22 @@ impl Counterexamples {
         Ok(Status::Passed)
     }
 
-    /// The best result of as many seeds as it takes to match the `listed` length. `None` if interrupted by a signal.
+    /// The best result of as many seeds as it takes to match the `listed` rank. `None` if interrupted by a signal.
     fn search_seeds(
         &self,
         cx: &Context,
         module: &Module,
         rule: &Rule,
-        listed: Option<usize>,
+        listed: Option<Rank>,
         supervisor: &Supervisor,
     ) -> Result<Option<Searched>, CallError> {
         let Some(mut best) = self.search(cx, module, rule, SEED, supervisor)? else { return Ok(None) };
         for seed in SEED + 1..=self.seeds {
-            if listed.is_none_or(|listed| best.steps() <= listed) {
+            if listed.is_none_or(|listed| best.rank() <= listed) {
                 break;
             }
             let Some(next) = self.search(cx, module, rule, seed, supervisor)? else { return Ok(None) };
-            if next.steps() < best.steps() {
+            if next.rank() < best.rank() {
                 best = next;
             }
         }
@@ -246,11 +258,14 @@ fn read_data(path: &Path) -> Result<Map<String, Value>, CallError> {
     })
 }
 
-/// Whether a script fails without the rule and holds with it.
-fn still_fails(cx: &Context, path: &Path, rule: &Rule) -> bool {
-    let Some(scenario) = read_file(path).ok().and_then(|text| cx.read(&text, None).ok()) else { return false };
-    scenario.fix().is_some_and(|fix| fix.by == [rule.id])
-        && measure(&scenario, scenario.seed.unwrap_or(SEED)).is_ok_and(|measured| measured.is_as_declared)
+/// The rank of a listed script, if it still fails without the rule and holds with it.
+fn rank_of(cx: &Context, path: &Path, rule: &Rule, steps: usize) -> Option<Rank> {
+    let scenario = cx.read(&read_file(path).ok()?, None).ok()?;
+    let seed = scenario.seed.unwrap_or(SEED);
+    let still_fails = scenario.fix().is_some_and(|fix| fix.by == [rule.id])
+        && measure(&scenario, seed).is_ok_and(|measured| measured.is_as_declared);
+    let needs_settings = || Explanation::of(&scenario, seed).is_some_and(|it| !it.settings.is_empty());
+    still_fails.then(|| Rank { needs_settings: needs_settings(), steps })
 }
 
 /// The length of the counterexample in a row, if it has one.
@@ -304,13 +319,20 @@ fn found_row(rule: &Rule, file: &str, Searched { known, report, seed }: &Searche
     if report.start.id.is_empty() && rules.contains(' ') {
         start += &format!(" with `{rules}`");
     }
-    Row {
-        markdown: format!("| [`{}`]({file}) | {} | `{property}` | {steps} | {result} | {start} |", rule.id, rule.title),
-        data: json!({
-            "file": file, "property": property, "steps": steps, "ending": ending, "result": result,
-            "effort": count, "unit": unit, "seed": seed,
-        }),
+    if !report.settings.is_empty() {
+        start += &format!("; it needs `{}`", report.settings.join(" "));
     }
+    let mut data = json!({
+        "file": file, "property": property, "steps": steps, "ending": ending, "result": result,
+        "effort": count, "unit": unit, "seed": seed,
+    });
+    let needs = [&report.other_rules[..], &report.settings].concat();
+    if !needs.is_empty() {
+        data["needs"] = json!(needs);
+    }
+    let markdown =
+        format!("| [`{}`]({file}) | {} | `{property}` | {steps} | {result} | {start} |", rule.id, rule.title);
+    Row { markdown, data }
 }
 
 fn describe(effect: &RuleEffect) -> String {

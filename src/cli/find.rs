@@ -274,6 +274,7 @@ fn check_one(
 struct Basis<'r> {
     outcome: Verdict,
     other_rules: &'r [String],
+    settings: &'r [String],
     bounds: Option<&'r Bounds>,
     injection: Option<&'r Injection>,
     sampling: Option<&'r Sampling>,
@@ -283,10 +284,11 @@ struct Basis<'r> {
 
 impl<'r> Basis<'r> {
     fn new(conclusion: &Conclusion, report: &'r Report, stopped: Option<Stop>) -> Self {
-        let Report { other_rules, bounds, injection, sampling, untried, .. } = report;
+        let Report { other_rules, settings, bounds, injection, sampling, untried, .. } = report;
         Self {
             outcome: conclusion.verdict,
             other_rules,
+            settings,
             bounds: bounds.as_ref(),
             injection: injection.as_ref(),
             sampling: sampling.as_ref(),

@@ -1,5 +1,6 @@
 //! Plays one scenario file for `run`, and formats the resulting [`Report`] as text, as JSON or as a JUnit test case.
 
+use std::io::{self, Write};
 use std::path::Path;
 
 use consensus_lab_api::view::count_of;
@@ -8,7 +9,7 @@ use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 use serde::Serialize;
 
 use super::files::as_script;
-use super::output::{fitted, one_line};
+use super::output::{fitted, one_line, write_styled};
 use super::run::Run;
 use super::saved_run::{self, Replayed, Summary};
 use super::system::shown;
@@ -29,8 +30,8 @@ pub const JSON_VERSION: u32 = 1;
 pub struct Report {
     file: String,
     pub done: Status,
-    /// The output of `--tables` and `--notes`, if requested.
-    pub tables: Option<String>,
+    /// The script, if `--tables` prints the tables that it writes.
+    story: Option<String>,
     outcome: Result<Played, Diagnostic>,
     /// Further errors and warnings about the script.
     others: Vec<Diagnostic>,
@@ -133,25 +134,9 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         Ok(_) => Status::Failed,
         Err(_) => Status::Invalid,
     };
-    let has_transcript = run.has_tables || run.has_notes;
-    let transcribed = if has_transcript { outcome.as_ref().ok() } else { None };
-    let tables = transcribed.map(|Played { scenario, seed, start_frame, .. }| {
-        let printed =
-            |made: Result<String, Diagnostic>| made.unwrap_or_else(|error| one_line(&error.to_string()) + "\n");
-        // The author's words describe the run as it is written, and no other.
-        let is_story = has_own_tables && run.rules.is_none() && skipped.is_empty();
-        let tables = run.has_tables.then(|| {
-            printed(if is_story {
-                let lab = cx.open(text, Some(&seed.to_string()));
-                lab.and_then(|mut lab| tables::written(&mut *lab, scenario.end_ms(), *start_frame, &run.layout))
-            } else {
-                tables::key_frames(scenario, *seed, *start_frame, &run.layout)
-            })
-        });
-        let notes = run.has_notes.then(|| printed(tables::notes(scenario, *seed)));
-        let title = fitted(&format!("{}\n", one_line(&scenario.title)));
-        format!("{title}\n{}{}\n", tables.unwrap_or_default(), fitted(&notes.unwrap_or_default()))
-    });
+    // The author's words describe the run as it is written, and no other.
+    let is_story = run.has_tables && has_own_tables && run.rules.is_none() && skipped.is_empty();
+    let story = is_story.then(|| text.to_owned());
     let mut others = cx.diagnose(text, run.transport);
     others
         .retain(|diagnostic| diagnostic.is_warning || outcome.as_ref().err().is_some_and(|first| first != diagnostic));
@@ -164,7 +149,7 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         }
     }
     others.extend(skipped);
-    Report { file: shown(path), done, tables, outcome, others, saved: None }
+    Report { file: shown(path), done, story, outcome, others, saved: None }
 }
 
 /// Prints a warning about a script that starts after line `offset` of the file `name`, on standard error.
@@ -254,7 +239,28 @@ impl Report {
     /// The report on a file that cannot be played.
     pub fn refused(path: &Path, error: Diagnostic) -> Self {
         let file = shown(path);
-        Self { file, done: Status::Invalid, tables: None, outcome: Err(error), others: Vec::new(), saved: None }
+        Self { file, done: Status::Invalid, story: None, outcome: Err(error), others: Vec::new(), saved: None }
+    }
+
+    /// Writes the output of `--tables` and `--notes`, if one is requested. Each key frame is written as soon as it is made.
+    pub fn write_transcript(&self, cx: &Context, run: &Run, out: &mut dyn Write) -> io::Result<()> {
+        let played = self.outcome.as_ref().ok().filter(|_| run.has_tables || run.has_notes);
+        let Some(Played { scenario, seed, start_frame, .. }) = played else { return Ok(()) };
+        let line_of = |error: Diagnostic| one_line(&error.to_string()) + "\n";
+        writeln!(out, "{}", fitted(&format!("{}\n", one_line(&scenario.title))))?;
+        if let Some(script) = &self.story {
+            let lab = cx.open(script, Some(&seed.to_string()));
+            let text = lab.and_then(|mut lab| tables::written(&mut *lab, scenario.end_ms(), *start_frame, &run.layout));
+            write_styled(out, &text.unwrap_or_else(line_of))?;
+        } else if run.has_tables
+            && let Err(error) = tables::write_key_frames(scenario, *seed, *start_frame, &run.layout, out)?
+        {
+            write!(out, "{}", line_of(error))?;
+        }
+        if run.has_notes {
+            write_styled(out, &fitted(&tables::notes(scenario, *seed).unwrap_or_else(line_of)))?;
+        }
+        writeln!(out)
     }
 
     /// Marks a run in which the plug-in failed. A property that throws looks violated, but the run proves nothing.

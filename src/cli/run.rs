@@ -8,7 +8,7 @@ use consensus_lab_api::module::Transport;
 use consensus_lab_engine::lab::swarm::Tally;
 
 use super::files::{find_files, read_text};
-use super::output::{fitted, write_styled};
+use super::output::fitted;
 use super::output_file::protect_inputs;
 use super::system::{cannot_write, shown};
 use super::table_layout::Layout;
@@ -97,16 +97,14 @@ impl Run {
                 Ok(text) => report::play_file(cx, self, path, &text),
                 Err(error) => report::Report::refused(path, error),
             };
+            report.write_transcript(cx, self, out)?;
             if plugins.failure_count() > failure_count {
                 report.blame_plugin();
             }
-            match (&report.tables, self.is_json) {
-                (_, true) => writeln!(out, "{}", report.json())?,
-                (Some(tables), false) => {
-                    write_styled(out, tables)?;
-                    write!(out, "{}", fitted(&report.line()))?;
-                }
-                (None, false) => write!(out, "{}", fitted(&report.line()))?,
+            if self.is_json {
+                writeln!(out, "{}", report.json())?;
+            } else {
+                write!(out, "{}", fitted(&report.line()))?;
             }
             out.flush()?;
             tally.count(&report.result());

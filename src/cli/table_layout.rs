@@ -32,6 +32,7 @@ pub struct Screen {
 }
 
 /// A column that a table may show.
+#[derive(Clone, Copy)]
 pub struct Candidate<'c> {
     /// Its index among the cells of a row.
     pub index: usize,

@@ -1,18 +1,19 @@
 //! Text tables: the tables that a script writes, and the key frames and the notes of a run.
 
-use std::fmt::Write as _;
+use std::io::{self, Write};
 
 use consensus_lab_api::info::ProtocolInfo;
 use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_api::view::Row;
 use consensus_lab_engine::lab::card::{CardSource, TableCard, table_card};
 use consensus_lab_engine::lab::figure::Cards;
-use consensus_lab_engine::lab::transcript::{self, Difference, SheetChange};
+use consensus_lab_engine::lab::transcript::{self, Difference, SheetChange, Transcript};
 use consensus_lab_engine::lab::{Lab, Limits, Progress};
 use consensus_lab_engine::scenario::{Diagnostic, Scenario};
 use unicode_width::UnicodeWidthStr;
 
 use super::explanation::frame_label;
+use super::output::write_styled;
 use super::table_layout::{Candidate, Layout, Screen, TextCell};
 
 /// The most key frames that are printed of one run.
@@ -55,39 +56,81 @@ pub fn written(lab: &mut dyn Lab, end_ms: u64, start_frame: usize, layout: &Layo
     Ok(text)
 }
 
-/// The state table of each key frame, followed by the changed rows of the protocol's sheets.
-pub fn key_frames(scenario: &Scenario, seed: u64, start_frame: usize, layout: &Layout) -> Result<String, Diagnostic> {
-    let (keys, emphasis) = transcript::key_frames_with_emphasis(scenario, seed, TABLES_MAX)?;
-    let info = scenario.info()?;
-    let rows: Vec<&Row> = keys.frames.iter().flat_map(|key| &key.rows).collect();
-    let cells = |index: usize| rows.iter().filter_map(move |row| row.cells.get(index));
-    let is_expected = |id: &str| scenario.expectations.iter().any(|line| line.text.split(' ').any(|word| word == id));
-    let candidates = info.columns.iter().enumerate().map(|(index, column)| {
-        let rank = rank(info, index, cells(index).any(|cell| cell.is_failed), is_expected(column.id));
-        let rank = if emphasis.columns.contains(&column.id) { rank.min(HEADLINE_RANK) } else { rank };
-        Candidate { index, id: column.id, title: column.title, rank, width: text_width(&rows, index) }
+/// Writes the state table of each key frame, followed by the changed rows of the protocol's sheets. The inner error is
+/// that of a scenario that cannot be shown.
+pub fn write_key_frames(
+    scenario: &Scenario,
+    seed: u64,
+    start_frame: usize,
+    layout: &Layout,
+    out: &mut dyn Write,
+) -> io::Result<Result<(), Diagnostic>> {
+    let prepared = Transcript::new(scenario, seed, TABLES_MAX, true).and_then(|mut transcript| {
+        let columns = choose_columns(scenario, &mut transcript, layout)?;
+        Ok((transcript, columns))
     });
-    let candidates: Vec<Candidate<'_>> = candidates.collect();
-    // A column that is always empty would only make the table wider.
-    let is_used = |column: &Candidate<'_>| cells(column.index).any(|cell| !["", "–"].contains(&cell.text.as_str()));
-    let (columns, left_out) = layout.choose(&candidates, is_used, name_width(&rows))?;
-    let screen = layout.screen();
-    let mut text = String::new();
-    for ((key, health), faults) in keys.frames.iter().zip(&emphasis.health).zip(&emphasis.faults) {
-        let time = write_duration_ms(key.at_ms);
-        let differences: Vec<&Difference> = emphasis.differences.iter().filter(|it| it.frame == key.frame).collect();
-        let table = table_with_excerpts(&key.rows, &columns, screen, &differences);
-        let place = frame_label(key.frame, start_frame);
-        let health = health.as_ref().map(|health| screen.paragraph(health)).unwrap_or_default();
-        let faults: String = faults.iter().map(|fault| screen.paragraph(&format!("{fault}."))).collect();
-        let sentence = screen.paragraph(&key.sentence);
-        let _ = writeln!(text, "{place}  {time}  {}\n{sentence}{health}{faults}{table}", key.mark);
+    let (transcript, (columns, left_out)) = match prepared {
+        Ok(prepared) => prepared,
+        Err(error) => return Ok(Err(error)),
+    };
+    let (columns, screen, omitted) = (Vec::from_iter(&columns), layout.screen(), transcript.omitted);
+    for (key, emphasis) in transcript {
+        let (place, time) = (frame_label(key.frame, start_frame), write_duration_ms(key.at_ms));
+        let mut text = format!("{place}  {time}  {}\n{}", key.mark, screen.paragraph(&key.sentence));
+        text.extend(emphasis.health.iter().map(|health| screen.paragraph(health)));
+        text.extend(emphasis.faults.iter().map(|fault| screen.paragraph(&format!("{fault}."))));
+        text += &table_with_excerpts(&key.rows, &columns, screen, &emphasis.differences);
+        text.push('\n');
         text.extend(key.sheets.iter().map(|sheet| changed_rows(sheet, screen) + "\n"));
+        write_styled(out, &text)?;
     }
-    if keys.omitted > 0 {
-        let _ = writeln!(text, "… and {} more key frames\n", keys.omitted);
+    if omitted > 0 {
+        writeln!(out, "… and {omitted} more key frames\n")?;
     }
-    Ok(text + &left_out)
+    write_styled(out, &left_out).map(Ok)
+}
+
+/// What the cells of a column hold, over all key frames.
+#[derive(Clone, Copy, Default)]
+struct Usage {
+    width: usize,
+    has_failed: bool,
+    /// A column that is always empty would only make the table wider.
+    has_text: bool,
+}
+
+/// The columns of all tables, and a line about those that are left out. Unless they are named, that takes a pass over the run.
+fn choose_columns(
+    scenario: &Scenario,
+    transcript: &mut Transcript<'_>,
+    layout: &Layout,
+) -> Result<(Vec<Candidate<'static>>, String), Diagnostic> {
+    let info = scenario.info()?;
+    let mut usages = vec![Usage::default(); info.columns.len()];
+    let mut names_width = 0;
+    if layout.named(&Vec::from_iter(info.columns.iter().map(|column| column.id)))?.is_none() {
+        transcript.preview_rows(&mut |rows| {
+            names_width = names_width.max(name_width(&Vec::from_iter(rows)));
+            for row in rows {
+                for (usage, cell) in usages.iter_mut().zip(&row.cells) {
+                    usage.width = usage.width.max(cell.text.width());
+                    usage.has_failed |= cell.is_failed;
+                    usage.has_text |= !["", "–"].contains(&cell.text.as_str());
+                }
+            }
+        });
+    }
+    // Ranks matter only where the columns have to fit.
+    let in_headlines = if layout.screen().width.is_some() { transcript.headline_columns() } else { Vec::new() };
+    let is_expected = |id: &str| scenario.expectations.iter().any(|line| line.text.split(' ').any(|word| word == id));
+    let candidates = info.columns.iter().zip(&usages).enumerate().map(|(index, (column, usage))| {
+        let rank = rank(info, index, usage.has_failed, is_expected(column.id));
+        let rank = if in_headlines.contains(&column.id) { rank.min(HEADLINE_RANK) } else { rank };
+        Candidate { index, id: column.id, title: column.title, rank, width: usage.width }
+    });
+    let candidates: Vec<Candidate<'static>> = candidates.collect();
+    let (chosen, left_out) = layout.choose(&candidates, |column| usages[column.index].has_text, names_width)?;
+    Ok((chosen.iter().map(|column| candidates[column.index]).collect(), left_out))
 }
 
 /// The importance of a column, in tenths of the protocol's ranks. As in the page, a column with a failed cell comes
@@ -134,12 +177,7 @@ pub fn state_table(rows: &[Row], columns: &[&Candidate<'_>], screen: Screen) -> 
 }
 
 /// A sequence that is too long to be shown whole begins where the rows differ.
-fn table_with_excerpts(
-    rows: &[Row],
-    columns: &[&Candidate<'_>],
-    screen: Screen,
-    differences: &[&Difference],
-) -> String {
+fn table_with_excerpts(rows: &[Row], columns: &[&Candidate<'_>], screen: Screen, differences: &[Difference]) -> String {
     let heading = std::iter::once("").chain(columns.iter().map(|column| column.title)).map(TextCell::from);
     let mut table: Vec<Vec<TextCell>> = rows.iter().map(|row| row_of(row, columns, screen)).collect();
     for difference in differences {

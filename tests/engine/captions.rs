@@ -365,3 +365,15 @@ fn a_forced_timer_does_not_bring_back_dials_that_are_over() {
     assert!(caption.events.iter().any(|it| it.ends_with("c dials d.")), "{caption:#?}");
     assert_eq!(caption.headline, "b dials a");
 }
+
+#[test]
+fn a_caption_speaks_of_commits_only_where_one_is_awaited_and_tells_a_lie_as_one() {
+    let told = |script: &str| {
+        let captions = crate::tables::captions(&mut *played(script));
+        captions.iter().map(|caption| caption.paragraph() + "\n").collect::<String>()
+    };
+    let text = told("protocol raft\nnodes a b c\nrules ladder A2\nat 1s write x=1 to a\nrun 2s");
+    assert!(text.contains("a appends x=1") && !text.contains("commit"), "{text}");
+    let text = told("protocol itchain\nnodes a b c d\nat 1s equivocate at a\nat 3s tx mint x 1 to a\nrun 4010ms");
+    assert!(text.contains("a proposes two different blocks.") && text.contains(" to b and c, but "), "{text}");
+}

@@ -6,7 +6,7 @@ use consensus_lab::Registry;
 use consensus_lab::lab::failure_step::FailureStep;
 use consensus_lab::lab::{Explanation, Lab, diagnose_with};
 use consensus_lab::plugin::{Interpreter, Loader};
-use consensus_lab::scenario::read_with;
+use consensus_lab::scenario::{measure, read_with};
 
 use crate::captions::played;
 use crate::runs::{in_parallel, scripts};
@@ -109,6 +109,70 @@ fn every_shipped_failure_has_a_red_table_a_headline_and_a_chain_in_plain_words()
             assert_eq!(syntax.find(is_in), None, "{name}: {text}");
         }
     });
+}
+
+/// Whether a script stops failing as declared once these words are deleted from its settings.
+fn needs_words(script: &str, words: &[&str]) -> bool {
+    let restored = script.lines().filter_map(|line| {
+        let is_setting = line.starts_with("params ") || line.starts_with("network ");
+        let kept = Vec::from_iter(line.split_whitespace().filter(|word| !is_setting || !words.contains(word)));
+        (!is_setting || kept.len() > 1).then(|| kept.join(" ") + "\n")
+    });
+    let scenario = read(&restored.collect::<String>()).expect("the script is valid");
+    measure(&scenario, scenario.seed.unwrap_or(1)).map_or(true, |measured| measured.given.standing != "broken")
+}
+
+#[test]
+fn each_shipped_counterexample_names_the_settings_that_it_needs() {
+    let mut tuned = 0;
+    for (path, script) in failures().iter().filter(|(path, _)| path.contains("counterexamples")) {
+        let line = |keyword| script.lines().find_map(|line| line.strip_prefix(keyword)).unwrap_or_default();
+        // The exhaustive search shortens the latency, which its failures do not depend on.
+        let given = [line("params "), line("network ")].map(str::split_whitespace).into_iter().flatten();
+        let given = Vec::from_iter(given.filter(|word| *word != "latency=10ms"));
+        if given.is_empty() {
+            continue;
+        }
+        let settings = explain(&*played(script)).settings;
+        let words = Vec::from_iter(settings.iter().map(String::as_str));
+        assert!(
+            needs_words(script, if words.is_empty() { &given } else { &words }) != words.is_empty(),
+            "{path}: {words:?}"
+        );
+        assert_eq!(line("title ").split_once(" breaks with ").map_or("", |it| it.1), words.join(" "), "{path}");
+        let path = Path::new(path);
+        let table = std::fs::read_to_string(path.parent().expect("it is in a folder").with_extension("json"));
+        let table: serde_json::Value = serde_json::from_str(&table.expect("the table is there")).expect("it is JSON");
+        let row =
+            table[path.file_stem().and_then(|rule| rule.to_str()).expect("it is named after its rule")].to_string();
+        assert!(words.iter().all(|word| row.contains(word)), "{row} lacks {words:?}");
+        tuned += usize::from(!words.is_empty());
+    }
+    assert!(tuned > 5, "{tuned}");
+}
+
+#[test]
+fn a_setting_is_named_only_if_the_failure_needs_it() {
+    let script = "protocol raft\nnodes a b c\nspacing 0s\nparams stagger=0s chunk=2\nrules -random_timers\nseed 1\n\
+                  run 23s\nexpect property available";
+    let explanation = explain(&*played(script));
+    assert_eq!(explanation.settings, ["stagger=0s"]);
+    assert!(explanation.settings_summary.starts_with("This run also needs stagger=0s (“"), "{explanation:?}");
+    assert_eq!(explain(&*played(&format!("{NO_MAJORITY}params chunk=2\nexpect store c is x=1"))).settings_summary, "");
+}
+
+#[test]
+fn a_fork_is_told_with_who_got_which_block_and_marked_at_the_nodes_that_it_names() {
+    let mut lab = played(include_str!("../scenarios/itchain/i-27-equivocation.txt"));
+    let explanation = explain(&*lab);
+    let lie = "sends block 85c92d to B and C but a conflicting block 55a814 to D";
+    assert!(texts(&explanation).iter().any(|text| text.contains(lie)), "{explanation:#?}");
+    assert_eq!(explanation.headline, "D and B have different blocks at height 1");
+    for frame in [explanation.frame, usize::MAX] {
+        lab.seek(frame, None).expect("the branch exists");
+        let marked = lab.frame(None).rows.into_iter().filter(|row| row.cells.iter().any(|cell| cell.is_failed));
+        assert_eq!(Vec::from_iter(marked.map(|row| row.name)), ["B", "D"], "{frame}");
+    }
 }
 
 #[test]

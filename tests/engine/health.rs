@@ -126,6 +126,41 @@ fn a_recovery_that_a_missing_rule_prevents_becomes_overdue() {
 }
 
 #[test]
+fn loss_is_named_while_it_lasts() {
+    for (fault, sentence) in [
+        ("network loss=5%", "The network loses 5% of all messages."),
+        ("link a -> b loss=30%", "The link from a to b loses 30% of its messages."),
+        ("link a - b loss=30%", "Some links lose up to 30% of their messages."),
+    ] {
+        let mut lab = after("raft", &[fault]);
+        let health = now(&mut *lab);
+        assert_eq!((health.status, health.label), (Working, "Working, with loss"), "{fault}");
+        assert!(health.text.ends_with(sentence), "{}", health.text);
+        act(&mut *lab, &fault.replace("30%", "0%").replace("5%", "0%"));
+        assert_eq!(now(&mut *lab).label, "Working", "{fault}");
+    }
+}
+
+#[test]
+fn a_node_that_has_left_is_named_and_asked_back_only_if_it_is_needed() {
+    let health = now(&mut *after("raft", &["leave a", "leave b", "leave c"]));
+    assert_eq!(health.text, "A majority is 3, and only d and e are running. a, b and c have left. Restart a to go on.");
+    let health = now(&mut *after("raft", &["leave a", "leave b", "crash c"]));
+    assert!(health.text.ends_with("a and b have left. Restart c to go on."), "{}", health.text);
+}
+
+#[test]
+fn a_cluster_that_violates_an_invariant_is_never_plainly_working() {
+    let mut lab = played(include_str!("../scenarios/itchain/i-27-equivocation.txt"));
+    let failure = lab.main_failure().expect("the chain forks");
+    assert_eq!(lab.health(failure - 1).map(|health| health.label), Some("Working"));
+    for health in [lab.health(failure).expect("it is assessed"), now(&mut *lab)] {
+        assert_eq!((health.status, health.label), (Working, "Unsafe"));
+        assert_eq!(health.headline, "“Block agreement” is violated");
+    }
+}
+
+#[test]
 fn a_large_cluster_recovers_too() {
     let names: Vec<String> = (10..50).map(|number| format!("n{number}")).collect();
     let mut lab = played(&format!("protocol raft\nnodes {}\nat 20s crash leader\nrun 40s", names.join(" ")));

@@ -1,15 +1,18 @@
 //! Tests what the protocols say about their health by experiment. At a random frame of a random run, the run goes on
 //! without further faults or repairs, and a client tries every running node again and again. It has to succeed if the
-//! cluster was called working or recovering, and to fail if it was called unavailable.
+//! cluster was called working or recovering, and to fail if it was called unavailable. If it was called split into
+//! separate groups, a request to one node must not reach all. Where there is advice, a second run follows it, and the
+//! client then has to succeed unless a split remains.
 //!
 //! The client retries for two minutes, or for a day if Raft says that its election can take very long. Each protocol
-//! gets 100 frames, or 1,000 with `CONSENSUS_LAB_TESTS=all`.
+//! gets 100 such claims, or 1,000 with `CONSENSUS_LAB_TESTS=all`.
 //!
 //! `CONSENSUS_LAB_HEALTH_SEED` sets the first seed, and `--nocapture` prints how often each status was tested.
 
 use std::collections::BTreeMap;
 
 use consensus_lab::erased::Erased;
+use consensus_lab::lab::Health;
 use consensus_lab::lab::frame::contents;
 use consensus_lab::model::Presentation;
 use consensus_lab::network::SimRng;
@@ -29,6 +32,7 @@ const PATIENCE_MS: u64 = 120_000;
 /// Under this headline, Raft waits for a lucky draw of its timeouts, and says so. The client then keeps trying.
 const SLOW_HEADLINE: &str = "The election can take very long";
 const SLOW_PATIENCE_MS: u64 = 24 * 3_600_000;
+const ADVICE: &str = "Advice";
 const NAMES: [&str; 9] = ["a", "b", "c", "d", "e", "f", "g", "h", "i"];
 
 /// How a client uses a protocol, and sees that it has been served.
@@ -43,10 +47,13 @@ struct Subject {
     can_grow: bool,
     /// Whether it decides once, so that faults matter only in the first moments.
     is_one_shot: bool,
+    /// A column that shows requests, and parts of the headlines that call its nodes separate. Other splits are races.
+    separate: Option<(&'static str, &'static [&'static str])>,
     /// Runs with rare races, which are always tried.
     hard_seeds: &'static [u64],
 }
 
+#[derive(Clone, Copy)]
 enum Success {
     /// The request is answered as done.
     Answer,
@@ -180,32 +187,68 @@ fn is_served(subject: &Subject, mut here: Cursor<Erased>, patience_ms: u64) -> b
     false
 }
 
+fn patience_ms(health: &Health) -> u64 {
+    if health.headline == SLOW_HEADLINE { SLOW_PATIENCE_MS } else { PATIENCE_MS }
+}
+
+/// Whether the run that goes on from here is as the status says. `None` for a split that promises nothing.
+fn is_as_claimed(subject: &Subject, health: &Health, here: Cursor<Erased>) -> Option<bool> {
+    if health.status != HealthStatus::Split {
+        return Some(is_served(subject, here, patience_ms(health)) != (health.status == HealthStatus::Unavailable));
+    }
+    let (column, _) = subject.separate.filter(|(_, parts)| parts.iter().any(|part| health.headline.contains(part)))?;
+    let is_broadcast = matches!(subject.success, Success::Spread { is_broadcast: true, .. });
+    Some(!is_served(&Subject { success: Success::Spread { column, is_broadcast }, ..*subject }, here, PATIENCE_MS))
+}
+
+/// Ends a script's own actions at `at_ms`, and follows the advice from there. Returns that script if it does not help.
+fn refute_advice(subject: &Subject, script: &str, at_ms: u64) -> Option<String> {
+    let time_of = |line: &str| line.strip_prefix("at ")?.split_once("ms ")?.0.parse::<u64>().ok();
+    let is_kept = |line: &&str| !line.starts_with("run ") && time_of(line).is_none_or(|its_ms| its_ms <= at_ms);
+    let mut lines: String = script.lines().filter(is_kept).flat_map(|line| [line, "\n"]).collect();
+    let end_ms = at_ms + 1;
+    // Each node and the network need one repair at most.
+    for _ in 0..NAMES.len() + 2 {
+        let script = format!("{lines}run {end_ms}ms\n");
+        let health = played(&script).health(usize::MAX).expect("the protocol assesses its cluster");
+        if let Some(remedy) = health.remedy {
+            lines += &format!("at {end_ms}ms {}\n", remedy.line);
+            continue;
+        }
+        let timeline = play::<Erased>(&read(&script).expect("the script is valid"), 7).expect("it plays").timeline;
+        let has_helped = health.status != HealthStatus::Unavailable
+            && is_as_claimed(subject, &health, timeline.here().clone()) != Some(false);
+        return (!has_helped).then(|| format!("# After the advice: {:?}. {}\n{script}", health.status, health.text));
+    }
+    Some(format!("# The advice does not end.\n{lines}"))
+}
+
 fn test_claims(subject: &Subject) {
     let first_seed = std::env::var("CONSENSUS_LAB_HEALTH_SEED").map_or(1, |seed| seed.parse().expect("it is a number"));
     let claims_min = if is_full_tier() { 1_000 } else { 100 };
     let mut tested: BTreeMap<&str, usize> = BTreeMap::new();
-    let mut splits = 0;
     let mut refuted = Vec::new();
     for seed in subject.hard_seeds.iter().copied().chain(first_seed..).take(claims_min) {
         let rng = &mut SimRng::new(seed);
         let (script, times) = draw_run(subject, rng);
         let timeline = play::<Erased>(&read(&script).expect("the script is valid"), 7).expect("it plays").timeline;
         let lab = played(&script);
+        let mut is_advice_tested = false;
         for _ in 0..FRAMES_PER_RUN {
             // Most frames are routine, so these are drawn from the time after an action.
             let delay_ms_max = pick(rng, &[0, 200, 5_000]);
             let frame = timeline.frame_at(pick(rng, &times) + rng.between(0, delay_ms_max));
             let health = lab.health(frame).expect("the protocol assesses its cluster");
-            // A split cluster promises nothing.
-            if health.status == HealthStatus::Split {
-                splits += 1;
-                continue;
-            }
-            *tested.entry(health.status.title()).or_default() += 1;
             let here = timeline.cursor(Position { branch: 0, frame }).expect("the frame exists");
             let at_ms = here.world().now_ms();
-            let patience_ms = if health.headline == SLOW_HEADLINE { SLOW_PATIENCE_MS } else { PATIENCE_MS };
-            if is_served(subject, here, patience_ms) == (health.status == HealthStatus::Unavailable) {
+            if health.remedy.is_some() && !is_advice_tested {
+                is_advice_tested = true;
+                *tested.entry(ADVICE).or_default() += 1;
+                refuted.extend(refute_advice(subject, &script, at_ms).map(|why| format!("# Seed {seed}\n{why}")));
+            }
+            let Some(is_true) = is_as_claimed(subject, &health, here) else { continue };
+            *tested.entry(health.status.title()).or_default() += 1;
+            if !is_true {
                 refuted.push(format!("# Seed {seed}, at {at_ms}ms: {:?}. {}\n{script}", health.status, health.text));
             }
         }
@@ -213,9 +256,10 @@ fn test_claims(subject: &Subject) {
             break;
         }
     }
-    println!("{}: {tested:?}, split: {splits}, refuted: {}", subject.protocol, refuted.len());
+    println!("{}: {tested:?}, refuted: {}", subject.protocol, refuted.len());
     assert!(refuted.is_empty(), "{}", refuted.join("\n"));
-    assert!(tested.values().sum::<usize>() >= claims_min && tested.len() > 1, "too little was tested: {tested:?}");
+    let is_varied = tested.len() > 2 && tested.contains_key(ADVICE);
+    assert!(tested.values().sum::<usize>() >= claims_min && is_varied, "too little was tested: {tested:?}");
 }
 
 const USUAL: Subject = Subject {
@@ -226,6 +270,7 @@ const USUAL: Subject = Subject {
     success: Success::Answer,
     can_grow: false,
     is_one_shot: false,
+    separate: None,
     hard_seeds: &[],
 };
 
@@ -247,6 +292,7 @@ fn the_claims_of_watercraft_hold() {
     test_claims(&Subject {
         protocol: "watercraft",
         request: "set WORD 1",
+        separate: Some(("register", &["separate groups", "each host a group"])),
         hard_seeds: &[70031],
         success: Success::Spread { column: "register", is_broadcast: false },
         can_grow: true,
@@ -263,6 +309,7 @@ fn the_claims_of_itchain_hold() {
         request: "tx mint WORD 1",
         hard_seeds: &[910184, 431937, 431961, 432068, 1503551, 2213720, 2213897, 2274104],
         success: Success::Stored("world"),
+        separate: Some(("world", &["separate networks"])),
         can_grow: true,
         ..USUAL
     });
@@ -275,6 +322,7 @@ fn the_claims_of_pocket_hold() {
         protocol: "pocket",
         request: "broadcast WORD",
         success: Success::Spread { column: "consensus", is_broadcast: true },
+        separate: Some(("consensus", &["separate networks", "is listening"])),
         can_grow: true,
         ..USUAL
     });

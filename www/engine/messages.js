@@ -224,8 +224,8 @@
 /**
  * The precomputed result for a rule, generated from docs/counterexamples: the shortest counterexample without the
  * rule, or a scenario that shows its purpose. `missed` is a property that only the scenario violates, and `messages` are
- * the numbers that it sends without and with the rule.
- * @typedef {{property: string, lines: number, proof: string, isMinimal: boolean, script: string}
+ * the numbers that it sends without and with the rule. `needs` are the counterexample's other switches and settings.
+ * @typedef {{property: string, lines: number, proof: string, isMinimal: boolean, script: string, needs?: string[]}
  *   | {reason: string, measured: string, scenario: string | null, missed?: string, messages?: number[]}} RuleResult
  */
 

@@ -1277,6 +1277,10 @@ export type Health = {
    */
   status: HealthStatus;
   /**
+   * The status as readers see it. A working cluster is `Unsafe` while it violates an invariant.
+   */
+  label: string;
+  /**
    * A few words, without a full stop.
    */
   headline: string;
@@ -1414,6 +1418,14 @@ export type Explanation = {
    * The ids of the rules that prevent the failure when they are switched.
    */
   rules: Array<string>;
+  /**
+   * The parameters and network options that it needs as well, such as `spread=0s`.
+   */
+  settings: Array<string>;
+  /**
+   * The same in sentences. Empty if there are none.
+   */
+  settingsSummary: string;
   /**
    * The names of the nodes that the chain is about, the most important first.
    */
@@ -2420,6 +2432,10 @@ export type HuntReport = {
    * Further rule switches that the search chose and the counterexample needs, such as `-redial`.
    */
   otherRules: Array<string>;
+  /**
+   * The parameters and network options that the counterexample needs, such as `spread=0s`.
+   */
+  settings: Array<string>;
   /**
    * The exhaustive search, if the result rests on it.
    */

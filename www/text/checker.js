@@ -3,6 +3,7 @@
  * the progress line, the heading, and the text for alternatives and knowledge, which only the page has.
  */
 
+import { alsoNeeded } from './counterexample.js';
 import { count } from './format.js';
 
 /** @typedef {import('../engine/messages.js').HuntKnown} HuntKnown */
@@ -41,8 +42,10 @@ export function endingWords({ ending, found, summary, report, conclusion }, titl
   if (found) {
     const noun = id ? 'counterexample' : 'run';
     const kind = ending === 'shortest' ? `Shortest ${noun}` : `Found a ${noun}`;
-    const length = found.lines.length === 0 ? 'no faults needed' : lengths(found.lines.length);
-    return { sign: id ? '✕' : '✓', title: `${kind}: ${length}`, words };
+    // The start state may have faults of its own. A custom core of an earlier release names no settings.
+    const length = found.lines.length === 0 ? 'no further steps' : lengths(found.lines.length);
+    const needs = alsoNeeded([...(report.otherRules ?? []), ...(report.settings ?? [])]);
+    return { sign: id ? '✕' : '✓', title: `${kind}: ${length}${needs}`, words };
   }
   const size = report.bounds?.nodes ? `, with ${count(report.bounds.nodes, 'node')}` : '';
   // A custom core of an earlier release has no conclusion.

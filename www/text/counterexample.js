@@ -3,7 +3,16 @@
  * docs/counterexamples.
  */
 
-import { count } from './format.js';
+import { count, list } from './format.js';
+
+/**
+ * The clause that names the further causes of a counterexample; empty if it has none.
+ * @param {string[]} needs - switches and settings as in a script, such as `-redial` and `spread=0s`
+ */
+export function alsoNeeded(needs) {
+  const named = needs.map((need) => need.replace(/^-(.*)/, '$1 off').replace(/^\+(.*)/, '$1 on'));
+  return needs.length > 0 ? `, with ${list(named)}` : '';
+}
 
 /**
  * The text after “Without it:”.
@@ -18,7 +27,8 @@ export function describeCounterexample(result, titleOf) {
     return `the search found no violation.${cost}`;
   }
   const violated = `“${titleOf(result.property)}” is violated`;
-  if (result.lines === 0) return `${violated}, even without faults.`;
+  const needs = alsoNeeded(result.needs ?? []);
+  if (result.lines === 0) return `${violated}${needs}.`;
   const isProved = result.isMinimal && result.lines > 1;
-  return `${violated} in ${count(result.lines, 'step')}${isProved ? ', and no fewer' : ''}.`;
+  return `${violated} in ${count(result.lines, 'step')}${isProved ? ', and no fewer' : ''}${needs}.`;
 }

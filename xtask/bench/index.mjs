@@ -44,6 +44,7 @@ import { searchRows } from './proof.mjs';
 import { sizeRows } from './sizes.mjs';
 import { firstTable, inWasm, memoryOf, scrubbing } from './page.mjs';
 import { pluginRows } from './plugins.mjs';
+import { tablesRows } from './tables.mjs';
 import { inPageRows, memoryRows, withPages, workerRows } from './speed.mjs';
 
 /**
@@ -125,6 +126,7 @@ const GROUPS = {
   sizes: { about: 'download sizes', rows: sizeRows },
   figures: { about: 'the size of a story as SVG', rows: figureRows, isNative: true },
   memory: { about: 'the memory of 1,000 nodes', rows: memoryRows },
+  tables: { about: 'the memory of `run --tables` for 50 nodes', rows: tablesRows },
   soak: { about: 'the memory of a real-time cluster over ten minutes', rows: soakRows, isExtra: true },
   detection: {
     about: 'which planted bugs are found, with controls',

@@ -10,7 +10,7 @@ const TABLES = path.join(ROOT, 'docs', 'counterexamples');
 const LIST = path.join(ROOT, 'pkg', 'harms.json');
 
 /**
- * @typedef {{file: string, property: string, steps: number, ending: string, result: string}
+ * @typedef {{file: string, property: string, steps: number, ending: string, result: string, needs?: string[]}
  *   | {file?: string, reason: string, measured: string, missed?: string, messages?: number[]}} Row
  */
 
@@ -19,8 +19,8 @@ const textOf = (/** @type {string} */ file) => readText(path.join(TABLES, file))
 /** @param {Row} row @returns {import('../../www/engine/messages.js').RuleResult} */
 function resultOf(row) {
   if ('steps' in row) {
-    const { property, steps, result, ending, file } = row;
-    return { property, lines: steps, proof: result, isMinimal: ending !== 'short', script: textOf(file) };
+    const { property, steps, result, ending, file, needs } = row;
+    return { property, lines: steps, proof: result, isMinimal: ending !== 'short', script: textOf(file), ...(needs && { needs }) };
   }
   const { file = '', ...measurement } = row;
   return { ...measurement, scenario: /([^/]+\/[^/]+)\.txt$/.exec(file)?.[1] ?? null };

@@ -56,9 +56,11 @@ pub fn with_step(verdict: &str, frame: Option<usize>, start_frame: usize) -> Str
 }
 
 /// What prevents the failure, as sentences.
-pub fn remedies(Explanation { rules, needs, .. }: &Explanation) -> Vec<String> {
+pub fn remedies(Explanation { rules, settings_summary, needs, .. }: &Explanation) -> Vec<String> {
     let rules = (!rules.is_empty()).then(|| format!("It is prevented by switching {}.", rules.join(" and ")));
-    rules.into_iter().chain((!needs.is_empty()).then(|| format!("Faults needed: {needs}"))).collect()
+    let settings = (!settings_summary.is_empty()).then(|| settings_summary.clone());
+    let faults = (!needs.is_empty()).then(|| format!("Faults needed: {needs}"));
+    [rules, settings, faults].into_iter().flatten().collect()
 }
 
 /// The lines of a chain that its explanation's rows do not replace. A deadline is no step, so it keeps its line.

@@ -74,7 +74,7 @@ impl Controls {
             lines: lines.iter().zip(point.sentences(&lines, None)).map(describe).collect(),
             script: mark(property) + &Schedule { verdict: "broken".to_owned(), ..schedule }.to_string(),
         };
-        Some(Found { counterexample, start: point.generated(), altered: None, lines, violation })
+        Some(Found { counterexample, start: point.generated(), altered: None, is_tuned: false, lines, violation })
     }
 
     /// The sizes with which neither a control run nor any of `all` runs reaches what control runs reach with others.

@@ -15,6 +15,7 @@ mod goal;
 mod injector;
 mod knowledge;
 mod lanes;
+mod needed_settings;
 mod query;
 mod report;
 mod requests;

@@ -43,6 +43,9 @@ pub struct Report {
     pub start: StartState,
     /// Further rule switches that the search chose and the counterexample needs, such as `-redial`.
     pub other_rules: Vec<String>,
+    /// The parameters and network options that the counterexample needs, such as `spread=0s`.
+    #[doc(hidden)]
+    pub settings: Vec<String>,
     /// The exhaustive search, if the result rests on it.
     pub bounds: Option<Bounds>,
     /// The systematic fault injection, if the result rests on it.
@@ -262,6 +265,10 @@ impl Report {
             }
             _ => summary(known, is_reach, self.bounds.as_ref().map(|bounds| bounds.nodes), caveats.has_timed_rows),
         };
+        if !self.settings.is_empty() {
+            self.summary +=
+                &format!(" It needs {}, and does not fail with the default settings.", self.settings.join(" "));
+        }
         self.outcome = match known.ending {
             _ if known.found.is_some() || known.others > 0 => Verdict::Violated,
             Ending::None if caveats.vacuity.is_none() => Verdict::Held,

@@ -8,6 +8,7 @@ use std::rc::Rc;
 use super::controls::Controls;
 use super::explorer::{Found, timed_properties};
 use super::lanes::{Claim, LaneReport};
+use super::needed_settings::{NeededSettings, with_title};
 use super::query::{Query, Relevance, Start};
 use super::report::{Caveats, Report, describe_limits};
 use super::scheduler::Scheduler;
@@ -61,6 +62,7 @@ pub struct Search {
     /// All work so far, and that since the first counterexample.
     spent_us: u64,
     refining_us: u64,
+    needed_settings: NeededSettings,
     query: Query,
     seed: u64,
 }
@@ -145,6 +147,7 @@ impl Search {
             adopted: None,
             spent_us: 0,
             refining_us: 0,
+            needed_settings: NeededSettings::default(),
             query,
             seed: 1,
         })
@@ -386,6 +389,26 @@ impl Search {
 
     /// The results so far.
     pub fn known(&self) -> SearchStatus {
+        self.known_with_settings().0
+    }
+
+    /// The results so far, and the settings that their counterexample needs.
+    fn known_with_settings(&self) -> (SearchStatus, Vec<String>) {
+        let mut known = self.merged();
+        let point = &self.systematic.first().point;
+        let mut settings = Vec::new();
+        if let Some(found) = known.found.as_mut().filter(|found| found.property.is_some()) {
+            settings = self.needed_settings.of(point.scenario.registry(), &found.script);
+            // Such a title blames a rule.
+            if !point.fix.is_empty() {
+                found.script = with_title(&found.script, &settings);
+            }
+        }
+        (known, settings)
+    }
+
+    /// The results of all strategies.
+    fn merged(&self) -> SearchStatus {
         let later = &self.systematic.searches[1..];
         let mut known = self.systematic.first().known();
         for more in later.iter().map(StartSearch::known) {
@@ -419,9 +442,10 @@ impl Search {
 
     /// The result so far, with everything that it depends on.
     pub fn report(&self) -> Report {
-        let known = self.known();
+        let (known, settings) = self.known_with_settings();
         let search = self.systematic.first();
-        let mut report = Report { start: search.start.clone(), warning: self.warning().cloned(), ..Report::default() };
+        let mut report =
+            Report { start: search.start.clone(), warning: self.warning().cloned(), settings, ..Report::default() };
         let is_found = known.found.is_some();
         let is_timed = !search.has_schedule() && search.has_run();
         // A counterexample depends only on the strategy that found it.

@@ -3,7 +3,7 @@
 //! Facts come first and words last:
 //!
 //! 1. `record` replays the run up to the `failure`.
-//! 2. Variations of it (`rerun`) establish what prevents the failure (`remedy`) and where the run goes wrong
+//! 2. Variations of it (`rerun`) establish what prevents the failure (`remedy`, `settings`) and where the run goes wrong
 //!    (`turning`, `contrast`). `witness` finds the steps that make the property fail. What a bounded replay cannot establish is left
 //!    out.
 //! 3. `rows` finds the steps of the failure: those that are `needed` in a `subrun`, or the last ones of a cluster that is
@@ -33,6 +33,7 @@ mod rerun;
 mod rows;
 mod scope;
 mod select;
+mod settings;
 mod source;
 pub mod statement;
 pub mod step;
@@ -66,6 +67,7 @@ use failure::Failure;
 use outline::Outline;
 use rerun::Reruns;
 use rows::Rows;
+use settings::Setting;
 use statement::Statements;
 use step::{ColumnRead, FailureStep, StepsKind};
 pub use tables::FailureTable;
@@ -98,6 +100,12 @@ pub struct Explanation {
     pub needs: String,
     /// The ids of the rules that prevent the failure when they are switched.
     pub rules: Vec<&'static str>,
+    /// The parameters and network options that it needs as well, such as `spread=0s`.
+    #[doc(hidden)]
+    pub settings: Vec<String>,
+    /// The same in sentences. Empty if there are none.
+    #[doc(hidden)]
+    pub settings_summary: String,
     /// The names of the nodes that the chain is about, the most important first.
     pub nodes: Vec<String>,
     /// The ids of the columns that it is about, the most important first.
@@ -189,11 +197,7 @@ impl ChainEvent {
 impl Explanation {
     /// Plays a scenario to its end, and explains its main failure if it has one.
     pub fn of(scenario: &Scenario, seed: u64) -> Option<Self> {
-        let (scenario, limits) = (scenario.clone(), Limits { until_ms: scenario.end_ms(), events_max: usize::MAX });
-        let mut lab =
-            Open { scenario, text: String::new(), seed, seed_was_drawn: false, is_remote: false }.open().ok()?;
-        while lab.run(limits) == Ok(Progress::Behind) {}
-        lab.explainer(lab.main_failure()?)?.advance(usize::MAX)
+        Explainer::of_main_failure(scenario, seed)?.advance(usize::MAX)
     }
 
     /// The place of a row: its number as on the page, and its time unless time stands still.
@@ -222,6 +226,22 @@ impl Explanation {
     }
 }
 
+/// The `settings` of a scenario's explanation, without the work for the rest of it. `None` if it has no failure.
+pub(crate) fn needed_settings(scenario: &Scenario, seed: u64) -> Option<Vec<String>> {
+    if settings::changed(scenario).is_empty() {
+        return Some(Vec::new());
+    }
+    let mut explainer = Explainer::of_main_failure(scenario, seed)?;
+    let (scenario, timeline, failure) = explainer.input.take()?;
+    let fuel = explainer.fuel.clone();
+    explainer.work = Some(Box::pin(async move {
+        let past = record::replay(&scenario, &timeline, &failure, &fuel).await;
+        let needed = settings::needed(Reruns::new(&scenario, &timeline, &failure, &past, &fuel)).await;
+        Explanation { settings: needed.iter().map(Setting::words).collect(), ..Explanation::default() }
+    }));
+    Some(explainer.advance(usize::MAX)?.settings)
+}
+
 /// An explanation in progress. It has its own copy of the run, which may go on meanwhile.
 pub struct Explainer {
     summary: Explanation,
@@ -235,6 +255,15 @@ pub struct Explainer {
 }
 
 impl Explainer {
+    /// Plays a scenario to its end, and prepares to explain its main failure.
+    fn of_main_failure(scenario: &Scenario, seed: u64) -> Option<Self> {
+        let (scenario, limits) = (scenario.clone(), Limits { until_ms: scenario.end_ms(), events_max: usize::MAX });
+        let mut lab =
+            Open { scenario, text: String::new(), seed, seed_was_drawn: false, is_remote: false }.open().ok()?;
+        while lab.run(limits) == Ok(Progress::Behind) {}
+        lab.explainer(lab.main_failure()?)
+    }
+
     /// Prepares to explain the latest failure at or before `frame`, or else the main one. `None` if nothing fails.
     pub(super) fn begin(scenario: &Scenario, keys: KeyFrames<'_>, frame: usize) -> Option<Self> {
         Some(Self::new(scenario, keys.timeline, Failure::find(scenario, keys, frame)?, None))
@@ -273,6 +302,8 @@ impl Explainer {
             short_chain: Vec<String>,
             tables: Vec<String>,
             rules: Vec<String>,
+            settings: Vec<String>,
+            settings_summary: &'a str,
             nodes: Vec<String>,
             columns: Vec<String>,
             frames: Vec<String>,
@@ -343,6 +374,7 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
         turn = turning::find(reruns, &timeline, fix, &witnesses).await;
     }
     let faults = remedy::find_faults(&mut reruns).await;
+    let needed = settings::needed(Reruns::new(&scenario, &timeline, &failure, &past, &fuel)).await;
     let mut other_run = None;
     if turn.is_none()
         && failure.deadline_ms.is_some()
@@ -380,6 +412,8 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     let tables = tables::write(writer, &statements.lines, &outline);
     let nodes = nodes.into_iter().map(|node| failure.names.name(node).to_owned()).collect();
     let mut explanation = Explanation { tables, nodes, columns, frames, requests, ..writer.explanation(statements) };
+    explanation.settings = needed.iter().map(Setting::words).collect();
+    explanation.settings_summary = settings::describe(&needed);
     rows.add_to(&mut explanation, reads, &failure);
     explanation
 }

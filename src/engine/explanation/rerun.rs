@@ -89,6 +89,8 @@ pub(super) struct Reruns<'a> {
     pub failure: &'a Failure,
     pub past: &'a Past,
     pub fuel: &'a Fuel,
+    /// Actions with which a rerun from frame 0 begins.
+    pub prelude: Vec<Action<Erased>>,
     script: Vec<Scripted>,
     /// A rerun has to reach this time in order to hold.
     pub required_ms: u64,
@@ -144,7 +146,18 @@ impl<'a> Reruns<'a> {
         };
         let required_ms = required_ms.min(end_ms);
         let overtime_steps = steps_left / OVERTIME_SHARE;
-        Self { scenario, failure, past, fuel, script, required_ms, end_ms, overtime_steps, steps_left }
+        Self {
+            scenario,
+            failure,
+            past,
+            fuel,
+            prelude: Vec::new(),
+            script,
+            required_ms,
+            end_ms,
+            overtime_steps,
+            steps_left,
+        }
     }
 
     /// The same for stretches. These go on after the end of a shrunk script, because a fix that only puts off the
@@ -223,6 +236,9 @@ impl<'a> Reruns<'a> {
         let first_frame = variation.stretch.map_or(0, |stretch| stretch.first_frame);
         for &(rule, on) in variation.switches.iter().filter(|_| variation.stretch.is_none()) {
             cursor.switch_rule(rule, on).ok()?;
+        }
+        for action in &self.prelude {
+            cursor.take(0, action.clone()).ok()?;
         }
         let later = &self.script[self.script.partition_point(|line| line.frame <= variation.from_frame)..];
         // A fork other than frame 0 is just before a scripted action.

@@ -47,7 +47,12 @@ fn at_rest<P: Presentation>(
 
 /// The state with which a crashed node would start from its disk.
 pub fn on_disk<P: Presentation>(world: &World<P>, me: NodeId, machine: &Machine<P>) -> Option<P::State> {
-    let ctx = world.context(me).filter(|_| machine.status() == Status::Crashed)?;
+    if machine.status() == Status::Crashed { restarted(world, me, machine) } else { None }
+}
+
+/// The same for any node that is down, including one that has left.
+pub(super) fn restarted<P: Presentation>(world: &World<P>, me: NodeId, machine: &Machine<P>) -> Option<P::State> {
+    let ctx = world.context(me)?;
     // With one time for all frames, a plug-in starts it only once.
     Some(start(&ctx.at(0), machine.disk()).0)
 }

@@ -8,10 +8,11 @@ pub use super::difference::Difference;
 use super::difference::differences;
 use super::frame::{Contents, contents, cuts, params, rows};
 use super::health::HealthLog;
-use super::key_frames::{self, failed_assertions};
+use super::key_frames::{self, FailedAssertion, failed_assertions};
 use super::listing::{Filled, compare, fill_sheet};
 use super::words::mark_word;
 use crate::erased::Erased;
+use crate::info::ProtocolInfo;
 use crate::model::Presentation;
 use crate::scenario::{Diagnostic, Played, Scenario, play};
 use crate::timeline::{Key, KeyKind, Position, Timeline};
@@ -73,57 +74,90 @@ pub struct NoteLine {
 /// # Errors
 /// The scenario cannot be played.
 pub fn key_frames(scenario: &Scenario, seed: u64, limit: usize) -> Result<KeyFrames, Diagnostic> {
-    transcribe(scenario, seed, limit, false).map(|(keys, _)| keys)
+    let transcript = Transcript::new(scenario, seed, limit, false)?;
+    let columns = transcript.info.columns.iter().map(|column| column.title.to_owned()).collect();
+    Ok(KeyFrames { columns, omitted: transcript.omitted, frames: transcript.map(|(key, _)| key).collect() })
 }
 
-/// What a terminal needs to lay out key frames.
+/// What a terminal shows of a key frame besides its tables.
 #[doc(hidden)]
 pub struct Emphasis {
-    /// The differences between the nodes' sequences at each key frame that has a violation.
+    /// The differences between the nodes' sequences, if it has a violation.
     pub differences: Vec<Difference>,
-    /// The id of the main column of each headline that declares one.
-    pub columns: Vec<&'static str>,
-    /// For each key frame, the cluster's health as a paragraph if it has changed.
-    pub health: Vec<Option<String>>,
-    /// For each key frame, the faults that stand there, in words.
-    pub faults: Vec<Vec<String>>,
+    /// The cluster's health as a paragraph, if it has changed.
+    pub health: Option<String>,
+    /// The faults that stand there, in words.
+    pub faults: Vec<String>,
 }
 
-/// As [`key_frames`], with what to emphasise, and with each frame at which the status of the health changes.
-///
-/// # Errors
-/// The scenario cannot be played.
+/// The key frames of a run, one at a time. Those of a large cluster do not fit in memory together.
 #[doc(hidden)]
-pub fn key_frames_with_emphasis(
-    scenario: &Scenario,
-    seed: u64,
-    limit: usize,
-) -> Result<(KeyFrames, Emphasis), Diagnostic> {
-    transcribe(scenario, seed, limit, true)
+pub struct Transcript<'a> {
+    /// How many key frames lie beyond the limit.
+    pub omitted: usize,
+    scenario: &'a Scenario,
+    info: &'a ProtocolInfo,
+    timeline: Timeline<Erased>,
+    failed: Vec<FailedAssertion>,
+    health: HealthLog,
+    /// The key frames that are still to come.
+    keys: std::vec::IntoIter<Key>,
+    /// The last key frame, with its cells and its sheets.
+    since: usize,
+    was: Contents,
+    sheets_were: Vec<Filled>,
 }
 
-fn transcribe(
-    scenario: &Scenario,
-    seed: u64,
-    limit: usize,
-    has_health: bool,
-) -> Result<(KeyFrames, Emphasis), Diagnostic> {
-    let Played { mut timeline, outcome, .. } = play::<Erased>(scenario, seed)?;
-    let failed = failed_assertions("", scenario, &outcome, &timeline);
-    let mut keys = key_frames::KeyFrames { timeline: &timeline, failed: &failed }.all().into_owned();
-    let health = if has_health { follow_health(scenario, &timeline, &mut keys, limit) } else { HealthLog::default() };
-    let (mut was, mut since) = (Contents::default(), 0);
-    let mut sheets_were: Vec<_> = scenario.info()?.sheets.iter().map(|sheet| (sheet, Filled::default())).collect();
-    let mut frames = Vec::new();
-    let mut emphasis =
-        Emphasis { differences: Vec::new(), columns: Vec::new(), health: Vec::new(), faults: Vec::new() };
-    for key in keys.iter().take(limit) {
-        let caption = caption::of_run(&mut timeline, &failed, since, key.frame, None);
-        emphasis.columns.extend(caption.columns.first());
-        emphasis.health.push(health_paragraph(&health, since, key));
-        let world = timeline.world();
+impl<'a> Transcript<'a> {
+    /// Plays a scenario for its first `limit` key frames. With `has_health`, each change of status is one too.
+    ///
+    /// # Errors
+    /// The scenario cannot be played.
+    pub fn new(scenario: &'a Scenario, seed: u64, limit: usize, has_health: bool) -> Result<Self, Diagnostic> {
+        let info = scenario.info()?;
+        let Played { timeline, outcome, .. } = play::<Erased>(scenario, seed)?;
+        let failed = failed_assertions("", scenario, &outcome, &timeline);
+        let mut keys = key_frames::KeyFrames { timeline: &timeline, failed: &failed }.all().into_owned();
+        let health =
+            if has_health { follow_health(scenario, &timeline, &mut keys, limit) } else { HealthLog::default() };
+        let omitted = keys.len().saturating_sub(limit);
+        keys.truncate(limit);
+        let sheets_were = info.sheets.iter().map(|_| Filled::default()).collect();
+        let (keys, was) = (keys.into_iter(), Contents::default());
+        Ok(Self { omitted, scenario, info, timeline, failed, health, keys, since: 0, was, sheets_were })
+    }
+
+    /// Shows `visit` the rows of each key frame that is still to come, without comparing them.
+    pub fn preview_rows(&mut self, visit: &mut dyn FnMut(&[Row])) {
+        for key in self.keys.as_slice() {
+            self.timeline.seek(key.frame);
+            let world = self.timeline.world();
+            visit(&rows(world, &contents(world), &Contents::default(), self.timeline.standings(), key.node));
+        }
+    }
+
+    /// The id of the main column of each headline to come that declares one.
+    pub fn headline_columns(&mut self) -> Vec<&'static str> {
+        let mut since = self.since;
+        let mut columns = Vec::new();
+        for key in self.keys.as_slice() {
+            columns.extend(caption::of_run(&mut self.timeline, &self.failed, since, key.frame, None).columns.first());
+            since = key.frame;
+        }
+        columns
+    }
+}
+
+impl Iterator for Transcript<'_> {
+    type Item = (KeyFrame, Emphasis);
+
+    fn next(&mut self) -> Option<Self::Item> {
+        let key = self.keys.next()?;
+        let since = std::mem::replace(&mut self.since, key.frame);
+        let caption = caption::of_run(&mut self.timeline, &self.failed, since, key.frame, None);
+        let (world, standings) = (self.timeline.world(), self.timeline.standings());
         let mut sheets = Vec::new();
-        for (index, (sheet, was)) in sheets_were.iter_mut().enumerate() {
+        for (index, (sheet, was)) in self.info.sheets.iter().zip(&mut self.sheets_were).enumerate() {
             let now = fill_sheet(world, index, None, None);
             let listing = compare(sheet.id, (key.frame, &now), (since, was));
             if listing.changed > 0 {
@@ -133,23 +167,17 @@ fn transcribe(
             *was = now;
         }
         let now = contents(world);
-        let rows = rows(world, &now, &was, timeline.standings(), key.node);
-        if matches!(key.kind, KeyKind::Failure(_)) || timeline.standings().iter().any(|standing| standing.is_broken) {
-            emphasis.differences.extend(differences(key.frame, world, scenario.info()?, &rows));
-        }
-        emphasis.faults.push(standing_faults(scenario, world, &rows));
-        frames.push(KeyFrame {
-            frame: key.frame,
-            at_ms: key.at_ms,
-            mark: mark_word(key.kind),
-            sentence: caption.paragraph(),
-            rows,
-            sheets,
-        });
-        (was, since) = (now, key.frame);
+        let rows = rows(world, &now, &self.was, standings, key.node);
+        self.was = now;
+        let is_failing = matches!(key.kind, KeyKind::Failure(_)) || standings.iter().any(|standing| standing.is_broken);
+        let emphasis = Emphasis {
+            differences: if is_failing { differences(key.frame, world, self.info, &rows) } else { Vec::new() },
+            health: health_paragraph(&self.health, since, &key),
+            faults: standing_faults(self.scenario, world, &rows),
+        };
+        let (mark, sentence) = (mark_word(key.kind), caption.paragraph());
+        Some((KeyFrame { frame: key.frame, at_ms: key.at_ms, mark, sentence, rows, sheets }, emphasis))
     }
-    let columns = scenario.info()?.columns.iter().map(|column| column.title.to_owned()).collect();
-    Ok((KeyFrames { columns, omitted: keys.len() - frames.len(), frames }, emphasis))
 }
 
 fn standing_faults(scenario: &Scenario, world: &World<Erased>, rows: &[Row]) -> Vec<String> {
@@ -188,7 +216,7 @@ fn follow_health(scenario: &Scenario, timeline: &Timeline<Erased>, keys: &mut Ve
 fn health_paragraph(log: &HealthLog, since: usize, key: &Key) -> Option<String> {
     let health = log.at(key.frame).filter(|now| !now.is_starting && log.at(since) != Some(now))?;
     let highlight = log.highlight(since, key.frame, key.at_ms);
-    let label = highlight.as_ref().map_or(health.status.title(), |highlight| &highlight.text);
+    let label = highlight.as_ref().map_or(health.label, |highlight| &highlight.text);
     Some(format!("{label}: {}. {}", health.headline, health.text))
 }
 

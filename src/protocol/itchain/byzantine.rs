@@ -11,7 +11,7 @@ use super::ledger::seal::Seal;
 use super::ledger::transaction::{Call, Transaction, TransactionId};
 use super::message::{Forgery, LIST_MAX, Leader, Listed, Message, PlTable, Propose, Stage, StateId};
 use super::note::Note;
-use super::peers::known::{others, table_of};
+use super::peers::known::table_of;
 use super::state::State;
 
 /// Builds a forged message. Returns `None` if the node lacks the block or vote to base it on.
@@ -53,14 +53,14 @@ pub fn equivocate(
     block: &Arc<Block>,
     bus: &mut Bus<'_>,
 ) {
-    let receivers = others(ctx, state, ctx.me);
     let mut other = Block::clone(block);
     other.time = other.time.saturating_add(1);
     other.seal = seal_of(&other);
     bus.note(Note::Equivocates { one: block.seal, other: other.seal });
-    let (half, other) = (receivers.len().div_ceil(2), Arc::new(other));
-    for (place, to) in receivers.into_iter().enumerate() {
-        let block = if place < half { block } else { &other };
+    let other = Arc::new(other);
+    let [first, second] = audiences(state, ctx.me);
+    for &to in first.iter().chain(&second) {
+        let block = if first.contains(&to) { block } else { &other };
         let (representatives, seal) = (representatives.clone(), Some(block.seal));
         let proposal = Propose { id, representatives, block: block.clone(), voted_in: None };
         bus.deliver(to, Message::Propose(Box::new(proposal)));
@@ -68,6 +68,13 @@ pub fn equivocate(
             bus.deliver(to, Message::Vote { stage, id, seal });
         }
     }
+}
+
+/// The peers that get the first block of an equivocating proposer, and those that get the second.
+pub(crate) fn audiences(state: &State, proposer: NodeId) -> [Vec<NodeId>; 2] {
+    let mut first: Vec<NodeId> = state.peers.table().iter().copied().filter(|node| *node != proposer).collect();
+    let second = first.split_off(first.len().div_ceil(2));
+    [first, second]
 }
 
 fn propose(ctx: &Context<ItChain>, state: &State, change: impl Fn(&mut Block)) -> Option<Message> {

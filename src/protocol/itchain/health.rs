@@ -224,14 +224,15 @@ fn obstacle(cluster: &Cluster<'_>) -> String {
     if members.is_empty() {
         return "No running peer is a member".to_owned();
     }
-    if members.len() < REPRESENTATIVES_MIN {
+    let quorum = cluster.rules.least_quorum(members.len());
+    let running = cluster.active().filter(|(node, _)| members.contains(node)).count();
+    // Without a quorum of its few members, a network cannot even admit more.
+    if members.len() < REPRESENTATIVES_MIN && running >= quorum {
         return format!(
             "PBFT needs {REPRESENTATIVES_MIN} members, and the network has only {}",
             cluster.list(&members)
         );
     }
-    let quorum = cluster.rules.least_quorum(members.len());
-    let running = cluster.active().filter(|(node, _)| members.contains(node)).count();
     if running >= quorum && cluster.division().is_none() {
         return "Too few members know each other, until one dials another".to_owned();
     }

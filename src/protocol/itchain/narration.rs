@@ -2,6 +2,7 @@
 
 use crate::Request;
 use crate::agreement::membership::term_number;
+use crate::byzantine::audiences;
 use crate::explain::{call_label, format_transaction_id, stage_name, transaction_error};
 use crate::ledger::block::{Block, BlockError};
 use crate::ledger::members::Change;
@@ -178,14 +179,14 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             .label("election starts"),
         Note::Stands(term) => say("@ ~start an election for term $0. ~it ~ask every peer for a vote", &[&shown(term)])
             .after(&["BeginsElection", "GivesUpRound"])
-            .plainly("@ ~start an election. ~it ~ask the others for votes, and ~need a majority")
+            .plainly("@ ~start an election. ~it ~ask the others for votes")
             .label("election, term $0")
             .cumulative(),
         Note::GivesUpRound => say("@ ~wait for another round: ~it ~have too few votes", &[])
             .plainly("@ ~get too few votes in time")
             .missing(Missed::Anyone),
         Note::ElectionFails => say("@ ~end the election without a leader: its time limit ^have passed", &[])
-            .plainly("@ ~remain without a leader: no candidate ^have won a majority in time")
+            .plainly("@ ~remain without a leader: no candidate ^have won enough votes in time")
             .missing(Missed::Anyone)
             .label("election fails"),
         Note::HasLeader { from, leader } => {
@@ -347,6 +348,8 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
             let Change { old, new } = round.and_then(|round| Change::in_block(&round.block)).unwrap_or_default();
             let usual = "@ ~propose block $0. the block $2, and ^be stored once enough members *vote for it";
             let (plain, causes): (_, &[&str]) = match round {
+                // The next note says what is really sent, and has to head the table.
+                _ if state.is_some_and(|state| state.consensus.equivocates) => ("@ ~propose block $0", &[]),
                 None => ("@ ~propose block $0", &["Pools"]),
                 Some(round) if transactions_in(&round.block) > 0 => (usual, &["Pools", "Leads"]),
                 Some(_) if old.iter().any(|node| !new.contains(node)) => {
@@ -360,8 +363,16 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
                 .label("block $0 proposed")
         }
         Note::Equivocates { one, other } => {
-            say("@ ~propose two different blocks. some peers *get $0, the others $1", &[&one.short(), &other.short()])
-                .label("@ ~equivocate")
+            let (one, other) = (one.short(), other.short());
+            match state.and_then(|state| Some(audiences(state, state.consensus.round.as_ref()?.id.proposer))) {
+                Some([first, second]) => {
+                    say("@ ~send block $0 to $2 but a conflicting block $1 to $3", &[&one, &other, &first, &second])
+                        .plainly("@ ~propose two different blocks. ~it ~send $0 to $2, but $1 to $3")
+                }
+                None => say("@ ~propose two different blocks. some peers *get $0, the others $1", &[&one, &other]),
+            }
+            .after(&["Pools", "Leads"])
+            .label("@ ~equivocate")
         }
         Note::WillEquivocate => say("@ ~turn Byzantine. ~it ~will propose different blocks to different peers", &[]),
         Note::BadProposal(from) => say("@ ~reject an invalid proposal from $0", &[from]),

@@ -390,7 +390,15 @@ fn progress(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
 
 fn same_blocks(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
     let seen = cluster.seen;
-    for (node, state) in cluster.running.iter().filter(|(node, _)| needs_check(cluster, *node)) {
+    // While two nodes differ, the finding stays with them, so that the marked cells are those that its sentence has named.
+    let (named_one, named_other) = match cluster.since {
+        Some((_, Finding::Broken { why: Note::BlocksDiffer { one, other, .. }, .. })) => (Some(*one), Some(*other)),
+        _ => (None, None),
+    };
+    let starting_with = |first: Option<NodeId>| {
+        cluster.running.iter().filter(move |(node, _)| Some(*node) == first).chain(&cluster.running)
+    };
+    for (node, state) in starting_with(named_one).filter(|(node, _)| needs_check(cluster, *node)) {
         let chain = &state.blockchain.chain;
         // Networks that have never met, or that keep apart, need not agree.
         let conflicts = |other: &NodeId, network: Option<&Founders>, theirs: &Chain| {
@@ -402,7 +410,9 @@ fn same_blocks(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
             |(other, theirs): &&(NodeId, &State)| conflicts(other, theirs.network(), &theirs.blockchain.chain);
         let down = seen.chains.values().filter(|last| cluster.state(last.node).is_none());
         let mut recorded = seen.longest.iter().chain(down);
-        let why = if let Some((other, theirs)) = cluster.running.iter().find(differs) {
+        let mut cells = vec![(*node, "height"), (*node, "chain")];
+        let why = if let Some((other, theirs)) = starting_with(named_other).find(differs) {
+            cells.extend([(*other, "height"), (*other, "chain")]);
             let height = chain.height().min(theirs.blockchain.chain.height());
             Note::BlocksDiffer { one: *node, other: *other, height }
         } else if let Some(theirs) = recorded.find(|it| conflicts(&it.node, it.network.as_ref(), &it.chain)) {
@@ -410,7 +420,7 @@ fn same_blocks(cluster: &ClusterView<'_, ItChain>) -> Finding<ItChain> {
         } else {
             continue;
         };
-        return Finding::Broken { why, cells: vec![(*node, "height"), (*node, "chain")] };
+        return Finding::Broken { why, cells };
     }
     Finding::Holds
 }

@@ -91,7 +91,7 @@ pub fn narrate_in(note: &NetNote, net: Option<&Net>, roster: &Roster) -> Phrase 
             let (id, plain) = match about {
                 BroadcastNote::Broadcasts { id, .. } => (id, "@ ~send out “$2” to all nodes"),
                 BroadcastNote::Hears { id, is_new: true, .. } => {
-                    (id, "@ ~receive “$3”. a broadcast ^be passed on from node to node")
+                    (id, "@ ~receive “$3”. it ^be a broadcast, meant for every node")
                 }
                 BroadcastNote::HearsMissed { id, .. } => {
                     (id, "@ ~catch up on “$2”. nodes *keep recent broadcasts for peers that missed them")
@@ -141,7 +141,7 @@ pub fn narrate(note: &NetNote, roster: &Roster) -> Phrase {
         }
         NetNote::PeerConnected { peer, .. } => say("@ ~open a socket to $0. the handshake ^be complete", &[peer])
             .aside()
-            .plainly("@ ~open a socket to $0. two nodes *open a socket when one ^have something to send")
+            .plainly("@ ~open a socket to $0. a socket ^carry messages in both directions")
             .label("socket open"),
         NetNote::PeerDisconnected { peer, .. } => say("@ ~remove a socket to $0 from the pool", &[peer]),
         NetNote::NotOpened { peer: None, error } => {
@@ -260,7 +260,7 @@ fn broadcast_note(note: &BroadcastNote, roster: &Roster) -> Phrase {
         }
         BroadcastNote::Hears { id, from, level, is_new: true } => {
             say("@ ~receive $0. it ^come from $1, at level $2 of the tree", &[&in_full(id), from, level])
-                .plainly("@ ~receive $0. a broadcast ^be passed on from node to node")
+                .plainly("@ ~receive $0. a broadcast ^be meant for every node")
                 .label("broadcast arrives")
         }
         BroadcastNote::Hears { id, from, level, is_new: false } => {

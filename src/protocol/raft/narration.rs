@@ -14,6 +14,8 @@ use crate::view::{Missed, Phrase, count_of, say};
 const VOTERS_NAMED_MAX: usize = 5;
 /// More entries than this are counted, not named.
 const ENTRIES_NAMED_MAX: u64 = 3;
+/// Without some rules, a leader has won no election, or not the latest.
+const ACCEPTS_LEADER: &str = "@ ~accept $0 as leader. $0 ^have announced that it ^lead";
 
 /// How much a note matters to a reader.
 pub fn importance(note: &Note) -> Importance {
@@ -61,7 +63,7 @@ pub fn importance(note: &Note) -> Importance {
 }
 
 /// The phrase for a note. With the node's state after the step, it names the entries that the note is about,
-/// and tells apart the cases that share a note.
+/// and tells apart the cases that share a note. It does not see the rules, so a phrase must be true under all of them.
 pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
     let name_at = |index: Index| {
         let entry = state?.log.get(index)?;
@@ -84,21 +86,21 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
     match note {
         Note::Starts { term, entries: 0 } => say("@ ~start in term $0 with an empty log", &[term]),
         Note::Starts { term, entries } => say("@ ~start in term $0 with a log up to index $1", &[term, entries])
-            .plainly("@ ~read ~its term and ~its log back from disk"),
+            .plainly(if *term == 0 { "@ ~read ~its log back from disk" } else { "@ ~read ~its term and ~its log back from disk" }),
         Note::WaitsToBeAdded => say("@ ~wait to be added to the cluster", &[]),
 
         Note::AdoptsTerm { was, now } => say("@ ~move from term $0 to term $1", &[was, now]).source("§5.1"),
         Note::BecomesFollower { leader: Some(leader) } => say("@ ~step down to follow $0", &[leader])
-            .plainly("@ ~accept $0 as leader. $0 ^have won the latest election")
+            .plainly(ACCEPTS_LEADER)
             .label("@ ~follow $0"),
         Note::BecomesFollower { leader: None } => match state {
             Some(State { leader: Some(leader), current_term, .. }) => {
                 say("@ ~step down in term $1", &[leader, current_term])
-                    .plainly("@ ~accept $0 as leader. $0 ^have won the latest election")
+                    .plainly(ACCEPTS_LEADER)
                     .label("@ ~follow $0")
             }
             Some(state) => say("@ ~step down in term $0", &[&state.current_term])
-                .plainly("@ ~become follower~s: ~it ~have learned of the newer term $0")
+                .plainly("@ ~become follower~s in term $0")
                 .cumulative()
                 .label("now follower"),
             None => say("@ ~step down", &[]).plainly("@ ~become follower~s").label("now follower"),
@@ -164,8 +166,7 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
         }
         // A leader that was not elected has cast no vote.
         Note::VotedForItself { candidate } => refusal(
-            say("@ ~refuse to vote for $0$1: ~it ~keep ~its vote~s for ~itself", &[candidate, &in_term()]).aside()
-                .plainly("@ ~refuse to vote for $0$1: each node ^have one vote, and @ ~keep it for ~itself"),
+            say("@ ~refuse to vote for $0$1: ~it ~keep ~its vote~s for ~itself", &[candidate, &in_term()]).aside(),
         ),
         Note::AlreadyVoted { candidate, voted_for: None } | Note::StaleCandidate { candidate, own: 0, .. } => {
             refusal(say("@ ~refuse to vote for $0$1", &[candidate, &in_term()]))
@@ -333,9 +334,16 @@ pub fn narrate(note: &Note, state: Option<&State>, roster: &Roster) -> Phrase {
 
         Note::Appends { index, term } => {
             let name = name_at(*index).unwrap_or_else(|| "an entry".to_owned());
-            say("@ ~append $0 at index $1. the entry ^be from term $2 and not yet committed", &[&name, index, term])
-                .plainly("@ ~append $0 to ~its log. the entry ^be not committed yet")
-                .label("index $1 appended")
+            // No client waits if the rules commit nothing, or if a leader without followers has committed it at once.
+            let (template, plain) = if state.is_some_and(|state| state.pending.contains_key(index)) {
+                (
+                    "@ ~append $0 at index $1. the entry ^be from term $2 and not yet committed",
+                    "@ ~append $0 to ~its log. the entry ^be not committed yet",
+                )
+            } else {
+                ("@ ~append $0 at index $1", "@ ~append $0 to ~its log")
+            };
+            say(template, &[&name, index, term]).plainly(plain).label("index $1 appended")
         }
         Note::WriteVanishes => say("@ ~lose the write: ~it ~keep no log", &[]).label("write lost"),
         Note::HandsOn(leader) => say("@ ~forward the request to leader $0", &[leader]),

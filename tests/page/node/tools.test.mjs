@@ -53,5 +53,8 @@ test('a search does without the rules that the user has turned off, and not thos
     suspectedRules({ setup, standing, atStart: [false, true, true], own: { home, isCluster } });
   assert.deepEqual(suspected([false, true, false], true), ['commit']);
   assert.deepEqual(suspected([false, true, true], true), ['vote_once']);
-  assert.deepEqual(suspected([false, true, true], false), ['pre_vote']);
+  assert.deepEqual(suspected([false, true, true], false), ['vote_once']);
+  const broken = { ...setup, verdict: { fixedBy: ['pre_vote'] } };
+  const standing = [false, true, true];
+  assert.deepEqual(suspectedRules({ setup: broken, standing, atStart: standing, own: { home } }), ['pre_vote']);
 });

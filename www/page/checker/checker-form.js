@@ -53,8 +53,10 @@ export function suspectedRules({ setup, standing, atStart, own }) {
   const off = usual.filter((rule) => standing[setup.rules.indexOf(rule)] === false);
   const switched = off.filter((rule) => atStart[setup.rules.indexOf(rule)]);
   if (switched.length > 0) return switched.map(({ id }) => id);
-  // The home screen's cluster does without some optimisations, which is no fault to look for.
-  const scripted = own?.isCluster ? undefined : (off.find(({ id }) => setup.verdict?.fixedBy.includes(id)) ?? off[0]);
+  // A script may do without optimisations such as PreVote, which is no fault to look for.
+  const named = [...(setup.verdict?.fixedBy ?? []), ...(own?.home.rules ?? [])];
+  const suspect = named.flatMap((name) => off.filter(({ id }) => id === name))[0] ?? (own ? undefined : off[0]);
+  const scripted = own?.isCluster ? undefined : suspect;
   const isOwnCode = typeof setup.core === 'object' ? !setup.core.shipped : Boolean(setup.core);
   const id = scripted?.id ?? (isOwnCode ? undefined : (own?.home.rules[0] ?? usual[0]?.id));
   return id === undefined ? [] : [id];

@@ -7,9 +7,9 @@ import { prose } from '../parts/prose.js';
 
 const STATUSES = { working: 'Working', recovering: 'Recovering', unavailable: 'Unavailable', split: 'Split' };
 
-/** @param {Health} health */
-export function statusOf({ status, isStarting }) {
-  return isStarting ? 'Starting' : STATUSES[status];
+/** The core of an earlier release has no label. @param {Health} health */
+export function statusOf({ label, status, isStarting }) {
+  return label ?? (isStarting ? 'Starting' : STATUSES[status]);
 }
 
 /** Whether the cluster stays as it is until it is repaired. @param {Health | null | undefined} health */

@@ -51,7 +51,8 @@ import { addendumOf } from './violation.js';
 export function renderExplanation(host, data, send) {
   const { violation, explanation, remedy, isClosable, hasSource } = data;
   const content = data.offersSteps ? explanation?.stepsSummary : (explanation?.chain ?? String(explanation));
-  const signature = [violation, content, explanation?.needs, remedy, isClosable, hasSource, data.isWhole];
+  const settings = explanation?.settingsSummary ?? '';
+  const signature = [violation, content, explanation?.needs, settings, remedy, isClosable, hasSource, data.isWhole];
   once(host, JSON.stringify(signature), () => {
     const sections = [whatOf(data, send), howOf(data, send), detailsOf(data, send)];
     const body = h('div', { class: 'explanation-body' }, ...sections);
@@ -59,7 +60,7 @@ export function renderExplanation(host, data, send) {
     const hadFocus = host.querySelector('.whole-chain:focus') !== null;
     host.replaceChildren(cueScrolling(body));
     if (hadFocus) /** @type {HTMLElement | null} */ (host.querySelector('.whole-chain'))?.focus();
-    if (remedy) host.append(remedyOf(remedy, send));
+    if (remedy) host.append(remedyOf(remedy, settings, send));
     if (isClosable) host.append(button(send, { do: 'explain', isOpen: false }, close, icon('cross')));
   });
   // Following a line can add a table. The lines are kept, and with them the focus and the scroll position.
@@ -165,6 +166,7 @@ function detailsOf({ violation, explanation, remedy, lines }, send) {
   const entries = [
     ['Assertion', violation.kind === 'assertion' ? violation.help : ''],
     ['Faults needed', explanation?.needs],
+    ['Settings', remedy ? '' : explanation?.settingsSummary],
     ...lines.map(({ place, event }) => [place, event.detail]),
     ['Without the rule', remedy?.without],
   ].filter(([, text]) => text);
@@ -181,13 +183,14 @@ function detailsOf({ violation, explanation, remedy, lines }, send) {
   return details;
 }
 
-/** @param {Remedy} remedy @param {Send} send */
-function remedyOf({ label, words, aside, action }, send) {
+/** @param {Remedy} remedy @param {string} settings - what the failure needs besides the rule @param {Send} send */
+function remedyOf({ label, words, aside, action }, settings, send) {
   return h(
     'div',
     { class: 'explanation-remedy' },
     h('div', { class: 'label', text: label }),
     h('p', { text: words }),
+    settings !== '' && h('p', { class: 'explanation-settings', text: settings }),
     aside !== '' && h('small', { class: 'help', text: aside }),
     action && button(send, action.command, { class: 'button primary' }, action.title),
   );

@@ -9,7 +9,7 @@
 //! up to `CORPUS_MAX` in which that makes a difference are kept. Half of the later runs continue one of those, with
 //! more faults and other rules switched. Keeping runs with new combinations of roles and terms instead does no better
 //! than fresh runs. For a built-in protocol, the search goes on looking for a shorter counterexample while the other
-//! strategies finish.
+//! strategies finish. One that needs changed parameters is followed by runs with the defaults, and any of those is preferred.
 //!
 //! Every protocol has runs with single faults. A plug-in has a second strategy, which keeps messages in flight for long
 //! and checks only invariants: timed walks (`walk.rs`) if it depends on time, and otherwise runs in epochs (`scheduler.rs`).
@@ -177,8 +177,8 @@ impl Strategy for Explorer {
     }
 
     fn has_work(&self) -> bool {
-        let is_content =
-            self.info.loaded.is_some() && self.record.found.as_ref().is_some_and(|it| it.altered.is_none());
+        let is_content = self.info.loaded.is_some()
+            && self.record.found.as_ref().is_some_and(|it| it.altered.is_none() && !it.is_tuned);
         !is_content && !self.is_over()
     }
 
@@ -272,13 +272,13 @@ impl Explorer {
             // A slice ends even if no run can be played.
             self.events.update(|count| count + 1);
             self.runs += 1;
-            let rank = |found: &Found| (found.altered.is_some(), found.lines.len());
+            let rank = |found: &Found| (found.altered.is_some(), found.is_tuned, found.lines.len());
             let outcome = self.try_run();
             self.record.tally.count(&outcome);
             if let Outcome::Violated(Some(found)) = outcome
                 && self.record.found.iter().all(|old| rank(&found) < rank(old))
             {
-                self.runs_max = self.runs + if rank(&found) > (false, 2) { PLAIN_RUNS } else { 0 };
+                self.runs_max = self.runs + if rank(&found) > (false, false, 2) { PLAIN_RUNS } else { 0 };
                 self.record.found = Some(found);
             }
         }
@@ -421,6 +421,11 @@ impl Explorer {
         if let (Some(cluster), true) = (&mut run.cluster, may_switch && chance(rng, 75)) {
             cluster.switch_other_rules(info, &self.starts[0].1.fix, rng);
             run.is_supported = false;
+        }
+        if let Some(cluster) = &mut run.cluster
+            && self.record.found.as_ref().is_some_and(|found| found.is_tuned)
+        {
+            cluster.params.clear();
         }
         run
     }

@@ -51,6 +51,8 @@ pub struct Found {
     pub start: StartState,
     /// The cluster, if the search generated it and switched other rules in it.
     pub altered: Option<Cluster>,
+    /// Whether it tests a rule in a generated cluster, and needs the parameters that were drawn for that.
+    pub is_tuned: bool,
     pub lines: Vec<Line>,
     pub violation: Violation,
 }
@@ -58,7 +60,7 @@ pub struct Found {
 impl Found {
     pub fn new(point: &StartPoint, start: StartState, lines: Vec<Line>, violation: Violation) -> Self {
         let counterexample = point.counterexample(&lines, violation);
-        Self { counterexample, start, altered: None, lines, violation }
+        Self { counterexample, start, altered: None, is_tuned: false, lines, violation }
     }
 }
 
@@ -95,7 +97,8 @@ impl Suspect<'_> {
             return None;
         }
         let start = if self.cluster.is_some() { self.point.generated() } else { given.clone() };
-        let found = Found { altered, ..Found::new(&self.point, start, lines, violation) };
+        let is_tuned = !self.point.fix.is_empty() && self.cluster.as_ref().is_some_and(|it| !it.params.is_empty());
+        let found = Found { altered, is_tuned, ..Found::new(&self.point, start, lines, violation) };
         let scenario = read_with(self.point.scenario.registry(), &found.counterexample.script, None).ok()?;
         let names_fix = self.point.fix.is_empty() || scenario.fix().is_some();
         let is_sound = names_fix && measure_strictly(&scenario, self.point.seed).ok()?.is_as_declared;

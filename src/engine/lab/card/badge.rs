@@ -87,7 +87,7 @@ pub(super) fn choose(
         return badge(BadgeKind::Progress, "Healed");
     }
     let health = lab.health(frame.frame).filter(|it| it.status != HealthStatus::Working && !it.is_starting)?;
-    badge(if health.status.needs_repair() { BadgeKind::Outage } else { BadgeKind::Progress }, health.status.title())
+    badge(if health.status.needs_repair() { BadgeKind::Outage } else { BadgeKind::Progress }, health.label)
 }
 
 /// Whether the story has a table for a fault by that time. Otherwise a label about health would be unexplained.

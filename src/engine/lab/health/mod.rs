@@ -3,6 +3,7 @@
 //! The protocol assesses one world at a time. This module keeps each change, so that any frame's health is a look-up, and
 //! adds what takes history: since when a status has lasted, and which return to work is a recovery.
 
+mod caveats;
 mod remedy;
 mod survey;
 
@@ -37,6 +38,9 @@ const WORKER_START_MS_MAX: u64 = 5_000;
 pub struct Health {
     /// What a client can expect.
     pub status: HealthStatus,
+    /// The status as readers see it. A working cluster is `Unsafe` while it violates an invariant.
+    #[doc(hidden)]
+    pub label: &'static str,
     /// A few words, without a full stop.
     pub headline: String,
     /// The reason, what is lost, and what would help.
@@ -87,6 +91,8 @@ pub(super) struct HealthLog {
     assessed_ms: u64,
     /// Whether a liveness property had missed its deadline at the last frame.
     is_overdue: bool,
+    /// The invariant that was violated at the last frame.
+    violated: Option<&'static str>,
 }
 
 impl HealthLog {
@@ -137,7 +143,9 @@ impl HealthLog {
         let is_overdue = is_overdue(here);
         self.is_current &= is_overdue == self.is_overdue;
         self.is_overdue = is_overdue;
-        if !self.is_due(scenario, here.world(), step) {
+        let violated = caveats::violated(here);
+        let has_new_verdict = std::mem::replace(&mut self.violated, violated) != violated;
+        if !self.is_due(scenario, here.world(), step) && !has_new_verdict {
             return None;
         }
         self.is_current = true;
@@ -149,13 +157,14 @@ impl HealthLog {
         if is_overdue && assessment.status == HealthStatus::Recovering {
             assessment.headline = "The recovery is overdue".to_owned();
         }
+        let label = caveats::add(&mut assessment, here);
         let last = self.entries.last().map(Arc::as_ref);
         // An external action may change only the remedy.
         let may_change_remedy = step.is_from_outside() && assessment.status != HealthStatus::Working;
         if !may_change_remedy && last.is_some_and(|last| last.assessment == assessment) {
             return None;
         }
-        let entry = Entry::after(last, assessment, here);
+        let entry = Entry::after(last, assessment, label, here);
         let is_changed = last.is_some_and(|last| last.health.status != entry.health.status);
         let change = is_changed.then_some(StatusChange { is_labelled: entry.highlight.is_some() });
         self.entries.push(Arc::new(entry));
@@ -174,7 +183,12 @@ fn is_overdue<P: Presentation>(here: &Cursor<P>) -> bool {
 }
 
 impl Entry {
-    fn after<P: Presentation>(last: Option<&Self>, assessment: Assessment, here: &Cursor<P>) -> Self {
+    fn after<P: Presentation>(
+        last: Option<&Self>,
+        assessment: Assessment,
+        label: &'static str,
+        here: &Cursor<P>,
+    ) -> Self {
         let (frame, now_ms, status) = (here.position().frame, here.world().now_ms(), assessment.status);
         let is_starting =
             !is_overdue(here) && status == HealthStatus::Recovering && last.is_none_or(|last| last.health.is_starting);
@@ -199,6 +213,7 @@ impl Entry {
         let (text, remedy) = describe(&assessment, here);
         let health = Health {
             status,
+            label: if is_starting { "Starting" } else { label },
             headline: assessment.headline.clone(),
             text,
             since_ms: same.map_or(now_ms as f64, |same| same.health.since_ms),
@@ -216,7 +231,7 @@ impl Outage {
     fn recovery<P: Presentation>(&self, now: &Assessment, here: &Cursor<P>) -> Option<Highlight> {
         let took_ms = here.world().now_ms() - self.start_ms;
         let is_data_lost = now.lost.is_some() && now.lost != self.lost;
-        let is_safe = here.properties().all(|(it, status)| it.kind != PropertyKind::Safety || !status.is_broken);
+        let is_safe = caveats::violated(here).is_none();
         (is_data_lost || (self.is_disturbed && took_ms > 0 && is_safe))
             .then(|| Highlight::recovery(took_ms, is_data_lost))
     }

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::SMALL_NODES_MAX;
 use super::survey::{Repair, assess};
-use crate::lab::frame::on_disk;
+use crate::lab::frame::restarted;
 use crate::model::Presentation;
 use crate::node::Roster;
 use crate::timeline::Cursor;
@@ -44,13 +44,18 @@ pub(super) fn needed_repairs<P: Presentation>(here: &Cursor<P>, status: HealthSt
     }
     let world = here.world();
     let mut repairs = Vec::from_iter(world.network().cuts().next().map(|_| Repair::Heal));
-    for (node, machine) in world.machines() {
-        if machine.status() == Status::Paused {
-            repairs.push(Repair::Resume(node));
-        } else if !machine.is_damaged() {
-            repairs.extend(on_disk(world, node, machine).map(|state| Repair::Restart(node, state)));
+    // Later repairs are dropped first, so a node that has left is asked back only if the others do not suffice.
+    let mut returns = Vec::new();
+    for (node, machine) in world.machines().filter(|(_, it)| it.status() == Status::Paused || !it.is_damaged()) {
+        let restart = || restarted(world, node, machine).map(|state| Repair::Restart(node, state));
+        match machine.status() {
+            Status::Paused => repairs.push(Repair::Resume(node)),
+            Status::Crashed => repairs.extend(restart()),
+            Status::Left => returns.extend(restart()),
+            Status::Running => {}
         }
     }
+    repairs.append(&mut returns);
     let status_after = |repairs: &[Repair<P>]| assess(here, repairs).map_or(status, |it| it.status);
     let best = status_after(&repairs);
     if best == status || best == HealthStatus::Unavailable {

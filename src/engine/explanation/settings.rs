@@ -1,0 +1,87 @@
+//! The parameters and network options that a failure needs: a replay with their defaults does not have it.
+//!
+//! A search varies them, so a rule alone may not be the cause. A network that is faster than the default is no
+//! candidate, because scripts choose one only to time their lines.
+
+use super::rerun::Reruns;
+use super::statement::Variation;
+use crate::erased::Erased;
+use crate::model::Model;
+use crate::network::Options;
+use crate::node::{ParamInfo, ParamSet, read_duration_ms};
+use crate::scenario::Scenario;
+use crate::view::list_of;
+use crate::world::{Action, World};
+
+/// A setting with which a run begins, and which is not the default.
+#[derive(Clone)]
+pub(super) struct Setting {
+    given: ParamInfo,
+    default: String,
+    /// The action that sets the default.
+    restore: Action<Erased>,
+}
+
+impl Setting {
+    /// As in a script: `spread=0s`.
+    pub fn words(&self) -> String {
+        format!("{}={}", self.given.id, self.given.value)
+    }
+}
+
+/// The candidates of a scenario. A recording has none, because it cannot be followed with other settings.
+pub(super) fn changed(scenario: &Scenario) -> Vec<Setting> {
+    let (Ok(beginning), Ok(info)) = (scenario.beginning::<Erased>(0), scenario.info()) else { return Vec::new() };
+    let mut settings = Vec::new();
+    if scenario.has_recording() {
+        return settings;
+    }
+    let world = World::new(beginning);
+    for (given, default) in Erased::param_cards(world.params()).into_iter().zip(&info.params) {
+        if given.value != default.value {
+            let restore = Action::Param { id: given.id.to_owned(), value: default.value.clone() };
+            settings.push(Setting { given, default: default.value.clone(), restore });
+        }
+    }
+    for (given, default) in world.network().options.cards().into_iter().zip(Options::default().cards()) {
+        let is_faster = read_duration_ms(&given.value) < read_duration_ms(&default.value);
+        if given.value != default.value && !is_faster {
+            let restore = Action::Network { id: given.id.to_owned(), value: default.value.clone() };
+            settings.push(Setting { given, default: default.value, restore });
+        }
+    }
+    settings
+}
+
+/// Those that the failure needs. If it goes away only once several are restored, that is all of them.
+pub(super) async fn needed(mut reruns: Reruns<'_>) -> Vec<Setting> {
+    let all = changed(reruns.scenario);
+    // A WASI program is too slow to replay for this.
+    if all.is_empty() || reruns.failure.is_of_program() || !holds_without(&mut reruns, &all).await {
+        return Vec::new();
+    }
+    let mut needed = Vec::new();
+    for setting in all.iter().filter(|_| all.len() > 1) {
+        if holds_without(&mut reruns, std::slice::from_ref(setting)).await {
+            needed.push(setting.clone());
+        }
+    }
+    if needed.is_empty() { all } else { needed }
+}
+
+async fn holds_without(reruns: &mut Reruns<'_>, settings: &[Setting]) -> bool {
+    reruns.prelude = settings.iter().map(|setting| setting.restore.clone()).collect();
+    reruns.holds(&Variation::default()).await == Some(true)
+}
+
+/// The sentences about needed settings; empty if there are none.
+pub(super) fn describe(needed: &[Setting]) -> String {
+    let one = |it: &Setting| format!("{} (“{}”, by default {})", it.words(), it.given.title, it.default);
+    let defaults = match needed.len() {
+        0 => return String::new(),
+        1 => "default",
+        _ => "defaults",
+    };
+    let list = list_of(&needed.iter().map(one).collect::<Vec<_>>());
+    format!("This run also needs {list}. With the {defaults}, it does not have this failure.")
+}

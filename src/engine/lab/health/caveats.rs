@@ -1,0 +1,85 @@
+//! What a protocol's assessment leaves out, because only the lab knows it: a violated invariant, lossy links, and nodes
+//! that have left. None changes the status, but a cluster with a violation or with loss is not plainly called working.
+
+use crate::info::PropertyKind;
+use crate::model::Presentation;
+use crate::network::Options;
+use crate::node::{NodeId, ParamSet};
+use crate::timeline::Cursor;
+use crate::view::{Assessment, HealthStatus, list_of};
+use crate::world::{Status, World};
+
+/// More nodes than this are counted, not named.
+const NAMED_MAX: usize = 5;
+
+/// The title of the first invariant that is violated.
+pub(super) fn violated<P: Presentation>(here: &Cursor<P>) -> Option<&'static str> {
+    here.properties().find(|(it, status)| it.kind == PropertyKind::Safety && status.is_broken).map(|(it, _)| it.title)
+}
+
+/// Adds the caveats to an assessment, and returns its label.
+pub(super) fn add<P: Presentation>(assessment: &mut Assessment, here: &Cursor<P>) -> &'static str {
+    let is_working = assessment.status == HealthStatus::Working;
+    let mut label = assessment.status.title();
+    let mut sentences = vec![std::mem::take(&mut assessment.why)];
+    if assessment.status.needs_repair() {
+        sentences.extend(departures(here.world()));
+    }
+    if let Some(loss) = loss(here.world()) {
+        sentences.push(loss);
+        if is_working {
+            label = "Working, with loss";
+        }
+    }
+    if let Some(title) = violated(here) {
+        let violation = format!("“{title}” is violated");
+        if is_working {
+            label = "Unsafe";
+            let headline = std::mem::replace(&mut assessment.headline, violation);
+            sentences[0] = format!("{headline}, but a request may fail or get a wrong result");
+        } else {
+            sentences.push(violation);
+        }
+    }
+    assessment.why = sentences.join(". ");
+    label
+}
+
+fn departures<P: Presentation>(world: &World<P>) -> Option<String> {
+    let left = world.machines().filter(|(_, machine)| machine.status() == Status::Left);
+    let names = world.roster().sorted_names(left.map(|(node, _)| node));
+    match names.len() {
+        0 => None,
+        1 => Some(format!("{} has left", list_of(&names))),
+        2..=NAMED_MAX => Some(format!("{} have left", list_of(&names))),
+        count => Some(format!("{count} nodes have left")),
+    }
+}
+
+/// The loss of the whole network, or else that of the worst link between running nodes.
+fn loss<P: Presentation>(world: &World<P>) -> Option<String> {
+    let network = world.network();
+    let runs = |node: NodeId| world.machine(node).is_some_and(|machine| machine.status() == Status::Running);
+    let mut links: Vec<(NodeId, NodeId)> = network.own_options().map(|(link, _)| link).collect();
+    links.retain(|&(from, to)| {
+        runs(from) && runs(to) && network.is_up(from, to) && network.options_on((from, to)).loss > network.options.loss
+    });
+    let common = (network.options.loss > 0).then(|| share(&network.options));
+    let Some(&(from, to)) = links.iter().max_by_key(|link| network.options_on(**link).loss) else {
+        return Some(format!("The network loses {} of all messages", common?));
+    };
+    let worst = share(&network.options_on((from, to)));
+    let roster = world.roster();
+    Some(match (common, links.len()) {
+        (Some(common), _) => format!("The network loses {common} of all messages, and up to {worst} on some links"),
+        (None, 1) => {
+            format!("The link from {} to {} loses {worst} of its messages", roster.name(from), roster.name(to))
+        }
+        (None, _) => format!("Some links lose up to {worst} of their messages"),
+    })
+}
+
+/// The loss as a script writes it: `2%`.
+fn share(options: &Options) -> String {
+    options.cards().into_iter().find(|card| card.id == "loss").map(|card| card.value).unwrap_or_default()
+}
