@@ -71,6 +71,14 @@ test('the courses come first, and each lesson has its number, its subject and a 
     for (const [at, lesson] of lessonsOf(course).entries()) assert.equal(lessonNumber(lesson), at + 1, lesson.id);
 });
 
+test('every lesson outside the courses has a question too', () => {
+  const silent = tours.filter(({ level, chapters }) => level !== 'talk' && chapters.every(({ ask }) => ask === ''));
+  assert.deepEqual(
+    silent.map(({ id }) => id),
+    [],
+  );
+});
+
 test('every run of the Raft course has the same cast, in the same order', () => {
   for (const { scenario } of lessonsOf('Raft').flatMap(({ chapters }) => chapters)) {
     const script = readFileSync(new URL(`../scenarios/${scenario}.txt`, import.meta.url), 'utf8');

@@ -1,5 +1,5 @@
 // Plays every chapter of every tour: its moment exists, its button works, what its texts claim is true where they are
-// shown, they name every violated invariant, and the run bears out the right answer to each question and no other.
+// shown, they name every violated invariant, nothing is red beside a success, and the run bears out the right answer to each question and no other.
 //
 // Needs: raft, watercraft, itchain, pocket, checker, plugin
 // Tier: long
@@ -11,6 +11,7 @@ import { namedColumns } from '../../www/element/table/columns.js';
 import { CHECKS, allTours, readTour, readTry } from '../../xtask/build/tours.mjs';
 import { holdsNow, stopTimeMs, toMoment } from '../../www/run/time/moment.js';
 import { scriptOf, tryOut } from '../../www/run/guides/chapter.js';
+import { isPast, withoutPastMarks } from '../../www/run/failure/past-violation.js';
 import { turnOf } from '../../www/run/guides/tour.js';
 import { toursByRule } from '../../www/run/guides/tours-by-rule.js';
 import { isPlayedOut } from '../../www/run/guides/tour-progress.js';
@@ -57,6 +58,15 @@ function unexplained(lab, text) {
 async function faultsOf(lab, text, conditions = []) {
   const { wrong } = unexplained(lab, text);
   return [...(conditions.length > 0 ? [] : ['it has no check']), ...wrong, ...(await falseOf(lab, conditions))];
+}
+
+/** Whether the page shows the lab's frame with a red cell, or with a violation in the present tense. */
+function isRed(lab) {
+  const frame = withoutPastMarks(lab, lab.frame());
+  return (
+    frame.rows.some(({ cells }) => cells.some(({ isFailed }) => isFailed)) ||
+    frame.properties.some((one) => one.standing === 'broken' && !isPast(lab, frame, one))
+  );
 }
 
 /** Whether the chapter's button replays the run with other rules. */
@@ -117,6 +127,7 @@ async function faultsOfChapter(chapter, next) {
     const isChanged = lab.status().branch !== 0;
     const { assertion } = unexplained(lab, text);
     if (assertion && (isChanged || !/violat/.test(text))) after.push(`“${assertion}” fails unexplained`);
+    if (chapter.result.startsWith('✓') && isRed(lab)) after.push('a success is marked red');
     after.push(...(await faultsOf(lab, text, conditions)), ...(await faultsOfAnswers(chapter, lab, open)));
     if (isChanged) {
       // The verdict on a new branch is about all of it. No text excuses a violation after a fix.

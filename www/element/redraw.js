@@ -69,6 +69,7 @@ export function createDrawing(needs) {
     if (signal.aborted) return;
     if (isPressed) return request();
     shown.isStory = root.host.hasAttribute('data-story');
+    shown.hasAuthor = shown.isGuided && !root.host.hasAttribute('data-strayed');
     if (shown.tab !== 'over-time') root.host.removeAttribute('data-tall');
     if (!shown.isSpeedChosen) playback.setSpeed(isPictured(shown) && !isStill() ? FOLLOW : 1);
     const isSkimmed = skim.arrive(lab.neighbour(0, 'all'));

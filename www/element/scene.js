@@ -72,6 +72,7 @@ import { MARKS, clock, grouped } from '../text/format.js';
  * @property {boolean} isSpeedChosen - the user or the page set the speed; otherwise it depends on the view
  * @property {boolean} hasPlayed
  * @property {boolean} isGuided - a guide with its own button is shown beside the run
+ * @property {boolean} hasAuthor - that guide's text is about this run, so no caption and no assertion is shown beside it
  * @property {boolean} hasActions - the user has changed the run, or it came from a link that may contain changes
  * @property {boolean} isFree - the cluster runs without a scenario or expectations
  * @property {{description: string, claim: string}} about - the scenario's description

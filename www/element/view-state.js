@@ -73,6 +73,7 @@ export function createShown({ lab, tab, unit, isPlaced, isLinked, isFree, traces
     isSpeedChosen: false,
     hasPlayed: false,
     isGuided: false,
+    hasAuthor: false,
     isOpening: isPlaced && !isLinked && /^\d/.test(options.wanted.startAt),
     hasActions: isLinked || Boolean(lab.follower?.recording),
     hasKeys: options.hasKeys,

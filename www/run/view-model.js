@@ -5,6 +5,7 @@
 
 import { keysUpTo } from './time/marks.js';
 import { stopsOf } from './play/stops.js';
+import { withoutPastMarks } from './failure/past-violation.js';
 import { isDecided } from './failure/verdict.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */
@@ -79,8 +80,10 @@ export function createViewModel() {
       columns,
     ];
     const signature = `${status.branch}.${status.frame}.${inputs.join()}`;
-    if (last?.signature !== signature)
-      last = { signature, frames: takeFrames(lab, view, { status, marks }, last?.frames) };
+    if (last?.signature !== signature) {
+      const frames = takeFrames(lab, view, { status, marks }, last?.frames);
+      last = { signature, frames: { ...frames, frame: withoutPastMarks(lab, frames.frame) } };
+    }
     const { frame, narrated, caption } = last.frames;
     const at = `${status.branch}.${status.frames}`;
     if (frame.frame === status.frames) end = { at, properties: frame.properties };

@@ -79,7 +79,7 @@ export async function sendCommand(element, command) {
 }
 
 /**
- * Compares the current frame with an earlier one, so that the highlights and caption cover a guide's whole step.
+ * Compares the current frame with an earlier one, so that the highlights cover a guide's whole step.
  * @param {Element} element
  * @param {number} frame
  */

@@ -1,6 +1,6 @@
 // The courses in the browser: addresses, questions, the contents page, sharing and presenting.
 //
-// Needs: page, raft, watercraft, checker, editor
+// Needs: page, raft, watercraft, itchain, pocket, checker, editor
 
 import assert from 'node:assert/strict';
 import { findTour, guideAddress, splitAddress } from '../../../www/run/address.js';
@@ -269,4 +269,84 @@ at 100ms force no_leader at a\nat 100ms force no_leader at b\nrun 1h`;
   const timeMs = await ask(page, ({ status }) => status.timeMs);
   assert.equal(timeMs, 120);
   await poll(() => page.evaluate(() => document.activeElement.localName)).equal('body');
+});
+
+/** What the lab says by itself beside a card: captions, verdicts and the time line's labels. */
+const GENERATED = '.caption, .violation > p, .outcome, .why-button, .explanation, .mark-failure';
+
+/** The visible texts of some parts of the lab. */
+const visible = (page, selector) =>
+  ask(
+    page,
+    ({ shadowRoot }, parts) =>
+      [...shadowRoot.querySelectorAll(parts)].filter((one) => one.checkVisibility()).map((one) => one.innerText),
+    selector,
+  );
+
+/** Opens a chapter on the page, and presses its button. */
+async function playChapter(page, address) {
+  const { id, chapter } = splitAddress(address.slice(1));
+  const { title, result } = findTour(tours, id).chapters[Number(chapter || 1) - 1];
+  await page.evaluate((hash) => location.assign(hash), address);
+  await untilCard(page, title, address);
+  await page.locator('#lab .guide-go').click();
+  await untilCard(page, result, address);
+  await settle(page);
+}
+
+eachBrowser('beside a card there is no caption and no assertion, until the reader changes the run', async (scene) => {
+  const page = await scene.open(PAGE + LESSON, STILL);
+  await untilCard(page, 'Two candidates at once', LESSON);
+  await playChapter(page, '#raft/2-build-raft-card-by-card/2');
+  await poll(() => visible(page, GENERATED)).deepEqual([]);
+  await playChapter(page, '#raft/10-the-talk/17');
+  await poll(async () => (await visible(page, 'td.failed')).length).equal(2);
+  await poll(() => visible(page, GENERATED)).deepEqual([]);
+  assert.doesNotMatch((await visible(page, '.lab')).join(), /assertion|should/i);
+
+  const changed = await scene.open(PAGE + LESSON, STILL);
+  await untilCard(changed, 'Two candidates at once', LESSON);
+  await ask(changed, (element) => element.act('crash Aïcha'));
+  await poll(async () => (await visible(changed, '.caption')).join()).match(/Aïcha crashes/);
+});
+
+eachBrowser('a violation is red while the table shows it, and afterwards is said to be past', async ({ open }) => {
+  const page = await open(PAGE + LESSON, STILL);
+  await untilCard(page, 'Two candidates at once', LESSON);
+  const shown = async () => [await visible(page, '.violation > p'), (await visible(page, '.failed')).length > 0];
+  await playChapter(page, '#raft/10-the-talk/26');
+  await poll(shown).deepEqual([['“Log matching” is violated.'], true]);
+  for (const slide of [28, 30]) {
+    await playChapter(page, `#raft/10-the-talk/${slide}`);
+    await poll(shown).deepEqual([['“Log matching” was violated earlier.'], false]);
+  }
+  const cards = await open(`${PAGE}#raft/a-s16-stale`, STILL);
+  await untilHead(cards);
+  await ask(cards, (element) => element.seek('100%'));
+  await poll(async () => (await visible(cards, '.moment[aria-current] .moment-head')).join()).match(/Violated earlier/i);
+  await poll(() => visible(cards, '.moment[aria-current] .failed')).deepEqual([]);
+});
+
+eachBrowser('a mission in which every event waits for the reader shows no waiting times', async ({ open }) => {
+  const page = await open(`${PAGE}#raft/1-two-leaders`);
+  await untilCard(page, 'Elect two leaders in one term', '#raft/1-two-leaders');
+  await press(page, '.choose');
+  await poll(async () => (await visible(page, '.choose')).join()).match(/RequestVote/);
+  await poll(() => visible(page, GENERATED)).deepEqual([]);
+  assert.doesNotMatch((await visible(page, '.lab')).join(), /\d{3} s|\d min/);
+});
+
+eachBrowser('each tab of the home screen leads to its own protocol’s lessons', async ({ open }) => {
+  const page = await open();
+  await untilHead(page);
+  const tabs = await poll(() => page.$$eval('#home-tabs a', (all) => all.map(({ hash }) => hash))).satisfies((all) =>
+    assert.equal(all.length, 4),
+  );
+  for (const hash of tabs) {
+    const first = tours.find(({ id }) => id.startsWith(`${hash.replace('#home/', '')}/1-`));
+    await page.locator(`#home-tabs a[href="${hash}"]`).click();
+    await page.waitForSelector(`#home-tabs a[href="${hash}"][aria-current="page"]`);
+    await page.locator('#lessons').click();
+    await untilCard(page, first.chapters[0].title, `#${first.id}`);
+  }
 });

@@ -177,20 +177,18 @@ eachBrowser('a tour has at most 14 controls beside the nodes and answers, until 
       .map((one) => one.getAttribute('aria-label') ?? one.textContent),
   );
   assert.ok(controls.length <= 14 && controls.includes('Handbook'), controls.join(' | '));
-  await poll(() => outOfSight(page, [...ROWS, '.story', '.pane-picture', '.tool-tabs'])).deepEqual(['.tool-tabs']);
+  await poll(() => outOfSight(page, [...ROWS, '.pane-picture', '.tool-tabs'])).deepEqual(['.tool-tabs']);
   await assertNoScrolling(page);
   await openTools(page);
   await poll(() => outOfSight(page, ['.tool-tabs', '.view-button', '.live-card .moment-head'])).deepEqual([]);
 });
 
-eachBrowser('a phone shows picture, all rows, caption and controls without scrolling', async ({ open }) => {
+eachBrowser('a phone shows a lesson’s picture, all rows and controls without scrolling', async ({ open }) => {
   const page = await open(LESSON_ONE, { width: 390, height: 800 });
   await untilHead(page);
   for (const share of ['0%', '30%', '55%', '100%']) {
     await seekLesson(page, share);
-    // From its question on, the card takes the caption's place.
-    const caption = ['0%', '30%'].includes(share) ? ['.story'] : [];
-    await poll(() => outOfSight(page, [...ROWS, ...caption, '.pane-picture', '.rail input'])).deepEqual([], share);
+    await poll(() => outOfSight(page, [...ROWS, '.pane-picture', '.rail input'])).deepEqual([], share);
     await assertNoScrolling(page, share);
   }
   await assertAccessible(page);

@@ -180,7 +180,7 @@ eachBrowser.slow('it-chain and the sockets have diagrams, and Raft does not load
   await tree.waitForSelector('#lab[ready] > .guide .guide-go:not([aria-disabled="true"])');
   await settle(tree);
   await poll(() => textsOf(tree, '.diagram figcaption b')).deepEqual(['Broadcast n01#1'], 'a tour shows only the tree');
-  await poll(() => textOf(tree, '.story .sentence')).match(/receive “/, 'its caption is about the last key moment');
+  await poll(async () => (await textsOf(tree, '.tree .reached')).length).equal(26);
 
   const raft = await at('raft/fig-8', 9);
   const loaded = await raft.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));

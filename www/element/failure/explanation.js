@@ -7,7 +7,7 @@ import { remedyAt } from './remedy.js';
 import { chooseTables, replayedBy, scopeOf } from '../cards/table-series.js';
 import { violationAt } from './violation.js';
 import { isEmbeddedStory } from '../scene.js';
-import { mainFailureOf } from '../../run/time/marks.js';
+import { isAssertionAt, mainFailureOf } from '../../run/time/marks.js';
 import { stopsOf } from '../../run/play/stops.js';
 import { hasSteps, lastFrameOf, placeOf, shortChainOf } from '../../text/chain.js';
 import { once, show } from '../../view/dom.js';
@@ -37,7 +37,7 @@ export function chooseFailure(scene, violation) {
   const failure = shown.series
     ? failureFor(scene, shown.series.tables.findLast((table) => table.frame <= frame)?.frame ?? 0)
     : (shown.followed?.frame ?? violation?.frame ?? mainFailureOf(lab, model.marks));
-  if (failure === undefined) {
+  if (failure === undefined || (shown.hasAuthor && isAssertionAt(lab, failure))) {
     shown.isExplained = null;
     return undefined;
   }

@@ -4,6 +4,7 @@
 
 import { withTimeout } from '../../engine/engine-error.js';
 import { explainOnce } from '../../run/failure/explain-once.js';
+import { withoutPastMarks } from '../../run/failure/past-violation.js';
 import { mainFailureOf } from '../../run/time/marks.js';
 import { hasSteps } from '../../text/chain.js';
 
@@ -89,14 +90,15 @@ export function explainedOn(lab, branch) {
 }
 
 /**
- * Marks the values that violate a property which names no cell, once its failure has been explained.
+ * Marks the values that violate a property which names no cell, once its failure has been explained. Marks that are left
+ * over from a past violation are removed.
  * @param {Scene['lab']} lab
  * @param {Known['frame']} frame
  */
 export function withViolations(lab, frame) {
   const known = runs.get(lab)?.get(`${frame.branch}.${frame.frame}`);
   const reads = known?.frame.fingerprint === frame.fingerprint && known.explanation?.reads;
-  if (!reads || frame.rows.some(({ cells }) => cells.some(({ isFailed }) => isFailed))) return frame;
+  if (!reads || frame.rows.some(({ cells }) => cells.some(({ isFailed }) => isFailed))) return withoutPastMarks(lab, frame);
   const violators = lab.setup.columns.map(({ id }) => reads.find(({ column }) => column === id)?.nodes);
   const rows = frame.rows.map((row) => ({
     ...row,

@@ -3,6 +3,7 @@
  */
 
 import { clockOf, isCounted } from '../scene.js';
+import { isPast } from '../../run/failure/past-violation.js';
 import { stepOf } from '../../run/play/step-number.js';
 import { grouped } from '../../text/format.js';
 
@@ -48,19 +49,21 @@ function summaryAt({ lab, model: { marks } }, frame) {
 }
 
 /**
- * The latest violation that is active at a frame. A failed assertion counts only at its own frame.
+ * The latest violation that is active at a frame. A failed assertion counts only at its own frame, and not beside
+ * an author's text, which says what has gone wrong.
  * @param {Scene} scene
  * @param {Frame} frame - a frame of the current branch
  * @returns {Violation | null}
  */
 export function violationAt(scene, frame) {
-  const { lab, model } = scene;
+  const { lab, model, shown } = scene;
   const broken = violatedAt(lab.setup, frame);
   const [latest, ...others] = broken;
-  if (!latest && frame.mark !== 'failure') return null;
+  if (!latest && (frame.mark !== 'failure' || shown.hasAuthor)) return null;
   const marks = model.marks.filter((mark) => mark.kind === 'failure' && mark.frame <= frame.frame);
   const last = marks.at(-1);
-  const isAssertion = last?.frame === frame.frame && last.isAssertion && latest?.frame !== frame.frame;
+  const isAssertion =
+    !shown.hasAuthor && last?.frame === frame.frame && last.isAssertion && latest?.frame !== frame.frame;
   // A property that has time to recover stops holding before it counts as violated.
   const since = latest?.frame ?? 0;
   const start = isAssertion || !latest ? frame : (marks.find((mark) => mark.frame >= since) ?? frame);
@@ -85,5 +88,6 @@ export function violationAt(scene, frame) {
   const { title, help } = latest;
   const overdue =
     start !== frame && start.frame > since ? `It stopped holding at step ${since} and did not recover in time.` : '';
-  return { ...common, kind: 'invariant', title, help, words: latest.words, overdue, others: titles(others) };
+  const invariant = { title, help, words: latest.words, overdue, isPast: isPast(lab, frame, latest) };
+  return { ...common, ...invariant, kind: 'invariant', others: titles(others) };
 }

@@ -42,7 +42,7 @@ export function drawTimeline(scene, stops) {
     layout.timeline,
     {
       ...scale,
-      scale: `${status.branch}.${model.marks.length}.${outages.length}.${outages.at(-1)?.to}.${scale.scale}`,
+      scale: `${status.branch}.${shown.hasAuthor}.${model.marks.length}.${outages.length}.${outages.at(-1)?.to}.${scale.scale}`,
       now: hasNow && series?.isAtLiveCard ? null : { frame: status.frame, timeMs: nowMs },
       words: `${placeOf(scene)}, ${clockOf(lab)(nowMs)}: ${model.caption.headline}.`,
       outages: () => outages.map(({ from, to }) => [placeFrame(from), to === Infinity ? 1 : placeFrame(endOf(to))]),
@@ -56,6 +56,11 @@ export function drawTimeline(scene, stops) {
     },
     send,
   );
+}
+
+/** An author's text says what goes wrong, so beside it no assertion has a mark. @param {Pick<Scene, 'shown' | 'model'>} scene */
+function shownMarks({ shown, model: { marks } }) {
+  return shown.hasAuthor ? marks.filter(({ isAssertion }) => !isAssertion) : marks;
 }
 
 /** The frames of a counterexample's steps in the shown branch, while it is being compared. @param {Scene} scene */
@@ -98,7 +103,7 @@ function byNumber({ shown, model }, moments, { isStrip, hasNow }) {
     place: ({ frame }) => positionOf(axis, { frame, timeMs: 0 }),
     momentAt: (at) => ({ frame: frames[Math.round(at * gaps)] ?? frames[0] ?? 0, timeMs: 0 }),
     marks: () =>
-      pinsOf(moments, model.marks).map((pin) => {
+      pinsOf(moments, shownMarks({ shown, model })).map((pin) => {
         // The cards above have their headlines.
         if (isStrip) return { ...pin, label: '' };
         return pin.frame === deadline ? { ...pin, label: 'Time is up' } : pin;
@@ -141,7 +146,7 @@ function byTime(scene) {
     scale: `${spanMs}.${isComplete}.${spanMs === 0 ? frames : axis.length}`,
     place: ({ frame, timeMs }) => positionOf(axis, { frame, timeMs: spanMs === 0 ? 0 : timeMs }),
     momentAt: (at) => momentAt(axis, at),
-    marks: () => marks,
+    marks: () => shownMarks(scene),
   };
 }
 

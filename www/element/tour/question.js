@@ -14,9 +14,10 @@ import { h, once, setAttribute, show } from '../../view/dom.js';
 
 /**
  * The attributes by which style/lesson.css adapts the element to its card. `data-lesson` has "brief" if the card may
- * take the caption's place, and "dense" if rows may be low. With `data-led`, the card's buttons replace the player's.
+ * make a phone's page scroll, and "dense" if rows may be low. With `data-led`, the card's buttons replace the player's.
+ * `data-strayed` says that the reader has changed the run, which then gets its captions back.
  */
-export const STAGING = ['data-lesson', 'data-asking', 'data-hide', 'data-led'];
+export const STAGING = ['data-lesson', 'data-asking', 'data-hide', 'data-led', 'data-strayed'];
 
 const PICKABLE = 'cursor: pointer; outline: 1.5px dashed var(--ink-3); outline-offset: -3px; border-radius: 8px';
 const LOST =

@@ -154,7 +154,7 @@ function showColumnsOf({ element, tour }, at) {
 }
 
 /**
- * The frame to compare with between key moments, so that the caption includes the latest table and is not about trivia.
+ * The frame to compare with between key moments, so that the marked changes include those of the latest table.
  * @param {Lab} lab
  */
 function beforeLatestTable(lab) {
@@ -169,6 +169,7 @@ function noticeChange(card) {
     card.isChanged = true;
     if (card.isBusy) void card.element.pause();
     draw(card);
+    void sendCommand(card.element, { do: 'redraw' });
   }
   return card.isChanged;
 }
@@ -230,6 +231,7 @@ function draw(card, isStep = false) {
     isStep,
   );
   if (tour.course !== '' || tour.level === 'talk') element.dataset['lesson'] = isChanged ? '' : roomOf(card);
+  element.toggleAttribute('data-strayed', isChanged);
   const changed = isChanged ? CHANGED_CARD : null;
   const isFinished = isLast && isOver(card) && !isChanged;
   const place = `${at + 1} of ${tour.chapters.length}`;
@@ -278,9 +280,9 @@ async function recordAhead({ element, tour, at }, lab) {
   await sendCommand(element, { do: 'record', untilMs: (question && stopTimeMs(lab, question.at)) ?? undefined });
 }
 
-/** Names the rules that the button switches. A lesson's own text does that. @param {Card} card @param {Chapter} chapter */
-function ruleSentence({ tour, element: { lab } }, { actions }) {
-  if (tour.course !== '' || !lab) return '';
+/** Names the rules that the button switches. A lesson's own text does that, and so does a question. @param {Card} card @param {Chapter} chapter */
+function ruleSentence({ tour, element: { lab } }, { actions, ask }) {
+  if (tour.course !== '' || ask !== '' || !lab) return '';
   const switches = lab.setup.rules.flatMap(({ id, title }) =>
     actions.flatMap((action) => (action.do === 'rule' && action.id === id ? `${action.state} “${title}”` : [])),
   );

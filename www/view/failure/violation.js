@@ -12,6 +12,7 @@ import { prose } from '../parts/prose.js';
  * @property {string} help - what it requires
  * @property {string} words - what went wrong
  * @property {string} [overdue] - says since when a property that had time to recover has not held
+ * @property {boolean} [isPast] - it has happened earlier, and the table no longer shows it
  * @property {string[]} others - the titles of the other invariants that are violated at the same time
  * @property {number} frame - the frame at which it began
  * @property {string} when - the time at which it is established, or its step where time stands still
@@ -21,18 +22,19 @@ import { prose } from '../parts/prose.js';
 
 /**
  * @param {HTMLElement} host
- * @param {{violation: Violation | null, names: readonly string[]}} data - a null violation hides the host
+ * @param {{violation: Violation | null, names: readonly string[], isBrief?: boolean}} data - a null violation hides the
+ *   host. `isBrief` only names the invariants, because an author says what went wrong
  * @param {import('../dom.js').Send} send
  */
-export function renderViolation(host, { violation, names }, send) {
+export function renderViolation(host, { violation, names, isBrief = false }, send) {
   show(host, violation !== null);
   if (!violation) return;
-  once(host, JSON.stringify(violation), () => {
-    const { kind, title, help, words, frame, when, step, summary } = violation;
-    const verdict = kind === 'assertion' ? 'An assertion fails.' : `“${title}” is violated.`;
-    const more = `${kind === 'assertion' ? ` ${help}` : ''}${addendumOf(violation)}`;
-    const what = h('span', { class: 'what-failed' }, ' ', ...prose(words, names));
-    host.className = 'violation';
+  once(host, JSON.stringify([violation, isBrief]), () => {
+    const { kind, title, help, words, frame, when, step, summary, isPast } = violation;
+    const verdict = kind === 'assertion' ? 'An assertion fails.' : `“${title}” ${isPast ? 'was violated earlier' : 'is violated'}.`;
+    const more = `${kind === 'assertion' ? ` ${help}` : ''}${addendumOf(isBrief ? { ...violation, overdue: '' } : violation)}`;
+    const what = !isBrief && h('span', { class: 'what-failed' }, ' ', ...prose(words, names));
+    host.className = isPast ? 'violation is-past' : 'violation';
     host.replaceChildren(
       icon('alert'),
       h('p', {}, h('b', { text: verdict }), what, ...prose(more, names)),

@@ -6,6 +6,8 @@
  * violation, or when a column that gains content fits into the space on the right.
  */
 
+import { PARKED_MS } from '../../text/format.js';
+
 /** @typedef {import('../../engine/messages.js').Column} Column */
 /** @typedef {import('../../engine/messages.js').Row} Row */
 /** @typedef {import('../../engine/messages.js').Setup} Setup */
@@ -307,7 +309,7 @@ function rankColumns({ columns, appearance, endMs, core }, survey, wishes, rows)
     if (own !== Infinity && choice.get(index) !== false) ranks.set(index, own);
   }
   // A script that needs to control the timers makes them outlast the run.
-  const isIdle = endMs !== null && (survey.timeoutMs ?? 0) > Math.max(2 * endMs, 30_000);
+  const isIdle = (survey.timeoutMs ?? 0) > (endMs === null ? PARKED_MS : Math.max(2 * endMs, 30_000));
   const hasTimer = appearance.timeoutRank > 0 && !isCompact && !isIdle && endMs !== 0;
   if (hasTimer && isDeclared && appearance.timeoutRank <= 4)
     ranks.set(TIMER, isNamed && !isNarrow ? 9 : appearance.timeoutRank);

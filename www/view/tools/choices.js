@@ -2,6 +2,7 @@
  * The events that can happen next. Clicking one makes it happen now.
  */
 
+import { PARKED_MS } from '../../text/format.js';
 import { button, h, keep, once, setText, show } from '../dom.js';
 
 /** @typedef {import('../../engine/messages.js').Choice} Choice */
@@ -24,6 +25,7 @@ export function renderChoices(host, { choices, more, timeMs, titleOf, left }, se
       : `Click an event to make it happen now.${more ? ' Only the earliest are listed.' : ''}`,
   );
   show(list, choices.length > 0);
+  const isTimed = choices.some(({ dueMs }) => dueMs - timeMs <= PARKED_MS);
   keep(
     list,
     choices,
@@ -31,14 +33,14 @@ export function renderChoices(host, { choices, more, timeMs, titleOf, left }, se
     () => h('li'),
     (item, choice) => {
       const due = choice.dueMs - timeMs;
-      once(item, `${choice.line}${choice.isNext}${due}`, () =>
+      once(item, `${choice.line}${choice.isNext}${due}${isTimed}`, () =>
         item.replaceChildren(
           button(
             send,
             choice.line,
-            { class: choice.isNext ? 'choose next' : 'choose', title: choice.line },
+            { class: isTimed && choice.isNext ? 'choose next' : 'choose', title: choice.line },
             h('span', { text: titleOf(choice) }),
-            h('span', { class: 'due', text: choice.isNext ? `next, in ${left(due)}` : `in ${left(due)}` }),
+            isTimed && h('span', { class: 'due', text: choice.isNext ? `next, in ${left(due)}` : `in ${left(due)}` }),
           ),
         ),
       );
