@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use super::files::as_script;
 use super::output::{fitted, one_line, write_styled};
+use super::render::switched;
 use super::run::Run;
 use super::saved_run::{self, Replayed, Summary};
 use super::system::shown;
@@ -17,7 +18,7 @@ use super::{Context, NAME, SEED, Status, explanation, tables};
 use consensus_lab_api::erased::Erased;
 use consensus_lab_api::view::Outcome;
 use consensus_lab_engine::lab::{Explanation, swarm};
-use consensus_lab_engine::lab::{table_warnings, written_tables};
+use consensus_lab_engine::lab::{check_stories, table_warnings, written_tables};
 use consensus_lab_engine::scenario::{
     Claim, Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play, saved_failure,
     unmatched_values, without_impossible_actions,
@@ -118,7 +119,11 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
             measured = Ok((replay.measured, replay.remarks));
         }
         let (measured, remarks) = measured?;
-        if is_as_written && measured.is_as_declared {
+        if is_as_written && run.rules.is_some() {
+            // Only a broken story has kept its tables.
+            has_own_tables = !written_tables(&scenario, seed)?.is_empty();
+        } else if is_as_written && measured.is_as_declared {
+            check_stories(&scenario, seed)?;
             has_own_tables = !written_tables(&scenario, seed)?.is_empty();
         }
         let ids: Vec<&str> = scenario.info()?.columns.iter().map(|column| column.id).collect();
@@ -135,7 +140,7 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         Err(_) => Status::Invalid,
     };
     // The author's words describe the run as it is written, and no other.
-    let is_story = run.has_tables && has_own_tables && run.rules.is_none() && skipped.is_empty();
+    let is_story = run.has_tables && has_own_tables && (run.rules.is_some() || skipped.is_empty());
     let story = is_story.then(|| text.to_owned());
     let mut others = cx.diagnose(text, run.transport);
     others
@@ -168,7 +173,7 @@ fn needs_explanation(run: &Run, measured: &Measured, remarks: &Remarks) -> bool 
 fn prepare(cx: &Context, run: &Run, text: &str) -> Result<(Scenario, u64, String), Diagnostic> {
     let mut scenario = cx.read(text, run.transport)?;
     if let Some(rules) = &run.rules {
-        scenario.switch_rules(&rules.replace(',', " "))?;
+        scenario.switch_story(&rules.replace(',', " "))?;
         scenario.verdict = None;
     }
     let (seed, words) = match (run.seed, scenario.seed) {
@@ -249,7 +254,9 @@ impl Report {
         let line_of = |error: Diagnostic| one_line(&error.to_string()) + "\n";
         writeln!(out, "{}", fitted(&format!("{}\n", one_line(&scenario.title))))?;
         if let Some(script) = &self.story {
-            let lab = cx.open(script, Some(&seed.to_string()));
+            let switched = |rules: &String| switched::script(cx, script, &rules.replace(',', " "), *seed);
+            let script = run.rules.as_ref().map_or_else(|| Ok(script.clone()), switched);
+            let lab = script.and_then(|script| cx.open(&script, Some(&seed.to_string())));
             let text = lab.and_then(|mut lab| tables::written(&mut *lab, scenario.end_ms(), *start_frame, &run.layout));
             write_styled(out, &text.unwrap_or_else(line_of))?;
         } else if run.has_tables

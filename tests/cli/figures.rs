@@ -232,3 +232,39 @@ fn a_partition_is_drawn_as_sides() {
         assert!(!svg.contains("<script") && !svg.contains("foreignObject") && !svg.contains("var("), "{svg}");
     }
 }
+
+const FORWARDED: &str = "protocol raft\nnodes a b c\nat 1s force no_leader at a\nat 3s write k=1 to b\nrun 5s\n\
+    expect store everyone is k=1\nverdict holds\n";
+const BOTH_STORIES: &str = "table Elected\nwhen role a is leader\ntable Stored\nwhen store everyone is k=1\n\
+    without forward\ntable Dropped\nwhen at end\n";
+
+#[test]
+fn the_rules_of_a_without_line_choose_its_story_in_every_form() {
+    let script = format!("{FORWARDED}{BOTH_STORIES}");
+    let files = [("story.txt", script.as_str()), ("run.txt", FORWARDED)];
+    let of_block = |options: &str, body: &str| {
+        render_page("broken-story", &block(&format!("as=markdown rules=-forward {options}"), body), &files)
+    };
+    let figures = [
+        call_with(&["render", "--as", "markdown", "--rules=-forward", "-"], &script),
+        call_with(&["render", "--as", "svg", "--rules=-forward", "-"], &script),
+        of_block("", &script),
+        of_block("src=story.txt", ""),
+        of_block("src=run.txt", BOTH_STORIES),
+    ];
+    figures.iter().for_each(assert_passes);
+    for output in figures.iter().chain([&call_with(&["run", "--tables", "--rules=-forward", "-"], &script)]) {
+        let text = out(output);
+        assert!(text.contains("Elected") && text.contains("Dropped") && !text.contains("Stored"), "{text}");
+        assert!(!text.contains("Assertion"), "{text}");
+    }
+    // With other rules, all expectations have to pass.
+    assert!(!call_with(&["render", "--rules=-forward,-pre_vote", "-"], &script).status.success());
+}
+
+#[test]
+fn run_checks_the_tables_of_a_broken_story() {
+    let script = format!("{FORWARDED}{}", BOTH_STORIES.replace("at end", "store a is k=1"));
+    let output = call_with(&["run", "-"], &script);
+    assert!(!output.status.success() && out(&output).contains("Line 14: The moment"), "{}", out(&output));
+}

@@ -6,9 +6,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { cards } from '../../www/engine/cores.js';
+import { withRulesOff } from '../../www/engine/fallbacks.js';
 import { emptyCatalog, groupsOf, storiesIn } from '../../www/page/library/catalog.js';
 import { filterGroups } from '../../www/page/library/picker.js';
-import { brokenScript } from '../../www/page/library/stories.js';
+import { brokenScript } from '../../www/page/library/broken-script.js';
+import { FORMER_STORIES } from '../../www/page/runs/routes.js';
 import { replayWith } from '../../www/run/saved/replay.js';
 import { allScenarios } from '../../xtask/build/scenarios.mjs';
 import { allTours } from '../../xtask/build/tours.mjs';
@@ -27,9 +29,9 @@ async function play(script) {
 
 for (const { key } of cards) {
   test(`each story of ${key} works until it is broken, or is marked as a failure`, async () => {
-    const stories = storiesIn(listed, key);
-    assert.ok(stories.length >= 6 && stories.length <= 14, `${stories.length} stories`);
-    for (const scenario of stories) {
+    const own = storiesIn(listed, key);
+    assert.ok(own.length >= 2 && own.length <= 14, `${own.length} stories`);
+    for (const scenario of own) {
       let script = scenario.text;
       if (scenario.story.breaks.length > 0) {
         const { result, setup } = await play(script);
@@ -41,18 +43,71 @@ for (const { key } of cards) {
   });
 }
 
-test('each story of a Rust protocol writes four to eight tables, and none once it is broken', async () => {
-  for (const story of ['raft', 'watercraft', 'itchain', 'pocket'].flatMap((key) => storiesIn(listed, key))) {
-    const lab = await openLab(story.text);
-    const tables = lab.writtenTables();
-    assert.ok(tables.length >= 4 && tables.length <= 8, story.id);
-    assert.ok(
-      tables.every(({ text, columns }) => text !== '' && columns.length > 0),
-      story.id,
-    );
-    assert.doesNotMatch(brokenScript(story, lab.setup), /^(table|when|columns|show|text) /m);
-    lab.dispose();
+const stories = listed.filter(({ story }) => story);
+
+/** The tables of a script, which must be complete and at the moments that their author has meant. */
+async function writtenIn(script, id) {
+  const lab = await openLab(script, { seed: '1' });
+  await lab.finish();
+  const [tables, { setup }, marks] = [lab.writtenTables(), lab, lab.marks(0)];
+  lab.dispose();
+  for (const { headline, text, columns, warnings } of tables) {
+    assert.ok(text !== '' && columns.length > 0, `${id}: ${headline}`);
+    assert.deepEqual(warnings, [], id);
   }
+  return { tables, setup, marks };
+}
+
+test('each story writes four to eight tables', async () => {
+  for (const { id, text } of stories) {
+    const { tables } = await writtenIn(text, id);
+    assert.ok(tables.length >= 4 && tables.length <= 8, id);
+  }
+});
+
+test('each broken story writes its mistake, and then the consequence', async () => {
+  for (const scenario of stories.filter(({ story }) => story.breaks.length > 0)) {
+    const { id, text } = scenario;
+    const working = await writtenIn(text, id);
+    const { tables, marks } = await writtenIn(brokenScript(scenario, working.setup), id);
+    const mistake = tables.findIndex(({ headline }) => headline.startsWith('The mistake: '));
+    assert.ok(mistake >= 0 && mistake < tables.length - 1 && tables.length <= 8, id);
+    assert.ok(!working.tables.some(({ headline }) => headline === tables.at(-1).headline), id);
+    // A time checks nothing, so an expectation has to fail there.
+    for (const { frame, headline } of tables.filter(({ timeMs }) => timeMs !== null))
+      assert.ok(
+        marks.some((mark) => mark.kind === 'failure' && mark.frame === frame),
+        `${id}: ${headline}`,
+      );
+  }
+});
+
+test('a former story is an ordinary scenario, and its broken form still fails', async () => {
+  for (const id of FORMER_STORIES.keys()) {
+    const scenario = listed.find((one) => one.id === id);
+    assert.equal(scenario.story, undefined, id);
+    const { setup } = await play(scenario.text);
+    assert.deepEqual((await play(brokenScript(scenario, setup))).result, { standing: 'broken', isMarked: true }, id);
+  }
+});
+
+test('the link of a broken story has its tables, and other rules have none', async () => {
+  const scenario = listed.find(({ id }) => id === 'raft/story-election');
+  const { setup } = await writtenIn(scenario.text, scenario.id);
+  const lab = await openLab(brokenScript(scenario, setup));
+  await lab.finish();
+  assert.deepEqual((await writtenIn(lab.script(), scenario.id)).tables, lab.writtenTables());
+  lab.dispose();
+  assert.deepEqual((await writtenIn(withRulesOff(scenario.text, ['vote_once', 'no_op']), scenario.id)).tables, []);
+});
+
+test('the tabs list stories and lessons, and only a search finds another scenario', () => {
+  const setup = { protocol: cards[0], protocols: cards, rules: [] };
+  const groups = groupsOf({ ...emptyCatalog(), listed, tours }, setup, [], []);
+  const ids = (query, tab) => filterGroups(groups, query, tab).flatMap(({ entries }) => entries.map(({ id }) => id));
+  const onTabs = ['stories', 'tours', 'protocols', 'runs'].flatMap((tab) => ids('', tab));
+  for (const { id, story } of listed) assert.equal(onTabs.includes(id), story !== undefined, id);
+  assert.ok(ids('2pc ask peers').includes('2pc/r-ask-peers'));
 });
 
 test('the script of a link keeps the tables only while the run is the author’s', async () => {

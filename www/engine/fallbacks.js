@@ -79,7 +79,7 @@ export function withoutLines(script, keywords) {
 }
 
 /** The keywords of a script's own tables. */
-export const TABLE_KEYWORDS = ['table', 'when', 'columns', 'show', 'text'];
+export const TABLE_KEYWORDS = ['table', 'when', 'columns', 'show', 'text', 'without'];
 
 /** A script's tables describe one run, so a script that plays differently has to drop them. @param {string} script */
 export function withoutTables(script) {
@@ -100,10 +100,29 @@ export function withTransport(script, word) {
 /** Replaces a script's leading comment. @param {string} script @param {string} text */
 export const withComment = (script, text) => script.replace(/^(#.*\n)*/, () => `# ${text}\n`);
 
+/** The rules of each `without` line, which begins a broken story. @param {string} script */
+export const brokenStoriesOf = (script) =>
+  script.split('\n').flatMap((line) => (keywordOf(line) === 'without' ? [wordsOf(line).slice(1)] : []));
+
 /** @param {string} script @param {string[]} ids */
+export const hasStoryWithout = (script, ids) =>
+  brokenStoriesOf(script).some((own) => own.every((id) => ids.includes(id)) && ids.every((id) => own.includes(id)));
+
+/** The tables stay only if the script tells the story without just these rules. @param {string} script @param {string[]} ids */
 export function withRulesOff(script, ids) {
   const kept = wordsOf(argumentOf(script, 'rules') ?? 'default').filter((word) => !ids.some((id) => word === `+${id}`));
-  return withLine(withoutTables(script), 'rules', [...kept, ...ids.map((id) => `-${id}`)].join(' '));
+  const told = hasStoryWithout(script, ids) ? script : withoutTables(script);
+  return withLine(told, 'rules', [...kept, ...ids.map((id) => `-${id}`)].join(' '));
+}
+
+/**
+ * The script of one of its broken stories. It has no verdict, which is about the working one, and its lines keep their
+ * numbers.
+ * @param {string} script @param {string[]} ids
+ */
+export function asBrokenStory(script, ids) {
+  const ruled = argumentOf(script, 'rules') === undefined ? `${script}\nrules default\n` : script;
+  return withRulesOff(ruled, ids).replace(/^[ \t]*verdict[ \t].*|^([ \t]*expect[ \t]+)broken[ \t]/gm, '$1');
 }
 
 /** @param {string} script */

@@ -2,7 +2,7 @@
  * Opens the run that an element's attributes, a link or a saved run describe, and seeks to the requested frame.
  */
 
-import { lacksRuleSet, withoutTables } from '../engine/fallbacks.js';
+import { asBrokenStory, hasStoryWithout, lacksRuleSet, withoutTables } from '../engine/fallbacks.js';
 import { FRAMES_MAX, runTo, withJournal } from './saved/journal.js';
 import { toMoment } from './time/moment.js';
 import { loadScenario } from '../engine/catalogue.js';
@@ -41,6 +41,7 @@ import { fullIds } from './saved/short-id.js';
  * @property {'workers' | 'in-page' | null} engine
  * @property {boolean} [isRealTime] - the script's cluster runs in real time; a link or a saved run is replayed anyway
  * @property {string} rules - "persist:off log_length:on"
+ * @property {boolean} [mayTellStory] - `rules` may choose one of the script's broken stories
  * @property {number | null} frame
  * @property {string} startAt - "", "first-failure", "end", "4s", "when role some is leader"
  * @property {string} fragment - the URL fragment, which may be a link to a run
@@ -67,6 +68,7 @@ import { fullIds } from './saved/short-id.js';
  * @property {string} tab
  * @property {boolean} isPlaced - a specific moment was requested
  * @property {boolean} isLinked - it came from a link or saved run, so it may contain user actions
+ * @property {boolean} [isBrokenStory] - the script has tables for the run with the wanted rules
  * @property {boolean} isFree - the cluster runs without a scenario
  * @property {import('./saved/link.js').Comparison} [comparison] - to be shown
  * @property {import('./saved/journal.js').Traces | null} traces - the branch metadata of a restored run
@@ -188,14 +190,19 @@ async function openPlain(engine, wanted, signal) {
   const seed = wanted.seed ?? (isFromCatalogue ? CATALOGUE_SEED : null);
   const over = wanted.transport ? { transport: wanted.transport } : {};
   const options = engineOptions({ ...wanted, seed, engine: wanted.isRealTime ? 'in-page' : wanted.engine }, signal);
-  const lab = withJournal(await engine.openLab(script, { ...options, ...over }));
-  const isFree = script.trim() === '' || (lab.setup.endMs === null && lab.setup.verdict === null);
+  const switches = [...wanted.rules.matchAll(/([\w-]+)(?::(on|off))?/g)];
+  const off = switches.flatMap(([, id = '', state]) => (state === 'off' ? id : []));
+  // Each switch is otherwise a step, which the number of a frame counts.
+  const mayTell = wanted.mayTellStory && wanted.frame === null && !wanted.isRealTime;
+  const isBrokenStory = Boolean(mayTell) && off.length === switches.length && hasStoryWithout(script, off);
+  const played = isBrokenStory ? asBrokenStory(script, off) : script;
+  const lab = withJournal(await engine.openLab(played, { ...options, ...over }));
+  const isFree = script.trim() === '' || (lab.setup.endMs === null && lab.setup.verdict === null && !isBrokenStory);
   try {
-    for (const [, id, , state] of wanted.rules.matchAll(/([\w-]+)(:(on|off))?/g))
-      await lab.act(`rule ${id} ${state ?? 'on'}`);
+    for (const [, id, state] of isBrokenStory ? [] : switches) await lab.act(`rule ${id} ${state ?? 'on'}`);
     /** @type {Opened} */
     const opened = { lab, notices, unit: null, tab: '', isPlaced: false, isLinked: false, isFree, traces: null };
-    if (!wanted.isRealTime) return { ...opened, isPlaced: await place(lab, wanted, signal) };
+    if (!wanted.isRealTime) return { ...opened, isBrokenStory, isPlaced: await place(lab, wanted, signal) };
     const { openRealTime } = await withTimeout(import('./play/real-time.js'), 'The lab could not be loaded.');
     return { ...opened, isFree: true, ...(await openRealTime(lab, (own) => engine.openLab(own, options), signal)) };
   } catch (error) {

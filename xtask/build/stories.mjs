@@ -1,12 +1,13 @@
 // Reads tests/scenarios/<protocol>/STORIES, the scenarios that the library opens on, in their order:
 //
-//   story-election | Election: terms, votes and a majority | vote_once | RequestVote votedFor
+//   story-election | Election: terms, votes and a majority | RequestVote votedFor
 //
-// The third field has the rules that “Break it” turns off. A story of a failure has none. The last has further search
-// terms, such as the names that the protocol's source uses.
+// The last field has further search terms, such as the names that the protocol's source uses. “Break it” turns off the
+// rules of the script's `without` line. A story of a failure has none.
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { brokenStoriesOf } from '../../www/engine/fallbacks.js';
 import { Stop } from '../shell.mjs';
 import { readText } from './files.mjs';
 import { SCENARIOS } from './scenario-folders.mjs';
@@ -21,11 +22,13 @@ export function storiesOf(folder) {
   return lines
     .filter((line) => line.trim() !== '' && !line.startsWith('#'))
     .map((line, place) => {
-      const [name, summary, rules, terms = '', ...rest] = line.split('|').map((field) => field.trim());
+      const [name, summary, terms = '', ...rest] = line.split('|').map((field) => field.trim());
       if (!summary || rest.length > 0)
-        throw new Stop(`Expected “scenario | summary | rules | terms” in ${file}: ${line}`);
-      if (!existsSync(path.join(SCENARIOS, folder, `${name}.txt`)))
-        throw new Stop(`${file} names “${name}”, which is not a scenario.`);
-      return [`${folder}/${name}`, { place, summary, terms, breaks: rules ? rules.split(/\s+/) : [] }];
+        throw new Stop(`Expected “scenario | summary | terms” in ${file}: ${line}`);
+      const script = path.join(SCENARIOS, folder, `${name}.txt`);
+      if (!existsSync(script)) throw new Stop(`${file} names “${name}”, which is not a scenario.`);
+      const [breaks = [], ...more] = brokenStoriesOf(readText(script));
+      if (more.length > 0) throw new Stop(`${script} has several “without” lines, but “Break it” opens only one.`);
+      return [`${folder}/${name}`, { place, summary, terms, breaks }];
     });
 }

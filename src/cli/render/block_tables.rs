@@ -11,13 +11,19 @@ fn keyword(line: &str) -> Option<&str> {
 /// The number of the first line of a body that is no part of a table.
 pub fn first_foreign_line(body: &str) -> Option<u32> {
     let keywords = (1..).zip(body.lines()).filter_map(|(number, line)| Some((number, keyword(line)?)));
-    let is_foreign = |index: usize, word| if index == 0 { word != "table" } else { !is_table_line(word) };
+    let is_foreign =
+        |index: usize, word| if index == 0 { !matches!(word, "table" | "without") } else { !is_table_line(word) };
     keywords.enumerate().find(|(index, (_, word))| is_foreign(*index, *word)).map(|(_, (number, _))| number)
 }
 
 /// Whether a body has tables and nothing else. Any other is ignored, as all were in earlier releases.
 pub fn has_only_tables(body: &str) -> bool {
     body.lines().any(|line| keyword(line).is_some()) && first_foreign_line(body).is_none()
+}
+
+/// Whether a body has a `without` line.
+pub fn has_broken_story(body: &str) -> bool {
+    body.lines().any(|line| keyword(line) == Some("without"))
 }
 
 /// A script with the tables of a body.

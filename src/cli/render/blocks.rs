@@ -19,7 +19,7 @@ use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 
 use super::super::files::{composed, read_text};
 use super::super::report::print_warning;
-use super::block_tables::{Story, first_foreign_line, has_only_tables};
+use super::block_tables::{Story, first_foreign_line, has_broken_story, has_only_tables};
 use super::figure::FigureError;
 use super::{FigureOptions, Protocols, draw, shown, switched, warn};
 
@@ -224,8 +224,9 @@ fn figure_of<'w>(
         warn(cx, &name, 0, &script, defaults.seed);
         return drawn.map_err(in_file);
     }
-    // The body describes the run with the block's rules, so those are switched first.
-    let script = match defaults.rules.take() {
+    // The body describes the run with the block's rules, so those are switched first. A `without` line says for
+    // itself which rules its tables are for.
+    let script = match defaults.rules.take_if(|_| !has_broken_story(body)) {
         Some(rules) => {
             switched::script(cx, &composed(&script), &rules, defaults.seed).map_err(|it| in_file(it.into()))?
         }

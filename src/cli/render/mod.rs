@@ -10,7 +10,7 @@ mod document;
 mod figure;
 mod mdbook;
 mod plugin;
-mod switched;
+pub(crate) mod switched;
 
 use std::fs;
 use std::io::Write;

@@ -1,10 +1,11 @@
 //! Rewrites a script for `render --rules`, so that the script embedded in the figure replays with the same rules.
 //!
 //! As with `run --rules`, the script's verdict is then ignored and all its expectations must hold. Its tables
-//! describe another run, and are left out.
+//! describe another run, and are left out. But if a `without` line has just these rules, the figure is that broken
+//! story, and may fail.
 
 use consensus_lab_api::erased::Erased;
-use consensus_lab_engine::scenario::{Diagnostic, is_table_line, play, without_impossible_actions};
+use consensus_lab_engine::scenario::{Diagnostic, Scenario, is_table_line, measure, play, without_impossible_actions};
 
 use super::Context;
 
@@ -17,13 +18,20 @@ pub fn script(cx: &Context, text: &str, rules: &str, seed: u64) -> Result<String
     let given = cx.read(text, None)?;
     let seed = given.seed.unwrap_or(seed);
     let mut switched = given.clone();
-    switched.switch_rules(rules).map_err(|wrong| Diagnostic { column: None, ..wrong })?;
-    let (_, mut impossible) = without_impossible_actions(&switched, seed)?;
+    let without = switched.switch_story(rules).map_err(|wrong| Diagnostic { column: None, ..wrong })?;
+    let (possible, mut impossible) = without_impossible_actions(&switched, seed)?;
     // A line that is impossible as the script is written stays, and is reported as its error.
     if !impossible.is_empty() && play::<Erased>(&given, seed).is_err() {
         impossible.clear();
     }
-    let mut has_rules = false;
+    let mut verdict = "verdict    holds".to_owned();
+    if !without.is_empty() && is_broken(&possible, seed) {
+        verdict = "verdict    broken".to_owned();
+        if !is_broken(&given, seed) {
+            verdict += &format!(", fixed by {}", without.join(", "));
+        }
+    }
+    let (mut has_rules, mut has_verdict) = (false, false);
     let mut out = String::new();
     for (number, line) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
         let mut words = line.split_whitespace();
@@ -37,11 +45,21 @@ pub fn script(cx: &Context, text: &str, rules: &str, seed: u64) -> Result<String
                 let (head, claim) = line.split_once("broken").unwrap_or_default();
                 format!("{head}{}", claim.trim_start())
             }
-            (Some(keyword), _) if is_table_line(keyword) => String::new(),
-            (Some("verdict"), _) => "verdict    holds".to_owned(),
+            (Some(keyword), _) if is_table_line(keyword) && without.is_empty() => String::new(),
+            (Some("verdict"), _) => {
+                has_verdict = true;
+                verdict.clone()
+            }
             _ => line.to_owned(),
         };
         out.push('\n');
     }
+    if !has_verdict && !without.is_empty() && !given.expectations.is_empty() {
+        out.extend([&verdict, "\n"]);
+    }
     Ok(if has_rules { out } else { format!("{out}rules      {rules}\n") })
+}
+
+fn is_broken(scenario: &Scenario, seed: u64) -> bool {
+    measure(scenario, seed).is_ok_and(|measured| measured.given.standing == "broken")
 }

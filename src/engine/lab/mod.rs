@@ -79,7 +79,7 @@ pub use remote_calls::WorkerCommand;
 pub use requests::{RequestState, ShownRequest, ShownRequests};
 pub use session::{Limits, Progress};
 #[doc(hidden)]
-pub use table_lint::{spare_lines_of_tables, table_warnings};
+pub use table_lint::{check_stories, spare_lines_of_tables, table_warnings};
 #[doc(hidden)]
 pub use written::{WrittenTable, written_tables};
 

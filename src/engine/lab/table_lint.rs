@@ -1,11 +1,9 @@
 //! Checks of a script's tables for the editor and the command line. The protocols' wasm modules do not contain them.
 
-use super::frame::{contents, cuts};
 use super::when::When;
-use super::written::written_tables;
-use crate::erased::Erased;
+use super::written::{told_tables, written_tables};
 use crate::node::Roster;
-use crate::scenario::{Diagnostic, Run, Scenario, nearest_word, read_with};
+use crate::scenario::{Diagnostic, Scenario, nearest_word, read_with};
 
 /// The errors and warnings of the `when` lines that need no run.
 fn check_when_lines(scenario: &Scenario) -> Vec<Diagnostic> {
@@ -56,15 +54,17 @@ pub(super) fn diagnose_when_lines(scenario: &Scenario, script: &str) -> Vec<Diag
 pub fn table_warnings(scenario: &Scenario, seed: u64) -> Vec<Diagnostic> {
     let mut warnings = check_when_lines(scenario);
     warnings.retain(|diagnostic| diagnostic.is_warning);
-    match written_tables(scenario, seed) {
-        Ok(tables) => {
-            for warning in tables.into_iter().flat_map(|table| table.warnings) {
-                if !warnings.contains(&warning) {
-                    warnings.push(warning);
+    for story in scenario.stories() {
+        match written_tables(&story, seed) {
+            Ok(tables) => {
+                for warning in tables.into_iter().flat_map(|table| table.warnings) {
+                    if !warnings.contains(&warning) {
+                        warnings.push(warning);
+                    }
                 }
             }
+            Err(error) => warnings.retain(|warning| warning.message != error.message),
         }
-        Err(error) => warnings.retain(|warning| warning.message != error.message),
     }
     warnings.sort_by_key(|warning| warning.line);
     warnings
@@ -85,23 +85,19 @@ pub fn spare_lines_of_tables(scenario: &Scenario, script: &str, seed: u64, redun
     });
 }
 
-/// The texts that the tables show, one after the other; `None` if a table is not found.
-fn shown(scenario: &Scenario, seed: u64) -> Option<Vec<String>> {
-    let columns = &scenario.info().ok()?.columns;
-    let mut run = Run::<Erased>::new(scenario, seed).ok()?;
+/// The texts that the tables of each story show; `None` if a table is not found.
+fn shown(scenario: &Scenario, seed: u64) -> Option<Vec<Vec<String>>> {
     let mut texts = Vec::new();
-    for table in written_tables(scenario, seed).ok()? {
-        while run.here().position().frame < table.frame && run.advance_skipping().ok()? {}
-        let world = run.here().world();
-        texts.extend(cuts(world).into_iter().flat_map(|cut| [cut.from, cut.to]));
-        for (_, (status, cells)) in contents(world).iter() {
-            texts.push((*status).to_owned());
-            for (column, cell) in columns.iter().zip(cells) {
-                if table.columns.contains(&column.id) || (table.columns.is_empty() && !column.is_detail) {
-                    texts.push(cell.text.clone());
-                }
-            }
-        }
+    for story in scenario.stories() {
+        texts.extend(told_tables(&story, seed).ok()?.into_iter().map(|found| found.texts));
     }
     Some(texts)
+}
+
+/// Checks the tables of the working story and of each broken one.
+///
+/// # Errors
+/// As [`written_tables`].
+pub fn check_stories(scenario: &Scenario, seed: u64) -> Result<(), Diagnostic> {
+    scenario.stories().iter().try_for_each(|story| written_tables(story, seed).map(drop))
 }

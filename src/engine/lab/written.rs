@@ -2,13 +2,17 @@
 //!
 //! The script is played by itself, up to its last table. So the result is the same whatever a reader has done, and
 //! a table whose moment never comes is reported before anything is shown.
+//!
+//! A broken story begins with the tables of the working one, for as long as both runs show the same in them.
 
 use serde::Serialize;
 
+use super::frame::{contents, cuts};
 use super::query::searchable;
 use super::when::When;
 use crate::collections::SortedMap;
 use crate::erased::Erased;
+use crate::info::ProtocolInfo;
 use crate::node::{NodeId, write_duration_ms};
 use crate::scenario::{Diagnostic, PlannedTable, Run, Scenario, TableTime, envelope_kind};
 use crate::timeline::Cursor;
@@ -43,15 +47,51 @@ pub struct WrittenTable {
 }
 
 /// The tables of a script, in order. Each is at the first frame after the previous one at which its `when` is true.
-/// Words that occur nowhere as a phrase are sought loosely, and their table gets a warning.
+/// Words that occur nowhere as a phrase are sought loosely, and their table gets a warning. If the rules of a
+/// `without` line are off, they are the tables of that broken story.
 ///
 /// # Errors
 /// A `when` line is invalid or never true, or a `show` line matches no message.
 pub fn written_tables(scenario: &Scenario, seed: u64) -> Result<Vec<WrittenTable>, Diagnostic> {
-    let mut whens = Vec::new();
+    Ok(told_tables(scenario, seed)?.into_iter().map(|found| found.table).collect())
+}
+
+/// A table, and what it shows of the run.
+pub(super) struct Found {
+    pub table: WrittenTable,
+    /// The ends of the cut links, and each node's status and cells.
+    pub texts: Vec<String>,
+    now_ms: u64,
+}
+
+/// As [`written_tables`].
+pub(super) fn told_tables(scenario: &Scenario, seed: u64) -> Result<Vec<Found>, Diagnostic> {
+    let without = scenario.told_without();
+    let (mut shared, mut own) = (Vec::new(), Vec::new());
     for table in &scenario.tables {
-        whens.push(When::read(scenario, table)?);
+        if table.without == without {
+            own.push(When::read(scenario, table)?);
+        } else if table.without.is_empty() {
+            shared.push(When::read(scenario, table)?);
+        }
     }
+    if !shared.is_empty() {
+        let first = find_somehow(scenario, seed, own[..1].to_vec())?[0].table.frame;
+        let working = find_somehow(&scenario.with_rules(without, true), seed, shared.clone())?;
+        let mut broken = Vec::new();
+        // A moment that never comes is just one more way in which the runs differ.
+        let _ = find_tables(scenario, seed, shared.clone(), &mut broken);
+        let is_kept = |(broken, working): &(&Found, &Found)| {
+            broken.table.frame < first && broken.now_ms == working.now_ms && broken.texts == working.texts
+        };
+        shared.truncate(broken.iter().zip(&working).take_while(is_kept).count());
+    }
+    shared.append(&mut own);
+    find_somehow(scenario, seed, shared)
+}
+
+/// Finds the tables, and reads words loosely where it has to.
+fn find_somehow(scenario: &Scenario, seed: u64, mut whens: Vec<When<'_>>) -> Result<Vec<Found>, Diagnostic> {
     if whens.is_empty() {
         return Ok(Vec::new());
     }
@@ -82,13 +122,18 @@ fn find_tables(
     scenario: &Scenario,
     seed: u64,
     mut whens: Vec<When<'_>>,
-    written: &mut Vec<WrittenTable>,
+    written: &mut Vec<Found>,
 ) -> Result<(), Diagnostic> {
     let needs_text = whens.iter().any(|when| when.has_words() && when.time().is_none());
     let mut run = Run::<Erased>::new(scenario, seed)?;
     let mut cells = SortedMap::new();
     let mut previous_ms = None;
-    for (index, table) in scenario.tables.iter().enumerate() {
+    let mut columns: &[&'static str] = &[];
+    for index in 0..whens.len() {
+        let table = whens[index].table;
+        if !table.columns.is_empty() {
+            columns = &table.columns;
+        }
         let since = run.here().position().frame;
         let time = whens[index].time();
         let refuse = |problem: String| Err(Diagnostic::at_line(table.when_line, problem));
@@ -140,19 +185,38 @@ fn find_tables(
             let message = format!("No such {} travels between the previous table and this one.", shown.kind);
             return Err(Diagnostic::at_line(shown.line, message));
         }
-        previous_ms = time_ms.or(Some(run.here().world().now_ms()));
-        written.push(WrittenTable {
+        let now_ms = run.here().world().now_ms();
+        previous_ms = time_ms.or(Some(now_ms));
+        let table = WrittenTable {
             frame,
             since,
             headline: table.headline.clone(),
             text: table.text.clone(),
-            columns: table.columns.clone(),
+            columns: columns.to_vec(),
             messages: arrows.iter().map(|arrow| arrow.id as f64).collect(),
             time_ms: time_ms.map(|at_ms| at_ms as f64),
             warnings: whens[index].warnings(run.timeline(), &text),
-        });
+        };
+        written.push(Found { table, texts: texts_of(scenario.info()?, run.here(), columns), now_ms });
     }
     Ok(())
+}
+
+fn texts_of(info: &ProtocolInfo, here: &Cursor<Erased>, columns: &[&str]) -> Vec<String> {
+    let mut texts = Vec::new();
+    for cut in cuts(here.world()) {
+        texts.push(cut.from);
+        texts.push(cut.to);
+    }
+    for (_, (status, cells)) in contents(here.world()).iter() {
+        texts.push((*status).to_owned());
+        for (column, cell) in info.columns.iter().zip(cells) {
+            if columns.contains(&column.id) || (columns.is_empty() && !column.is_detail) {
+                texts.push(cell.text.clone());
+            }
+        }
+    }
+    texts
 }
 
 /// The latest message on one link that a `show` line matches.

@@ -47,6 +47,7 @@
 
 mod act;
 mod aliases;
+mod broken_story;
 mod check_lines;
 #[cfg(any(test, not(clippy)))]
 mod compat;

@@ -1,6 +1,8 @@
 //! The lines with which a script writes its own tables. They do not affect the run.
 //!
 //! `when`, `columns` and `text` mean what they do in a lesson's chapter. `lab::written` finds each table's frame.
+//!
+//! A `without` line begins a broken story: the tables after it describe the run in which its rules are off.
 
 use super::completion::List;
 use super::diagnostic::{Diagnostic, Errors, choices, quoted};
@@ -8,13 +10,14 @@ use super::lexer::{Line, Reader};
 use super::parsed_action::{Known, time_ms};
 use crate::node::read_duration_ms;
 
-/// The keywords, with their help texts. The first begins a table, and the others belong to the one above them.
-pub(super) const TABLE_LINES: [(&str, &str); 5] = [
+/// The keywords, with their help texts. The first begins a table, and the next four belong to the one above them.
+pub(super) const TABLE_LINES: [(&str, &str); 6] = [
     ("table", "Begins a table with this headline"),
     ("when", "The event, condition or time that the table shows"),
     ("columns", "The columns of this table and the following ones"),
     ("show", "The messages in the table’s picture"),
     ("text", "The text below the table"),
+    ("without", "The following tables describe the run with these rules off"),
 ];
 /// As many as the element's attribute `frames` takes.
 const TABLES_MAX: usize = 100;
@@ -44,7 +47,9 @@ pub(crate) struct PlannedTable {
     /// Empty if the script has named none so far.
     pub columns: Vec<&'static str>,
     pub shown: Vec<ShownMessages>,
-    /// Its lines as they were written.
+    /// The rules of the last `without` line above it, sorted. Empty if there is no such line.
+    pub without: Vec<usize>,
+    /// Its lines as they were written, after the `without` line that it follows directly.
     pub(super) source: String,
 }
 
@@ -65,9 +70,27 @@ pub fn is_table_line(keyword: &str) -> bool {
 /// Reads all tables, and continues after errors.
 pub(super) fn read(known: Known<'_>, lines: &[Line<'_>], errors: &mut Errors) -> Vec<PlannedTable> {
     let mut tables: Vec<PlannedTable> = Vec::new();
-    for block in lines.chunk_by(|_, next| next.words[0].text != "table") {
+    // What the next table takes over from the lines above it.
+    let mut next = PlannedTable::default();
+    let keyword_of = |line: &Line<'_>, keyword: &str| line.words[0].text == keyword;
+    let mut blocks = lines
+        .chunk_by(|line, next| {
+            !(keyword_of(line, "without") || keyword_of(next, "without") || keyword_of(next, "table"))
+        })
+        .peekable();
+    while let Some(block) = blocks.next() {
         let refuse = |line: &Line<'_>, message: String| line.diagnose(Some(line.words[0]), message);
         let first = &block[0];
+        if keyword_of(first, "without") {
+            let without = errors.note(rules_of(known, first)).unwrap_or_default();
+            if blocks.peek().is_none_or(|block| keyword_of(&block[0], "without")) {
+                errors.push(refuse(first, "“without” needs a table below it, like: table Both are elected".to_owned()));
+            } else if !without.is_empty() && tables.iter().any(|table| table.without == without) {
+                errors.push(refuse(first, "An earlier line “without” has the same rules.".to_owned()));
+            }
+            next = PlannedTable { without, source: format!("{}\n\n", first.text), ..PlannedTable::default() };
+            continue;
+        }
         if first.words[0].text != "table" {
             let keyword = quoted(first.words[0].text);
             errors.push(refuse(first, format!("{keyword} needs a line above it, like: table The leader crashes")));
@@ -77,8 +100,7 @@ pub(super) fn read(known: Known<'_>, lines: &[Line<'_>], errors: &mut Errors) ->
             errors.push(refuse(first, format!("A script has at most {TABLES_MAX} tables.")));
             break;
         }
-        let columns = tables.last().map(|table| table.columns.clone()).unwrap_or_default();
-        let mut table = PlannedTable { columns, ..PlannedTable::default() };
+        let mut table = next;
         let mut seen = Vec::new();
         for line in block {
             let keyword = line.words[0].text;
@@ -93,9 +115,25 @@ pub(super) fn read(known: Known<'_>, lines: &[Line<'_>], errors: &mut Errors) ->
             let message = "When is this table? Add a line like: when role some is leader";
             errors.push(Diagnostic::at_line(first.number.unwrap_or_default(), message));
         }
+        next = PlannedTable { columns: table.columns.clone(), without: table.without.clone(), ..Default::default() };
         tables.push(table);
     }
     tables
+}
+
+/// Reads `without vote_once forward`.
+fn rules_of(known: Known<'_>, line: &Line<'_>) -> Result<Vec<usize>, Diagnostic> {
+    let mut words = line.reader();
+    words.take("without");
+    let mut rules = Vec::new();
+    while rules.is_empty() || words.peek().is_some() {
+        words.seek(List::Rules);
+        let rule = known.rule(line, words.word("a rule")?)?;
+        if !rules.contains(&rule) {
+            rules.insert(rules.partition_point(|other| *other < rule), rule);
+        }
+    }
+    Ok(rules)
 }
 
 impl PlannedTable {

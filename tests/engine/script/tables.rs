@@ -1,6 +1,6 @@
 //! The tables that a script writes itself.
 
-use consensus_lab::lab::{WrittenTable, diagnose, written_tables};
+use consensus_lab::lab::{WrittenTable, check_stories, diagnose, written_tables};
 use consensus_lab::scenario::read;
 
 /// Seven lines. a leads, c crashes, and then b does.
@@ -157,4 +157,78 @@ fn an_action_of_a_recording_can_be_named() {
     let scenario = read(&format!("{recorded}table T\nwhen crash b\n")).expect("the script is valid");
     let error = written_tables(&scenario, 1).expect_err("b is no node").to_string();
     assert_eq!(error, "Line 7: The script has no action “crash b”. Did you mean “crash a”?");
+}
+
+/// Two candidates stand together. Without `vote_once`, both are elected.
+const ELECTION: &str = "protocol raft\nnodes a b c\nspacing 0ms\nnetwork latency=200ms\n\
+    at 1s force no_leader at a\nat 1s force no_leader at b\nrun 4s\n\
+    table Start\nwhen role a b c is follower\ncolumns role\n\
+    table Candidates\nwhen role a b is candidate\ncolumns role term\n\
+    table One leader\nwhen role a is leader\n\
+    table Agreed\nwhen role b is follower\ncolumns leader\n";
+
+fn story(rules: &str, lines: &str) -> Result<Vec<WrittenTable>, String> {
+    let script = format!("{ELECTION}rules ladder paper {rules}\n{lines}");
+    read(&script).and_then(|scenario| written_tables(&scenario, 1)).map_err(|error| error.to_string())
+}
+
+fn headlines(rules: &str, lines: &str) -> String {
+    let tables = story(rules, lines).expect("every moment comes");
+    tables.iter().map(|table| &*table.headline).collect::<Vec<_>>().join(", ")
+}
+
+#[test]
+fn a_broken_story_keeps_the_tables_that_come_earlier_and_show_the_same() {
+    let both = "without vote_once\ntable Both\nwhen role a b is leader\n";
+    assert_eq!(headlines("", both), "Start, Candidates, One leader, Agreed");
+    assert_eq!(headlines("-vote_once", both), "Start, Candidates, One leader, Both");
+    let tables = story("-vote_once", both).expect("every moment comes");
+    assert_eq!((tables[3].since, &tables[3].columns[..]), (tables[2].frame, &["role", "term"][..]));
+    let earlier = "without vote_once\ntable Reworded\nwhen role a b is candidate\n";
+    assert_eq!(headlines("-vote_once", earlier), "Start, Reworded");
+    // The logs differ at 3s, so that table is left out.
+    let logs = "table Logs\nwhen at 3s\ncolumns log\nwithout no_op\ntable Empty\nwhen at end\n";
+    assert_eq!(headlines("-no_op", logs), "Start, Candidates, One leader, Agreed, Empty");
+}
+
+#[test]
+fn the_broken_story_with_the_most_rules_off_is_told() {
+    let lines = "without vote_once\ntable One\nwhen at 0s\nwithout no_op vote_once\ntable Two\nwhen at 0s\n";
+    assert!(headlines("-vote_once", lines).ends_with("One"));
+    assert!(headlines("-vote_once -no_op", lines).ends_with("Two"));
+}
+
+#[test]
+fn every_story_of_a_script_is_checked() {
+    let script = format!("{ELECTION}rules ladder paper\nwithout vote_once\ntable T\nwhen role c is leader\n");
+    let scenario = read(&script).expect("it is valid");
+    assert!(written_tables(&scenario, 1).is_ok());
+    let error = check_stories(&scenario, 1).expect_err("c never leads");
+    assert_eq!(error.line, Some(22), "{error}");
+}
+
+#[test]
+fn a_without_line_needs_known_rules_and_a_table() {
+    let table = "table T\nwhen at end\n";
+    for (lines, expected) in [
+        (format!("without\n{table}"), "a rule"),
+        (format!("without vote_onc\n{table}"), "There is no rule “vote_onc”"),
+        ("without vote_once\n".to_owned(), "needs a table below it"),
+        ("without vote_once\ntext Why\n".to_owned(), "needs a line above it"),
+        (format!("without no_op vote_once\n{table}without vote_once no_op\n{table}"), "has the same rules"),
+    ] {
+        let error = story("", &lines).expect_err("it is invalid");
+        assert!(error.contains(expected), "{lines}: {error}");
+    }
+}
+
+#[test]
+fn switched_rules_keep_the_tables_only_for_their_own_story() {
+    let script = format!("{ELECTION}rules ladder paper\nwithout vote_once\ntable T\nwhen role a b is leader\n");
+    for (words, rules, count) in [("-vote_once", 1, 4), ("-vote_once -no_op", 0, 0), ("+vote_once", 0, 0)] {
+        let mut scenario = read(&script).expect("it is valid");
+        let without = scenario.switch_story(words).expect("the rules exist");
+        let tables = written_tables(&scenario, 1).expect("every moment comes");
+        assert_eq!((without.len(), tables.len()), (rules, count), "{words}");
+    }
 }

@@ -107,7 +107,7 @@ async function sweepPage(page, look) {
     page.$eval(part, (button) => /** @type {HTMLElement} */ (button).click());
   await click('#scenario');
   await page.waitForSelector('#scenarios:not([aria-busy])');
-  for (const shelf of ['stories', 'tours', 'scenarios', 'runs']) {
+  for (const shelf of ['stories', 'tours', 'protocols', 'runs']) {
     await click(`[data-shelf="${shelf}"]`);
     await look(`the library’s ${shelf}`, '.picker');
   }

@@ -41,14 +41,15 @@ table Crashed
 when crash b
 columns role term leader store log`;
 
-async function embed(open, script, width = 700) {
+async function embed(open, script, width = 700, attributes = {}) {
   const page = await open('/tests/data/pages/blank.html', { width, height: 800 });
-  await page.evaluate(async (text) => {
+  await page.evaluate(async (text, own) => {
     await import('/www/element.js');
     const element = document.createElement('consensus-lab');
+    for (const [name, value] of Object.entries(own)) element.setAttribute(name, value);
     element.append(Object.assign(document.createElement('script'), { type: 'text/consensus-lab', text }));
     document.body.append(element);
-  }, script);
+  }, script, attributes);
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment table'));
   return page;
 }
@@ -133,4 +134,26 @@ eachBrowser('Try it brings the actions, which go on from the story’s cards', a
   await poll(async () => (await textsOf(page, '.moment h3'))[0]).equal('Elected');
   await press(page, '.head-offers button');
   await poll(async () => (await textsOf(page, '.moment.is-fault .status')).join()).match(/crash/i);
+});
+
+eachBrowser('the attribute rules chooses a broken story, which quotes no assertion', async ({ open }) => {
+  const script = `protocol raft
+nodes a b c
+at 1s force no_leader at a
+at 3s write k=1 to b
+run 5s
+expect store everyone is k=1
+verdict holds
+table Elected
+when role a is leader
+table Stored
+when store everyone is k=1
+without forward
+table Never stored
+when at end`;
+  const page = await embed(open, script, 900, { rules: 'forward:off' });
+  await forwardToEnd(page);
+  const cards = async () => (await textsOf(page, '.moment')).join(' ');
+  await poll(cards).match(/Elected.*Never stored/s);
+  assert.doesNotMatch(await cards(), /assert/i);
 });

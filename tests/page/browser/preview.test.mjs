@@ -91,4 +91,11 @@ eachBrowser('the editor keeps the place in a story, and the run if a table never
   await page.click('#run');
   await poll(() => page.$eval('#diagnostic', ({ hidden, textContent }) => !hidden && textContent)).match(/^Line 9\b/);
   await poll(() => selected(page)).equal('Second draft');
+
+  const broken = `${story('Fourth draft').trimEnd()}\nwithout take_over\ntable Broken\nwhen crash plum`;
+  await write(page, broken);
+  await page.click('#run');
+  await poll(() => page.$eval('#diagnostic', ({ hidden, textContent }) => !hidden && textContent)).match(
+    new RegExp(`^Line ${broken.split('\n').length}\\b`),
+  );
 });

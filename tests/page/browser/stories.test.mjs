@@ -18,7 +18,9 @@ eachBrowser('a story from the library is broken, repaired, and followed by the n
   await page.waitForSelector('#scenarios:not([aria-busy])');
   await page.locator('[data-shown="stories"] [data-id="raft/story-election"]').click();
   await click(page, 'Break it');
-  await until(page, ({ frame, lab }) => lab?.setup.title.startsWith('Broken') && frame === lab.mainFailure());
+  await until(page, ({ frame, lab }) =>
+    lab?.writtenTables().some((table) => table.frame === frame && table.headline.startsWith('The mistake')),
+  );
   await assertAccessible(page);
   await click(page, 'Repair it');
   await until(page, ({ outcome }) => outcome?.standing === 'holds');

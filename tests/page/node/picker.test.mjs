@@ -32,7 +32,7 @@ test('a scenario that is found names its protocol', () => {
 });
 
 test('a tab lists its own and the shared entries, and a search covers all tabs', () => {
-  const shelves = /** @type {const} */ ([undefined, 'tours', 'scenarios']);
+  const shelves = /** @type {const} */ ([undefined, 'tours', 'search']);
   const groups = GROUPS.map((group, at) => Object.assign({ ...group }, at > 0 && { tab: shelves[at] }));
   const ids = (/** @type {string} */ wanted, /** @type {'tours' | 'runs'} */ tab) =>
     filterGroups(groups, wanted, tab).flatMap(({ entries }) => entries.map(({ id }) => id));

@@ -13,6 +13,8 @@ it('an address alone decides its route', () => {
     '#homely': 'unknown homely',
     '#2pc/a-veto': 'story 2pc/a-veto',
     '#2pc/a-veto/broken': 'broken 2pc/a-veto',
+    '#2pc/x-blocking': 'scenario 2pc/x-blocking',
+    '#paxos/a-two-ballots/broken': 'broken paxos/a-two-ballots',
     '#raft/fig-8': 'scenario raft/fig-8',
     '#raft/fig-8/broken': 'unknown raft/fig-8/broken',
     '#w-08': 'scenario w-08',

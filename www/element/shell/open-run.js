@@ -48,7 +48,9 @@ export async function openRun(host, given, show, signal) {
   const frame = wanted.frame ?? frames[0] ?? null;
   const watcher = watcherOf(show);
   const { onOutline, cancel } = outliner(host, signal);
-  const opened = await openWanted({ ...wanted, frame, watcher, onOutline }, signal).finally(cancel);
+  // A built-in scenario tells its story only in the cards.
+  const mayTellStory = wanted.text !== null || Boolean(wanted.src) || host.getAttribute('view') === 'over-time';
+  const opened = await openWanted({ ...wanted, frame, mayTellStory, watcher, onOutline }, signal).finally(cancel);
   if (signal.aborted) opened.lab.dispose();
   signal.throwIfAborted();
   opened.lab.setup.title = plainTitle(opened.lab.setup);
@@ -63,7 +65,7 @@ export async function openRun(host, given, show, signal) {
         .pop(),
   );
   if (isFull) await loadDiagrams(opened.lab.setup).catch(({ message }) => opened.notices.push(message));
-  const written = frames.length > 0 || wanted.rules ? [] : readWritten(opened, isFull);
+  const written = frames.length > 0 || (wanted.rules && !opened.isBrokenStory) ? [] : readWritten(opened, isFull);
   const slides = await beginStory(host, wanted, opened, written, signal);
   const stops = slides.length > 0 && !isFull ? slides : await recordStops(opened.lab, frames, signal, watcher);
   signal.throwIfAborted();

@@ -1,6 +1,7 @@
 /** Tries a script in a temporary lab, so that an invalid one does not replace the shown run. */
 
 import { pageCore } from '../runs/core-query.js';
+import { asBrokenStory, brokenStoriesOf } from '../../engine/fallbacks.js';
 import { diagnosticOf, loadEngine, messageOf } from '../../run/open.js';
 
 /**
@@ -11,11 +12,13 @@ import { diagnosticOf, loadEngine, messageOf } from '../../run/open.js';
 export async function errorIn(text) {
   try {
     const { openLab } = await loadEngine();
-    const lab = await openLab(text, { engine: 'in-page', core: pageCore() });
-    try {
-      lab.writtenTables?.();
-    } finally {
-      lab.dispose();
+    for (const script of [text, ...brokenStoriesOf(text).map((ids) => asBrokenStory(text, ids))]) {
+      const lab = await openLab(script, { engine: 'in-page', core: pageCore() });
+      try {
+        lab.writtenTables?.();
+      } finally {
+        lab.dispose();
+      }
     }
     return null;
   } catch (error) {

@@ -100,7 +100,7 @@ export function storiesIn(scenarios, key) {
 }
 
 /**
- * The picker's groups: open runs, stories, lessons, free play and all scenarios.
+ * The picker's groups: open runs, stories, lessons, free play, and the scenarios that only a search finds.
  * @param {Catalog} catalog
  * @param {import('../../engine/messages.js').Setup | undefined} setup - the current run's setup, if it has opened
  * @param {import('../runs/runs.js').Run[]} others
@@ -124,7 +124,7 @@ export function groupsOf({ listed, whyNoList, tours, missions, homes, ruleTitles
   const titleOf = (/** @type {Scenario} */ { protocol, group }) => `${nameOf(protocol)}${group ? `: ${group}` : ''}`;
   const open = others.map((run) => ({ id: `run ${run.id}`, words: wordsOf(run), search: '', isOpen: true }));
   const closed = stored.map((run) => ({ id: STORED + run.key, words: storedWords(run), search: '', isOpen: true }));
-  /** @param {import('./picker.js').PickerTab} tab @param {import('./picker.js').Group[]} groups */
+  /** @param {import('./picker.js').Group['tab']} tab @param {import('./picker.js').Group[]} groups */
   const on = (tab, groups) => groups.flatMap((group) => (group.entries.length === 0 ? [] : [{ ...group, tab }]));
   return [
     ...on('runs', [
@@ -176,7 +176,7 @@ export function groupsOf({ listed, whyNoList, tours, missions, homes, ruleTitles
       { title: 'Cause the failure yourself', entries: missions.map((one) => missionEntry(one, starsWon(one.id))) },
     ]),
     ...on(
-      'scenarios',
+      'search',
       [...new Set(scenarios.map(titleOf))].map((title) => ({
         title,
         entries: scenarios

@@ -89,7 +89,7 @@ export class LibraryMenu {
       fetchScenarios(catalog, page.notify);
       page.redraw();
       await this.fill();
-      return this.open('scenarios');
+      return this.open('stories');
     }
     if (id === FILE) return byId('file').click();
     if (id === NEW_PROTOCOL) return page.drawers.plugins.create();

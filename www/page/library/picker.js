@@ -15,8 +15,8 @@ import { h, setAttribute, setText, show } from '../../view/dom.js';
  *   hint?: string, about?: string, topic?: string}} Entry
  */
 /**
- * A group without a title has no heading. A group without a tab appears on every tab.
- * @typedef {{title: string, entries: Entry[], tab?: PickerTab}} Group
+ * A group without a title has no heading. A group without a tab appears on every tab, and one with `search` on none.
+ * @typedef {{title: string, entries: Entry[], tab?: PickerTab | 'search'}} Group
  */
 /** @typedef {keyof typeof TABS} PickerTab */
 
@@ -24,7 +24,6 @@ import { h, setAttribute, setText, show } from '../../view/dom.js';
 const TABS = {
   stories: 'Stories',
   tours: 'Lessons',
-  scenarios: 'All scenarios',
   protocols: 'Free play',
   runs: 'Open runs',
 };
@@ -197,14 +196,13 @@ function countWords(left, tab) {
   const words = {
     stories: 'Watch one work, then break it. ✗ shows a failure.',
     tours: 'Each guides you step by step.',
-    scenarios: `${some} scenarios. ${signs}`,
     protocols: 'A cluster without a script.',
     runs:
       some === 0
         ? 'No other run is open.'
         : `Other runs: ${some}. An edited run stays in this browser until you discard it.`,
   };
-  return `${words[tab]} Type to search all; ← → change the tab.`;
+  return `${words[tab]} Type to search all scenarios; ← → change the tab.`;
 }
 
 /** @param {Picker} picker */

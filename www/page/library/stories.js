@@ -1,9 +1,9 @@
 /**
  * The ways from a run to the stories, and from a story to the next. “Break it” opens a story without
- * the rules that it is about. That is a run of its own, because a failed assertion is marked and explained only on a
- * script's first branch.
+ * the rules of its `without` line. That is a run of its own, because a script's tables describe only its first branch.
  */
 
+import { breakIdsOf, breaksOf, brokenScript, named } from './broken-script.js';
 import { byId } from '../by-id.js';
 import { storiesIn } from './catalog.js';
 import { drawStoryLinks, loadHomes } from '../home/screen.js';
@@ -11,48 +11,36 @@ import { inRun } from '../in-run.js';
 import { BROKEN } from '../runs/routes.js';
 import { hasWork } from '../runs/runs.js';
 import { entryOf, screenOf, setScreen } from '../runs/screens.js';
-import { withComment, withLine, withRulesOff } from '../../engine/fallbacks.js';
 import { CATALOGUE_SEED, loadEngine, messageOf } from '../../run/open.js';
-import { list } from '../../text/format.js';
 import { setAttribute, setText, show } from '../../view/dom.js';
 
 /** @typedef {Pick<import('../lab-page.js').Parts, 'runs' | 'navigation' | 'catalog' | 'warn'>} Page */
 /** @typedef {import('../../element/actions/declared-offers.js').Home} Home */
 /** @typedef {import('../runs/runs.js').Run} Run */
 /** @typedef {import('./catalog.js').Scenario} Scenario */
-/** @typedef {import('../../engine/messages.js').Setup} Setup */
 
 /** As many stories as the home screen links to. */
 const LINKS = 4;
 
-/** @param {Scenario} scenario */
-const brokenTitle = ({ title }) => `Broken: ${title}`;
-
-/** The rules that “Break it” turns off. @param {Scenario} scenario @param {Setup} setup */
-const breaksOf = ({ story }, { rules }) => rules.filter(({ id }) => story?.breaks.includes(id));
-
-/** @param {Setup['rules']} rules */
-const named = (rules) => `the ${rules.length === 1 ? 'rule' : 'rules'} ${list(rules.map(({ title }) => `“${title}”`))}`;
-
 /**
- * A story's script without its rules, with a title, a description and a verdict that say so.
- * @param {Scenario} scenario
- * @param {Setup} setup - of the story's protocol
+ * Skips the tables that a broken story shares with the working one.
+ * @param {Run['element']} element - has not opened yet
+ * @param {string[]} keywords - of the script's lines
  */
-export function brokenScript(scenario, setup) {
-  const rules = breaksOf(scenario, setup);
-  const ids = rules.map(({ id }) => id);
-  let script = withComment(scenario.text, `The same story without ${named(rules)}.`);
-  script = withLine(script, 'title', brokenTitle(scenario));
-  script = withRulesOff(script, ids);
-  return withLine(script, 'verdict', `broken, fixed by ${ids.join(', ')}`);
+function openAtOwnTables(element, keywords) {
+  const own = keywords.slice(keywords.indexOf('without')).filter((keyword) => keyword === 'table');
+  const seek = () => {
+    const first = element.lab?.writtenTables?.().at(-own.length);
+    if (first) void element.seek(first.frame).catch(() => {});
+  };
+  element.addEventListener('lab-ready', seek, { once: true });
 }
 
 /** Opens a story without its rules, in the current entry of the browser's history. @param {Page} page @param {string} id */
 export async function openBroken({ runs, navigation, catalog, warn }, id) {
   const before = runs.shown();
   const scenario = (await catalog.listing).find((one) => one.id === id);
-  if (!scenario?.story?.breaks.length) {
+  if (!scenario || breakIdsOf(scenario).length === 0) {
     warn(`The story “${id}” has no rule to turn off.`);
     return location.replace(`#${id}`);
   }
@@ -60,10 +48,12 @@ export async function openBroken({ runs, navigation, catalog, warn }, id) {
     // Only a lab has the titles of the rules.
     const lab = await (await loadEngine()).openLab(scenario.text, { engine: 'in-page' });
     const script = brokenScript(scenario, lab.setup);
+    const keywords = lab.setup.parsed.lines.map(({ keyword }) => keyword);
     lab.dispose();
     if (before !== runs.shown()) return;
-    const options = { scenario: id + BROKEN, seed: CATALOGUE_SEED, startAt: 'first-failure', isInPlace: true };
-    const run = navigation.open(script, options);
+    const options = { scenario: id + BROKEN, seed: CATALOGUE_SEED, isInPlace: true };
+    const run = navigation.open(script, scenario.story ? options : { ...options, startAt: 'first-failure' });
+    if (scenario.story) openAtOwnTables(run.element, keywords);
     setScreen(run, 'story');
     history.replaceState(entryOf(run), '', `#${run.scenario}`);
   } catch (error) {

@@ -19,6 +19,12 @@ export const FIRST_LESSON = { id: 'raft/1-first-steps', scenario: 'raft/story-fi
 /** Follows a story's id in the address of that story without its rules. */
 export const BROKEN = '/broken';
 
+/** Scenarios that were once stories, with the rules that the published address of their broken form turns off. */
+export const FORMER_STORIES = new Map([
+  ['2pc/p-finishes-commit', ['never_alone']],
+  ['paxos/a-two-ballots', ['adopt_highest']],
+]);
+
 /**
  * index.html repeats the rule for `home`.
  * @param {{hash: string, search: string}} address
@@ -35,7 +41,7 @@ export function routeOf({ hash, search }, stories) {
   if (name === FIRST_LESSON.scenario) return { kind: 'guide', name: FIRST_LESSON.id };
   if (name === 'live') return { kind: 'live', name };
   if (stories.includes(name)) return { kind: 'story', name };
-  const broken = stories.find((id) => id + BROKEN === name);
+  const broken = [...stories, ...FORMER_STORIES.keys()].find((id) => id + BROKEN === name);
   if (broken) return { kind: 'broken', name: broken };
   return { kind: /^[\w-]+\/[\w-]+$/.test(name) || SHORT_ID.test(name) ? 'scenario' : 'unknown', name };
 }

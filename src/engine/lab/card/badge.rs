@@ -6,6 +6,9 @@ use super::{CardRequest, frame_at};
 use crate::lab::{Highlight, Lab};
 use crate::view::{Frame, HealthStatus};
 
+/// Heads a written table at which an assertion fails. A story's reader has never seen the script's assertions.
+const GOES_WRONG: &str = "Goes wrong";
+
 /// What sets a card apart from ordinary ones.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
@@ -54,7 +57,8 @@ pub(super) fn choose(
     }
     let is_violated = frame.properties.iter().any(|property| property.standing == "broken");
     if frame.mark == "failure" {
-        let text = if lab.is_assertion_failure(frame.frame) { "Assertion fails" } else { "Invariant violated" };
+        let of_assertion = if request.is_written() { GOES_WRONG } else { "Assertion fails" };
+        let text = if lab.is_assertion_failure(frame.frame) { of_assertion } else { "Invariant violated" };
         return badge(BadgeKind::Violation, text);
     }
     // An explanation's table has a headline of its own, and may span faults that it is not about.
@@ -67,6 +71,9 @@ pub(super) fn choose(
             "recovery" => BadgeKind::Recovery,
             _ => BadgeKind::Outage,
         };
+        if kind == BadgeKind::Violation && request.is_written() && !is_violated {
+            return badge(kind, GOES_WRONG);
+        }
         let began_ms = frame.time_ms - highlight.took_ms.unwrap_or(0.0);
         if matches!(kind, BadgeKind::Fault | BadgeKind::Violation)
             || (!is_violated && (!request.is_written() || tells_fault(lab, request, began_ms)))
