@@ -11,7 +11,7 @@ import { createPlayerParts } from '../view/bar/player.js';
 /** @typedef {import('../view/dom.js').Tab} Tab */
 
 /**
- * `label` names the view's region. The View menu lists those that are no part of another.
+ * `label` names the view's pane. The View menu lists those that are no part of another.
  * @type {{id: Tab, title: string, label: string, partOf?: Tab}[]}
  */
 export const VIEWS = [
@@ -184,14 +184,15 @@ export function arrange({ explanation, main, toolHead, mode, bar, viewMenu }, is
 }
 
 /**
- * A region that scrolls by itself, and so must be reachable with the keyboard.
+ * A part that scrolls by itself, and so must be reachable with the keyboard. It is no landmark, because a page with
+ * several figures would have each name many times.
  * @param {string} name
  * @param {string} label
  */
 function pane(name, label) {
   return h('div', {
     class: `pane pane-${name}`,
-    role: 'region',
+    role: 'group',
     'aria-label': label,
     tabindex: 0,
     hidden: name !== 'state',

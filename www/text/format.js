@@ -4,9 +4,6 @@
 
 const HOUR_S = 3600;
 
-/** A script that leaves every step to the reader sets timers and delays beyond this. Such times are not worth showing. */
-export const PARKED_MS = 300_000;
-
 /**
  * An integer with thousands separators: "80,000". `toLocaleString` would take a tenth of each render's script time.
  * @param {number} whole

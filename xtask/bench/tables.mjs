@@ -22,5 +22,7 @@ export async function tablesRows() {
   const quietly = ['-c', '"$@" >/dev/null', 'sh', ...command];
   const { output } = await must('Printing the tables', 'sh', quietly, { mode: 'capture' });
   const megabytes = (Number(/^peak (\d+)$/m.exec(output)?.[1]) * 1024) / 1e6;
-  return [{ what, measured: `${megabytes.toFixed(0)} MB`, budget: `${PEAK_MAX_MB} MB`, holds: megabytes <= PEAK_MAX_MB }];
+  return [
+    { what, measured: `${megabytes.toFixed(0)} MB`, budget: `${PEAK_MAX_MB} MB`, holds: megabytes <= PEAK_MAX_MB },
+  ];
 }

@@ -20,7 +20,14 @@ const textOf = (/** @type {string} */ file) => readText(path.join(TABLES, file))
 function resultOf(row) {
   if ('steps' in row) {
     const { property, steps, result, ending, file, needs } = row;
-    return { property, lines: steps, proof: result, isMinimal: ending !== 'short', script: textOf(file), ...(needs && { needs }) };
+    return {
+      property,
+      lines: steps,
+      proof: result,
+      isMinimal: ending !== 'short',
+      script: textOf(file),
+      ...(needs && { needs }),
+    };
   }
   const { file = '', ...measurement } = row;
   return { ...measurement, scenario: /([^/]+\/[^/]+)\.txt$/.exec(file)?.[1] ?? null };

@@ -23,8 +23,7 @@ export function storiesOf(folder) {
     .filter((line) => line.trim() !== '' && !line.startsWith('#'))
     .map((line, place) => {
       const [name, summary, terms = '', ...rest] = line.split('|').map((field) => field.trim());
-      if (!summary || rest.length > 0)
-        throw new Stop(`Expected “scenario | summary | terms” in ${file}: ${line}`);
+      if (!summary || rest.length > 0) throw new Stop(`Expected “scenario | summary | terms” in ${file}: ${line}`);
       const script = path.join(SCENARIOS, folder, `${name}.txt`);
       if (!existsSync(script)) throw new Stop(`${file} names “${name}”, which is not a scenario.`);
       const [breaks = [], ...more] = brokenStoriesOf(readText(script));

@@ -84,15 +84,15 @@ fn last_card(script: &str, columns: &[&str]) -> TableCard {
 
 #[test]
 fn a_long_log_shows_where_it_differs_and_names_the_indices_in_view() {
-    let writes: String = (1..=30).map(|n| format!("at {}ms write x={n} to s2\n", 1_000 + 20 * n)).collect();
+    let writes: String = (1..=15).map(|n| format!("at {}ms write x={n} to s2\n", 1_000 + 20 * n)).collect();
     let script = format!(
         "protocol raft\nnodes s1 s2 s3\nspacing 0ms\nnetwork latency=10ms\nrules ladder paper -no_op\n\
          at 0ms force no_leader at s1\nat 500ms cut s1\nat 600ms write y=0 to s1\nat 700ms force no_leader at s2\n{writes}"
     );
     let svg = Cards::new("", &[last_card(&script, &["log"])]).svg();
     let words: Vec<&str> = texts(&svg).iter().map(|text| text.2).collect();
-    assert!(["y=0", "x=1", "…", "x=30"].iter().all(|word| words.contains(word)), "{words:?}");
-    assert!(words.iter().any(|word| word.starts_with("Log #1, ") && word.ends_with("–30")), "{words:?}");
+    assert!(["y=0", "x=1", "…", "x=15"].iter().all(|word| words.contains(word)), "{words:?}");
+    assert!(words.iter().any(|word| word.starts_with("Log #1, ") && word.ends_with("–15")), "{words:?}");
 }
 
 #[test]

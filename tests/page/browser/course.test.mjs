@@ -279,6 +279,7 @@ const visible = (page, selector) =>
   ask(
     page,
     ({ shadowRoot }, parts) =>
+      // biome-ignore lint/performance/useDomNodeTextContent: hidden text must not count
       [...shadowRoot.querySelectorAll(parts)].filter((one) => one.checkVisibility()).map((one) => one.innerText),
     selector,
   );
@@ -302,7 +303,8 @@ eachBrowser('beside a card there is no caption and no assertion, until the reade
   await playChapter(page, '#raft/10-the-talk/17');
   await poll(async () => (await visible(page, 'td.failed')).length).equal(2);
   await poll(() => visible(page, GENERATED)).deepEqual([]);
-  assert.doesNotMatch((await visible(page, '.lab')).join(), /assertion|should/i);
+  const slide = await visible(page, '.lab');
+  assert.doesNotMatch(slide.join(), /assertion|should/i);
 
   const changed = await scene.open(PAGE + LESSON, STILL);
   await untilCard(changed, 'Two candidates at once', LESSON);
@@ -323,7 +325,9 @@ eachBrowser('a violation is red while the table shows it, and afterwards is said
   const cards = await open(`${PAGE}#raft/a-s16-stale`, STILL);
   await untilHead(cards);
   await ask(cards, (element) => element.seek('100%'));
-  await poll(async () => (await visible(cards, '.moment[aria-current] .moment-head')).join()).match(/Violated earlier/i);
+  await poll(async () => (await visible(cards, '.moment[aria-current] .moment-head')).join()).match(
+    /Violated earlier/i,
+  );
   await poll(() => visible(cards, '.moment[aria-current] .failed')).deepEqual([]);
 });
 
@@ -333,7 +337,8 @@ eachBrowser('a mission in which every event waits for the reader shows no waitin
   await press(page, '.choose');
   await poll(async () => (await visible(page, '.choose')).join()).match(/RequestVote/);
   await poll(() => visible(page, GENERATED)).deepEqual([]);
-  assert.doesNotMatch((await visible(page, '.lab')).join(), /\d{3} s|\d min/);
+  const mission = await visible(page, '.lab');
+  assert.doesNotMatch(mission.join(), /\d{3} s|\d min/);
 });
 
 eachBrowser('each tab of the home screen leads to its own protocol’s lessons', async ({ open }) => {

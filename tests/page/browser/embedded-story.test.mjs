@@ -43,13 +43,17 @@ columns role term leader store log`;
 
 async function embed(open, script, width = 700, attributes = {}) {
   const page = await open('/tests/data/pages/blank.html', { width, height: 800 });
-  await page.evaluate(async (text, own) => {
-    await import('/www/element.js');
-    const element = document.createElement('consensus-lab');
-    for (const [name, value] of Object.entries(own)) element.setAttribute(name, value);
-    element.append(Object.assign(document.createElement('script'), { type: 'text/consensus-lab', text }));
-    document.body.append(element);
-  }, script, attributes);
+  await page.evaluate(
+    async (text, own) => {
+      await import('/www/element.js');
+      const element = document.createElement('consensus-lab');
+      for (const [name, value] of Object.entries(own)) element.setAttribute(name, value);
+      element.append(Object.assign(document.createElement('script'), { type: 'text/consensus-lab', text }));
+      document.body.append(element);
+    },
+    script,
+    attributes,
+  );
   await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment table'));
   return page;
 }
@@ -154,6 +158,6 @@ when at end`;
   const page = await embed(open, script, 900, { rules: 'forward:off' });
   await forwardToEnd(page);
   const cards = async () => (await textsOf(page, '.moment')).join(' ');
-  await poll(cards).match(/Elected.*Never stored/s);
-  assert.doesNotMatch(await cards(), /assert/i);
+  const told = await poll(cards).match(/Elected.*Never stored/s);
+  assert.doesNotMatch(told, /assert/i);
 });

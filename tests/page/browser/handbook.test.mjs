@@ -126,7 +126,7 @@ eachBrowser('a library scenario is told in the chapter’s own tables, and shows
   await lab.scrollIntoView();
   await poll(() => headlinesInView(page)).satisfies(([first]) => assert.equal(first, 'Michel answers too early'));
   await untilInShadow(page, 'consensus-lab >>> [part~=cell-failed]');
-  await assertAccessible(page, '.lab-embed:first-of-type');
+  await assertAccessible(page, '.lab-embed');
 });
 
 eachBrowser('a line of the algorithm opens the run that fails without it', async ({ open }) => {

@@ -13,7 +13,8 @@ async function violationsOf(scenario, id) {
   const script = readFileSync(new URL(`../../scenarios/${scenario}.txt`, import.meta.url), 'utf8');
   const lab = await openLab(script, { seed: '1' });
   const { frames } = await lab.finish();
-  const redIn = ({ rows }) => rows.filter(({ cells }) => cells.some(({ isFailed }) => isFailed)).map(({ name }) => name);
+  const redIn = ({ rows }) =>
+    rows.filter(({ cells }) => cells.some(({ isFailed }) => isFailed)).map(({ name }) => name);
   const all = Array.from({ length: frames + 1 }, (_, frame) => lab.frame({ frame })).flatMap((frame) => {
     const violated = frame.properties.find((one) => one.standing === 'broken' && (id ?? one.id) === one.id);
     if (!violated) return [];

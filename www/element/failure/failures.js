@@ -98,7 +98,8 @@ export function explainedOn(lab, branch) {
 export function withViolations(lab, frame) {
   const known = runs.get(lab)?.get(`${frame.branch}.${frame.frame}`);
   const reads = known?.frame.fingerprint === frame.fingerprint && known.explanation?.reads;
-  if (!reads || frame.rows.some(({ cells }) => cells.some(({ isFailed }) => isFailed))) return withoutPastMarks(lab, frame);
+  if (!reads || frame.rows.some(({ cells }) => cells.some(({ isFailed }) => isFailed)))
+    return withoutPastMarks(lab, frame);
   const violators = lab.setup.columns.map(({ id }) => reads.find(({ column }) => column === id)?.nodes);
   const rows = frame.rows.map((row) => ({
     ...row,

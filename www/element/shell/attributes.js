@@ -137,7 +137,11 @@ export const WORDS = {
       'The id of a built-in guided tour, such as `1-first-steps` or `raft/4-one-vote-each`; `/2` after it opens the second chapter. ' +
       'Its chapters select the scenario, the rules and the frame.',
   },
-  rules: { values: 'string', words: 'Enables or disables rules at the start: `vote_once:off persist:on`. If a `without` line of the script has just the rules that it disables, that broken story is shown.' },
+  rules: {
+    values: 'string',
+    words:
+      'Enables or disables rules at the start: `vote_once:off persist:on`. If a `without` line of the script has just the rules that it disables, that broken story is shown.',
+  },
   seed: {
     values: 'string | number',
     words:

@@ -17,7 +17,8 @@ export const breakIdsOf = ({ id, story }) => story?.breaks ?? FORMER_STORIES.get
 export const breaksOf = (scenario, { rules }) => rules.filter(({ id }) => breakIdsOf(scenario).includes(id));
 
 /** @param {Setup['rules']} rules */
-export const named = (rules) => `the ${rules.length === 1 ? 'rule' : 'rules'} ${list(rules.map(({ title }) => `“${title}”`))}`;
+export const named = (rules) =>
+  `the ${rules.length === 1 ? 'rule' : 'rules'} ${list(rules.map(({ title }) => `“${title}”`))}`;
 
 /**
  * A story's script without its rules, with a title, a description and a verdict that say so.

@@ -40,7 +40,7 @@ const PAGE = 10;
  * @returns {Group[]}
  */
 export function filterGroups(groups, wanted, tab) {
-  if (plain(wanted) === '') return groups.filter((group) => [undefined, tab].includes(group.tab));
+  if (plain(wanted) === '') return groups.filter((group) => group.tab === undefined || group.tab === tab);
   const all = groups.flatMap(({ title, entries }) =>
     entries.map((entry) => ({
       ...entry,

@@ -31,7 +31,8 @@ export function renderViolation(host, { violation, names, isBrief = false }, sen
   if (!violation) return;
   once(host, JSON.stringify([violation, isBrief]), () => {
     const { kind, title, help, words, frame, when, step, summary, isPast } = violation;
-    const verdict = kind === 'assertion' ? 'An assertion fails.' : `“${title}” ${isPast ? 'was violated earlier' : 'is violated'}.`;
+    const verdict =
+      kind === 'assertion' ? 'An assertion fails.' : `“${title}” ${isPast ? 'was violated earlier' : 'is violated'}.`;
     const more = `${kind === 'assertion' ? ` ${help}` : ''}${addendumOf(isBrief ? { ...violation, overdue: '' } : violation)}`;
     const what = !isBrief && h('span', { class: 'what-failed' }, ' ', ...prose(words, names));
     host.className = isPast ? 'violation is-past' : 'violation';

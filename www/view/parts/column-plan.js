@@ -6,8 +6,6 @@
  * violation, or when a column that gains content fits into the space on the right.
  */
 
-import { PARKED_MS } from '../../text/format.js';
-
 /** @typedef {import('../../engine/messages.js').Column} Column */
 /** @typedef {import('../../engine/messages.js').Row} Row */
 /** @typedef {import('../../engine/messages.js').Setup} Setup */
@@ -50,6 +48,8 @@ import { PARKED_MS } from '../../text/format.js';
  * @property {boolean} [isNarrow]
  */
 
+/** A script that leaves every step to the reader sets timers and delays beyond this. Such times are not worth showing. */
+export const PARKED_MS = 300_000;
 export const TIMER = -1;
 /** With more nodes than this, sets and tallies show counts instead of one slot per node. */
 export const SLOTS_MAX = 7;

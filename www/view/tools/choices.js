@@ -2,7 +2,7 @@
  * The events that can happen next. Clicking one makes it happen now.
  */
 
-import { PARKED_MS } from '../../text/format.js';
+import { PARKED_MS } from '../parts/column-plan.js';
 import { button, h, keep, once, setText, show } from '../dom.js';
 
 /** @typedef {import('../../engine/messages.js').Choice} Choice */

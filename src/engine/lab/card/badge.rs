@@ -63,7 +63,11 @@ pub(super) fn choose(
     }
     // An explanation's table has a headline of its own, and may span faults that it is not about.
     let is_own = request.text.is_none() || request.is_written() || frame.mark == "fault";
-    if let Some(highlight) = highlight.filter(|_| is_own) {
+    let is_healed =
+        request.is_written() && frame.cuts.is_empty() && !frame_at(lab, frame.since, frame.since).cuts.is_empty();
+    // A table at the healing is about that, and not about a recovery before it.
+    let is_outdated = |it: &Highlight| is_healed && frame.mark == "repair" && it.kind == "recovery" && !it.is_data_lost;
+    if let Some(highlight) = highlight.filter(|it| is_own && !is_outdated(it)) {
         let kind = match highlight.kind {
             "fault" => BadgeKind::Fault,
             "violation" => BadgeKind::Violation,
@@ -90,7 +94,7 @@ pub(super) fn choose(
     if !request.is_written() || !tells_fault(lab, request, frame.time_ms) {
         return None;
     }
-    if frame.cuts.is_empty() && !frame_at(lab, frame.since, frame.since).cuts.is_empty() {
+    if is_healed {
         return badge(BadgeKind::Progress, "Healed");
     }
     let health = lab.health(frame.frame).filter(|it| it.status != HealthStatus::Working && !it.is_starting)?;

@@ -135,7 +135,7 @@ fn a_usual_column_comes_before_the_other_columns_of_the_headline_except_in_a_fai
     let indices = |ids: &[&str]| ids.iter().map(|id| columns.iter().position(|it| it.id == *id).unwrap()).collect();
     let mut request = CardRequest { frame, own_columns: indices(&["votes", "commit"]), ..CardRequest::default() };
     let plan = plan_card(lab.as_mut(), &request);
-    let expected: Vec<usize> = indices(&["votes", "role", "term"]);
+    let expected: Vec<usize> = indices(&["votes", "role", "log", "term"]);
     assert!(plan.required == 1 && plan.columns.starts_with(&expected), "{:?}", plan.columns);
     request.shared_columns = indices(&["log", "store"]);
     let plan = plan_card(lab.as_mut(), &request);
