@@ -41,7 +41,9 @@ fn a_story_is_its_own_tables_until_a_rule_is_switched() {
         assert_passes(&output);
         out(&output)
     };
-    assert_eq!(render(&["--as", "markdown"]).matches("| Node | Role | Host |\n").count(), 2);
+    let markdown = render(&["--as", "markdown"]);
+    assert_eq!(markdown.matches("| Node | Role | Host |\n").count(), 2);
+    assert_eq!(markdown.lines().filter(|line| line.starts_with("*frame ")).count(), 2, "{markdown}");
     for form in ["html", "svg"] {
         let figure = render(&["--as", form]);
         assert!(

@@ -175,9 +175,10 @@ impl<'c> Cards<'c> {
         for (index, (card, grid)) in self.cards.iter().zip(self.grids(&cast).1).enumerate() {
             let number = self.number(index).map(|number| format!("{number}. ")).unwrap_or_default();
             let headline = escape_markdown(format!("{number}{}", card.headline).trim());
+            blocks.extend((!headline.is_empty()).then(|| format!("**{headline}**")));
+            // Scripts find a table by the line that begins with its frame.
             let head = self.head(index).into_iter().map(|part| format!("*{}*", escape_markdown(part)));
-            let headline = Some(format!("**{headline}**")).filter(|_| !headline.is_empty());
-            blocks.push(Vec::from_iter(headline.into_iter().chain(head)).join(" · "));
+            blocks.push(Vec::from_iter(head).join(" · "));
             blocks.extend(card.paragraphs_and_notes().map(markdown_paragraph));
             blocks.push(table(card, &grid).markdown().trim_end().to_owned());
             let lines = [card.faults_line(), card.messages_line(), card.requests_line()];
