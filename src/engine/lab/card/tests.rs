@@ -73,7 +73,8 @@ fn a_story_says_where_it_stands_between_a_fault_and_its_end() {
     let progress = [(BadgeKind::Progress, "Recovering"), (BadgeKind::Progress, "Healed")];
     assert_eq!(badges, [(BadgeKind::Fault, "Fault: partition"), progress[0], progress[1]]);
     let untold = PARTITION.replace("table The network splits\nwhen partition a b | c d e\ncolumns log role\n", "");
-    assert!(written_cards(&untold).iter().all(|card| card.badge.is_none()), "no table has the fault");
+    // Without a table of its own, the fault is still named on the next card, but its course is not followed.
+    assert_eq!(Vec::from_iter(written_cards(&untold).iter().filter_map(badge)), badges[..1]);
 }
 
 #[test]
