@@ -84,6 +84,11 @@ eachBrowser('a story opens the same from a click and from outside, and takes hom
   await poll(() => ask(broken, ({ outcome }) => outcome.standing)).equal('broken');
 });
 
+eachBrowser('a story whose last step is at the very end of its run shows its failure', async ({ open }) => {
+  const page = await open(`${PAGE}#watercraft/story-member-leaves/broken`, { width: 1920 });
+  await untilTable(page, 'Goes wrong');
+});
+
 eachBrowser('every screen has the same header, and one control that goes back', async ({ open }) => {
   const page = await open(PAGE);
   for (const address of [

@@ -9,6 +9,7 @@
 import { explainedOn, failureAt } from '../failure/failures.js';
 import { isNews } from './home-tables.js';
 import { initialSwitches } from '../failure/remedy.js';
+import { isDecided } from '../../run/failure/verdict.js';
 import { isChanged, mainFailureOf } from '../../run/time/marks.js';
 import { stepOf } from '../../run/play/step-number.js';
 import { stopsOf } from '../../run/play/stops.js';
@@ -56,7 +57,9 @@ const REQUIRED_COLUMNS = 2;
 
 /** Whether the scenario has yet to be run to its end. A guide reveals it step by step instead. @param {Scene} scene */
 export function isUnrecorded({ lab, shown, model: { isToRun, status } }) {
-  return isToRun && !shown.isFree && !shown.isGuided && !lab.realTime && !shown.recorded.has(status.branch);
+  // A step at the very end may have been reached by a seek, which does not judge the run.
+  const isOpen = isToRun || (status.endMs === lab.setup.endMs && !isDecided(status.outcome));
+  return isOpen && !shown.isFree && !shown.isGuided && !lab.realTime && !shown.recorded.has(status.branch);
 }
 
 /** @param {Scene} scene @returns {Series} */
