@@ -50,7 +50,13 @@ pub fn assess(cluster: &Cluster<'_>, in_flight: InFlight<'_>) -> Assessment {
         if !members.iter().any(|leader| can_agree(cluster, *leader, &|_| true, delivers, &is_quorum)) {
             assessment = Unavailable.because("No new transaction can commit", why + ", and they have no quorum");
         } else if assessment.status == Unavailable {
-            assessment = Recovering.because("The members are changing", why);
+            // No further round could finish, and a divided network can still elect a leader that aborts this one.
+            let is_electing = cluster.active().any(|(node, state)| state.consensus.given_up.contains_key(&node));
+            assessment = if is_electing && cluster.division().is_some() {
+                Split.because("The network is divided", why + ", unless an election interrupts its round")
+            } else {
+                Recovering.because("The members are changing", why)
+            };
         }
     }
     let lost = cluster.seen.has_lost_block().then(|| "A stored block is lost".to_owned());

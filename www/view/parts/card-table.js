@@ -33,6 +33,8 @@ const TEXT_WIDTHS = [2.6, 6, 9];
 /** A text wraps down to this width before the table is set smaller. */
 const TEXT_LEAST = 6;
 const NAME_MAX = 9;
+/** A name up to this width, such as “etcd-1”, does not wrap at its hyphen. */
+const SHORT_NAME = 5;
 /** A set has room for so many nodes, so that a newcomer moves nothing. */
 const SET_LEAST = 6;
 /** In a card that is wider than this, each column gets a little more room. */
@@ -51,11 +53,13 @@ export function asCard(data, sides) {
 
 /** The width of a text that wraps at hyphens and spaces. @param {string} text */
 const wrappedWidth = (text) => Math.max(...text.split(/(?<=-)| /).map(textWidth));
+/** @param {string} name */
+const widthOfName = (name) => (textWidth(name) <= SHORT_NAME ? textWidth(name) : wrappedWidth(name));
 
 /** @type {typeof import('./column-plan.js').planColumns} */
 export function planCard(setup, survey, wishes, rows, hostWidth) {
   const names = [...survey.names, ...(setup.parts ?? []).map(({ id }) => id)];
-  const nameWidth = PADDING.name + survey.scale * Math.min(NAME_MAX, Math.max(0, ...names.map(wrappedWidth)));
+  const nameWidth = PADDING.name + survey.scale * Math.min(NAME_MAX, Math.max(0, ...names.map(widthOfName)));
   let free = hostWidth - nameWidth - PADDING.table;
   /** @type {ReturnType<typeof sizeOf>[]} */
   const chosen = [];
