@@ -89,6 +89,15 @@ test('columns have the same widths whatever their cells hold, and one that does 
   assert.ok(calm[2][1] >= ROOM);
 });
 
+test('a short name with a hyphen gets one line, and a long one wraps', () => {
+  const widthOf = (name) => {
+    const setup = { columns: [], cast: [name], parsed: { lines: [] }, appearance: { columns: [] } };
+    return planCard(setup, createSurvey(setup), { ranks: new Map(), columns: [] }, [], 22.6).nameWidth;
+  };
+  assert.ok(widthOf('etcd-1') > widthOf('etcd-'));
+  assert.equal(widthOf('consul-server-1'), widthOf('consul-'));
+});
+
 test('the rows of each side stand together, in their usual order', () => {
   const arranged = (partition, down = '') => {
     const rows = [...'ABCDE'].map((name, node) => ({
