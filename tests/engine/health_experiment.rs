@@ -293,7 +293,7 @@ fn the_claims_of_watercraft_hold() {
         protocol: "watercraft",
         request: "set WORD 1",
         separate: Some(("register", &["separate groups", "each host a group"])),
-        hard_seeds: &[70031],
+        hard_seeds: &[70031, 47, 96],
         success: Success::Spread { column: "register", is_broadcast: false },
         can_grow: true,
         ..USUAL

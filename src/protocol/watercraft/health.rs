@@ -26,8 +26,12 @@ fn assess_hosts(cluster: &Cluster<'_>) -> Assessment {
     if !(is_agreed && are_linked && is_settled && strangers.is_none())
         && let Some(division) = cluster.division()
     {
-        let headline =
-            if hosts.len() > 1 { format!("{names} each host a group") } else { "The group is divided".into() };
+        let headline = match hosts.len() {
+            0 | 1 => "The group is divided".into(),
+            // A peer that reaches both sides may still carry values across, or reunite them.
+            _ if strangers.is_none() => format!("{names} each act as host"),
+            _ => format!("{names} each host a group"),
+        };
         return Split.because(headline, format!("{division}, so their values can differ"));
     }
     if let Some((one, other)) = strangers {
