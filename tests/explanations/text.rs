@@ -7,7 +7,7 @@ use crate::report::Verdict;
 const LISTED_MAX: usize = 5;
 /// Words that can follow a node's name but not an article, besides the regular forms of verbs.
 const AFTER_NAME: &str = "and or as at because but by for from in into of on over to until up with that the a an no not \
-    about after again also already both never now only repeatedly still twice without can cannot could will would \
+    about after again also already both never now only repeatedly still twice without can cannot could were will would \
     became began broke built came caught chose cut did forgot found gave got had heard held hung kept knew led left let \
     lost made met overwrote put ran read resent reset said saw sent set split took told went won wrote";
 
