@@ -350,5 +350,5 @@ fn the_claims_of_atomic_commit_hold() {
 #[test]
 #[ignore = "slow: plays many runs"]
 fn the_claims_of_vr_hold() {
-    test_claims(&Subject { protocol: "vr", request: "write WORD", hard_seeds: &[70164], ..USUAL });
+    test_claims(&Subject { protocol: "vr", request: "write WORD", hard_seeds: &[70164, 175], ..USUAL });
 }

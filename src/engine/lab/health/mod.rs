@@ -123,13 +123,18 @@ impl HealthLog {
         &self.entries[..self.entries.partition_point(|entry| entry.frame <= frame)]
     }
 
+    /// A repair can come too late once a node has given up, or a message that it would have saved is lost.
+    fn may_outdate_advice<P: Presentation>(&self, step: &Step<P>) -> bool {
+        self.entries.last().is_some_and(|last| last.health.remedy.is_some())
+            && (is_notable(step) || !step.lost.is_empty())
+    }
+
     /// Notes whether a step outdates the last assessment, and returns whether it is time for another.
     fn is_due<P: Presentation>(&mut self, scenario: &Scenario, world: &World<P>, step: &Step<P>) -> bool {
         if self.entries.is_empty() {
             return step.is_from_outside();
         }
-        let is_notable = |note| P::importance(note).is_none_or(|it| it >= Importance::Key);
-        self.is_current &= !step.needs_check() && !step.notes.iter().any(is_notable);
+        self.is_current &= !step.needs_check() && !is_notable(step) && !self.may_outdate_advice(step);
         let can_wait = world.roster().len() > SMALL_NODES_MAX
             && !step.is_from_outside()
             && step.at_ms < self.assessed_ms + LARGE_PERIOD_MS
@@ -160,16 +165,24 @@ impl HealthLog {
         let label = caveats::add(&mut assessment, here);
         let last = self.entries.last().map(Arc::as_ref);
         // An external action may change only the remedy.
-        let may_change_remedy = step.is_from_outside() && assessment.status != HealthStatus::Working;
-        if !may_change_remedy && last.is_some_and(|last| last.assessment == assessment) {
+        let is_intervention = step.is_from_outside() && assessment.status != HealthStatus::Working;
+        let same = last.filter(|last| !is_intervention && last.assessment == assessment);
+        if same.is_some() && !self.may_outdate_advice(step) {
             return None;
         }
         let entry = Entry::after(last, assessment, label, here);
+        if same.is_some_and(|same| same.health.text == entry.health.text) {
+            return None;
+        }
         let is_changed = last.is_some_and(|last| last.health.status != entry.health.status);
         let change = is_changed.then_some(StatusChange { is_labelled: entry.highlight.is_some() });
         self.entries.push(Arc::new(entry));
         change
     }
+}
+
+fn is_notable<P: Presentation>(step: &Step<P>) -> bool {
+    step.notes.iter().any(|note| P::importance(note).is_none_or(|it| it >= Importance::Key))
 }
 
 /// Whether some of the first nodes are about to start. One in parentheses may never do so.
