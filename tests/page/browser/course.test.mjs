@@ -324,6 +324,7 @@ eachBrowser('a violation is red while the table shows it, and afterwards is said
   }
   const cards = await open(`${PAGE}#raft/a-s16-stale`, STILL);
   await untilHead(cards);
+  await press(cards, '.all-tables');
   await ask(cards, (element) => element.seek('100%'));
   await poll(async () => (await visible(cards, '.moment[aria-current] .moment-head')).join()).match(
     /Violated earlier/i,

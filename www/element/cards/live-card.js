@@ -3,6 +3,7 @@
 import { slotsOf, treeAt } from './card-picture.js';
 import { shownColumns } from '../table/columns.js';
 import { isInteractive, isStill } from '../scene.js';
+import { withoutPastMarks } from '../../run/failure/past-violation.js';
 import { NODES_MAX } from '../../view/picture/cluster.js';
 import { renderLiveCard } from '../../view/cards/live-card.js';
 import { liveColumns } from '../../view/parts/card-columns.js';
@@ -49,7 +50,7 @@ function present(scene) {
   const { setup } = lab;
   const last = model.status.frames;
   const at = model.status.frame === last ? {} : { frame: last };
-  const frame = lab.frame({ ...at, since: last });
+  const frame = withoutPastMarks(lab, lab.frame({ ...at, since: last }));
   const names = frame.rows.map(({ name }) => name);
   const isRunning = (/** @type {number} */ row) => frame.rows[row]?.status === 'running';
   const isPictured = names.length <= NODES_MAX;

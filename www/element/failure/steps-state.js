@@ -3,6 +3,8 @@
  * even those without a column, and the values that violate it.
  */
 
+import { withoutPastMarks } from '../../run/failure/past-violation.js';
+
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../engine/messages.js').Frame} Frame */
 /** @typedef {import('../../engine/shapes.js').Explanation} Explanation */
@@ -44,7 +46,7 @@ export function stepsState(lab, { frame: failure, steps, reads, requests }) {
   };
   /** @param {number} at */
   const frameAt = (at) => {
-    const frame = lab.frame({ frame: at, since: Math.max(0, at - 1) });
+    const frame = withoutPastMarks(lab, lab.frame({ frame: at, since: Math.max(0, at - 1) }));
     const rows = frame.rows.map((row) => {
       const cells = [...row.cells, ...fields.map((field) => cellOf(field, at, row))];
       const step = steps.find((one) => one.frame === at && one.node === row.name);

@@ -1,5 +1,6 @@
 //! Joins a card's plan with the state of its nodes.
 
+use super::past::{self, Evidence};
 use super::{
     CardCell, CardColumn, CardDrawing, CardFault, CardLink, CardMessage, CardNode, CardPlan, CardRequest, CardSetting,
     ShownColumn, TableCard, connections, frame_at, go_to, plan_at,
@@ -42,6 +43,9 @@ pub fn table_card(lab: &mut dyn Lab, source: CardSource<'_>, named: &[&str], sta
     mark_violators(&mut marked, &setup, source);
     let drawings = lab.drawings(plan.since);
     let connections = connections::of(lab, &setup, &frame, request.is_written());
+    if frame.mark != "failure" && past::evidence(lab, &frame) == Some(Evidence::Partial) {
+        marked.rows.iter_mut().flat_map(|row| &mut row.cells).for_each(|cell| cell.is_failed = false);
+    }
     go_to(lab, position);
 
     let (named, told) = match source {

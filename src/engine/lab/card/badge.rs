@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::past::{self, Evidence};
 use super::{CardRequest, frame_at};
 use crate::lab::{Highlight, Lab};
 use crate::view::{Frame, HealthStatus};
@@ -38,7 +39,7 @@ pub enum BadgeKind {
     Turn,
     /// An invariant or an assertion fails here.
     Violation,
-    /// An invariant has been violated earlier, and still is.
+    /// An invariant has been violated at an earlier table. The text says whether this one still shows that.
     Violated,
     /// Where a story stands between a fault and its end: `Recovering` or `Healed`.
     Progress,
@@ -86,7 +87,8 @@ pub(super) fn choose(
         }
     }
     if is_violated {
-        return badge(BadgeKind::Violated, "Still violated");
+        let is_shown = past::evidence(lab, frame) == Some(Evidence::Shown);
+        return badge(BadgeKind::Violated, if is_shown { "Still violated" } else { "Violated earlier" });
     }
     if lab.is_turning_point(frame.frame) {
         return badge(BadgeKind::Turn, "Turning point");

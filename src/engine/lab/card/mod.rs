@@ -10,6 +10,7 @@ mod columns;
 mod connections;
 mod faults;
 mod model;
+mod past;
 mod sides;
 #[cfg(test)]
 mod tests;

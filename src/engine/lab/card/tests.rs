@@ -78,6 +78,17 @@ fn a_story_says_where_it_stands_between_a_fault_and_its_end() {
 }
 
 #[test]
+fn a_violation_that_the_logs_no_longer_show_is_past_and_marks_no_cell() {
+    let at_end = |rest: &str| {
+        let faults = "at 7s cut a\nat 7s force no_leader at b\nat 8s write 100 to a\nat 8s write 200 to b";
+        let card = last_card(&format!("nodes a b c\nrules ladder A8\n{faults}\n{rest}"));
+        (card.badge.as_ref().map(|it| it.text.clone()), card.rows.iter().filter(|row| card.is_failed(row)).count())
+    };
+    assert_eq!(at_end("run 10s"), (Some("Still violated".into()), 2));
+    assert_eq!(at_end("at 10s heal a\nrun 20s"), (Some("Violated earlier".into()), 0));
+}
+
+#[test]
 fn a_partition_has_sides_and_no_single_cuts() {
     let cards = written_cards(PARTITION);
     assert_eq!(cards[0].sides, [vec![0, 1], vec![2, 3, 4]]);
