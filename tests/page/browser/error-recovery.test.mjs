@@ -110,7 +110,7 @@ eachBrowser(
     });
     restore();
     await page.locator(again).click();
-    await page.waitForFunction(() => document.querySelectorAll('#scenarios [role=option]').length > 100);
+    await page.waitForSelector('#scenarios [role=option][data-id="raft/story-election"]');
     await poll(() => page.$(again)).equal(null);
   },
   { allowed: [/404/] },
