@@ -57,7 +57,7 @@ eachBrowser('any run is exported with its faults, and so is a single table', asy
     element.script = 'protocol raft\nseed 1\nnodes a b c\nat 9s cut a -> b\nrun 10s\nexpect at 9500ms term a is 70';
     await element.ready;
   });
-  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-failing'));
+  await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.all-tables'));
   const cards = await exported(page, 'Copy the cards', 'Markdown');
   assert.match(cards, /Assertion fails.*Link cut: a → b/s);
   await ask(page, async (element) => {
