@@ -61,26 +61,25 @@ eachBrowser.both('scenarios run as natively, nodes in-page', (scene) =>
   ),
 );
 
-const written = sampled(
-  runs.filter(({ name }) => !name.startsWith(FIXED_PREFIX)),
+const isOverSockets = ({ script }) => whatRuns(script).transport === 'sockets';
+const files = runs.filter(({ name }) => !name.startsWith(FIXED_PREFIX));
+// Each transport has its own sample, so that neither depends on where the other's scenarios stand in the list.
+const direct = sampled(
+  files.filter((run) => !isOverSockets(run)),
   (_, index) => index % 20 === 0,
 );
-const isOverSockets = ({ script }) => whatRuns(script).transport === 'sockets';
+const overSockets = sampled(files.filter(isOverSockets), (_, index) => index % 8 === 0);
 
 // Workers add only a protocol-independent round trip, so each scenario uses them in just one browser.
 eachBrowser.main('scenarios run as natively, nodes workers', (scene) => {
   const turn = BROWSER_NAMES.indexOf(scene.browserName);
-  const own = written.filter((_, index) => index % BROWSER_NAMES.length === turn);
-  return assertSame(
-    scene,
-    own.filter((run) => !isOverSockets(run)),
-    'workers',
-  );
+  const own = direct.filter((_, index) => index % BROWSER_NAMES.length === turn);
+  return assertSame(scene, own, 'workers');
 });
 
 // `npm test` does not build their modules.
 eachBrowser.both('scenarios over sockets run as natively, nodes workers', (scene) =>
-  assertSame(scene, written.filter(isOverSockets), 'workers'),
+  assertSame(scene, overSockets, 'workers'),
 );
 
 /**
