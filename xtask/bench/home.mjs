@@ -33,7 +33,7 @@ export async function homeRows(isQuick) {
   const browser = await launch('chromium', { defaultViewport: { width: 1366, height: 768 }, networkEnabled: false });
   try {
     const urls = servers.map(({ url }) => `${url}/pkg/page/`);
-    const rows = await firstTableRows(browser, urls, isQuick ? 3 : 9);
+    const rows = await firstTableRows(browser, urls, isQuick ? 3 : 41);
     rows.push(...(await idleRows(browser, urls)));
     const page = await browser.newPage();
     for (const home of allHomes()) {
