@@ -73,11 +73,13 @@ test('each broken story writes its mistake, and then the consequence', async () 
     const mistake = tables.findIndex(({ headline }) => headline.startsWith('The mistake: '));
     assert.ok(mistake >= 0 && mistake < tables.length - 1 && tables.length <= 8, id);
     assert.ok(!working.tables.some(({ headline }) => headline === tables.at(-1).headline), id);
-    const isRed = ({ frame }) => marks.some((mark) => mark.kind === 'failure' && mark.frame === frame);
-    assert.ok(tables.some(isRed), `${id}: no table is at a failure`);
+    const failures = marks.filter(({ kind }) => kind === 'failure').map(({ frame }) => frame);
+    // A card is red for a failure since the previous one.
+    const isRed = ({ since, frame }) => failures.some((at) => since < at && at <= frame);
+    assert.ok(tables.some(isRed), `${id}: no table shows a failure`);
     // A time checks nothing, so an expectation has to fail there.
-    for (const table of tables.filter(({ timeMs }) => timeMs !== null))
-      assert.ok(isRed(table), `${id}: ${table.headline}`);
+    for (const { frame, headline } of tables.filter(({ timeMs }) => timeMs !== null))
+      assert.ok(failures.includes(frame), `${id}: ${headline}`);
   }
 });
 
