@@ -60,7 +60,11 @@ eachBrowser.main('a served story follows each save, and an error leaves the last
     save(story('Fifth draft'));
     await poll(() => selected(page)).equal('Fifth draft');
 
-    await ask(page, (element) => element.act('crash plum'));
+    // The place stays at the fork, however far the user's branch has run.
+    await ask(page, async (element) => {
+      await element.act('crash plum');
+      await element.seek('100%');
+    });
     save(story('Sixth draft'));
     await poll(() => selected(page)).equal('Sixth draft');
     await poll(() => runsOf(page)).equal(2);
