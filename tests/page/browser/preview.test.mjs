@@ -71,7 +71,7 @@ eachBrowser.main('a served story follows each save, and an error leaves the last
   });
 });
 
-eachBrowser('a served story that begins with an error opens once that is mended', async ({ open }) => {
+eachBrowser('a served story that begins with an error opens once that is fixed', async ({ open }) => {
   await withServedScript(story('First draft').replace('run 20s', 'rnu 20s'), async (url, save) => {
     const page = await visit(open, url);
     await page.waitForSelector('#diagnostic:not([hidden])');

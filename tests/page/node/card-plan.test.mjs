@@ -22,7 +22,7 @@ text It needs three copies.
 show AppendEntries b -> a`;
 
 const PLAIN = { storyFrames: [], messageIds: [], ownColumns: [], sharedColumns: [] };
-const UNTOLD = { ...PLAIN, headline: undefined, text: undefined, isTold: false, isFailure: false, isMistake: false };
+const ORDINARY = { ...PLAIN, headline: undefined, text: undefined, isTold: false, isFailure: false, isMistake: false };
 
 async function played() {
   const lab = await openRaft(STORY);
@@ -34,7 +34,7 @@ test('a written card has its author’s words and messages, also from an older c
   const lab = await played();
   const written = lab.writtenTables();
   const storyFrames = written.map(({ frame }) => frame);
-  const requests = written.map((table) => ({ ...UNTOLD, ...table, storyFrames, messageIds: table.messages }));
+  const requests = written.map((table) => ({ ...ORDINARY, ...table, storyFrames, messageIds: table.messages }));
   for (const cardOf of [lab.card, (request) => oldCoreCard(lab, request, lab.frame(request))]) {
     const [split, { caption, requests: line }] = requests.map(cardOf);
     assert.deepEqual(split.badge, { kind: 'fault', text: 'Fault: partition' });
@@ -52,7 +52,7 @@ test('the sides of a card are those of the live card and the large picture', asy
   const lab = await played();
   const { frame: shown } = lab.status();
   const sides = lab.tables().map((frame) => {
-    const plan = lab.card({ ...UNTOLD, since: frame - 1, frame });
+    const plan = lab.card({ ...ORDINARY, since: frame - 1, frame });
     assert.deepEqual(plan.sides, sidesAt(lab.frame({ frame })));
     return plan.sides.join('|');
   });
@@ -63,7 +63,7 @@ test('the sides of a card are those of the live card and the large picture', asy
 
 test('an explanation’s columns come first, and its mistake has a badge', async () => {
   const lab = await played();
-  const told = { ...UNTOLD, since: 5, frame: 20, isTold: true, ownColumns: [3, 1], sharedColumns: [4, 2] };
+  const told = { ...ORDINARY, since: 5, frame: 20, isTold: true, ownColumns: [3, 1], sharedColumns: [4, 2] };
   const { columns, required, badge } = lab.card({ ...told, isMistake: true });
   assert.deepEqual([columns.slice(0, required), badge.text], [[3, 4], 'The mistake']);
   assert.deepEqual(lab.card({ ...told, isFailure: true }).columns.slice(0, 2), [3, 1]);

@@ -72,9 +72,10 @@ fn a_story_says_where_it_stands_between_a_fault_and_its_end() {
     let badges: Vec<_> = cards.iter().filter_map(badge).collect();
     let progress = [(BadgeKind::Progress, "Recovering"), (BadgeKind::Progress, "Healed")];
     assert_eq!(badges, [(BadgeKind::Fault, "Fault: partition"), progress[0], progress[1]]);
-    let untold = PARTITION.replace("table The network splits\nwhen partition a b | c d e\ncolumns log role\n", "");
+    let without_table =
+        PARTITION.replace("table The network splits\nwhen partition a b | c d e\ncolumns log role\n", "");
     // Without a table of its own, the fault is still named on the next card, but its course is not followed.
-    assert_eq!(Vec::from_iter(written_cards(&untold).iter().filter_map(badge)), badges[..1]);
+    assert_eq!(Vec::from_iter(written_cards(&without_table).iter().filter_map(badge)), badges[..1]);
 }
 
 #[test]
