@@ -6,6 +6,9 @@ import { poll } from '../poll.mjs';
 /** @typedef {import('puppeteer-core').Page} Page */
 /** @typedef {import('../../../www/element.js').ConsensusLab} ConsensusLab */
 
+/** How often a click may miss a part that moves. */
+const PRESSES_MAX = 20;
+
 /**
  * Runs a function with the page's element (the first) once its lab is open.
  * @template T
@@ -200,10 +203,45 @@ export function textsOf(page, selector) {
   );
 }
 
-/** Clicks a part of the element with the pointer. @param {Page} page @param {string} selector */
+/**
+ * Clicks a part of the element with the pointer. If the layout moves it just before that, as an opening drawer does, the
+ * page does not get the click, and the pointer aims again.
+ * @param {Page} page
+ * @param {string} selector
+ */
 export async function press(page, selector) {
-  const { x, y } = await answerOf(page, aimAt, selector);
-  await page.mouse.click(x, y);
+  for (let tries = 0; tries < PRESSES_MAX; tries += 1) {
+    const { x, y } = await answerOf(page, aimAt, selector);
+    await page.evaluate(interceptMiss, selector);
+    await page.mouse.click(x, y);
+    // A click that leaves the page has hit.
+    if (!(await page.evaluate(() => globalThis.hasPressMissed).catch(() => false))) return;
+  }
+  assert.fail(`${selector} has moved away from the pointer ${PRESSES_MAX} times.`);
+}
+
+/**
+ * Runs in the page: swallows the next click if it begins outside a part. One that begins on it is left alone, so a test
+ * still sees a click that the page loses.
+ * @param {string} selector
+ */
+function interceptMiss(selector) {
+  const listening = new AbortController();
+  const intercept = (event) => {
+    if (!event.isTrusted) return;
+    if (event.type === 'pointerdown') {
+      const part = document.querySelector('consensus-lab')?.shadowRoot?.querySelector(selector);
+      globalThis.hasPressMissed = !event.composedPath().includes(part);
+    }
+    if (!globalThis.hasPressMissed) return listening.abort();
+    event.stopImmediatePropagation();
+    event.preventDefault();
+  };
+  globalThis.stopIntercepting?.();
+  Object.assign(globalThis, { hasPressMissed: false, stopIntercepting: () => listening.abort() });
+  for (const type of ['pointerdown', 'mousedown', 'pointerup', 'mouseup', 'click']) {
+    addEventListener(type, intercept, { capture: true, signal: listening.signal });
+  }
 }
 
 /**
