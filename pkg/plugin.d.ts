@@ -290,6 +290,11 @@ export interface Protocol<State = any, Watched = any, History = any> {
     endsWithProof?: boolean;
     /** The first request decides the outcome, so every run has its faults during that request. */
     oneShot?: boolean;
+    /**
+     * Whether two generated requests may have the same value. If you leave it out, a failure that needs a repeated value
+     * is only a warning. It does not apply to your own templates, where `{n}` is always unique.
+     */
+    values?: 'repeated' | 'unique';
     /** Other configurations to try. `faults` are the only kinds that one tolerates. */
     variants?: { params?: string; network?: string; faults?: string[] }[];
   };

@@ -3,9 +3,13 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { Project } from './project.js';
 import { UsageError } from './usage-error.js';
 
 const IMPORT = /^\s*(import\s*[{*'"]|import\s+[\w$]|export\s*(\*[^;]*|\{[^}]*\}\s*)from\s*['"])/m;
+const CODE = /\.([cm]?[jt]sx?|css)$/;
+/** A block comment is valid in all of those languages. */
+const EMPTY_MAP = `/*# sourceMappingURL=data:application/json;base64,${btoa('{"version":3,"sources":[],"mappings":""}')} */`;
 
 /** Whether a plug-in looks as if it cannot run as it is. @param {string} file @param {Buffer} code */
 export function mayNeedBundling(file, code) {
@@ -37,9 +41,45 @@ function describe(file, { text, location }) {
   return `${location ? `${location.file}:${location.line}` : file}: ${text}${advice}`;
 }
 
-/** The source map is inline, on the last line. @param {string} file */
-export async function bundle(file) {
+/** An import of a file outside the project. */
+export class RefusedImport extends UsageError {}
+
+/**
+ * Keeps esbuild from reading outside a project, and collects the files that it wanted to.
+ * @param {Project} project
+ * @param {string[]} refused
+ * @returns {import('esbuild').Plugin}
+ */
+function confinedTo(project, refused) {
+  /** @type {(wanted: import('esbuild').OnLoadArgs) => import('esbuild').OnLoadResult | undefined} */
+  const load = ({ path: file, with: attributes }) => {
+    if (!project.has(file)) {
+      refused.push(file);
+      return { errors: [{ text: 'refused' }] };
+    }
+    if (attributes['type'] || !CODE.test(file)) return undefined;
+    // A source map can name any file, whose text esbuild would copy into ours. Only a file's last map counts.
+    const code = readFileSync(file, 'utf8');
+    return code.includes('sourceMappingURL') ? { contents: `${code}\n${EMPTY_MAP}`, loader: 'default' } : undefined;
+  };
+  return { name: 'project', setup: (build) => build.onLoad({ filter: /./, namespace: 'file' }, load) };
+}
+
+/** @param {string} file @param {string} refused @param {Project} project */
+function refusal(file, refused, project) {
+  return new RefusedImport(
+    `${file} imports ${refused}, which is outside the project ${project.root} and its installed packages. ` +
+      'Move it into the project, install its folder as a package, or run the command in a project that has both files. ' +
+      'If the plug-in is your own, test, find and serve also take --trust.',
+  );
+}
+
+/** The source map is inline, on the last line. @param {string} file @param {boolean} isTrusted - it may import any file */
+export async function bundle(file, isTrusted = false) {
   const esbuild = loadEsbuild(file);
+  const project = new Project(process.cwd(), file);
+  /** @type {string[]} */
+  const refused = [];
   try {
     const { outputFiles } = await esbuild.build({
       entryPoints: [path.resolve(file)],
@@ -51,9 +91,11 @@ export async function bundle(file) {
       sourcemap: 'inline',
       write: false,
       logLevel: 'silent',
+      plugins: isTrusted ? [] : [confinedTo(project, refused)],
     });
     return outputFiles[0]?.text ?? '';
   } catch (error) {
+    if (refused[0]) throw refusal(file, refused[0], project);
     const { errors, message } = /** @type {Partial<import('esbuild').BuildFailure>} */ (error);
     throw new UsageError(errors?.map((one) => describe(file, one)).join('\n') ?? `${file}: ${message}`);
   }

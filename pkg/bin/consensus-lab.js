@@ -16,7 +16,7 @@ try {
   } else if (args[0] === '--print-bundle' && args[1]) {
     // For src/cli/bundler.rs.
     const { bundle } = await import('./bundle.js');
-    process.stdout.write(await bundle(args[1]));
+    process.stdout.write(await bundle(args[1], args[2] === '--trust'));
   } else {
     const { runProgram } = await import('./program.js');
     process.exitCode = await runProgram(args[0] === 'serve' ? ['serve', '--help'] : args);

@@ -6,14 +6,14 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { bundle, mayNeedBundling, withInlineMap } from './bundle.js';
+import { RefusedImport, bundle, mayNeedBundling, withInlineMap } from './bundle.js';
 import { portOf, serveFiles } from './file-server.js';
 import { SOURCES_FILE, readSources } from './sources.js';
 import { UsageError, requireBuilt } from './usage-error.js';
 
 const PACKAGE = fileURLToPath(new URL('..', import.meta.url));
 const HOME = '/page/';
-const USAGE = 'Usage: consensus-lab serve [--port N] [--open] [--plugin FILE] [SCENARIO]';
+const USAGE = 'Usage: consensus-lab serve [--port N] [--open] [--plugin FILE] [--trust] [SCENARIO]';
 /** @type {Record<string, string[]>} */
 const OPENERS = { darwin: ['open'], win32: ['rundll32', 'url.dll,FileProtocolHandler'] };
 
@@ -25,7 +25,7 @@ function readArguments(args) {
   try {
     const { values, positionals } = parseArgs({
       args,
-      options: { port: { type: 'string' }, plugin: { type: 'string' }, open: { type: 'boolean' } },
+      options: { port: { type: 'string' }, plugin: { type: 'string' }, open: { type: 'boolean' }, trust: { type: 'boolean' } },
       allowPositionals: true,
     });
     if (positionals.length > 1) throw new Error('Expected at most one scenario.');
@@ -67,13 +67,14 @@ function latest(file, first) {
   }
 }
 
-/** @param {string} file */
-async function pluginFile(file) {
+/** @param {string} file @param {boolean} isTrusted */
+async function pluginFile(file, isTrusted) {
   const own = ownFile('plugin', file);
   if (!mayNeedBundling(file, own.body)) return served('plugin', withInlineMap(file, own.body));
   try {
-    return served('plugin', withInlineMap(file, Buffer.from(await bundle(file))));
+    return served('plugin', withInlineMap(file, Buffer.from(await bundle(file, isTrusted))));
   } catch (error) {
+    if (error instanceof RefusedImport) throw error;
     // What looks like an import may be in a comment.
     process.stderr.write(`${messageOf(error)}\nThe page gets the file as it is.\n`);
     return own;
@@ -102,9 +103,9 @@ function openBrowser(url) {
 
 /** @param {string[]} args  the arguments after `serve` */
 export async function serveLab(args) {
-  const { port: given, open, plugin, src } = readArguments(args);
+  const { port: given, open, plugin, src, trust = false } = readArguments(args);
   const port = portOf(given);
-  const files = plugin ? [await pluginFile(plugin)] : [];
+  const files = plugin ? [await pluginFile(plugin, trust)] : [];
   if (src) files.push(ownFile('src', src));
   if (plugin) files.push(...sourcesOf(plugin));
   requireBuilt(path.join(PACKAGE, HOME, 'index.html'));

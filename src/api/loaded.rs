@@ -179,6 +179,18 @@ pub trait Loaded: Debug + Send + Sync + RefUnwindSafe {
         None
     }
 
+    /// Actions like those of its workload, in which values repeat. Empty unless it leaves open whether they may.
+    #[doc(hidden)]
+    fn actions_with_repeats(&self) -> &'static [(u32, &'static str)] {
+        &[]
+    }
+
+    /// The requests of one run, with another value wherever only those actions would have sent one.
+    #[doc(hidden)]
+    fn without_repeats(&self, requests: &[String]) -> Vec<String> {
+        requests.to_vec()
+    }
+
     /// The configurations that random runs try besides that of its workload.
     #[doc(hidden)]
     fn workload_variants(&self) -> Vec<WorkloadVariant> {

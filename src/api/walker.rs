@@ -12,17 +12,24 @@ pub trait Walker {
     /// Returns the number by which the other methods know the cluster.
     fn add_cluster(&mut self, cluster: &WalkCluster) -> usize;
 
-    /// Walks for a moment, or until a property fails. With `wants_steps`, even a harmless last walk has its steps.
-    fn walk(&mut self, cluster: usize, seed: u64, wants_steps: bool) -> Option<Walked>;
+    /// Walks for a moment, or until a property fails or a walk seems to end in one of the `lacks`. With `wants_steps`,
+    /// even a harmless last walk has its steps.
+    fn walk(&mut self, cluster: usize, seed: u64, wants_steps: bool, lacks: &[Lack]) -> Option<Walked>;
 
-    /// Takes those of the steps that are possible, up to the first violation.
-    fn replay(&mut self, cluster: usize, steps: &[WalkStep]) -> Option<Walked>;
+    /// Takes those of the steps that are possible, up to the first violation, and then makes the check.
+    fn replay(&mut self, cluster: usize, steps: &[WalkStep], check: Option<&ProgressCheck>) -> Option<Walked>;
 
     /// The index of the first step after which its cluster is not as in the simulator.
     fn first_difference(&mut self, cluster: usize, steps: &[WalkStep], frames: &[WalkFrame]) -> Option<usize>;
 
     /// Tells the user that the simulator disagrees with a walk, and makes later walks more careful.
     fn report_difference(&mut self, place: &str);
+
+    /// The same for a step that throws in a walk, and not in the simulator, although both have had the same states.
+    fn report_exception(&mut self, exception: &str, place: &str);
+
+    /// Whether it runs outside the sandbox, where a move takes a fraction of the time.
+    fn is_trusted(&self) -> bool;
 
     /// Whether it has had so much trouble that the simulator has to walk instead.
     fn has_given_up(&self) -> bool;
@@ -43,6 +50,59 @@ pub struct WalkCluster {
     pub properties: Vec<&'static str>,
     /// The time of all steps.
     pub now_ms: u64,
+    /// `None` unless the cluster has to make progress after a walk.
+    pub progress: Option<WalkProgress>,
+}
+
+/// What a walker needs in order to let time pass after a walk, and to ask the cluster as the progress test would.
+#[derive(Clone, Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct WalkProgress {
+    /// The kinds of requests that should succeed, in the progress test's order. `None` for one that a walk cannot send.
+    pub asks: Vec<Option<WalkAsk>>,
+    /// The requests that one of those may wait for.
+    pub unblocks: Vec<WalkAsk>,
+    /// The indices of the workload's requests. Any other one might rightly stop the cluster.
+    pub requests: Vec<usize>,
+    /// The ids of the liveness properties.
+    pub liveness: Vec<&'static str>,
+    /// The time in which the cluster should converge.
+    pub convergence_ms: u64,
+    /// The time that a message takes.
+    pub latency_ms: u64,
+}
+
+/// A request with its receivers.
+#[derive(Clone, Debug, Serialize)]
+pub struct WalkAsk {
+    /// Its index in [`WalkCluster::requests`].
+    pub request: usize,
+    /// The indices of the nodes.
+    pub nodes: Vec<usize>,
+}
+
+/// A way in which a healed cluster can fail to make progress.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Lack {
+    /// A liveness property stays false.
+    Liveness,
+    /// A new request is not served.
+    Service,
+    /// A request of the walk gets no answer.
+    Answer,
+}
+
+/// What is checked at the end of one walk.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ProgressCheck {
+    /// What it looks for.
+    pub lacks: Vec<Lack>,
+    /// The index in [`WalkProgress::asks`] of the request that it is about.
+    pub ask: usize,
+    /// Whether the messages in flight are lost.
+    pub loses_rest: bool,
 }
 
 /// See [`WalkCluster::requests`].
@@ -75,6 +135,12 @@ pub struct Walked {
     pub property: Option<String>,
     /// Whether its last step has exceeded a limit. That may be due to the steps before it.
     pub is_exhausted: bool,
+    /// Whether that has happened in a progress check.
+    pub is_past_walk: bool,
+    /// What its last step has thrown.
+    pub exception: Option<String>,
+    /// The check that it fails, with only the lack that was found.
+    pub suspect: Option<ProgressCheck>,
 }
 
 /// A step that keeps its meaning when earlier ones are removed.

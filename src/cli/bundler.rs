@@ -6,9 +6,17 @@ use std::path::Path;
 use consensus_lab_host::process::{self, Program};
 
 /// The module with an inline source map, or why there is none. `None` unless the npm package has started this program.
+/// Its imports have to be within the project and its packages.
 pub fn bundle(file: &Path) -> Option<Result<String, String>> {
+    bundle_with(file, false)
+}
+
+/// The same, but if the user trusts the file, it may import any other.
+pub fn bundle_with(file: &Path, is_trusted: bool) -> Option<Result<String, String>> {
     let node = env::var("CONSENSUS_LAB_NODE").ok()?;
     let launcher = env::var("CONSENSUS_LAB_LAUNCHER").ok()?;
-    let args = [&*launcher, "--print-bundle", &file.to_string_lossy()];
+    let file = file.to_string_lossy();
+    let mut args = vec![&*launcher, "--print-bundle", &file];
+    args.extend(is_trusted.then_some("--trust"));
     Some(process::run(&Program { name: &node, args: &args, env: &[], is_interactive: false }))
 }

@@ -48,7 +48,7 @@ use consensus_lab_engine::lab::VERSION;
 use consensus_lab_host::{lanes, output, system};
 
 #[doc(hidden)]
-pub use bundler::bundle;
+pub use bundler::{bundle, bundle_with};
 use consensus_lab_host::CallError;
 use consensus_lab_host::args::DEFAULT_SEED as SEED;
 use context::Context;
@@ -80,6 +80,9 @@ enum Command {
         /// Open the page in the default browser
         #[arg(long)]
         open: bool,
+        /// Let the plug-in import files outside the project
+        #[arg(long = "trust")]
+        is_trusted: bool,
     },
     New(plugins::New),
     Test(test::Test),

@@ -94,8 +94,8 @@ pub(crate) fn with_option(command: clap::Command) -> clap::Command {
 /// The option of `test` and `find`.
 #[derive(clap::Args)]
 pub(crate) struct TrustOption {
-    /// Run a JavaScript protocol's random walks in Node.js itself, which is much faster. Its code then has all your
-    /// rights, as under any test runner, so use this only for your own. Only the npm program can do that
+    /// Run a JavaScript protocol's random walks in Node.js itself, which is much faster, and let it import any file.
+    /// Its code then has all your rights, as under any test runner, so use this only for your own. Only the npm program can do that
     #[arg(long = "trust")]
     pub is_trusted: bool,
 }

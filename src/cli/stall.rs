@@ -1,4 +1,4 @@
-//! A stall that is no failure, as text and as JSON.
+//! A run that looks wrong but is no failure, such as a stall, as text and as JSON.
 
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::session::{Sampled, Session, StallWarning};
@@ -7,7 +7,7 @@ use serde::Serialize;
 use crate::output::{fitted, one_line, print_error};
 use crate::{Context, explanation};
 
-#[derive(Serialize)]
+#[derive(Clone, Serialize)]
 pub struct Warning {
     #[serde(flatten)]
     stall: StallWarning,
@@ -16,7 +16,13 @@ pub struct Warning {
 
 impl Warning {
     pub fn new(cx: &Context, stall: &StallWarning) -> Self {
-        Self { stall: stall.clone(), explanation: explanation::of_script(cx, &stall.script) }
+        // A step that throws in this run must not change the exit status either.
+        let plugin = cx.read(&stall.script, None).ok().and_then(|scenario| scenario.info().ok()?.loaded.clone());
+        let set_hypothetical = |is_on| plugin.as_ref().is_some_and(|plugin| plugin.set_hypothetical(is_on));
+        let was_hypothetical = set_hypothetical(true);
+        let explanation = explanation::of_script(cx, &stall.script);
+        set_hypothetical(was_hypothetical);
+        Self { stall: stall.clone(), explanation }
     }
 
     /// Its rows, and then what it means. `name` is that of the protocol or of its file.

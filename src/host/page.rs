@@ -17,8 +17,14 @@ fn npx() -> &'static str {
 
 /// The command as a user would type it.
 pub fn command(module: &str, script: &str) -> String {
+    command_with(module, script, false)
+}
+
+/// The same for a module that the user may have trusted, so that it can import any file.
+pub fn command_with(module: &str, script: &str, is_trusted: bool) -> String {
+    let trust = if is_trusted { " --trust" } else { "" };
     let [module, script] = [module, script].map(|path| quoted(path, is_windows()));
-    format!("{} {} serve --open --plugin {module} {script}", npx(), ARGUMENTS_OF_NPX.join(" "))
+    format!("{} {} serve --open --plugin {module} {script}{trust}", npx(), ARGUMENTS_OF_NPX.join(" "))
 }
 
 fn quoted(path: &str, is_windows: bool) -> String {
@@ -46,6 +52,11 @@ pub fn is_wanted() -> bool {
 
 /// Returns when the user stops the server.
 pub fn open(module: &str, script: &str) {
+    open_with(module, script, false);
+}
+
+/// The same, with the option of [`command_with`].
+pub fn open_with(module: &str, script: &str, is_trusted: bool) {
     // The npm package names its own launcher.
     let own = env::var("CONSENSUS_LAB_NODE").ok().zip(env::var("CONSENSUS_LAB_LAUNCHER").ok());
     let (name, mut args) = match &own {
@@ -53,6 +64,7 @@ pub fn open(module: &str, script: &str) {
         None => (npx(), ARGUMENTS_OF_NPX.to_vec()),
     };
     args.extend(["serve", "--open", "--plugin", module, script]);
+    args.extend(is_trusted.then_some("--trust"));
     if let Err(why) = process::run(&Program { name, args: &args, env: &[], is_interactive: true }) {
         print_error(&format!(
             "The page is in the npm package, and {name} cannot be run: {why}. Install Node.js, or use `run --tables --plugin`."

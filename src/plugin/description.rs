@@ -103,7 +103,7 @@ parts! {
     Workload {
         nodes: Option<(u8, u8)>, params: Text, actions: Vec<(u16, Text)>, recovery: Vec<Text>,
         optional_rules: Vec<Text>, excluded_faults: Vec<Text>, excluded_properties: Vec<Text>, settle_ms: Option<u32>,
-        ends_with_proof: Option<bool>, one_shot: bool, variants: Vec<Variant>, lost_disks: u8,
+        ends_with_proof: Option<bool>, one_shot: bool, variants: Vec<Variant>, lost_disks: u8, values: Option<Values>,
     }
     Variant { params: Text, network: Text, faults: Option<Vec<Text>> }
     Proof { request: Text, expect: Text, nodes_min: Option<u8>, down: Option<Down> }
@@ -129,6 +129,14 @@ pub enum Links {
     #[default]
     Unordered,
     Ordered,
+}
+
+/// Whether the values of generated requests may repeat.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Values {
+    Unique,
+    Repeated,
 }
 
 /// Which nodes take part.

@@ -7,6 +7,8 @@ use crate::limits::{ANSWER_BYTES_MAX, MEMORY_BYTES_MAX};
 use crate::source_map::{SourceMap, place};
 use crate::text::plain;
 
+const NAMED_CALLERS_MAX: usize = 3;
+
 /// The cause of a [`Failure`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -97,12 +99,18 @@ impl Failure {
 
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let Some(line) = self.line {
-            write!(f, "{}: ", place(self.map.as_deref(), line))?;
+        let map = self.map.as_deref();
+        let all = self.line.iter().chain(&self.callers).copied();
+        let mut lines = Vec::from_iter(all.filter(|line| !map.is_some_and(|map| map.is_of_package(*line))));
+        if lines.is_empty() {
+            lines.extend(self.line);
+        }
+        if let Some(line) = lines.first() {
+            write!(f, "{}: ", place(map, *line))?;
         }
         f.write_str(&self.message)?;
-        for (depth, line) in self.callers.iter().enumerate() {
-            write!(f, ", {}from {}", if depth == 0 { "called " } else { "" }, place(self.map.as_deref(), *line))?;
+        for (depth, line) in lines.iter().skip(1).take(NAMED_CALLERS_MAX).enumerate() {
+            write!(f, ", {}from {}", if depth == 0 { "called " } else { "" }, place(map, *line))?;
         }
         if self.during.is_empty() { Ok(()) } else { write!(f, " (when {})", self.during) }
     }

@@ -9,7 +9,7 @@ pub const MEMORY_BYTES_MAX: u64 = 64 << 20;
 /// The entries of one of a wasm module's tables.
 pub const TABLE_LEN_MAX: u64 = 100_000;
 /// The size of a JavaScript module.
-pub const SOURCE_BYTES_MAX: usize = 256 << 10;
+pub const SOURCE_BYTES_MAX: usize = 1536 << 10;
 /// The size of a wasm module.
 pub const MODULE_BYTES_MAX: usize = 16 << 20;
 /// The size of one answer, which includes the node's state.

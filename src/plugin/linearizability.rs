@@ -51,6 +51,11 @@ impl Linearizable {
     }
 }
 
+/// Whether a request writes to a register or a store. Its check can tell writes apart only by their values.
+pub fn needs_unique_value(description: &Description, verb: &str) -> bool {
+    description.linearizable.as_ref().is_some_and(|it| matches!(it.verb(verb), Some(Verb::Write | Verb::Cas)))
+}
+
 /// Fails unless the requests fit the declared model, because the check would otherwise hold by seeing nothing.
 pub fn check_declaration(description: &Description) -> Result<(), Failure> {
     let Some(declared) = &description.linearizable else { return Ok(()) };

@@ -35,12 +35,25 @@
   let current;
   let missingName;
 
-  const forbid = (what, advice) => () => {
+  /** Whether the author's module has run. Libraries look at the clock and seed their hashes while they load. */
+  let isLoaded = false;
+  let drawsWhileLoading = 0;
+  const ONLY_STATE = 'a step depends only on its state and event';
+
+  function forbid(what, advice) {
     throw new Error(`${what} is not available: ${advice}`);
+  }
+  // The multiples of the golden ratio are spread evenly.
+  Math.random = () =>
+    isLoaded ? forbid('Math.random', 'give a timer a range instead') : (++drawsWhileLoading * 0.6180339887498949) % 1;
+  // A library may keep it, or ask whether a value is an instance of it. Dates depend on the time zone, so there are none.
+  globalThis.Date = function () {
+    forbid('Date', ONLY_STATE);
   };
-  Math.random = forbid('Math.random', 'give a timer a range instead');
-  for (const name of ['Date', 'performance', 'WeakRef', 'FinalizationRegistry', 'queueMicrotask']) {
-    Object.defineProperty(globalThis, name, { get: forbid(name, 'a step depends only on its state and event') });
+  Date.now = () => (isLoaded ? forbid('Date', ONLY_STATE) : 0);
+  Date.parse = Date.UTC = () => forbid('Date', ONLY_STATE);
+  for (const name of ['performance', 'WeakRef', 'FinalizationRegistry', 'queueMicrotask']) {
+    Object.defineProperty(globalThis, name, { get: () => (isLoaded ? forbid(name, ONLY_STATE) : undefined) });
   }
   for (const type of [Map, Set, Promise, RegExp]) {
     type.prototype.toJSON = () => {
@@ -81,6 +94,9 @@
   let logs = [];
   let warnings = [];
 
+  // The author's own line may be far below those of a package.
+  Error.stackTraceLimit = 50;
+
   /** The author's line that has thrown an error, and then those that have called it. */
   function linesOf(error) {
     return [...new Set(Array.from(String(error?.stack).matchAll(/plugin:(\d+)/g), ([, line]) => Number(line)))];
@@ -105,7 +121,10 @@
     if (logs.length < LOGS_MAX) logs.push(values.map(printed).join(' ').slice(0, 1000).toWellFormed());
     else logs[LOGS_MAX] = `… and more: a step shows ${LOGS_MAX} lines`;
   }
-  globalThis.console = { log, debug: log, info: log, warn: log, error: log };
+  function assert(condition, ...values) {
+    if (!condition) log(values.length > 0 ? 'Assertion failed:' : 'Assertion failed', ...values);
+  }
+  globalThis.console = { log, debug: log, info: log, warn: log, error: log, trace: log, dir: log, table: log, assert };
 
   /** The prototypes of `ctx.rules` and `ctx.params`, which only a name that is not declared reaches. */
   const UNDECLARED = ['rules', 'params'].map(
@@ -561,6 +580,8 @@
   }
 
   function load(module) {
+    isLoaded = true;
+    freeze(globalThis);
     plugin = module?.default;
     if (typeof plugin?.init !== 'function' || typeof plugin.name !== 'string') {
       throw new TypeError('expected: export default { name, init, … }');
@@ -800,8 +821,6 @@
   const serve =
     globalThis.extendPrelude?.({ ...shared, sampleSettings, columns: () => columns, properties: () => properties }) ??
     respond;
-
-  freeze(globalThis);
 
   return (text, value) => {
     needsStates = false;

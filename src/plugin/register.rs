@@ -19,7 +19,7 @@ use consensus_lab_api::walker::Walker;
 use consensus_lab_sockets::{ParamsOf, RulesOf, Socketed};
 
 use crate::defaults;
-use crate::description::{self, Description, Members, PLUGIN_RUNS, StateKind, Text};
+use crate::description::{self, Description, Members, PLUGIN_RUNS, StateKind, Text, Values};
 use crate::failure::Failure;
 use crate::limits::{COLUMNS_MAX, LIST_LEN_MAX};
 use crate::linearizability::Operation;
@@ -53,6 +53,8 @@ pub struct Tables {
     pub choices: Vec<&'static [&'static str]>,
     /// In the order of [`Transport::ALL`], without parameters and code.
     infos: [ProtocolInfo; 2],
+    /// See [`Loaded::actions_with_repeats`].
+    actions_with_repeats: &'static [(u32, &'static str)],
 }
 
 pub fn tables(description: &'static Description) -> &'static Tables {
@@ -61,8 +63,18 @@ pub fn tables(description: &'static Description) -> &'static Tables {
     let mut kept = KEPT.lock().unwrap_or_else(PoisonError::into_inner);
     kept.entry(std::ptr::from_ref(description).addr()).or_insert_with(|| {
         let choices = description.params.iter().map(|it| keep(it.choices.iter().map(String::as_str))).collect();
-        Box::leak(Box::new(Tables { choices, infos: bases.map(|base| info(description, base)) }))
+        let infos = bases.map(|base| info(description, base));
+        let is_open = description.workload.values.is_none() && description.workload.actions.is_empty();
+        let mut actions = if is_open { kept_actions(defaults::actions_with_repeats(description)) } else { Vec::new() };
+        if !actions.is_empty() {
+            actions.splice(..0, infos[0].workload.actions.iter().copied());
+        }
+        Box::leak(Box::new(Tables { choices, infos, actions_with_repeats: keep(actions) }))
     })
+}
+
+fn kept_actions(actions: Vec<(u32, String)>) -> Vec<(u32, &'static str)> {
+    actions.into_iter().map(|(weight, line)| (weight, &*line.leak())).collect()
 }
 
 /// The description of a plug-in, followed by what `base` has beyond the placeholders.
@@ -159,8 +171,11 @@ fn info(it: &'static Description, base: &ProtocolInfo) -> ProtocolInfo {
     let workload = &it.workload;
     let mut actions: Vec<_> = workload.actions.iter().map(|(weight, line)| (u32::from(*weight), &*line.0)).collect();
     if actions.is_empty() {
-        let lines = defaults::actions(it).into_iter().map(|line| &*line.leak()).chain([info.proof.ask]);
-        actions.extend(lines.filter(|line| !line.is_empty()).map(|line| (1, line)));
+        actions = kept_actions(defaults::actions(it));
+        actions.extend((!info.proof.ask.is_empty()).then_some((1, info.proof.ask)));
+        if workload.values == Some(Values::Repeated) {
+            actions.extend(kept_actions(defaults::actions_with_repeats(it)));
+        }
     }
     info.workload = Workload {
         nodes: workload.nodes,
@@ -311,6 +326,14 @@ impl Loaded for Registered {
 
     fn is_one_shot(&self) -> bool {
         self.code.description().workload.one_shot
+    }
+
+    fn actions_with_repeats(&self) -> &'static [(u32, &'static str)] {
+        tables(self.code.description()).actions_with_repeats
+    }
+
+    fn without_repeats(&self, requests: &[String]) -> Vec<String> {
+        defaults::without_repeats(self.code.description(), requests)
     }
 
     fn workload_variants(&self) -> Vec<WorkloadVariant> {

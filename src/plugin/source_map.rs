@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use consensus_lab_api::inspector::SourceFile;
+use percent_encoding::percent_decode_str;
 use serde::Deserialize;
 
 use crate::text::plain;
@@ -19,6 +20,8 @@ pub type ReadMap<'a> = &'a dyn Fn(&str) -> Result<Vec<u8>, String>;
 pub struct SourceMap {
     /// For each line of the bundle, the file and the line of its first token.
     origins: Vec<Option<(Arc<SourceFile>, u32)>>,
+    /// False if the plug-in itself is an installed package.
+    has_own_files: bool,
 }
 
 #[derive(Deserialize)]
@@ -48,8 +51,10 @@ impl SourceMap {
             return Err("the bundle is minified".to_owned());
         }
         let mut texts = sources_content.into_iter();
-        let file =
-            |name: &String| SourceFile { name: Some(plain(name)), text: texts.next().flatten().unwrap_or_default() };
+        let file = |url: &String| {
+            let name = percent_decode_str(url).decode_utf8().unwrap_or(url.into());
+            SourceFile { name: Some(plain(&name)), text: texts.next().flatten().unwrap_or_default() }
+        };
         let files = Vec::from_iter(sources.iter().map(file).map(Arc::new));
         Self::decode(&mappings, &files).ok_or_else(|| "its mappings are invalid".to_owned())
     }
@@ -72,13 +77,22 @@ impl SourceMap {
             }
             origins.push(first.or(repeated));
         }
-        Some(Self { origins })
+        Some(Self { origins, has_own_files: files.iter().any(|file| !is_installed(file)) })
     }
 
     /// Lines count from 1. `None` for code that the bundler has added.
     pub fn origin(&self, line: u32) -> Option<(Arc<SourceFile>, u32)> {
         self.origins.get(line.checked_sub(1)? as usize)?.clone()
     }
+
+    /// Whether a line is in a package that the plug-in uses. Its author cannot fix anything there.
+    pub fn is_of_package(&self, line: u32) -> bool {
+        self.has_own_files && self.origin(line).is_some_and(|(file, _)| is_installed(&file))
+    }
+}
+
+fn is_installed(file: &SourceFile) -> bool {
+    file.name.as_ref().is_some_and(|name| name.split(['/', '\\']).any(|part| part == "node_modules"))
 }
 
 /// `mine.ts:7`, or `line 7` without a map.

@@ -12,8 +12,8 @@ use crate::description::Text;
 use crate::failure::{Failure, FailureKind};
 use crate::plugin::Plugin;
 
-/// How many callers of a line that throws are named.
-const CALLERS_MAX: usize = 3;
+/// How many callers of a line that throws are kept. Most of them may be in a package.
+const CALLERS_MAX: usize = 64;
 
 /// Parses an answer, or the error that stands in its place.
 pub fn parse<T: DeserializeOwned>(answer: &str) -> Result<T, Failure> {

@@ -79,7 +79,7 @@ test('format 3 carries the source, and nothing else passes for it', async () => 
     { name: 'toy', js, from: 'us' },
   ])
     assert.ok('error' in (await readLink(await writeLink({ ...kept, plugin }))), JSON.stringify(plugin));
-  await assert.rejects(openLab(POKE, { core: { js: js.padEnd(300_000) } }), /larger than 256 KiB/);
+  await assert.rejects(openLab(POKE, { core: { js: js.padEnd(1_600_000) } }), /larger than 1536 KiB/);
 });
 
 test('a link names a wasm plug-in by its checksum', async () => {

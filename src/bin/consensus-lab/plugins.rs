@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::{env, fs};
 
 use consensus_lab::Registry;
-use consensus_lab::cli::{Plugins, bundle};
+use consensus_lab::cli::{Plugins, bundle_with};
 #[cfg(not(any(target_os = "wasi", all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))))]
 use consensus_lab::plugin::Interpreter as Engine;
 use consensus_lab::plugin::limits::MODULE_BYTES_MAX;
@@ -67,6 +68,7 @@ pub struct Files {
     loaded: Arc<Mutex<Vec<(String, Loaded)>>>,
     /// The code of the files that had to be bundled, without its source map.
     bundles: Arc<Mutex<BTreeMap<PathBuf, String>>>,
+    is_trusted: Arc<AtomicBool>,
 }
 
 impl Files {
@@ -86,7 +88,7 @@ impl Files {
         // TypeScript that loads may still be misread: to JavaScript, `f<T>(x)` is two comparisons.
         let is_typed = path.extension().is_some_and(|it| ["ts", "mts", "cts"].iter().any(|typed| it == *typed));
         let needs_bundling = is_typed || plain.as_ref().is_err_and(|failure| failure.has_imports);
-        match needs_bundling.then(|| bundle(path)).flatten() {
+        match needs_bundling.then(|| bundle_with(path, self.is_trusted.load(Ordering::Relaxed))).flatten() {
             Some(Ok(bundled)) => {
                 let (code, _map) = bundled.trim_end().rsplit_once('\n').unwrap_or_default();
                 self.bundles.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned(), code.to_owned());
@@ -142,10 +144,11 @@ impl Plugins for Files {
         crate::tiered::compile_loaded();
     }
 
-    #[cfg(target_os = "wasi")]
     fn trust(&self) -> bool {
+        self.is_trusted.store(true, Ordering::Relaxed);
+        #[cfg(target_os = "wasi")]
         self.loader.get_or_init(|| loader(Engine).with_trusted_engine(crate::trusted::call));
-        true
+        cfg!(target_os = "wasi")
     }
 
     fn warnings(&self) -> Vec<String> {

@@ -10,9 +10,10 @@ use crate::output::one_line;
 const GAP_LINES_MAX: u32 = 4;
 const CODE_CHARS_MAX: usize = 140;
 
-/// The code of the mistake, or else of the failing step, under a heading; empty if it is not known.
+/// The code of the mistake, of the step that drops the work, or else of the failing step, under a heading; empty if it is not known.
 pub fn of_decisive_step(explanation: &Explanation) -> Vec<String> {
-    let Some((step, which)) = mistake(explanation).or_else(|| last_handler(explanation)) else { return Vec::new() };
+    let decisive = mistake(explanation).or_else(|| dropping(explanation)).or_else(|| last_handler(explanation));
+    let Some((step, which)) = decisive else { return Vec::new() };
     let mut traced = Vec::from_iter(&step.source);
     traced.sort_by_key(|it| (it.file != step.source[0].file, &it.file, it.line));
     let mut lines = Vec::from_iter(traced.chunk_by(|one, other| one.file == other.file).flat_map(quote));
@@ -30,6 +31,11 @@ fn mistake(explanation: &Explanation) -> Option<(&FailureStep, String)> {
     })?;
     let step = explanation.steps.iter().find(|step| step.frame == frame && !step.source.is_empty())?;
     Some((step, "the mistake".to_owned()))
+}
+
+fn dropping(explanation: &Explanation) -> Option<(&FailureStep, String)> {
+    let is_it = |step: &&FailureStep| Some(step.frame) == explanation.dropped_frame && !step.source.is_empty();
+    Some((explanation.steps.iter().find(is_it)?, "the step that drops the work".to_owned()))
 }
 
 /// A fault or a deadline runs no code, so this is the last step that does. After a stall, the node that is stuck comes

@@ -1,5 +1,6 @@
 //! Writes the explanation of a failure as lines of text.
 
+mod abridged;
 mod code;
 pub mod rows;
 
@@ -104,7 +105,12 @@ fn text_within(explanation: &Explanation, prefix: &str, columns: usize) -> Strin
     }
     write("", "How it happened:");
     for row in &rows {
-        write(&format!("{} {:>width$}  ", if row.is_failing { '✗' } else { ' ' }, row.place), &row.heading);
+        let sign = match row.is_failing {
+            true => '✗',
+            false if row.drops_work => '>',
+            false => ' ',
+        };
+        write(&format!("{sign} {:>width$}  ", row.place), &row.heading);
         for detail in &row.details {
             write(&" ".repeat(width + 6), detail);
         }

@@ -5,6 +5,8 @@ use consensus_lab_api::view::list_of;
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::lab::failure_step::{FailureStep, Field, InputKind, StepChange, StepMessage, StepsKind};
 
+use super::abridged::{changed_parts, shortened};
+
 /// A step in words.
 pub struct Row {
     /// Its number as on the page, and its time unless time stands still.
@@ -15,6 +17,8 @@ pub struct Row {
     pub details: Vec<String>,
     /// Whether it causes the failure.
     pub is_failing: bool,
+    /// Whether it drops the work that the cluster then waits for.
+    pub drops_work: bool,
 }
 
 /// The steps that are printed in place of the chain. If a rule prevents the failure, the chain is printed and this is empty.
@@ -28,6 +32,7 @@ pub fn of(explanation: &Explanation) -> Vec<Row> {
         heading: heading(step, explanation.start_frame),
         details: details(step),
         is_failing: step.frame == explanation.frame && explanation.steps_kind != StepsKind::Liveness,
+        drops_work: explanation.dropped_frame == Some(step.frame),
     };
     shown(explanation).iter().map(row).collect()
 }
@@ -49,17 +54,18 @@ fn heading(step: &FailureStep, start_frame: usize) -> String {
 }
 
 fn in_parentheses(text: &str) -> String {
-    if text.is_empty() { String::new() } else { format!(" ({text})") }
+    if text.is_empty() { String::new() } else { format!(" ({})", shortened(text)) }
 }
 
 fn details(step: &FailureStep) -> Vec<String> {
     let change = |it: &StepChange| {
-        format!("{}: {} → {}{}", it.title, it.before, it.after, if it.is_violating { " ✗" } else { "" })
+        let [before, after] = changed_parts(&it.before, &it.after);
+        format!("{}: {before} → {after}{}", it.title, if it.is_violating { " ✗" } else { "" })
     };
     let message = |it: &StepMessage| format!("Sends {}{} to {}", it.kind, in_parentheses(&it.text), list_of(&it.to));
     let mut details = vec![Vec::from_iter(step.changes.iter().map(change)).join(" · ")];
     details.extend(step.messages.iter().map(message));
-    details.extend(step.replies.iter().map(|reply| format!("Answers {reply}")));
+    details.extend(step.replies.iter().map(|reply| format!("Answers {}", shortened(reply))));
     details.push(step.notes.join(" "));
     details.push(source_lines(step));
     details.retain(|detail| !detail.is_empty());

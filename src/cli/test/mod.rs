@@ -68,7 +68,7 @@ impl Test {
             && !self.is_json
             && page::is_wanted()
         {
-            page::open(&report.file, script);
+            page::open_with(&report.file, script, report.is_trusted);
         }
         Ok(report.status())
     }
@@ -90,6 +90,7 @@ impl Test {
         let module = cx.registry.modules().find(|module| cx.plugin_file(module.key).is_some());
         let module = module.ok_or_else(|| CallError::Usage(format!("{} adds no protocol.", report.file)))?;
         report.protocol = Some(module.protocol);
+        report.is_trusted = self.trust.is_trusted && plugins.bundle_of(&self.file).is_some();
         let folder = self.failures.clone().unwrap_or_else(|| portable(&self.file).with_extension("failures"));
 
         // Under WASI each lane gets here too.
@@ -105,6 +106,7 @@ impl Test {
         let mut written = Ok(());
         let conclusion = search::run(self, cx, module.protocol, &mut |stall| {
             let warning = report.warning.insert(Warning::new(cx, stall));
+            report.warnings.push(warning.clone());
             if !self.is_json {
                 written = writeln!(out, "{}", warning.text(&report.file)).and_then(|()| out.flush());
             }

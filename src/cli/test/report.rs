@@ -51,9 +51,14 @@ pub struct Report {
     /// What the search has covered, or what the failure assumes of timers.
     pub details: Vec<String>,
     pub failure: Option<Failure>,
-    /// As text, it is printed when it is found.
+    /// The last of `warnings`.
     pub warning: Option<Warning>,
+    /// As text, each is printed when it is found.
+    pub warnings: Vec<Warning>,
     pub error: Option<Error>,
+    /// Whether the file was bundled with `--trust`, which `serve` then needs too.
+    #[serde(skip)]
+    pub is_trusted: bool,
 }
 
 impl Report {
@@ -98,7 +103,7 @@ impl Report {
             paragraphs.push(match file {
                 Some(file) => format!(
                     "The run is saved as {file}. To see it in the lab page:\n  {}\n",
-                    page::command(&self.file, file)
+                    page::command_with(&self.file, file, self.is_trusted)
                 ),
                 None => format!("The run could not be saved. This is its script:\n{script}"),
             });

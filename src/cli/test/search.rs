@@ -13,7 +13,7 @@ use super::Test;
 use crate::Context;
 use crate::find::with_lanes;
 
-/// Searches until the first failure. A stall that is no failure goes to `warn` as soon as it is found.
+/// Searches until the first failure. A run that is only a warning goes to `warn` as soon as it is found.
 pub fn run(
     test: &Test,
     cx: &Context,
@@ -26,16 +26,18 @@ pub fn run(
     let tuning = Tuning::new(test.threads.map_or_else(lanes::available, Into::into), Reduction::Full);
     let began = Instant::now();
     let mut progress = Progress::begin();
-    let mut shown = None;
+    let mut shown = Vec::new();
     let mut advance = |session: &mut Session<session::Test>| {
         let is_over = session.advance(&|| ms_since(began));
         if is_over == Ok(false) {
             progress.show(|| session.preset.effort());
         }
-        if let Some(warning) = session.preset.search.warning().filter(|it| shown.as_ref() != Some(*it)) {
-            progress.end();
-            warn(warning);
-            shown = Some(warning.clone());
+        for warning in session.preset.search.warnings() {
+            if !shown.contains(warning) {
+                progress.end();
+                warn(warning);
+                shown.push(warning.clone());
+            }
         }
         is_over
     };

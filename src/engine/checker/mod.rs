@@ -17,6 +17,7 @@ mod knowledge;
 mod lanes;
 mod needed_settings;
 mod query;
+mod repeats;
 mod report;
 mod requests;
 mod scheduler;
@@ -27,6 +28,7 @@ mod start_point;
 mod start_search;
 mod status;
 mod strategy;
+mod suspects;
 mod systematic;
 #[cfg(test)]
 mod tests;

@@ -5,11 +5,14 @@
 
 use std::rc::Rc;
 
+use consensus_lab_api::walker::Lack;
+
 use super::controls::Controls;
 use super::explorer::{Found, timed_properties};
 use super::lanes::{Claim, LaneReport};
 use super::needed_settings::{NeededSettings, with_title};
 use super::query::{Query, Relevance, Start};
+use super::repeats::Repeats;
 use super::report::{Caveats, Report, describe_limits};
 use super::scheduler::Scheduler;
 use super::stalls::Stalls;
@@ -17,7 +20,9 @@ use super::start_point::StartPoint;
 use super::start_search::{Effort, StartSearch, step_cost};
 use super::status::{Ending, SearchStatus};
 use super::strategy::{RANDOM, Record, SLICE_US_MIN, Setup, Strategy};
+use super::suspects::{self, Suspects};
 use super::systematic::Systematic;
+use super::walks::Suspect;
 use super::{timing_note, walks};
 use crate::check::Tuning;
 use crate::collections::SortedMap;
@@ -27,6 +32,7 @@ use crate::scenario::Diagnostic;
 use crate::system_model::FaultSet;
 use crate::timed::progress::{ProgressTest, StallWarning};
 use crate::timed::reach::{Gap, Reach};
+use crate::timed::runner::Violation;
 use crate::timed::workload_warnings::workload_warnings;
 use crate::timed::{Reason, coverage::goal_of};
 
@@ -54,6 +60,9 @@ pub struct Search {
     scheduler: Scheduler,
     controls: Option<Controls>,
     stalls: Option<Stalls>,
+    /// `None` unless the walks check progress.
+    suspects: Option<Suspects>,
+    repeats: Option<Repeats>,
     /// Whether the progress test begins at once, instead of with the control runs.
     is_progress_first: bool,
     lanes: SortedMap<usize, LaneReport>,
@@ -93,8 +102,11 @@ impl Search {
             moves: query.moves.unwrap_or(DEFAULT_EFFORT.moves / cost),
             events: query.events.unwrap_or(DEFAULT_EFFORT.events / cost),
         };
+        let is_own_start = query.script.trim().is_empty() && query.properties.is_empty() && query.reach.is_empty();
+        let may_begin_violated = is_own_start && first.config.fix.is_empty() && first.scenario.info()?.loaded.is_some();
         let search_at = |start: &Start| {
             let mut point = StartPoint::new(&start.scenario, start.seed, &start.config)?;
+            point.may_be_violated = may_begin_violated && start.id == first.id;
             point.must_replay_with_fix = must_replay_with_fix;
             StartSearch::new(start, Rc::new(point), effort, !query.requests.is_empty())
         };
@@ -112,6 +124,7 @@ impl Search {
             specific: (0..relevant.len()).filter(|index| relevant[*index].relevance == Relevance::Specific).collect(),
             effort,
             events: Rc::default(),
+            walker: Rc::default(),
         };
         let properties = timed_properties(&setup);
         if properties.is_none() && searches[0].searcher.is_none() && searches[0].injector.is_none() {
@@ -133,6 +146,12 @@ impl Search {
             .and_then(|properties| Controls::new(setup.first(), properties, query.properties.is_empty()));
         let has_stalls = controls.is_some() && query.properties.is_empty() && query.requests.is_empty();
         let stalls = has_stalls.then(|| ProgressTest::new(registry, first.scenario.module)).flatten().map(Stalls::new);
+        let suspects = (has_stalls && setup.info.loaded.is_some()).then(Suspects::default);
+        let repeats = has_stalls.then(|| Repeats::new(&setup)).flatten();
+        let StartSearch { point, start, .. } = systematic.first();
+        let adopted = point.violated_invariant().filter(|_| may_begin_violated).map(|property| {
+            Found::new(point, start.clone(), Vec::new(), Violation { property, end_ms: Some(point.scenario.end_ms()) })
+        });
         let protocol = first.scenario.module.protocol;
         let query = query.clone();
         Ok(Self {
@@ -142,9 +161,11 @@ impl Search {
             random,
             controls,
             stalls,
+            suspects,
+            repeats,
             is_progress_first: false,
             lanes: SortedMap::default(),
-            adopted: None,
+            adopted,
             spent_us: 0,
             refining_us: 0,
             needed_settings: NeededSettings::default(),
@@ -167,6 +188,7 @@ impl Search {
         for strategy in &mut self.random {
             strategy.set_seed(seed);
         }
+        self.repeats.iter_mut().for_each(|repeats| repeats.set_seed(seed));
     }
 
     /// Lifts the default limits of a plug-in's random strategies, for a caller that has a time limit.
@@ -176,6 +198,7 @@ impl Search {
             for strategy in &mut self.random {
                 strategy.lift_limit(&self.query);
             }
+            self.repeats.iter_mut().for_each(|repeats| repeats.lift_limits(&self.query));
         }
     }
 
@@ -229,6 +252,8 @@ impl Search {
             self.advance_stalls();
         } else if has_waited && self.needs_controls() {
             self.advance_controls();
+        } else if self.is_leading() && self.repeats.as_ref().is_some_and(|it| it.is_due(self.spent_us)) {
+            self.advance_repeats();
         } else if let Some(index) = self.scheduler.next(|index| self.has_work(index)) {
             self.advance_strategy(index);
         }
@@ -250,9 +275,23 @@ impl Search {
         self.is_progress_first = true;
     }
 
-    /// The first stall that is no violation.
+    /// The first of [`warnings`](Self::warnings).
     #[doc(hidden)]
     pub fn warning(&self) -> Option<&StallWarning> {
+        self.warnings().next()
+    }
+
+    /// A failure that needs a repeated value, and the first stall that is no violation.
+    #[doc(hidden)]
+    pub fn warnings(&self) -> impl Iterator<Item = &StallWarning> {
+        self.repeats_warning().into_iter().chain(self.stall_warning())
+    }
+
+    pub(crate) fn repeats_warning(&self) -> Option<&StallWarning> {
+        self.repeats.as_ref()?.warning.as_ref()
+    }
+
+    pub(crate) fn stall_warning(&self) -> Option<&StallWarning> {
         self.stalls.as_ref()?.test.warning()
     }
 
@@ -264,9 +303,41 @@ impl Search {
         self.open_stalls().is_some_and(Stalls::has_calm_runs)
     }
 
-    /// The progress test, unless this is a lane or there is a counterexample.
+    /// Whether it is no lane, and has no counterexample yet.
+    fn is_leading(&self) -> bool {
+        self.controls.is_some() && self.sampled().is_none()
+    }
+
     fn open_stalls(&self) -> Option<&Stalls> {
-        self.stalls.as_ref().filter(|_| self.controls.is_some() && self.sampled().is_none())
+        self.stalls.as_ref().filter(|_| self.is_leading())
+    }
+
+    fn advance_repeats(&mut self) {
+        let test = self.stalls.as_mut().map(|stalls| &mut stalls.test);
+        self.adopted = self.repeats.as_mut().and_then(|repeats| repeats.advance(&self.systematic.first().point, test));
+    }
+
+    /// What the walks should look for now.
+    fn wanted_lacks(&self) -> Vec<Lack> {
+        let test = self.stalls.as_ref().map(|stalls| &stalls.test);
+        let suspects = self.suspects.as_ref().filter(|_| self.is_leading());
+        suspects.map(|suspects| suspects.wanted(test, self.spent_us)).unwrap_or_default()
+    }
+
+    fn judge(&mut self, suspect: &Suspect) {
+        let plugin = self.info().loaded.clone().expect("only a plug-in has a walker");
+        let before_us = plugin.work_us();
+        if suspect.lack() == Lack::Liveness {
+            self.adopted = suspects::of_liveness(suspect);
+        } else if let (Some(Stalls { test, .. }), Some(controls)) = (&mut self.stalls, &mut self.controls)
+            && let Some(run) = suspects::confirmed(suspect, &mut |run| test.confirms(run))
+            && let Some(failure) = test.play_after(&run)
+        {
+            self.adopted = controls.adopt(&self.systematic.first().point, failure);
+        }
+        if let Some(suspects) = &mut self.suspects {
+            suspects.charge(suspect.lack(), self.spent_us, plugin.work_us() - before_us);
+        }
     }
 
     fn needs_stalls(&self) -> bool {
@@ -325,6 +396,7 @@ impl Search {
     fn advance_strategy(&mut self, index: usize) {
         let plugin = self.info().loaded.clone();
         let is_refining = self.sampled().is_some() || self.systematic.first().has_result();
+        let lacks = self.wanted_lacks();
         self.systematic.has_rival = self.sampled().is_none() && self.random.iter().any(|it| it.has_work());
         let strategy: &mut dyn Strategy = match index.checked_sub(1) {
             None => &mut self.systematic,
@@ -334,12 +406,17 @@ impl Search {
         let set_sampling = |is_on| plugin.as_ref().is_some_and(|plugin| plugin.set_sampling(is_on));
         let before_us = work_us(strategy);
         let was_sampling = set_sampling(index > 0);
+        strategy.look_for(&lacks);
         strategy.advance();
-        set_sampling(was_sampling);
+        let suspect = strategy.take_suspect();
         // Start states that are dropped after a counterexample take their counts with them.
         let spent_us = work_us(strategy).saturating_sub(before_us) + SLICE_US_MIN;
         self.scheduler.charge(index, spent_us, strategy.progress());
         self.spent_us += spent_us;
+        if let Some(suspect) = suspect {
+            self.judge(&suspect);
+        }
+        set_sampling(was_sampling);
 
         let first = self.systematic.first();
         if first.has_result() {

@@ -39,6 +39,8 @@ pub(super) struct StartPoint {
     pub fixed: Option<Cursor<Erased>>,
     /// Whether a counterexample counts only if, with the fix, all its steps are possible and the property is checked.
     pub must_replay_with_fix: bool,
+    /// Whether an invariant that is violated here already is a result, and no mistake in the query.
+    pub may_be_violated: bool,
     /// The largest number in the requests that lead here.
     pub used_value_max: u64,
 }
@@ -53,8 +55,17 @@ impl StartPoint {
         };
         let used_value_max = used_value_max(&timeline);
         let policy = FaultPolicy::new(scenario.info()?);
-        let mut point =
-            Self { scenario, policy, seed, timeline, fix, fixed: None, must_replay_with_fix: false, used_value_max };
+        let mut point = Self {
+            scenario,
+            policy,
+            seed,
+            timeline,
+            fix,
+            fixed: None,
+            must_replay_with_fix: false,
+            may_be_violated: false,
+            used_value_max,
+        };
         point.fixed = (!point.fix.is_empty()).then(|| point.apply_fix(config.frame)).transpose()?;
         Ok(point)
     }
@@ -166,10 +177,9 @@ impl StartPoint {
         };
         // A user's run that has already failed must not be reported as free of violations. A protocol's start state is
         // only a means to reach others, so there the violated invariants are left out.
-        let is_own = config.frame.is_some() || config.fix.is_empty();
-        let mut invariants = properties().filter(|property| is_own && property.kind == PropertyKind::Safety);
-        if let Some(invariant) = invariants.find(|invariant| broken(invariant.id)) {
-            return Err(plain(CheckError::BrokenAlready(invariant.id)));
+        let is_own = (config.frame.is_some() || config.fix.is_empty()) && !self.may_be_violated;
+        if let Some(invariant) = self.violated_invariant().filter(|_| is_own) {
+            return Err(plain(CheckError::BrokenAlready(invariant)));
         }
         let all = properties().filter(|property| may_be(property.kind) && !broken(property.id));
         let all: Vec<&'static str> = all.map(|property| property.id).collect();
@@ -180,6 +190,11 @@ impl StartPoint {
             return Err(Diagnostic::plain("All properties are already violated. Start at an earlier moment."));
         }
         Ok(all)
+    }
+
+    pub fn violated_invariant(&self) -> Option<&'static str> {
+        let mut all = self.timeline.here().properties();
+        all.find(|(property, standing)| property.kind == PropertyKind::Safety && standing.is_broken).map(|it| it.0.id)
     }
 
     // ---- lines ----

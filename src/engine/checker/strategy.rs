@@ -3,8 +3,10 @@
 //! To add a strategy, implement [`Strategy`] in a file of its own, and list its `begin` in [`RANDOM`]. It then gets turns
 //! from the [scheduler](super::scheduler) for every protocol that it accepts, and runs on every lane.
 
-use std::cell::Cell;
+use std::cell::{Cell, OnceCell};
 use std::rc::Rc;
+
+use consensus_lab_api::walker::Lack;
 
 use super::config::{Findings, SearchConfig};
 use super::explorer::{self, Found};
@@ -12,7 +14,7 @@ use super::query::Query;
 use super::report::{Limit, Report, StartState};
 use super::start_point::StartPoint;
 use super::start_search::{Effort, merges_states};
-use super::walks;
+use super::walks::{self, SharedWalker, Suspect};
 use crate::collections::SortedSet;
 use crate::info::{PropertyKind, ProtocolInfo};
 use crate::system_model::FaultSet;
@@ -61,6 +63,14 @@ pub(super) trait Strategy {
 
     fn set_seed(&mut self, _seed: u64) {}
 
+    /// Says which lacks of progress it should look for from now on, if it can.
+    fn look_for(&mut self, _lacks: &[Lack]) {}
+
+    /// A walk of its last slice that seems to end in one of them.
+    fn take_suspect(&mut self) -> Option<Suspect> {
+        None
+    }
+
     /// Drops its default limit, because the caller has a time limit. A limit in the query stays.
     fn lift_limit(&mut self, _query: &Query) {}
 
@@ -91,6 +101,7 @@ pub(super) struct Record {
 }
 
 /// The question that the random strategies begin with.
+#[derive(Clone)]
 pub(super) struct Setup<'a> {
     pub query: &'a Query,
     pub info: &'a ProtocolInfo,
@@ -103,6 +114,8 @@ pub(super) struct Setup<'a> {
     pub effort: Effort,
     /// The events of all random timed runs, which have one limit.
     pub events: Rc<Cell<u64>>,
+    /// The plug-in's walker, once it is needed. A trusted engine holds only one.
+    pub walker: Rc<OnceCell<Option<SharedWalker>>>,
 }
 
 impl Setup<'_> {

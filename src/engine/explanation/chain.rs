@@ -1,6 +1,7 @@
 //! Turns what the replays have found into the [`Line`]s of the chain.
 
 use super::acts::{self, Telling};
+use super::dropped::Dropped;
 use super::failure::{Failure, Test};
 use super::record::{Kind, Past, Record, index_of};
 use super::remedy::Faults;
@@ -24,6 +25,8 @@ pub(super) struct Findings {
     /// If no step causes the failure: a step after which its node stays in an old term.
     pub left_behind: Option<usize>,
     pub faults: Faults,
+    /// If a plug-in is stuck: the step that has dropped the work.
+    pub dropped: Option<Dropped>,
 }
 
 impl Findings {

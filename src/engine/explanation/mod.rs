@@ -7,7 +7,7 @@
 //!    (`turning`, `contrast`). `witness` finds the steps that make the property fail. What a bounded replay cannot establish is left
 //!    out.
 //! 3. `rows` finds the steps of the failure: those that are `needed` in a `subrun`, or the last ones of a cluster that is
-//!    `stuck`. `source` adds their lines of code.
+//!    `stuck`, with the one that has `dropped` its work. `source` adds their lines of code.
 //! 4. `select` abridges those steps to a chain, and `lines` groups them.
 //! 5. `chain` turns them into the typed claims of `statement`, with `acts`, `remarks` and `liveness`.
 //! 6. `outline` picks the lines of the short chain and the steps that get a table, and `scope` their rows and columns.
@@ -18,6 +18,7 @@
 mod acts;
 mod chain;
 mod contrast;
+mod dropped;
 mod failure;
 mod fields;
 mod lines;
@@ -133,6 +134,11 @@ pub struct Explanation {
     #[doc(hidden)]
     #[serde(skip)]
     pub is_requirement_implied: bool,
+    /// The frame of the step at which a stuck plug-in has dropped its work, if a rerun has established one.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "typescript", ts(optional))]
+    pub dropped_frame: Option<usize>,
     /// What its sentences claim.
     #[doc(hidden)]
     #[serde(skip)]
@@ -386,7 +392,11 @@ async fn explain(scenario: Scenario, timeline: Timeline<Erased>, mut failure: Fa
     let turn_index = turn.as_ref().map(|turn| turn.index);
     let repeated = failure.deadline_ms.and_then(|_| liveness::repeated(&past, &failure, turn_index));
     let left_behind = failure.deadline_ms.and_then(|_| liveness::left_behind(&past.records));
-    let findings = Findings { turn, other_run, witnesses, repeated, left_behind, faults };
+    let mut dropped = None;
+    if fix.is_none() {
+        dropped = dropped::find(&mut Reruns::new(&scenario, &timeline, &failure, &past, &fuel), &faults).await;
+    }
+    let findings = Findings { turn, other_run, witnesses, repeated, left_behind, faults, dropped };
     let mut rows = Rows::default();
     // The steps of a WASI program cannot be reduced. If it gives hints, they say more than rows would.
     let steps: Vec<usize> = if failure.is_of_program() && failure.info.note_kinds.contains(&select::HINT_KIND) {

@@ -91,6 +91,8 @@ pub(super) struct Reruns<'a> {
     pub fuel: &'a Fuel,
     /// Actions with which a rerun from frame 0 begins.
     pub prelude: Vec<Action<Erased>>,
+    /// The frame whose message is lost instead of delivered.
+    pub withheld: Option<usize>,
     script: Vec<Scripted>,
     /// A rerun has to reach this time in order to hold.
     pub required_ms: u64,
@@ -152,6 +154,7 @@ impl<'a> Reruns<'a> {
             past,
             fuel,
             prelude: Vec::new(),
+            withheld: None,
             script,
             required_ms,
             end_ms,
@@ -200,6 +203,11 @@ impl<'a> Reruns<'a> {
         let first = omitted.iter().copied().min().unwrap_or(1);
         let from_frame = self.fork_at(first - 1).cursor.position().frame;
         Variation { from_frame, omitted, ..Variation::default() }
+    }
+
+    /// The variation that changes nothing, from the last fork before a frame.
+    pub fn unchanged_from(&self, frame: usize) -> Variation {
+        Variation { from_frame: self.fork_at(frame - 1).cursor.position().frame, ..Variation::default() }
     }
 
     fn fork_at(&self, frame: usize) -> &'a Fork {
@@ -265,6 +273,12 @@ impl<'a> Reruns<'a> {
                 break;
             }
             let Some((at_ms, action)) = player.next(cursor.world()) else { break };
+            let action = match action {
+                Action::Deliver { envelope } if self.withheld == Some(cursor.position().frame + 1) => {
+                    Action::Drop { envelope }
+                }
+                action => action,
+            };
             self.fuel.spend().await;
             if at_ms > self.required_ms {
                 if overtime_steps == 0 || *steps_left == 0 {

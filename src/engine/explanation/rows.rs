@@ -2,6 +2,7 @@
 //! writes a row for each.
 
 use super::chain::Findings;
+use super::dropped::Dropped;
 use super::failure::{Failure, Test};
 use super::record::{Kind, Past, Record, index_of, kind_of, node_of};
 use super::remarks::ends_of_fault;
@@ -34,6 +35,7 @@ pub(super) struct Rows {
     pub pinned: Vec<usize>,
     /// The node whose part of the repeating exchange is shown, if that is not all of it.
     exchange_of: Option<NodeId>,
+    dropped: Option<Dropped>,
 }
 
 pub(super) async fn find(
@@ -52,7 +54,10 @@ pub(super) async fn find(
     pinned.extend(faults.iter().map(|index| records[*index].frame));
     let writer = RowWriter::new(records, failure);
     if failure.is_missed_deadline() {
-        let (mut repeats, exchange_of) = stuck::find(scenario, past, failure);
+        let (mut repeats, exchange_of) = match findings.dropped {
+            Some(dropped) => (stuck::around(dropped.frame, past, failure, &faults), None),
+            None => stuck::find(scenario, past, failure),
+        };
         if let Some(mistake) = turn.map(|index| records[*index].frame) {
             let goal = Vec::from_iter(pinned.iter().copied().filter(|frame| *frame <= mistake));
             let (steps, _) = needed::find(timeline, &goal, failure, fuel).await;
@@ -74,7 +79,13 @@ pub(super) async fn find(
         let steps = taken::replay(timeline, &Vec::from_iter(repeats.keys().copied()), failure, fuel).await;
         let steps =
             steps.iter().zip(repeats.into_values()).map(|(it, repeats)| FailureStep { repeats, ..writer.row(it) });
-        return Rows { steps: steps.collect(), kind: StepsKind::Liveness, pinned, exchange_of };
+        return Rows {
+            steps: steps.collect(),
+            kind: StepsKind::Liveness,
+            pinned,
+            exchange_of,
+            dropped: findings.dropped,
+        };
     }
     pinned.push(failure.frame);
     if let Test::Assertion(failed) = &failure.test {
@@ -88,6 +99,7 @@ pub(super) async fn find(
         kind: if is_established { StepsKind::Needed } else { StepsKind::Unreduced },
         pinned,
         exchange_of: None,
+        dropped: None,
     }
 }
 
@@ -145,6 +157,12 @@ impl Rows {
         if self.kind == StepsKind::Liveness && latency_ms > FAST_LATENCY_MS_MAX {
             explanation.steps_summary += &format!(" The network is slow: its latency is {latency_ms} ms.");
         }
+        if let Some(dropped) = self.dropped
+            && let Some(step) = self.steps.iter_mut().find(|step| step.frame == dropped.frame)
+        {
+            step.notes.push(dropped.describe());
+            explanation.dropped_frame = Some(dropped.frame);
+        }
         explanation.steps = self.steps;
         explanation.steps_kind = self.kind;
         explanation.statements.pinned = self.pinned;
@@ -182,6 +200,9 @@ impl Rows {
             }
             StepsKind::Unreduced => {
                 format!("The replays ran out, so the failure may not need all of these {count} steps.")
+            }
+            StepsKind::Liveness if self.dropped.is_some() => {
+                "These are the step that drops the work, the faults around it, and what waits since.".to_owned()
             }
             StepsKind::Liveness if self.steps.iter().any(|step| step.repeats > 0) => {
                 let part = self.exchange_of.map(|node| format!("{}’s part of ", failure.names.name(node)));

@@ -89,6 +89,34 @@ pub(super) fn find(scenario: &Scenario, past: &Past, failure: &Failure) -> (Sort
     (rows, exchange_of)
 }
 
+/// The same if the step that has dropped the work is known: that step and what leads to it, the steps whose messages the
+/// faults lose, the request that waits, and the timer that it repeats. `faults` are indices of records.
+pub(super) fn around(dropped: usize, past: &Past, failure: &Failure, faults: &[usize]) -> SortedMap<usize, usize> {
+    let records = &past.records[..past.records.partition_point(|it| it.step.at_ms <= failure.at_ms())];
+    let mut frames = vec![dropped];
+    if let Some(index) = index_of(records, dropped) {
+        let node = records[index].node();
+        let previous = records[..index].iter().rfind(|it| it.step.node == node && !it.changes().is_empty());
+        frames.extend(previous.map(|record| record.frame));
+        frames.extend(records[index].sender_frame());
+    }
+    let losses = faults.iter().filter_map(|index| records.get(*index)).flat_map(|fault| &fault.step.lost);
+    frames.extend(losses.map(|(envelope, _)| envelope.sent_frame as usize).take(LAST_LOSSES));
+    frames.extend(awaited_request(records, failure).first());
+    let mut rows = SortedMap::from_iter(frames.into_iter().map(|frame| (frame, 0)));
+
+    let calm_from = records.iter().rposition(Record::is_outside).map_or(0, |index| index + 1).max(past.complete_from);
+    let calm = records.get(calm_from..).unwrap_or_default();
+    let is_waiting =
+        |it: &Record| it.sender_frame().is_none() && it.node().is_some_and(|node| failure.found.nodes.contains(&node));
+    if let Some((record, count)) =
+        one_round(calm, &repeating(calm, failure.at_ms())).into_iter().find(|it| is_waiting(it.0))
+    {
+        rows.insert(record.frame, count - 1);
+    }
+    rows
+}
+
 /// If a plug-in owes an answer: the frame of that request, and of the first steps that its messages have caused.
 fn awaited_request(records: &[Record], failure: &Failure) -> Vec<usize> {
     let Test::Assertion(Expectation { claim: Claim::Answer { request: words, .. }, .. }) = &failure.test else {

@@ -21,7 +21,7 @@ const PROVED_LIMIT_MS: u64 = 15_000;
 /// The checker has this long to itself, or half of a short time limit, because its failures are easier to read.
 const HEAD_START_MS: u64 = 5_000;
 /// After that the long runs get one part in this many of the time.
-const LONG_RUNS_PERIOD: u64 = 3;
+const LONG_RUNS_PERIOD: u64 = 4;
 pub(super) const NO_PROPERTY: &str =
     "There is no property to test. Declare an invariant, and do not exclude it in the workload.";
 
@@ -149,8 +149,14 @@ impl Test {
         if promised.is_empty() {
             return Findings { doubts: vec![NO_PROPERTY.to_owned()], ..Findings::default() };
         }
-        let caveat =
-            if self.search.warning().is_some() { " But progress stopped in one: see the warning." } else { "" };
+        let caveat = match (self.search.repeats_warning(), self.search.stall_warning()) {
+            (None, None) => "",
+            (None, Some(_)) => " But progress stopped in one: see the warning.",
+            (Some(_), None) => " But a run with a repeated value failed: see the warning.",
+            (Some(_), Some(_)) => {
+                " But progress stopped in one, and a run with a repeated value failed: see the warnings."
+            }
+        };
         let passed = format!("{} held in every run that was judged.{caveat}", promised.join(", "));
         Findings { passed, doubts: self.doubts(batch), details: self.coverage(batch), ..Findings::default() }
     }

@@ -35,6 +35,12 @@ pub fn redirected<N: AsRef<str>>(info: &ProtocolInfo, names: &[N], line: &str, r
     line.to_owned()
 }
 
+/// The words of a request in a workload or a proof, and its receiver: `write 1` and `a` for `write 1 at a`.
+pub fn split_request(line: &str) -> Option<(&str, &str)> {
+    let (rest, receiver) = line.rsplit_once(' ')?;
+    Some((rest.rsplit_once(' ')?.0, receiver))
+}
+
 /// What clients do, repeated by weight. Without a workload they send the examples of the requests, and the proof's.
 pub fn actions_of(workload: &Workload, info: &ProtocolInfo) -> Vec<String> {
     let mut actions: Vec<String> = workload.actions.iter().flat_map(|it| vec![it.1.into(); it.0 as usize]).collect();

@@ -223,7 +223,7 @@ impl Inspector for ScriptInspector {
 
     fn origin(&self, line: u32) -> Option<(Arc<SourceFile>, u32)> {
         match &self.plugin.program().map {
-            Some(map) => map.origin(line),
+            Some(map) => map.origin(line).filter(|_| !map.is_of_package(line)),
             None => Some((Arc::clone(&self.file), line)),
         }
     }

@@ -51,12 +51,14 @@ export class WalkContext {
         world.told.push({ kind, json });
         for (let index = 0; index < others.length; index++) world.post(node, others[index], kind, json);
       },
-      /** @param {string} id */
-      setTimer(id) {
+      /** @param {string} id @param {number} minMs */
+      setTimer(id, minMs, maxMs = minMs) {
+        world.schedule?.setTimer(node, id, minMs, maxMs);
         if (!node.timers.includes(id) && world.timerOf(id).mayBeEarly && node.mayForce) node.timers.push(id);
       },
       /** @param {string} id */
       cancelTimer(id) {
+        world.schedule?.cancelTimer(node, id);
         const index = node.timers.indexOf(id);
         if (index >= 0) node.timers.splice(index, 1);
       },

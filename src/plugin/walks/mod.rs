@@ -8,7 +8,10 @@ use std::sync::{Arc, LazyLock};
 
 use consensus_lab_api::node::{ParamSet, RuleSet};
 use consensus_lab_api::system_model::FaultKind;
-use consensus_lab_api::walker::{FRESH_VALUE, WalkCluster, WalkFrame, WalkNode, WalkStep, Walked, Walker};
+use consensus_lab_api::walker::{
+    FRESH_VALUE, Lack, ProgressCheck, WalkCluster, WalkFrame, WalkNode, WalkStep, Walked, Walker,
+};
+use serde::Serialize;
 
 use crate::description::PLUGIN_RUNS;
 use crate::failure::{Failure, FailureKind};
@@ -16,6 +19,7 @@ use crate::guest::{Guest, PRELUDE, Program};
 use crate::linearizability::{model_json, operation_json};
 use crate::plugin::Plugin;
 use crate::protocol::{Plugged, context_field, request_json};
+use crate::text::plain;
 use crate::values::{Code, Observer, Params, Rules, State};
 use crate::wire::{self, ARRAY, joined, quoted};
 
@@ -26,6 +30,8 @@ const MODULES: &[&str] = &[
     include_str!("context.js"),
     include_str!("world.js"),
     include_str!("steps.js"),
+    include_str!("schedule.js"),
+    include_str!("progress.js"),
     include_str!("snapshot.js"),
     include_str!("corpus.js"),
     include_str!("strategies/majority.js"),
@@ -43,6 +49,9 @@ static EXTENSION: LazyLock<String> = LazyLock::new(|| {
 /// The moves of one call, which then takes some tens of milliseconds.
 const SANDBOX_MOVES: u32 = 200;
 const TRUSTED_MOVES: u32 = 4_000;
+/// The most moves of each half of a progress check. Only a cluster that is stuck and keeps sending needs them all.
+const SANDBOX_CHECK_MOVES: u32 = 800;
+const TRUSTED_CHECK_MOVES: u32 = 3_000;
 /// What a move takes in the sandbox, on the scale of [`Plugin::work_us`]. In a trusted engine it is negligible.
 const MOVE_US: u64 = 14;
 /// A call takes many steps, each of which may use up the usual fuel in the simulator.
@@ -51,6 +60,9 @@ const FUEL_PERCENT: u32 = 400;
 const TROUBLES_MAX: u32 = 3;
 /// The size of the states in one comparison.
 const COMPARED_BYTES_MAX: usize = 1 << 20;
+
+const NO_PROGRESS_CHECKS: &str =
+    "a fast random walk has exceeded its limits while time passed, so only the simulator's runs check progress";
 
 /// Sends a line of JSON to the process of `pkg/bin/trusted.js`, and returns its answer or the reason why there is none.
 pub type TrustedEngine = fn(&str) -> Result<String, String>;
@@ -68,6 +80,7 @@ pub fn walker(plugin: &Arc<Plugin>) -> Option<Box<dyn Walker>> {
         clusters: Vec::new(),
         exhaustions: 0,
         differences: 0,
+        may_check_progress: true,
         has_given_up: false,
     }))
 }
@@ -82,6 +95,8 @@ struct ScriptWalker {
     clusters: Vec<String>,
     exhaustions: u32,
     differences: u32,
+    /// False once a progress check has exceeded a limit.
+    may_check_progress: bool,
     has_given_up: bool,
 }
 
@@ -129,7 +144,9 @@ impl ScriptWalker {
             }
         };
         let clusters = joined(ARRAY, self.clusters.iter().cloned());
-        let begin = format!(r#"begin {{"clusters":{clusters},"isCopying":{}}}"#, self.differences > 0);
+        let is_copying = self.differences > 0;
+        let moves = if self.trusted.is_some() { TRUSTED_CHECK_MOVES } else { SANDBOX_CHECK_MOVES };
+        let begin = format!(r#"begin {{"clusters":{clusters},"isCopying":{is_copying},"checkMovesMax":{moves}}}"#);
         wire::parse::<Walked>(&guest.call(&begin, FUEL_PERCENT)?)?;
         Ok(guest)
     }
@@ -153,6 +170,11 @@ impl ScriptWalker {
             Err(failure) => ask("rescue").map_err(|_| failure),
         };
         match walked {
+            Ok(walked) if walked.is_past_walk => {
+                self.may_check_progress = false;
+                self.plugin.warn(NO_PROGRESS_CHECKS.to_owned());
+                Some(walked)
+            }
             Ok(walked) if walked.is_exhausted => {
                 self.exhaustions += 1;
                 if self.exhaustions >= TROUBLES_MAX {
@@ -208,7 +230,7 @@ impl ScriptWalker {
         let is_own = |id: &&&str| **id != PLUGIN_RUNS && Some(**id) != linearizable;
         let is_checked = linearizable.is_some_and(|id| cluster.properties.contains(&id));
         format!(
-            r#"{{{ctx},"nodes":{},"requests":{},"freshValue":"{FRESH_VALUE}","invariants":{},"model":{},"isOrdered":{},"lostDisksMax":{},"nowMs":{}}}"#,
+            r#"{{{ctx},"nodes":{},"requests":{},"freshValue":"{FRESH_VALUE}","invariants":{},"model":{},"isOrdered":{},"lostDisksMax":{},"nowMs":{},"progress":{}}}"#,
             joined(ARRAY, cluster.nodes.iter().map(node)),
             joined(ARRAY, cluster.requests.iter().map(request)),
             joined(ARRAY, cluster.properties.iter().filter(is_own).map(|id| quoted(id))),
@@ -216,12 +238,13 @@ impl ScriptWalker {
             description.model.has_ordered_links,
             description.model.lost_disks_max,
             cluster.now_ms,
+            json(&cluster.progress),
         )
     }
 }
 
-fn steps_json(steps: &[WalkStep]) -> String {
-    serde_json::to_string(steps).expect("steps are plain data")
+fn json(value: &(impl Serialize + ?Sized)) -> String {
+    serde_json::to_string(value).expect("it is plain data")
 }
 
 fn frame_json(frame: &WalkFrame) -> String {
@@ -238,16 +261,17 @@ impl Walker for ScriptWalker {
         self.clusters.len() - 1
     }
 
-    fn walk(&mut self, cluster: usize, seed: u64, wants_steps: bool) -> Option<Walked> {
+    fn walk(&mut self, cluster: usize, seed: u64, wants_steps: bool, lacks: &[Lack]) -> Option<Walked> {
         let moves = if self.trusted.is_some() { TRUSTED_MOVES } else { SANDBOX_MOVES };
         let seed = [seed as u32, (seed >> 32) as u32];
+        let lacks = json(if self.may_check_progress { lacks } else { &[] });
         self.call(&format!(
-            r#"walk {{"cluster":{cluster},"seed":{seed:?},"moves":{moves},"wantsSteps":{wants_steps}}}"#
+            r#"walk {{"cluster":{cluster},"seed":{seed:?},"moves":{moves},"wantsSteps":{wants_steps},"lacks":{lacks}}}"#
         ))
     }
 
-    fn replay(&mut self, cluster: usize, steps: &[WalkStep]) -> Option<Walked> {
-        self.call(&format!(r#"replay {{"cluster":{cluster},"steps":{}}}"#, steps_json(steps)))
+    fn replay(&mut self, cluster: usize, steps: &[WalkStep], check: Option<&ProgressCheck>) -> Option<Walked> {
+        self.call(&format!(r#"replay {{"cluster":{cluster},"steps":{},"check":{}}}"#, json(steps), json(&check)))
     }
 
     fn first_difference(&mut self, cluster: usize, steps: &[WalkStep], frames: &[WalkFrame]) -> Option<usize> {
@@ -257,7 +281,7 @@ impl Walker for ScriptWalker {
             bytes <= COMPARED_BYTES_MAX
         }));
         let count = frames.len().min(steps.len());
-        let (steps, frames) = (steps_json(&steps[..count]), joined(ARRAY, frames.into_iter()));
+        let (steps, frames) = (json(&steps[..count]), joined(ARRAY, frames.into_iter()));
         let equal = self.call(&format!(r#"compare {{"cluster":{cluster},"steps":{steps},"frames":{frames}}}"#))?;
         usize::try_from(equal.moves).ok().filter(|index| *index < count && !equal.is_exhausted)
     }
@@ -274,6 +298,17 @@ impl Walker for ScriptWalker {
             self.trusted = None;
             self.leave_engine("keep differing from the simulator");
         }
+    }
+
+    fn report_exception(&mut self, exception: &str, place: &str) {
+        if self.trusted.is_none() {
+            return self.report_difference(place);
+        }
+        self.leave_engine(&plain(&format!("throw an exception in Node.js that the sandbox does not ({exception})")));
+    }
+
+    fn is_trusted(&self) -> bool {
+        self.trusted.is_some()
     }
 
     fn has_given_up(&self) -> bool {

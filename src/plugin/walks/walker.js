@@ -1,8 +1,9 @@
 // Extends the prelude to take random walks with the states in place. See mod.rs.
 //
-//   begin {clusters, isCopying}                 comes first
-//   walk {cluster, seed, moves, wantsSteps}     takes walks for about that many moves, or up to a violation
-//   replay {cluster, steps}                     takes those steps
+//   begin {clusters, isCopying, checkMovesMax}  comes first
+//   walk {cluster, seed, moves, wantsSteps,     takes walks for about that many moves, or up to a violation. Some are
+//         lacks}                                checked for those lacks of progress, and a suspect ends the call too
+//   replay {cluster, steps, check}              takes those steps, and then makes the progress check, if there is one
 //   compare {cluster, steps, frames}            the same, and counts as moves the steps that are as in the simulator
 //   rescue                                      after a call has been stopped: the steps up to there
 //
@@ -13,6 +14,7 @@
 
 import { WalkContext } from './context.js';
 import { Corpus } from './corpus.js';
+import { ProgressChecks } from './progress.js';
 import { Rng } from './rng.js';
 import { portableSteps, replaySteps } from './steps.js';
 import { walkInMajorities } from './strategies/majority.js';
@@ -31,6 +33,7 @@ import { WalkEnd, World } from './world.js';
  */
 /** @typedef {import('./world.js').Node} Node */
 /** @typedef {import('./steps.js').PortableStep} PortableStep */
+/** @typedef {import('./progress.js').Check} Check */
 
 /** Each is repeated by its weight. @type {((walk: Walk) => void)[]} */
 const STRATEGIES = [walkInRounds, walkInRounds, walkInRounds, walkInMajorities];
@@ -39,18 +42,31 @@ const STRATEGIES = [walkInRounds, walkInRounds, walkInRounds, walkInMajorities];
 const FINE_PERCENT = 35;
 const CONTINUED_PERCENT = 85;
 const CLOSELY_CHECKED_PERCENT = 15;
+/** The share of a cluster's moves that goes to walks with a progress check. Most stalls are shallow, so it falls. */
+const EARLY_PROGRESS_PERCENT = 40;
+const EARLY_PROGRESS_MOVES = 200_000;
+const LATE_PROGRESS_PERCENT = 15;
+/** The shares of those checks that are about the first kind of request, and that lose the messages in flight. */
+const FIRST_ASK_PERCENT = 50;
+const LOST_REST_PERCENT = 75;
+/** A cluster with more requests than this takes long to serve them all. */
+const CHECKED_REQUESTS_MAX = 10;
+/** A replay has the same timers each time. */
+const REPLAY_SEED = 1;
 /** Beyond this, the largest corpus starts again. A guest has 64 MiB. */
 const CORPORA_BYTES_MAX = 24 << 20;
 /** Is kept free for the answer after the plug-in has used up the memory. */
 const RESERVE_BYTES = 1 << 20;
 const PLUGIN_RUNS = 'plugin_runs';
 
-/** One walk, as its strategy sees it. The world has been started, or put back to where an earlier walk was. */
+/**
+ * One walk, as its strategy sees it. The world has been started, or put back to where an earlier walk was. A walk with
+ * a progress check has no corpus, because it may only have the workload's requests, and needs the times of its timers.
+ */
 export class Walk {
-  /** @param {Corpus} corpus @param {Rng} rng */
-  constructor(corpus, rng) {
-    const { world } = corpus;
-    const earlier = rng.chance(CONTINUED_PERCENT) ? corpus.draw(rng) : undefined;
+  /** @param {World} world @param {Corpus | undefined} corpus @param {Rng} rng */
+  constructor(world, corpus, rng) {
+    const earlier = corpus && rng.chance(CONTINUED_PERCENT) ? corpus.draw(rng) : undefined;
     world.checksEachStep = false;
     if (earlier) earlier.snapshot.restore(world);
     else world.start();
@@ -59,6 +75,8 @@ export class Walk {
     this.world = world;
     this.rng = rng;
     this.isFresh = !earlier;
+    /** Later steps repair most of what would stop a cluster, so most walks with a progress check are short. */
+    this.isShort = corpus ? !this.isFresh : rng.chance(75);
     /** The node of the last milestone. */
     this.node = earlier?.node ?? rng.pick(world.nodes);
     /** One form of request may undo what the others have built up, so some walks leave one out. */
@@ -67,7 +85,8 @@ export class Walk {
 
   /** Sends a node any request. @param {Node} node */
   request(node) {
-    const { requests } = node;
+    const requests = this.corpus ? node.requests : node.workload;
+    if (!this.corpus && this.world.freshValues >= CHECKED_REQUESTS_MAX) return false;
     const first = requests.length > 0 ? this.rng.below(requests.length) : 0;
     for (let offset = 0; offset < requests.length; offset++) {
       const form = (first + offset) % requests.length;
@@ -93,7 +112,7 @@ export class Walk {
   /** Checks the invariants, and lets later walks go on from here. @param {Node} node - where most has happened */
   milestone(node) {
     this.world.check();
-    this.corpus.offer(node);
+    this.corpus?.offer(node);
   }
 }
 
@@ -104,38 +123,65 @@ function isSameJson(one, other) {
   return keys.length === Object.keys(other).length && keys.every((key) => isSameJson(one[key], other[key]));
 }
 
+/** QuickJS throws null if it has no memory for an error, and V8 has a RangeError for what has grown too large. @param {unknown} error */
+function isExhaustion(error) {
+  return error === null || error instanceof RangeError || (error instanceof Error && error.message === 'out of memory');
+}
+
+/** @param {unknown} error */
+function describeError(error) {
+  return error instanceof Error ? String(error).slice(0, 1000).toWellFormed() : 'a value that is no Error';
+}
+
 class Walker {
   /** The two of each cluster. @type {Corpus[][]} */
   corpora = [];
+  /** Those of each cluster that has to make progress. @type {(ProgressChecks | undefined)[]} */
+  checks = [];
   /** That of the present call. @type {World | undefined} */
   world;
   /** @type {ArrayBuffer | undefined} */
   reserve = new ArrayBuffer(RESERVE_BYTES);
 
-  /** @param {any} plugin @param {Prelude} prelude @param {{clusters: import('./world.js').Cluster[], isCopying: boolean}} options */
-  constructor(plugin, prelude, { clusters, isCopying }) {
+  /**
+   * @param {any} plugin
+   * @param {Prelude} prelude
+   * @param {{clusters: import('./world.js').Cluster[], isCopying: boolean, checkMovesMax: number}} options
+   */
+  constructor(plugin, prelude, { clusters, isCopying, checkMovesMax }) {
     for (const cluster of clusters) {
       prelude.deepFreeze(cluster.ctx);
       const world = new World(plugin, prelude, cluster);
       world.isCopying = isCopying;
       this.corpora.push([new Corpus(world, false), new Corpus(world, true)]);
+      this.checks.push(cluster.progress ? new ProgressChecks(world, cluster.progress, checkMovesMax) : undefined);
     }
   }
 
-  /** @param {{cluster: number, seed: number[], moves: number, wantsSteps: boolean}} request */
-  walk({ cluster, seed, moves, wantsSteps }) {
+  /** @param {{cluster: number, seed: number[], moves: number, wantsSteps: boolean, lacks: Check['lacks']}} request */
+  walk({ cluster, seed, moves, wantsSteps, lacks }) {
     const [coarse, fine] = this.corpora[cluster];
     const { world } = coarse;
+    const checks = lacks.length > 0 ? this.checks[cluster] : undefined;
     const rng = new Rng(...seed);
     const before = world.moves;
     let outcome = {};
     this.makeRoom();
-    while (world.moves < before + moves && !('property' in outcome)) {
+    while (world.moves < before + moves && !('steps' in outcome)) {
+      const began = world.moves;
       // Starting is work too, and a call has to end even if no step is possible.
       world.moves++;
-      outcome = this.attempt(world, () => {
-        rng.pick(STRATEGIES)(new Walk(rng.chance(FINE_PERCENT) ? fine : coarse, rng));
-      });
+      const percent = checks && checks.moves < EARLY_PROGRESS_MOVES ? EARLY_PROGRESS_PERCENT : LATE_PROGRESS_PERCENT;
+      if (checks && 100 * checks.moves < percent * world.moves) {
+        const ask = rng.chance(FIRST_ASK_PERCENT) ? 0 : rng.below(Math.max(checks.progress.asks.length, 1));
+        const check = { lacks, ask, losesRest: world.mayDrop && rng.chance(LOST_REST_PERCENT) };
+        const play = () => rng.pick(STRATEGIES)(new Walk(world, undefined, rng));
+        outcome = this.attemptWith(checks, check, rng.state, play);
+        checks.moves += world.moves - began;
+      } else {
+        const corpus = rng.chance(FINE_PERCENT) ? fine : coarse;
+        outcome = this.attempt(world, () => rng.pick(STRATEGIES)(new Walk(world, corpus, rng)));
+      }
     }
     const lost = world.cluster.isOrdered && !world.mayDrop ? [] : ['drop', 'cut', 'partition'];
     return {
@@ -147,11 +193,15 @@ class Walker {
     };
   }
 
-  /** @param {{cluster: number, steps: PortableStep[]}} request */
-  replay({ cluster, steps }) {
+  /** @param {{cluster: number, steps: PortableStep[], check: Check | null}} request */
+  replay({ cluster, steps, check }) {
     const { world } = this.corpora[cluster][0];
-    world.checksEachStep = true;
-    return this.attempt(world, () => replaySteps(world, steps));
+    const checks = this.checks[cluster];
+    const play = () => {
+      world.checksEachStep = !check;
+      replaySteps(world, steps);
+    };
+    return checks && check ? this.attemptWith(checks, check, REPLAY_SEED, play) : this.attempt(world, play);
   }
 
   /** @param {{cluster: number, steps: PortableStep[], frames: {state: unknown, history: unknown, sent: number}[]}} request */
@@ -179,6 +229,7 @@ class Walker {
     this.reserve = undefined;
     this.corpora = [];
     for (const node of world?.nodes ?? []) node.state = undefined;
+    if (world?.isPastWalk) return { isExhausted: true, isPastWalk: true, steps: [] };
     return { property: PLUGIN_RUNS, isExhausted: true, steps: world ? portableSteps(world) : [] };
   }
 
@@ -190,11 +241,31 @@ class Walker {
       world.checkAtEnd();
       return {};
     } catch (error) {
-      // QuickJS throws null if it has no memory for an error, and V8 has a RangeError for what has grown too large.
-      const isOutOfMemory = error === null || (error instanceof Error && error.message === 'out of memory');
-      if (isOutOfMemory || error instanceof RangeError) return this.rescue();
-      const property = error instanceof WalkEnd ? error.property : PLUGIN_RUNS;
-      return property ? { property, steps: portableSteps(world) } : {};
+      if (isExhaustion(error)) return this.rescue();
+      if (error instanceof WalkEnd) return error.property ? { property: error.property, steps: portableSteps(world) } : {};
+      return { property: PLUGIN_RUNS, exception: describeError(error), steps: portableSteps(world) };
+    }
+  }
+
+  /**
+   * The same with a progress check at the end. It also returns the steps of a suspect.
+   * @param {ProgressChecks} checks @param {Check} check @param {number} seed @param {() => void} play
+   */
+  attemptWith(checks, check, seed, play) {
+    const { world } = checks;
+    const suspect = (/** @type {Check['lacks'][number] | undefined} */ lack) =>
+      lack ? { suspect: { ...check, lacks: [lack] }, steps: portableSteps(world) } : {};
+    this.world = world;
+    try {
+      checks.prepare(check, seed);
+      const outcome = this.attempt(world, play);
+      return 'steps' in outcome ? outcome : suspect(checks.lack(check));
+    } catch (error) {
+      // Only a timed run can show an exception that needs time to pass.
+      return isExhaustion(error) ? this.rescue() : suspect(check.lacks.at(-1));
+    } finally {
+      world.schedule = undefined;
+      world.isPastWalk = false;
     }
   }
 

@@ -22,6 +22,7 @@ import { WalkContext } from './context.js';
  * @property {boolean} isOrdered
  * @property {number} lostDisksMax
  * @property {number} nowMs
+ * @property {import('./progress.js').Progress | null} progress
  */
 
 /**
@@ -38,6 +39,7 @@ import { WalkContext } from './context.js';
  * @property {Record<string, unknown>} disk  an object is kept as an array with its JSON
  * @property {string[]} timers  those that may fire now
  * @property {number[][]} requests  the indices of those that it takes, by their forms
+ * @property {number[][]} workload  the same for only the workload's requests
  * @property {number} owed  the requests that it has not answered
  * @property {string[]} faults  the words of those that can happen to it
  * @property {boolean} mayForce
@@ -92,6 +94,10 @@ export class World {
   /** The requests whose outcome is not known. */
   undecided = 0;
   lostDisks = 0;
+  /** @type {import('./schedule.js').Schedule | undefined} */
+  schedule;
+  /** Whether time passes, for a progress check. Those steps are neither recorded nor checked. */
+  isPastWalk = false;
 
   /** What the present step has told its own node, and has answered. @type {{kind: string, json: string}[]} */
   told = [];
@@ -131,6 +137,8 @@ export class World {
     this.invariants = cluster.invariants.map((id) => ({ id, check: properties().get(id).check }));
     const { initial, apply } = plugin.linearizable ?? {};
     this.model = cluster.model && { ...cluster.model, initial, apply: apply?.bind(plugin.linearizable) };
+    const byForm = (/** @type {number[]} */ requests) =>
+      this.forms.map((_, form) => requests.filter((it) => cluster.requests[it].event?.form === form));
     /** @type {Node[]} */
     this.nodes = cluster.nodes.map(({ faults, requests }, index) => ({
       name: cluster.ctx.nodes[index],
@@ -144,7 +152,8 @@ export class World {
       observed: '',
       disk: {},
       timers: [],
-      requests: this.forms.map((_, form) => requests.filter((it) => cluster.requests[it].event?.form === form)),
+      requests: byForm(requests),
+      workload: byForm(requests.filter((request) => cluster.progress?.requests.includes(request))),
       owed: 0,
       faults,
       mayForce: faults.includes('force'),
@@ -194,14 +203,10 @@ export class World {
 
   /** @param {Node} node @param {string} id */
   fire(node, id) {
-    const index = node.timers.indexOf(id);
-    if (index < 0) return false;
+    if (!node.timers.includes(id)) return false;
     this.begin('fire', node, id);
     this.tried['force'] = true;
-    node.timers.splice(index, 1);
-    const { run, key } = this.timerOf(id);
-    run.call(this.plugin.timers, node.ctx, node.state, key);
-    this.finish(node, this.isCopying);
+    this.runTimer(node, id);
     return true;
   }
 
@@ -209,7 +214,7 @@ export class World {
   request(node, index, value = this.freshValues + 1) {
     const { plugin } = this;
     const isFull = this.clients?.isFull() || (plugin.observe && this.undecided >= UNDECIDED_MAX);
-    if (node.state === undefined || isFull) return false;
+    if (node.state === undefined || (isFull && !this.isPastWalk)) return false;
     const request = this.requestWith(index, value);
     const { event } = request;
     this.begin('request', node, { index, value });
@@ -218,6 +223,7 @@ export class World {
     node.owed++;
     node.observed = '';
     this.clients?.invoke(node.index, request);
+    this.schedule?.invoke(node, event.request, event.form);
     plugin.observe?.(this.history, { type: 'request', node: node.name, request: event.request });
     this.forms[event.form].call(plugin.requests, node.ctx, node.state, { ...event.args }, event.request);
     this.finish(node, this.isCopying);
@@ -262,6 +268,7 @@ export class World {
     const { checksEachStep } = this;
     const hasClock = this.plugin.timing?.clock;
     this.checksEachStep = false;
+    this.isPastWalk = false;
     this.messages = [];
     this.fates = [];
     this.steps = [];
@@ -289,6 +296,14 @@ export class World {
   check() {
     if (this.isChecked || this.invariants.length === 0) return;
     this.isChecked = true;
+    const { states, cluster } = this.propertyArguments();
+    for (let index = 0; index < this.invariants.length; index++) {
+      const { id, check } = this.invariants[index];
+      if (check(states.slice(), cluster) !== true) throw new WalkEnd(id);
+    }
+  }
+
+  propertyArguments() {
     const states = [];
     const running = [];
     for (let index = 0; index < this.nodes.length; index++) {
@@ -300,13 +315,10 @@ export class World {
     const { nodes, parts, rules, params } = this.cluster.ctx;
     const majority = (nodes.length >> 1) + 1;
     const cluster = { parts, nodes, rules, params, majority, running, groups: [], reaches: {}, history: this.history };
-    for (let index = 0; index < this.invariants.length; index++) {
-      const { id, check } = this.invariants[index];
-      if (check(states.slice(), cluster) !== true) throw new WalkEnd(id);
-    }
+    return { states, cluster };
   }
 
-  /** The same for linearizability too. That needs only one check, because no later answer can make up for a wrong one. */
+  /** Like `check`, with linearizability. That needs only one check, because no later answer can make up for a wrong one. */
   checkAtEnd() {
     this.check();
     if (this.clients && !this.clients.isLinearizable()) throw new WalkEnd(this.clients.model.id);
@@ -321,6 +333,40 @@ export class World {
       node.watched = this.isCopying ? JSON.parse(this.stringify(watched)) : watched;
     }
     return node.watched;
+  }
+
+  // ---- for a progress check ----
+
+  /** @param {boolean} losesRest - whether the messages in flight are lost */
+  endWalk(losesRest) {
+    this.isPastWalk = true;
+    this.checksEachStep = false;
+    this.clients = undefined;
+    if (losesRest) this.fates = this.fates.map((fate) => (fate === IN_FLIGHT ? LOST : fate));
+  }
+
+  /** @param {Message} message */
+  deliverOnce(message) {
+    if (this.fates[message.index] === IN_FLIGHT) this.deliver(message, false);
+  }
+
+  /** Fires a timer that is due, even one that a walk must not fire early. @param {Node} node @param {string} id */
+  expire(node, id) {
+    this.begin('fire', node, id);
+    this.runTimer(node, id);
+  }
+
+  /** @param {number} ms - since the walk's end */
+  setClocks(ms) {
+    if (this.plugin.timing?.clock) for (const node of this.nodes) node.ctx.now = this.cluster.nowMs + ms;
+  }
+
+  /** Whether these liveness properties hold, in a cluster without faults. @param {string[]} ids */
+  areTrue(ids) {
+    const { states, cluster } = this.propertyArguments();
+    const { running } = cluster;
+    const healed = { ...cluster, groups: [running], reaches: Object.fromEntries(running.map((it) => [it, running])) };
+    return ids.every((id) => this.prelude.properties().get(id).check(states.slice(), healed) === true);
   }
 
   // ---- for the context ----
@@ -363,6 +409,14 @@ export class World {
     return known[value];
   }
 
+  /** @param {Node} node @param {string} id */
+  runTimer(node, id) {
+    node.ctx.cancelTimer(id);
+    const { run, key } = this.timerOf(id);
+    run.call(this.plugin.timers, node.ctx, node.state, key);
+    this.finish(node, this.isCopying);
+  }
+
   /** @param {Message} message @param {boolean} isLost */
   clearLink(message, isLost) {
     for (let index = this.fates.indexOf(IN_FLIGHT); index < message.index; index++) {
@@ -375,14 +429,14 @@ export class World {
 
   /** @param {Step['kind']} kind @param {Node} node @param {unknown} what */
   begin(kind, node, what) {
-    if (this.fates.length > MESSAGES_MAX) {
+    if (this.fates.length > MESSAGES_MAX && !this.isPastWalk) {
       this.checkAtEnd();
       throw new WalkEnd();
     }
     this.moves++;
     this.hops = 1;
     this.serial = this.nodes.length + this.steps.length;
-    this.steps.push({ kind, node, what });
+    if (!this.isPastWalk) this.steps.push({ kind, node, what });
   }
 
   /** @param {Node} node */
@@ -406,6 +460,7 @@ export class World {
     node.version = ++this.versions;
     node.timers = [];
     this.clients?.stop(node.index);
+    this.schedule?.stop(node);
     this.plugin.observe?.(this.history, { type: 'stop', node: node.name });
     this.isChecked = false;
     if (this.checksEachStep) this.check();
@@ -450,6 +505,7 @@ export class World {
       if (status !== 'unknown') this.undecided--;
       if (status !== 'failed') this.answers++;
       this.clients?.end(node.index, request, status, text);
+      this.schedule?.answer(node, request, status);
       this.plugin.observe?.(this.history, { type: 'reply', node: node.name, request, status, text });
     }
   }

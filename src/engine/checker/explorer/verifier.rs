@@ -46,6 +46,7 @@ const OUTAGE_FACTOR: u64 = 3;
 const CONTROL_RUNS: u32 = 30;
 const CONTROL_NOISE: u32 = 1;
 
+#[derive(Clone)]
 pub struct Found {
     pub counterexample: Counterexample,
     pub start: StartState,

@@ -6,12 +6,14 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use consensus_lab_api::walker::{FRESH_VALUE, WalkCluster, WalkEvent, WalkNode, WalkStep, Walked, Walker};
+use consensus_lab_api::walker::{FRESH_VALUE, Lack, WalkCluster, WalkEvent, WalkNode, WalkStep, Walked};
 
 use super::super::requests::FRESH;
 use super::super::start_point::StartPoint;
+use super::super::strategy::Setup;
+use super::progress::{self, Suspect};
 use super::replay::Replay;
-use super::{Differs, Engine, Proposal, Start};
+use super::{Differs, Engine, Proposal, SharedWalker, Start};
 use crate::check::{fails, shrink};
 use crate::erased::Erased;
 use crate::model::{Model, Presentation};
@@ -25,31 +27,38 @@ const SHRINK_TRIES_MAX: usize = 1_000;
 /// A set of nodes is a bit mask in the walker.
 const NODES_MAX: usize = 30;
 
-struct InPlace {
+/// A cluster, as the walker and the simulator know it.
+pub(super) struct Site {
     /// All start states share it.
-    walker: Rc<RefCell<Box<dyn Walker>>>,
-    number: usize,
-    cluster: WalkCluster,
-    point: Rc<StartPoint>,
+    pub walker: SharedWalker,
+    pub number: usize,
+    pub cluster: WalkCluster,
+    pub point: Rc<StartPoint>,
+}
+
+struct InPlace {
+    site: Rc<Site>,
     seed: u64,
     slices: u64,
     moves: u64,
     kinds: u64,
     tried: FaultSet,
+    suspect: Option<Suspect>,
 }
 
-pub(super) fn begin(starts: &[Start]) -> Vec<Option<Box<dyn Engine>>> {
-    let scenario = &starts[0].point.scenario;
-    let plugin = scenario.info().ok().and_then(|info| info.loaded.as_ref());
-    let walker = plugin.filter(|_| scenario.module.transport == Transport::Direct).and_then(|plugin| plugin.walker());
-    let walker = walker.map(|walker| Rc::new(RefCell::new(walker)));
+pub(super) fn begin(setup: &Setup<'_>, starts: &[Start]) -> Vec<Option<Box<dyn Engine>>> {
+    let walker = setup.walker.get_or_init(|| {
+        let plugin =
+            setup.info.loaded.as_ref().filter(|_| setup.first().scenario.module.transport == Transport::Direct);
+        Some(Rc::new(RefCell::new(plugin?.walker()?)))
+    });
     let begin = |start: &Start| -> Option<Box<dyn Engine>> {
         let walker = Rc::clone(walker.as_ref()?);
-        let cluster = cluster_of(start)?;
+        let mut cluster = cluster_of(start)?;
+        progress::declare(&mut cluster, setup, start);
         let number = walker.borrow_mut().add_cluster(&cluster);
-        let point = Rc::clone(&start.point);
-        let tried = FaultSet::NONE;
-        Some(Box::new(InPlace { walker, number, cluster, point, seed: 1, slices: 0, moves: 0, kinds: 0, tried }))
+        let site = Rc::new(Site { walker, number, cluster, point: Rc::clone(&start.point) });
+        Some(Box::new(InPlace { site, seed: 1, slices: 0, moves: 0, kinds: 0, tried: FaultSet::NONE, suspect: None }))
     };
     starts.iter().map(begin).collect()
 }
@@ -87,37 +96,49 @@ fn cluster_of(Start { point, config, is_ordered, .. }: &Start) -> Option<WalkClu
         requests,
         properties,
         now_ms: point.at_once_ms(),
+        progress: None,
     })
 }
 
 impl Engine for InPlace {
-    fn advance(&mut self) -> Result<Option<Proposal>, Differs> {
+    fn advance(&mut self, lacks: &[Lack]) -> Result<Option<Proposal>, Differs> {
+        let site = &*self.site;
         self.slices += 1;
         // The first slice, the 8th, the 64th and so on.
         let is_compared = self.slices.is_power_of_two() && self.slices.trailing_zeros().is_multiple_of(3);
-        let seed = fingerprint_of(&(self.seed, self.number as u64, self.slices));
-        let Some(walked) = self.walker.borrow_mut().walk(self.number, seed, is_compared) else { return Ok(None) };
+        let seed = fingerprint_of(&(self.seed, site.number as u64, self.slices));
+        let Some(walked) = site.walker.borrow_mut().walk(site.number, seed, is_compared, lacks) else {
+            return Ok(None);
+        };
         self.moves += walked.moves.max(1);
         self.kinds = walked.kinds.max(self.kinds);
         self.tried.add(FaultSet::of(&Vec::from_iter(walked.faults.iter().filter_map(|word| FaultKind::find(word)))));
-        if walked.steps.is_empty() {
+        if let Some(check) = walked.suspect {
+            self.suspect = Some(Suspect::new(Rc::clone(&self.site), walked.steps, check));
+            return Ok(None);
+        }
+        if walked.steps.is_empty() && walked.exception.is_none() {
             return Ok(None);
         }
         let property = walked.property.as_deref().filter(|_| !walked.is_exhausted);
-        if let Some(proposal) = property.and_then(|property| self.shrunk(&walked.steps, property)) {
+        if let Some(proposal) = property.and_then(|property| site.shrunk(&walked.steps, property)) {
             return Ok(Some(proposal));
         }
-        let replay = Replay::of(&self.point, &self.cluster, &walked.steps);
+        let replay = Replay::of(&site.point, &site.cluster, &walked.steps);
         if replay.violated.is_none() && !walked.is_exhausted {
-            self.compare(&walked, &replay);
+            site.compare(&walked, &replay);
         }
         // Most walks are not checked after each step, so the simulator may have seen a brief violation.
         let overlooked = replay.violated.filter(|_| walked.property.is_none());
-        Ok(overlooked.and_then(|property| self.shrunk(&walked.steps, property)).or_else(|| replay.into_proposal()))
+        Ok(overlooked.and_then(|property| site.shrunk(&walked.steps, property)).or_else(|| replay.into_proposal()))
+    }
+
+    fn take_suspect(&mut self) -> Option<Suspect> {
+        self.suspect.take()
     }
 
     fn has_work(&self) -> bool {
-        !self.walker.borrow().has_given_up()
+        !self.site.walker.borrow().has_given_up()
     }
 
     fn is_in_place(&self) -> bool {
@@ -141,13 +162,13 @@ impl Engine for InPlace {
     }
 }
 
-impl InPlace {
+impl Site {
     /// Fewer steps that violate this property in the walker, if they also violate one in the simulator.
     fn shrunk(&self, steps: &[WalkStep], property: &str) -> Option<Proposal> {
         let mut walker = self.walker.borrow_mut();
         let mut is_stuck = false;
         let mut failing = |steps: &[WalkStep]| {
-            let replayed = if is_stuck { None } else { walker.replay(self.number, steps) };
+            let replayed = if is_stuck { None } else { walker.replay(self.number, steps, None) };
             is_stuck = replayed.as_ref().is_none_or(|it| it.is_exhausted);
             replayed.filter(|it| it.property.as_deref() == Some(property) && !is_stuck).map(|it| it.steps)
         };
@@ -162,19 +183,23 @@ impl InPlace {
     fn compare(&self, walked: &Walked, replay: &Replay<'_>) {
         let mut walker = self.walker.borrow_mut();
         let taken = replay.frames.len();
-        let place =
-            match (walker.first_difference(self.number, &walked.steps[..taken], &replay.frames), &walked.property) {
-                (Some(index), _) => format!("at its step {}, “{}”", index + 1, replay.words(index)),
-                (None, _) if taken < walked.steps.len() => format!("at its step {}, which is impossible", taken + 1),
-                (None, Some(property)) => format!("about {property}, which holds in the simulator"),
-                (None, None) => return,
-            };
-        walker.report_difference(&place);
+        let difference = walker.first_difference(self.number, &walked.steps[..taken], &replay.frames);
+        let place = match (difference, &walked.property) {
+            (Some(index), _) => format!("at its step {}, “{}”", index + 1, replay.words(index)),
+            (None, _) if taken < walked.steps.len() => format!("at its step {}, which is impossible", taken + 1),
+            (None, Some(property)) => format!("about {property}, which holds in the simulator"),
+            (None, None) => return,
+        };
+        let are_equal_before = taken == walked.steps.len() && difference.is_none_or(|index| index + 1 == taken);
+        match &walked.exception {
+            Some(exception) if are_equal_before => walker.report_exception(exception, &place),
+            _ => walker.report_difference(&place),
+        }
     }
 }
 
 /// The steps with the values 1, 2, 3 … in their requests.
-fn renumbered(steps: &[WalkStep]) -> Vec<WalkStep> {
+pub(super) fn renumbered(steps: &[WalkStep]) -> Vec<WalkStep> {
     let mut steps = steps.to_vec();
     let mut count = 0;
     for step in &mut steps {

@@ -3,13 +3,17 @@
 //!
 //! A start state gets each of the [`ENGINES`] that can begin there, and the first one that has work takes its turns.
 //! Start states take turns by the work that they have had. An engine only proposes steps, which count once they fail in
-//! the simulator.
+//! the simulator. A walk in place may also end with a check of progress, and become a [`Suspect`].
 
 mod in_place;
+mod progress;
 mod replay;
 mod simulated;
 
+use std::cell::RefCell;
 use std::rc::Rc;
+
+use consensus_lab_api::walker::{Lack, Walker};
 
 use super::config::SearchConfig;
 use super::explorer::{Cluster, Found};
@@ -26,8 +30,9 @@ use crate::module::Transport;
 use crate::network::SimRng;
 use crate::system_model::FaultSet;
 use crate::timed::runner::Violation;
-use crate::timed::workload::draw_request;
+use crate::timed::workload::{draw_request, split_request};
 use crate::world::Action;
+pub(super) use progress::Suspect;
 
 /// The faster first. Each returns an engine for every start state at which it can begin.
 const ENGINES: [Begin; 2] = [in_place::begin, simulated::begin];
@@ -51,12 +56,21 @@ const DRAWN_REQUESTS: usize = 24;
 /// nothing new.
 const STALE_SLICES: u64 = 300;
 
-type Begin = fn(&[Start]) -> Vec<Option<Box<dyn Engine>>>;
+/// Outside the sandbox the walks find far more for their time than the other strategies, which stay inside it.
+const TRUSTED_FACTOR: u64 = 3;
+
+type Begin = fn(&Setup<'_>, &[Start]) -> Vec<Option<Box<dyn Engine>>>;
+
+pub(super) type SharedWalker = Rc<RefCell<Box<dyn Walker>>>;
 
 /// Where the walks from one start state keep their states.
 trait Engine {
-    /// Walks for a few milliseconds.
-    fn advance(&mut self) -> Result<Option<Proposal>, Differs>;
+    /// Walks for a few milliseconds. It may also look for these lacks of progress.
+    fn advance(&mut self, lacks: &[Lack]) -> Result<Option<Proposal>, Differs>;
+
+    fn take_suspect(&mut self) -> Option<Suspect> {
+        None
+    }
 
     fn has_work(&self) -> bool {
         true
@@ -99,6 +113,8 @@ struct Start {
     config: SearchConfig,
     /// Whether the requests come once each and in their order.
     is_ordered: bool,
+    /// Those of the configuration's requests that were drawn from the workload.
+    drawn: Vec<String>,
 }
 
 struct Entry {
@@ -123,6 +139,8 @@ struct Walks {
     views: u64,
     is_stale: bool,
     moves_max: u64,
+    lacks: Vec<Lack>,
+    suspect: Option<Suspect>,
     record: Record,
 }
 
@@ -154,8 +172,8 @@ impl Walks {
             return None;
         }
         let config = narrow(setup.first(), setup.config, |kind| kind == PropertyKind::Safety)?;
-        let starts = starts(setup.query, setup.starts.clone(), &config)?;
-        let mut engines = ENGINES.map(|begin| begin(&starts).into_iter());
+        let starts = starts(setup, &config)?;
+        let mut engines = ENGINES.map(|begin| begin(setup, &starts).into_iter());
         let entry = |start| {
             let engines = engines.iter_mut().filter_map(|engines| engines.next().flatten()).collect();
             Entry { start, engines, share: OTHER_SHARE, work_us: 0 }
@@ -179,11 +197,21 @@ impl Walks {
         let weight = match setup.kind() {
             ProtocolKind::Timed => 3,
             ProtocolKind::Opaque => 4,
-            ProtocolKind::WithInvariants if is_in_place => 24,
+            ProtocolKind::WithInvariants | ProtocolKind::WithLiveness if is_in_place => 24,
             _ => 12,
         };
-        let moves_max = setup.query.moves.unwrap_or(default_max);
-        Some(Self { entries, weight, slices: 0, views: 0, is_stale: false, moves_max, record: Record::default() })
+        let is_trusted = setup.walker.get().is_some_and(|it| it.as_ref().is_some_and(|it| it.borrow().is_trusted()));
+        Some(Self {
+            entries,
+            weight: if is_trusted && setup.kind() != ProtocolKind::Timed { TRUSTED_FACTOR * weight } else { weight },
+            slices: 0,
+            views: 0,
+            is_stale: false,
+            moves_max: setup.query.moves.unwrap_or(default_max),
+            lacks: Vec::new(),
+            suspect: None,
+            record: Record::default(),
+        })
     }
 
     fn engines(&self) -> impl Iterator<Item = &dyn Engine> {
@@ -220,7 +248,8 @@ impl Strategy for Walks {
         let plugin_us = || plugin.map_or(0, |plugin| plugin.work_us());
         let before_us = plugin_us();
         let moves_before = engine.moves();
-        let result = engine.advance();
+        let result = engine.advance(&self.lacks);
+        self.suspect = engine.take_suspect();
         let moves = engine.moves() - moves_before;
         *work_us += plugin_us() - before_us + MOVE_US * moves + 1;
         record.moves += moves;
@@ -252,6 +281,14 @@ impl Strategy for Walks {
         self.entries.iter_mut().flat_map(|entry| &mut entry.engines).for_each(|engine| engine.set_seed(seed));
     }
 
+    fn look_for(&mut self, lacks: &[Lack]) {
+        lacks.clone_into(&mut self.lacks);
+    }
+
+    fn take_suspect(&mut self) -> Option<Suspect> {
+        self.suspect.take()
+    }
+
     fn lift_limit(&mut self, query: &Query) {
         self.moves_max = query.moves.unwrap_or(u64::MAX);
     }
@@ -268,9 +305,10 @@ impl Strategy for Walks {
 }
 
 /// The given start states and, if the query leaves the choice, a fresh cluster of each size. A fresh one comes first.
-fn starts(query: &Query, mut points: Vec<(StartState, Rc<StartPoint>)>, config: &SearchConfig) -> Option<Vec<Start>> {
+fn starts(setup: &Setup<'_>, config: &SearchConfig) -> Option<Vec<Start>> {
+    let Setup { query, info, .. } = *setup;
+    let mut points = setup.starts.clone();
     let first = Rc::clone(&points[0].1);
-    let info = first.scenario.info().ok()?;
     if query.is_start_free() {
         let is_fresh = |state: &StartState| !state.script.contains("\nat ");
         let given = is_fresh(&points[0].0).then(|| first.timeline.world().roster().len());
@@ -294,11 +332,11 @@ fn starts(query: &Query, mut points: Vec<(StartState, Rc<StartPoint>)>, config: 
         let names = point.names();
         let count = if is_ordered || names.is_empty() { 0 } else { DRAWN_REQUESTS };
         let lines = (0..count).filter_map(|_| draw_request(info, &names, FRESH, &mut rng));
-        let drawn = lines.filter_map(|line| Some(line.rsplitn(3, ' ').nth(2)?.to_owned()));
+        let drawn = Vec::from_iter(lines.filter_map(|line| Some(split_request(&line)?.0.to_owned())));
         let mut config = config.clone();
-        config.requests.extend(drawn);
+        config.requests.extend(drawn.iter().cloned());
         config.requests.retain(|request| point.requests(std::slice::from_ref(request)).is_ok());
-        Start { state, point, config, is_ordered }
+        Start { state, point, config, is_ordered, drawn }
     };
     Some(points.into_iter().map(start).collect())
 }

@@ -125,6 +125,17 @@ impl<'a> Replay<'a> {
         words
     }
 
+    /// The actions of all steps, and then the loss of the messages in flight if `loses_rest`. `None` unless there were
+    /// this many steps, and all have held.
+    pub fn into_actions(mut self, steps: usize, loses_rest: bool) -> Option<Vec<Action<Erased>>> {
+        if loses_rest {
+            for envelope in Vec::from_iter(self.run.world().network().envelopes().map(|it| it.id)) {
+                self.take(Action::Drop { envelope });
+            }
+        }
+        (self.frames.len() == steps && self.violated.is_none()).then_some(self.actions)
+    }
+
     pub fn into_proposal(self) -> Option<Proposal> {
         Some(Proposal { property: self.violated?, actions: self.actions })
     }

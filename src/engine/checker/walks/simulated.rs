@@ -1,6 +1,9 @@
 //! Walks through the checker's interned states. They can begin anywhere and run any protocol, but each new step is a call
 //! of the plug-in.
 
+use consensus_lab_api::walker::Lack;
+
+use super::super::strategy::Setup;
 use super::{Differs, Engine, Proposal, Start};
 use crate::check::RandomSearch;
 use crate::erased::Erased;
@@ -8,7 +11,7 @@ use crate::system_model::FaultSet;
 
 const SLICE_MOVES: u64 = 200;
 
-pub(super) fn begin(starts: &[Start]) -> Vec<Option<Box<dyn Engine>>> {
+pub(super) fn begin(_: &Setup<'_>, starts: &[Start]) -> Vec<Option<Box<dyn Engine>>> {
     let begin = |Start { point, config, is_ordered, .. }: &Start| -> Option<Box<dyn Engine>> {
         let (question, list) = point.question(config, *is_ordered).ok()?;
         let mut search = RandomSearch::new(point.timeline.here(), question, 1).ok()?;
@@ -23,7 +26,7 @@ pub(super) fn begin(starts: &[Start]) -> Vec<Option<Box<dyn Engine>>> {
 struct Simulated(RandomSearch<Erased>);
 
 impl Engine for Simulated {
-    fn advance(&mut self) -> Result<Option<Proposal>, Differs> {
+    fn advance(&mut self, _: &[Lack]) -> Result<Option<Proposal>, Differs> {
         let witness = self.0.advance(SLICE_MOVES).map_err(|_| Differs)?;
         Ok(witness.and_then(|witness| Some(Proposal { property: witness.property?, actions: witness.lines })))
     }

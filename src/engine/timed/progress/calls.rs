@@ -1,5 +1,6 @@
 //! Plays a run while it keeps track of the requests that were sent, and of their answers.
 
+use super::plan::Played;
 use crate::erased::Erased;
 use crate::model::Presentation;
 use crate::network::SimRng;
@@ -23,6 +24,8 @@ pub struct Call {
     pub answer: Option<AnswerKind>,
     /// Whether its node has answered in the same step and sent nothing, as even a stuck one can.
     pub is_local: bool,
+    /// Whether its node has crashed since, and so owes no answer.
+    pub is_lost: bool,
 }
 
 impl Call {
@@ -57,11 +60,39 @@ impl Calls<'_> {
         let line = self.runner.lines.len();
         self.runner.take(self.now_ms, text);
         self.runner.lines.get(line)?;
-        self.all.push(Call { node, words, number, line, answer: None, is_local: false });
+        self.all.push(Call { node, words, number, line, answer: None, is_local: false, is_lost: false });
         self.see_answers();
         let call = self.all.last_mut()?;
         call.is_local = !call.is_open() && self.runner.world().network().envelopes_len() == in_flight;
         Some(self.all.len() - 1)
+    }
+
+    /// Plays the lines of an earlier run, as far as they are possible.
+    pub fn replay(&mut self, lines: &[Played]) {
+        for Played { line, number } in lines {
+            if line.at_ms > self.now_ms {
+                self.wait(line.at_ms - self.now_ms);
+            }
+            self.now_ms = line.at_ms;
+            if self.send(&line.words, *number).is_some() {
+                // Some of the earlier requests may have been left out.
+                self.runner.fresh_value = self.runner.fresh_value.max(number + 1);
+                continue;
+            }
+            let count = self.runner.lines.len();
+            self.runner.take(line.at_ms, &line.words);
+            if self.runner.lines.len() > count {
+                self.see_answers();
+            }
+        }
+        self.now_ms = self.now_ms.max(1);
+    }
+
+    /// The first lines of this run.
+    pub fn played(&self, count: usize) -> Vec<Played> {
+        let number = |index| self.all.iter().find(|call| call.line == index).map_or(0, |call| call.number);
+        let lines = self.runner.lines[..count].iter().enumerate();
+        lines.map(|(index, line)| Played { line: line.clone(), number: number(index) }).collect()
     }
 
     pub fn wait(&mut self, ms: u64) {
@@ -88,8 +119,11 @@ impl Calls<'_> {
     /// A node cannot tell equal requests apart, so an answer is for all of them, unless it refuses a new one at once.
     fn see_answers(&mut self) {
         let Some(step) = self.runner.run.step() else { return };
-        let Some(node) = step.node else { return };
         let roster = self.runner.world().roster();
+        if let Action::Crash { node, .. } | Action::Wipe { node } = &step.action {
+            self.all.iter_mut().filter(|call| call.node == roster.name(*node)).for_each(|call| call.is_lost = true);
+        }
+        let Some(node) = step.node else { return };
         for (request, answer) in &step.replies {
             let words = Erased::write_request(request, roster);
             let is_new = matches!(&step.event, Some(Event::Request(asked)) if asked == request);

@@ -74,12 +74,16 @@ pub struct Client<'a> {
     targets: Vec<(&'a str, Vec<usize>)>,
     pub is_shown: bool,
     /// Whether each node has served it in the phase before.
-    is_symmetric: bool,
+    pub is_symmetric: bool,
 }
 
 impl<'a> Client<'a> {
     pub fn new(calls: Calls<'a>, info: &'a ProtocolInfo, plan: &'a Plan, convergence_ms: u64) -> Self {
-        let targets = targets_of(info, plan, &plan.ask.request).into_iter().map(|node| (node, Vec::new())).collect();
+        let mut nodes = targets_of(info, plan, &plan.ask.request);
+        if let Some(only) = plan.resumed.as_ref().and_then(|resumed| resumed.only.as_ref()) {
+            nodes.retain(|node| node == only);
+        }
+        let targets = nodes.into_iter().map(|node| (node, Vec::new())).collect();
         Self {
             calls,
             info,
@@ -100,8 +104,10 @@ impl<'a> Client<'a> {
 
     /// Asks until nothing is lacking, or it gives up. If `is_brief`, that is after one round.
     pub fn serve(&mut self, phase: Phase, is_brief: bool) -> Result<Option<Lack>, Diagnostic> {
-        if phase != Phase::Retry {
-            self.is_symmetric = !self.is_one_shot() && self.targets.iter().all(|(_, tries)| self.has_success(tries));
+        if let Some(resumed) = &self.plan.resumed {
+            self.is_symmetric = resumed.is_symmetric;
+        } else if phase != Phase::Retry {
+            self.is_symmetric = self.is_served_everywhere();
         }
         self.phase = phase;
         self.first_call = self.calls.all.len();
@@ -115,7 +121,7 @@ impl<'a> Client<'a> {
             if round > 0 {
                 self.unblock();
             }
-            if round == 0 || phase != Phase::Lossy {
+            if !self.is_passive() && (round == 0 || phase != Phase::Lossy) {
                 self.ask_round(phase == Phase::Together && round == 0, idle_rounds == ALL_AGAIN_ROUND)?;
             }
             let wait_ms = FIRST_WAIT_MS.saturating_mul(WAIT_FACTOR.saturating_pow(idle_rounds));
@@ -132,6 +138,15 @@ impl<'a> Client<'a> {
             }
         }
         Ok(self.lack())
+    }
+
+    /// Whether each node has served it in this phase, and would do so again.
+    pub fn is_served_everywhere(&self) -> bool {
+        !self.is_one_shot() && self.targets.iter().all(|(_, tries)| self.has_success(tries))
+    }
+
+    pub fn is_passive(&self) -> bool {
+        self.plan.resumed.as_ref().is_some_and(|resumed| resumed.is_passive)
     }
 
     /// Grows when one more node has served it, or a request that was queued before has succeeded.
@@ -151,6 +166,12 @@ impl<'a> Client<'a> {
     }
 
     fn lack(&self) -> Option<Lack> {
+        if self.is_passive() {
+            let is_asked = |call: &Call| self.targets.iter().any(|(node, _)| *node == call.node);
+            let is_owed =
+                |call: &Call| call.is_open() && !call.is_lost && call.verb() == self.plan.ask.verb() && is_asked(call);
+            return self.calls.all.iter().position(is_owed).map(Lack::Answer);
+        }
         if self.phase == Phase::Lossy {
             return self.targets.iter().find_map(|(_, tries)| self.owed(tries)).map(Lack::Answer);
         }

@@ -3,29 +3,32 @@
 //! Invariants hold in a cluster that has stopped, so this needs no declaration. The first runs have no fault, one for
 //! each kind of request. Each later run has a few faults, heals them all, and asks again. A stall is a violation if the
 //! protocol's proof promises the request, and otherwise only a warning, because a protocol may block by design.
+//!
+//! The checker's fast walks reach far more orders of events. The test also judges the walks that seem to end in a stall.
 
 mod calls;
 mod client;
 mod plan;
 mod play;
+mod shrink;
+mod walked;
 
 use serde::Serialize;
 
 use super::control::{Failure, PROOF};
 use super::schedule::head;
-use crate::check::shrink;
+use crate::collections::SortedMap;
 use crate::info::ProtocolInfo;
 use crate::module::Module;
 use crate::registry::Registry;
-use crate::scenario::{Diagnostic, Scenario, read_with, saved_failure::as_test};
+use crate::scenario::{Scenario, read_with, saved_failure::as_test};
 use crate::view::count_of;
-use plan::{Ask, Plan};
-use play::{Ending, Stall, play};
+use client::Phase;
+use plan::{Ask, Plan, Resumed};
+use play::{Ending, Habit, Stall, play};
+pub use walked::{ClientRequests, WalkedRun};
 
-/// Each shorter plan that stalls is played to its deadline.
-const SHRINK_TRIES_MAX: usize = 10;
-
-/// A stall that breaks no promise.
+/// A run that looks wrong and breaks no promise: a stall, or a failure that needs a repeated value.
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "typescript", derive(ts_rs::TS))]
@@ -43,6 +46,8 @@ pub struct ProgressTest {
     /// Any scenario of the protocol.
     like: Scenario,
     asks: Vec<Ask>,
+    /// By the index of the ask and the number of nodes, once a walk has needed it.
+    habits: SortedMap<(usize, usize), Habit>,
     /// The runs that were served, without faults and with them.
     calm_passes: u64,
     healed_passes: u64,
@@ -66,6 +71,7 @@ impl ProgressTest {
         (!asks.is_empty()).then_some(Self {
             like,
             asks,
+            habits: SortedMap::new(),
             calm_passes: 0,
             healed_passes: 0,
             undecided: 0,
@@ -102,57 +108,86 @@ impl ProgressTest {
         if !self.has_work(number) || is_known {
             return None;
         }
-        let plugin = self.info().loaded.clone()?;
-        let was_sampling = plugin.set_sampling(true);
         let has_faults = is_lossy || !plan.moves.is_empty();
-        // The other strategies report a workload or a proof that is invalid.
-        let ending = self.play_and_shrink(plan).unwrap_or(Ending::Undecided);
-        plugin.set_sampling(was_sampling);
+        let ending = self.play_and_shrink(plan);
         match ending {
             Ending::Served if has_faults => self.healed_passes += 1,
             Ending::Served => self.calm_passes += 1,
             Ending::Undecided => self.undecided += 1,
-            Ending::Violated(failure) => return Some(failure),
-            Ending::Stalled(Stall { is_promised: true, mut violation, schedule, advice, .. }) => {
-                violation.message = format!("{} {advice}", violation.message).trim_end().to_owned();
-                return Some(Failure { property: PROOF, violation, schedule });
-            }
-            Ending::Stalled(Stall { violation, schedule, advice, .. }) => {
-                let script = as_test(&schedule.to_string(), "progress");
-                let first = if is_lossy { &mut self.lost_request } else { &mut self.warning };
-                first.get_or_insert(StallWarning { summary: violation.message, advice, script });
-            }
+            Ending::Violated(_) | Ending::Stalled(_) => {}
         }
+        self.record(ending)
+    }
+
+    /// Returns a failure, and keeps a warning.
+    fn record(&mut self, ending: Ending) -> Option<Failure> {
+        let stall = match ending {
+            Ending::Served | Ending::Undecided => return None,
+            Ending::Violated(failure) => return Some(failure),
+            Ending::Stalled(stall) => stall,
+        };
+        let Stall { is_promised, mut violation, schedule, advice, phase, .. } = *stall;
+        if is_promised {
+            violation.message = format!("{} {advice}", violation.message).trim_end().to_owned();
+            return Some(Failure { property: PROOF, violation, schedule });
+        }
+        let script = as_test(&schedule.to_string(), "progress");
+        let first = if phase == Phase::Lossy { &mut self.lost_request } else { &mut self.warning };
+        first.get_or_insert(StallWarning { summary: violation.message, advice, script });
         None
     }
 
-    fn play_and_shrink(&self, mut plan: Plan) -> Result<Ending, Diagnostic> {
-        let mut best = match play(&self.like, &plan)? {
-            Ending::Stalled(stall) if stall.is_promised || self.warning.is_none() => stall,
-            other => return Ok(other),
-        };
-        // Such a protocol may stall by bad luck, as a single round of votes can split.
-        if !self.info().workload.ends_with_proof
-            && !matches!(play(&self.like, &Plan { seed: plan.seed + 1, ..plan.clone() })?, Ending::Stalled(_))
-        {
-            return Ok(Ending::Undecided);
+    /// The other strategies report a workload or a proof that is invalid.
+    fn play_plan(&self, plan: &Plan) -> Ending {
+        self.sampling(|| play(&self.like, plan).unwrap_or(Ending::Undecided))
+    }
+
+    fn sampling<T>(&self, work: impl FnOnce() -> T) -> T {
+        let set_sampling = |is_on| self.info().loaded.as_ref().is_some_and(|plugin| plugin.set_sampling(is_on));
+        let was_sampling = set_sampling(true);
+        let result = work();
+        set_sampling(was_sampling);
+        result
+    }
+
+    fn play_and_shrink(&self, plan: Plan) -> Ending {
+        match self.play_to_stall(plan) {
+            (plan, Ending::Stalled(stall)) if stall.is_promised || self.warning.is_none() => {
+                Ending::Stalled(self.sampling(|| shrink::shrunk(&self.like, plan, stall)))
+            }
+            (_, ending) => ending,
         }
-        let is_promised = best.is_promised;
-        let stall_of = |plan: &Plan| match play(&self.like, plan) {
-            Ok(Ending::Stalled(stall)) if stall.is_promised == is_promised => Some(stall),
-            _ => None,
-        };
-        if best.has_faults && plan.moves.len() > 1 {
-            shrink(plan.moves.clone(), SHRINK_TRIES_MAX, |moves| {
-                let shorter = Plan { moves: moves.to_vec(), ..plan.clone() };
-                let Some(stall) = stall_of(&shorter) else { return false };
-                best = stall;
-                plan = shorter;
-                true
+    }
+
+    /// If the run stalls without breaking a promise, this asks for the proof's request too. If that is stuck as well, the
+    /// result has the plan which shows it.
+    fn play_to_stall(&self, plan: Plan) -> (Plan, Ending) {
+        let ending = self.play_plan(&plan);
+        let Ending::Stalled(stall) = &ending else { return (plan, ending) };
+        if !self.info().workload.ends_with_proof {
+            // Such a protocol may stall by bad luck, as a single round of votes can split.
+            let mut other = plan.clone();
+            other.seed += 1;
+            let is_luck = !matches!(self.play_plan(&other), Ending::Stalled(_));
+            return (plan, if is_luck { Ending::Undecided } else { ending });
+        }
+        if !stall.is_promised && self.asks[0].is_promised && (!plan.ask.is_promised || stall.phase == Phase::Lossy) {
+            let lines = stall.cause.clone();
+            let mut proof = plan.resuming(Resumed {
+                lines,
+                phase: Phase::Healed,
+                is_passive: false,
+                is_symmetric: false,
+                only: None,
             });
+            proof.ask = self.asks[0].clone();
+            if let Ending::Stalled(stall) = self.play_plan(&proof)
+                && stall.is_promised
+            {
+                return (proof, Ending::Stalled(stall));
+            }
         }
-        plan.brief_phase = Some(best.phase);
-        Ok(Ending::Stalled(stall_of(&plan).unwrap_or(best)))
+        (plan, ending)
     }
 
     /// How much it has played, for a report.

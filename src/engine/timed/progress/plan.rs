@@ -2,16 +2,17 @@
 
 use consensus_lab_api::loaded::WorkloadVariant;
 
+use super::client::Phase;
 use super::has_proof;
 use crate::info::ProtocolInfo;
 use crate::module::Module;
 use crate::network::SimRng;
-use crate::timed::FaultPolicy;
 use crate::timed::fault_kinds::{HEAL, KINDS, REQUEST};
-use crate::timed::schedule::{first_word, head, line};
+use crate::timed::schedule::{first_word, head};
 use crate::timed::sizes::UNDECLARED_NODES_MAX;
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::{actions_of, node_names, size_values};
+use crate::timed::{FaultPolicy, Line};
 
 const MOVES_MAX: u64 = 4;
 /// The share of runs that are about the first kind of request, which is the proof's if there is one.
@@ -81,12 +82,36 @@ pub struct Move {
     pub seed: u64,
 }
 
+/// A line of an earlier run, and the value of its `{n}` if it is a request.
+#[derive(Clone)]
+pub struct Played {
+    pub line: Line,
+    pub number: u64,
+}
+
+/// The part of a run that is given as lines. The cluster is then healed, and the client has one phase.
+#[derive(Clone)]
+pub struct Resumed {
+    pub lines: Vec<Played>,
+    pub phase: Phase,
+    /// Whether the client only waits for the answers to the requests among the lines.
+    pub is_passive: bool,
+    /// Whether each node is known to serve the request.
+    pub is_symmetric: bool,
+    /// The only node that the client asks, if it does not ask all.
+    pub only: Option<String>,
+}
+
 #[derive(Clone)]
 pub struct Plan {
-    /// The header of the script, without its seed.
-    pub head: String,
+    pub title: String,
     pub seed: u64,
     pub names: Vec<String>,
+    /// The texts of the script's `params` and `network` lines.
+    pub params: String,
+    pub network: String,
+    /// The smallest cluster for which the protocol makes the same promise with those settings.
+    pub nodes_min: usize,
     pub policy: FaultPolicy,
     pub ask: Ask,
     pub moves: Vec<Move>,
@@ -96,6 +121,14 @@ pub struct Plan {
     pub is_lossy: bool,
     /// The phase that is known to stall. The client does not insist there, which gives a shorter script.
     pub brief_phase: Option<usize>,
+    /// Takes the place of the moves and of all phases.
+    pub resumed: Option<Resumed>,
+}
+
+/// The sizes of the clusters that have to make progress.
+pub fn live_sizes(info: &ProtocolInfo, policy: &FaultPolicy) -> (u8, u8) {
+    let usual = info.proof.nodes_min;
+    policy.live_sizes.unwrap_or((usual, usual.max(UNDECLARED_NODES_MAX)))
 }
 
 impl Plan {
@@ -108,18 +141,17 @@ impl Plan {
         let ask = if !is_calm && chance(rng, FIRST_ASK_PERCENT) { &asks[0] } else { &asks[turn % asks.len()] };
         let policy = FaultPolicy::of_variant(info, variant.faults.as_deref());
 
-        let usual = info.proof.nodes_min;
-        let (min, max) = policy.live_sizes.unwrap_or((usual, usual.max(UNDECLARED_NODES_MAX)));
+        let (min, max) = live_sizes(info, &policy);
         let more = if is_calm || chance(rng, 50) { 0 } else { rng.between(1, 2) as u8 };
-        let names = node_names((usual.max(3) + more).clamp(min, max).into());
+        let names = node_names((info.proof.nodes_min.max(3) + more).clamp(min, max).into());
         let sizes = size_values(names.len());
         let params = if variant.params.is_empty() { info.workload.params } else { variant.params };
         // The fault model of a variant includes its network.
         let network = if variant.faults.is_some() { variant.network } else { "" };
-        let title = format!("{}, progress, run {number}", module.words());
-        let head = head(&title, module, &[("nodes", &names.join(" ")), ("spacing", "0ms")])
-            + &line("params", &expand(params, &sizes, rng))
-            + &line("network", &expand(network, &sizes, rng));
+        let is_sized = sizes.iter().any(|(name, _)| params.contains(&format!("{{{name}}}")));
+        let nodes_min = if is_sized { names.len() } else { min.into() };
+        let params = expand(params, &sizes, rng);
+        let network = expand(network, &sizes, rng);
 
         // A crash that waits for the node's next messages could come after the healing.
         let kinds = KINDS.iter().filter(|it| ![REQUEST, HEAL].contains(&it.lines) && it.word != "halfway");
@@ -131,8 +163,62 @@ impl Plan {
             let seed = rng.between(0, u32::MAX.into());
             moves.extend(pick(rng, &faults).map(|fault| Move { fault, seed }));
         }
-        let is_cold = chance(rng, COLD_PERCENT);
-        let seed = number % u64::from(u32::MAX) + 1;
-        Self { head, seed, names, policy, ask: ask.clone(), moves, is_cold, is_lossy, brief_phase: None }
+        Self {
+            title: format!("{}, progress, run {number}", module.words()),
+            seed: number % u64::from(u32::MAX) + 1,
+            names,
+            params,
+            network,
+            nodes_min,
+            policy,
+            ask: ask.clone(),
+            moves,
+            is_cold: chance(rng, COLD_PERCENT),
+            is_lossy,
+            brief_phase: None,
+            resumed: None,
+        }
+    }
+
+    /// A run without faults, with the default settings.
+    pub fn plain(info: &ProtocolInfo, module: &Module, ask: &Ask, nodes: usize) -> Self {
+        let policy = FaultPolicy::new(info);
+        Self {
+            title: format!("{}, progress", module.words()),
+            seed: 1,
+            names: node_names(nodes),
+            params: String::new(),
+            network: String::new(),
+            nodes_min: live_sizes(info, &policy).0.into(),
+            policy,
+            ask: ask.clone(),
+            moves: Vec::new(),
+            is_cold: false,
+            is_lossy: false,
+            brief_phase: None,
+            resumed: None,
+        }
+    }
+
+    /// The header of its script.
+    pub fn header(&self, module: &Module) -> String {
+        let (nodes, seed) = (self.names.join(" "), self.seed.to_string());
+        let lines = [
+            ("nodes", &*nodes),
+            ("spacing", "0ms"),
+            ("params", &self.params),
+            ("network", &self.network),
+            ("seed", &seed),
+        ];
+        head(&self.title, module, &lines)
+    }
+
+    pub fn resuming(&self, resumed: Resumed) -> Self {
+        Self { moves: Vec::new(), is_lossy: false, brief_phase: None, resumed: Some(resumed), ..self.clone() }
+    }
+
+    /// The same plan in each smaller cluster, the smallest first.
+    pub fn smaller(&self) -> impl Iterator<Item = Self> {
+        (self.nodes_min.max(1)..self.names.len()).map(|count| Self { names: node_names(count), ..self.clone() })
     }
 }

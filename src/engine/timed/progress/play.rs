@@ -6,7 +6,7 @@
 use super::calls::{Call, Calls};
 use super::client::{Client, Lack, Phase, targets_of};
 use super::has_proof;
-use super::plan::{Ask, Move, Plan};
+use super::plan::{Ask, Move, Plan, Played};
 use crate::info::PropertyKind;
 use crate::network::SimRng;
 use crate::scenario::{Diagnostic, Scenario, excuses_stall, play_up_to, read_with, stepper::why_fails};
@@ -17,7 +17,7 @@ use crate::timed::script::{Violation, judge};
 use crate::timed::settle::{READY_MS, convergence_ms};
 use crate::timed::template::{chance, pick};
 use crate::timed::workload::receivers;
-use crate::timed::{Coverage, Runner, Schedule, fault_kinds::HEAL, runner::Deadlines, schedule::line};
+use crate::timed::{Coverage, Runner, Schedule, fault_kinds::HEAL, runner::Deadlines};
 
 /// The time for a cluster to form before it is asked.
 const FORMING_MS: u64 = 3_000;
@@ -31,7 +31,7 @@ pub enum Ending {
     Undecided,
     /// An invariant.
     Violated(Failure),
-    Stalled(Stall),
+    Stalled(Box<Stall>),
 }
 
 pub struct Stall {
@@ -42,11 +42,69 @@ pub struct Stall {
     pub is_promised: bool,
     pub has_faults: bool,
     /// The index of its phase.
-    pub phase: usize,
+    pub phase_index: usize,
+    pub phase: Phase,
+    /// The lines that have led to it, without those that heal the cluster and ask it again.
+    pub cause: Vec<Played>,
+    /// The node that does not serve the request, unless none does.
+    pub node: Option<String>,
+    pub is_symmetric: bool,
+    /// The events that it took.
+    pub events: u64,
+}
+
+/// How a fresh cluster without faults treats a request.
+#[derive(Clone, Copy)]
+pub struct Habit {
+    /// Whether each node answers it without any other request.
+    pub is_answered_alone: bool,
+    /// Whether each node serves it.
+    pub is_symmetric: bool,
 }
 
 pub fn play(like: &Scenario, plan: &Plan) -> Result<Ending, Diagnostic> {
-    let header = plan.head.clone() + &line("seed", &plan.seed.to_string());
+    with_run(like, plan, |run| {
+        let ending = run.play()?;
+        let runner = &run.client.calls.runner;
+        Ok(match runner.violation {
+            Some(violated) => {
+                let expected = format!("from 0s property {}", violated.property);
+                let message = why_fails(&runner.run, violated.property).unwrap_or_default();
+                let violation = Violation { expected, message, time_ms: runner.world().now_ms() };
+                Ending::Violated(Failure { property: violated.property, schedule: run.schedule(&violation), violation })
+            }
+            None if runner.is_stopped() => Ending::Undecided,
+            None => ending,
+        })
+    })
+}
+
+/// Finds out how the cluster of a plan treats its request.
+pub fn habit(like: &Scenario, plan: &Plan) -> Result<Habit, Diagnostic> {
+    let plan = &Plan { resumed: None, ..plan.clone() };
+    let is_symmetric = with_run(like, plan, |Run { client, .. }| {
+        client.calls.wait(FORMING_MS);
+        Ok(client.serve(Phase::First, false)?.is_none() && client.is_served_everywhere())
+    })?;
+    let mut is_answered_alone = true;
+    for node in targets_of(like.info()?, plan, &plan.ask.request) {
+        is_answered_alone &= with_run(like, plan, |Run { client, .. }| {
+            client.calls.wait(FORMING_MS);
+            let Some(call) = client.send(&plan.ask.request, node, 1) else { return Ok(false) };
+            client.calls.wait_until(client.convergence_ms, &|calls| !calls.all[call].is_open());
+            Ok(!client.calls.all[call].is_open())
+        })?;
+    }
+    Ok(Habit { is_answered_alone, is_symmetric })
+}
+
+/// Starts the cluster of a plan.
+fn with_run<T>(
+    like: &Scenario,
+    plan: &Plan,
+    play: impl FnOnce(&mut Run<'_>) -> Result<T, Diagnostic>,
+) -> Result<T, Diagnostic> {
+    let header = plan.header(like.module);
     let scenario = read_with(like.registry(), &format!("{header}run 0ms"), None)?;
     let info = scenario.info()?;
     let (start, _) = play_up_to(&scenario, plan.seed, usize::MAX)?;
@@ -59,29 +117,32 @@ pub fn play(like: &Scenario, plan: &Plan) -> Result<Ending, Diagnostic> {
     runner.coverage = Some(Coverage::default());
     let calls = Calls { runner, now_ms: 1, all: Vec::new() };
     let client = Client::new(calls, info, plan, convergence_ms(info, &info.workload, start.world()));
-    let mut run = Run { client, header };
-    let ending = run.play()?;
-    let runner = &run.client.calls.runner;
-    Ok(match runner.violation {
-        Some(violated) => {
-            let expected = format!("from 0s property {}", violated.property);
-            let message = why_fails(&runner.run, violated.property).unwrap_or_default();
-            let violation = Violation { expected, message, time_ms: runner.world().now_ms() };
-            Ending::Violated(Failure { property: violated.property, schedule: run.schedule(&violation), violation })
-        }
-        None if runner.is_stopped() => Ending::Undecided,
-        None => ending,
-    })
+    play(&mut Run { client, header, healed_at: None })
 }
 
 struct Run<'a> {
     client: Client<'a>,
     header: String,
+    /// The number of lines before the healing.
+    healed_at: Option<usize>,
 }
 
 impl Run<'_> {
     fn play(&mut self) -> Result<Ending, Diagnostic> {
         let plan = self.client.plan;
+        if let Some(resumed) = &plan.resumed {
+            self.client.calls.replay(&resumed.lines);
+            if self.has_faults() {
+                self.heal();
+            } else {
+                self.healed_at = Some(self.client.calls.runner.lines.len());
+                self.client.calls.wait(READY_MS);
+            }
+            return Ok(match self.client.serve(resumed.phase, plan.brief_phase.is_some())? {
+                Some(lack) => self.stall(lack, 0)?.map_or(Ending::Undecided, |it| Ending::Stalled(Box::new(it))),
+                None => Ending::Served,
+            });
+        }
         let is_calm = plan.moves.is_empty() && self.client.calls.runner.must_converge();
         let phases: &[Phase] = match (is_calm, self.client.is_one_shot()) {
             (true, _) if plan.is_lossy => &[Phase::Lossy],
@@ -110,7 +171,7 @@ impl Run<'_> {
             {
                 stall = self.stall(lack, index)?.or(stall);
             }
-            return Ok(stall.map_or(Ending::Undecided, Ending::Stalled));
+            return Ok(stall.map_or(Ending::Undecided, |it| Ending::Stalled(Box::new(it))));
         }
         Ok(Ending::Served)
     }
@@ -143,7 +204,12 @@ impl Run<'_> {
         }
     }
 
+    fn has_faults(&self) -> bool {
+        self.client.calls.runner.faults != FaultSet::NONE
+    }
+
     fn heal(&mut self) {
+        self.healed_at = Some(self.client.calls.runner.lines.len());
         let Client { calls, rng, info, plan, .. } = &mut self.client;
         let mut lines = Faults::default().lines(HEAL, &calls.runner, rng);
         let network = calls.runner.world().network();
@@ -162,20 +228,27 @@ impl Run<'_> {
     }
 
     /// `None` if something excuses the stall, or a last try succeeds.
-    fn stall(&mut self, lack: Lack, phase: usize) -> Result<Option<Stall>, Diagnostic> {
+    fn stall(&mut self, lack: Lack, phase_index: usize) -> Result<Option<Stall>, Diagnostic> {
         let runner = &self.client.calls.runner;
         let is_refusal = matches!(lack, Lack::Success | Lack::SuccessAt(_));
         if !runner.must_converge() || excuses_stall(runner.world()) || (is_refusal && self.may_refuse()) {
             return Ok(None);
         }
         let is_promised = self.is_promised(lack);
+        let Client { calls, phase, is_symmetric, .. } = &self.client;
+        let (phase, is_symmetric) = (*phase, *is_symmetric);
+        let cause = calls.played(self.healed_at.unwrap_or(calls.runner.lines.len()));
+        let node = match lack {
+            Lack::Answer(index) | Lack::SuccessAt(index) => Some(calls.all[index].node.clone()),
+            Lack::Success | Lack::Effect => None,
+        };
         let (expected, what) = self.last_try(lack, is_promised)?;
-        let has_faults = self.client.phase == Phase::Healed;
-        let when = match self.client.phase {
-            Phase::Healed => "after all faults are healed",
-            Phase::Lossy if self.client.calls.runner.faults == FaultSet::NONE => return Ok(None),
-            Phase::Lossy => "for a request whose messages were lost",
-            Phase::Retry => "with no fault at all, after simultaneous requests",
+        let has_faults = phase == Phase::Healed;
+        let when = match phase {
+            Phase::Healed if self.has_faults() => "after all faults are healed",
+            Phase::Lossy if !self.has_faults() && !self.client.is_passive() => return Ok(None),
+            Phase::Lossy if self.has_faults() => "for a request whose messages were lost or late",
+            Phase::Lossy | Phase::Retry => "with no fault at all, after simultaneous requests",
             _ => "with no fault at all",
         };
         let subject = if is_promised { "The proof request fails" } else { "Progress stops" };
@@ -187,7 +260,20 @@ impl Run<'_> {
         let is_confirmed = !self.client.calls.runner.is_stopped()
             && judge(&script, &scenario, &mut Coverage::default(), false)?.outcome.violation().is_some();
         let advice = self.advice(is_promised, is_refusal);
-        Ok(is_confirmed.then_some(Stall { violation, schedule, advice, is_promised, has_faults, phase }))
+        let events = self.client.calls.runner.world().frame();
+        Ok(is_confirmed.then_some(Stall {
+            violation,
+            schedule,
+            advice,
+            is_promised,
+            has_faults,
+            phase_index,
+            phase,
+            cause,
+            node,
+            is_symmetric,
+            events,
+        }))
     }
 
     fn successes(&self) -> usize {
@@ -280,7 +366,7 @@ impl Run<'_> {
                     after a timeout.".to_owned();
         }
         let mut sentences = Vec::new();
-        if phase == Phase::Healed {
+        if phase == Phase::Healed && self.has_faults() {
             sentences.push(
                 "Send lost messages again, and resume unfinished work in init. Only if the protocol assumes that a \
                  fault never happens, list it in workload.excludedFaults."

@@ -25,7 +25,7 @@ export function walkInMajorities(walk) {
   let due = [];
   let next = 0;
 
-  const moves = rng.pick(walk.isFresh ? [40, 80, 160] : [18, 36, 72]);
+  const moves = rng.pick(walk.isShort ? [18, 36, 72] : [40, 80, 160]);
   for (let move = 1; move <= moves; move++) {
     if (move === 1 || rng.chance(changePercent)) {
       side = nodes.slice();

@@ -231,6 +231,6 @@ class Rounds {
 /** @param {import('../walker.js').Walk} walk */
 export function walkInRounds(walk) {
   const rounds = new Rounds(walk);
-  const count = walk.rng.pick(walk.isFresh ? [8, 16, 32] : [3, 6, 12]);
+  const count = walk.rng.pick(walk.isShort ? [3, 6, 12] : [8, 16, 32]);
   for (let round = 0; round < count; round++) rounds.play(walk.isFresh && round === 0 ? 0 : walk.world.messages.length);
 }

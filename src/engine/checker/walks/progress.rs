@@ -1,0 +1,117 @@
+//! Walks in place that end with a check of progress: what the walker has to know for that, and its suspects.
+
+use std::rc::Rc;
+
+use consensus_lab_api::walker::{FRESH_VALUE, Lack, ProgressCheck, WalkAsk, WalkCluster, WalkProgress, WalkStep};
+
+use super::super::explorer::{Cluster, timed_properties};
+use super::super::requests::FRESH;
+use super::super::start_point::StartPoint;
+use super::super::strategy::Setup;
+use super::Start;
+use super::in_place::{Site, renumbered};
+use super::replay::Replay;
+use crate::check::shrink;
+use crate::info::PropertyKind;
+use crate::network::SimRng;
+use crate::timed::progress::{ClientRequests, WalkedRun};
+use crate::timed::settle::convergence_ms;
+use crate::timed::template::expand;
+use crate::timed::workload::{draw_nodes, receivers, request_values, split_request};
+use crate::world::Action;
+
+/// The most replays for shrinking a suspect. Each that still stalls runs to its deadline.
+const SHRINK_TRIES_MAX: usize = 300;
+
+/// Gives a cluster its [`WalkProgress`], if it is one that the progress test could have drawn too.
+pub(super) fn declare(cluster: &mut WalkCluster, setup: &Setup<'_>, Start { point, drawn, .. }: &Start) {
+    let info = setup.info;
+    let names = point.names();
+    let is_plain =
+        || Cluster::of_size(names.len()).start(point).is_some_and(|it| it.start_script() == point.start_script());
+    let Some(client) = ClientRequests::of(point.scenario.info().unwrap_or(info), names.len()).filter(|_| is_plain())
+    else {
+        return;
+    };
+    let is_drawn =
+        |index: &usize| drawn.iter().any(|form| form.replace(FRESH, FRESH_VALUE) == cluster.requests[*index]);
+    let requests = (0..cluster.requests.len()).filter(is_drawn).collect();
+    let mut add = |template: &String| {
+        let rng = &mut SimRng::new(1);
+        let line = expand(template, &[request_values(FRESH_VALUE), draw_nodes(rng, &names)].concat(), rng);
+        let (words, receiver) = split_request(&line)?;
+        point.request(words).ok()?;
+        // A role may be any node's.
+        let is_fixed = !template.ends_with('}') && names.iter().any(|name| name == receiver);
+        let takers = receivers(info, &names, words);
+        let is_asked = |index: &usize| takers.contains(&&names[*index]) && (!is_fixed || names[*index] == receiver);
+        cluster.requests.push(words.to_owned());
+        Some(WalkAsk { request: cluster.requests.len() - 1, nodes: (0..names.len()).filter(is_asked).collect() })
+    };
+    let asks = client.asks.iter().map(&mut add).collect();
+    let unblocks = client.unblocks.iter().filter_map(&mut add).collect();
+    let is_liveness = |id: &&str| info.properties.iter().any(|it| it.id == *id && it.kind != PropertyKind::Safety);
+    let liveness = timed_properties(setup).into_iter().flatten().filter(is_liveness).collect();
+    let world = point.timeline.world();
+    cluster.progress = Some(WalkProgress {
+        asks,
+        unblocks,
+        requests,
+        liveness,
+        convergence_ms: convergence_ms(info, &info.workload, world),
+        latency_ms: world.network().options.latency_ms.max(1),
+    });
+}
+
+/// A walk after which the walker has seen no progress. Only the simulator can tell, because it has the real timers.
+pub(in crate::checker) struct Suspect {
+    site: Rc<Site>,
+    steps: Vec<WalkStep>,
+    check: ProgressCheck,
+}
+
+impl Suspect {
+    pub(super) fn new(site: Rc<Site>, steps: Vec<WalkStep>, check: ProgressCheck) -> Self {
+        Self { site, steps, check }
+    }
+
+    pub fn lack(&self) -> Lack {
+        self.check.lacks.first().copied().unwrap_or(Lack::Service)
+    }
+
+    pub fn point(&self) -> &StartPoint {
+        &self.site.point
+    }
+
+    pub fn liveness(&self) -> Vec<&'static str> {
+        self.site.cluster.progress.as_ref().map(|progress| progress.liveness.clone()).unwrap_or_default()
+    }
+
+    /// The walk as lines; `None` if the simulator cannot take its steps.
+    pub fn run(&self) -> Option<WalkedRun> {
+        let Site { point, cluster, .. } = &*self.site;
+        let actions = Replay::of(point, cluster, &self.steps).into_actions(self.steps.len(), self.check.loses_rest)?;
+        let mut requests = 0;
+        let numbers = actions.iter().map(|action| {
+            requests += u64::from(matches!(action, Action::Request { .. }));
+            requests
+        });
+        let lines = point.words_at_once(&actions)?.into_iter().zip(numbers).collect();
+        Some(WalkedRun { nodes: cluster.nodes.len(), lines, ask: self.check.ask, is_open: self.lack() == Lack::Answer })
+    }
+
+    /// Fewer steps with the same lack in the walker.
+    pub fn shrunk(&self) -> Option<Self> {
+        let mut walker = self.site.walker.borrow_mut();
+        let mut is_stuck = false;
+        let mut stalling = |steps: &[WalkStep]| {
+            let steps = renumbered(steps);
+            let replayed = if is_stuck { None } else { walker.replay(self.site.number, &steps, Some(&self.check)) };
+            is_stuck = replayed.as_ref().is_none_or(|it| it.is_exhausted);
+            replayed.filter(|it| it.suspect.is_some()).map(|it| it.steps)
+        };
+        let steps = shrink(stalling(&self.steps)?, SHRINK_TRIES_MAX, |steps| stalling(steps).is_some());
+        let steps = renumbered(&stalling(&steps)?);
+        Some(Self { site: Rc::clone(&self.site), steps, check: self.check.clone() })
+    }
+}

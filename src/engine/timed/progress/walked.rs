@@ -1,0 +1,92 @@
+//! The progress test's part in the checker's fast walks: it says what they should ask for, and judges their suspects.
+
+use consensus_lab_api::walker::Lack;
+
+use super::client::Phase;
+use super::plan::{Ask, Plan, Played, Resumed, live_sizes, requests_by_action};
+use super::play::{Ending, habit};
+use super::{ProgressTest, has_proof};
+use crate::info::ProtocolInfo;
+use crate::timed::control::Failure;
+use crate::timed::{FaultPolicy, Line};
+
+/// The templates of the requests that the test's client sends.
+pub struct ClientRequests {
+    /// Those that should succeed. The first is the proof's, if there is one, and is empty if that has no request.
+    pub asks: Vec<String>,
+    /// Those that it sends in between.
+    pub unblocks: Vec<String>,
+}
+
+impl ClientRequests {
+    /// `None` if a cluster of this size need not make progress.
+    pub fn of(info: &ProtocolInfo, nodes: usize) -> Option<Self> {
+        let (min, max) = live_sizes(info, &FaultPolicy::new(info));
+        let mut unblocks = requests_by_action(info).concat();
+        unblocks.dedup();
+        let asks = Ask::all(info).into_iter().map(|ask| ask.request).collect();
+        (usize::from(min)..=usize::from(max)).contains(&nodes).then_some(Self { asks, unblocks })
+    }
+}
+
+/// A walk through a fresh cluster with the default settings, after which a request seems to be stuck.
+pub struct WalkedRun {
+    pub nodes: usize,
+    /// Each with the value of its `{n}`, if it is a request.
+    pub lines: Vec<(Line, u64)>,
+    /// The index in [`ClientRequests::asks`].
+    pub ask: usize,
+    /// Whether that is a request of the walk, and not a new one.
+    pub is_open: bool,
+}
+
+impl ProgressTest {
+    /// Whether a walk with this lack could show anything new.
+    pub fn wants(&self, lack: Lack) -> bool {
+        self.info().workload.ends_with_proof
+            && match lack {
+                Lack::Liveness => false,
+                Lack::Service => self.warning.is_none() || has_proof(self.info()),
+                Lack::Answer => self.warning().is_none(),
+            }
+    }
+
+    /// Whether the cluster stalls after the walk, or violates an invariant, in a way that would be reported.
+    pub fn confirms(&mut self, walked: &WalkedRun) -> bool {
+        match self.plan_after(walked).map(|plan| self.play_to_stall(plan).1) {
+            Some(Ending::Stalled(stall)) => stall.is_promised || self.warning.is_none(),
+            Some(Ending::Violated(_)) => true,
+            _ => false,
+        }
+    }
+
+    /// Like [`play`](Self::play), for the run that begins with a walk.
+    pub fn play_after(&mut self, walked: &WalkedRun) -> Option<Failure> {
+        let ending = self.plan_after(walked).map(|plan| self.play_and_shrink(plan))?;
+        self.record(ending)
+    }
+
+    /// The same, but a stall that breaks no promise is dropped.
+    pub fn failure_after(&mut self, walked: &WalkedRun) -> Option<Failure> {
+        let ending = self.plan_after(walked).map(|plan| self.play_and_shrink(plan))?;
+        let is_warning = matches!(&ending, Ending::Stalled(stall) if !stall.is_promised);
+        if is_warning { None } else { self.record(ending) }
+    }
+
+    fn plan_after(&mut self, WalkedRun { nodes, lines, ask, is_open }: &WalkedRun) -> Option<Plan> {
+        let plan = Plan::plain(self.info(), self.like.module, self.asks.get(*ask)?, *nodes);
+        if !self.habits.contains_key(&(*ask, *nodes)) {
+            let habit = self.sampling(|| habit(&self.like, &plan)).ok()?;
+            self.habits.insert((*ask, *nodes), habit);
+        }
+        let habit = *self.habits.get(&(*ask, *nodes))?;
+        let resumed = Resumed {
+            lines: lines.iter().map(|(line, number)| Played { line: line.clone(), number: *number }).collect(),
+            phase: if *is_open { Phase::Lossy } else { Phase::Healed },
+            is_passive: *is_open,
+            is_symmetric: habit.is_symmetric,
+            only: None,
+        };
+        (habit.is_answered_alone || !is_open).then(|| plan.resuming(resumed))
+    }
+}
