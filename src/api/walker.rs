@@ -103,6 +103,8 @@ pub struct ProgressCheck {
     pub ask: usize,
     /// Whether the messages in flight are lost.
     pub loses_rest: bool,
+    /// Draws the times of the timers.
+    pub seed: u32,
 }
 
 /// See [`WalkCluster::requests`].

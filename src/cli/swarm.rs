@@ -259,8 +259,7 @@ impl Swarm {
                     session.batch.count(&source.name, "", variant, &judged.outcome, &judged.sample);
                     if let Some(violation) = judged.outcome.violation() {
                         first_failure.get_or_insert_with(|| judged.script.clone());
-                        let origin =
-                            source.own.and_then(|_| judged.violated(&cx.registry)).map(mark).unwrap_or_default();
+                        let origin = source.own.and_then(|_| judged.violated()).map(mark).unwrap_or_default();
                         self.print_failure(cx, source, seed, format!("# {violation}\n{origin}{}", judged.script), out)?;
                     }
                 }

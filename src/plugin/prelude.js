@@ -47,7 +47,7 @@
   Math.random = () =>
     isLoaded ? forbid('Math.random', 'give a timer a range instead') : (++drawsWhileLoading * 0.6180339887498949) % 1;
   // A library may keep it, or ask whether a value is an instance of it. Dates depend on the time zone, so there are none.
-  globalThis.Date = function () {
+  globalThis.Date = () => {
     forbid('Date', ONLY_STATE);
   };
   Date.now = () => (isLoaded ? forbid('Date', ONLY_STATE) : 0);

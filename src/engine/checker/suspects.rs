@@ -20,6 +20,8 @@ const LATE_PERIOD: u64 = 25;
 /// protocol may back off.
 const OUTAGE_FACTOR: u64 = 3;
 const OUTAGE_EVENTS_MAX: u64 = 50_000;
+/// A short walk leaves more to the timers, such as who wins the next election, and the simulator draws other times.
+const SHRUNK_SEEDS: u64 = 8;
 const SHRINK_TRIES_MAX: usize = 60;
 
 /// For each lack: the suspects so far, and the amount of work from which the walks look for the next.
@@ -44,7 +46,9 @@ impl Suspects {
 /// The shortest form of a suspect that `is_confirmed` accepts. Shrinking takes longer than the first look.
 pub(super) fn confirmed(suspect: &Suspect, is_confirmed: &mut dyn FnMut(&WalkedRun) -> bool) -> Option<WalkedRun> {
     let whole = suspect.run().filter(|run| is_confirmed(run))?;
-    Some(suspect.shrunk().and_then(|shrunk| shrunk.run()).filter(|run| is_confirmed(run)).unwrap_or(whole))
+    let shrunk = suspect.shrunk().and_then(|shrunk| shrunk.run());
+    let mut variants = shrunk.iter().flat_map(|run| (1..=SHRUNK_SEEDS).map(|seed| WalkedRun { seed, ..run.clone() }));
+    Some(variants.find(|run| is_confirmed(run)).unwrap_or(whole))
 }
 
 /// The counterexample for a suspect whose liveness property really stays false.
@@ -52,7 +56,7 @@ pub(super) fn of_liveness(suspect: &Suspect) -> Option<Found> {
     let point = suspect.point();
     let properties = suspect.liveness();
     let lines_of = |run: &WalkedRun| Vec::from_iter(run.lines.iter().map(|(line, _)| line.clone()));
-    let run = confirmed(suspect, &mut |run| outage(point, &properties, &lines_of(run)).is_some())?;
+    let run = confirmed(suspect, &mut |run| run.seed == 1 && outage(point, &properties, &lines_of(run)).is_some())?;
     let lines =
         remove_lines(&lines_of(&run), SHRINK_TRIES_MAX, &mut |lines| outage(point, &properties, lines).is_some());
     let (violation, lines) = outage(point, &properties, &lines)?;

@@ -4,12 +4,12 @@
 use super::failure::Failure;
 use super::record::{Kind, Past, Record, index_of};
 use super::remedy::Faults;
-use super::rerun::{Outcome, Reruns};
+use super::rerun::{Outcome, Reruns, Withheld};
 use crate::erased::{Erased, Value};
 use crate::network::{Cause, Envelope};
 use crate::scenario::envelope_kind;
 use crate::system_model::Target;
-use crate::world::Action;
+use crate::world::{Action, Step};
 
 /// The most deliveries that are withheld, each in a rerun of its own.
 const CANDIDATES_MAX: usize = 24;
@@ -36,8 +36,8 @@ impl Dropped {
     pub fn describe(self) -> String {
         match self.how {
             How::Harms => "The work is dropped here: if this message never arrives, the run holds.".to_owned(),
-            How::SendsOnce(kind) => format!("The work is dropped here: this {kind} is lost, and is never sent again."),
-            How::Forgets => "The work is not resumed here: without the crash, the run holds.".to_owned(),
+            How::SendsOnce(kind) => format!("This {kind} is never sent again. Without its loss, the run holds."),
+            How::Forgets => "The cluster stays stuck after this restart. Without the crash, the run holds.".to_owned(),
         }
     }
 }
@@ -55,18 +55,25 @@ pub(super) async fn find(reruns: &mut Reruns<'_>, faults: &Faults) -> Option<Dro
     let omission = needed.iter().rev().find_map(|index| after_fault(&past.records, *index));
     // Withholding an earlier message would only avoid the situation.
     let first_frame = omission.map_or(0, |it| it.frame);
-    for frame in deliveries(past, failure).into_iter().rev().filter(|frame| *frame > first_frame).take(CANDIDATES_MAX) {
-        reruns.withheld = Some(frame);
-        let outcome = reruns.outcome(&reruns.unchanged_from(frame)).await;
-        if matches!(outcome, Outcome::Holds { is_as_scripted: true, .. }) {
-            return Some(Dropped { frame, how: How::Harms });
+    let later = deliveries(past, failure).into_iter().rev().filter(|record| record.frame > first_frame);
+    for Record { frame, step, .. } in later.take(CANDIDATES_MAX) {
+        let fingerprint = |step: &Step<Erased>| step.envelope.as_ref().map(Envelope::fingerprint);
+        let own = fingerprint(step);
+        // A copy may do the same harm in its place.
+        let has_copy = past.records.iter().any(|it| it.frame > *frame && fingerprint(&it.step) == own);
+        for copies in [None].into_iter().chain(has_copy.then_some(own)) {
+            reruns.withheld = Some(Withheld { frame: *frame, copies });
+            let outcome = reruns.outcome(&reruns.unchanged_from(*frame)).await;
+            if matches!(outcome, Outcome::Holds { is_as_scripted: true, .. }) {
+                return Some(Dropped { frame: *frame, how: How::Harms });
+            }
         }
     }
     omission
 }
 
-/// The frames of the deliveries that may have had an effect. Of equal ones, only the first counts.
-fn deliveries(past: &Past, failure: &Failure) -> Vec<usize> {
+/// The deliveries that may have had an effect. Of equal ones, only the first counts.
+fn deliveries<'a>(past: &'a Past, failure: &Failure) -> Vec<&'a Record> {
     let records = &past.records[past.complete_from..];
     let mut firsts: Vec<&Record> = Vec::new();
     for record in records.iter().filter(|it| it.received().is_some() && it.step.at_ms <= failure.at_ms()) {
@@ -75,7 +82,7 @@ fn deliveries(past: &Past, failure: &Failure) -> Vec<usize> {
             firsts.push(record);
         }
     }
-    firsts.iter().map(|record| record.frame).collect()
+    firsts
 }
 
 /// The step that should have made up for a fault.

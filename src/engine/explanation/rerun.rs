@@ -12,6 +12,7 @@ use super::record::{Fork, Kind, Past, RECORDS_MAX, Record, SLOW_WITH_CELLS_MAX, 
 use super::statement::{Stretch, Variation};
 use crate::erased::Erased;
 use crate::model::Model;
+use crate::network::EnvelopeId;
 use crate::node::{Context, Finding, Roster};
 use crate::scenario::{Claim, Expectation, Scenario, When, config_warnings, offending_cells};
 use crate::schedule::earliest;
@@ -91,8 +92,7 @@ pub(super) struct Reruns<'a> {
     pub fuel: &'a Fuel,
     /// Actions with which a rerun from frame 0 begins.
     pub prelude: Vec<Action<Erased>>,
-    /// The frame whose message is lost instead of delivered.
-    pub withheld: Option<usize>,
+    pub withheld: Option<Withheld>,
     script: Vec<Scripted>,
     /// A rerun has to reach this time in order to hold.
     pub required_ms: u64,
@@ -274,7 +274,7 @@ impl<'a> Reruns<'a> {
             }
             let Some((at_ms, action)) = player.next(cursor.world()) else { break };
             let action = match action {
-                Action::Deliver { envelope } if self.withheld == Some(cursor.position().frame + 1) => {
+                Action::Deliver { envelope } if self.withheld.is_some_and(|it| it.covers(&cursor, envelope)) => {
                     Action::Drop { envelope }
                 }
                 action => action,
@@ -386,6 +386,23 @@ impl<'a> Reruns<'a> {
     /// Whether the failure is one of liveness, and its property holds here.
     fn is_live(&self, here: &Cursor<Erased>) -> bool {
         matches!(self.failure.test, Test::Liveness(index) if matches!(here.standings()[index].finding, Finding::Holds))
+    }
+}
+
+/// A message that is lost instead of delivered.
+#[derive(Clone, Copy)]
+pub(super) struct Withheld {
+    /// The frame of its delivery.
+    pub frame: usize,
+    /// Its fingerprint, if all later copies of it are lost too.
+    pub copies: Option<u64>,
+}
+
+impl Withheld {
+    fn covers(self, here: &Cursor<Erased>, id: EnvelopeId) -> bool {
+        let frame = here.position().frame + 1;
+        let is_copy = || here.world().network().envelope(id).is_some_and(|it| Some(it.fingerprint()) == self.copies);
+        frame == self.frame || (frame > self.frame && is_copy())
     }
 }
 

@@ -13,36 +13,62 @@ use crate::scenario::{Claim, Expectation, Scenario, envelope_kind};
 use crate::system_model::Target;
 use crate::world::Action;
 
-/// A step repeats if it happens at least this often after the last fault or repair.
-const OCCURRENCES_MIN: usize = 3;
-/// The number of rows for the last steps that do not repeat, and besides those for losses and the last changes.
-const LAST_STEPS: usize = 8;
 const LAST_LOSSES: usize = 4;
-const LAST_CHANGES: usize = 6;
-/// The most rows for a request that is not served: two round trips among three nodes.
-const REQUEST_STEPS: usize = 10;
-/// Of an exchange with more steps than this, only the part of one node is shown.
-const EXCHANGE_MAX: usize = 16;
+/// A plug-in's rows have their lines of code, so more than these do not fit on a screen.
+const SCREEN_ROWS: usize = 10;
+
+/// How many rows each part gets.
+#[derive(Clone, Copy)]
+struct Room {
+    /// The last steps that do not repeat, and besides those the last changes.
+    last_steps: usize,
+    last_changes: usize,
+    /// The steps of a request that is not served.
+    request_steps: usize,
+    /// Of an exchange with more steps than this, only the part of one node is shown.
+    exchange: usize,
+    /// A step is part of the exchange if it happens at least this often after the last fault or repair.
+    occurrences_min: usize,
+    has_idle_steps: bool,
+}
+
+/// A request gets two round trips among three nodes.
+const AMPLE: Room =
+    Room { last_steps: 8, last_changes: 6, request_steps: 10, exchange: 16, occurrences_min: 3, has_idle_steps: true };
+/// A client's few tries are no exchange here.
+const TIGHT: Room =
+    Room { last_steps: 3, last_changes: 2, request_steps: 5, exchange: 6, occurrences_min: 5, has_idle_steps: false };
 
 /// The frames of the rows, each with the number of other times that its step happens in the exchange; and the node
 /// to whose part the exchange was cut down, if it was.
 pub(super) fn find(scenario: &Scenario, past: &Past, failure: &Failure) -> (SortedMap<usize, usize>, Option<NodeId>) {
+    let ample = find_within(AMPLE, scenario, past, failure);
+    let is_too_long = failure.info.loaded.is_some() && !failure.is_of_program() && ample.0.len() > SCREEN_ROWS;
+    if is_too_long { find_within(TIGHT, scenario, past, failure) } else { ample }
+}
+
+fn find_within(
+    room: Room,
+    scenario: &Scenario,
+    past: &Past,
+    failure: &Failure,
+) -> (SortedMap<usize, usize>, Option<NodeId>) {
     let plugin = plugin_above_sockets(scenario);
     let is_own = |record: &&Record| plugin.is_none_or(|plugin| is_step_of(plugin, record, failure));
     let records = &past.records[..past.records.partition_point(|it| it.step.at_ms <= failure.at_ms())];
     let calm_from = records.iter().rposition(Record::is_outside).map_or(0, |index| index + 1).max(past.complete_from);
     let calm = records.get(calm_from..).unwrap_or_default();
-    let repeating = repeating(calm, failure.at_ms());
+    let repeating = repeating(calm, failure.at_ms(), room);
     let mut round = one_round(calm, &repeating);
     round.retain(|(record, _)| is_own(record));
-    let exchange_of = cut_down(&mut round, failure);
+    let exchange_of = cut_down(&mut round, failure, room);
     let mut rows = SortedMap::new();
 
     let is_event = |it: &&Record| it.kind != Kind::Silent && is_own(it) && !repeating.contains_key(&pattern(it));
     let is_news = |it: &&Record| {
         it.node().is_some() || it.kind == Kind::Request || it.step.action.target() == Some(Target::Links)
     };
-    let of_request = awaited_request(records, failure);
+    let of_request = awaited_request(records, failure, room);
     // A client's other tries would crowd out the steps that have led to the stall.
     let is_idle_try = |it: &Record| it.kind == Kind::Request && it.sent.is_empty() && it.changes().is_empty();
     let is_news =
@@ -50,7 +76,7 @@ pub(super) fn find(scenario: &Scenario, past: &Past, failure: &Failure) -> (Sort
     for frame in &of_request {
         rows.insert(*frame, 0);
     }
-    for record in records.iter().rev().filter(is_event).filter(is_news).take(LAST_STEPS) {
+    for record in records.iter().rev().filter(is_event).filter(is_news).take(room.last_steps) {
         rows.insert(record.frame, 0);
     }
     // The first message that a link loses may be the one that the cluster is still waiting for.
@@ -74,14 +100,21 @@ pub(super) fn find(scenario: &Scenario, past: &Past, failure: &Failure) -> (Sort
         rows.insert(frame, 0);
     }
     let mut written: Vec<(NodeId, usize)> = round.iter().flat_map(|(record, _)| cells(record)).collect();
-    let rows_max = rows.len() + LAST_CHANGES;
-    for record in records.iter().rev().filter(is_own) {
+    let rows_max = rows.len() + room.last_changes;
+    let is_cause = |it: &&Record| room.has_idle_steps || of_request.first().is_none_or(|first| it.frame < *first);
+    for record in records.iter().rev().filter(is_own).filter(is_cause) {
         let last: Vec<_> = cells(record).filter(|cell| !written.contains(cell)).collect();
-        let is_marked = failure.found.cells.iter().take(LAST_CHANGES).any(|cell| last.contains(cell));
+        let is_marked = failure.found.cells.iter().take(room.last_changes).any(|cell| last.contains(cell));
         if is_marked || (!last.is_empty() && rows.len() < rows_max) {
             rows.insert(record.frame, 0);
         }
         written.extend(last);
+    }
+    if !room.has_idle_steps {
+        let shown = Vec::from_iter(records.iter().filter(|record| rows.contains_key(&record.frame)));
+        for record in shown.iter().filter(|record| adds_nothing(record, &shown, &round, &of_request)) {
+            rows.remove(&record.frame);
+        }
     }
     for (record, count) in round {
         rows.insert(record.frame, count - 1);
@@ -89,8 +122,17 @@ pub(super) fn find(scenario: &Scenario, past: &Past, failure: &Failure) -> (Sort
     (rows, exchange_of)
 }
 
-/// The same if the step that has dropped the work is known: that step and what leads to it, the steps whose messages the
-/// faults lose, the request that waits, and the timer that it repeats. `faults` are indices of records.
+/// Whether a delivery changes nothing, and either looks like another row or has no part in the request that waits.
+fn adds_nothing(record: &Record, shown: &[&Record], round: &[(&Record, usize)], of_request: &[usize]) -> bool {
+    let is_idle = record.received().is_some() && record.changes().is_empty() && record.step.lost.is_empty();
+    let is_in_round = round.iter().any(|(other, _)| pattern(other) == pattern(record));
+    let is_twin = |other: &&Record| other.frame < record.frame && other.sender_frame() == record.sender_frame();
+    let is_aside = record.sent.is_empty() && !of_request.contains(&record.frame);
+    is_idle && (is_in_round || is_aside || shown.iter().any(is_twin))
+}
+
+/// The same if the step that has dropped the work is known: that step and what leads to it, the last step whose message
+/// a fault loses, the request that waits, and the timer that it repeats. `faults` are indices of records.
 pub(super) fn around(dropped: usize, past: &Past, failure: &Failure, faults: &[usize]) -> SortedMap<usize, usize> {
     let records = &past.records[..past.records.partition_point(|it| it.step.at_ms <= failure.at_ms())];
     let mut frames = vec![dropped];
@@ -101,8 +143,8 @@ pub(super) fn around(dropped: usize, past: &Past, failure: &Failure, faults: &[u
         frames.extend(records[index].sender_frame());
     }
     let losses = faults.iter().filter_map(|index| records.get(*index)).flat_map(|fault| &fault.step.lost);
-    frames.extend(losses.map(|(envelope, _)| envelope.sent_frame as usize).take(LAST_LOSSES));
-    frames.extend(awaited_request(records, failure).first());
+    frames.extend(losses.map(|(envelope, _)| envelope.sent_frame as usize).max());
+    frames.extend(awaited_request(records, failure, AMPLE).first());
     let mut rows = SortedMap::from_iter(frames.into_iter().map(|frame| (frame, 0)));
 
     let calm_from = records.iter().rposition(Record::is_outside).map_or(0, |index| index + 1).max(past.complete_from);
@@ -110,7 +152,7 @@ pub(super) fn around(dropped: usize, past: &Past, failure: &Failure, faults: &[u
     let is_waiting =
         |it: &Record| it.sender_frame().is_none() && it.node().is_some_and(|node| failure.found.nodes.contains(&node));
     if let Some((record, count)) =
-        one_round(calm, &repeating(calm, failure.at_ms())).into_iter().find(|it| is_waiting(it.0))
+        one_round(calm, &repeating(calm, failure.at_ms(), AMPLE)).into_iter().find(|it| is_waiting(it.0))
     {
         rows.insert(record.frame, count - 1);
     }
@@ -118,7 +160,7 @@ pub(super) fn around(dropped: usize, past: &Past, failure: &Failure, faults: &[u
 }
 
 /// If a plug-in owes an answer: the frame of that request, and of the first steps that its messages have caused.
-fn awaited_request(records: &[Record], failure: &Failure) -> Vec<usize> {
+fn awaited_request(records: &[Record], failure: &Failure, room: Room) -> Vec<usize> {
     let Test::Assertion(Expectation { claim: Claim::Answer { request: words, .. }, .. }) = &failure.test else {
         return Vec::new();
     };
@@ -131,7 +173,7 @@ fn awaited_request(records: &[Record], failure: &Failure) -> Vec<usize> {
     };
     let mut frames = vec![records[first].frame];
     for record in &records[first..] {
-        if frames.len() < REQUEST_STEPS
+        if frames.len() < room.request_steps
             && record.step.node.is_some()
             && record.sender_frame().is_some_and(|it| frames.contains(&it))
         {
@@ -175,14 +217,14 @@ fn pattern(record: &Record) -> u64 {
 }
 
 /// The steps of each pattern that is still recurring at the deadline.
-fn repeating(calm: &[Record], deadline_ms: u64) -> SortedMap<u64, Vec<&Record>> {
+fn repeating(calm: &[Record], deadline_ms: u64, room: Room) -> SortedMap<u64, Vec<&Record>> {
     let mut all: SortedMap<u64, Vec<&Record>> = SortedMap::new();
     for record in calm.iter().filter(|it| it.kind == Kind::Step && it.step.node.is_some()) {
         all.get_or_insert_with(pattern(record), Vec::new).push(record);
     }
     all.retain(|_, steps| {
         let (first_ms, last_ms) = (steps[0].step.at_ms, steps[steps.len() - 1].step.at_ms);
-        steps.len() >= OCCURRENCES_MIN && deadline_ms - last_ms < last_ms - first_ms
+        steps.len() >= room.occurrences_min && deadline_ms - last_ms < last_ms - first_ms
     });
     all
 }
@@ -211,9 +253,9 @@ fn one_round<'a>(calm: &'a [Record], repeating: &SortedMap<u64, Vec<&Record>>) -
 }
 
 /// Reduces a long round to the part of one node, and returns that node if any step has gone.
-fn cut_down(round: &mut Vec<(&Record, usize)>, failure: &Failure) -> Option<NodeId> {
+fn cut_down(round: &mut Vec<(&Record, usize)>, failure: &Failure, room: Room) -> Option<NodeId> {
     let length = round.len();
-    if length <= EXCHANGE_MAX {
+    if length <= room.exchange {
         return None;
     }
     let takes_part =

@@ -119,6 +119,7 @@ pub(crate) use parsed_action::is_verb;
 pub use plan::{At, Fix, PlannedAction, Scenario, Verdict};
 pub(crate) use query_advice::{inclusive_bound, is_in_word};
 pub use redundancy::redundant_lines_with;
+pub(crate) use roles::only_holder;
 pub use run::{Measured, Played, measure, play, play_up_to};
 #[doc(hidden)]
 pub use run::{Remarks, measure_fully, without_impossible_actions};

@@ -8,6 +8,7 @@ use super::diagnostic::{Diagnostic, quoted};
 use super::evaluation::showing;
 use super::lexer::Line;
 use super::vocabulary::{ROLE_COLUMN, Vocabulary};
+use crate::info::ProtocolInfo;
 use crate::model::Presentation;
 use crate::node::NodeId;
 use crate::world::{Status, World};
@@ -65,6 +66,18 @@ pub(super) fn bind<'a, P: Presentation>(
         bound.words[index].text = names[first..].iter().chain(&names).find(is_new).unwrap_or(&names[first]);
     }
     Ok(bound)
+}
+
+/// The name of the node with a role, if there is exactly one.
+pub(crate) fn only_holder<'w, P: Presentation>(
+    world: &'w World<P>,
+    info: &ProtocolInfo,
+    role: &str,
+) -> Option<&'w str> {
+    match holders(world, &Vocabulary::of(info), role, Status::Running)[..] {
+        [name] => Some(name),
+        _ => None,
+    }
 }
 
 /// The names of the nodes with a role, in the order of the table: those with the preferred status, if there are any.

@@ -64,6 +64,8 @@ pub(super) fn violations(timeline: &Timeline<Erased>) -> Vec<Violated> {
 /// An expectation that is not met.
 pub(crate) struct Unmet {
     pub expected: String,
+    /// The index of the property that it is about, if any.
+    pub property: Option<usize>,
     pub words: String,
     pub frame: usize,
     pub time_ms: u64,
@@ -78,9 +80,10 @@ pub(super) fn unmet(scenario: &Scenario, timeline: &Timeline<Erased>, outcome: &
     for (line, result) in scenario.expectations.iter().zip(&outcome.expectations) {
         let Some(frame) = result.frame.filter(|_| result.standing == "broken") else { continue };
         let words = result.words.clone();
+        let property = if let Claim::Property(index) = line.claim { Some(index) } else { None };
         let mut unmet =
-            Unmet { expected: line.text.clone(), words, frame, time_ms: time_of(frame), is_unchecked: false };
-        if let Claim::Property(index) = line.claim
+            Unmet { expected: line.text.clone(), property, words, frame, time_ms: time_of(frame), is_unchecked: false };
+        if let Some(index) = property
             && let Ok(here) = timeline.cursor(Position { frame, ..timeline.position() })
             && matches!(here.standings()[index].finding, Finding::Unchecked { .. })
         {

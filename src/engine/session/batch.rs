@@ -41,7 +41,7 @@ impl Batch {
         let is_due = seed < PROGRESS_SEEDS && judged.outcome.violation().is_none();
         let test = self.progress.iter_mut().find(|(key, _)| is_due && *key == module.key);
         match test.and_then(|(_, test)| test.play(seed)) {
-            Some(it) => Judged { script: it.schedule.to_string(), outcome: Outcome::Violated(it.violation), ..judged },
+            Some(failure) => judged.failed_with(failure),
             None => judged,
         }
     }

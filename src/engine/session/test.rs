@@ -243,7 +243,7 @@ impl LongRuns {
         let judged = batch.complete(self.module, seed, judged?);
         self.played += 1;
         batch.count(info.key, "", self.swarm.variant_number(seed), &judged.outcome, &judged.sample);
-        self.failure = judged.violated(registry).zip(judged.outcome.violation()).map(|(property, violation)| {
+        self.failure = judged.violated().zip(judged.outcome.violation()).map(|(property, violation)| {
             let details = Vec::from_iter(timing_note(registry, &judged.script));
             let failure = Some(Failure::of_run(violation.to_string(), property, judged.script.clone()));
             Findings { failure, details, ..Findings::default() }

@@ -3,7 +3,7 @@
 
 use crate::network::SimRng;
 use crate::timed::template::pick;
-use crate::timed::{Line, workload::draw_nodes};
+use crate::timed::{Line, workload::DrawnNodes};
 
 /// The longest time for which a node stays down, and for which all stay up.
 const DOWN_MS_MAX: u64 = 100;
@@ -11,8 +11,7 @@ const UP_MS_MAX: u64 = 400;
 
 /// Crashes and restarts of at most `count` different nodes, between two times.
 pub fn of_few_nodes(rng: &mut SimRng, names: &[String], count: usize, (mut at_ms, end_ms): (u64, u64)) -> Vec<Line> {
-    let drawn = (0..count).flat_map(|_| draw_nodes(rng, names)).filter(|(name, _)| *name == "node");
-    let victims: Vec<String> = drawn.map(|(_, node)| node).collect();
+    let victims = Vec::from_iter((0..count).map(|_| DrawnNodes::draw(rng, names).node));
     let mut plan = Vec::new();
     while at_ms + UP_MS_MAX + DOWN_MS_MAX < end_ms
         && let Some(node) = pick(rng, &victims)

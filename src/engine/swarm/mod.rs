@@ -22,10 +22,9 @@ use crate::network::SimRng;
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::system_model::FaultKind;
-use crate::timed::schedule::{head, line};
 use crate::timed::sizes::draw_size;
 use crate::timed::workload::{actions_of, draw_nodes, node_names, receivers, redirected, size_values, victims};
-use crate::timed::{FaultPolicy, Line, Schedule, settle::READY_MS};
+use crate::timed::{FaultPolicy, Header, Line, Schedule, settle::READY_MS};
 use crate::view::Workload;
 
 #[doc(hidden)]
@@ -100,6 +99,11 @@ impl Swarm {
     /// invariants at every frame, the other properties after convergence, and finally the protocol's progress check
     /// (its proof).
     pub fn script(&self, seed: u64) -> String {
+        self.draw(seed).1
+    }
+
+    /// The script, after its header as data.
+    fn draw(&self, seed: u64) -> (Header, String) {
         let Self { workload, info, .. } = self;
         let (profile, is_burst) = self.profile_of(seed);
         let (profile, variant) = (&profile, self.variant_of(seed));
@@ -146,20 +150,28 @@ impl Swarm {
             if variant.network.is_empty() { policy.network(&options) } else { options }
         };
         let title = format!("{}, profile {}, seed {seed}", self.module.words(), profile.name);
-        let mut header = head(&title, &self.module, &[("nodes", &names[..size].join(" "))])
-            + &line("spacing", &format!("{spacing_ms}ms"))
-            + &line("params", &expand(or(variant.params, workload.params), &sizes, rng))
-            + &line("rules", &rules.join(" "))
-            + &line("network", &network(expand(or(variant.network, profile.network), &sizes, rng)))
-            + &line("seed", &seed.to_string());
-        header.extend(self.lines.iter().map(|text| format!("{text}\n")));
+        let header = Header {
+            spacing_ms: Some(spacing_ms),
+            params: expand(or(variant.params, workload.params), &sizes, rng),
+            rules: rules.join(" "),
+            network: network(expand(or(variant.network, profile.network), &sizes, rng)),
+            more: self.lines.clone(),
+            ..Header::new(title, &self.module, &names[..size], seed)
+        };
         // The proof's request could repair what a property is about, so the properties are checked before it.
         let (run_ms, when) = match proof {
             Some(_) => (settled_ms + (settled_ms - end_ms) / 2, format!("at {}ms ", settled_ms - 1)),
             None => (settled_ms, String::new()),
         };
         let expectations = self.expectations(&when).chain(proof).collect();
-        Schedule { header, lines: plan, end_ms: Some(run_ms), expectations, verdict: String::new() }.to_string()
+        let schedule = Schedule {
+            header: header.to_string(),
+            lines: plan,
+            end_ms: Some(run_ms),
+            expectations,
+            verdict: String::new(),
+        };
+        (header, schedule.to_string())
     }
 
     fn has_proof(&self) -> bool {

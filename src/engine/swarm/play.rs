@@ -79,7 +79,7 @@ impl Swarm {
         let progress = if self.has_proof() { self.info.proof.ask } else { progress_verb(&self.info) };
         // Beyond the fault model, the check is above all that no step panics or throws.
         let waived = self.profile.is_beyond_fault_model.then_some(Reason::NothingChecked);
-        let script = self.script(seed);
+        let (header, script) = self.draw(seed);
         let scenario = read(registry, &script)?;
         let mut coverage = coverage(&scenario, progress)?;
         coverage.clear(waived.as_slice());
@@ -87,7 +87,7 @@ impl Swarm {
         if self.info.loaded.is_some() && !progress.is_empty() {
             coverage.clear(&[Reason::NothingChecked]);
         }
-        let play = || judge(&script, &scenario, &mut coverage, true)?.controlled(&scenario, coverage);
+        let play = || judge(&script, &scenario, &mut coverage, true)?.controlled(&header, &scenario, coverage);
         let mut judged = catching_panics(&script, &scenario, play)?;
         if judged.outcome.violation().is_none()
             && let Some(searched) = self.searched_script(registry, seed)
@@ -95,7 +95,7 @@ impl Swarm {
             let searched = judge_script(registry, &searched)?;
             let is_confirmed = searched.outcome.violation().is_some();
             let outcome = if is_confirmed { searched.outcome } else { Outcome::Undecided(Reason::Unconfirmed) };
-            judged = Judged { script: searched.script, outcome, ..judged };
+            judged = Judged { script: searched.script, outcome, property: searched.property, ..judged };
         }
         if judged.outcome.violation().is_none() && self.profile == Profile::MIXED && self.info.tolerance.is_some() {
             let recovery = self.usual_recovery(registry, seed, should_shrink)?;

@@ -10,14 +10,14 @@ use crate::model::Presentation;
 use crate::network::SimRng;
 use crate::node::{NodeId, write_duration_ms};
 use crate::registry::Registry;
-use crate::scenario::{Diagnostic, Scenario, play_up_to, read_line, read_with, stepper::why_fails};
+use crate::scenario::{Diagnostic, Scenario, only_holder, play_up_to, read_line, read_with, stepper::why_fails};
 use crate::timed::coverage::{Request, UNJUDGED_HISTORY};
 use crate::timed::schedule::first_word;
 use crate::timed::script::{ENDS, Judged, Violation};
 use crate::timed::settle::convergence_ms;
 use crate::timed::template::expand;
-use crate::timed::workload::{draw_nodes, draw_request, receivers};
-use crate::timed::{Coverage, FaultPolicy, Outcome, Reason, Runner, Schedule, runner::Deadlines};
+use crate::timed::workload::{DrawnNodes, draw_request, receivers};
+use crate::timed::{Coverage, FaultPolicy, Header, Outcome, Reason, RequestLine, Runner, Schedule, runner::Deadlines};
 use crate::timeline::{Cursor, FRAMES_MAX, Timeline};
 use crate::view::Proof;
 use crate::world::{Action, World};
@@ -29,24 +29,22 @@ const RETRY_MS_MIN: u64 = 200;
 const LOOKS_PER_TRY: u64 = 4;
 
 /// Starts the nodes of a script's header.
-pub fn start(head: &str, registry: &Registry, seed: u64) -> Result<(Scenario, Timeline<Erased>), Diagnostic> {
-    let scenario = read_with(registry, &format!("{head}run 0ms"), None)?;
-    let (timeline, _) = play_up_to(&scenario, seed, usize::MAX)?;
+pub fn start(header: &Header, registry: &Registry) -> Result<(Scenario, Timeline<Erased>), Diagnostic> {
+    let scenario = read_with(registry, &format!("{header}run 0ms"), None)?;
+    let (timeline, _) = play_up_to(&scenario, header.seed, usize::MAX)?;
     Ok((scenario, timeline))
 }
 
 /// The run with the fewest of its moves that fails in the same way, of at most `tries_max` others that are played.
 pub fn with_fewer_moves<M: Clone>(
-    registry: &Registry,
     mut best: Judged,
     moves: &[M],
     tries_max: usize,
     play: impl Fn(&[M]) -> Result<Judged, Diagnostic>,
 ) -> Judged {
-    let Some(expected) = best.violated(registry) else { return best };
-    let mut attempt = |moves: &[M]| {
-        play(moves).ok().filter(|it| it.violated(registry) == Some(expected)).map(|it| best = it).is_some()
-    };
+    let Some(expected) = best.violated().map(str::to_owned) else { return best };
+    let mut attempt =
+        |moves: &[M]| play(moves).ok().filter(|it| it.violated() == Some(&expected)).map(|it| best = it).is_some();
     if !attempt(&[]) {
         crate::check::shrink(moves.to_vec(), tries_max, attempt);
     }
@@ -62,7 +60,13 @@ pub struct History {
     pub asked: Option<String>,
     /// The expectations that show that the client was served, or why it was not.
     pub shown: Vec<String>,
-    pub stall: Option<Violation>,
+    pub stall: Option<Stall>,
+}
+
+pub struct Stall {
+    pub violation: Violation,
+    /// The property that still fails, unless a request does.
+    pub property: Option<&'static str>,
 }
 
 pub struct Trial<'a> {
@@ -95,27 +99,28 @@ impl<'a> Trial<'a> {
         Self { swarm, runner, proof, excuse: None, awaited: None, history: History { now_ms: 1, ..History::default() } }
     }
 
-    pub fn judge(&mut self, head: &str) -> Judged {
+    pub fn judge(&mut self, header: &Header) -> Judged {
         let time_ms = self.world().now_ms();
         let violation = |expected, message| Outcome::Violated(Violation { expected, message, time_ms });
         let violated = self.runner.violation.map(|it| it.property);
         let why = violated.and_then(|id| why_fails(&self.runner.run, id)).unwrap_or_default();
         let is_invariant =
             |id| self.swarm.info.properties.iter().any(|it| it.id == id && it.kind == PropertyKind::Safety);
+        let property = violated.or(self.history.stall.as_ref().and_then(|stall| stall.property)).map(str::to_owned);
         let outcome = match (violated, self.history.stall.take(), self.excuse) {
             (Some(id), ..) if is_invariant(id) => violation(format!("from 0s property {id}"), why),
             (_, None, _) if !self.runner.is_stopped() => self.runner.conclude(),
             (.., Some(excuse)) => Outcome::Undecided(excuse),
             (Some(id), ..) => violation(format!("property {id}"), format!("{why} Its deadline has passed.")),
-            (None, Some(stall), _) => Outcome::Violated(stall),
+            (None, Some(stall), _) => Outcome::Violated(stall.violation),
             (None, None, _) => violation(ENDS.to_owned(), format!("It has reached {FRAMES_MAX} frames.")),
         };
         let mut expectations = outcome.violation().map_or(self.history.shown.clone(), |it| vec![it.expected.clone()]);
         expectations.retain(|expected| expected != ENDS);
         let end_ms = Some(if self.runner.is_stopped() { time_ms } else { self.history.now_ms - 1 });
         let lines = self.runner.lines.clone();
-        let schedule = Schedule { header: head.to_owned(), lines, end_ms, expectations, verdict: String::new() };
-        Judged::new(schedule.to_string(), outcome, self.world().frame())
+        let schedule = Schedule { header: header.to_string(), lines, end_ms, expectations, verdict: String::new() };
+        Judged { property, ..Judged::new(schedule.to_string(), outcome, self.world().frame()) }
     }
 
     pub fn world(&self) -> &World<Erased> {
@@ -141,10 +146,7 @@ impl<'a> Trial<'a> {
     /// The node that has the protocol's unique role, if there is exactly one.
     pub fn leader(&self) -> Option<String> {
         let mut roles = self.swarm.info.roles.iter().filter(|role| role.is_unique);
-        roles.find_map(|role| match read_line(self.world(), &format!("crash {}", role.word)) {
-            Ok(Action::Crash { node, .. }) => Some(self.world().roster().name(node).to_owned()),
-            _ => None,
-        })
+        roles.find_map(|role| only_holder(self.world(), &self.swarm.info, role.word)).map(str::to_owned)
     }
 
     pub fn running(&self, names: &[String]) -> Vec<String> {
@@ -160,11 +162,11 @@ impl<'a> Trial<'a> {
         if !names.is_empty()
             && let Some(request) = draw_request(&self.swarm.info, &names, self.history.requests, rng)
             // It must not take the turn of the proof's request.
-            && (self.awaited.is_none() || first_word(&request).0 != first_word(self.proof.ask).0)
+            && (self.awaited.is_none() || request.verb() != first_word(self.proof.ask).0)
             && self.claim_turn(&request)
         {
-            self.act(&request);
-            self.history.asked = request.rsplit(' ').next().map(str::to_owned);
+            self.act(&request.to_string());
+            self.history.asked = Some(request.receiver);
         }
     }
 
@@ -185,7 +187,7 @@ impl<'a> Trial<'a> {
     pub fn serve(&mut self, rng: &mut SimRng, names: &[String], limit_ms: u64) -> Result<(), Diagnostic> {
         let mut candidates = self.running(names);
         candidates.retain(|name| receivers(&self.swarm.info, names, self.proof.ask).contains(&name));
-        let node = value(&draw_nodes(rng, if candidates.is_empty() { names } else { &candidates }), "node");
+        let node = DrawnNodes::draw(rng, if candidates.is_empty() { names } else { &candidates }).node;
         let convergence_ms = self.convergence_ms();
         let begin_ms = self.history.now_ms;
         let mut retry_ms = (RETRY_ROUND_TRIPS * self.round_trip_ms()).max(RETRY_MS_MIN);
@@ -237,13 +239,15 @@ impl<'a> Trial<'a> {
         let Self { runner, history, .. } = self;
         let waited = write_duration_ms(history.now_ms - begin_ms);
         let unmet = runner.tries.last().filter(|_| !is_served).and_then(|last| runner.unmet(last));
-        let (expected, message) = match (unmet, runner.failing()) {
+        let property = runner.failing().filter(|_| unmet.is_none());
+        let (expected, message) = match (unmet, property) {
             (Some(it), _) if runner.tries.len() == 1 => (it.text.clone(), format!("It does not show after {waited}.")),
             (Some(it), _) => (it.text.clone(), format!("None of {} tries succeeded in {waited}.", runner.tries.len())),
             (None, id) => (format!("property {}", id.unwrap_or_default()), format!("It still fails after {waited}.")),
         };
         let message = format!("{message} The network is whole, and no configuration warning explains it.");
-        history.stall = Some(Violation { expected, message, time_ms: history.now_ms - 1 });
+        history.stall =
+            Some(Stall { violation: Violation { expected, message, time_ms: history.now_ms - 1 }, property });
         Ok(())
     }
 
@@ -254,10 +258,13 @@ impl<'a> Trial<'a> {
         else {
             return Ok(false);
         };
-        let line =
-            expand(self.proof.ask, &[("node", first.clone()), ("n", (self.history.requests + 1).to_string())], rng);
-        let is_lost = is_bare || read_line(self.world(), &line).is_err();
-        let Some(words) = line.rsplitn(3, ' ').nth(2).filter(|_| is_lost) else { return Ok(false) };
+        let values = [("node", first.clone()), ("n", (self.history.requests + 1).to_string())];
+        let line = RequestLine::read(&expand(self.proof.ask, &values, rng));
+        let is_lost = is_bare || self.resolve(&line).is_none();
+        if !is_lost || !line.has_receiver() {
+            return Ok(false);
+        }
+        let words = line.words;
         self.history.requests += 1;
         self.runner.watch_try(vec![format!("answer {words} at any is done")])?;
         nodes.iter().for_each(|node| self.act(&format!("{words} at {node}")));
@@ -280,16 +287,16 @@ impl<'a> Trial<'a> {
             shows = shows.replacen(" everyone ", &format!(" {} ", self.running(names).join(" ")), 1);
         }
         let mut texts = Vec::from_iter(Some(shows).filter(|shows| !shows.is_empty()));
-        let mut request = expand(self.proof.ask, &values, rng);
-        if texts.is_empty() && read_line(self.world(), &request).is_err() {
+        let mut request = RequestLine::read(&expand(self.proof.ask, &values, rng));
+        if texts.is_empty() && self.resolve(&request).is_none() {
             // No node has the role that it names.
-            request = format!("{} {node}", request.rsplit_once(' ').unwrap_or_default().0);
+            request = request.to(node);
         }
         if !self.claim_turn(&request) {
             return Ok(());
         }
         // A log may show a request that is never committed. But where the first request decides, a refusal can be right.
-        if let Ok(Action::Request { node, request }) = read_line(self.world(), &request) {
+        if let Some((node, request)) = self.resolve(&request) {
             let roster = self.world().roster();
             let answer = format!("answer {} at {}", Erased::write_request(&request, roster), roster.name(node));
             if !self.swarm.is_one_shot() {
@@ -299,19 +306,27 @@ impl<'a> Trial<'a> {
             }
         }
         self.runner.watch_try(texts)?;
-        if request.is_empty() {
+        if request.words.is_empty() {
             self.request(rng, names)
         } else {
-            self.act(&request)
+            self.act(&request.to_string())
         }
         Ok(())
     }
 
+    /// The node that would get a request now, and what it would get.
+    fn resolve(&self, line: &RequestLine) -> Option<(NodeId, Request)> {
+        match read_line(self.world(), &line.to_string()) {
+            Ok(Action::Request { node, request }) => Some((node, request)),
+            _ => None,
+        }
+    }
+
     /// Whether the client may send a request now. If so, it awaits the answer from then on.
-    fn claim_turn(&mut self, line: &str) -> bool {
+    fn claim_turn(&mut self, line: &RequestLine) -> bool {
+        let Some((node, request)) = self.awaited.as_ref().and_then(|_| self.resolve(line)) else { return true };
         let (Some(awaited), Some(coverage)) = (&mut self.awaited, &self.runner.coverage) else { return true };
-        let Ok(Action::Request { node, request }) = read_line(self.runner.world(), line) else { return true };
-        let verb = first_word(line).0;
+        let verb = line.verb();
         awaited.retain(|(asked, _, request)| coverage.is_open(*asked, request));
         if awaited.iter().any(|(asked, known, _)| *asked == node && known == verb) {
             return false;
@@ -328,9 +343,4 @@ impl<'a> Trial<'a> {
         self.history.now_ms += ms;
         self.runner.run_until(self.history.now_ms - 1);
     }
-}
-
-/// The value of a placeholder; empty if it has none.
-pub fn value(values: &[(&str, String)], name: &str) -> String {
-    values.iter().find(|(known, _)| *known == name).map(|(_, text)| text.clone()).unwrap_or_default()
 }

@@ -5,12 +5,11 @@
 //! node. The run ends as soon as it has all of its goals.
 
 use super::runner::Deadlines;
-use super::schedule::{first_word, head, line};
 use super::script::{Judged, Violation};
 use super::settle::{READY_MS, convergence_ms};
 use super::template::expand;
 use super::workload::{actions_of, node_names, redirected, request_values};
-use super::{Coverage, FaultPolicy, Outcome, Reason, Runner, Schedule};
+use super::{Coverage, FaultPolicy, Header, Outcome, Reason, Runner, Schedule};
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::model::Presentation;
@@ -40,24 +39,26 @@ pub struct Failure {
 pub struct Control<'a> {
     /// Any scenario of the protocol.
     like: &'a Scenario,
-    /// The lines of a script that set up the cluster.
-    cluster: String,
+    /// That of the run that it controls.
+    header: Header,
     latency_ms: u64,
 }
 
 impl Judged {
     /// Completes a generated run, whose `coverage` this is, with a control run if it needs one.
-    pub(crate) fn controlled(self, scenario: &Scenario, mut coverage: Coverage) -> Result<Self, Diagnostic> {
-        let lines =
-            |keywords: &'static [&str]| self.script.lines().filter(move |it| keywords.contains(&first_word(it).0));
-        coverage.set_size(lines(&["nodes"]).flat_map(|it| it.split_whitespace().skip(1)).count());
+    pub(crate) fn controlled(
+        self,
+        header: &Header,
+        scenario: &Scenario,
+        mut coverage: Coverage,
+    ) -> Result<Self, Diagnostic> {
+        coverage.set_size(header.size());
         let is_open = self.outcome.violation().is_none() && self.outcome.reason().is_none_or(Reason::is_about_requests);
         if !is_open || coverage.has_all_goals() {
             return Ok(Self { sample: coverage.sample(), ..self });
         }
-        let cluster = lines(&["nodes", "params", "rules"]).flat_map(|it| [it, "\n"]).collect();
         let latency_ms = scenario.beginning::<Erased>(0)?.network.latency_ms;
-        let mut control = Control { like: scenario, cluster, latency_ms };
+        let mut control = Control { like: scenario, header: header.clone(), latency_ms };
         let usual_ms = Options::default().latency_ms;
         let mut is_too_slow = false;
         if !is_one_shot(scenario.info()?) {
@@ -72,12 +73,12 @@ impl Judged {
         control.latency_ms = latency_ms.min(usual_ms);
         let failure = control.play(&mut coverage)?;
         let is_minimal = failure.as_ref().is_some_and(|failure| failure.property == PROOF);
-        let (script, outcome) = match failure {
-            Some(failure) => (failure.schedule.to_string(), Outcome::Violated(failure.violation)),
-            None if is_too_slow => (self.script, Outcome::Undecided(Reason::NoProgress)),
-            None => (self.script, coverage.conclude(self.events)),
+        let judged = match failure {
+            Some(failure) => self.failed_with(failure),
+            None if is_too_slow => Self { outcome: Outcome::Undecided(Reason::NoProgress), ..self },
+            None => Self { outcome: coverage.conclude(self.events), ..self },
         };
-        Ok(Self { script, outcome, events: self.events, sample: coverage.sample(), is_minimal, note: None })
+        Ok(Self { sample: coverage.sample(), is_minimal, note: None, ..judged })
     }
 }
 
@@ -88,7 +89,8 @@ fn is_one_shot(info: &ProtocolInfo) -> bool {
 impl<'a> Control<'a> {
     /// With the protocol's default rules and parameters.
     pub fn of_size(like: &'a Scenario, nodes: usize) -> Self {
-        Self { like, cluster: line("nodes", &node_names(nodes).join(" ")), latency_ms: Options::default().latency_ms }
+        let header = Header::new(String::new(), like.module, &node_names(nodes), 1);
+        Self { like, header, latency_ms: Options::default().latency_ms }
     }
 
     /// Adds what it reaches to `coverage`.
@@ -107,11 +109,7 @@ impl<'a> Control<'a> {
     }
 
     fn play_seed(&self, seed: u64, coverage: &mut Coverage) -> Result<Option<Failure>, Diagnostic> {
-        let header = head(&format!("{} without faults", self.like.module.words()), self.like.module, &[])
-            + &self.cluster
-            + &line("spacing", "0ms")
-            + &line("network", &format!("latency={}ms", self.latency_ms))
-            + &line("seed", &seed.to_string());
+        let header = self.header.without_faults(self.latency_ms, seed).to_string();
         let scenario = read_with(self.like.registry(), &format!("{header}run 0ms"), None)?;
         let info = scenario.info()?;
         let (start, _) = play_up_to(&scenario, seed, usize::MAX)?;

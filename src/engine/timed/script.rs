@@ -4,10 +4,10 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Coverage, Outcome, Reason, control::PROOF, reach::Sample};
+use super::control::{Failure, PROOF};
+use super::{Coverage, Outcome, Reason, reach::Sample};
 use crate::network::Options;
-use crate::registry::Registry;
-use crate::scenario::{Claim, Diagnostic, Measured, Run, Scenario, read_with};
+use crate::scenario::{Claim, Diagnostic, Measured, Run, Scenario};
 
 /// The number of events between checks of the expectations.
 const SLICE_EVENTS: u64 = 500;
@@ -39,6 +39,8 @@ pub struct Judged {
     pub outcome: Outcome<Violation>,
     pub events: u64,
     pub sample: Sample,
+    /// The property that its violation is about, if any.
+    pub(crate) property: Option<String>,
     /// Whether its script must not be shrunk: it expects an answer, and would fail without the request too.
     pub(crate) is_minimal: bool,
     /// A sentence on a slower network, on which the run has stalled.
@@ -47,18 +49,18 @@ pub struct Judged {
 
 impl Judged {
     pub(crate) fn new(script: String, outcome: Outcome<Violation>, events: u64) -> Self {
-        Self { script, outcome, events, sample: Sample::default(), is_minimal: false, note: None }
+        Self { script, outcome, events, sample: Sample::default(), property: None, is_minimal: false, note: None }
     }
 
     /// If it has failed: the property that the failed expectation claims, or else `PROOF`.
-    pub fn violated(&self, registry: &Registry) -> Option<&'static str> {
-        let expected = &self.outcome.violation()?.expected;
-        let property = read_with(registry, &self.script, None).ok().and_then(|scenario| {
-            let failed = scenario.expectations.iter().find(|it| it.text == *expected)?;
-            let Claim::Property(index) = failed.claim else { return None };
-            Some(scenario.info().ok()?.properties[index].id)
-        });
-        Some(property.unwrap_or(PROOF))
+    pub fn violated(&self) -> Option<&str> {
+        self.outcome.violation().map(|_| self.property.as_deref().unwrap_or(PROOF))
+    }
+
+    /// Takes the script and the violation of another run of the same seed.
+    pub(crate) fn failed_with(self, Failure { property, violation, schedule }: Failure) -> Self {
+        let property = Some(property.to_owned());
+        Self { script: schedule.to_string(), outcome: Outcome::Violated(violation), property, ..self }
     }
 
     /// Adds to its violation that the same run holds on the default network.
@@ -88,6 +90,7 @@ pub fn coverage(scenario: &Scenario, progress: &'static str) -> Result<Coverage,
 /// lets generators and shrinkers write lines without knowing the state of the cluster.
 pub fn judge(script: &str, scenario: &Scenario, coverage: &mut Coverage, may_skip: bool) -> Result<Judged, Diagnostic> {
     let mut run = Run::new(scenario, scenario.seed.unwrap_or(1))?;
+    let mut property = None;
     let outcome = loop {
         let advanced = if may_skip { run.advance_skipping() } else { run.advance() };
         let frames = run.here().world().frame();
@@ -102,6 +105,8 @@ pub fn judge(script: &str, scenario: &Scenario, coverage: &mut Coverage, may_ski
         let failures = run.failures();
         if let Some(first) = failures.iter().filter(|it| !it.is_unchecked).min_by_key(|it| it.frame) {
             let expected = first.expected.clone();
+            let properties = &scenario.info()?.properties;
+            property = first.property.map(|index| properties[index].id.to_owned());
             break Outcome::Violated(Violation { expected, message: first.words.clone(), time_ms: first.time_ms });
         }
         match advanced {
@@ -114,7 +119,7 @@ pub fn judge(script: &str, scenario: &Scenario, coverage: &mut Coverage, may_ski
             _ => break Outcome::Undecided(Reason::GaveUp),
         }
     };
-    Ok(Judged::new(script.to_owned(), outcome, run.here().world().frame()))
+    Ok(Judged { property, ..Judged::new(script.to_owned(), outcome, run.here().world().frame()) })
 }
 
 impl Measured {

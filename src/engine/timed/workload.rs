@@ -1,5 +1,6 @@
 //! The nodes of a random run, its requests, and their receivers if nodes play different parts.
 
+use super::RequestLine;
 use super::template::{chance, expand, pick};
 use crate::info::ProtocolInfo;
 use crate::network::SimRng;
@@ -35,12 +36,6 @@ pub fn redirected<N: AsRef<str>>(info: &ProtocolInfo, names: &[N], line: &str, r
     line.to_owned()
 }
 
-/// The words of a request in a workload or a proof, and its receiver: `write 1` and `a` for `write 1 at a`.
-pub fn split_request(line: &str) -> Option<(&str, &str)> {
-    let (rest, receiver) = line.rsplit_once(' ')?;
-    Some((rest.rsplit_once(' ')?.0, receiver))
-}
-
 /// What clients do, repeated by weight. Without a workload they send the examples of the requests, and the proof's.
 pub fn actions_of(workload: &Workload, info: &ProtocolInfo) -> Vec<String> {
     let mut actions: Vec<String> = workload.actions.iter().flat_map(|it| vec![it.1.into(); it.0 as usize]).collect();
@@ -57,30 +52,61 @@ pub fn request_values(number: impl std::fmt::Display) -> Vec<(&'static str, Stri
     vec![("key", "x".into()), ("n", number.to_string()), ("client", format!("c{number}")), ("serial", "1".into())]
 }
 
-/// One request of a protocol's workload, as a line. `number` makes its values distinct.
+/// One request of a protocol's workload. `number` makes its values distinct.
 pub fn draw_request(
     info: &ProtocolInfo,
     names: &[String],
     number: impl std::fmt::Display,
     rng: &mut SimRng,
-) -> Option<String> {
+) -> Option<RequestLine> {
     let values = [request_values(number), draw_nodes(rng, names)].concat();
     let is_request = |step: &String| info.requests.iter().any(|form| step.split(' ').next() == Some(form.verb));
     let lines: Vec<String> = actions_of(&info.workload, info).iter().map(|it| expand(it, &values, rng)).collect();
     let steps = lines.iter().filter_map(|line| line.split("; ").map(str::to_owned).find(is_request));
     let step = pick(rng, &steps.collect::<Vec<_>>())?.clone();
-    Some(redirected(info, names, &step, rng))
+    Some(RequestLine::read(&redirected(info, names, &step, rng)))
 }
 
-/// The values of `{node}`, `{nodes}` and, unless there is only one node, `{other}`.
+/// The nodes for a template's `{node}`, `{other}` and `{nodes}`.
+pub struct DrawnNodes {
+    pub node: String,
+    /// `None` if there is only one node.
+    pub other: Option<String>,
+    /// Some nodes, with `node` and without `other`.
+    pub side: Vec<String>,
+}
+
+impl DrawnNodes {
+    pub fn draw(rng: &mut SimRng, names: &[String]) -> Self {
+        let node = pick(rng, names).expect("a cluster has a node");
+        let others: Vec<&String> = names.iter().filter(|name| *name != node).collect();
+        let other = pick(rng, &others).copied();
+        let side = names.iter().filter(|name| *name == node || (Some(*name) != other && chance(rng, 70)));
+        Self { side: side.cloned().collect(), node: node.clone(), other: other.cloned() }
+    }
+
+    /// Makes a node the `{node}`. The one that was drawn takes its place.
+    pub fn aim_at(&mut self, target: &str) {
+        let drawn = std::mem::replace(&mut self.node, target.to_owned());
+        for name in self.other.iter_mut().chain(&mut self.side) {
+            if *name == drawn {
+                target.clone_into(name);
+            } else if name == target {
+                name.clone_from(&drawn);
+            }
+        }
+    }
+
+    pub fn values(&self) -> Vec<(&'static str, String)> {
+        let mut values = vec![("node", self.node.clone()), ("nodes", self.side.join(" "))];
+        values.extend(self.other.clone().map(|other| ("other", other)));
+        values
+    }
+}
+
+/// The values of random [`DrawnNodes`].
 pub fn draw_nodes(rng: &mut SimRng, names: &[String]) -> Vec<(&'static str, String)> {
-    let node = pick(rng, names).expect("a cluster has a node");
-    let others: Vec<&String> = names.iter().filter(|name| *name != node).collect();
-    let other = pick(rng, &others).copied();
-    let some = names.iter().filter(|name| *name == node || (Some(*name) != other && chance(rng, 70)));
-    let mut values = vec![("node", node.clone()), ("nodes", some.cloned().collect::<Vec<_>>().join(" "))];
-    values.extend(other.map(|other| ("other", other.clone())));
-    values
+    DrawnNodes::draw(rng, names).values()
 }
 
 /// `a` to `z`, then `n26` and so on.

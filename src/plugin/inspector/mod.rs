@@ -50,7 +50,7 @@ pub fn inspect(plugin: &Arc<Plugin>) -> Option<Box<dyn Inspector>> {
     };
     Some(Box::new(ScriptInspector {
         plugin: Arc::clone(plugin),
-        probed: extended(probes::insert(&source).as_deref(), LINES, LINES_FUEL_PERCENT),
+        probed: extended(probes::insert(&source, program.map.as_deref()).as_deref(), LINES, LINES_FUEL_PERCENT),
         unprobed: extended(Some(&source), LINES, LINES_FUEL_PERCENT),
         reader: extended(Some(&source), READS, READS_FUEL_PERCENT),
         file: Arc::new(SourceFile { name: None, text: source }),

@@ -8,14 +8,16 @@
 use std::ops::Range;
 
 use super::tokens::{Kind, Token, tokens};
+use crate::source_map::SourceMap;
 use crate::wire::quoted;
 
 /// Of statements and expressions within each other.
 const NESTING_MAX: usize = 256;
 
-/// The source with probes, on the same lines; `None` if it cannot be read.
-pub fn insert(source: &str) -> Option<String> {
-    let mut writer = Writer { source, tokens: tokens(source)?, ..Writer::default() };
+/// The source with probes, on the same lines; `None` if it cannot be read. A package's functions get none, so what they do
+/// is shown at the line that calls them.
+pub fn insert(source: &str, map: Option<&SourceMap>) -> Option<String> {
+    let mut writer = Writer { source, map, tokens: tokens(source)?, ..Writer::default() };
     writer.statements()?;
     Some(writer.output + &source[writer.copied..])
 }
@@ -24,6 +26,7 @@ pub fn insert(source: &str) -> Option<String> {
 #[derive(Default)]
 struct Writer<'s> {
     source: &'s str,
+    map: Option<&'s SourceMap>,
     tokens: Vec<Token<'s>>,
     /// The index of the next token.
     at: usize,
@@ -320,7 +323,8 @@ impl<'s> Writer<'s> {
             && before[1] == "("
             && self.peek().text != "{"
             && self.peek().line == self.line;
-        let was_probed = std::mem::replace(&mut self.is_probed, !can_pause && !is_inline_callback);
+        let is_of_package = self.map.is_some_and(|map| map.is_of_package(self.token(parameters).line as u32));
+        let was_probed = std::mem::replace(&mut self.is_probed, !can_pause && !is_inline_callback && !is_of_package);
         let outer_key = std::mem::take(&mut self.key);
         if self.skip("{") {
             self.write(&enter);

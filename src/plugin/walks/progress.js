@@ -27,6 +27,7 @@ import { WalkEnd } from './world.js';
  * @property {Lack[]} lacks
  * @property {number} ask
  * @property {boolean} losesRest
+ * @property {number} seed
  */
 
 /**
@@ -173,11 +174,11 @@ export class ProgressChecks {
     this.movesMax = movesMax;
   }
 
-  /** Call it before the walk starts. @param {Check} check @param {number} seed */
-  prepare(check, seed) {
+  /** Call it before the walk starts. @param {Check} check */
+  prepare(check) {
     const ask = this.progress.asks[check.ask];
     if (ask) this.habits[check.ask] ??= this.habitOf(ask);
-    this.world.schedule = new Schedule(this.world, new Rng(seed));
+    this.world.schedule = new Schedule(this.world, new Rng(check.seed));
   }
 
   /** What the cluster lacks after the walk, if anything. @param {Check} check @returns {Lack | undefined} */

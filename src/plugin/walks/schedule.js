@@ -32,7 +32,11 @@ export class Schedule {
   setTimer(node, id, minMs, maxMs) {
     const spreadMs = Math.ceil(maxMs - minMs);
     this.cancelTimer(node, id);
-    this.timers.push({ node, id, dueMs: this.nowMs + (minMs || 1) + (spreadMs > 0 ? this.rng.below(spreadMs + 1) : 0) });
+    this.timers.push({
+      node,
+      id,
+      dueMs: this.nowMs + (minMs || 1) + (spreadMs > 0 ? this.rng.below(spreadMs + 1) : 0),
+    });
   }
 
   /** @param {Node} node @param {string} id */

@@ -51,8 +51,7 @@ const FIRST_ASK_PERCENT = 50;
 const LOST_REST_PERCENT = 75;
 /** A cluster with more requests than this takes long to serve them all. */
 const CHECKED_REQUESTS_MAX = 10;
-/** A replay has the same timers each time. */
-const REPLAY_SEED = 1;
+const SEEDS = 1000;
 /** Beyond this, the largest corpus starts again. A guest has 64 MiB. */
 const CORPORA_BYTES_MAX = 24 << 20;
 /** Is kept free for the answer after the plug-in has used up the memory. */
@@ -174,9 +173,14 @@ class Walker {
       const percent = checks && checks.moves < EARLY_PROGRESS_MOVES ? EARLY_PROGRESS_PERCENT : LATE_PROGRESS_PERCENT;
       if (checks && 100 * checks.moves < percent * world.moves) {
         const ask = rng.chance(FIRST_ASK_PERCENT) ? 0 : rng.below(Math.max(checks.progress.asks.length, 1));
-        const check = { lacks, ask, losesRest: world.mayDrop && rng.chance(LOST_REST_PERCENT) };
+        const check = {
+          lacks,
+          ask,
+          losesRest: world.mayDrop && rng.chance(LOST_REST_PERCENT),
+          seed: 1 + rng.below(SEEDS),
+        };
         const play = () => rng.pick(STRATEGIES)(new Walk(world, undefined, rng));
-        outcome = this.attemptWith(checks, check, rng.state, play);
+        outcome = this.attemptWith(checks, check, play);
         checks.moves += world.moves - began;
       } else {
         const corpus = rng.chance(FINE_PERCENT) ? fine : coarse;
@@ -201,7 +205,7 @@ class Walker {
       world.checksEachStep = !check;
       replaySteps(world, steps);
     };
-    return checks && check ? this.attemptWith(checks, check, REPLAY_SEED, play) : this.attempt(world, play);
+    return checks && check ? this.attemptWith(checks, check, play) : this.attempt(world, play);
   }
 
   /** @param {{cluster: number, steps: PortableStep[], frames: {state: unknown, history: unknown, sent: number}[]}} request */
@@ -242,22 +246,23 @@ class Walker {
       return {};
     } catch (error) {
       if (isExhaustion(error)) return this.rescue();
-      if (error instanceof WalkEnd) return error.property ? { property: error.property, steps: portableSteps(world) } : {};
+      if (error instanceof WalkEnd)
+        return error.property ? { property: error.property, steps: portableSteps(world) } : {};
       return { property: PLUGIN_RUNS, exception: describeError(error), steps: portableSteps(world) };
     }
   }
 
   /**
    * The same with a progress check at the end. It also returns the steps of a suspect.
-   * @param {ProgressChecks} checks @param {Check} check @param {number} seed @param {() => void} play
+   * @param {ProgressChecks} checks @param {Check} check @param {() => void} play
    */
-  attemptWith(checks, check, seed, play) {
+  attemptWith(checks, check, play) {
     const { world } = checks;
     const suspect = (/** @type {Check['lacks'][number] | undefined} */ lack) =>
       lack ? { suspect: { ...check, lacks: [lack] }, steps: portableSteps(world) } : {};
     this.world = world;
     try {
-      checks.prepare(check, seed);
+      checks.prepare(check);
       const outcome = this.attempt(world, play);
       return 'steps' in outcome ? outcome : suspect(checks.lack(check));
     } catch (error) {

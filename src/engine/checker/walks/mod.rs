@@ -30,7 +30,7 @@ use crate::module::Transport;
 use crate::network::SimRng;
 use crate::system_model::FaultSet;
 use crate::timed::runner::Violation;
-use crate::timed::workload::{draw_request, split_request};
+use crate::timed::workload::draw_request;
 use crate::world::Action;
 pub(super) use progress::Suspect;
 
@@ -332,7 +332,7 @@ fn starts(setup: &Setup<'_>, config: &SearchConfig) -> Option<Vec<Start>> {
         let names = point.names();
         let count = if is_ordered || names.is_empty() { 0 } else { DRAWN_REQUESTS };
         let lines = (0..count).filter_map(|_| draw_request(info, &names, FRESH, &mut rng));
-        let drawn = Vec::from_iter(lines.filter_map(|line| Some(split_request(&line)?.0.to_owned())));
+        let drawn = Vec::from_iter(lines.filter(|line| line.has_receiver()).map(|line| line.words));
         let mut config = config.clone();
         config.requests.extend(drawn.iter().cloned());
         config.requests.retain(|request| point.requests(std::slice::from_ref(request)).is_ok());

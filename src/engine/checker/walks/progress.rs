@@ -14,14 +14,15 @@ use super::replay::Replay;
 use crate::check::shrink;
 use crate::info::PropertyKind;
 use crate::network::SimRng;
+use crate::timed::RequestLine;
 use crate::timed::progress::{ClientRequests, WalkedRun};
 use crate::timed::settle::convergence_ms;
 use crate::timed::template::expand;
-use crate::timed::workload::{draw_nodes, receivers, request_values, split_request};
+use crate::timed::workload::{draw_nodes, receivers, request_values};
 use crate::world::Action;
 
 /// The most replays for shrinking a suspect. Each that still stalls runs to its deadline.
-const SHRINK_TRIES_MAX: usize = 300;
+const SHRINK_TRIES_MAX: usize = 1_000;
 
 /// Gives a cluster its [`WalkProgress`], if it is one that the progress test could have drawn too.
 pub(super) fn declare(cluster: &mut WalkCluster, setup: &Setup<'_>, Start { point, drawn, .. }: &Start) {
@@ -39,12 +40,12 @@ pub(super) fn declare(cluster: &mut WalkCluster, setup: &Setup<'_>, Start { poin
     let mut add = |template: &String| {
         let rng = &mut SimRng::new(1);
         let line = expand(template, &[request_values(FRESH_VALUE), draw_nodes(rng, &names)].concat(), rng);
-        let (words, receiver) = split_request(&line)?;
+        let RequestLine { words, receiver, .. } = &Some(RequestLine::read(&line)).filter(RequestLine::has_receiver)?;
         point.request(words).ok()?;
         // A role may be any node's.
         let is_fixed = !template.ends_with('}') && names.iter().any(|name| name == receiver);
         let takers = receivers(info, &names, words);
-        let is_asked = |index: &usize| takers.contains(&&names[*index]) && (!is_fixed || names[*index] == receiver);
+        let is_asked = |index: &usize| takers.contains(&&names[*index]) && (!is_fixed || names[*index] == *receiver);
         cluster.requests.push(words.to_owned());
         Some(WalkAsk { request: cluster.requests.len() - 1, nodes: (0..names.len()).filter(is_asked).collect() })
     };
@@ -97,7 +98,13 @@ impl Suspect {
             requests
         });
         let lines = point.words_at_once(&actions)?.into_iter().zip(numbers).collect();
-        Some(WalkedRun { nodes: cluster.nodes.len(), lines, ask: self.check.ask, is_open: self.lack() == Lack::Answer })
+        Some(WalkedRun {
+            nodes: cluster.nodes.len(),
+            seed: 1,
+            lines,
+            ask: self.check.ask,
+            is_open: self.lack() == Lack::Answer,
+        })
     }
 
     /// Fewer steps with the same lack in the walker.

@@ -87,7 +87,7 @@ impl Swarm {
         let plan = Plan::draw(self, churn, pace, seed);
         let play = |moves: &[_]| play::play(self, registry, &plan, moves);
         let judged = play(&plan.moves)?;
-        Ok(if should_shrink { with_fewer_moves(registry, judged, &plan.moves, SHRINK_TRIES_MAX, play) } else { judged })
+        Ok(if should_shrink { with_fewer_moves(judged, &plan.moves, SHRINK_TRIES_MAX, play) } else { judged })
     }
 
     /// As [`judge`](Self::judge), and with the default profile the churn test can make the seed fail too. The page

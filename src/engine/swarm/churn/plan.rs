@@ -5,7 +5,7 @@ use consensus_lab_api::view::Churn;
 use super::ChurnPace;
 use crate::network::SimRng;
 use crate::swarm::Swarm;
-use crate::timed::schedule::{head, line};
+use crate::timed::Header;
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::{node_names, size_values};
 
@@ -49,8 +49,7 @@ pub struct Plan {
     pub pace: ChurnPace,
     /// Whether it has the workload's parameters and requests, besides the proof's request.
     pub has_workload: bool,
-    /// The header of the script.
-    pub head: String,
+    pub header: Header,
     pub seed: u64,
     pub founders: Vec<String>,
     /// The founders of a second network, if there is one.
@@ -68,18 +67,19 @@ impl Plan {
         let second_size = if has_second { *pick(rng, SECOND_SIZES).expect("the list is not empty") } else { 0 };
         let mut founders = node_names(size + second_size);
         let second = founders.split_off(size);
-        let nodes = founders.join(" ") + if has_second { " | " } else { "" } + &second.join(" ");
 
         // A fixed pace is a promise about the default timeouts. A workload that needs lines to recover has faults of its
         // own, which the census would not know.
         let has_workload = is_wild && swarm.workload.recovery.is_empty();
         let params = if has_workload { swarm.workload.params } else { "" };
         let title = format!("{}, {}, seed {seed}", swarm.module.words(), pace.name());
-        let head = head(&title, &swarm.module, &[("nodes", &nodes), ("spacing", "0ms")])
-            + &line("params", &expand(params, &size_values(size), rng))
-            + &line("rules", &swarm.rules)
-            + &line("network", &expand("latency={1..30}ms {|jitter={1..20}ms}", &[], rng))
-            + &line("seed", &seed.to_string());
+        let mut header = Header {
+            params: expand(params, &size_values(size), rng),
+            rules: swarm.rules.clone(),
+            network: expand("latency={1..30}ms {|jitter={1..20}ms}", &[], rng),
+            ..Header::new(title, &swarm.module, &founders, seed)
+        };
+        header.networks.extend(has_second.then(|| second.clone()));
 
         let mut acts = [Act::Join, Act::Leave].repeat(3);
         let mut optional: Vec<&[Act]> =
@@ -99,6 +99,6 @@ impl Plan {
             drawn[0] = Act::Partition;
         }
         let moves = drawn.into_iter().map(|act| Move { act, seed: rng.between(0, u32::MAX.into()) }).collect();
-        Self { churn, pace, has_workload, head, seed, founders, second, moves }
+        Self { churn, pace, has_workload, header, seed, founders, second, moves }
     }
 }

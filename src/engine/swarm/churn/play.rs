@@ -9,7 +9,7 @@ use crate::node::{AnswerKind, write_duration_ms};
 use crate::registry::Registry;
 use crate::scenario::Diagnostic;
 use crate::swarm::Swarm;
-use crate::swarm::trial::{Trial, start};
+use crate::swarm::trial::{Stall, Trial, start};
 use crate::timed::script::{Judged, Violation};
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::node_names;
@@ -32,7 +32,7 @@ const OUTAGE_MS_MAX: u64 = 2_000;
 
 /// Plays a plan with these moves in place of its own.
 pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> Result<Judged, Diagnostic> {
-    let (scenario, start) = start(&plan.head, registry, plan.seed)?;
+    let (scenario, start) = start(&plan.header, registry)?;
     let (policy, events) = (FaultPolicy::new(&swarm.info), 0.into());
     let properties = swarm.info.properties.iter().map(|it| it.id).collect();
     let trial = Trial::new(swarm, (&scenario, &policy, start.here().clone()), properties, &events);
@@ -59,7 +59,7 @@ pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> 
         run.take(*one)?;
     }
     run.finish()?;
-    let mut judged = run.trial.judge(&plan.head);
+    let mut judged = run.trial.judge(&plan.header);
     judged.sample.reached = run.trial.runner.coverage.unwrap_or_default().sample().reached;
     Ok(judged)
 }
@@ -375,8 +375,8 @@ impl Run<'_> {
         {
             if self.trial.history.now_ms >= end_ms {
                 let message = format!("The network has been whole for {}.", write_duration_ms(limit_ms));
-                self.trial.history.stall =
-                    Some(Violation { expected, message, time_ms: self.trial.history.now_ms - 1 });
+                let violation = Violation { expected, message, time_ms: self.trial.history.now_ms - 1 };
+                self.trial.history.stall = Some(Stall { violation, property: None });
             }
             self.wait(LOOK_MS);
         }

@@ -45,7 +45,7 @@ impl Swarm {
         let mut plan = Plan::draw(self, seed);
         if self.info.loaded.is_none()
             || plan.latency_ms(registry)? <= Options::default().latency_ms
-            || excuses_stall(start(&plan.with_latency(registry, HOPELESS_LATENCY_MS)?.head, registry, seed)?.1.world())
+            || excuses_stall(start(&plan.header.with_latency(HOPELESS_LATENCY_MS), registry)?.1.world())
         {
             return self.play_recovery(registry, plan, should_shrink);
         }
@@ -57,7 +57,7 @@ impl Swarm {
         if slow.outcome.reason() != Some(Reason::Excused) {
             return Ok(slow);
         }
-        let fast = Plan { is_excused: false, ..plan.with_latency(registry, Options::default().latency_ms)? };
+        let fast = Plan { is_excused: false, ..plan.with_latency(Options::default().latency_ms) };
         let mut judged = self.play_recovery(registry, fast, should_shrink)?;
         if matches!(judged.outcome, Outcome::Held(_)) {
             judged.note = Some(format!(
@@ -73,13 +73,13 @@ impl Swarm {
     fn play_recovery(&self, registry: &Registry, plan: Plan, should_shrink: bool) -> Result<Judged, Diagnostic> {
         let play_moves = |moves: &[_]| play(self, registry, &plan, moves);
         let mut judged = play_moves(&plan.moves)?;
-        let Some(violated) = judged.violated(registry) else { return Ok(judged) };
-        if should_shrink {
-            judged = with_fewer_moves(registry, judged, &plan.moves, SHRINK_TRIES_MAX, play_moves);
-        }
+        let Some(violated) = judged.violated() else { return Ok(judged) };
         let is_stall = self.info.properties.iter().all(|it| it.id != violated || it.kind != PropertyKind::Safety);
-        if is_stall && start(&plan.head, registry, plan.seed)?.1.world().slowness_ms() > 0 {
-            let fast = plan.with_latency(registry, Options::default().latency_ms)?;
+        if should_shrink {
+            judged = with_fewer_moves(judged, &plan.moves, SHRINK_TRIES_MAX, play_moves);
+        }
+        if is_stall && start(&plan.header, registry)?.1.world().slowness_ms() > 0 {
+            let fast = plan.with_latency(Options::default().latency_ms);
             if matches!(play(self, registry, &fast, &plan.moves)?.outcome, Outcome::Held(_)) {
                 judged.blame_latency(
                     read_with(registry, &judged.script, None)?.beginning::<Erased>(0)?.network.latency_ms,

@@ -9,7 +9,7 @@ use crate::system_model::{FaultKind, Part};
 use crate::timed::sizes::{UNDECLARED_NODES_MAX, USUAL_NODES_MAX, draw_size};
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::{node_names, playing, size_values};
-use crate::timed::{FaultPolicy, schedule::head, schedule::line};
+use crate::timed::{FaultPolicy, Header};
 
 const NODES_MIN: u8 = 3;
 /// A run draws its latency from 1 ms up to one of these.
@@ -49,10 +49,8 @@ pub struct Move {
 
 #[derive(Clone)]
 pub struct Plan {
-    /// The header of the script.
-    pub head: String,
-    /// The seed of the simulation, and that of the choices which are not moves.
-    pub seed: u64,
+    pub header: Header,
+    /// The seed of the choices which are not moves.
     pub choices_seed: u64,
     pub names: Vec<String>,
     /// Those of them that may crash.
@@ -89,11 +87,12 @@ impl Plan {
         let params = if variant.params.is_empty() { workload.params } else { variant.params };
         let sizes = size_values(size);
         let title = format!("{}, recovery, seed {seed}", module.words());
-        let head = head(&title, module, &[("nodes", &names.join(" ")), ("spacing", "0ms")])
-            + &line("params", &expand(params, &sizes, rng))
-            + &line("rules", &swarm.rules)
-            + &line("network", &expand(network, &sizes, rng))
-            + &line("seed", &seed.to_string());
+        let header = Header {
+            params: expand(params, &sizes, rng),
+            rules: swarm.rules.clone(),
+            network: expand(network, &sizes, rng),
+            ..Header::new(title, module, &names, seed)
+        };
 
         let tolerated = ACTS.iter().filter(|(_, word, _)| policy.allows_word(word));
         let acts: Vec<Act> = tolerated.flat_map(|(weight, _, act)| vec![*act; *weight]).collect();
@@ -123,15 +122,14 @@ impl Plan {
         {
             moves.insert(0, Move { act: *act, seed: !choices_seed });
         }
-        Self { head, seed, choices_seed, names, crashable, moves, down, crashing_max, policy, is_excused: false }
+        Self { header, choices_seed, names, crashable, moves, down, crashing_max, policy, is_excused: false }
     }
 
     pub fn latency_ms(&self, registry: &Registry) -> Result<u64, Diagnostic> {
-        Ok(read_with(registry, &self.head, None)?.beginning::<Erased>(0)?.network.latency_ms)
+        Ok(read_with(registry, &self.header.to_string(), None)?.beginning::<Erased>(0)?.network.latency_ms)
     }
 
-    pub fn with_latency(&self, registry: &Registry, latency_ms: u64) -> Result<Self, Diagnostic> {
-        let drawn = format!(" latency={}ms", self.latency_ms(registry)?);
-        Ok(Self { head: self.head.replace(&drawn, &format!(" latency={latency_ms}ms")), ..self.clone() })
+    pub fn with_latency(&self, latency_ms: u64) -> Self {
+        Self { header: self.header.with_latency(latency_ms), ..self.clone() }
     }
 }

@@ -6,12 +6,12 @@ use super::plan::{Act, Move, Plan};
 use crate::network::SimRng;
 use crate::registry::Registry;
 use crate::scenario::{Diagnostic, excuses_stall};
-use crate::swarm::trial::{Trial, start, value};
+use crate::swarm::trial::{Trial, start};
 use crate::swarm::{READY_MS, Swarm};
 use crate::timed::script::Judged;
 use crate::timed::template::{chance, expand, pick};
-use crate::timed::workload::draw_nodes;
-use crate::timed::{Outcome, Reason, fault_kinds::CUT, reach::RECOVERS, runner::Deadlines};
+use crate::timed::workload::DrawnNodes;
+use crate::timed::{Header, Outcome, Reason, fault_kinds::CUT, reach::RECOVERS, runner::Deadlines};
 
 /// The share of faults that aim at the leader.
 const AIM_PERCENT: u32 = 60;
@@ -24,20 +24,20 @@ const WARNED_EVENTS_MAX: u64 = 10_000;
 /// Plays a plan with these moves in place of its own. A stall or an abort that a warning excuses has only tested the
 /// invariants, so the plan is then played on a network that is fast enough to have no warning.
 pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> Result<Judged, Diagnostic> {
-    let judged = play_after(&plan.head, swarm, registry, plan, moves)?;
+    let judged = play_after(&plan.header, swarm, registry, plan, moves)?;
     if !matches!(judged.outcome.reason(), Some(Reason::Excused | Reason::NoProgress)) {
         return Ok(judged);
     }
-    let (_, slow) = start(&plan.head, registry, plan.seed)?;
+    let (_, slow) = start(&plan.header, registry)?;
     if !excuses_stall(slow.world()) {
         return Ok(judged);
     }
     let slow_ms = slow.world().network().options.latency_ms;
     let mut latency_ms = slow_ms / 2;
     while latency_ms > 0 {
-        let head = plan.with_latency(registry, latency_ms)?.head;
-        if !excuses_stall(start(&head, registry, plan.seed)?.1.world()) {
-            return play_after(&head, swarm, registry, plan, moves);
+        let header = plan.header.with_latency(latency_ms);
+        if !excuses_stall(start(&header, registry)?.1.world()) {
+            return play_after(&header, swarm, registry, plan, moves);
         }
         latency_ms /= 2;
     }
@@ -45,13 +45,13 @@ pub fn play(swarm: &Swarm, registry: &Registry, plan: &Plan, moves: &[Move]) -> 
 }
 
 fn play_after(
-    head: &str,
+    header: &Header,
     swarm: &Swarm,
     registry: &Registry,
     plan: &Plan,
     moves: &[Move],
 ) -> Result<Judged, Diagnostic> {
-    let (scenario, start) = start(head, registry, plan.seed)?;
+    let (scenario, start) = start(header, registry)?;
     let mut properties = Vec::from_iter(swarm.info.properties.iter().map(|it| it.id));
     properties.retain(|id| !swarm.workload.excluded_properties.contains(id));
     let events = 0.into();
@@ -62,7 +62,8 @@ fn play_after(
     }
     let mut run = Recovery { swarm, plan, trial, crashed: Vec::new() };
     run.play(moves)?;
-    let mut judged = run.trial.judge(head).controlled(&scenario, run.trial.runner.coverage.unwrap_or_default())?;
+    let mut judged =
+        run.trial.judge(header).controlled(header, &scenario, run.trial.runner.coverage.unwrap_or_default())?;
     if swarm.info.loaded.is_some() && plan.down > 0 {
         match judged.outcome {
             Outcome::Held(_) => judged.sample.reached.push(RECOVERS.to_owned()),
@@ -112,8 +113,8 @@ impl Recovery<'_> {
         self.leave_down(rng, down);
         // With no node down, no request might meet a fault otherwise.
         if self.plan.down == 0 && !self.swarm.is_one_shot() {
-            self.take(Move { act: Act::Links(CUT), seed: self.plan.seed });
-            self.take(Move { act: Act::Request, seed: self.plan.seed });
+            self.take(Move { act: Act::Links(CUT), seed: self.plan.header.seed });
+            self.take(Move { act: Act::Request, seed: self.plan.header.seed });
         }
         self.trial.heal(rng);
         self.trial.runner.deadlines = Deadlines::UnlessPaused;
@@ -136,27 +137,16 @@ impl Recovery<'_> {
         }
     }
 
-    /// The values of a fault's template, drawn from these nodes. The leader is a likely `{node}`.
-    fn targets(&self, rng: &mut SimRng, names: &[String]) -> Vec<(&'static str, String)> {
-        let mut values = draw_nodes(rng, names);
-        let drawn = value(&values, "node");
+    /// The nodes of a fault, drawn from these. The leader is a likely `{node}`.
+    fn targets(&self, rng: &mut SimRng, names: &[String]) -> DrawnNodes {
+        let mut drawn = DrawnNodes::draw(rng, names);
         if chance(rng, AIM_PERCENT)
             && let Some(leader) =
                 self.trial.leader().or_else(|| self.trial.history.asked.clone()).filter(|leader| names.contains(leader))
         {
-            let swap = |name: &str| match name {
-                _ if name == drawn => leader.clone(),
-                _ if name == leader => drawn.clone(),
-                _ => name.to_owned(),
-            };
-            for (_, text) in &mut values {
-                *text = text.split(' ').map(swap).collect::<Vec<_>>().join(" ");
-            }
+            drawn.aim_at(&leader);
         }
-        let side = value(&values, "nodes");
-        let rest = names.iter().map(String::as_str).filter(|name| side.split(' ').all(|other| other != *name));
-        values.push(("rest", rest.collect::<Vec<_>>().join(" ")));
-        values
+        drawn
     }
 
     fn take(&mut self, Move { act, seed }: Move) {
@@ -166,7 +156,10 @@ impl Recovery<'_> {
             Act::Crash => self.crash(rng),
             Act::Restart => self.restart(rng),
             Act::Links(template) => {
-                let values = self.targets(rng, &self.plan.names);
+                let drawn = self.targets(rng, &self.plan.names);
+                let rest = Vec::from_iter(self.plan.names.iter().filter(|name| !drawn.side.contains(name)).cloned());
+                let mut values = drawn.values();
+                values.push(("rest", rest.join(" ")));
                 self.trial.act(&expand(template, &values, rng));
             }
         }
@@ -194,7 +187,7 @@ impl Recovery<'_> {
         if candidates.is_empty() {
             return;
         }
-        let node = value(&self.targets(rng, &candidates), "node");
+        let node = self.targets(rng, &candidates).node;
         self.trial.act(&format!("crash {node}"));
         if !self.crashed.contains(&node) {
             self.crashed.push(node);

@@ -12,12 +12,12 @@ use crate::node::write_duration_ms;
 use crate::registry::Registry;
 use crate::scenario::{Diagnostic, Measured, measure, play, read_with};
 use crate::timed::fault_kinds::{BLACKOUT, CUT};
-use crate::timed::schedule::{head, line};
+use crate::timed::schedule::line;
 use crate::timed::script::{Judged, Violation, coverage, judge};
 use crate::timed::sizes::{USUAL_NODES_MAX, draw_size};
 use crate::timed::workload::{draw_request, node_names, receivers};
 use crate::timed::{
-    FaultPolicy, Line, Outcome, Runner, coverage::UNJUDGED_HISTORY, runner::Deadlines, template::expand,
+    FaultPolicy, Header, Line, Outcome, Runner, coverage::UNJUDGED_HISTORY, runner::Deadlines, template::expand,
 };
 
 const NODES_MAX: u8 = 5;
@@ -114,7 +114,7 @@ pub struct Trial {
 impl Trial {
     /// Generates the trial's script; `None` if the registry lacks the module.
     pub fn script_with(&self, registry: &Registry) -> Option<String> {
-        write(self, registry)
+        write(self, registry).map(|(header, body)| format!("{header}{body}"))
     }
 
     /// Runs the trial and checks its verdict.
@@ -122,15 +122,18 @@ impl Trial {
     /// # Errors
     /// As [`measure`].
     pub fn measure_with(&self, registry: &Registry) -> Result<Measured, Diagnostic> {
-        let script = write(self, registry).ok_or_else(|| Diagnostic::absent_from(registry, self.module))?;
+        let script = self.script_with(registry).ok_or_else(|| Diagnostic::absent_from(registry, self.module))?;
         measure(&read_with(registry, &script, None)?, self.seed)
     }
 
     /// Runs the trial. A script that cannot be played is a failure.
     #[doc(hidden)]
     pub fn judge_with(&self, registry: &Registry) -> Judged {
-        let script = write(self, registry).unwrap_or_default();
+        let (header, body) = write(self, registry).unzip();
+        let body = body.unwrap_or_default();
+        let script = header.as_ref().map(|header| format!("{header}{body}")).unwrap_or_default();
         let judged = read_with(registry, &script, None).and_then(|scenario| {
+            let header = header.ok_or_else(|| Diagnostic::absent_from(registry, self.module))?;
             let proof = scenario.info()?.proof;
             let mut coverage = coverage(&scenario, proof.ask)?;
             // With a proof, it sends no other request.
@@ -141,15 +144,16 @@ impl Trial {
             let slow_ms = scenario.beginning::<Erased>(0)?.network.latency_ms;
             let usual_ms = Options::default().latency_ms;
             let info = scenario.info()?;
-            let is_invariant = |id| info.properties.iter().any(|it| it.id == id && it.kind == PropertyKind::Safety);
-            if slow_ms > usual_ms && judged.violated(registry).is_some_and(|id| !is_invariant(id)) {
-                let fast = script.replace(&format!(" latency={slow_ms}ms"), &format!(" latency={usual_ms}ms"));
+            let is_invariant =
+                |id: &str| info.properties.iter().any(|it| it.id == id && it.kind == PropertyKind::Safety);
+            if slow_ms > usual_ms && judged.violated().is_some_and(|id| !is_invariant(id)) {
+                let fast = format!("{}{body}", header.with_latency(usual_ms));
                 let fast = judge(&fast, &read_with(registry, &fast, None)?, &mut coverage.clone(), true)?;
                 if fast.outcome.violation().is_none() {
                     judged.blame_latency(slow_ms);
                 }
             }
-            judged.controlled(&scenario, coverage)
+            judged.controlled(&header, &scenario, coverage)
         });
         judged.unwrap_or_else(|error| {
             let violation = Violation { expected: "a valid script".to_owned(), message: error.to_string(), time_ms: 0 };
@@ -158,8 +162,8 @@ impl Trial {
     }
 }
 
-/// A script that cannot be read or started has only its requests, so that playing it gives the error.
-fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Option<String> {
+/// The header and the rest of its script. One that cannot be read or started has only its requests, so that playing it gives the error.
+fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Option<(Header, String)> {
     let info = registry.info(module.key)?;
     let Profile { title, network, fault, repair, for_ms } = Profile::of(weather);
     let rng = &mut SimRng::new(seed);
@@ -170,10 +174,12 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
     let names = &node_names(draw_size(rng, min.max(2), max).min(max.into()));
     let network = policy.network(&expand(network, &[], rng));
     // All nodes have to start within the first second.
-    let spacing = if names.len() > USUAL_NODES_MAX.into() { "50ms" } else { "" };
-    let start =
-        [("nodes", &*names.join(" ")), ("spacing", spacing), ("network", &network), ("seed", &seed.to_string())];
-    let header = head(&format!("{} agrees {title}", module.words()), module, &start);
+    let spacing_ms = (names.len() > USUAL_NODES_MAX.into()).then_some(50);
+    let header = Header {
+        spacing_ms,
+        network,
+        ..Header::new(format!("{} agrees {title}", module.words()), module, names, seed)
+    };
     let begins_ms = rng.between(BEGINS_MS_MIN, BEGINS_MS_MAX);
     let first = rng.between(1, names.len() as u64) as usize;
     let receivers = receivers(info, names, proof.ask);
@@ -181,7 +187,7 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
         text.replace("{n}", &n.to_string()).replace("{node}", receivers[(first + n) % receivers.len()])
     };
     let [before, interrupted, during, after] = [0, 1, 2, 3].map(|number| match proof.ask {
-        "" => draw_request(info, names, number, rng).unwrap_or_default(),
+        "" => draw_request(info, names, number, rng).map(|line| line.to_string()).unwrap_or_default(),
         ask => fill(ask, number),
     });
     // The runner would skip a request that it cannot read, as it skips one for a role that no node has.
@@ -190,7 +196,7 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
         let scenario = read_with(registry, &format!("{header}run 1s"), None)?;
         Ok((play(&scenario, seed)?.timeline.here().clone(), scenario))
     });
-    let Ok((start, scenario)) = formed else { return Some(format!("{header}{requests}")) };
+    let Ok((start, scenario)) = formed else { return Some((header, requests)) };
     let events = 0.into();
     let mut runner = Runner::new((&scenario, &policy, start), Vec::new(), Deadlines::Never, &events);
     runner.limit_events(crate::timeline::FRAMES_MAX as u64);
@@ -213,12 +219,11 @@ fn write(&Trial { module, weather, seed }: &Trial, registry: &Registry) -> Optio
     let after = if proof.ask.is_empty() && !after.is_empty() { format!("every 1ms {after} for 1ms") } else { after };
     let at = |ms| format!("at {}", write_duration_ms(ms));
     runner.lines.extend([Line::new(healed_ms, repair), Line::new(agreed_ms + PAUSE_MS, after)]);
-    let mut script = header;
-    script.extend(runner.lines.iter().map(|it| line(&at(it.at_ms), &it.words)));
+    let mut script = String::from_iter(runner.lines.iter().map(|it| line(&at(it.at_ms), &it.words)));
     script += &line("run", &write_duration_ms(agreed_ms + PAUSE_MS + info.patience_ms));
     for property in &info.properties {
         let times: &[&str] = if property.kind == PropertyKind::Safety { &["from 0s"] } else { &[&at(agreed_ms), ""] };
         script.extend(times.iter().map(|when| line("expect", &format!("{when} property {}", property.id))));
     }
-    Some(script + &line("expect", &fill(proof.shows, 3)) + &line("verdict", "holds"))
+    Some((header, script + &line("expect", &fill(proof.shows, 3)) + &line("verdict", "holds")))
 }

@@ -175,6 +175,7 @@ impl ProgressTest {
             let lines = stall.cause.clone();
             let mut proof = plan.resuming(Resumed {
                 lines,
+                healed_ms: stall.healed_ms,
                 phase: Phase::Healed,
                 is_passive: false,
                 is_symmetric: false,

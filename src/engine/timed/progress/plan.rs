@@ -8,11 +8,11 @@ use crate::info::ProtocolInfo;
 use crate::module::Module;
 use crate::network::SimRng;
 use crate::timed::fault_kinds::{HEAL, KINDS, REQUEST};
-use crate::timed::schedule::{first_word, head};
+use crate::timed::schedule::first_word;
 use crate::timed::sizes::UNDECLARED_NODES_MAX;
 use crate::timed::template::{chance, expand, pick};
 use crate::timed::workload::{actions_of, node_names, size_values};
-use crate::timed::{FaultPolicy, Line};
+use crate::timed::{FaultPolicy, Header, Line};
 
 const MOVES_MAX: u64 = 4;
 /// The share of runs that are about the first kind of request, which is the proof's if there is one.
@@ -93,6 +93,8 @@ pub struct Played {
 #[derive(Clone)]
 pub struct Resumed {
     pub lines: Vec<Played>,
+    /// The earliest time of the healing.
+    pub healed_ms: u64,
     pub phase: Phase,
     /// Whether the client only waits for the answers to the requests among the lines.
     pub is_passive: bool,
@@ -110,7 +112,7 @@ pub struct Plan {
     /// The texts of the script's `params` and `network` lines.
     pub params: String,
     pub network: String,
-    /// The smallest cluster for which the protocol makes the same promise with those settings.
+    /// The smallest cluster to which a stall with those settings may be shrunk.
     pub nodes_min: usize,
     pub policy: FaultPolicy,
     pub ask: Ask,
@@ -131,6 +133,13 @@ pub fn live_sizes(info: &ProtocolInfo, policy: &FaultPolicy) -> (u8, u8) {
     policy.live_sizes.unwrap_or((usual, usual.max(UNDECLARED_NODES_MAX)))
 }
 
+/// A protocol that declares no size may also be tried with two nodes.
+fn smallest_size(info: &ProtocolInfo, policy: &FaultPolicy) -> usize {
+    let has_minimum = info.loaded.as_ref().is_some_and(|plugin| plugin.progress_nodes_min().is_some());
+    let is_declared = has_minimum || policy.live_sizes.is_some() || !info.system_model().parts.is_empty();
+    if is_declared { live_sizes(info, policy).0.into() } else { 2 }
+}
+
 impl Plan {
     pub fn draw(info: &ProtocolInfo, module: &Module, asks: &[Ask], number: u64) -> Self {
         let rng = &mut SimRng::new(number);
@@ -149,7 +158,7 @@ impl Plan {
         // The fault model of a variant includes its network.
         let network = if variant.faults.is_some() { variant.network } else { "" };
         let is_sized = sizes.iter().any(|(name, _)| params.contains(&format!("{{{name}}}")));
-        let nodes_min = if is_sized { names.len() } else { min.into() };
+        let nodes_min = if is_sized { names.len() } else { smallest_size(info, &policy) };
         let params = expand(params, &sizes, rng);
         let network = expand(network, &sizes, rng);
 
@@ -189,7 +198,7 @@ impl Plan {
             names: node_names(nodes),
             params: String::new(),
             network: String::new(),
-            nodes_min: live_sizes(info, &policy).0.into(),
+            nodes_min: smallest_size(info, &policy),
             policy,
             ask: ask.clone(),
             moves: Vec::new(),
@@ -201,24 +210,41 @@ impl Plan {
     }
 
     /// The header of its script.
-    pub fn header(&self, module: &Module) -> String {
-        let (nodes, seed) = (self.names.join(" "), self.seed.to_string());
-        let lines = [
-            ("nodes", &*nodes),
-            ("spacing", "0ms"),
-            ("params", &self.params),
-            ("network", &self.network),
-            ("seed", &seed),
-        ];
-        head(&self.title, module, &lines)
+    pub fn header(&self, module: &Module) -> Header {
+        let plain = Header::new(self.title.clone(), module, &self.names, self.seed);
+        Header { params: self.params.clone(), network: self.network.clone(), ..plain }
     }
 
     pub fn resuming(&self, resumed: Resumed) -> Self {
         Self { moves: Vec::new(), is_lossy: false, brief_phase: None, resumed: Some(resumed), ..self.clone() }
     }
 
-    /// The same plan in each smaller cluster, the smallest first.
-    pub fn smaller(&self) -> impl Iterator<Item = Self> {
-        (self.nodes_min.max(1)..self.names.len()).map(|count| Self { names: node_names(count), ..self.clone() })
+    /// The same plan with one node less, in each way. Later nodes move up, since a protocol knows them by their places.
+    pub fn smaller(&self) -> Vec<Self> {
+        let count = self.names.len();
+        let removable = if self.resumed.is_some() { 0..count } else { count - 1..count };
+        removable.rev().filter(|_| count > self.nodes_min.max(1)).filter_map(|index| self.without_node(index)).collect()
+    }
+
+    /// `None` if the client asks only that node.
+    fn without_node(&self, index: usize) -> Option<Self> {
+        let renamed = |word: &str| match self.names.iter().position(|name| name == word) {
+            Some(place) if place == index => None,
+            Some(place) if place > index => Some(self.names[place - 1].clone()),
+            _ => Some(word.to_owned()),
+        };
+        let mut plan = Self { names: node_names(self.names.len() - 1), ..self.clone() };
+        let size = plan.names.len() as u8;
+        plan.policy.live_sizes = Some((size, size));
+        if let Some(resumed) = &mut plan.resumed {
+            if let Some(only) = &mut resumed.only {
+                *only = renamed(only)?;
+            }
+            resumed.lines.retain_mut(|Played { line, .. }| {
+                let words: Option<Vec<String>> = line.words.split(' ').map(renamed).collect();
+                words.map(|words| line.words = words.join(" ")).is_some()
+            });
+        }
+        Some(plan)
     }
 }

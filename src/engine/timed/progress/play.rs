@@ -17,7 +17,7 @@ use crate::timed::script::{Violation, judge};
 use crate::timed::settle::{READY_MS, convergence_ms};
 use crate::timed::template::{chance, pick};
 use crate::timed::workload::receivers;
-use crate::timed::{Coverage, Runner, Schedule, fault_kinds::HEAL, runner::Deadlines};
+use crate::timed::{Coverage, RequestLine, Runner, Schedule, fault_kinds::HEAL, runner::Deadlines};
 
 /// The time for a cluster to form before it is asked.
 const FORMING_MS: u64 = 3_000;
@@ -46,6 +46,7 @@ pub struct Stall {
     pub phase: Phase,
     /// The lines that have led to it, without those that heal the cluster and ask it again.
     pub cause: Vec<Played>,
+    pub healed_ms: u64,
     /// The node that does not serve the request, unless none does.
     pub node: Option<String>,
     pub is_symmetric: bool,
@@ -58,7 +59,8 @@ pub struct Stall {
 pub struct Habit {
     /// Whether each node answers it without any other request.
     pub is_answered_alone: bool,
-    /// Whether each node serves it.
+    /// Whether some node serves it, and whether each does.
+    pub is_served: bool,
     pub is_symmetric: bool,
 }
 
@@ -82,9 +84,10 @@ pub fn play(like: &Scenario, plan: &Plan) -> Result<Ending, Diagnostic> {
 /// Finds out how the cluster of a plan treats its request.
 pub fn habit(like: &Scenario, plan: &Plan) -> Result<Habit, Diagnostic> {
     let plan = &Plan { resumed: None, ..plan.clone() };
-    let is_symmetric = with_run(like, plan, |Run { client, .. }| {
+    let (is_served, is_symmetric) = with_run(like, plan, |Run { client, .. }| {
         client.calls.wait(FORMING_MS);
-        Ok(client.serve(Phase::First, false)?.is_none() && client.is_served_everywhere())
+        let is_served = client.serve(Phase::First, false)?.is_none();
+        Ok((is_served, is_served && client.is_served_everywhere()))
     })?;
     let mut is_answered_alone = true;
     for node in targets_of(like.info()?, plan, &plan.ask.request) {
@@ -95,7 +98,7 @@ pub fn habit(like: &Scenario, plan: &Plan) -> Result<Habit, Diagnostic> {
             Ok(!client.calls.all[call].is_open())
         })?;
     }
-    Ok(Habit { is_answered_alone, is_symmetric })
+    Ok(Habit { is_answered_alone, is_served, is_symmetric })
 }
 
 /// Starts the cluster of a plan.
@@ -104,7 +107,7 @@ fn with_run<T>(
     plan: &Plan,
     play: impl FnOnce(&mut Run<'_>) -> Result<T, Diagnostic>,
 ) -> Result<T, Diagnostic> {
-    let header = plan.header(like.module);
+    let header = plan.header(like.module).to_string();
     let scenario = read_with(like.registry(), &format!("{header}run 0ms"), None)?;
     let info = scenario.info()?;
     let (start, _) = play_up_to(&scenario, plan.seed, usize::MAX)?;
@@ -117,14 +120,15 @@ fn with_run<T>(
     runner.coverage = Some(Coverage::default());
     let calls = Calls { runner, now_ms: 1, all: Vec::new() };
     let client = Client::new(calls, info, plan, convergence_ms(info, &info.workload, start.world()));
-    play(&mut Run { client, header, healed_at: None })
+    play(&mut Run { client, header, healed_at: None, healed_ms: 0 })
 }
 
 struct Run<'a> {
     client: Client<'a>,
     header: String,
-    /// The number of lines before the healing.
+    /// The number of lines before the healing, and its time.
     healed_at: Option<usize>,
+    healed_ms: u64,
 }
 
 impl Run<'_> {
@@ -133,6 +137,8 @@ impl Run<'_> {
         if let Some(resumed) = &plan.resumed {
             self.client.calls.replay(&resumed.lines);
             if self.has_faults() {
+                let calls = &mut self.client.calls;
+                calls.wait(resumed.healed_ms.saturating_sub(calls.now_ms));
                 self.heal();
             } else {
                 self.healed_at = Some(self.client.calls.runner.lines.len());
@@ -209,6 +215,7 @@ impl Run<'_> {
     }
 
     fn heal(&mut self) {
+        self.healed_ms = self.client.calls.now_ms;
         self.healed_at = Some(self.client.calls.runner.lines.len());
         let Client { calls, rng, info, plan, .. } = &mut self.client;
         let mut lines = Faults::default().lines(HEAL, &calls.runner, rng);
@@ -270,6 +277,7 @@ impl Run<'_> {
             phase_index,
             phase,
             cause,
+            healed_ms: self.healed_ms,
             node,
             is_symmetric,
             events,
@@ -315,8 +323,7 @@ impl Run<'_> {
         unblock(client);
         let nodes = receivers(info, &plan.names, &plan.ask.request);
         let number = client.calls.runner.fresh_value;
-        let line = client.fill(&plan.ask.request, &plan.names[0], number);
-        let words = line.rsplitn(3, ' ').last().unwrap_or_default();
+        let words = RequestLine::read(&client.fill(&plan.ask.request, &plan.names[0], number)).words;
         let mut call = None;
         match lack {
             Lack::Answer(index) if !client.phase.needs_only_last_try() => {
@@ -327,7 +334,8 @@ impl Run<'_> {
                 call = client.calls.send(&format!("{words} at {}", client.calls.all[index].node), number);
             }
             Lack::Success => {
-                for node in nodes {
+                // If each node takes requests, simultaneous ones may all lose, even with fixed code.
+                for node in nodes.iter().take(if client.is_symmetric { 1 } else { usize::MAX }) {
                     client.calls.send(&format!("{words} at {node}"), number);
                 }
             }

@@ -4,10 +4,11 @@
 //! unanswered. So only the lines that lead to the stall are removed, and the client has its turn after each attempt.
 
 use super::client::Phase;
-use super::plan::{Plan, Played, Resumed};
+use super::plan::{Plan, Played, Resumed, live_sizes};
 use super::play::{Ending, Stall, habit, play};
 use crate::check::shrink;
 use crate::scenario::Scenario;
+use crate::timed::FaultPolicy;
 
 /// Each shorter plan that stalls is played to its deadline, so the attempts and their events are limited.
 const MOVES_TRIES_MAX: usize = 10;
@@ -56,8 +57,18 @@ impl Shrinker<'_> {
     }
 
     fn remove_nodes(&mut self) {
-        let plan = self.plan.clone();
-        _ = plan.smaller().any(|smaller| self.attempt(smaller));
+        let like = self.like;
+        // Below the sizes that a protocol promises, it must at least serve without faults.
+        let is_fit = |plan: &Plan| {
+            let is_promised =
+                like.info().is_ok_and(|info| plan.names.len() >= live_sizes(info, &FaultPolicy::new(info)).0.into());
+            is_promised || habit(like, plan).is_ok_and(|it| it.is_served)
+        };
+        while self.plan.smaller().first().is_some_and(is_fit) {
+            if !self.plan.smaller().into_iter().any(|smaller| self.attempt(smaller)) {
+                return;
+            }
+        }
     }
 
     /// Turns the plan into lines, and returns whether it has. A stall that does not outlast a retry needs a passive client.
@@ -69,12 +80,14 @@ impl Shrinker<'_> {
         if !self.like.info().is_ok_and(|info| info.workload.ends_with_proof) {
             return false;
         }
-        let Stall { cause, phase, is_symmetric, .. } = &*self.best;
+        let Stall { cause, healed_ms, phase, is_symmetric, .. } = &*self.best;
         let lasting = Resumed {
             lines: cause.clone(),
-            phase: Phase::Healed,
+            healed_ms: *healed_ms,
+            phase: if *phase == Phase::Retry { Phase::Retry } else { Phase::Healed },
             is_passive: false,
-            is_symmetric: *is_symmetric,
+            is_symmetric: *is_symmetric
+                || (*phase != Phase::First && habit(self.like, &self.plan).is_ok_and(|it| it.is_symmetric)),
             only: None,
         };
         let passive = Resumed { phase: *phase, is_passive: true, ..lasting.clone() };

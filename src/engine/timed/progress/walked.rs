@@ -30,8 +30,11 @@ impl ClientRequests {
 }
 
 /// A walk through a fresh cluster with the default settings, after which a request seems to be stuck.
+#[derive(Clone)]
 pub struct WalkedRun {
     pub nodes: usize,
+    /// The seed of the simulation.
+    pub seed: u64,
     /// Each with the value of its `{n}`, if it is a request.
     pub lines: Vec<(Line, u64)>,
     /// The index in [`ClientRequests::asks`].
@@ -73,7 +76,7 @@ impl ProgressTest {
         if is_warning { None } else { self.record(ending) }
     }
 
-    fn plan_after(&mut self, WalkedRun { nodes, lines, ask, is_open }: &WalkedRun) -> Option<Plan> {
+    fn plan_after(&mut self, WalkedRun { nodes, seed, lines, ask, is_open }: &WalkedRun) -> Option<Plan> {
         let plan = Plan::plain(self.info(), self.like.module, self.asks.get(*ask)?, *nodes);
         if !self.habits.contains_key(&(*ask, *nodes)) {
             let habit = self.sampling(|| habit(&self.like, &plan)).ok()?;
@@ -82,11 +85,12 @@ impl ProgressTest {
         let habit = *self.habits.get(&(*ask, *nodes))?;
         let resumed = Resumed {
             lines: lines.iter().map(|(line, number)| Played { line: line.clone(), number: *number }).collect(),
+            healed_ms: 0,
             phase: if *is_open { Phase::Lossy } else { Phase::Healed },
             is_passive: *is_open,
             is_symmetric: habit.is_symmetric,
             only: None,
         };
-        (habit.is_answered_alone || !is_open).then(|| plan.resuming(resumed))
+        (habit.is_answered_alone || !is_open).then(|| Plan { seed: *seed, ..plan.resuming(resumed) })
     }
 }
