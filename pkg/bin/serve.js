@@ -25,7 +25,12 @@ function readArguments(args) {
   try {
     const { values, positionals } = parseArgs({
       args,
-      options: { port: { type: 'string' }, plugin: { type: 'string' }, open: { type: 'boolean' }, trust: { type: 'boolean' } },
+      options: {
+        port: { type: 'string' },
+        plugin: { type: 'string' },
+        open: { type: 'boolean' },
+        trust: { type: 'boolean' },
+      },
       allowPositionals: true,
     });
     if (positionals.length > 1) throw new Error('Expected at most one scenario.');

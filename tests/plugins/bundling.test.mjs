@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
@@ -31,18 +31,38 @@ const FILES = {
 };
 const program = await commandLine();
 
-/** Returns a function that runs a command in a new project. @param {import('node:test').TestContext} context */
-function project(context, { hasEsbuild = true } = {}) {
-  const cwd = mkdtempSync(path.join(tmpdir(), 'bundling-'));
-  context.after(() => rmSync(cwd, { recursive: true }));
-  for (const [name, text] of Object.entries(FILES)) writeFileSync(path.join(cwd, name), text);
-  mkdirSync(path.join(cwd, 'node_modules'));
-  if (hasEsbuild)
-    symlinkSync(path.join(ROOT, 'node_modules/esbuild'), path.join(cwd, 'node_modules/esbuild'), 'junction');
+/**
+ * Returns a function that runs a command in a new project. Names of files and links are relative to that project.
+ * @param {import('node:test').TestContext} context
+ */
+function project(context, { hasEsbuild = true, files = {}, links = {} } = {}) {
+  const top = mkdtempSync(path.join(tmpdir(), 'bundling-'));
+  context.after(() => rmSync(top, { recursive: true }));
+  const cwd = path.join(top, 'project');
+  const place = (name) => {
+    mkdirSync(path.dirname(path.join(cwd, name)), { recursive: true });
+    return path.join(cwd, name);
+  };
+  for (const [name, text] of Object.entries({ ...FILES, ...files })) writeFileSync(place(name), text);
+  const all = hasEsbuild ? { ...installed('esbuild'), ...links } : links;
+  for (const [name, target] of Object.entries(all)) symlinkSync(path.resolve(cwd, target), place(name), 'junction');
   // The launcher gives its own program the same two variables.
   const env = { ...process.env, CONSENSUS_LAB_NODE: process.execPath, CONSENSUS_LAB_LAUNCHER: LAUNCHER };
-  return (/** @type {string} */ line) => spawnSync(program, line.split(' '), { cwd, env, encoding: 'utf8' });
+  const options = { cwd, env, encoding: 'utf8' };
+  return Object.assign((line) => spawnSync(program, line.split(' '), options), { options });
 }
+
+const installed = (...names) =>
+  Object.fromEntries(names.map((name) => [`node_modules/${name}`, path.join(ROOT, 'node_modules', name)]));
+
+/** A plug-in whose state is what a line imports as `word`. */
+const importing = (line) => `${line}\nexport default { name: 'mine', init: () => ({ word }) };`;
+const SHOW = 'run --tables --plugin it.js start.txt';
+const OUTSIDE = {
+  '../other/word.js': "export default 'outside';",
+  '../other/word.txt': 'outside',
+  '../other/word.json': '"outside"',
+};
 
 for (const file of ['mine.ts', 'mine.js']) {
   test(`a failure of ${file} has the author’s files, lines and code`, (context) => {
@@ -62,4 +82,71 @@ test('a missing esbuild and an impossible import each get one message', (context
   assert.equal(missing.status, 2);
   assert.match(missing.stderr, /^mine.ts: .*npm install --save-dev esbuild\n$/);
   assert.match(project(context)('test node.js').stderr, /^node.js:1: Could not resolve "node:fs".*\n$/);
+});
+
+test('without --trust, no import reads a file outside the project', (context) => {
+  for (const line of [
+    "import word from '../other/word.js';",
+    "import word from '../other/word.txt';",
+    "import word from '../other/word.json';",
+    "import word from '../other/word.js' with { type: 'text' };",
+    "import word from './door/word.js';",
+  ]) {
+    const call = project(context, { files: { ...OUTSIDE, 'it.js': importing(line) }, links: { door: '../other' } });
+    const { status, stdout, stderr } = call(SHOW);
+    assert.deepEqual([status, stdout], [2, ''], line);
+    assert.match(stderr, /imports .*other.word\.\w+, which is outside the project .*Move it.*--trust/s, line);
+    assert.doesNotMatch(call('test it.js --trust --threads 1 --time-limit 1ms').stderr, /outside the project/, line);
+  }
+});
+
+test('a source map brings no outside file into the bundle', (context) => {
+  const map = { version: 3, sources: ['../other/word.txt'], mappings: 'AAAA' };
+  const files = {
+    ...OUTSIDE,
+    'word.js': "export default 'inside';\n//# sourceMappingURL=word.js.map",
+    'word.js.map': JSON.stringify(map),
+    'it.js': importing("import word from './word.js';"),
+  };
+  const call = project(context, { files });
+  const printed = (...more) =>
+    spawnSync(process.execPath, [LAUNCHER, '--print-bundle', 'it.js', ...more], call.options);
+  const sourcesOf = ({ stdout }) => atob(/base64,(.*)\s*$/.exec(stdout)[1]);
+  assert.match(sourcesOf(printed('--trust')), /"outside"/);
+  assert.doesNotMatch(sourcesOf(printed()), /outside/);
+  assert.match(call(SHOW).stdout, /inside/);
+});
+
+test('a workspace and a linked package can be imported', (context) => {
+  const manifest = { '../other/package.json': '{ "name": "words", "main": "word.js" }' };
+  for (const [line, more, links] of [
+    ["import word from 'words';", manifest, { 'node_modules/words': '../other' }],
+    ["import word from '../other/word.js';", { '../package.json': '{ "workspaces": ["*"] }' }, {}],
+    ["import word from '../other/word.js';", { '../pnpm-workspace.yaml': 'packages: ["*"]' }, {}],
+  ]) {
+    const files = { ...OUTSIDE, ...more, 'package.json': '{}', 'it.js': importing(line) };
+    const { stdout, stderr } = project(context, { files, links })(SHOW);
+    assert.match(stdout, /outside/, stderr);
+  }
+});
+
+test('lodash, Immutable.js and zod load, and a failure has none of their lines', (context) => {
+  const files = { 'greet.js': readFileSync(path.join(ROOT, 'tests', 'data', 'packages', 'greet.js'), 'utf8') };
+  const call = project(context, { files, links: installed('lodash', 'immutable', 'zod') });
+  const { status, stdout, stderr } = call('test greet.js --threads 1 --time-limit 600s');
+  assert.equal(status, 1, stderr);
+  assert.match(stdout, /a node has heard two others.*s\.heard = _\.sortBy/s);
+  assert.doesNotMatch(stdout + stderr, /node_modules/);
+});
+
+test('a package cannot bring the clock or random numbers into a step', (context) => {
+  for (const [use, message] of [
+    ['_.now()', /it.js:2: .*Date is not available/],
+    ['_.random(9)', /it.js:2: .*Math.random is not available/],
+  ]) {
+    const code = `import _ from 'lodash';\nexport default { name: 'mine', init: () => ({ n: ${use} }) };`;
+    const { status, stderr } = project(context, { files: { 'it.js': code }, links: installed('lodash') })(SHOW);
+    assert.equal(status, 2);
+    assert.match(stderr, message);
+  }
 });

@@ -30,6 +30,7 @@ import { buildPackage, filesUnder, targetFolder } from '../build/index.mjs';
 import { ensureBrowsers, machine } from '../test/browsers.mjs';
 import { LIVE_MAX_MS, TABLE_MAX_MS, onSlowLine } from './slow-line.mjs';
 import { commandLine } from '../build/cargo.mjs';
+import { LAUNCHER } from '../build/program.mjs';
 import { bugRows } from './bugs.mjs';
 import { detectionRows } from './detection.mjs';
 import { figureRows } from './figures.mjs';
@@ -135,8 +136,13 @@ const GROUPS = {
   },
   stalls: {
     about: 'which mutants that only stop progress are shown',
-    rows: async () => stallRows(await commandLine()),
+    rows: async () => stallRows([await commandLine(), 'test']),
     isNative: true,
+    isExtra: true,
+  },
+  'trusted-stalls': {
+    about: 'the same in the npm program, with --trust',
+    rows: () => stallRows([process.execPath, LAUNCHER, 'test', '--trust']),
     isExtra: true,
   },
   mutants: {

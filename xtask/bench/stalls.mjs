@@ -7,20 +7,21 @@ import path from 'node:path';
 import { ROOT, Stop, run, say } from '../shell.mjs';
 
 /** @typedef {{name: string, bug: string, needs: string, edit: [string, string]}} Mutant */
+/** @typedef {string[]} Command  up to `test` and its own flags */
 /** @typedef {{explanation: {steps: {lines: number[]}[]} | null} | null} Finding */
 
 const STALLS = path.join(ROOT, 'tests', 'data', 'planted', 'stalls');
 /** A warning does not end a search, so a mutant gets a longer one only if a shorter one has missed it. */
-const LIMITS = ['1ms', '3s', '20s'];
+const LIMITS = ['1ms', '3s', '15s'];
 const CORRECT_LIMIT = '20s';
-const SHOWN_SHARE_MIN = 0.8;
+const SHOWN_SHARE_MIN = 0.85;
 const CPU_SECONDS_MAX = 5;
 
 const read = (/** @type {string} */ file) => readFileSync(path.join(STALLS, file), 'utf8');
 const hasLines = (/** @type {Finding} */ it) => it?.explanation?.steps.some(({ lines }) => lines.length > 0);
 
 /**
- * @param {string} program
+ * @param {Command} program
  * @param {string} code
  * @param {string} limit
  * @returns {Promise<{outcome: string, failure: Finding, warning: Finding, cpuSeconds: number}>}
@@ -29,7 +30,7 @@ async function tested(program, code, limit) {
   const folder = mkdtempSync(path.join(tmpdir(), 'stalls-'));
   const file = path.join(folder, 'mine.js');
   writeFileSync(file, code);
-  const command = [program, 'test', file, '--threads=1', '--json', `--time-limit=${limit}`];
+  const command = [...program, file, '--threads=1', '--json', `--time-limit=${limit}`];
   // Node.js does not report the CPU time of a child.
   const { output } = await run('sh', ['-c', '"$@" 2>/dev/null; times', 'sh', ...command], { mode: 'quiet' });
   rmSync(folder, { recursive: true });
@@ -40,7 +41,7 @@ async function tested(program, code, limit) {
   return { ...report, cpuSeconds: parts.reduce((sum, part) => sum + part) };
 }
 
-/** The CPU time of the search that shows a mutant, or Infinity. @param {string} program @param {Mutant} mutant */
+/** The CPU time of the search that shows a mutant, or Infinity. @param {Command} program @param {Mutant} mutant */
 async function secondsToShow(program, { name, edit: [old, edited] }) {
   const code = read(`${name}.js`);
   if (!code.includes(old)) throw new Stop(`${name}.js no longer has “${old}”.`);
@@ -51,7 +52,7 @@ async function secondsToShow(program, { name, edit: [old, edited] }) {
   return Infinity;
 }
 
-/** @param {string} program @returns {Promise<import('./index.mjs').Row[]>} */
+/** @param {Command} program @returns {Promise<import('./index.mjs').Row[]>} */
 export async function stallRows(program) {
   /** @type {Mutant[]} */
   const mutants = JSON.parse(read('mutants.json'));

@@ -186,10 +186,12 @@ export class ProgressChecks {
     const { world, progress } = this;
     const ask = progress.asks[index];
     const habit = this.habits[index];
+    // Where only a leader serves, one that loses its role rightly leaves its clients to ask again.
+    const mayBeDeposed = !habit?.isServedEverywhere && world.steps.some(({ kind }) => kind === 'fire');
     return this.inFairRun(losesRest, (run) => {
       if (lacks.includes('liveness') && progress.liveness.length > 0 && !run.isLive()) return 'liveness';
       if (!ask || !habit.isServed) return undefined;
-      const hangs = lacks.includes('answer') && habit.isServedAlone && !run.isAnswered(ask);
+      const hangs = lacks.includes('answer') && habit.isServedAlone && !mayBeDeposed && !run.isAnswered(ask);
       run.lastMove = world.moves + this.movesMax;
       if (lacks.includes('service') && !run.isServed(ask, habit.isServedEverywhere)) return 'service';
       return hangs ? 'answer' : undefined;

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
+import { buildSync } from 'esbuild';
 import { releasesSince } from '../../../xtask/release/releases.mjs';
 import { promisedResult } from '../../../xtask/release/trust.mjs';
 import { ROOT } from '../../../xtask/shell.mjs';
@@ -30,12 +31,29 @@ describe('--trust', () => {
   });
 
   test('is the only way out of the sandbox, and a failure out there is no verdict', async () => {
-    const code = toy("if (globalThis.process) throw new Error('this is Node.js')");
+    const code = toy('if (globalThis.process) s.n = -1');
     const sandboxed = await find('toy', code, '--threads=1', '--moves=1000');
     assert.deepEqual([sandboxed.status, sandboxed.stderr], [1, '']);
     const trusted = await find('toy', code, '--threads=1', '--moves=1000', '--trust');
     assert.equal(trusted.status, 1);
     assert.match(trusted.stderr, /a fast random walk differs from the simulator/);
+  });
+
+  test('prints once what Node.js throws and the sandbox does not', async () => {
+    const code = toy("if (globalThis.process) throw new Error('this is Node.js')");
+    const { status, stderr } = await find('toy', code, '--threads=1', '--moves=20000', '--trust');
+    assert.equal(status, 1);
+    assert.equal(stderr.match(/Error: this is Node\.js/g)?.length, 1, stderr);
+  });
+
+  test('runs common packages, as the sandbox does', async () => {
+    const entryPoints = [path.join(ROOT, 'tests', 'data', 'packages', 'greet.js')];
+    const [{ text }] = buildSync({ entryPoints, bundle: true, format: 'esm', write: false }).outputFiles;
+    for (const flags of [[], ['--trust']]) {
+      const { status, stdout, stderr } = await find('greet', text, '--threads=1', ...flags);
+      assert.deepEqual([status, stderr], [0, '']);
+      assert.match(stdout, /^# few is violated/);
+    }
   });
 
   test('keeps its engine while test plays long runs, which search too', async () => {
