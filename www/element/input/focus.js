@@ -28,12 +28,13 @@ export function keepFocus(root, body, draw) {
 }
 
 /**
- * After Tab, scrolls the focused element out from under the player bar.
+ * After Tab, scrolls the focused element out from under the bar and the drawer. Scroll padding is not enough, because
+ * Firefox does not scroll to an element that is partly in view.
  * @param {ShadowRoot} root
- * @param {HTMLElement} bar
+ * @param {HTMLElement[]} covers
  * @param {AbortSignal} signal
  */
-export function keepClear(root, bar, signal) {
+export function keepClear(root, covers, signal) {
   root.addEventListener(
     'keyup',
     (event) => {
@@ -41,7 +42,8 @@ export function keepClear(root, bar, signal) {
       if (/** @type {KeyboardEvent} */ (event).key !== 'Tab' || !part || part.closest('.bar, .menu')) return;
       // A tall bar may also cover the middle of the window.
       for (const block of /** @type {const} */ (['center', 'start'])) {
-        if (isCovered(part, bar)) part.scrollIntoView({ block, inline: 'nearest', behavior: 'instant' });
+        if (covers.some((cover) => isCovered(part, cover)))
+          part.scrollIntoView({ block, inline: 'nearest', behavior: 'instant' });
       }
     },
     { signal },
@@ -49,12 +51,12 @@ export function keepClear(root, bar, signal) {
 }
 
 /**
- * Whether the bar covers an element that would fit above it.
+ * Whether an element reaches under a cover, and would fit above it.
  * @param {Element} part
- * @param {Element} bar
+ * @param {Element} cover
  */
-function isCovered(part, bar) {
-  const { bottom, height } = part.getBoundingClientRect();
-  const { top } = bar.getBoundingClientRect();
-  return bottom > top && height < top;
+function isCovered(part, cover) {
+  const { bottom, height, right } = part.getBoundingClientRect();
+  const { top, left } = cover.getBoundingClientRect();
+  return bottom > top && height < top && right > left && !cover.contains(part);
 }

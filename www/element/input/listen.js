@@ -76,7 +76,7 @@ export function listen({ host, root, signal, shown, layout, playback, drawing, s
   host.addEventListener('lab-scene', onScene, { signal });
   signal.addEventListener('abort', () => sizes.disconnect());
   watchEdges(Object.values(layout.panes), signal);
-  keepClear(root, layout.bar, signal);
+  keepClear(root, [layout.bar, layout.toolPanel], signal);
 }
 
 /**
