@@ -3,7 +3,7 @@
  *
  * Only the cards in view exist, so the number of tables does not matter. This view builds their frames; `fill` draws
  * the picture, the table and the caption into them. All cards have the same rows, at the same heights. No caption is
- * cut: the lab grows, or in an embed `saveHeight` says what gives way.
+ * cut: the lab grows, or in an embed `saveHeight` says what gives way. Beside an explanation, rows give way first.
  *
  * The strip of a running cluster ends in a live card. It is pinned beside the tables if one of them fits there too.
  */
@@ -445,7 +445,16 @@ function fit(strip) {
   if (strip.revealed === '') redraw(strip);
   for (const table of track.querySelectorAll('.moment-table')) revealKeyColumn(/** @type {HTMLElement} */ (table));
   updateCue(scroller);
-  if (isEmbedded(strip)) saveHeight(strip, heights.at(-1) || 1);
+  const rowHeight = heights.at(-1) || 1;
+  const explained = host.closest('[data-explained]');
+  if (isEmbedded(strip)) saveHeight(strip, rowHeight);
+  else if (explained && !strip.hasAllRows && !strip.data.drawLiveCard) {
+    // The bar covers what the lab has grown by, as far as that is below the first screen.
+    const { height, bottom } = explained.getBoundingClientRect();
+    const growth = height - Number.parseFloat(getComputedStyle(explained).minHeight);
+    const covered = Math.min(growth, bottom + scrollY - innerHeight);
+    if (covered > 1) foldRows(strip, covered / rowHeight, ROWS_MIN);
+  }
 }
 
 /**
@@ -476,18 +485,26 @@ function saveHeight(strip, rowHeight) {
   if (overflow() <= 0) return;
   if (!strip.hasAllRows && !strip.data.drawLiveCard) {
     const hasTree = cardsOf(strip).some((card) => card.hasTree);
-    const fitting = strip.rows.length - 1 - Math.ceil(overflow() / rowHeight);
-    const rowsMax = Math.max(hasTree ? TREE_ROWS_MIN : ROWS_MIN, fitting);
-    if (rowsMax < strip.rowsMax) {
-      // The new rows call `fit` again, unless they are the same.
-      const before = strip.rows.join();
-      drawCards(Object.assign(strip, { rowsMax }));
-      if (strip.rows.join() !== before) return;
-    }
+    if (foldRows(strip, overflow() / rowHeight, hasTree ? TREE_ROWS_MIN : ROWS_MIN)) return;
     // The table cannot stand in for a tree.
     if (!hasTree && !strip.data.isWritten) track.classList.add('is-short');
   }
   if (overflow() > 0) setTall(strip, true);
+}
+
+/**
+ * Shows fewer rows.
+ * @param {Strip} strip
+ * @param {number} excess - the height to save, in rows
+ * @param {number} least - so many rows stay
+ * @returns {boolean} whether the rows have changed, which calls `fit` again
+ */
+function foldRows(strip, excess, least) {
+  const rowsMax = Math.max(least, strip.rows.length - 1 - Math.ceil(excess));
+  if (rowsMax >= strip.rowsMax) return false;
+  const before = strip.rows.join();
+  drawCards(Object.assign(strip, { rowsMax }));
+  return strip.rows.join() !== before;
 }
 
 /** @param {Strip} strip */
