@@ -21,7 +21,10 @@ import { changeAt, conflictOf, differenceOf, firstMismatch, isSame, lastOf, sequ
  * @property {boolean} [isNarrow] - it holds only no-ops
  * @property {boolean} [hasTerms] - its entries have different terms
  */
-/** @typedef {{places: Place[], conflict: import('./sequence.js').Window['conflict']}} LogPlan */
+/**
+ * `spare` is the width that the places leave, and `scale` that of the font.
+ * @typedef {{places: Place[], conflict: import('./sequence.js').Window['conflict'], spare: number, scale: number}} LogPlan
+ */
 
 /** So many entries at the end are shown before any label gets more than a usual box. No-ops do not count. */
 const TAIL = 4;
@@ -31,6 +34,9 @@ const FRAME = 0.4;
 const LABEL_SIZE = 0.9;
 /** A label keeps clear of its term's number by this much. */
 const TERM = 0.35;
+/** The size of a note after the boxes, and its margin. As in card-table.css. */
+const NOTE_SIZE = 0.86;
+const NOTE_MARGIN = 0.35;
 
 /** An entry has no other data than its label to say that it holds no command. @param {Entry} entry */
 const isNoOp = ({ label }) => label === 'no-op' || label === '';
@@ -97,7 +103,7 @@ export function planLog(rows, column, room, { scale = 1, isViolated = false } = 
   const places = placesOf(widths, known, entries).map((place) =>
     place.isGap ? place : { ...place, isNarrow: isNarrow(place.from), hasTerms: hasTerms(place.from) },
   );
-  return { places, conflict };
+  return { places, conflict, spare: free(), scale };
 }
 
 /**
@@ -174,7 +180,7 @@ export function shownIndices({ places }, prefix) {
  * @param {LogPlan} plan
  * @param {Words} words
  */
-export function logCell(row, column, { places, conflict }, words) {
+export function logCell(row, column, { places, conflict, spare, scale }, words) {
   const sequences = sequencesOf(row, column);
   const now = /** @type {import('./sequence.js').Sequence} */ (sequences.now);
   const element = h('div', { class: 'sequence' });
@@ -191,7 +197,8 @@ export function logCell(row, column, { places, conflict }, words) {
   if (compacted.length > 0) {
     const width = compacted.reduce((sum, place) => sum + place.width, 0);
     const text = width >= WIDTH.snapshot ? 'snapshot' : width >= WIDTH.usual ? 'snap' : '…';
-    put(width, '', `Snapshot up to ${words.indexPrefix}${now.compacted}.`, note(text, 'snapshot'));
+    const label = `Snapshot up to ${words.indexPrefix}${now.compacted}.`;
+    put(width, width < WIDTH.usual ? 'gap' : '', label, note(text, 'snapshot'));
   }
   let isLocated = false;
   for (const { from, to, width, isGap, isNarrow, hasTerms } of places.slice(compacted.length)) {
@@ -227,9 +234,17 @@ export function logCell(row, column, { places, conflict }, words) {
   // The end of a log that has fallen behind may lie in a gap.
   const end = lastOf(now);
   if (places.some(({ from, to, isGap }) => isGap && end >= from && end <= to)) {
-    const blanks = [];
-    while (element.lastElementChild?.matches('.blank')) blanks.push(element.removeChild(element.lastElementChild));
-    if (blanks.length > 0) element.append(note(`ends at ${words.indexPrefix}${end}`));
+    let blank = 0;
+    for (let last = places.length - 1; element.lastElementChild?.matches('.blank'); last -= 1) {
+      element.lastElementChild.remove();
+      blank += places[last]?.width ?? 0;
+    }
+    // Without room for a note, the gap's label still says where the log ends.
+    const name = `${words.indexPrefix}${end}`;
+    const text = [`ends at ${name}`, name].find(
+      (one) => NOTE_MARGIN + NOTE_SIZE * scale * textWidth(one) <= blank + spare,
+    );
+    if (blank > 0 && text) element.append(note(text));
   }
   return { element, isLocated };
 }
