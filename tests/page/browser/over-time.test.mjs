@@ -264,7 +264,11 @@ expect at 1s role n19 is leader\nrun 1s\nverdict broken`;
     await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.step.is-failure[aria-current]'));
     await press(page, '.all-tables');
     await until(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment.is-failing[aria-current] table'));
-    await poll(() => textOf(page, '.moment.is-failing tr:has(.tone-leader) th')).match(/^n24/);
+    await poll(async () => {
+      const names = await textsOf(page, '.moment.is-failing tbody th');
+      const roles = await textsOf(page, '.moment.is-failing tbody .role');
+      return names.filter((_, row) => roles[row] === 'leader');
+    }).deepEqual(['n24']);
     await poll(async () => (await textsOf(page, '.moment.is-failing tbody th')).includes('n19')).ok();
     await poll(() => textOf(page, '.moment.is-failing .more-rows')).match(/^\d+ more nodes$/);
     await press(page, '.moment.is-failing .more-rows');
