@@ -120,10 +120,15 @@ eachBrowser.slow(
     await poll(async () => (await look()).groups.at(-1)).equal('Cause the failure yourself');
     await page.keyboard.press('ArrowRight');
     await poll(look).satisfies((all) => {
-      assert.deepEqual([all.isOpen, all.active, all.value], ['true', '', '']);
-      assert.ok(all.options.length > 150 && all.groups.includes('Raft: the scenes of the talk'), all.groups.join());
+      assert.deepEqual([all.isOpen, all.active, all.value], ['true', 'Free play', '']);
+      assert.deepEqual(all.groups, ['Simulated', 'Real time']);
     });
     await assertAccessible(page);
+    // No tab lists all scenarios. The search has them, and the titles of their groups.
+    await page.keyboard.type('raft');
+    await poll(async () => (await look()).options.length > 150).ok();
+    await page.keyboard.type(': the scenes of the talk');
+    await poll(async () => (await look()).options.join()).match(/a-s12/);
     await page.$eval('#scenario', (field) => /** @type {HTMLInputElement} */ (field).select());
     await page.keyboard.type('leader zebra');
     await poll(async () => (await look()).options.length).equal(0, 'no title has these words');
@@ -140,11 +145,11 @@ eachBrowser.slow(
     assert.equal(closed.value, '');
     await page.keyboard.press('ArrowDown');
     await page.keyboard.press('ArrowDown');
-    const tour = await poll(look).satisfies(({ active, options }) => assert.equal(active, options[0]));
-    await page.keyboard.press('ArrowRight');
-    await page.keyboard.press('ArrowRight');
-    for (let { active } = tour; !/^[✗✓]/.test(active); { active } = await look())
-      await page.keyboard.press('ArrowDown');
+    await poll(look).satisfies(({ active, options }) => assert.equal(active, options[0]));
+    await page.keyboard.type('scenes of the talk');
+    await poll(async () => (await look()).count).match(/^\d+ found/);
+    do await page.keyboard.press('ArrowDown');
+    while (!/^[✗✓]/.test((await look()).active));
     const second = await look();
     await page.keyboard.press('Enter');
     await until(page, (element) => element.lab?.setup.endMs);
