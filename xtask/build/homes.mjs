@@ -1,4 +1,4 @@
-// Collects what the protocols declare for the home screen, in src/protocol/NAME/home.json.
+// Collects what the protocols declare for the home screen, in src/protocol/NAME/presentation/home.json.
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ export const HOMES = path.join(PKG, 'home.json');
 /** @returns {import('../../www/element/actions/declared-offers.js').Home[]} in the library's order */
 export function allHomes() {
   return protocolFolders().flatMap((key) => {
-    const file = path.join(ROOT, 'src', 'protocol', key, 'home.json');
+    const file = path.join(ROOT, 'src', 'protocol', key, 'presentation', 'home.json');
     if (!existsSync(file)) return [];
     const home = JSON.parse(readText(file));
     return { key, ...home, script: [`title ${home.title}`, ...home.script] };

@@ -7,10 +7,10 @@ use crate::node::{Context, NodeId};
 use super::ItChain;
 use super::agreement::consensus::REPRESENTATIVES_MIN;
 use super::agreement::membership;
+use super::answers::{self, RequestError};
 use super::bus::Bus;
 use super::bus::topic::Topic;
 use super::byzantine;
-use super::explain::{self, RequestError};
 use super::ledger::block::{Block, Height, merkle_tree, proof, root_from_proof, seal_of};
 use super::ledger::members::removal_of;
 use super::ledger::seal::Seal;
@@ -29,20 +29,20 @@ pub fn ask(ctx: &Context<ItChain>, state: &State, request: Request, bus: &mut Bu
         }
         Request::Query(call) => match state.ivm.query(call) {
             Ok(value) => bus.out().done(request, value.to_string()),
-            Err(why) => bus.out().refuse(request, explain::failure(why)),
+            Err(why) => bus.out().refuse(request, answers::failure(why)),
         },
         Request::Dial(to) | Request::Join(to) => match dial_refusal(ctx, state, *to) {
             Some(why) => refuse(ctx, request, why, bus),
             None => {
                 let joins = matches!(request, Request::Join(_));
                 bus.publish(if joins { Topic::NetworkJoin(*to) } else { Topic::ConnectionDial(*to) });
-                let answer = explain::dials(*to, &ctx.roster);
+                let answer = answers::dials(*to, &ctx.roster);
                 bus.out().done(request, answer);
             }
         },
         Request::Close(peer) if state.gateway.links.contains_key(peer) => {
             bus.publish(Topic::ConnectionClose(*peer));
-            bus.out().done(request, explain::CLOSED);
+            bus.out().done(request, answers::CLOSED);
         }
         Request::Close(peer) => {
             let why = RequestError::NotConnected(*peer);
@@ -55,12 +55,12 @@ pub fn ask(ctx: &Context<ItChain>, state: &State, request: Request, bus: &mut Bu
         Request::Verify => {
             let block_errors = state.blockchain.chain.verify();
             bus.note(Note::Verifies { block_errors: u32::try_from(block_errors.len()).unwrap_or(u32::MAX) });
-            let answer = explain::block_errors(&block_errors, state.blockchain.chain.height());
+            let answer = answers::block_errors(&block_errors, state.blockchain.chain.height());
             if block_errors.is_empty() { bus.out().done(request, answer) } else { bus.out().refuse(request, answer) }
         }
         Request::Prove(id) => match prove(state, *id) {
             Some((block, steps, is_proved)) => {
-                let answer = explain::proof(&block, steps, is_proved);
+                let answer = answers::proof(&block, steps, is_proved);
                 if is_proved { bus.out().done(request, answer) } else { bus.out().refuse(request, answer) }
             }
             None => refuse(ctx, request, RequestError::NotStored, bus),
@@ -68,19 +68,19 @@ pub fn ask(ctx: &Context<ItChain>, state: &State, request: Request, bus: &mut Bu
         Request::Tamper { height, what } => match tampered(state, *height, *what) {
             Some(block) => {
                 bus.publish(Topic::FaultTamper { height: *height, block: Arc::new(block) });
-                bus.out().done(request, explain::TAMPERED);
+                bus.out().done(request, answers::TAMPERED);
             }
             None => refuse(ctx, request, RequestError::NoSuchBlock, bus),
         },
         Request::Equivocate => {
             bus.publish(Topic::FaultEquivocate);
-            bus.out().done(request, explain::EQUIVOCATES);
+            bus.out().done(request, answers::EQUIVOCATES);
         }
         Request::Forge { what, to } => match byzantine::message(ctx, state, *what, *to) {
             Some(message) => {
                 bus.note(Note::Forges { to: *to });
                 bus.deliver(*to, message);
-                bus.out().done(request, explain::FORGED);
+                bus.out().done(request, answers::FORGED);
             }
             None => refuse(ctx, request, RequestError::NothingToForge, bus),
         },
@@ -88,7 +88,7 @@ pub fn ask(ctx: &Context<ItChain>, state: &State, request: Request, bus: &mut Bu
 }
 
 fn refuse(ctx: &Context<ItChain>, request: Request, why: RequestError, bus: &mut Bus<'_>) {
-    let why = explain::refusal(why, &ctx.roster);
+    let why = answers::refusal(why, &ctx.roster);
     bus.out().refuse(request, why);
 }
 

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::adapter::socketed::{Observer, Request, Socketed};
-use super::explain::response;
 use super::net::{Net, SHOWN_CHARS_MAX, answer_to};
 use super::request::Order;
 use super::wire::domain_message::BroadcastId;
+use crate::answers::response;
 use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Answer, NodeId, Observation, Protocol};
 

@@ -11,7 +11,7 @@ use super::wire::Wire;
 use super::wire::domain_message::{BroadcastId, DomainMessage, Payload};
 use super::wire::handshake::{self, hello};
 use super::*;
-use crate::node::{Answer, ClusterView, Connection, Context, Effect, Event, Finding, Protocol, start, step};
+use crate::node::{Answer, ClusterView, Connection, Context, Effect, Event, Finding, NodeId, Protocol, start, step};
 use crate::wire::domain_message::TEXT_CHARS_MAX;
 use consensus_lab_testing::bench::{answer, roster, rules_without, timers};
 

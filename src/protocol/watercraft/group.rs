@@ -7,10 +7,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::message::{Addresses, Message, Register, Request, Timer};
 use crate::node::{Context, Disk, Effect, Effects, Event, NodeId, Protocol, Roster};
+use crate::presentation::script;
 use crate::users::held::Held;
 use crate::versions::wire::{self, Update};
 use crate::view::{Column, Exhibit, RequestForm};
-use crate::{Params, Rules, State, WaterCraft, script};
+use crate::{Params, Rules, State, WaterCraft};
 
 /// A peer of a group. Each start needs a `disk_generation` of its own, because the address book is not saved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -22,44 +22,27 @@
 use consensus_lab_api::{collections, node, view};
 
 mod addresses;
-mod appearance;
 #[cfg(any(test, not(clippy)))]
 mod compat;
 mod dispatch;
-mod explain;
 mod group;
-mod health;
 mod hosts;
 mod message;
-mod narration;
 mod note;
-mod note_columns;
 mod params;
 mod peers;
+mod presentation;
 mod properties;
 mod rules;
-mod script;
 mod state;
-mod table;
 mod tick;
 mod users;
 mod versions;
-mod warnings;
-mod workload;
 
 #[cfg(test)]
 mod tests;
 
-use strum::VariantNames;
-
-use crate::node::{
-    Context, Effects, Event, Importance, KeyFields, NodeId, Observation, Property, Protocol, Roster, Sometimes,
-};
-use crate::view::{
-    Appearance, Column, Domain, Evidence, Exhibit, FactForm, MessageStyle, NodeView, Obstacle, Pace, PeerDiscovery,
-    Phrase, Proof, Receipt, Relation, RequestForm, RequestInfo, RoleInfo, RoundTrips, RuntimeTraits, SearchStart,
-    Warning, Workload,
-};
+use crate::node::{Context, Effects, Event, Importance, KeyFields, Observation, Property, Protocol, Sometimes};
 use consensus_lab_api::registry::Registration;
 
 pub use message::{Message, Request, Timer, Write};
@@ -85,7 +68,7 @@ pub use properties::Met;
 use users::user;
 use versions::client::Boot;
 use versions::starts::Starts;
-use versions::{replication, updates, wire};
+use versions::{replication, updates};
 
 /// The WaterCraft protocol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -147,7 +130,7 @@ impl Protocol for WaterCraft {
     }
 
     fn importance(note: &Note) -> Option<Importance> {
-        Some(narration::importance(note))
+        Some(presentation::narration::importance(note))
     }
 
     fn key_fields(state: &State) -> KeyFields {
@@ -185,198 +168,4 @@ impl Protocol for WaterCraft {
 /// [`WaterCraft`] for a registry. The type-erased adapter is compiled here, once, and not in each crate that uses it.
 pub fn registration() -> Registration {
     Registration::of::<WaterCraft>()
-}
-
-impl Exhibit for WaterCraft {
-    const KEY: &'static str = "watercraft";
-    const TITLE: &'static str = "WaterCraft";
-    const SUMMARY: &'static str = "Nodes form a group. A fixed order determines the host, so no election is needed.";
-    const WELCOME: &'static str = include_str!("welcome.txt");
-    const PROOF: Proof = Proof { ask: "set k{n} 1 at {node}", shows: "register everyone has k{n}=1", nodes_min: 3 };
-    const TOLERANCE: Option<crate::view::Tolerance> = Some(workload::TOLERANCE);
-
-    fn patience_ms(params: &Params) -> u64 {
-        properties::settle_ms(params)
-    }
-
-    fn health(cluster: &node::ClusterView<'_, Self>, _: view::InFlight<'_>) -> Option<view::Assessment> {
-        Some(health::assess(cluster))
-    }
-
-    fn hindrances(rules: &Rules, params: &Params, pace: Pace) -> Vec<String> {
-        Self::warnings(rules, params, &pace.into()).into_iter().map(String::from).collect()
-    }
-
-    fn warnings(rules: &Rules, params: &Params, trips: &RoundTrips) -> Vec<Warning> {
-        warnings::warnings(rules, params, trips)
-    }
-
-    fn roles() -> &'static [RoleInfo] {
-        const { &[RoleInfo::unique("host"), RoleInfo::shared("member"), RoleInfo::shared("joining")] }
-    }
-
-    fn columns() -> &'static [Column<Self>] {
-        table::COLUMNS
-    }
-
-    fn detail_columns() -> &'static [&'static str] {
-        table::DETAILS
-    }
-
-    fn appearance() -> Appearance {
-        appearance::appearance()
-    }
-
-    fn message_style(message: &Message) -> MessageStyle {
-        appearance::message_style(message)
-    }
-
-    fn is_timeout(timer: &Timer) -> bool {
-        matches!(timer, Timer::Silent(_))
-    }
-
-    fn column_domain(id: &str) -> Domain {
-        match id {
-            "role" => Domain::Words(&["joining", "member", "host"]),
-            "register" => Domain::Pairs,
-            "size" => Domain::Number,
-            "host" | "knows" | "silent" | "closed" | "deaf" | "dials" | "addresses" => Domain::Nodes,
-            _ => Domain::Any,
-        }
-    }
-
-    fn relations() -> &'static [Relation<Self>] {
-        table::RELATIONS
-    }
-
-    fn workload() -> Workload {
-        workload::WORKLOAD
-    }
-
-    fn requests() -> &'static [RequestForm] {
-        table::REQUESTS
-    }
-
-    fn openings() -> &'static [SearchStart] {
-        table::OPENINGS
-    }
-
-    fn facts() -> &'static [FactForm] {
-        table::FACTS
-    }
-
-    fn explain(note: &Note, me: NodeId, roster: &Roster) -> String {
-        explain::explain(note, me, roster)
-    }
-
-    fn narrate(note: &Note, state: Option<&State>, _: &Roster) -> Option<Phrase> {
-        Some(narration::narrate(note, state).about(note_columns::of(note)))
-    }
-
-    fn note_kind(note: &Note) -> &'static str {
-        note.into()
-    }
-
-    fn note_kinds() -> &'static [&'static str] {
-        Note::VARIANTS
-    }
-
-    fn kind(message: &Message) -> &'static str {
-        match message {
-            Message::New => "WC_NEW",
-            Message::Intro { .. } => "WC_INTRO",
-            Message::Ping { .. } => "WC_PING",
-            Message::Peers(_) => "WC_PEERS",
-            Message::User(_) => "WC_USER",
-            Message::Set { .. } => "WC_SET",
-            Message::Register(_) => "WC_REGISTER",
-            Message::Replaced(_) => "WC_REPLACED",
-        }
-    }
-
-    fn label(message: &Message) -> String {
-        let word = match message {
-            Message::New => "hello",
-            Message::Intro { .. } => "welcome",
-            Message::Ping { .. } => "ping",
-            Message::Peers(_) => "peers",
-            Message::User(_) => "text",
-            Message::Set { .. } => "set",
-            Message::Register(_) => "register",
-            Message::Replaced(_) => "replaced",
-        };
-        word.to_owned()
-    }
-
-    fn kinds() -> &'static [&'static str] {
-        &["WC_NEW", "WC_INTRO", "WC_PING", "WC_PEERS", "WC_USER", "WC_SET", "WC_REGISTER", "WC_REPLACED"]
-    }
-
-    fn describe(message: &Message, roster: &Roster) -> String {
-        match message {
-            Message::New | Message::Ping { .. } => String::new(),
-            Message::Intro { list, .. } | Message::Peers(list) => {
-                roster.sorted_names(list.peers.iter().copied()).join(" ")
-            }
-            Message::User(User::Said { author, text }) => format!("{}: {text}", roster.name(*author)),
-            Message::User(User::Say(text) | User::Direct(text)) => text.clone(),
-            Message::Set { key, value } => wire::describe_set(key, value),
-            Message::Register(register) => wire::describe(register),
-            Message::Replaced(counts) => roster.sorted_names(counts.keys().copied()).join(" "),
-        }
-    }
-
-    fn timer_word(timer: &Timer, roster: &Roster) -> String {
-        match timer {
-            Timer::Tick => "tick".to_owned(),
-            Timer::Silent(peer) => format!("silent:{}", roster.name(*peer)),
-        }
-    }
-
-    fn timer_title(timer: &Timer, roster: &Roster) -> String {
-        match timer {
-            Timer::Tick => "next round".to_owned(),
-            Timer::Silent(peer) => format!("ping timeout for {}", roster.name(*peer)),
-        }
-    }
-
-    fn read_request(words: &[&str], roster: &Roster) -> Result<Request, String> {
-        script::read(words, roster)
-    }
-
-    fn runtime_traits(_: &Params) -> RuntimeTraits {
-        RuntimeTraits {
-            text_verbs: vec!["send", "set"],
-            peers: Some(PeerDiscovery { column: "knows", verb: "dial" }),
-            packet_format: Some(2),
-            may_lose_store: true,
-            numbers_requests: true,
-            ..RuntimeTraits::default()
-        }
-    }
-
-    fn obstacle(state: &State) -> Option<Obstacle> {
-        let Some(host) = state.settled_host() else { return Some(Obstacle::Joining) };
-        state.peer(host).is_some_and(|host| host.connection.is_none()).then_some(Obstacle::Leaderless)
-    }
-
-    fn keeps_request_ids(_: &State) -> bool {
-        true
-    }
-
-    fn request_in_words(request: &Request, roster: &Roster) -> Option<String> {
-        Some(narration::request_in_words(request, roster))
-    }
-
-    fn request_info(request: &Request, node: Option<&NodeView<'_, Self>>) -> Option<RequestInfo> {
-        versions::evidence::request_info(request, node.filter(|node| node.rules.has_versions()).map(|node| node.state))
-    }
-
-    fn evidence(receipt: &Receipt, node: &NodeView<'_, Self>, notes: &[&Note]) -> Evidence {
-        versions::evidence::evidence(receipt, node.state, notes)
-    }
-
-    fn write_request(request: &Request, roster: &Roster) -> String {
-        script::write(request, roster)
-    }
 }

@@ -8,7 +8,9 @@ use std::sync::Arc;
 use proptest::prelude::*;
 
 use super::*;
-use crate::node::{ClusterView, Connection, Finding, RuleSet, step};
+use crate::node::{ClusterView, Connection, Finding, NodeId, RuleSet, step};
+use crate::presentation::script;
+use crate::view::Exhibit;
 use consensus_lab_sim::network::SimRng;
 use consensus_lab_sim::schedule::earliest;
 use consensus_lab_sim::world::{Action, CrashCause, Machine, Status, World, WorldConfig};
@@ -496,7 +498,7 @@ proptest! {
             for effect in effects.iter() {
                 if let crate::node::Effect::Note(note) = effect {
                     notes += 1;
-                    let sentence = explain::explain(note, ctx.me, &ctx.roster);
+                    let sentence = WaterCraft::explain(note, ctx.me, &ctx.roster);
                     prop_assert!(!sentence.is_empty(), "{event:?} leaves a note without a sentence");
                 }
             }

@@ -5,7 +5,6 @@ pub mod blockchain;
 pub mod chain;
 pub mod contracts;
 pub mod disk;
-pub mod evidence;
 pub mod ivm;
 pub mod members;
 pub mod network;

@@ -11,7 +11,7 @@ use crate::node::{Context, Delay, NodeId};
 use crate::note::Note;
 use crate::params::Engine;
 use crate::state::{POOL_MAX, Pooled, State};
-use crate::{ItChain, explain};
+use crate::{ItChain, answers};
 
 use super::block::{BLOCK_TRANSACTIONS_MAX, Block};
 use super::disk::Write;
@@ -26,12 +26,12 @@ const _: () = assert!(POOL_MAX <= LIST_MAX, "a whole pool fits into one message"
 /// Creates a transaction from a client's call and replies with its id.
 pub fn create(ctx: &Context<ItChain>, state: &mut State, request: &Request, call: &Call, bus: &mut Bus<'_>) {
     if let Err(why) = call.check() {
-        bus.out().refuse(request.clone(), explain::transaction_error(why));
+        bus.out().refuse(request.clone(), answers::transaction_error(why));
         return;
     }
     let txpool = &mut state.txpool;
     if txpool.pool.len() >= POOL_MAX {
-        bus.out().refuse(request.clone(), explain::POOL_IS_FULL);
+        bus.out().refuse(request.clone(), answers::POOL_IS_FULL);
         return;
     }
     // A node that lost its disk has forgotten its serial, so skip the ids already in the chain or the pool.
@@ -44,7 +44,7 @@ pub fn create(ctx: &Context<ItChain>, state: &mut State, request: &Request, call
     bus.out().save(Write::Serial(id.serial));
     bus.note(Note::Creates(id));
     bus.publish(Topic::TransactionCreated(Transaction { id, call: call.clone() }));
-    bus.out().done(request.clone(), explain::format_transaction_id(id, &ctx.roster));
+    bus.out().done(request.clone(), answers::format_transaction_id(id, &ctx.roster));
 }
 
 /// Adds a transaction to the pool, unless it is a duplicate or the pool is full.
@@ -247,14 +247,14 @@ mod tests {
         assert_eq!(bench.state.txpool.pool.len(), POOL_MAX);
         let more = transaction(2, 1);
         assert_eq!(bench.ignores(2, Message::Transactions(Arc::from([more.clone()]))), Note::PoolIsFull(more.id));
-        let refused = crate::node::Answer::Refused(explain::POOL_IS_FULL.to_owned());
+        let refused = crate::node::Answer::Refused(answers::POOL_IS_FULL.to_owned());
         assert_eq!(bench.ask("tx initA"), Some(refused));
     }
 
     #[test]
     fn creating_a_transaction_publishes_its_topics() {
         let mut bench = Bench::follower(4, &[]);
-        let request = crate::script::read(&["tx", "initA"], &bench.ctx.roster).expect("it is a request");
+        let request = crate::presentation::script::read(&["tx", "initA"], &bench.ctx.roster).expect("it is a request");
         let effects = bench.event(Event::Request(request));
         let id = TransactionId { publisher: NodeId(0), serial: 1 };
         assert_eq!(notes(&effects), [Note::Creates(id), Note::Pools(id)]);

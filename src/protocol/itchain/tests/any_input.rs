@@ -23,6 +23,7 @@ use proptest::prelude::*;
 use super::fixture::{Bench, from};
 use crate::ledger::transaction::ARGUMENTS_MAX;
 use crate::node::{Disk, Effect, rules_of_bits, start, step};
+use crate::presentation::explain;
 use crate::*;
 
 /// The size of the network. The first node is under test.

@@ -2,6 +2,7 @@
 
 use crate::bus::topic::TopicName;
 use crate::node::{Answer, Connection, Effect, start, step};
+use crate::presentation::script;
 use crate::*;
 use consensus_lab_testing::bench::{self, answer, roster, rules_without, save};
 

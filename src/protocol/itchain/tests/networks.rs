@@ -4,6 +4,7 @@ use super::fixture::{Bench, notes, sent};
 use super::samples::other_block;
 use crate::ledger::network::{Greeting, Summary};
 use crate::message::{Propose, Stage, StateId};
+use crate::presentation::explain;
 use crate::*;
 
 const OWN: [u16; 4] = [0, 1, 2, 3];

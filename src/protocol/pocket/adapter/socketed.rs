@@ -11,12 +11,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use crate::answers;
 use crate::catch_up::CatchUp;
 use crate::catch_up::archive::{Archive, Entry};
 use crate::collections::{SortedSet, sort_by_key};
 use crate::error::SocketError;
-use crate::explain;
-use crate::narration;
 use crate::net::note::{BroadcastNote, NetNote};
 use crate::net::{Act, Acts, Net, NetEvent, NetTimer};
 use crate::node::{
@@ -25,6 +24,7 @@ use crate::node::{
 };
 use crate::observer::Observed;
 use crate::params::Params;
+use crate::presentation::narration;
 use crate::request::Order;
 use crate::rules::Rules;
 use crate::socket::Env;
@@ -299,7 +299,7 @@ impl<'a, P: Protocol> Step<'a, P> {
             Act::CancelTimer(timer) => out.cancel_timer(Timer::Net(timer)),
             Act::Note(note) => self.notes.push(Note::Net(note)),
             Act::Reply(order, said) => {
-                let answer = explain::answer(&said, &self.ctx.roster);
+                let answer = answers::answer(&said, &self.ctx.roster);
                 out.reply_to(net.reply_ids.take(&()), Request::Net(order), answer);
             }
             Act::Hand { from, over, bytes } => return self.deliver(from, over, &bytes),

@@ -311,7 +311,8 @@ mod tests {
     }
 
     fn forwarded(bench: &Bench, ticket: u64, line: &str) -> Message {
-        let request = crate::script::read(&line.split(' ').collect::<Vec<_>>(), &bench.ctx.roster).expect(line);
+        let request =
+            crate::presentation::script::read(&line.split(' ').collect::<Vec<_>>(), &bench.ctx.roster).expect(line);
         Message::ClientRequest { ticket, request }
     }
 

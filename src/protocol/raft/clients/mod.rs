@@ -2,6 +2,5 @@
 
 pub mod answers;
 pub mod client;
-pub mod evidence;
 pub mod reads;
 pub mod response;

@@ -449,10 +449,10 @@ mod tests {
     use super::*;
 
     use crate::node::{Context, Protocol, Roster};
+    use crate::presentation::table;
     use crate::rules::Rules;
     use crate::storage::disk::Persistent;
     use crate::storage::entry::{Command, Entry};
-    use crate::table;
 
     const A: NodeId = NodeId(0);
     const B: NodeId = NodeId(1);

@@ -8,6 +8,7 @@ use crate::storage::store::{CLIENTS_MAX, KEYS_MAX};
 use proptest::prelude::*;
 
 use crate::node::{Answer, Disk, Effect, rules_of_bits, start, step};
+use crate::presentation::explain;
 use crate::tests::fixture::Bench;
 use crate::*;
 

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::node::{Answer, Effect, RuleSet, start, step};
+use crate::presentation::script;
 use crate::*;
 use consensus_lab_testing::bench::{roster, rules_without, save};
 

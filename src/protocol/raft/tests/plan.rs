@@ -3,6 +3,7 @@
 
 use crate::elections::roles::position;
 use crate::node::{Answer, Effect};
+use crate::presentation::script;
 use crate::tests::fixture::{Bench, answer, sent, timers};
 use crate::*;
 

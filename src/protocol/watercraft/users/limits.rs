@@ -1,7 +1,7 @@
 //! Length limits on user messages, keys and values.
 
-use crate::explain::RequestError;
 use crate::message::{KEY_CHARS_MAX, Request, TEXT_CHARS_MAX, VALUE_CHARS_MAX};
+use crate::users::answers::RequestError;
 use crate::versions::counted::SEPARATOR;
 
 /// Maximum number of keys of a group. Scripts have lower limits, because a table shows their whole register.

@@ -10,11 +10,11 @@ use crate::node::{Answer, Context, Effects, Ignored, NodeId, RequestId};
 
 use super::register::set;
 use crate::WaterCraft;
-use crate::explain::{Success, success};
 use crate::message::{Message, Register, Request};
 use crate::note::Note;
 use crate::peers::members::send;
 use crate::state::State;
+use crate::users::answers::{Success, success};
 
 /// Maximum number of pending sets at one node.
 pub const PENDING_MAX: usize = 64;

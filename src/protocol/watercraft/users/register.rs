@@ -10,11 +10,11 @@ use crate::node::{Context, Effects, NodeId};
 use super::limits::{check, fits};
 use super::pending::{self, PENDING_MAX};
 use crate::WaterCraft;
-use crate::explain::{RequestError, Success};
 use crate::message::{KEY_CHARS_MAX, KEYS_MAX, Message, Register, Request, VALUE_CHARS_MAX};
 use crate::note::Note;
 use crate::peers::members::{broadcast, send};
 use crate::state::{Role, State};
+use crate::users::answers::{RequestError, Success};
 use crate::versions::{replication, wire};
 
 /// A larger register is sent only if a ping shows that the copies differ. A script's register is smaller.

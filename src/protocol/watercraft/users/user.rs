@@ -5,11 +5,11 @@ use crate::node::{Context, Effects, NodeId};
 use super::limits::{check, fits};
 use super::register::request_set;
 use crate::WaterCraft;
-use crate::explain::{RequestError, Success, refusal, success};
 use crate::message::{Message, Request, TEXT_CHARS_MAX, User};
 use crate::note::Note;
 use crate::peers::members::{broadcast, dial, send};
 use crate::state::{Role, State};
+use crate::users::answers::{RequestError, Success, refusal, success};
 use crate::versions::{client, updates};
 
 /// Handles a client request.

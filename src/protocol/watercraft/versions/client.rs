@@ -16,12 +16,12 @@ use super::starts::Starts;
 use super::updates::Updates;
 use super::{replication, wire};
 use crate::WaterCraft;
-use crate::explain::{RequestError, Success, success};
 use crate::message::{KEYS_MAX, Message, Register, Request};
 use crate::node::{Answer, Connection, Context, Effects, Ignored, NodeId, RequestId, fingerprint_of};
 use crate::note::Note;
 use crate::peers::members::send;
 use crate::state::{Role, State};
+use crate::users::answers::{RequestError, Success, success};
 use crate::users::limits::{GROUP_BYTES_MAX, GROUP_KEYS_MAX, GROUP_PENDING_MAX};
 use crate::users::pending::{PENDING_MAX, PING_TIMEOUTS_MAX, UNCONFIRMED, ping_timeout_ticks};
 
@@ -96,7 +96,7 @@ impl Hash for Client {
 
 impl Client {
     /// The id of this node's last change, if that sets this value. `values` are those of its key.
-    pub(super) fn latest_set(&self, text: &str, values: &[Value]) -> Option<ChangeId> {
+    pub fn latest_set(&self, text: &str, values: &[Value]) -> Option<ChangeId> {
         let is_waiting = self.waiting.last().is_some_and(|last| last.change.value.as_deref() == Some(text));
         let is_applied = values.iter().any(|value| value.id == self.latest && *value.text == *text);
         (is_waiting || is_applied).then(|| self.latest.clone())

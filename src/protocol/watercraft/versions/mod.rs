@@ -2,7 +2,6 @@
 
 pub mod client;
 pub mod counted;
-pub mod evidence;
 pub mod history;
 pub mod proposals;
 mod records;

@@ -16,12 +16,12 @@ use super::proposals::{self, Proposal, Proposals};
 use super::wire::{self, UpdateMessage};
 use super::{client, counted};
 use crate::WaterCraft;
-use crate::explain::{RequestError, Success, success};
 use crate::message::{Message, Request, VALUE_CHARS_MAX};
 use crate::node::{Answer, Connection, Context, Effects, Ignored, NodeId, RequestId, fingerprint_of};
 use crate::note::Note;
 use crate::peers::members::{broadcast, send};
 use crate::state::{Role, State};
+use crate::users::answers::{RequestError, Success, success};
 use crate::users::limits::{check_group_change, fits};
 use crate::users::pending::{PENDING_MAX, PING_TIMEOUTS_MAX, UNCONFIRMED, ping_timeout_ticks};
 

@@ -48,7 +48,8 @@ fn node_of(name: &str) -> NodeId {
 
 fn request_of(line: &str) -> Request {
     let words: Vec<&str> = line.split(' ').collect();
-    crate::script::read(&words, &crate::node::Roster::default()).expect("the request is valid script syntax")
+    crate::presentation::script::read(&words, &crate::node::Roster::default())
+        .expect("the request is valid script syntax")
 }
 
 fn is_linearizable(lines: &[&str]) -> bool {

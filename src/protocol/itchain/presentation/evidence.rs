@@ -1,0 +1,36 @@
+//! What a node's pool and chain show of a client's transaction, for the line of requests on a table.
+
+use std::sync::Arc;
+
+use super::explain::call_label;
+use crate::ItChain;
+use crate::ledger::transaction::{Transaction, TransactionId};
+use crate::message::Request;
+use crate::state::State;
+use crate::view::{Evidence, NodeView, Receipt, RequestInfo};
+
+/// A node answers with the transaction's id as soon as it has pooled it.
+pub fn request_info(request: &Request, node: Option<&NodeView<'_, ItChain>>) -> Option<RequestInfo> {
+    let Request::Invoke(call) = request else { return None };
+    let mut info = RequestInfo::new(call_label(call), "stored");
+    info.is_answered_early = true;
+    if let Some(node) = node {
+        let id = TransactionId { publisher: node.me, serial: node.state.txpool.serial };
+        // With a slow disk, a refusal comes in a later step.
+        if let Some(pooled) = node.state.txpool.pool.get(&id).filter(|pooled| pooled.transaction.call == *call) {
+            info.receipt = Some(Arc::new(pooled.transaction.clone()));
+        }
+    }
+    Some(info)
+}
+
+pub fn evidence(receipt: &Receipt, state: &State) -> Evidence {
+    let Some(transaction) = receipt.downcast_ref::<Transaction>() else { return Evidence::Absent };
+    let pooled = state.txpool.pool.get(&transaction.id);
+    match state.blockchain.chain.find(transaction.id) {
+        Some(block) if block.transactions.contains(transaction) => Evidence::Settled,
+        Some(_) => Evidence::Displaced("another transaction is stored under its id".to_owned()),
+        None if pooled.is_some_and(|pooled| pooled.transaction == *transaction) => Evidence::Held,
+        None => Evidence::Absent,
+    }
+}
