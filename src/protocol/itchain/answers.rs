@@ -2,7 +2,6 @@
 
 use crate::ledger::block::{Block, BlockError, Height};
 use crate::ledger::contracts::ContractError;
-use crate::ledger::members::NETWORK;
 use crate::ledger::transaction::{ARGUMENTS_MAX, TRANSACTION_BYTES_MAX, TransactionError, TransactionId};
 use crate::node::{NodeId, Roster};
 
@@ -82,7 +81,7 @@ pub fn proof(block: &Block, steps: usize, is_proved: bool) -> String {
 
 /// Formats a transaction id, such as `b#1`.
 pub fn format_transaction_id(id: TransactionId, roster: &Roster) -> String {
-    let publisher = if id.publisher == NETWORK { "epoch" } else { roster.name(id.publisher) };
+    let publisher = id.publishing_node().map_or("epoch", |node| roster.name(node));
     format!("{publisher}#{}", id.serial)
 }
 

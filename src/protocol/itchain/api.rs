@@ -12,7 +12,6 @@ use super::bus::Bus;
 use super::bus::topic::Topic;
 use super::byzantine;
 use super::ledger::block::{Block, Height, merkle_tree, proof, root_from_proof, seal_of};
-use super::ledger::members::removal_of;
 use super::ledger::seal::Seal;
 use super::ledger::transaction::{Call, Transaction, TransactionId};
 use super::message::{Request, Tampering};
@@ -50,7 +49,7 @@ pub fn ask(ctx: &Context<ItChain>, state: &State, request: Request, bus: &mut Bu
         }
         Request::Remove(node) => match removal_refusal(ctx, state, *node) {
             Some(why) => refuse(ctx, request, why, bus),
-            None => bus.publish(Topic::TransactionCreate { call: removal_of(*node), request }),
+            None => bus.publish(Topic::TransactionCreate { call: Call::removal_of(*node), request }),
         },
         Request::Verify => {
             let block_errors = state.blockchain.chain.verify();

@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::node::{NodeId, Roster};
+use crate::node::{Connection, NodeId, Roster};
 
 use super::ledger::block::{Block, Height};
+use super::ledger::network::Greeting;
 use super::ledger::seal::Seal;
 use super::ledger::transaction::{Call, Transaction, TransactionId};
 
@@ -177,7 +178,7 @@ pub enum Message {
 }
 
 /// The timers of a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timer {
     /// The election timeout, after which a node becomes a candidate or abandons its round.
     Election,
@@ -197,8 +198,21 @@ pub enum Timer {
     Rotate,
     /// The interval at which the leader polls silent peers for their status.
     Standing,
+    /// The interval at which the leader checks whom to admit or remove, and a newcomer looks for the members.
+    RollCall,
     /// Fires when the node's own vote is durable and can be counted.
     OwnVote(Stage, StateId),
+}
+
+/// What a step handles.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Input {
+    Message { from: NodeId, over: Option<Connection>, message: Message },
+    Greeting { from: NodeId, over: Option<Connection>, greeting: Greeting },
+    Connected { peer: NodeId, over: Connection },
+    Disconnected { peer: NodeId, over: Connection },
+    Timer(Timer),
+    Request(Request),
 }
 
 /// Which part of a stored block is tampered with.

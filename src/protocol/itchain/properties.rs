@@ -10,7 +10,7 @@ use super::agreement::consensus::are_enough;
 use super::agreement::membership::is_majority;
 use super::ledger::block::Block;
 use super::ledger::chain::Chain;
-use super::ledger::members::{has_transactions, removal_of};
+use super::ledger::members::has_transactions;
 use super::ledger::network::Founders;
 use super::ledger::transaction::{Call, Transaction, TransactionId};
 use super::message::{Request, Term};
@@ -270,7 +270,7 @@ impl Observer {
 fn call_of(request: &Request) -> Option<Call> {
     match request {
         Request::Invoke(call) => Some(call.clone()),
-        Request::Remove(node) => Some(removal_of(*node)),
+        Request::Remove(node) => Some(Call::removal_of(*node)),
         _ => None,
     }
 }

@@ -334,7 +334,7 @@ fn vote(ctx: &Context<ItChain>, state: &mut State, stage: Stage, bus: &mut Bus<'
     if ctx.rules.counts_own_vote() {
         if ctx.is_disk_slow {
             // Count the vote only once it is durable. Otherwise a crash could lose a vote that decided the round.
-            bus.out().set_timer(Timer::OwnVote(stage, id), Delay::exactly(0));
+            bus.set_timer(Timer::OwnVote(stage, id), Delay::exactly(0));
         } else {
             round.votes_mut(stage).insert(ctx.me, seal);
         }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use crate::ItChain;
 use crate::collections::SortedSet;
 use crate::ledger::block::Block;
-use crate::ledger::members::{Change, removed_by};
+use crate::ledger::members::Change;
 use crate::ledger::transaction::Transaction;
 use crate::message::{Stage, TERM_MAX, Term};
 use crate::node::{Context, NodeId};
@@ -168,7 +168,7 @@ pub fn change(ctx: &Context<ItChain>, state: &State, transactions: &[Transaction
     } else {
         with_newcomers(state)
     };
-    for node in transactions.iter().filter_map(|transaction| removed_by(&transaction.call)) {
+    for node in transactions.iter().filter_map(|transaction| transaction.call.removed_member()) {
         if new.len() > REPRESENTATIVES_MIN && !state.peers.table().contains(&node) {
             new.remove(&node);
         }

@@ -11,7 +11,7 @@ use crate::bus::Bus;
 use crate::bus::topic::Topic;
 use crate::collections::{SortedMap, SortedSet};
 use crate::ledger::block::Block;
-use crate::ledger::members::{Change, NETWORK};
+use crate::ledger::members::Change;
 use crate::message::{Message, Timer};
 use crate::node::{Context, Delay, NodeId};
 use crate::note::Note;
@@ -21,9 +21,6 @@ use crate::state::State;
 
 use super::consensus::REPRESENTATIVES_MIN;
 use super::{membership, status_poll};
-
-/// The timer of the roll call. `Timer` is an exhaustive public enum, so it is the redial of an id that no node has.
-pub const TIMER: Timer = Timer::Redial(NETWORK);
 
 /// The roll calls in one leader timeout.
 const CALLS_PER_TIMEOUT: u32 = 3;
@@ -92,9 +89,9 @@ pub fn schedule(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     }
     if is_needed && !roll_call.is_scheduled {
         let wait_ms = if is_calling { ctx.params.patience_ms / CALLS_PER_TIMEOUT } else { ctx.params.patience_ms };
-        bus.out().set_timer(TIMER, Delay::exactly(wait_ms));
+        bus.set_timer(Timer::RollCall, Delay::exactly(wait_ms));
     } else if !is_needed && roll_call.is_scheduled {
-        bus.out().cancel_timer(TIMER);
+        bus.cancel_timer(Timer::RollCall);
     }
     roll_call.is_scheduled = is_needed;
 }

@@ -118,12 +118,12 @@ pub fn status_message(state: &State, is_asking: bool) -> Message {
 fn schedule_poll(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) {
     let doublings = state.consensus.standing.in_vain.min(DOUBLINGS_MAX);
     let wait_ms = ctx.params.patience_ms.saturating_mul(1 << doublings);
-    bus.out().set_timer(Timer::Standing, Delay::exactly(wait_ms));
+    bus.set_timer(Timer::Standing, Delay::exactly(wait_ms));
 }
 
 fn cancel_poll(state: &mut State, bus: &mut Bus<'_>) {
     state.consensus.standing.in_vain = 0;
-    bus.out().cancel_timer(Timer::Standing);
+    bus.cancel_timer(Timer::Standing);
 }
 
 #[cfg(test)]
@@ -131,6 +131,7 @@ mod tests {
     use std::sync::Arc;
 
     use super::*;
+    use crate::Timer;
     use crate::ledger::block::{Block, Cover};
     use crate::ledger::transaction::{Call, Transaction, TransactionId};
     use crate::message::Stage;

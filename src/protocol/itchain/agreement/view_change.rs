@@ -36,7 +36,7 @@ pub fn committed(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     state.consensus.standing.timeouts = 0;
     if state.consensus.is_waiting {
         state.consensus.is_waiting = false;
-        bus.out().cancel_timer(Timer::View);
+        bus.cancel_timer(Timer::View);
         if has_sent(state) {
             wait_for_leader(ctx, state, bus);
         }
@@ -276,7 +276,7 @@ fn set_timer(ctx: &Context<ItChain>, state: &mut State, left_ms: u32, bus: &mut 
     let part_ms = ctx.rules.repeat_interval_ms(&ctx.params, left_ms);
     state.consensus.is_waiting = true;
     state.consensus.standing.patience_left_ms = left_ms - part_ms;
-    bus.out().set_timer(Timer::View, Delay::exactly(part_ms));
+    bus.set_timer(Timer::View, Delay::exactly(part_ms));
 }
 
 /// Whether a quorum has voted for a view change to this term or a later one.

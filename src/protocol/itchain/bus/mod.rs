@@ -4,11 +4,12 @@
 pub mod dispatch;
 pub mod topic;
 
-use crate::node::{Effects, NodeId};
+use crate::node::{Connection, Delay, Effects, NodeId};
 
 use super::ItChain;
 use super::ledger::disk::Write;
-use super::message::Message;
+use super::ledger::network::{Greeting, NetworkWrite};
+use super::message::{Message, Timer};
 use super::note::Note;
 use super::rules::Rules;
 use topic::{Component, Topic, TopicName};
@@ -64,12 +65,32 @@ impl<'a> Bus<'a> {
         }
     }
 
+    /// Persists a change of the node's network.
+    pub fn save_network(&mut self, write: &NetworkWrite) {
+        self.out.save(write.to_write());
+    }
+
+    /// Sends a greeting. It bypasses the gateway, which holds messages back until a connection is trusted.
+    pub fn greet(&mut self, peer: NodeId, over: Connection, greeting: &Greeting) {
+        self.out.send_over(peer, over, greeting.to_message());
+    }
+
+    /// Starts or restarts a timer.
+    pub fn set_timer(&mut self, timer: Timer, after: Delay) {
+        self.out.set_timer(timer.into(), after);
+    }
+
+    /// Cancels a timer.
+    pub fn cancel_timer(&mut self, timer: Timer) {
+        self.out.cancel_timer(timer.into());
+    }
+
     /// Emits a note.
     pub fn note(&mut self, note: Note) {
         self.out.note(note);
     }
 
-    /// The step's effects: sends, timers, writes and replies.
+    /// The step's other effects: connections, sends, writes and replies.
     pub fn out(&mut self) -> &mut Effects<ItChain> {
         self.out
     }

@@ -223,7 +223,7 @@ fn fetch(ctx: &Context<ItChain>, state: &State, from: NodeId, height: Height, bu
 
 fn wait(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) {
     let in_vain = state.blockchain.waits_in_vain.min(DOUBLINGS_MAX);
-    bus.out().set_timer(Timer::Sync, ctx.rules.grown(Delay::exactly(ctx.params.sync_ms), in_vain));
+    bus.set_timer(Timer::Sync, ctx.rules.grown(Delay::exactly(ctx.params.sync_ms), in_vain));
 }
 
 /// The next peer to fetch from, in name order: the first after this node that has not been asked yet. If all have been
@@ -252,7 +252,7 @@ fn try_another(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
         Some(from) => ask(ctx, state, Sync { from, ..sync }, bus),
         None => {
             bus.note(Note::NobodyToFetchFrom);
-            bus.out().cancel_timer(Timer::Sync);
+            bus.cancel_timer(Timer::Sync);
         }
     }
 }
@@ -261,7 +261,7 @@ fn try_another(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
 fn finish(state: &mut State, bus: &mut Bus<'_>) {
     state.blockchain.sync = None;
     state.blockchain.waits_in_vain = 0;
-    bus.out().cancel_timer(Timer::Sync);
+    bus.cancel_timer(Timer::Sync);
 }
 
 /// Commits the staged blocks that now extend the chain, and syncs again if a gap remains.

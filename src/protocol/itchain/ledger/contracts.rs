@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::collections::SortedMap;
 
 use super::block::Block;
-use super::members::{Change, Members, NETWORK, removed_by};
+use super::members::{Change, Members};
 use super::transaction::{Call, TransactionId};
 
 /// Maximum number of bank accounts.
@@ -49,7 +49,7 @@ impl WorldState {
         if let Some(change) = Change::in_block(block) {
             self.members.apply(change);
         }
-        for transaction in block.transactions.iter().filter(|transaction| transaction.id.publisher != NETWORK) {
+        for transaction in block.transactions.iter().filter(|transaction| transaction.is_of_client()) {
             if let Err(failure) = self.invoke(&transaction.call) {
                 self.failures.push((transaction.id, failure));
                 failed += 1;
@@ -89,7 +89,7 @@ impl WorldState {
     }
 
     fn invoke(&mut self, call: &Call) -> Result<(), ContractError> {
-        if let Some(node) = removed_by(call) {
+        if let Some(node) = call.removed_member() {
             let is_removed = self.members.epoch > 0 && !self.members.nodes.contains(&node);
             return if is_removed { Ok(()) } else { Err(ContractError::StaysMember) };
         }

@@ -7,11 +7,10 @@ use serde::{Deserialize, Serialize};
 use crate::collections::{SortedMap, SortedSet};
 use crate::message::{Lock, StateId, Term};
 use crate::node::{Disk, NodeId};
+use crate::released;
 
 use super::block::{Block, Height};
 use super::chain::Chain;
-use super::members::NETWORK;
-use super::network::{Departure, JOINED};
 use super::transaction::{Transaction, TransactionId};
 
 /// A node's most recent vote for a leader, with its term.
@@ -78,16 +77,11 @@ pub enum Write {
 }
 
 impl Durable {
-    /// The clients' transactions in the pool.
-    pub(crate) fn transactions(&self) -> impl Iterator<Item = &Transaction> {
-        self.pool.values().filter(|transaction| transaction.id.publisher != NETWORK)
-    }
-
     /// Forgets a network in one write, so that no crash leaves a node with half of it.
     fn leave_network(&mut self) {
         self.chain = self.chain.only_genesis();
         self.peers.clear();
-        self.pool.remove(&JOINED);
+        self.clear_joined_network();
         self.ballot = Ballot::default();
         self.promise = Arc::default();
     }
@@ -109,7 +103,7 @@ impl Disk for Durable {
             Write::Wanted(node) => _ = self.wanted.insert(node),
             Write::NotWanted(node) => _ = self.wanted.remove(&node),
             Write::Pool(transaction) => {
-                if Departure::read(&transaction).is_some() {
+                if released::is_departure(&transaction) {
                     self.leave_network();
                 }
                 self.pool.insert(transaction.id, transaction);

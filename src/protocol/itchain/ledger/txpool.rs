@@ -15,7 +15,6 @@ use crate::{ItChain, answers};
 
 use super::block::{BLOCK_TRANSACTIONS_MAX, Block};
 use super::disk::Write;
-use super::members::NETWORK;
 use super::transaction::{Call, Transaction, TransactionId};
 
 /// Number of batch intervals after which a transaction is resent to the same leader.
@@ -74,7 +73,7 @@ pub fn receive(
 ) {
     for transaction in transactions.iter().take(LIST_MAX) {
         match transaction.check() {
-            Ok(()) if transaction.id.publisher == NETWORK => bus.note(Note::Stranger(from)),
+            Ok(()) if !transaction.is_of_client() => bus.note(Note::Stranger(from)),
             Ok(()) => store(ctx, state, transaction, bus),
             Err(why) => bus.note(Note::TransactionError { from, why }),
         }
@@ -119,7 +118,7 @@ pub fn committed(ctx: &Context<ItChain>, state: &mut State, block: &Block, bus: 
     }
     if state.txpool.pool.is_empty() && state.txpool.is_batching {
         state.txpool.is_batching = false;
-        bus.out().cancel_timer(Timer::Batch);
+        bus.cancel_timer(Timer::Batch);
     }
 }
 
@@ -183,7 +182,7 @@ fn has_work(ctx: &Context<ItChain>, state: &State) -> bool {
 fn batch_later(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     if has_work(ctx, state) && !state.txpool.is_batching {
         state.txpool.is_batching = true;
-        bus.out().set_timer(Timer::Batch, Delay::exactly(ctx.params.batch_ms));
+        bus.set_timer(Timer::Batch, Delay::exactly(ctx.params.batch_ms));
     }
 }
 
@@ -194,6 +193,7 @@ fn count(state: &State) -> u32 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Timer;
     use crate::bus::topic::{Component, TopicName};
     use crate::node::Event;
     use crate::tests::fixture::{Bench, notes, sent};

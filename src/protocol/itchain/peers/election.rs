@@ -54,7 +54,7 @@ pub fn begin(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     wait(ctx, state, bus);
     let limit_ms =
         ctx.rules.grown_limit_ms(ctx.params.election_limit_ms, ctx.params.election(), state.peers.rounds_in_vain);
-    bus.out().set_timer(Timer::ElectionLimit, Delay::exactly(limit_ms));
+    bus.set_timer(Timer::ElectionLimit, Delay::exactly(limit_ms));
 }
 
 /// Handles the election timeout.
@@ -81,7 +81,7 @@ pub fn handle_deadline(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<
         begin(ctx, state, bus);
     } else {
         state.peers.phase = Phase::Normal;
-        bus.out().cancel_timer(Timer::Election);
+        bus.cancel_timer(Timer::Election);
     }
 }
 
@@ -219,7 +219,7 @@ fn await_leader(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     let timeout_ms = ctx.rules.hand_over_timeout_ms(&ctx.params);
     state.peers.awaits_leader = timeout_ms.is_some();
     if let Some(timeout_ms) = timeout_ms {
-        bus.out().set_timer(Timer::Rotate, Delay::exactly(timeout_ms));
+        bus.set_timer(Timer::Rotate, Delay::exactly(timeout_ms));
     }
 }
 
@@ -232,7 +232,7 @@ pub fn heard(state: &mut State, from: NodeId, message: &Message, bus: &mut Bus<'
     };
     if state.peers.awaits_leader && state.leader() == Some(from) && claimed == state.peers.leader {
         state.peers.awaits_leader = false;
-        bus.out().cancel_timer(Timer::Rotate);
+        bus.cancel_timer(Timer::Rotate);
     }
 }
 
@@ -254,8 +254,8 @@ pub fn follow(ctx: &Context<ItChain>, state: &mut State, leader: Leader, bus: &m
     if peers.phase != Phase::Normal {
         peers.phase = Phase::Normal;
         peers.rounds_in_vain = 0;
-        bus.out().cancel_timer(Timer::Election);
-        bus.out().cancel_timer(Timer::ElectionLimit);
+        bus.cancel_timer(Timer::Election);
+        bus.cancel_timer(Timer::ElectionLimit);
     }
     if peers.leader != Some(leader) {
         peers.leader = Some(leader);
@@ -276,7 +276,7 @@ pub fn follow(ctx: &Context<ItChain>, state: &mut State, leader: Leader, bus: &m
 
 /// Sets the rotation timer even if the rule is off, so that switching it on takes effect in an idle network.
 fn rotate_later(ctx: &Context<ItChain>, bus: &mut Bus<'_>) {
-    bus.out().set_timer(Timer::Rotate, Delay::exactly(ctx.params.rotation_ms));
+    bus.set_timer(Timer::Rotate, Delay::exactly(ctx.params.rotation_ms));
 }
 
 /// Persists the node's vote.
@@ -291,7 +291,7 @@ pub fn next_term(ctx: &Context<ItChain>, state: &State) -> Term {
 
 /// Restarts the election timeout.
 fn wait(ctx: &Context<ItChain>, state: &State, bus: &mut Bus<'_>) {
-    bus.out().set_timer(Timer::Election, ctx.rules.grown(ctx.params.election(), state.peers.rounds_in_vain));
+    bus.set_timer(Timer::Election, ctx.rules.grown(ctx.params.election(), state.peers.rounds_in_vain));
 }
 
 fn become_candidate(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
@@ -343,6 +343,7 @@ fn win_if_enough(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Timer;
     use crate::message::PlTable;
     use crate::node::Event;
     use crate::tests::fixture::{Bench, notes, sent};

@@ -35,7 +35,7 @@ pub fn opened(ctx: &Context<ItChain>, state: &mut State, peer: NodeId, over: Con
     }
     gateway.unreached.remove(&peer);
     if !gateway.dialling.contains(&peer) {
-        bus.out().cancel_timer(Timer::Redial(peer));
+        bus.cancel_timer(Timer::Redial(peer));
     }
     want(gateway, peer, bus);
     match gateway.links.get_mut(&peer) {
@@ -127,7 +127,7 @@ pub fn dial(ctx: &Context<ItChain>, state: &mut State, to: NodeId, bus: &mut Bus
         bus.out().connect(to);
         let tries = state.gateway.unreached.get(&to).copied().unwrap_or(0);
         if let Some(delay) = ctx.rules.redial_delay(&ctx.params, tries) {
-            bus.out().set_timer(Timer::Redial(to), delay);
+            bus.set_timer(Timer::Redial(to), delay);
         }
     }
 }
@@ -158,7 +158,7 @@ fn dial_linked(ctx: &Context<ItChain>, gateway: &mut Gateway, peer: NodeId, why:
         gateway.unreached.insert(peer, 0);
         bus.note(why);
         bus.out().connect(peer);
-        bus.out().set_timer(Timer::Redial(peer), Delay::exactly(ctx.params.redial_ms));
+        bus.set_timer(Timer::Redial(peer), Delay::exactly(ctx.params.redial_ms));
     }
 }
 
@@ -179,7 +179,7 @@ pub fn close(state: &mut State, peer: NodeId, bus: &mut Bus<'_>) {
     if state.gateway.wanted.remove(&peer) {
         bus.out().save(Write::NotWanted(peer));
     }
-    bus.out().cancel_timer(Timer::Redial(peer));
+    bus.cancel_timer(Timer::Redial(peer));
     disconnect(peer, link, bus);
     bus.note(Note::Closes(peer));
     bus.publish(Topic::ConnectionClosed { peer });
@@ -213,7 +213,7 @@ fn dial_later(ctx: &Context<ItChain>, state: &mut State, peer: NodeId, bus: &mut
         bus.note(Note::DialsMoreSeldom(peer));
         bus.publish(Topic::ConnectionClosed { peer });
     }
-    bus.out().set_timer(Timer::Redial(peer), delay);
+    bus.set_timer(Timer::Redial(peer), delay);
 }
 
 /// Schedules a redial after losing a connection that this node did not close.
@@ -225,7 +225,7 @@ fn dial_lost(ctx: &Context<ItChain>, state: &mut State, peer: NodeId, has_dialle
     let Some(delay) = ctx.rules.redial_delay_after_loss(&ctx.params, has_dialled) else { return };
     gateway.unreached.insert(peer, 0);
     bus.note(Note::DialsAgainLater(peer));
-    bus.out().set_timer(Timer::Redial(peer), delay);
+    bus.set_timer(Timer::Redial(peer), delay);
 }
 
 fn want(gateway: &mut Gateway, peer: NodeId, bus: &mut Bus<'_>) {
@@ -237,6 +237,7 @@ fn want(gateway: &mut Gateway, peer: NodeId, bus: &mut Bus<'_>) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Timer;
     use crate::node::{Effect, Event, start};
     use crate::tests::fixture::{Bench, from, notes, sent};
     use consensus_lab_testing::bench::rules_without;

@@ -10,16 +10,16 @@
 use serde::{Deserialize, Serialize};
 
 use crate::ItChain;
-use crate::agreement::{membership, roll_call};
+use crate::agreement::membership;
 use crate::bus::Bus;
 use crate::bus::topic::Topic;
 use crate::collections::{SortedMap, SortedSet};
 use crate::ledger::contracts::WorldState;
 use crate::ledger::disk::{Ballot, Durable, Write};
-use crate::ledger::members::{Members, NETWORK, has_transactions};
-use crate::ledger::network::{Departure, Greeting, JOINED, Summary};
+use crate::ledger::members::{Members, has_transactions};
+use crate::ledger::network::{Departure, Greeting, NetworkWrite, Summary};
 use crate::message::{Message, StateId, Timer};
-use crate::node::{Connection, Context, Delay, Event, NodeId};
+use crate::node::{Connection, Context, Delay, NodeId};
 use crate::note::Note;
 use crate::state::{Blockchain, Consensus, Peers, State};
 
@@ -46,12 +46,7 @@ pub struct Networks {
 
 impl Networks {
     pub fn from_disk(ctx: &Context<ItChain>, disk: &Durable) -> Self {
-        Self {
-            are_compared: applies(ctx),
-            joined: disk.pool.get(&JOINED).and_then(Summary::read),
-            left: disk.pool.values().filter_map(Departure::read).collect(),
-            ..Self::default()
-        }
+        Self { are_compared: applies(ctx), joined: disk.joined_network(), left: disk.departures(), ..Self::default() }
     }
 }
 
@@ -59,22 +54,18 @@ fn applies(ctx: &Context<ItChain>) -> bool {
     ctx.rules.compares_founders(&ctx.params)
 }
 
-/// Handles a greeting, and holds back the messages of other networks. Returns whether the components get the event.
-pub fn screen(ctx: &Context<ItChain>, state: &mut State, event: &Event<ItChain>, bus: &mut Bus<'_>) -> bool {
+/// Records whether the rule is on in this step.
+pub fn apply_rule(ctx: &Context<ItChain>, state: &mut State) {
     state.gateway.networks.are_compared = applies(ctx);
-    let Event::Message { from, over: Some(over), message } = event else { return true };
-    let channel = (*from, *over);
-    if !applies(ctx) || !state.gateway.is_open(*from, *over) {
+}
+
+/// Holds back a message over an open connection that is not trusted, and asks the sender for its greeting. Returns
+/// whether the components get the message.
+pub fn screen(ctx: &Context<ItChain>, state: &State, channel: Channel, bus: &mut Bus<'_>) -> bool {
+    if is_trusted(ctx, state, channel) || !state.gateway.is_open(channel.0, channel.1) {
         return true;
     }
-    if let Some(greeting) = Greeting::read(message) {
-        receive_greeting(ctx, state, channel, greeting, bus);
-        return false;
-    }
-    if is_trusted(ctx, state, channel) {
-        return true;
-    }
-    bus.note(Note::AwaitsFounders(*from));
+    bus.note(Note::AwaitsFounders(channel.0));
     greet(state, channel, true, bus);
     false
 }
@@ -144,14 +135,15 @@ fn summary(state: &State) -> Summary {
 }
 
 fn greet(state: &State, (peer, over): Channel, is_asking: bool, bus: &mut Bus<'_>) {
-    bus.out().send_over(peer, over, Greeting { network: summary(state), is_asking }.to_message());
+    bus.greet(peer, over, &Greeting { network: summary(state), is_asking });
 }
 
 fn greet_later(ctx: &Context<ItChain>, peer: NodeId, bus: &mut Bus<'_>) {
-    bus.out().set_timer(Timer::Redial(peer), Delay::exactly(ctx.params.redial_ms));
+    bus.set_timer(Timer::Redial(peer), Delay::exactly(ctx.params.redial_ms));
 }
 
-fn receive_greeting(
+/// Compares a peer's network with this node's, and then trusts the connection, refuses it or changes networks.
+pub fn receive_greeting(
     ctx: &Context<ItChain>,
     state: &mut State,
     channel: Channel,
@@ -200,7 +192,7 @@ fn accept(ctx: &Context<ItChain>, state: &mut State, channel: Channel, has_asked
     state.gateway.networks.refused.remove(&peer);
     let is_used = state.gateway.links.get(&peer).is_some_and(|link| link.used == over);
     if is_used && !state.gateway.dialling.contains(&peer) {
-        bus.out().cancel_timer(Timer::Redial(peer));
+        bus.cancel_timer(Timer::Redial(peer));
     }
     if !state.peers.table().contains(&peer) {
         bus.publish(Topic::ConnectionCreated { peer, over });
@@ -238,13 +230,13 @@ fn leave(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     };
     let left = &mut state.gateway.networks.left;
     let index = left.iter().position(|known| known.founders == departure.founders).unwrap_or(left.len());
-    bus.out().save(Write::Pool(departure.to_record(index)));
+    bus.save_network(&NetworkWrite::Left { index, departure: departure.clone() });
     match left.get_mut(index) {
         Some(known) => *known = departure,
         None => left.push(departure),
     }
-    for timer in [Timer::Election, Timer::ElectionLimit, Timer::View, Timer::Sync, Timer::Standing, roll_call::TIMER] {
-        bus.out().cancel_timer(timer);
+    for timer in [Timer::Election, Timer::ElectionLimit, Timer::View, Timer::Sync, Timer::Standing, Timer::RollCall] {
+        bus.cancel_timer(timer);
     }
     let joining = std::mem::take(&mut state.peers.joining);
     state.peers = Peers::new(ctx.me);
@@ -258,12 +250,11 @@ fn leave(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
 fn join(ctx: &Context<ItChain>, state: &mut State, network: Summary, bus: &mut Bus<'_>) {
     state.ivm.members = Members::founded_by(network.founders.clone());
     if let Some(term) = own_departure(state).map(|departure| departure.term) {
-        // It no longer knows its vote of that term, so it names one that no candidate can claim.
-        state.peers.ballot = Ballot { term, voted_for: Some(NETWORK) };
+        state.peers.ballot = Ballot::forgotten(term);
         bus.out().save(Write::Ballot(state.peers.ballot));
         election::begin(ctx, state, bus);
     }
-    bus.out().save(Write::Pool(network.to_record()));
+    bus.save_network(&NetworkWrite::Joined(network.clone()));
     state.gateway.networks.joined = Some(network);
 }
 

@@ -134,7 +134,7 @@ pub fn gossip(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
 }
 
 fn gossip_later(ctx: &Context<ItChain>, bus: &mut Bus<'_>) {
-    bus.out().set_timer(Timer::Gossip, Delay::exactly(ctx.params.gossip_ms));
+    bus.set_timer(Timer::Gossip, Delay::exactly(ctx.params.gossip_ms));
 }
 
 fn receive_table(ctx: &Context<ItChain>, state: &mut State, from: NodeId, table: &PlTable, bus: &mut Bus<'_>) {

@@ -5,9 +5,8 @@ mod envelopes;
 use crate::node::{NodeId, Roster};
 
 use super::narration::narrate;
-use crate::agreement::roll_call;
 use crate::ledger::block::{Block, BlockError};
-use crate::ledger::members::{Change, removed_by};
+use crate::ledger::members::Change;
 use crate::ledger::transaction::{Call, Transaction};
 use crate::message::{Stage, Timer};
 use crate::note::Note;
@@ -16,11 +15,11 @@ pub use envelopes::{KINDS, describe, kind, label};
 
 /// What a transaction does, with the names of the members that it is about.
 pub fn describe_transaction(transaction: &Transaction, roster: &Roster) -> String {
-    if let Some(change) = Change::read(transaction) {
+    if let Some(change) = Change::from_transaction(transaction) {
         let names: Vec<&str> = change.new.iter().map(|node| roster.name(*node)).collect();
         return format!("members {}", names.join(" "));
     }
-    match removed_by(&transaction.call) {
+    match transaction.call.removed_member() {
         Some(node) => format!("remove {}", roster.name(node)),
         None => format_call(&transaction.call),
     }
@@ -38,7 +37,7 @@ pub fn call_label(call: &Call) -> String {
 /// What a block holds, in a few characters: its first call, or else the member that it admits or removes. An ellipsis
 /// stands for more.
 pub fn block_label(block: &Block, roster: &Roster) -> String {
-    let calls = block.transactions.iter().filter(|transaction| Change::read(transaction).is_none());
+    let calls = block.transactions.iter().filter(|transaction| Change::from_transaction(transaction).is_none());
     let mut parts: Vec<String> = calls.take(2).map(|transaction| call_label(&transaction.call)).collect();
     let Change { old, new } = Change::in_block(block).unwrap_or_default();
     for (sign, these, others) in [('+', &new, &old), ('−', &old, &new)] {
@@ -76,7 +75,6 @@ pub fn block_error_name(block_error: BlockError) -> &'static str {
 /// A timer's script keyword and display title.
 pub fn timer(timer: Timer, roster: &Roster) -> (String, String) {
     let (word, title) = match timer {
-        roll_call::TIMER => ("roll_call", "roll call"),
         Timer::Redial(node) => {
             let name = roster.name(node);
             return (format!("redial:{name}"), format!("redial of {name}"));
@@ -92,6 +90,7 @@ pub fn timer(timer: Timer, roster: &Roster) -> (String, String) {
         Timer::Sync => ("sync", "block request timeout"),
         Timer::Gossip => ("gossip", "next gossip round"),
         Timer::Rotate => ("rotate", "leader rotation"),
+        Timer::RollCall => ("roll_call", "roll call"),
         Timer::Standing => ("standing", "status poll"),
     };
     (word.to_owned(), title.to_owned())

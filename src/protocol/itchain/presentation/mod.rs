@@ -156,11 +156,11 @@ impl Exhibit for ItChain {
     }
 
     fn timer_word(timer: &Timer, roster: &Roster) -> String {
-        explain::timer(*timer, roster).0
+        explain::timer((*timer).into(), roster).0
     }
 
     fn timer_title(timer: &Timer, roster: &Roster) -> String {
-        explain::timer(*timer, roster).1
+        explain::timer((*timer).into(), roster).1
     }
 
     fn read_request(words: &[&str], roster: &Roster) -> Result<Request, String> {

@@ -527,7 +527,7 @@ fn content_of(block: &Block, roster: &Roster) -> String {
         let from = if admitted.is_empty() { " from the voting members" } else { "" };
         parts.push(format!("removes {}{from}", list_of(&removed)));
     }
-    let mut calls = block.transactions.iter().filter(|transaction| Change::read(transaction).is_none());
+    let mut calls = block.transactions.iter().filter(|transaction| Change::from_transaction(transaction).is_none());
     match (calls.next(), transactions_in(block)) {
         (Some(only), 1) => parts.insert(0, format!("holds the transaction {}", call_label(&only.call))),
         (_, 0) if !parts.is_empty() => {}

@@ -22,6 +22,7 @@ use proptest::prelude::*;
 
 use super::fixture::{Bench, from};
 use crate::ledger::transaction::ARGUMENTS_MAX;
+use crate::node::NodeId;
 use crate::node::{Disk, Effect, rules_of_bits, start, step};
 use crate::presentation::explain;
 use crate::*;

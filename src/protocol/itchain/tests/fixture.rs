@@ -1,6 +1,7 @@
 //! A test harness that drives a single node and returns the effects of each step.
 
 use crate::bus::topic::TopicName;
+use crate::node::NodeId;
 use crate::node::{Answer, Connection, Effect, start, step};
 use crate::presentation::script;
 use crate::*;

@@ -5,6 +5,7 @@ use crate::agreement::membership::TERMS_PER_EPOCH;
 use crate::ledger::block::{BLOCK_TRANSACTIONS_MAX, Cover};
 use crate::ledger::members::Change;
 use crate::message::Stage;
+use crate::node::NodeId;
 use crate::*;
 
 /// A leader with `nodes` nodes in its table, of which only the first four are members.

@@ -4,6 +4,7 @@ mod any_input;
 pub mod fixture;
 mod members;
 mod networks;
+mod released;
 mod rounds;
 pub mod samples;
 mod steps;

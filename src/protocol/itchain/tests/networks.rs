@@ -4,6 +4,7 @@ use super::fixture::{Bench, notes, sent};
 use super::samples::other_block;
 use crate::ledger::network::{Greeting, Summary};
 use crate::message::{Propose, Stage, StateId};
+use crate::node::NodeId;
 use crate::presentation::explain;
 use crate::*;
 
@@ -47,7 +48,7 @@ fn messages_count_only_after_a_greeting_of_the_same_network() {
     let claim = Message::UpdateLeader(Leader { term: 9, node: NodeId(STRANGER) });
     let answer = sent(&bench.receive(STRANGER, claim.clone()));
     assert_eq!(bench.state.term(), 1);
-    assert_eq!(Greeting::read(&answer[0].1).map(|greeting| greeting.is_asking), Some(true));
+    assert_eq!(Greeting::from_message(&answer[0].1).map(|greeting| greeting.is_asking), Some(true));
     bench.receive(STRANGER, greeting(&OWN, 4));
     bench.receive(STRANGER, claim);
     assert_eq!(bench.state.term(), 9);

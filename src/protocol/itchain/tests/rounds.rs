@@ -9,6 +9,7 @@ use crate::message::Lock;
 use crate::message::Propose;
 use crate::message::Stage;
 use crate::message::StateId;
+use crate::node::NodeId;
 use crate::presentation::explain;
 use crate::*;
 use consensus_lab_testing::bench::timers;

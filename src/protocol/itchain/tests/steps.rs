@@ -6,6 +6,7 @@ use crate::ledger::block::BlockError;
 use crate::ledger::disk::Promise;
 use crate::message::Forgery;
 use crate::message::TableError;
+use crate::node::NodeId;
 use crate::presentation::explain;
 use crate::*;
 

@@ -49,7 +49,7 @@ pub fn kind(message: &Message) -> &'static str {
         Message::VoteLeader { .. } => "VoteLeader",
         Message::UpdateLeader(_) => "UpdateLeader",
         // The sender's network: its founders, its size, and whether its chain has transactions.
-        Message::Transactions(_) if Greeting::read(message).is_some() => "Founders",
+        Message::Transactions(_) if Greeting::from_message(message).is_some() => "Founders",
         Message::Transactions(_) => "SendTransactions",
         Message::Propose(_) => "Propose",
         // A vote for the block that was proposed to the sender.
@@ -75,7 +75,7 @@ pub fn label(message: &Message) -> &'static str {
         Message::LeaderDelivery(_) | Message::UpdateLeader(_) => "leader",
         Message::RequestVote { .. } => "vote?",
         Message::VoteLeader { .. } => "✓ yes",
-        Message::Transactions(_) if Greeting::read(message).is_some() => "founders",
+        Message::Transactions(_) if Greeting::from_message(message).is_some() => "founders",
         Message::Transactions(_) => "tx",
         Message::Propose(_) => "Propose",
         Message::Vote { stage: Stage::Prevote, .. } => "Prevote",
@@ -91,7 +91,7 @@ pub fn label(message: &Message) -> &'static str {
 
 /// Describes a message's fields.
 pub fn describe(message: &Message, roster: &Roster) -> String {
-    if let Some(greeting) = Greeting::read(message) {
+    if let Some(greeting) = Greeting::from_message(message) {
         return network(&greeting.network, roster);
     }
     let listed = |list: &[Listed]| {
