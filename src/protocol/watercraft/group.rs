@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::message::{Addresses, Message, Register, Request, Timer};
+use crate::message::{Addresses, Register, Request, Timer, Update, WholeCopy};
 use crate::node::{Context, Disk, Effect, Effects, Event, NodeId, Protocol, Roster};
 use crate::presentation::script;
+use crate::released::{self, Message};
 use crate::users::held::Held;
-use crate::versions::wire::{self, Update};
 use crate::view::{Column, Exhibit, RequestForm};
 use crate::{Params, Rules, State, WaterCraft};
 
@@ -31,7 +31,7 @@ pub struct SavedUpdate(Arc<Register>);
 
 impl From<Saved> for Arc<Register> {
     fn from(saved: Saved) -> Self {
-        wire::write_whole(&saved.0)
+        released::write_copy(&WholeCopy::of(&saved.0))
     }
 }
 
@@ -39,10 +39,7 @@ impl TryFrom<Arc<Register>> for Saved {
     type Error = &'static str;
 
     fn try_from(texts: Arc<Register>) -> Result<Self, Self::Error> {
-        match wire::read(&texts) {
-            Some(Update::Whole(held)) => Ok(Self(held)),
-            _ => Err(DAMAGED),
-        }
+        released::read_copy(texts).with_versions().map(Self).ok_or(DAMAGED)
     }
 }
 
@@ -50,7 +47,10 @@ impl TryFrom<Arc<Register>> for SavedUpdate {
     type Error = &'static str;
 
     fn try_from(texts: Arc<Register>) -> Result<Self, Self::Error> {
-        wire::read(&texts).map(|_| Self(texts)).ok_or(DAMAGED)
+        match released::read_update(Arc::clone(&texts)) {
+            Update::Whole(copy) if copy.with_versions().is_none() => Err(DAMAGED),
+            _ => Ok(Self(texts)),
+        }
     }
 }
 
@@ -58,10 +58,13 @@ impl Disk for Saved {
     type Write = SavedUpdate;
 
     fn apply(&mut self, write: SavedUpdate) {
-        match wire::read(&write.0) {
-            Some(Update::Change { change, .. }) => _ = self.0.apply(&change),
-            Some(Update::Whole(held)) => self.0 = self.0.merged(&held),
-            None => {}
+        match released::read_update(write.0) {
+            Update::Applied { change, .. } => _ = self.0.apply(&change),
+            Update::Whole(copy) => {
+                if let Some(held) = copy.with_versions() {
+                    self.0 = self.0.merged(&held);
+                }
+            }
         }
     }
 }
@@ -93,7 +96,7 @@ impl Protocol for Group {
         let mut state = WaterCraft::start(&inner(ctx), &Addresses::default(), &mut effects);
         state.register = disk.0.clone();
         // An empty update reports the values, and has the store written before the peer counts as started.
-        state.client.journal = Some(vec![Arc::default()]);
+        state.client.journal = Some(vec![Update::Whole(WholeCopy::Plain(Arc::default()))]);
         finish(&mut state, effects, out);
         state
     }
@@ -118,14 +121,15 @@ fn inner(ctx: &Context<Group>) -> Context<WaterCraft> {
 
 fn finish(state: &mut State, effects: Effects<WaterCraft>, out: &mut Effects<Group>) {
     for update in state.client.journal.replace(Vec::new()).unwrap_or_default() {
-        out.apply(match wire::read(&update) {
-            Some(Update::Change { change, .. }) => {
+        let write = SavedUpdate(released::write_update(&update));
+        out.apply(match update {
+            Update::Applied { change, .. } => {
                 let value = state.register.get(&change.key).cloned();
                 News::One(change.key, value)
             }
-            _ => News::All(state.register.entries()),
+            Update::Whole(_) => News::All(state.register.entries()),
         });
-        out.save(SavedUpdate(update));
+        out.save(write);
     }
     for effect in effects {
         match effect {

@@ -33,6 +33,7 @@ mod params;
 mod peers;
 mod presentation;
 mod properties;
+mod released;
 mod rules;
 mod state;
 mod tick;
@@ -45,8 +46,9 @@ mod tests;
 use crate::node::{Context, Effects, Event, Importance, KeyFields, Observation, Property, Protocol, Sometimes};
 use consensus_lab_api::registry::Registration;
 
-pub use message::{Message, Request, Timer, Write};
+pub use message::{Request, Timer, Write};
 pub use params::{HostPolicy, Params};
+pub use released::Message;
 pub use rules::{Rules, Switches};
 pub use state::{Role, State};
 
@@ -117,7 +119,7 @@ impl Protocol for WaterCraft {
         }
         match event {
             Event::Message { from, over: Some(over), message } => {
-                dispatch::handle_message(ctx, state, (from, over), message, out)
+                dispatch::handle_message(ctx, state, (from, over), released::decode(message), out)
             }
             Event::Message { from, over: None, .. } => out.note(Note::Unheard(from)),
             Event::Connected { peer, over } => connect::handle_connected(ctx, state, peer, over, out),

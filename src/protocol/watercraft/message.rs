@@ -8,6 +8,11 @@ use crate::collections::{SortedMap, SortedSet};
 use crate::node::{Disk, NodeId};
 
 use super::hosts::replaced::Counts;
+use super::released::RegisterReport;
+use super::users::held::Held;
+use super::users::register::is_valid;
+use super::versions::history::{Change, ChangeId};
+use super::versions::proposals::Proposal;
 
 /// Maximum length of a user message, in characters.
 pub const TEXT_CHARS_MAX: usize = 200;
@@ -30,29 +35,75 @@ pub struct List {
 /// The shared key-value register.
 pub type Register = SortedMap<String, String>;
 
-/// A message between WaterCraft nodes.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "each variant's doc describes its fields")]
+/// A message, as the handlers see it.
+#[derive(Debug, PartialEq, Eq)]
 pub enum Message {
     /// A newcomer asks to be introduced.
     New,
     /// The reply to `WC_NEW`: the peer list, and the register in case the newcomer becomes host.
-    Intro { list: List, register: Arc<Register> },
-    /// A heartbeat from the host, or a member's reply to it. It carries the digests of the sender's peer list and
-    /// register. With `version_values`, a reply has 0 for a register that equals the host's, and otherwise 1.
-    Ping { listed: u64, register: u64 },
+    Intro { list: List, register: WholeCopy },
+    /// A heartbeat from the host, or a member's reply to it. `listed` is the digest of the sender's peer list.
+    Ping { listed: u64, register: RegisterReport },
     /// The sender's peer list.
     Peers(List),
     /// A text message from a user.
     User(User),
-    /// A member asks its host to set or delete a key of the register. With `version_values`, the value is encoded with
-    /// the id of the change.
+    /// Without versions, a member asks its host to set a key.
     Set { key: String, value: String },
-    /// A change that the host has applied, or the sender's complete register. With `version_values`, the entries are
-    /// encoded with their versions.
-    Register(Arc<Register>),
+    /// With versions, a member asks its host to set or delete a key.
+    Change(Change),
+    /// A member asks its host for a change that is valid only for the values from which it was computed.
+    Propose(Proposal),
+    /// A host that has decided its own proposal asks whether a peer's copy includes it.
+    AskReceipt(ChangeId),
+    /// The sender's copy includes this change.
+    Receipt(ChangeId),
+    /// A change that the host has applied, or the sender's whole copy.
+    Register(Update),
     /// How often each host was replaced. Sent with every peer list once any host has been replaced.
     Replaced(Arc<Counts>),
+}
+
+/// What brings a copy of the register up to date.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Update {
+    /// A host has applied a change to the copy with the digest `base`, in which it has left the values `missed`.
+    Applied {
+        base: u64,
+        change: Change,
+        missed: Vec<ChangeId>,
+    },
+    Whole(WholeCopy),
+}
+
+/// A node's whole register.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum WholeCopy {
+    /// Keys and values without versions. The receiver has to check them against the limits.
+    Plain(Arc<Register>),
+    Versioned(Held),
+}
+
+impl WholeCopy {
+    pub fn of(held: &Held) -> Self {
+        if held.has_versions() { Self::Versioned(held.clone()) } else { Self::Plain(held.entries()) }
+    }
+
+    /// The copy for a node that keeps versions; `None` if it is invalid.
+    pub fn with_versions(&self) -> Option<Held> {
+        match self {
+            Self::Plain(entries) => is_valid(entries).then(|| Held::from_unversioned(entries)),
+            Self::Versioned(held) => Some(held.clone()),
+        }
+    }
+
+    /// The copy for a node that keeps no versions; `None` if it has any, or is invalid.
+    pub fn without_versions(&self) -> Option<Arc<Register>> {
+        match self {
+            Self::Plain(entries) => is_valid(entries).then(|| Arc::clone(entries)),
+            Self::Versioned(_) => None,
+        }
+    }
 }
 
 /// A user's text message, by delivery route.

@@ -10,6 +10,7 @@ use super::note::Note;
 use super::peers::members::{
     Acquaintance, broadcast, disconnect_and_remove, ping, remove, reset_ping_timeout, send_over, settle,
 };
+use super::released::RegisterReport;
 use super::state::{Previously, Role, State};
 use super::users::{pending, register};
 use super::versions::{client, updates};
@@ -74,7 +75,7 @@ fn tick_as_newcomer(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effe
         };
         state.ticks_since_redial = repeats;
         // The request or its reply was lost, so retry.
-        out.send_over(peer, over, Message::New);
+        send_over(state, (peer, over), Message::New, out);
         out.note(Note::AsksForIntroduction(peer));
     } else if !ctx.rules.founds_alone() {
         out.note(Note::StillNew);
@@ -121,7 +122,7 @@ fn tick_as_host(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<
     }
     if ctx.rules.pings() {
         let message = match ctx.rules.host_digest(state.policy, state.listed_digest()) {
-            Some(listed) => Message::Ping { listed, register: state.register.digest() },
+            Some(listed) => Message::Ping { listed, register: RegisterReport::of_digest(state.register.digest()) },
             None => ping(state),
         };
         let sent = broadcast(state, &message, None, out);

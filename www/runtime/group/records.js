@@ -1,4 +1,4 @@
-/** Reads the records of a group's store, whose texts `versions/wire.rs` defines. */
+/** Reads the records of a group's store, whose texts `watercraft/released.rs` defines. */
 
 /** @typedef {{id: string, json: string}} Version */
 

@@ -176,12 +176,11 @@ fn greet(ctx: &Context<WaterCraft>, state: &State, peer: NodeId, out: &mut Effec
             send(state, peer, Message::Peers(state.list()), out);
         }
         Role::Host => {
-            let list = Message::Peers(state.list());
-            if let Some(greeting) = ctx.rules.greeting(|| list.clone()) {
+            if let Some(greeting) = ctx.rules.greeting(|| Message::Peers(state.list())) {
                 send(state, peer, greeting, out);
             }
             if ctx.rules.spreads_contact() {
-                let sent = broadcast(state, &list, Some(peer), out);
+                let sent = broadcast(state, &Message::Peers(state.list()), Some(peer), out);
                 out.note(Note::SpreadsList(sent));
             }
         }

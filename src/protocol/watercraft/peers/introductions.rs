@@ -1,24 +1,22 @@
 //! The join handshake: a newcomer contacts any member and receives its peer list and register.
 
-use std::sync::Arc;
-
 use crate::node::{Connection, Context, Effects, NodeId};
 
 use super::connect::dial_all;
 use super::lists::{drop_unlisted, unknown_nodes};
 use super::members::{add_peers, send_list_to_host, send_over, settle};
 use crate::WaterCraft;
-use crate::message::{List, Message, Register};
+use crate::message::{List, Message, WholeCopy};
 use crate::note::Note;
 use crate::params::HostPolicy;
 use crate::state::{Meeting, Phase, State};
 use crate::users::register;
-use crate::versions::{replication, wire};
+use crate::versions::replication;
 
 /// Answers a newcomer's request for an introduction.
 pub fn handle_new(state: &mut State, from: NodeId, over: Connection, out: &mut Effects<WaterCraft>) {
     state.change_peer(from, |peer| peer.is_stranger = false);
-    let message = Message::Intro { list: state.list(), register: wire::write_whole(&state.register) };
+    let message = Message::Intro { list: state.list(), register: WholeCopy::of(&state.register) };
     send_over(state, (from, over), message, out);
     out.note(Note::Introduces(from));
 }
@@ -28,7 +26,7 @@ pub fn handle_intro(
     ctx: &Context<WaterCraft>,
     state: &mut State,
     from: NodeId,
-    (list, register): (&List, Arc<Register>),
+    (list, register): (&List, &WholeCopy),
     out: &mut Effects<WaterCraft>,
 ) {
     let was_new = state.phase;
@@ -40,9 +38,11 @@ pub fn handle_intro(
         out.note(if unknown.is_empty() { Note::WasIntroduced(from) } else { Note::Learns { from, unknown } });
         // The first introduction may have come from a node that had no register yet.
         if !ctx.rules.has_versions() {
-            register::merge_as_host(ctx, state, from, &register, out);
+            if let Some(entries) = register.without_versions() {
+                register::merge_as_host(ctx, state, from, &entries, out);
+            }
         } else if state.knows(from) {
-            replication::handle_intro(ctx, state, from, &register, out);
+            replication::handle_intro(ctx, state, from, register, out);
         }
         return;
     }

@@ -8,6 +8,7 @@ use crate::addresses::address_book::remember;
 use crate::message::{Message, Timer};
 use crate::note::Note;
 use crate::params::HostPolicy;
+use crate::released::{self, RegisterReport};
 use crate::state::{Meeting, PEERS_MAX, Peer, Phase, Previously, Role, State};
 
 /// Whether a new host and its peers have just met or already knew each other.
@@ -183,30 +184,40 @@ pub fn send(state: &State, to: NodeId, message: Message, out: &mut Effects<Water
     true
 }
 
-/// Sends on a specific connection. A peer list is preceded by the replacement counts, which the receiver needs to
-/// compute the host.
-pub fn send_over(state: &State, (to, over): (NodeId, Connection), message: Message, out: &mut Effects<WaterCraft>) {
-    if matches!(message, Message::Peers(_) | Message::Intro { .. })
-        && let Some(counts) = state.replaced.counts()
-    {
-        out.send_over(to, over, Message::Replaced(counts));
-    }
-    out.send_over(to, over, message);
+/// Sends on a specific connection.
+pub fn send_over(state: &State, target: (NodeId, Connection), message: Message, out: &mut Effects<WaterCraft>) {
+    send_encoded(state, target, released::encode(&message), out);
 }
 
 /// Sends to all connected peers except `but`. Returns the number of messages sent.
 pub fn broadcast(state: &State, message: &Message, but: Option<NodeId>, out: &mut Effects<WaterCraft>) -> u32 {
+    let encoded = released::encode(message);
     let mut sent = 0;
-    for (node, over) in state.open().filter(|(node, _)| Some(*node) != but) {
-        send_over(state, (node, over), message.clone(), out);
+    for target in state.open().filter(|(node, _)| Some(*node) != but) {
+        send_encoded(state, target, encoded.clone(), out);
         sent += 1;
     }
     sent
 }
 
+/// A peer list is preceded by the replacement counts, which the receiver needs to compute the host.
+fn send_encoded(
+    state: &State,
+    (to, over): (NodeId, Connection),
+    message: released::Message,
+    out: &mut Effects<WaterCraft>,
+) {
+    if matches!(message, released::Message::Peers(_) | released::Message::Intro { .. })
+        && let Some(counts) = state.replaced.counts()
+    {
+        out.send_over(to, over, released::encode(&Message::Replaced(counts)));
+    }
+    out.send_over(to, over, message);
+}
+
 /// A ping with the digests of this node's peer list and register.
 pub fn ping(state: &State) -> Message {
-    Message::Ping { listed: state.listed_digest(), register: state.register.digest() }
+    Message::Ping { listed: state.listed_digest(), register: RegisterReport::of_digest(state.register.digest()) }
 }
 
 /// Whether this id has been assigned to a node in this run.

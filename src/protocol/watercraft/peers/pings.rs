@@ -6,6 +6,7 @@ use super::members::{Acquaintance, broadcast, dial, ping, reset_ping_timeout, se
 use crate::WaterCraft;
 use crate::message::Message;
 use crate::note::Note;
+use crate::released::RegisterReport;
 use crate::rules::{HostAnswer, MemberAnswer};
 use crate::state::{Role, State};
 use crate::users::{pending, register};
@@ -16,7 +17,7 @@ pub fn handle_ping(
     ctx: &Context<WaterCraft>,
     state: &mut State,
     (from, over): (NodeId, Connection),
-    (mut listed, register): (u64, u64),
+    (mut listed, register): (u64, RegisterReport),
     out: &mut Effects<WaterCraft>,
 ) {
     if state.role(ctx.me) == Role::Host {
@@ -54,13 +55,13 @@ pub fn handle_ping(
             MemberAnswer::Ping => {
                 reset_ping_timeout(ctx, state, from, out);
                 // Only the member can compare the copies exactly: the host may apply further changes before the reply.
-                let is_in_sync = register == state.register.digest();
+                let is_in_sync = register.digest() == state.register.digest();
                 let reply = if ctx.rules.has_versions() {
-                    Message::Ping { listed: state.listed_digest(), register: u64::from(!is_in_sync) }
+                    Message::Ping { listed: state.listed_digest(), register: RegisterReport::of_verdict(is_in_sync) }
                 } else {
                     ping(state)
                 };
-                out.send_over(from, over, reply);
+                send_over(state, (from, over), reply, out);
                 out.note(Note::AnswersHost(from));
                 pending::resend(ctx, state, out);
                 client::resend(ctx, state, is_in_sync, out);

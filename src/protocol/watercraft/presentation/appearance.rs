@@ -2,7 +2,7 @@
 
 use crate::view::{Appearance, CellKind, ColumnStyle, MessageShape, MessageStyle};
 
-use crate::message::Message;
+use crate::Message;
 
 const COLUMNS: &[ColumnStyle] = &[
     ColumnStyle::new("role", CellKind::Role).rank(1).chars(7),

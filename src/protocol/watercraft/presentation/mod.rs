@@ -2,6 +2,7 @@
 
 mod appearance;
 mod evidence;
+pub mod explain;
 mod health;
 pub mod narration;
 mod note_columns;
@@ -13,13 +14,12 @@ mod workload;
 use strum::VariantNames;
 
 use crate::node::{self, NodeId, Roster};
-use crate::versions::wire;
 use crate::view::{
     self, Appearance, Column, Domain, Evidence, Exhibit, FactForm, MessageStyle, NodeView, Obstacle, Pace,
     PeerDiscovery, Phrase, Proof, Receipt, Relation, RequestForm, RequestInfo, RoleInfo, RoundTrips, RuntimeTraits,
     SearchStart, Warning, Workload,
 };
-use crate::{Message, Note, Params, Request, Rules, State, Timer, User, WaterCraft, properties};
+use crate::{Message, Note, Params, Request, Rules, State, Timer, WaterCraft, properties, released};
 
 impl Exhibit for WaterCraft {
     const KEY: &'static str = "watercraft";
@@ -122,7 +122,9 @@ impl Exhibit for WaterCraft {
             Message::Ping { .. } => "WC_PING",
             Message::Peers(_) => "WC_PEERS",
             Message::User(_) => "WC_USER",
+            // A member asks its host to set or delete a key of the register.
             Message::Set { .. } => "WC_SET",
+            // A change that the host has applied, or the sender's complete register.
             Message::Register(_) => "WC_REGISTER",
             Message::Replaced(_) => "WC_REPLACED",
         }
@@ -147,17 +149,7 @@ impl Exhibit for WaterCraft {
     }
 
     fn describe(message: &Message, roster: &Roster) -> String {
-        match message {
-            Message::New | Message::Ping { .. } => String::new(),
-            Message::Intro { list, .. } | Message::Peers(list) => {
-                roster.sorted_names(list.peers.iter().copied()).join(" ")
-            }
-            Message::User(User::Said { author, text }) => format!("{}: {text}", roster.name(*author)),
-            Message::User(User::Say(text) | User::Direct(text)) => text.clone(),
-            Message::Set { key, value } => wire::describe_set(key, value),
-            Message::Register(register) => wire::describe(register),
-            Message::Replaced(counts) => roster.sorted_names(counts.keys().copied()).join(" "),
-        }
+        explain::describe(&released::decode(message.clone()), roster)
     }
 
     fn timer_word(timer: &Timer, roster: &Roster) -> String {

@@ -10,12 +10,13 @@ use crate::node::{Context, Effects, NodeId};
 use super::limits::{check, fits};
 use super::pending::{self, PENDING_MAX};
 use crate::WaterCraft;
-use crate::message::{KEY_CHARS_MAX, KEYS_MAX, Message, Register, Request, VALUE_CHARS_MAX};
+use crate::message::{KEY_CHARS_MAX, KEYS_MAX, Message, Register, Request, VALUE_CHARS_MAX, WholeCopy};
 use crate::note::Note;
 use crate::peers::members::{broadcast, send};
+use crate::released::RegisterReport;
 use crate::state::{Role, State};
 use crate::users::answers::{RequestError, Success};
-use crate::versions::{replication, wire};
+use crate::versions::replication;
 
 /// A larger register is sent only if a ping shows that the copies differ. A script's register is smaller.
 const UNASKED_BYTES_MAX: usize = 16_000;
@@ -29,10 +30,7 @@ pub fn handle_set(
     value: String,
     out: &mut Effects<WaterCraft>,
 ) {
-    if check(&Request::Set { key: key.clone(), value: value.clone() }).is_err()
-        || wire::read_change(&key, &value).is_some()
-        || wire::read_update(&key, &value).is_some()
-    {
+    if check(&Request::Set { key: key.clone(), value: value.clone() }).is_err() {
         out.note(Note::MakesNoSense(from));
     } else if state.role(ctx.me) == Role::Host {
         set(state, from, key, value, out);
@@ -46,15 +44,14 @@ pub fn handle_register(
     ctx: &Context<WaterCraft>,
     state: &mut State,
     from: NodeId,
-    register: Arc<Register>,
+    copy: &WholeCopy,
     out: &mut Effects<WaterCraft>,
 ) {
-    if !is_valid(&register) {
-        out.note(Note::MakesNoSense(from));
-    } else if state.role(ctx.me) != Role::Host && state.host == from {
+    let Some(register) = copy.without_versions() else { return out.note(Note::MakesNoSense(from)) };
+    if state.role(ctx.me) != Role::Host && state.host == from {
         out.note(Note::TakesRegister(from));
         pending::confirm(ctx, state, &register, out);
-        if adopt(ctx, state, register) && send(state, from, Message::Register(state.register.entries()), out) {
+        if adopt(ctx, state, register) && send(state, from, replication::whole(state), out) {
             out.note(Note::ReturnsKeys(from));
         }
     } else if !merge_as_host(ctx, state, from, &register, out) {
@@ -67,14 +64,14 @@ pub fn adopt_from_intro(
     ctx: &Context<WaterCraft>,
     state: &mut State,
     from: NodeId,
-    register: Arc<Register>,
+    copy: &WholeCopy,
     out: &mut Effects<WaterCraft>,
 ) {
     if ctx.rules.has_versions() {
-        replication::handle_intro(ctx, state, from, &register, out);
-    } else if !is_valid(&register) {
-        out.note(Note::MakesNoSense(from));
-    } else if !register.is_empty() {
+        return replication::handle_intro(ctx, state, from, copy, out);
+    }
+    let Some(register) = copy.without_versions() else { return out.note(Note::MakesNoSense(from)) };
+    if !register.is_empty() {
         adopt(ctx, state, register);
     }
 }
@@ -95,7 +92,7 @@ pub fn merge_as_host(
     out: &mut Effects<WaterCraft>,
 ) -> bool {
     // An unknown sender may belong to a network that this one keeps apart from.
-    if state.role(ctx.me) != Role::Host || !state.knows(from) || !is_valid(theirs) {
+    if state.role(ctx.me) != Role::Host || !state.knows(from) {
         return false;
     }
     let mut register = state.register.entries();
@@ -103,7 +100,7 @@ pub fn merge_as_host(
         return false;
     }
     state.register.replace(register);
-    broadcast(state, &Message::Register(state.register.entries()), None, out);
+    broadcast(state, &replication::whole(state), None, out);
     out.note(Note::RecoversKeys(from));
     true
 }
@@ -121,11 +118,17 @@ pub fn send_register(state: &State, to: NodeId, out: &mut Effects<WaterCraft>) {
     }
 }
 
-/// Resends the register if `heard`, the digest in a member's ping, differs from the host's.
-pub fn compare(ctx: &Context<WaterCraft>, state: &State, from: NodeId, heard: u64, out: &mut Effects<WaterCraft>) {
-    let is_in_sync = ctx.rules.has_versions() && heard == 0;
+/// Resends the register if a member's ping shows that its copy differs from the host's.
+pub fn compare(
+    ctx: &Context<WaterCraft>,
+    state: &State,
+    from: NodeId,
+    heard: RegisterReport,
+    out: &mut Effects<WaterCraft>,
+) {
+    let is_in_sync = ctx.rules.has_versions() && heard.is_in_sync();
     if !is_in_sync
-        && ctx.rules.repeats_register(state.register.digest(), heard)
+        && ctx.rules.repeats_register(state.register.digest(), heard.digest())
         && send(state, from, replication::whole(state), out)
     {
         out.note(Note::RepeatsRegister(from));
@@ -164,7 +167,7 @@ pub fn set(state: &mut State, by: NodeId, key: String, value: String, out: &mut 
         return false;
     }
     state.register.set(key.clone(), value);
-    broadcast(state, &Message::Register(state.register.entries()), None, out);
+    broadcast(state, &replication::whole(state), None, out);
     out.note(Note::SetsKey { key, by });
     true
 }

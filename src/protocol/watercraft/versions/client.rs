@@ -12,11 +12,11 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::history::{Change, ChangeId, Value, ids_of};
+use super::replication;
 use super::starts::Starts;
 use super::updates::Updates;
-use super::{replication, wire};
 use crate::WaterCraft;
-use crate::message::{KEYS_MAX, Message, Register, Request};
+use crate::message::{KEYS_MAX, Message, Request, Update};
 use crate::node::{Answer, Connection, Context, Effects, Ignored, NodeId, RequestId, fingerprint_of};
 use crate::note::Note;
 use crate::peers::members::send;
@@ -76,7 +76,7 @@ pub struct Client {
     /// Whether the node has asked its host for the whole register since its last tick.
     pub awaits_copy: bool,
     /// In a group, the updates that the current step has applied.
-    pub journal: Option<Vec<Arc<Register>>>,
+    pub journal: Option<Vec<Update>>,
 }
 
 // Without the rule this adds nothing to the hash, so older recordings keep their checksums.
@@ -102,9 +102,9 @@ impl Client {
         (is_waiting || is_applied).then(|| self.latest.clone())
     }
 
-    pub fn record(&mut self, update: &Arc<Register>) {
+    pub fn record(&mut self, update: &Update) {
         if let Some(journal) = &mut self.journal {
-            journal.push(Arc::clone(update));
+            journal.push(update.clone());
         }
     }
 
@@ -328,8 +328,7 @@ fn commit_as_host(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effect
 
 fn transmit(state: &State, waiting: &mut Waiting, out: &mut Effects<WaterCraft>) {
     waiting.change.attempt += 1;
-    let message = Message::Set { key: waiting.change.key.clone(), value: wire::write_change(&waiting.change) };
-    if send(state, state.host, message, out) {
+    if send(state, state.host, Message::Change(waiting.change.clone()), out) {
         waiting.sent_to = Some(state.host);
         waiting.sent_at = waiting.age;
         if waiting.change.value.is_some() {

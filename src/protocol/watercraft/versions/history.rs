@@ -180,7 +180,7 @@ impl Held {
     }
 
     /// Replaces the values of a key, and updates all that is cached.
-    pub(super) fn put(&mut self, key: &str, values: Vec<Value>) {
+    pub(crate) fn put(&mut self, key: &str, values: Vec<Value>) {
         let entries = Arc::make_mut(&mut self.entries);
         let history = Arc::make_mut(&mut self.history);
         let digest_and_bytes = |values: &[Value]| {
@@ -200,7 +200,7 @@ impl Held {
     }
 
     /// Raises a writer's entry in the version vector.
-    pub(super) fn include(&mut self, writer: &Writer, latest: Latest) {
+    pub(crate) fn include(&mut self, writer: &Writer, latest: Latest) {
         let history = Arc::make_mut(&mut self.history);
         let entry = history.writers.get_or_insert_with(Arc::clone(writer), Latest::default);
         if entry.serial > 0 {

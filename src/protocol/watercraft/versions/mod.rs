@@ -10,7 +10,6 @@ pub mod starts;
 pub mod undone;
 pub mod updates;
 pub mod vanished;
-pub mod wire;
 
 #[cfg(test)]
 mod tests;

@@ -11,6 +11,7 @@ use crate::WaterCraft;
 use crate::collections::SortedSet;
 use crate::node::{Context, Effects, NodeId};
 use crate::note::Note;
+use crate::released::RegisterReport;
 use crate::state::{Role, State};
 use crate::users::held::Held;
 
@@ -72,8 +73,8 @@ impl Proposals {
 }
 
 /// Notes a peer's reply to a ping of this host.
-pub fn hear_ping(state: &mut State, from: NodeId, listed: u64, register: u64) {
-    if state.client.updates.is_used && listed == state.listed_digest() && register == 0 {
+pub fn hear_ping(state: &mut State, from: NodeId, listed: u64, register: RegisterReport) {
+    if state.client.updates.is_used && listed == state.listed_digest() && register.is_in_sync() {
         state.client.updates.proposals.followers.insert(from);
     }
 }

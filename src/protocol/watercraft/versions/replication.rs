@@ -1,12 +1,9 @@
 //! The host orders changes and broadcasts each one alone. Whole copies are exchanged only when they may differ.
 
-use std::sync::Arc;
-
 use super::history::Change;
-use super::wire::{self, Update};
 use super::{client, updates};
 use crate::WaterCraft;
-use crate::message::{Message, Register};
+use crate::message::{Message, Update, WholeCopy};
 use crate::node::{Context, Effects, NodeId};
 use crate::note::Note;
 use crate::peers::members::{broadcast, send};
@@ -35,26 +32,21 @@ pub fn apply_rule(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effect
 }
 
 /// Handles a member's change.
-pub fn handle_set(
+pub fn handle_change(
     ctx: &Context<WaterCraft>,
     state: &mut State,
     from: NodeId,
-    (key, text): (&str, &str),
+    change: &Change,
     out: &mut Effects<WaterCraft>,
 ) {
-    if let Some(message) = wire::read_update(key, text) {
-        return updates::handle_message(state, from, message, out);
-    }
-    let is_valid = |change: &Change| check_group_change(key, change.value.as_deref()).is_ok();
-    let Some(change) = wire::read_change(key, text).filter(is_valid) else {
-        return out.note(Note::MakesNoSense(from));
-    };
-    if state.role(ctx.me) != Role::Host {
+    if check_group_change(&change.key, change.value.as_deref()).is_err() {
+        out.note(Note::MakesNoSense(from));
+    } else if state.role(ctx.me) != Role::Host {
         out.note(Note::IsNoHost(from));
-    } else if is_too_full_for(state, &change) {
+    } else if is_too_full_for(state, change) {
         out.note(Note::RegisterIsFull(from));
     } else {
-        commit(state, from, &change, out);
+        commit(state, from, change, out);
     }
 }
 
@@ -74,16 +66,17 @@ pub fn commit(state: &mut State, by: NodeId, change: &Change, out: &mut Effects<
 pub fn publish(state: &mut State, by: NodeId, change: &Change, out: &mut Effects<WaterCraft>) {
     let base = state.register.digest();
     let missed = state.register.apply(change);
-    let texts = wire::write_applied(base, change, &missed);
-    state.client.record(&texts);
     state.client.learn_missed(&change.id, &missed);
-    broadcast(state, &Message::Register(texts), None, out);
     let key = change.key.clone();
-    out.note(match change.value {
+    let note = match change.value {
         Some(_) => Note::SetsKey { key, by },
         None if missed.is_empty() => Note::DeletesKey { key, by },
         None => Note::KeepsKey { key, by },
-    });
+    };
+    let update = Update::Applied { base, change: change.clone(), missed };
+    state.client.record(&update);
+    broadcast(state, &Message::Register(update), None, out);
+    out.note(note);
 }
 
 /// Handles a change that a host has applied, or a peer's whole copy.
@@ -91,49 +84,70 @@ pub fn handle_register(
     ctx: &Context<WaterCraft>,
     state: &mut State,
     from: NodeId,
-    texts: &Arc<Register>,
+    update: &Update,
     out: &mut Effects<WaterCraft>,
 ) {
-    let Some(update) = wire::read(texts) else { return out.note(Note::MakesNoSense(from)) };
-    let is_host = state.role(ctx.me) == Role::Host;
+    match update {
+        Update::Applied { base, change, missed } => {
+            state.client.learn_missed(&change.id, missed);
+            if take_change(state, from, *base, change, out) {
+                state.client.record(update);
+            }
+        }
+        Update::Whole(copy) => {
+            let Some(theirs) = copy.with_versions() else { return out.note(Note::MakesNoSense(from)) };
+            take_copy(ctx, state, from, copy, &theirs, out);
+        }
+    }
+    client::confirm(ctx, state, out);
+}
+
+/// Applies a host's change if this copy is the one to which the host applied it. Returns whether it is.
+fn take_change(state: &mut State, from: NodeId, base: u64, change: &Change, out: &mut Effects<WaterCraft>) -> bool {
     let is_from_host = state.host == from;
     // A former host's last changes count too, but not those of a network that this one keeps apart from.
     let is_of_network = is_from_host || state.peer(from).is_some_and(|peer| !peer.is_stranger);
-    if let Update::Change { change, missed, .. } = &update {
-        state.client.learn_missed(&change.id, missed);
+    if is_of_network && base == state.register.digest() {
+        state.register.apply(change);
+        out.note(Note::TakesRegister(from));
+        return true;
     }
-    match update {
-        Update::Change { base, change, .. } if is_of_network && base == state.register.digest() => {
-            state.register.apply(&change);
-            state.client.record(texts);
-            out.note(Note::TakesRegister(from));
+    if is_from_host && !state.register.includes(&change.id) {
+        out.note(Note::MissesChanges(from));
+        if !std::mem::replace(&mut state.client.awaits_copy, true) {
+            send(state, from, whole(state), out);
         }
-        Update::Change { change, .. } if is_from_host && !state.register.includes(&change.id) => {
-            out.note(Note::MissesChanges(from));
-            if !std::mem::replace(&mut state.client.awaits_copy, true) {
-                send(state, from, whole(state), out);
-            }
-        }
-        Update::Whole(theirs) if is_from_host => {
-            out.note(Note::TakesRegister(from));
-            state.client.awaits_copy = false;
-            merge(state, &theirs, texts);
-            if state.register.digest() != theirs.digest() && send(state, from, whole(state), out) {
-                out.note(Note::ReturnsKeys(from));
-            }
-        }
-        Update::Whole(theirs) if is_host && state.knows(from) => {
-            if merge(state, &theirs, texts) {
-                spread(state, from, out);
-            } else if state.register.digest() != theirs.digest() && send(state, from, whole(state), out) {
-                out.note(Note::RepeatsRegister(from));
-            } else {
-                out.note(Note::KeepsValues(from));
-            }
-        }
-        _ => out.note(Note::IgnoresRegister(from)),
+    } else {
+        out.note(Note::IgnoresRegister(from));
     }
-    client::confirm(ctx, state, out);
+    false
+}
+
+/// Merges the host's copy at a member, or a peer's at the host, and passes on what the other side lacks.
+fn take_copy(
+    ctx: &Context<WaterCraft>,
+    state: &mut State,
+    from: NodeId,
+    copy: &WholeCopy,
+    theirs: &Held,
+    out: &mut Effects<WaterCraft>,
+) {
+    if state.host == from {
+        out.note(Note::TakesRegister(from));
+        state.client.awaits_copy = false;
+        merge(state, theirs, copy);
+        if state.register.digest() != theirs.digest() && send(state, from, whole(state), out) {
+            out.note(Note::ReturnsKeys(from));
+        }
+    } else if state.role(ctx.me) != Role::Host || !state.knows(from) {
+        out.note(Note::IgnoresRegister(from));
+    } else if merge(state, theirs, copy) {
+        spread(state, from, out);
+    } else if state.register.digest() != theirs.digest() && send(state, from, whole(state), out) {
+        out.note(Note::RepeatsRegister(from));
+    } else {
+        out.note(Note::KeepsValues(from));
+    }
 }
 
 /// Merges the copy in an introduction.
@@ -141,11 +155,11 @@ pub fn handle_intro(
     ctx: &Context<WaterCraft>,
     state: &mut State,
     from: NodeId,
-    texts: &Arc<Register>,
+    copy: &WholeCopy,
     out: &mut Effects<WaterCraft>,
 ) {
-    let Some(Update::Whole(theirs)) = wire::read(texts) else { return out.note(Note::MakesNoSense(from)) };
-    if merge(state, &theirs, texts) && state.role(ctx.me) == Role::Host {
+    let Some(theirs) = copy.with_versions() else { return out.note(Note::MakesNoSense(from)) };
+    if merge(state, &theirs, copy) && state.role(ctx.me) == Role::Host {
         spread(state, from, out);
     }
     client::confirm(ctx, state, out);
@@ -153,16 +167,17 @@ pub fn handle_intro(
 
 /// The message with this node's whole copy.
 pub fn whole(state: &State) -> Message {
-    Message::Register(wire::write_whole(&state.register))
+    Message::Register(Update::Whole(WholeCopy::of(&state.register)))
 }
 
-/// Returns whether a value has changed. News of the history alone can wait for the next ping.
-fn merge(state: &mut State, theirs: &Held, texts: &Arc<Register>) -> bool {
+/// Merges `theirs`, which has arrived as `copy`. Returns whether a value has changed. News of the history alone can
+/// wait for the next ping.
+fn merge(state: &mut State, theirs: &Held, copy: &WholeCopy) -> bool {
     let merged = state.register.merged(theirs);
     let is_news = merged.entries != state.register.entries;
     if merged.digest() != state.register.digest() {
         state.register = merged;
-        state.client.record(texts);
+        state.client.record(&Update::Whole(copy.clone()));
     }
     is_news
 }

@@ -1,13 +1,14 @@
 //! A counter on disk that tells a node's starts apart, so that the ids of its changes never repeat.
-//!
-//! The released disk is a set of node ids and cannot get a field. So each bit of the counter is an id that no node can
-//! have. It counts in Gray code: an increment is then a single write, which a crash cannot tear.
 
 use serde::{Deserialize, Serialize};
 
 use crate::WaterCraft;
-use crate::message::{Addresses, Write};
-use crate::node::{Effects, NodeId};
+use crate::message::Addresses;
+use crate::node::Effects;
+
+/// The write that advances the counter by one, to this number.
+#[derive(Clone, Copy, Debug)]
+pub struct CountStart(pub u32);
 
 /// The counter as one start sees it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -20,33 +21,18 @@ pub struct Starts {
 
 impl Starts {
     pub fn read(disk: &Addresses) -> Self {
-        let mut count = 0;
-        for bit in (0..u32::BITS).filter(|bit| disk.0.contains(&id_of(*bit))) {
-            count ^= u32::MAX >> (u32::BITS - 1 - bit);
-        }
-        Self { count, is_restart: !disk.0.is_empty(), is_counted: false }
+        Self { count: disk.start_count(), is_restart: !disk.0.is_empty(), is_counted: false }
     }
 
     /// The number of this start. The first call saves it.
     pub fn number(&mut self, out: &mut Effects<WaterCraft>) -> u32 {
         if !self.is_counted {
             self.is_counted = true;
-            let before = gray_code(self.count);
             self.count = self.count.wrapping_add(1);
-            let after = gray_code(self.count);
-            let id = id_of((before ^ after).trailing_zeros());
-            out.save(if after > before { Write::Remember(id) } else { Write::Forget(id) });
+            out.save(CountStart(self.count).into());
         }
         self.count
     }
-}
-
-fn gray_code(count: u32) -> u32 {
-    count ^ (count >> 1)
-}
-
-fn id_of(bit: u32) -> NodeId {
-    NodeId(u16::MAX - bit as u16)
 }
 
 #[cfg(test)]

@@ -2,9 +2,10 @@
 
 use super::history::{Change, ChangeId, WRITERS_MAX, ids_of};
 use super::undone::{Changes, RECORDS_MAX};
-use super::wire::{self, Update};
-use crate::message::{Register, Request};
+use crate::message::{Register, Request, Update, WholeCopy};
 use crate::node::{Answer, NodeId, fingerprint_of};
+use crate::presentation::explain::describe_entries;
+use crate::released;
 use crate::users::held::Held;
 
 /// The change that a writer with this copy would send.
@@ -23,7 +24,7 @@ fn merged(one: &Held, other: &Held) -> String {
     let both = one.merged(other);
     assert_eq!(both, other.merged(one));
     assert_eq!(both, both.merged(one).merged(other));
-    wire::describe(&wire::write_whole(&both))
+    describe_entries(&both.entries)
 }
 
 #[test]
@@ -114,14 +115,20 @@ fn any_text_survives_the_wire_and_malformed_texts_are_rejected() {
         let unaware = prepare(&held, "b.1", text, Some(text));
         for value in [Some(text), None, Some(text)] {
             let made = change(&mut held, "a.1", text, value);
-            let read = wire::read(&wire::write_applied(7, &made, &made.replaces));
-            assert_eq!(read, Some(Update::Change { base: 7, missed: made.replaces.clone(), change: made }));
+            let update = Update::Applied { base: 7, missed: made.replaces.clone(), change: made };
+            assert_eq!(released::read_update(released::write_update(&update)), update);
         }
         held.apply(&unaware);
-        assert_eq!(wire::read(&wire::write_whole(&held)), Some(Update::Whole(held.clone())));
+        assert_eq!(
+            released::read_copy(released::write_copy(&WholeCopy::of(&held))),
+            WholeCopy::Versioned(held.clone())
+        );
     }
-    let read =
-        |head: &str, text: &str| wire::read(&Register::from([("".into(), head.into()), ("=x".into(), text.into())]));
+    let read = |head: &str, text: &str| {
+        let texts = Register::from([("".into(), head.into()), ("=x".into(), text.into())]);
+        let Update::Whole(copy) = released::read_update(texts.into()) else { panic!("{head} is no change") };
+        copy.with_versions()
+    };
     assert!(read("copy a.1 1 1", "a.1 1 1 1 2 é").is_some());
     for head in ["", "copy", "copy a.1 1", "copy a.1 0 1", "copy a.1 1 18446744073709551615", "change 1"] {
         assert_eq!(read(head, "a.1 1 1 1 2 é"), None, "{head}");

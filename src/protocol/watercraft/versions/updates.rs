@@ -13,7 +13,6 @@ use serde::{Deserialize, Serialize};
 
 use super::history::{Change, ChangeId, ids_of};
 use super::proposals::{self, Proposal, Proposals};
-use super::wire::{self, UpdateMessage};
 use super::{client, counted};
 use crate::WaterCraft;
 use crate::message::{Message, Request, VALUE_CHARS_MAX};
@@ -25,8 +24,14 @@ use crate::users::answers::{RequestError, Success, success};
 use crate::users::limits::{check_group_change, fits};
 use crate::users::pending::{PENDING_MAX, PING_TIMEOUTS_MAX, UNCONFIRMED, ping_timeout_ticks};
 
-/// Asks a group for a new value. Any other successful answer is the index of the proposal that was applied.
-const STALE: &str = "stale";
+/// The successful answer to a group's update.
+#[derive(Clone, Copy, Debug)]
+pub enum GroupOutcome {
+    /// The key has changed, so the group has to compute a new value.
+    Stale,
+    /// Which of the update's proposals was applied, from 0.
+    Applied { proposal_index: u64 },
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 enum Progress {
@@ -141,38 +146,33 @@ fn propose(state: &State, after: u64, last: &ChangeId, key: &str, value: Option<
     Proposal { after, seen, change: Change { id, replaces, attempt: 1, key: key.to_owned(), value } }
 }
 
-/// Handles a `WC_SET` that belongs to an update.
-pub fn handle_message(state: &mut State, from: NodeId, message: UpdateMessage, out: &mut Effects<WaterCraft>) {
-    match message {
-        UpdateMessage::Propose(proposal) => {
-            if check_group_change(&proposal.change.key, proposal.change.value.as_deref()).is_err() {
-                return out.note(Note::MakesNoSense(from));
-            }
-            state.client.updates.is_used = true;
-            state.client.updates.proposals.add(from, proposal);
-            out.note(Note::HearsUpdate(from));
-        }
-        UpdateMessage::AskReceipt(id) => {
-            if state.register.includes(&id) {
-                send(state, from, message_of(&UpdateMessage::Receipt(id)), out);
-            }
-            out.note(Note::HearsUpdate(from));
-        }
-        UpdateMessage::Receipt(id) => {
-            for open in &mut state.client.updates.open {
-                let is_meant = open.proposal.change.id.writer == id.writer && id.serial > open.proposal.after;
-                if is_meant && open.progress == Progress::AwaitsReceipt {
-                    open.progress = Progress::HasReceipt;
-                }
-            }
-            out.note(Note::HearsReceipt(from));
-        }
+/// Queues a member's proposal until this node may decide it.
+pub fn handle_proposal(state: &mut State, from: NodeId, proposal: Proposal, out: &mut Effects<WaterCraft>) {
+    if check_group_change(&proposal.change.key, proposal.change.value.as_deref()).is_err() {
+        return out.note(Note::MakesNoSense(from));
     }
+    state.client.updates.is_used = true;
+    state.client.updates.proposals.add(from, proposal);
+    out.note(Note::HearsUpdate(from));
 }
 
-fn message_of(message: &UpdateMessage) -> Message {
-    let (key, value) = wire::write_update(message);
-    Message::Set { key, value }
+/// Sends a receipt if this node's copy includes the change.
+pub fn handle_ask_receipt(state: &State, from: NodeId, id: ChangeId, out: &mut Effects<WaterCraft>) {
+    if state.register.includes(&id) {
+        send(state, from, Message::Receipt(id), out);
+    }
+    out.note(Note::HearsUpdate(from));
+}
+
+/// Notes that a peer has an update that this node decided itself.
+pub fn handle_receipt(state: &mut State, from: NodeId, id: &ChangeId, out: &mut Effects<WaterCraft>) {
+    for open in &mut state.client.updates.open {
+        let is_meant = open.proposal.change.id.writer == id.writer && id.serial > open.proposal.after;
+        if is_meant && open.progress == Progress::AwaitsReceipt {
+            open.progress = Progress::HasReceipt;
+        }
+    }
+    out.note(Note::HearsReceipt(from));
 }
 
 /// Runs after each event: decides, answers, recomputes and sends whatever has become ready.
@@ -208,7 +208,7 @@ fn advance_one(
         if !open.proposal.has_seen(&state.register) {
             if is_of_group {
                 open.progress = Progress::Stale;
-                out.reply_to(open.request_id.0, open.request.clone(), Answer::Done(STALE.to_owned()));
+                out.reply_to(open.request_id.0, open.request.clone(), GroupOutcome::Stale.into());
                 return None;
             }
             let Ok(value) = value_of(state, &open.request) else { return Some(Answer::unknown(UNCONFIRMED)) };
@@ -229,21 +229,24 @@ fn advance_one(
     if open.progress == Progress::Own {
         open.progress = Progress::AwaitsReceipt;
         open.age = 0;
-        broadcast(state, &message_of(&UpdateMessage::AskReceipt(applied)), None, out);
+        broadcast(state, &Message::AskReceipt(applied), None, out);
     }
     // Peers that stay silent for longer are beyond a partition.
     if open.progress == Progress::AwaitsReceipt && state.peers_len() > 0 && open.age <= ping_timeout_ticks(ctx) {
         return None;
     }
+    if is_of_group {
+        return Some(GroupOutcome::Applied { proposal_index: index }.into());
+    }
     let done = if state.host == ctx.me { Success::Set } else { Success::AskedHost(state.host) };
-    Some(Answer::Done(if is_of_group { index.to_string() } else { success(done, ctx.me, &ctx.roster) }))
+    Some(Answer::Done(success(done, ctx.me, &ctx.roster)))
 }
 
 fn transmit(state: &State, open: &mut Open, out: &mut Effects<WaterCraft>) {
     let Some(over) = state.connection(state.host) else { return };
     if open.progress != Progress::Sent(state.host, over) {
         open.progress = Progress::Sent(state.host, over);
-        send(state, state.host, message_of(&UpdateMessage::Propose(open.proposal.clone())), out);
+        send(state, state.host, Message::Propose(open.proposal.clone()), out);
         out.note(Note::AsksToSet(state.host));
     }
 }
@@ -263,7 +266,7 @@ pub fn tick(ctx: &Context<WaterCraft>, state: &mut State, out: &mut Effects<Wate
             }
             Progress::Sent(..) if open.age.is_multiple_of(timeout_ticks) => open.progress = Progress::Unsent,
             Progress::AwaitsReceipt => {
-                broadcast(state, &message_of(&UpdateMessage::AskReceipt(open.proposal.change.id.clone())), None, out);
+                broadcast(state, &Message::AskReceipt(open.proposal.change.id.clone()), None, out);
             }
             _ => {}
         }
