@@ -29,6 +29,7 @@ mod observer;
 pub mod params;
 mod presentation;
 mod properties;
+mod released;
 mod request;
 pub mod rules;
 #[doc(hidden)]

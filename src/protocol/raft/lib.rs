@@ -58,6 +58,7 @@ mod numbers;
 mod params;
 mod presentation;
 mod properties;
+mod released;
 mod replication;
 mod rules;
 mod state;

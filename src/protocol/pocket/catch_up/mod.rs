@@ -25,7 +25,6 @@ use crate::node::NodeId;
 use crate::socket::Env;
 use crate::wire::domain_message::BroadcastId;
 use archive::{Archive, Entry};
-pub use polling::polled_peer;
 use polling::{PeerStatus, Urgency};
 
 /// A new node announces itself to this many nodes on each side, so that one that is down causes no delay.

@@ -2,10 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::net::{Act, Acts, Net, NetStatus, NetTimer, Pooled};
+use crate::broadcast::BroadcastTimer;
+use crate::net::{Act, Acts, Net, NetStatus, Pooled};
 use crate::node::{Delay, NodeId};
 use crate::socket::Env;
-use crate::wire::domain_message::BroadcastId;
 
 /// A period is as long as the first four waits between offers, which repair most losses.
 const CLEAN_UPS_PER_PERIOD: u32 = 16;
@@ -73,7 +73,7 @@ impl Net {
                 PeerStatus::Silent(periods) => *status = PeerStatus::Silent(periods.min(WAIT_PERIODS_MAX)),
                 PeerStatus::GivenUp => {
                     *status = PeerStatus::Silent(WAIT_PERIODS_MAX);
-                    acts.push(Act::SetTimer(timer_of(*peer), Delay::exactly(period_ms(env))));
+                    acts.push(Act::SetTimer(BroadcastTimer::Poll(*peer).into(), Delay::exactly(period_ms(env))));
                 }
                 _ => {}
             }
@@ -124,7 +124,7 @@ impl Net {
 
     pub(super) fn mark_up_to_date(&mut self, peer: NodeId, acts: &mut Acts) {
         self.catch_up.peers.insert(peer, PeerStatus::UpToDate);
-        acts.push(Act::CancelTimer(timer_of(peer)));
+        acts.push(Act::CancelTimer(BroadcastTimer::Poll(peer).into()));
     }
 
     pub(super) fn silent_peers(&self) -> impl Iterator<Item = NodeId> {
@@ -143,7 +143,7 @@ impl Net {
 
     fn plan_poll(&mut self, peer: NodeId, status: PeerStatus, wait_ms: u32, acts: &mut Acts) {
         self.catch_up.peers.insert(peer, status);
-        acts.push(Act::SetTimer(timer_of(peer), Delay::exactly(wait_ms)));
+        acts.push(Act::SetTimer(BroadcastTimer::Poll(peer).into(), Delay::exactly(wait_ms)));
     }
 
     fn may_poll(&self, env: &Env<'_>) -> bool {
@@ -159,14 +159,4 @@ impl Net {
 fn period_ms(env: &Env<'_>) -> u32 {
     let exchange_ms = env.params.handshake_ms.saturating_mul(2).saturating_add(env.params.request_ms);
     env.params.limits.clean_up_ms.saturating_mul(CLEAN_UPS_PER_PERIOD).max(exchange_ms)
-}
-
-/// `NetTimer` is released and cannot get a variant. Starts count from 1, so no broadcast has this id.
-fn timer_of(peer: NodeId) -> NetTimer {
-    NetTimer::CleanUp(BroadcastId { source: peer, start: 0, number: 0 })
-}
-
-/// The peer whose timer has this id, unless it is the id of a broadcast.
-pub fn polled_peer(id: BroadcastId) -> Option<NodeId> {
-    (timer_of(id.source) == NetTimer::CleanUp(id)).then_some(id.source)
 }

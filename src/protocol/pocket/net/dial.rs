@@ -10,6 +10,7 @@ use super::note::NetNote;
 use super::types::Silence;
 use super::{Act, Acts, Net, NetStatus, NetTimer, Owner, Pooled, Reply, SOCKETS_MAX};
 use crate::node::{Connection, Delay, NodeId};
+use crate::released::no_connection;
 use crate::wire::domain_message::{DomainMessage, Payload};
 
 impl Net {
@@ -358,9 +359,4 @@ fn retirement(env: &Env<'_>) -> Delay {
 
 fn is_open_with(pooled: &Pooled, peer: NodeId) -> bool {
     pooled.is_open() && pooled.socket.peer() == peer
-}
-
-/// A placeholder for a connection that was never established.
-fn no_connection(dialler: NodeId) -> Connection {
-    Connection { dialler, attempt: u16::MAX }
 }

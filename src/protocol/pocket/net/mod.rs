@@ -21,8 +21,9 @@ use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 
+use super::broadcast::BroadcastTimer;
 use super::broadcast::Broadcasts;
-use super::catch_up::{CatchUp, polled_peer};
+use super::catch_up::CatchUp;
 use super::error::SocketError;
 use super::request::Order;
 use super::socket::note::SocketNote;
@@ -157,7 +158,7 @@ impl Net {
                 }
                 None => acts.push(Act::Note(NetNote::NoSocket(from))),
             },
-            NetEvent::Timer(timer) => self.timer(env, timer, acts),
+            NetEvent::Timer(timer) => self.handle_timer(env, timer, acts),
             NetEvent::Order(order) => self.order(env, order, acts),
         }
     }
@@ -236,7 +237,7 @@ impl Net {
         Some(value)
     }
 
-    fn timer(&mut self, env: &Env<'_>, timer: NetTimer, acts: &mut Acts) {
+    fn handle_timer(&mut self, env: &Env<'_>, timer: NetTimer, acts: &mut Acts) {
         match timer {
             // A peer that is waiting for our response is silent but not idle.
             NetTimer::Socket(id, SocketTimer::Idle) if self.owes(id) && env.params.idle_ms > 0 => {
@@ -250,9 +251,9 @@ impl Net {
                 let Some(answer) = self.owed.remove(&(id, nonce)) else { return };
                 self.respond(env, id, nonce, &answer, acts);
             }
-            NetTimer::CleanUp(id) => match polled_peer(id) {
-                Some(peer) => self.poll(env, peer, acts),
-                None => self.clean_up(env, id, acts),
+            NetTimer::CleanUp(id) => match BroadcastTimer::decode(id) {
+                BroadcastTimer::CleanUp(id) => self.clean_up(env, id, acts),
+                BroadcastTimer::Poll(peer) => self.poll(env, peer, acts),
             },
             NetTimer::Retire(id) => self.retire(env, id, acts),
             NetTimer::Probe(id) => self.probe(env, id, acts),

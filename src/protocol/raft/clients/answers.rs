@@ -4,7 +4,7 @@
 //! [`Answer::unknown`].
 
 use crate::Raft;
-use crate::message::{Message, Timer};
+use crate::message::Message;
 use crate::node::{Answer, Context, Delay, Effects, RequestIds};
 use crate::note::Note;
 use crate::numbers::Index;
@@ -12,28 +12,17 @@ use crate::state::{Origin, Pending, Role, State, Wait};
 use crate::storage::entry::{Command, Entry};
 use crate::storage::store::{CLIENTS_MAX, Outcome};
 
-use super::response;
+use super::response::UpdateResult;
 
 type Out = Effects<Raft>;
 
-/// The timers for answers. The released [`Timer`] cannot get another variant, so both are stored in [`Timer::Answer`].
+/// The timers for answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AnswerTimer {
     /// A former leader waits for the outcome of its entries.
     Pending,
     /// The node waits for the answer to the request that it forwarded with this ticket. Tickets start at 1.
     Forwarded(u64),
-}
-
-impl AnswerTimer {
-    pub const fn encode(self) -> Timer {
-        Timer::Answer(if let Self::Forwarded(ticket) = self { ticket } else { 0 })
-    }
-
-    /// The meaning of the number in a [`Timer::Answer`].
-    pub const fn decode(number: u64) -> Self {
-        if number == 0 { Self::Pending } else { Self::Forwarded(number) }
-    }
 }
 
 /// Replies to a client, directly or through the node that forwarded its request.
@@ -72,10 +61,10 @@ pub fn applied(Pending { term, origin }: &Pending, entry: &Entry, outcome: Outco
     }
     // A refusal that the store repeats for every copy of the request is definite even if the request was forwarded.
     match outcome {
-        Outcome::Holds { key, value } => response::holds(&key, &value),
+        Outcome::Holds { key, value } => UpdateResult::Holds { key: &key, value: &value }.into(),
         Outcome::Nothing => match (&entry.command, entry.expected()) {
-            (Command::Write { key: Some(key), .. }, Some(expected)) => response::mismatch(key, expected),
-            _ => Answer::Done("done".to_owned()),
+            (Command::Write { key: Some(key), .. }, Some(expected)) => UpdateResult::Mismatch { key, expected }.into(),
+            _ => UpdateResult::Succeeded.into(),
         },
         Outcome::Full => Answer::failed("the store is full"),
         Outcome::NoNumber { key } => {
@@ -96,14 +85,14 @@ pub fn applied(Pending { term, origin }: &Pending, entry: &Entry, outcome: Outco
 /// A leader has stepped down. Its entries may still be committed, so it waits an election timeout for their outcome.
 pub fn await_pending(ctx: &Context<Raft>, state: &State, out: &mut Out) {
     if !state.pending.is_empty() {
-        out.set_timer(AnswerTimer::Pending.encode(), Delay::exactly(ctx.params.no_leader_ms));
+        out.set_timer(AnswerTimer::Pending.into(), Delay::exactly(ctx.params.no_leader_ms));
     }
 }
 
 /// Cancels [`AnswerTimer::Pending`] if no client is waiting.
 pub fn stop_waiting(state: &State, out: &mut Out) {
     if state.pending.is_empty() {
-        out.cancel_timer(AnswerTimer::Pending.encode());
+        out.cancel_timer(AnswerTimer::Pending.into());
     }
 }
 

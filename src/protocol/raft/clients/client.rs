@@ -133,7 +133,7 @@ fn forward(ctx: &Ctx, state: &mut State, origin: Origin, request: Request, out: 
             if let Some(oldest) = state.handed_on.first().map(|(ticket, _)| *ticket)
                 && state.handed_on.len() >= PENDING_MAX
             {
-                out.cancel_timer(AnswerTimer::Forwarded(oldest).encode());
+                out.cancel_timer(AnswerTimer::Forwarded(oldest).into());
                 abandon_forwarded(state, oldest, out);
             }
             state.tickets += 1;
@@ -143,7 +143,7 @@ fn forward(ctx: &Ctx, state: &mut State, origin: Origin, request: Request, out: 
             state.request_ids.keep(Wait::Forwarded(ticket), ctx.request_id);
             out.note(Note::HandsOn(leader));
             out.send(leader, Message::ClientRequest { ticket, request });
-            out.set_timer(AnswerTimer::Forwarded(ticket).encode(), Delay::exactly(ctx.params.no_leader_ms));
+            out.set_timer(AnswerTimer::Forwarded(ticket).into(), Delay::exactly(ctx.params.no_leader_ms));
         }
         (leader, origin) => {
             out.note(Note::DropsRequest { leader });
@@ -176,7 +176,7 @@ fn abandon_forwarded(state: &mut State, ticket: u64, out: &mut Out) {
 pub fn handle_client_response(state: &mut State, from: NodeId, ticket: u64, answer: Answer, out: &mut Out) {
     match state.handed_on.remove(&ticket) {
         Some(request) => {
-            out.cancel_timer(AnswerTimer::Forwarded(ticket).encode());
+            out.cancel_timer(AnswerTimer::Forwarded(ticket).into());
             out.note(Note::BringsAnswer { leader: from });
             out.reply_to(state.request_ids.take(&Wait::Forwarded(ticket)), request, answer);
         }
@@ -353,9 +353,9 @@ mod tests {
         assert_eq!(answer(&effects).map(|it| it.kind()), Some(AnswerKind::Unknown), "the change may be completed");
         assert_eq!(bench.state.pending.len(), 1);
         assert!(effects.iter().any(
-            |it| matches!(it, crate::node::Effect::SetTimer { timer, .. } if *timer == AnswerTimer::Pending.encode())
+            |it| matches!(it, crate::node::Effect::SetTimer { timer, .. } if *timer == AnswerTimer::Pending.into())
         ));
-        let effects = bench.event(Event::Timer(AnswerTimer::Pending.encode()));
+        let effects = bench.event(Event::Timer(AnswerTimer::Pending.into()));
         assert_eq!(answer(&effects), Some(Answer::unknown("the leader stepped down")));
         assert!(bench.state.pending.is_empty());
     }

@@ -16,14 +16,15 @@ use std::sync::Arc;
 use strum::VariantNames;
 
 use crate::clients::answers::AnswerTimer;
-use crate::clients::response;
 use crate::node::{self, NodeId, Roster};
 use crate::view::{
     self, Appearance, Column, Domain, Drawing, Evidence, Exhibit, FactForm, MessageStyle, NodeView, Obstacle, Pace,
     Phrase, Proof, Receipt, Relation, RequestForm, RequestInfo, RoleInfo, RoundTrips, RuntimeTraits, SearchStart,
     Warning, Workload,
 };
-use crate::{Message, Note, Params, Raft, Request, RequestVote, RequestVoteResponse, Rules, State, Timer, properties};
+use crate::{
+    Message, Note, Params, Raft, Request, RequestVote, RequestVoteResponse, Rules, State, Timer, properties, released,
+};
 
 impl Exhibit for Raft {
     const KEY: &'static str = "raft";
@@ -242,7 +243,7 @@ impl Exhibit for Raft {
     }
 
     fn is_failed_comparison(request: &Request, why: &str) -> bool {
-        response::is_mismatch(request, why)
+        released::is_mismatch(request, why)
     }
 
     fn takes_effect_once(request: &Request) -> bool {

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use crate::Raft;
 use crate::clients::answers::{applied, reply, reply_after, stop_waiting};
-use crate::clients::{reads, response};
+use crate::clients::reads;
+use crate::clients::response::UpdateResult;
 use crate::members::changes;
 use crate::message::Timer;
 use crate::node::{Answer, Context, Delay, Effects, RequestId};
@@ -34,8 +35,8 @@ pub fn propose(ctx: &Ctx, state: &mut State, client: Option<(Origin, RequestId)>
             }
             state.request_ids.keep(Wait::Entry(index), id);
         }
-        Some((Origin::Here(request), id)) => out.reply_to(id, request, response::stored()),
-        Some((origin, _)) => reply(origin, response::stored(), out),
+        Some((Origin::Here(request), id)) => out.reply_to(id, request, UpdateResult::Stored.into()),
+        Some((origin, _)) => reply(origin, UpdateResult::Stored.into(), out),
         None => {}
     }
     push(ctx, state, out);

@@ -7,8 +7,9 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::members::membership::Membership;
-use crate::node::{NodeId, fingerprint_of};
+use crate::node::fingerprint_of;
 use crate::numbers::{TERM_MAX, Term};
+use crate::released::WireCommand;
 
 /// Maximum length of a key, a value or a client name, in characters.
 pub const WORD_CHARS_MAX: usize = 40;
@@ -62,17 +63,9 @@ pub struct ClientSession {
 }
 
 impl ClientSession {
-    /// Starts the name of a forwarding node's session. No client of a script can have such a name.
-    const FORWARDER: char = '#';
-
-    /// The session of a node that forwards a request for a client without one.
-    pub(crate) fn of_forwarder(node: NodeId, ticket: u64) -> Self {
-        Self { client: format!("{}{}", Self::FORWARDER, node.0).into(), serial: ticket }
-    }
-
     /// Whether this can be the first command of its session. A node's tickets also count requests without a session.
     pub(crate) fn may_begin(&self) -> bool {
-        self.serial <= 1 || self.client.starts_with(Self::FORWARDER)
+        self.serial <= 1 || self.is_of_forwarder()
     }
 }
 
@@ -92,7 +85,7 @@ pub struct Proposal {
     pub command: Command,
     /// The client session, if the command has one.
     pub session: Option<ClientSession>,
-    expected: Option<Arc<str>>,
+    pub(crate) expected: Option<Arc<str>>,
     /// The fingerprint of the other fields, cached because an entry is hashed in every log and on every disk.
     digest: u64,
 }
@@ -110,50 +103,14 @@ impl Proposal {
         self.expected.as_deref()
     }
 
-    fn compare_and_set(key: Arc<str>, expected: Arc<str>, value: Arc<str>, session: Option<ClientSession>) -> Self {
+    pub(crate) fn compare_and_set(
+        key: Arc<str>,
+        expected: Arc<str>,
+        value: Arc<str>,
+        session: Option<ClientSession>,
+    ) -> Self {
         let write = Self::from((Command::Write { key: Some(key), value }, session));
         Self { digest: fingerprint_of(&(write.digest, &expected)), expected: Some(expected), ..write }
-    }
-}
-
-/// A serialized command with its condition. The variants of [`Command`] keep their encoding, because stored links
-/// compare how many bytes the sockets have carried.
-#[derive(Serialize, Deserialize)]
-enum WireCommand {
-    Noop,
-    Write { key: Option<Arc<str>>, value: Arc<str> },
-    Increase { key: Arc<str>, by: u32 },
-    Change(Box<Membership>),
-    CompareAndSet { key: Arc<str>, expected: Arc<str>, value: Arc<str> },
-}
-
-impl From<(WireCommand, Option<ClientSession>)> for Proposal {
-    fn from((command, session): (WireCommand, Option<ClientSession>)) -> Self {
-        let command = match command {
-            WireCommand::Noop => Command::Noop,
-            WireCommand::Write { key, value } => Command::Write { key, value },
-            WireCommand::Increase { key, by } => Command::Increase { key, by },
-            WireCommand::Change(members) => Command::Change(members),
-            WireCommand::CompareAndSet { key, expected, value } => {
-                return Self::compare_and_set(key, expected, value, session);
-            }
-        };
-        Self::from((command, session))
-    }
-}
-
-impl From<Proposal> for (WireCommand, Option<ClientSession>) {
-    fn from(proposal: Proposal) -> Self {
-        let command = match (proposal.command, proposal.expected) {
-            (Command::Write { key: Some(key), value }, Some(expected)) => {
-                WireCommand::CompareAndSet { key, expected, value }
-            }
-            (Command::Noop, _) => WireCommand::Noop,
-            (Command::Write { key, value }, _) => WireCommand::Write { key, value },
-            (Command::Increase { key, by }, _) => WireCommand::Increase { key, by },
-            (Command::Change(members), _) => WireCommand::Change(members),
-        };
-        (command, proposal.session)
     }
 }
 
