@@ -4,9 +4,61 @@
 //! [pokt-network/pocket](https://github.com/pokt-network/pocket) and its specification. "The first implementation" in
 //! comments and rule descriptions refers to that module's code.
 //!
+//! # From the architecture guide to the code
+//!
+//! A rule is a file in `rules/`, and a handler is a function with the path of its module. The guide's
+//! concurrent routines are state here, which each step advances.
+//!
+//! | network module (§2.1) | rules | handler |
+//! |---|---|---|
+//! | It listens, and opens an inbound socket for each connection. | | `net::start`, `net::dial::connected` |
+//! | It dials, and opens an outbound socket. | `reuse_inbound` | `net::dial::reach`, `net::dial::dial` |
+//! | It keeps the sockets in a pool. | `enforce_limits` | `net::dial::add`, `net::dial::has_room` |
+//! | It sends to one peer. | | `net::write::send`, `net::write::submit` |
+//! | It broadcasts. | `rain_tree`, `deduplicate`, `check_acks` | `broadcast::start_broadcast`, `broadcast::receive_broadcast`, `broadcast::acknowledged` |
+//! | It takes packets from its sink, and hands those of consensus upwards. | | `net::consume::consume`, `adapter::socketed::deliver` |
+//!
+//! `socket::lifecycle` has all transitions between a socket's states. These handlers enter them:
+//!
+//! | state of a socket (§2.2) | rules | handler |
+//! |---|---|---|
+//! | opening | | `socket::open` |
+//! | connecting | | `socket::start` |
+//! | authenticating | `authenticate` | `socket::established` |
+//! | authenticated, connected, open | | `socket::read::receive_hello`, `socket::announce` |
+//! | errored | `keep_first_error` | `socket::fail`, `socket::read::reject` |
+//! | closing | | `socket::close` |
+//! | closed | | `socket::ends` |
+//!
+//! | routines (§2.2.1, §2.2.2) | rules | handler |
+//! |---|---|---|
+//! | Reading: bytes are buffered and cut into chunks (`readChunk`). | | `socket::read::take_bytes`, `wire::chunk_reader::feed` |
+//! | Reading: a chunk that is too large or corrupt is skipped. | `keep_open` | `socket::read::reject` |
+//! | Reading: a packet goes to the request that it answers, or to the sink. | `unknown_nonce_to_sink` | `socket::read::next_packet`, `socket::request::route` |
+//! | Reading ends at the end of the stream, at an error, or on command. | | `socket::read::check_hang_up`, `socket::fail`, `net::orders::close_with`, `net::orders::stop` |
+//! | Writing: a writer waits for room in the buffer (`writeChunk`). | `split_payloads` | `socket::write::write`, `socket::chunk_writer::fill` |
+//! | Writing: the buffer goes to the connection. | | `socket::write::send`, `socket::write::take_credit` |
+//!
+//! # Fixes and additions
+//!
+//! | what | rules | handler |
+//! |---|---|---|
+//! | A response is marked as one, and a request that has timed out is forgotten. | `direction_bit`, `forget_timed_out` | `socket::request::route`, `socket::request::expire` |
+//! | The writer checks a payload's size too. | `check_at_writer` | `socket::write::write` |
+//! | Closing sends what is queued and releases blocked writers. | `flush_on_close`, `release_writer` | `socket::write::close_writing` |
+//! | Configured peers are dialled at the start, and timeouts grow. | `dial_at_start`, `grow_opening` | `net::dial::dial_configured`, `socket::wait_for_opening` |
+//! | Two nodes that dial each other keep one socket. | `settle_crossed_sockets` | `net::dial::settle_crossed` |
+//! | A silent connection is probed. | `probe_silence` | `net::probe::probe` |
+//! | RainTree's repairs, which Pocket specifies but does not implement. | `redundancy`, `resend_unacked`, `clean_up` | `broadcast::start_broadcast`, `broadcast::unacknowledged`, `broadcast::clean_up` |
+//! | Unanswered offers are repeated. | `offer_again` | `broadcast::offer_again` |
+//! | Nodes exchange summaries, to learn of new nodes and missed broadcasts. | `join_ring`, `offer_missed` | `catch_up::polling::poll`, `catch_up::exchange::handle_summary` |
+//!
+//! # Layout
+//!
 //! An incoming message passes through [`Socketed`] → [`net`] → [`socket`] → [`wire::chunk_reader`] and becomes a packet
-//! for the consensus layer, a broadcast or a pending request. [`wire`] defines the wire format. Switchable behaviour is
-//! in `rules`, `narration` turns notes into text, and `table` adds the sockets' columns to those of the protocol.
+//! for the consensus layer, a broadcast or a pending request. [`wire`] defines the wire format. `released` converts the
+//! handlers' timers to and from the public type. `presentation` adds the sockets' columns, sentences and script words to
+//! those of the protocol.
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 

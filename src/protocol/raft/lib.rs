@@ -16,11 +16,73 @@
 //! Delphin Aubin's talk, [raft-conference](https://github.com/delphinaubin/raft-conference), builds Raft step by step.
 //! The rule presets and the default timeouts follow it.
 //!
+//! # From the sources to the code
+//!
+//! A rule is a file in `rules/`, and a handler is a function with the path of its module.
+//!
+//! The talk adds one rule at a time, each after a run that fails without it:
+//!
+//! | talk | rules | handler |
+//! |---|---|---|
+//! | A leader keeps a log of the writes. | `persist` | `clients::client::write` |
+//! | One node leads, and the others follow. | `one_leader`, `start_as_followers` | `start` |
+//! | The leader sends its log to the followers. | `replicate`, `push` | `replication::send::handle_heartbeat_timer`, `replication::send::push` |
+//! | A follower passes a write on to the leader. | `forward` | `clients::client::forward` |
+//! | A follower that hears no leader times out, after a random wait. | `timeout`, `random_timers` | `elections::election::handle_election_timeout`, `elections::roles::waiting_time` |
+//! | A candidate votes for itself and asks the others, again if need be. | `candidate`, `election_retry` | `elections::election::become_candidate`, `elections::election::handle_candidate_timeout` |
+//! | A node has one vote. | `vote_once` | `elections::votes::handle_request_vote` |
+//! | A majority makes a leader. | | `elections::election::count_votes`, `elections::election::become_leader` |
+//! | A voter refuses a shorter log. | `log_length_vote` | `elections::votes::is_up_to_date` |
+//! | A higher term turns any node into a follower. | `term`, `candidate_yields`, `leader_steps_down`, `leader_heeds_candidates` | `elections::roles::update_term` |
+//! | A candidate follows a leader, but no node follows one of an earlier term. | `candidate_steps_down`, `ignore_stale` | `elections::roles::accept_leader` |
+//! | Entries have terms, which decide between two logs. | `entry_term`, `log_term_vote` | `elections::votes::is_up_to_date` |
+//! | Only the missing entries are sent, and they replace those that conflict. | `incremental`, `consistency_check` | `replication::send::send_entries`, `replication::entries::append_entries` |
+//! | An entry is committed once a majority has it. | `commit` | `replication::commit::advance_commit_index` |
+//! | Its code differs from the paper in votes. | `never_reset_vote`, `reset_vote_as_follower`, `leader_grants_vote` | `elections::roles::update_term`, `elections::roles::become_follower`, `elections::votes::handle_request_vote` |
+//! | Its code differs from the paper in stale messages. | `follow_any_leader`, `silent_refusal`, `silent_step_down` | `elections::roles::accept_leader`, `elections::votes::handle_request_vote` |
+//! | Its code differs from the paper in commitment. | `commit_guard`, `commit_when_equal` | `replication::entries::handle_append_entries`, `replication::commit::new_commit_index` |
+//!
+//! | paper | rules | handler |
+//! |---|---|---|
+//! | Figure 2: persistent state | `durable_vote`, `durable_log` | `elections::roles::save_vote`, `state::save_log` |
+//! | Figure 2: `RequestVote` | `rest_after_vote` | `elections::votes::handle_request_vote` |
+//! | Figure 2: its response | `check_vote_term`, `heed_answers` | `elections::votes::handle_request_vote_response` |
+//! | Figure 2: `AppendEntries` | `batching` | `replication::entries::handle_append_entries` |
+//! | Figure 2: its response | `fast_backup` | `replication::followers::handle_append_entries_response` |
+//! | Figure 2: applying committed entries | | `replication::commit::apply_committed` |
+//! | Figure 4: follower, candidate, leader | | `elections::roles::become_follower`, `elections::election::become_candidate`, `elections::election::become_leader` |
+//! | §5.4.2: entries of earlier terms | `own_term_commit` | `replication::commit::new_commit_index` |
+//! | §6: membership changes | `joint_consensus`, `removed_leader_steps_down` | `members::changes::begin`, `members::changes::advance` |
+//! | §7: snapshots | `compaction` | `replication::snapshot::take_if_due` |
+//! | Figure 13: `InstallSnapshot` | `install_snapshot`, `chunked_snapshots` | `replication::snapshot::send`, `replication::install::handle_install_snapshot` |
+//! | §8: clients | `client_sessions`, `no_op` | `clients::client::handle_request`, `storage::store::apply_once`, `elections::election::become_leader` |
+//!
+//! | thesis | rules | handler |
+//! |---|---|---|
+//! | §3.10: leadership transfer and `TimeoutNow` | `leadership_transfer` | `elections::transfer::begin`, `elections::election::handle_timeout_now` |
+//! | §4.1: one change at a time, with its later correction | `one_change_at_a_time`, `own_term_before_change` | `members::changes::change_error` |
+//! | §4.2.1: learners | `learners` | `members::changes::has_caught_up` |
+//! | §4.2.3: disruptive servers | `leader_stickiness` | `elections::roles::start_stickiness` |
+//! | §6.2: CheckQuorum | `check_quorum` | `elections::election::check_quorum` |
+//! | §6.4: ReadIndex and leases | `read_index`, `lease_read` | `clients::reads::begin`, `clients::reads::has_lease` |
+//! | §9.6: PreVote | `pre_vote` | `elections::election::become_pre_candidate` |
+//! | §10.2.2: pipelining | `pipelining` | `replication::send::send_entries` |
+//!
+//! # Additions
+//!
+//! | what | rules | handler |
+//! |---|---|---|
+//! | The log holds commands for a key-value store, including compare-and-set. | | `storage::store::execute` |
+//! | The answer to a forwarded request is relayed, or times out. | | `clients::client::handle_client_response`, `clients::client::handle_forward_timeout` |
+//! | A former leader tells its clients that the outcome is unknown. | | `clients::answers::give_up_pending` |
+//! | A leader counts its own entries only once its disk has them. | | `replication::commit::handle_log_persisted` |
+//! | A stale read that etcd once had can be switched on. | `reuse_read_id` | `clients::reads::acknowledged_round` |
+//!
 //! # Layout
 //!
 //! This module dispatches events to the handlers in `clients`, `elections`, `replication` and `members`, which use
-//! `storage` and consult `rules`. Handlers record their decisions as notes, which `narration` renders as text. `table`
-//! displays the state.
+//! `storage` and consult `rules`. Handlers record their decisions as notes. `released` converts the handlers' timers and
+//! results to and from the public types. `presentation` has the tables, the sentences and the words of scripts.
 //!
 //! # Example
 //!

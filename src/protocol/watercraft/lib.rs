@@ -10,12 +10,54 @@
 //! The protocol is [strawstack/WaterCraft](https://github.com/strawstack/WaterCraft). The [`Rules`] are the fourteen in
 //! its README, plus fixes and additions.
 //!
+//! # From the README to the code
+//!
+//! A rule is a file in `rules/`, and a handler is a function with the path of its module. The first table follows
+//! the README's numbers.
+//!
+//! | README | rules | handler |
+//! |---|---|---|
+//! | 1. At each tick, the host drops silent peers and sends the shorter list. | `remove_silent` | `tick::remove_silent` |
+//! | 2. At each tick, the host sends `WC_PING`. | `ping_peers` | `tick::tick_as_host` |
+//! | 3. At each tick, a member gives up on a silent host. | `leave_silent_host` | `tick::tick_as_member` |
+//! | 4. A `WC_PING` shows the host that a peer is alive, or makes it dial a stranger. | `hear_pings` | `peers::pings::handle_ping` |
+//! | 5. A member answers its host's `WC_PING` in kind, and any other with `WC_PEERS`. | `answer_pings`, `answer_with_list` | `peers::pings::handle_ping` |
+//! | 6. A member adds the nodes in any `WC_PEERS`. | `learn_lists` | `peers::lists::learn_as_member` |
+//! | 7. A member drops the nodes that are missing from its host's `WC_PEERS`. | `drop_unlisted` | `peers::lists::drop_unlisted` |
+//! | 8. The next in rank succeeds a lost host. | `take_over` | `peers::members::remove`, `tick::take_over` |
+//! | 9. A host gives way to a newcomer of higher rank. | `yield_to_newcomer`, `answer_with_list` | `peers::members::add_peers` |
+//! | 10. A host greets each new contact with its list. | `greet_with_list` | `peers::connect::greet` |
+//! | 11. A member between two networks stays in one. | `keep_one_network` | `peers::lists::is_of_another_network` |
+//! | 12. A member that becomes host sends its list to all. | `announce_take_over` | `tick::announce` |
+//! | 13. A host gives way when a host of higher rank pings it. | `yield_to_ping`, `answer_with_list` | `peers::pings::yield_to_pinger` |
+//! | 14. A host that gains a network sends its list to all. | `spread_contacts` | `peers::connect::greet` |
+//! | From its history: a newcomer sends `WC_NEW` and waits for `WC_INTRO`. | `introduce_newcomers` | `peers::introductions::handle_new`, `peers::introductions::handle_intro` |
+//! | From its history: a change of host restarts the ping timeouts. | `refresh_pings` | `peers::members::watch_host`, `tick::take_over` |
+//!
+//! # Fixes and additions
+//!
+//! | what | rules | handler |
+//! |---|---|---|
+//! | A node that finds no network, or gets no answer, founds its own. | `found_alone`, `leave_silent_contact`, `leave_silent_dial` | `tick::tick_as_newcomer` |
+//! | Two nodes that dial each other settle on one connection. | `settle_crossed_dials` | `peers::connect::handle_connected` |
+//! | A new connection gets more time for its first ping. | `await_first_ping` | `peers::connect::handle_connected` |
+//! | A closed connection counts as silence. | `notice_closed` | `peers::connect::handle_disconnected` |
+//! | Hosts learn from lists too, even from those of removed nodes. | `host_learns`, `hear_strangers` | `peers::lists::handle_peer_list` |
+//! | Pings carry digests, so a lost list or register is sent again. | `compare_lists`, `repair_register` | `peers::pings::handle_ping`, `users::register::compare` |
+//! | Lost nodes are dialled again, from an address book on disk. | `redial`, `members_redial` | `addresses::redial::redial`, `addresses::redial::redial_former_peers` |
+//! | One of two hosts of the same nodes yields. | `reunite_hosts` | `peers::pings::break_tie` |
+//! | Members replace a host that many cannot reach (`WC_REPLACED`). | `replace_unreached_host` | `hosts::unreached_host::replace_unreachable_host` |
+//! | Users send texts (`WC_USER`). | | `users::user::handle_user_message` |
+//! | The host keeps a shared register (`WC_SET`, `WC_REGISTER`). | `merge_registers` | `users::register::handle_set`, `users::register::handle_register` |
+//! | Values have versions, so that a merge undoes no change. | `version_values`, `count_starts` | `versions::client::submit`, `versions::replication::handle_change`, `versions::replication::handle_register` |
+//! | An update applies only to the value from which it was computed. | | `versions::updates::submit`, `versions::proposals::decide` |
+//!
 //! # Layout
 //!
-//! This module dispatches events to `peers::connect`, `dispatch`, `tick` and `users`. All changes to the peer table and
-//! the host go through `peers::members`. `addresses` redials lost nodes, and `hosts` ranks and replaces hosts. Handlers
-//! consult `rules` and record their decisions as notes, which `narration` renders as text. `table` displays the state.
-//! `versions` replicates the register, and `group` adapts the protocol for `joinGroup`.
+//! This module dispatches events, and `dispatch` the messages among them. All changes to the peer table and the host go
+//! through `peers::members`. Handlers record their decisions as notes. `released` converts the handlers' messages and
+//! writes to and from the public types. `group` adapts the protocol for `joinGroup`, and `presentation` has the tables,
+//! the sentences and the words of scripts.
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.
 #![deny(missing_docs)]
 
