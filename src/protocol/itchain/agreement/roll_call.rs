@@ -4,13 +4,15 @@
 //! Nothing here is needed for safety: a change is a block like any other, so a wrong guess costs two blocks. The timer
 //! runs only while a change is in sight, and an idle network stays silent.
 
+use std::hash::{Hash, Hasher};
+
 use serde::{Deserialize, Serialize};
 
 use crate::ItChain;
 use crate::bus::Bus;
 use crate::bus::topic::Topic;
 use crate::collections::{SortedMap, SortedSet};
-use crate::ledger::block::Block;
+use crate::ledger::block::{Block, Height};
 use crate::ledger::members::Change;
 use crate::message::{Message, Timer};
 use crate::node::{Context, Delay, NodeId};
@@ -36,13 +38,26 @@ const FIRST_POLLED_CALL: u8 = 4;
 const SILENT_MISSES: u8 = 2;
 
 /// What a node knows of its peers' attendance.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RollCall {
     /// The blocks and polls that each peer has missed since its last message.
     misses: SortedMap<NodeId, u8>,
     /// At a leader: the roll calls since each absent member's last message.
     absences: SortedMap<NodeId, u8>,
     is_scheduled: bool,
+    /// At a leader: the newcomers that vote for its blocks, but whose votes arrive after it has proposed the next one.
+    #[serde(default)]
+    late_voters: SortedSet<NodeId>,
+}
+
+// Without late voters they add nothing to the hash, so older recordings keep their checksums.
+impl Hash for RollCall {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (&self.misses, &self.absences, self.is_scheduled).hash(hasher);
+        if !self.late_voters.is_empty() {
+            self.late_voters.hash(hasher);
+        }
+    }
 }
 
 fn applies(ctx: &Context<ItChain>) -> bool {
@@ -54,6 +69,16 @@ pub fn heard(state: &mut State, peer: NodeId) {
     let roll_call = &mut state.consensus.standing.roll_call;
     roll_call.misses.remove(&peer);
     roll_call.absences.remove(&peer);
+}
+
+/// Handles a vote for this leader's block at `height`. A node votes only if it has all earlier blocks, so the voter had
+/// caught up when the proposal reached it. On a busy chain, a distant newcomer can show no more than that: whatever it
+/// reports is out of date when it arrives.
+pub fn voted(ctx: &Context<ItChain>, state: &mut State, voter: NodeId, height: Height) {
+    let proposed = state.consensus.round.as_ref().map_or(state.blockchain.chain.height(), |round| round.id.height);
+    if height < proposed && !state.members().contains(&voter) && applies(ctx) {
+        state.consensus.standing.roll_call.late_voters.insert(voter);
+    }
 }
 
 /// Records that peers owe a vote or a status. One that has ended behind a cut link is only found out by a dial.
@@ -79,11 +104,14 @@ pub fn committed(ctx: &Context<ItChain>, block: &Block, bus: &mut Bus<'_>) {
     }
 }
 
-/// Starts or stops the timer, at the end of a step.
+/// At the end of a step, starts or stops the timer, and forgets the records that no longer apply.
 pub fn schedule(ctx: &Context<ItChain>, state: &mut State, bus: &mut Bus<'_>) {
     let is_calling = is_change_in_sight(ctx, state);
     let is_needed = is_calling || is_joining(ctx, state);
+    let mut late_voters = std::mem::take(&mut state.consensus.standing.roll_call.late_voters);
+    late_voters.retain(|node| is_calling && is_newcomer(ctx, state, *node));
     let roll_call = &mut state.consensus.standing.roll_call;
+    roll_call.late_voters = late_voters;
     if !is_calling {
         roll_call.absences = SortedMap::new();
     }
@@ -219,7 +247,8 @@ fn is_present(ctx: &Context<ItChain>, state: &State, node: NodeId) -> bool {
 }
 
 fn has_caught_up(state: &State, node: NodeId) -> bool {
-    !state.consensus.standing.unheard.contains(&node)
+    let standing = &state.consensus.standing;
+    !standing.unheard.contains(&node) || standing.roll_call.late_voters.contains(&node)
 }
 
 fn calls_missed(state: &State, node: NodeId) -> u8 {
@@ -227,7 +256,11 @@ fn calls_missed(state: &State, node: NodeId) -> u8 {
 }
 
 fn newcomers(ctx: &Context<ItChain>, state: &State) -> impl Iterator<Item = NodeId> {
-    state.peers.table().iter().copied().filter(|node| !state.members().contains(node) && is_present(ctx, state, *node))
+    state.peers.table().iter().copied().filter(|node| is_newcomer(ctx, state, *node))
+}
+
+fn is_newcomer(ctx: &Context<ItChain>, state: &State, node: NodeId) -> bool {
+    !state.members().contains(&node) && is_present(ctx, state, node)
 }
 
 fn absent(ctx: &Context<ItChain>, state: &State) -> impl Iterator<Item = NodeId> {

@@ -57,10 +57,13 @@ pub fn agreed(ctx: &Context<ItChain>, state: &mut State, (height, voters): (Heig
 
 /// Treats a vote for this leader's current or last block as confirmation that the voter is up to date.
 pub fn handle_vote(ctx: &Context<ItChain>, state: &mut State, from: NodeId, id: StateId, bus: &mut Bus<'_>) {
-    let is_own = id.proposer == ctx.me && state.consensus.standing.leads_in == Some(id.term);
-    if is_own && id.height >= state.blockchain.chain.height() {
+    if id.proposer != ctx.me || state.consensus.standing.leads_in != Some(id.term) {
+        return;
+    }
+    if id.height >= state.blockchain.chain.height() {
         stop_polling(state, from, bus);
     }
+    roll_call::voted(ctx, state, from, id.height);
 }
 
 /// Handles a peer's status message.

@@ -123,3 +123,40 @@ fn the_least_quorums_share_an_honest_member() {
         assert!(shared(quorum) > liars && shared(quorum - 1) <= liars, "{members}");
     }
 }
+
+/// Proposes a transaction, and returns the Prevote and the PreCommit for its block.
+fn propose(bench: &mut Bench) -> [Message; 2] {
+    bench.ask("tx initA");
+    bench.event(Event::Timer(Timer::Batch));
+    let round = bench.state.consensus.round.as_ref().expect("it proposes");
+    [Stage::Prevote, Stage::PreCommit].map(|stage| Message::Vote { stage, id: round.id, seal: Some(round.block.seal) })
+}
+
+fn commit(bench: &mut Bench, votes: &[Message; 2]) {
+    for vote in votes {
+        for member in 1..4 {
+            bench.receive(member, vote.clone());
+        }
+    }
+    assert_eq!(bench.state.consensus.round, None, "the block is agreed");
+}
+
+#[test]
+fn a_late_vote_admits_a_newcomer_unless_it_has_reconnected_since() {
+    for reconnects in [false, true] {
+        let mut bench = with_newcomers(5);
+        bench.state.consensus.standing.unheard.insert(NodeId(4));
+        let first = propose(&mut bench);
+        commit(&mut bench, &first);
+        let second = propose(&mut bench);
+        bench.receive(4, first[0].clone());
+        commit(&mut bench, &second);
+        if reconnects {
+            bench.disconnect(4);
+            bench.connect(4);
+        }
+        propose(&mut bench);
+        let block = &bench.state.consensus.round.as_ref().expect("it proposes").block;
+        assert_eq!(Change::in_block(block).map(|change| change.new.len()), (!reconnects).then_some(5));
+    }
+}
