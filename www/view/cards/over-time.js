@@ -276,7 +276,9 @@ function sizeCards(strip, em) {
   const { length } = data.tables;
   if (data.isWritten && length <= SHORT_STORY && length * (em * CARD_EM.story + SPACE_PX) <= room)
     across = Math.max(across, length);
-  strip.beside = data.drawLiveCard ? Math.max(0, Math.min(BESIDE_MAX, Math.floor((room - live) / least))) : 0;
+  // The number of cards should not depend on whether the browser's scrollbar takes room.
+  const beside = Math.floor((room + SCROLLBAR_PX - live) / least);
+  strip.beside = data.drawLiveCard ? Math.max(0, Math.min(BESIDE_MAX, beside)) : 0;
   if (data.drawLiveCard) across = strip.beside > 0 ? strip.beside + live / least : 1;
   host.classList.toggle('is-pinned', strip.beside > 0);
   strip.live.style.setProperty('--beside', String(strip.beside));
