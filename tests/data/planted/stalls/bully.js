@@ -48,4 +48,5 @@ export default {
     },
   },
   liveness: { one_leader: (states) => states.every((s) => s.leader === states.at(-1).me) },
+  proof: { down: 'minority' },
 };
