@@ -94,7 +94,7 @@ fn a_long_cell_shows_its_change_and_a_filter_is_not_one_message() {
     let script = "protocol long\nnodes a b c\nat 1s drop every Pong any -> a\nat 2s ask at a\nrun 3s\n\
                   expect property heard\nverdict holds\n";
     let text = out(&super::plugins::with_plugin("long-cell", code, &["run", "-"], script));
-    assert!(text.contains("Round: idle x") && text.contains("x → lost x"), "{text}");
+    assert!(text.contains("Round: idle … → lost …"), "{text}");
     assert!(text.contains("starts to drop every Pong"), "{text}");
     let json = out(&super::plugins::with_plugin("long-cell", code, &["run", "--json", "-"], script));
     assert!(json.contains("… → lost x"), "{json}");

@@ -176,7 +176,7 @@ fn a_size_that_never_works_is_named_by_find_sweep_and_merge() {
 
 #[test]
 fn find_tries_even_the_largest_size() {
-    let sizes = ("members:", "workload: { nodes: [3, 16] }, members:");
+    let sizes = ("workload: {", "workload: { nodes: [3, 16],");
     assert_held("mine", &starter(&[sizes]));
     let code = starter(&[sizes, ("s.voters.push(from);", "s.voters = [...s.voters, from].slice(0, 8);")]);
     assert_says(&result("mine", &code, FIND, 1), "nothing is proved: no run with a cluster of 16 reached");
