@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::failure::{Failure, FailureKind};
 use crate::inspector::Inspect;
-use crate::limits::{ANSWER_BYTES_MAX, FUEL_MAX};
+use crate::limits::{ANSWER_BYTES_MAX, FUEL_MAX, LOAD_FUEL_PER_BYTE, SOURCE_BYTES_MAX};
 use crate::meter::{self, Linkage};
 use crate::rehearsal::Rehearse;
 use crate::runtime::{Compiled, Instance};
@@ -211,6 +211,8 @@ impl WasmGuest {
             self.eval(extension, "extension", 0)?;
         }
         self.script = Some((self.eval(PRELUDE, "prelude", 0)?, self.invoke("qjs_get_undefined", &[])?));
+        let for_source = LOAD_FUEL_PER_BYTE * source.len().min(SOURCE_BYTES_MAX) as i32;
+        self.instance.set_global(meter::FUEL, FUEL_MAX + for_source);
         let promise = self.eval(source, "plugin", EVAL_MODULE)?;
         let (is_loaded, value) = if self.invoke("qjs_is_exception", &[promise])? == 0 {
             while self.invoke("qjs_is_job_pending", &[])? != 0 {

@@ -2,6 +2,8 @@
 
 /// The fuel of one call. A function entry or a loop iteration costs 1, and 1 more per KiB of the function's code.
 pub const FUEL_MAX: i32 = 100_000_000;
+/// Loading JavaScript gets this much more for each byte of the source, because a bundle has to compile and set up its packages.
+pub(crate) const LOAD_FUEL_PER_BYTE: i32 = 500;
 /// The depth of the call stack. A frame counts 8, and 1 more per local variable.
 pub const STACK_MAX: i32 = 24_000;
 /// The size of the guest's memory.
