@@ -1458,6 +1458,10 @@ export type Explanation = {
    * The requests without which the property would not fail, if an answer is among its witnesses.
    */
   requests?: Array<RequestWitness>;
+  /**
+   * The frame of the step at which a stuck plug-in has dropped its work, if a rerun has established one.
+   */
+  droppedFrame?: number;
 };
 
 /**
@@ -2569,7 +2573,7 @@ export type Tally = {
 export type SearchVerdict = 'held' | 'violated' | 'undecided';
 
 /**
- * A stall that breaks no promise.
+ * A run that looks wrong and breaks no promise: a stall, or a failure that needs a repeated value.
  */
 export type StallWarning = {
   /**
