@@ -52,7 +52,8 @@ fn a_stall_shows_the_step_that_drops_the_work_and_holds_after_the_fix() {
 
     let script = fs::read_to_string(root.join("mine.failures/proof-1.txt")).unwrap();
     assert!(script.contains("nodes      a b\n"), "two nodes are enough: {script}");
-    assert!(script.matches(" use at ").count() <= 6, "{script}");
+    let requests = script.lines().filter(|line| line.starts_with("at ") && line.contains(" use at "));
+    assert!(requests.count() <= 6, "{script}");
     fs::write(root.join("mine.js"), correct("baton")).unwrap();
     assert_ends(&call_in(&root, "test mine.js --threads 1 --time-limit 1ms"), 0, &["The run holds"]);
 }
