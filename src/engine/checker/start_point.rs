@@ -332,6 +332,14 @@ impl StartPoint {
         actions.iter().filter_map(words).collect()
     }
 
+    /// Whether nothing has been done to the cluster, apart from starting the nodes of its `nodes` line.
+    pub fn has_no_actions(&self) -> bool {
+        (1..=self.timeline.position().frame).all(|frame| {
+            let line = self.timeline.entry(frame).and_then(|entry| entry.line.as_ref());
+            line.is_none_or(|line| self.scenario.line_of(line, frame) == Some(self.scenario.nodes_line))
+        })
+    }
+
     // ---- scripts ----
 
     /// The script that leads to the start state.

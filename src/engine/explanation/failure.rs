@@ -76,7 +76,8 @@ impl Found {
 
     fn by_assertion(assertion: &FailedAssertion, world: &World<Erased>) -> Self {
         let expectation = &assertion.expectation;
-        let mut found = Self::new(expectation.shortfall(&assertion.found, world), offending_cells(expectation, world));
+        let mut found =
+            Self::new(expectation.shortfall(&assertion.observed, world), offending_cells(expectation, world));
         let named = match &expectation.claim {
             Claim::Answer { node, .. } => Some(node),
             Claim::Count { from: node, .. } | Claim::Notes { node, .. } => node.as_ref(),
@@ -267,7 +268,7 @@ fn deadline_ms(assertion: &FailedAssertion, step: &Step<Erased>, found: &Found, 
     let last_ms = expectation.last_ms().unwrap_or(scenario.end_ms());
     let due_ms = match (&expectation.claim, expectation.when) {
         (Claim::Count { amount, .. } | Claim::Notes { amount, .. }, _) => {
-            let count = assertion.found.split(' ').next().and_then(|count| count.parse().ok()).unwrap_or(0);
+            let count = assertion.observed.count;
             let is_exceeded = match *amount {
                 Amount::Exactly(most) | Amount::AtMost(most) => count > most,
                 Amount::AtLeast(_) => expectation.is_negated,

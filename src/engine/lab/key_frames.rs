@@ -14,9 +14,9 @@ use crate::erased::Erased;
 use crate::info::PropertyKind;
 use crate::model::{Model, Presentation};
 use crate::node::{Finding, Importance, NodeId};
-use crate::scenario::{Claim, Expectation, Scenario, offending_cells};
+use crate::scenario::{Claim, Expectation, Judge, Observed, Scenario, offending_cells};
 use crate::timeline::{Key, KeyKind, PropertyStatus, Timeline};
-use crate::view::{Mark, Outcome, Row, Tense, Voice};
+use crate::view::{Mark, Row, Tense, Voice};
 use crate::world::{Action, World};
 
 /// Display details that supplement a [`Mark`].
@@ -41,8 +41,9 @@ pub struct MarkLabel {
 pub(crate) struct FailedAssertion {
     pub frame: usize,
     pub expectation: Expectation,
-    /// What was found instead.
+    /// What was found instead, as the outcome's sentence and as data.
     pub found: String,
+    pub observed: Observed,
     /// What the script says is wrong then.
     pub sentence: Option<String>,
     /// Whether it is about a property whose violation the timeline has recorded. `frame` is then that of the violation.
@@ -86,7 +87,7 @@ impl FailedAssertion {
 
     /// What is wrong in `world`, the world at its frame, without a full stop.
     pub fn headline(&self, world: &World<Erased>) -> String {
-        self.sentence.clone().unwrap_or_else(|| self.expectation.shortfall(&self.found, world))
+        self.sentence.clone().unwrap_or_else(|| self.expectation.shortfall(&self.observed, world))
     }
 }
 
@@ -95,9 +96,10 @@ impl FailedAssertion {
 pub(crate) fn failed_assertions(
     script: &str,
     scenario: &Scenario,
-    outcome: &Outcome,
+    judge: &Judge,
     timeline: &Timeline<Erased>,
 ) -> Vec<FailedAssertion> {
+    let outcome = judge.outcome();
     if outcome.standing != "broken" || timeline.position().branch != 0 {
         return Vec::new();
     }
@@ -109,7 +111,7 @@ pub(crate) fn failed_assertions(
     let changed_from = crate::scenario::provenance::changed_from(script).map_or(usize::MAX, |frame| frame as usize);
     let scripted_until = keys.iter().find(is_manual).map_or(usize::MAX, |key| key.frame).min(changed_from);
     let mut failed = Vec::new();
-    for (expectation, result) in scenario.expectations.iter().zip(&outcome.expectations) {
+    for (place, (expectation, result)) in scenario.expectations.iter().zip(&outcome.expectations).enumerate() {
         let Some(frame) = result.frame.filter(|frame| result.standing == "broken" && *frame < scripted_until) else {
             continue;
         };
@@ -117,6 +119,7 @@ pub(crate) fn failed_assertions(
             frame,
             expectation: expectation.clone(),
             found: result.words.clone(),
+            observed: judge.observed(place).cloned().unwrap_or_default(),
             sentence: scenario.sentence_of(expectation).map(str::to_owned),
             is_recorded: false,
             is_turning_point: false,

@@ -639,7 +639,8 @@ impl SimulatedLab {
 
     fn failed_assertions(&self) -> Vec<FailedAssertion> {
         let Session { scenario, timeline, .. } = &self.session;
-        failed_assertions(&self.text, scenario, &self.outcome(timeline.position().branch), timeline)
+        let judge = self.session.judge(timeline.position().branch);
+        judge.map(|judge| failed_assertions(&self.text, scenario, judge, timeline)).unwrap_or_default()
     }
 
     fn key_frames<'a>(&'a self, failed: &'a [FailedAssertion]) -> KeyFrames<'a> {

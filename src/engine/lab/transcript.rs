@@ -14,7 +14,7 @@ use super::words::mark_word;
 use crate::erased::Erased;
 use crate::info::ProtocolInfo;
 use crate::model::Presentation;
-use crate::scenario::{Diagnostic, Played, Scenario, play};
+use crate::scenario::{Diagnostic, Played, Scenario, play, play_judged};
 use crate::timeline::{Key, KeyKind, Position, Timeline};
 use crate::view::{Listing, Row};
 use crate::world::World;
@@ -115,8 +115,8 @@ impl<'a> Transcript<'a> {
     /// The scenario cannot be played.
     pub fn new(scenario: &'a Scenario, seed: u64, limit: usize, has_health: bool) -> Result<Self, Diagnostic> {
         let info = scenario.info()?;
-        let Played { timeline, outcome, .. } = play::<Erased>(scenario, seed)?;
-        let failed = failed_assertions("", scenario, &outcome, &timeline);
+        let (Played { timeline, .. }, judge) = play_judged::<Erased>(scenario, seed)?;
+        let failed = failed_assertions("", scenario, &judge, &timeline);
         let mut keys = key_frames::KeyFrames { timeline: &timeline, failed: &failed }.all().into_owned();
         let health =
             if has_health { follow_health(scenario, &timeline, &mut keys, limit) } else { HealthLog::default() };

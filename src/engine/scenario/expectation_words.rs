@@ -3,7 +3,9 @@
 use super::diagnostic::shown_text;
 use super::evaluation::{cell, offending_cells};
 use super::expectation::{Amount, Claim, Expectation, Operator, When, Who};
+use super::judge::Observed;
 use super::plan::Scenario;
+use super::request_status::RequestStatus;
 use crate::info::ProtocolInfo;
 use crate::model::Presentation;
 use crate::view::{Content, count_of, list_of};
@@ -116,9 +118,9 @@ impl Expectation {
         format!("{claim}{when}.")
     }
 
-    /// What is so in the world in which it fails, and what should be, without a full stop. `found` is the judge's text.
-    pub(crate) fn shortfall<P: Presentation>(&self, found: &str, world: &World<P>) -> String {
-        let found = found.split_once(": in the end ").map_or(found, |(_, rest)| rest).trim_end_matches('.');
+    /// What is so in the world in which it fails, and what should be, without a full stop.
+    pub(crate) fn shortfall<P: Presentation>(&self, observed: &Observed, world: &World<P>) -> String {
+        let found = observed.words.trim_end_matches('.');
         match &self.claim {
             Claim::Cell { column, who, relation, values } => {
                 let offenders = offending_cells(self, world);
@@ -146,17 +148,18 @@ impl Expectation {
             Claim::Answer { request, node, relation, values } => {
                 let node = super::request_status::answerer(node);
                 let wanted = predicate(*relation, values, !self.is_negated);
-                match found.strip_prefix(node).unwrap_or(found) {
-                    " has not answered yet" => format!("{node} never answers “{request}”"),
-                    rest => rest.strip_prefix(" answered ").map_or_else(
-                        || found.to_owned(),
-                        |answer| format!("{node} answers “{request}” with {answer}, but the answer should {wanted}"),
-                    ),
+                match &observed.request {
+                    RequestStatus::NotSent => found.to_owned(),
+                    RequestStatus::Pending => format!("{node} never answers “{request}”"),
+                    RequestStatus::Answered(answer) | RequestStatus::Served(answer, _) => {
+                        let answer = shown_text(&answer.to_string());
+                        format!("{node} answers “{request}” with {answer}, but the answer should {wanted}")
+                    }
                 }
             }
             Claim::Count { amount, .. } | Claim::Notes { amount, .. } => {
                 let (subject, verb, rest) = counted(&self.claim);
-                match found.split(' ').next().and_then(|count| count.parse().ok()).unwrap_or(0) {
+                match observed.count {
                     0 => format!("{subject} does not {verb} {rest}"),
                     count if self.is_negated || matches!(amount, Amount::Exactly(0) | Amount::AtMost(0)) => {
                         format!("{subject} {verb}s {rest} {}, which it should not", times(count))

@@ -45,6 +45,8 @@ struct Decision {
     /// The decision was forced by the end of the run, and is revoked if the run continues.
     is_by_end: bool,
     look: Observation,
+    /// Why it is decided so, as a sentence.
+    words: String,
 }
 
 /// The value of a claim at one frame, with its explanation.
@@ -52,7 +54,24 @@ struct Decision {
 struct Observation {
     is_true: bool,
     frame: usize,
-    words: String,
+    observed: Observed,
+}
+
+/// What an expectation has found.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Observed {
+    /// As a sentence.
+    pub words: String,
+    /// The number of messages or notes, if it counts any.
+    pub count: u64,
+    /// The status of the request, if it is about an answer.
+    pub(super) request: RequestStatus,
+}
+
+impl Observation {
+    fn new(is_true: bool, frame: usize, words: String) -> Self {
+        Self { is_true, frame, observed: Observed { words, ..Observed::default() } }
+    }
 }
 
 impl Judge {
@@ -104,6 +123,11 @@ impl Judge {
         self.cases.iter().filter_map(|case| case.decision.as_ref()).any(|it| !it.is_met && it.look.frame == frame)
     }
 
+    /// What the expectation with this index has found, once it is decided.
+    pub(crate) fn observed(&self, place: usize) -> Option<&Observed> {
+        Some(&self.cases.get(place)?.decision.as_ref()?.look.observed)
+    }
+
     /// The outcome so far.
     pub fn outcome(&self) -> Outcome {
         let decided = self.cases.iter().filter(|case| case.decision.is_some()).count();
@@ -121,7 +145,7 @@ impl Judge {
                 line: expectation.line,
                 text: expectation.text.clone(),
                 standing: decision.map_or("open", |decision| if decision.is_met { "holds" } else { "broken" }),
-                words: decision.map(|decision| decision.look.words.clone()).unwrap_or_default(),
+                words: decision.map(|decision| decision.words.clone()).unwrap_or_default(),
                 frame: decision.map(|decision| decision.look.frame),
             }
         };
@@ -228,17 +252,16 @@ impl Case {
 
     fn decide(&mut self, expected: &Expectation, is_by_end: bool, is_met: bool) {
         let mut look = self.latest.clone().unwrap_or_default();
-        if look.words.is_empty() {
-            "Nothing had happened yet.".clone_into(&mut look.words);
+        let found = &mut look.observed.words;
+        if found.is_empty() {
+            "Nothing had happened yet.".clone_into(found);
         }
-        match (expected.when, is_met) {
-            (When::By(by_ms), false) => {
-                look.words = format!("Not met by {}: in the end {}", write_duration_ms(by_ms), look.words);
-            }
-            (When::During(..), true) => "True at every frame.".clone_into(&mut look.words),
-            _ => {}
-        }
-        self.decision = Some(Decision { is_met, is_by_end, look });
+        let words = match (expected.when, is_met) {
+            (When::By(by_ms), false) => format!("Not met by {}: in the end {found}", write_duration_ms(by_ms)),
+            (When::During(..), true) => "True at every frame.".to_owned(),
+            _ => found.clone(),
+        };
+        self.decision = Some(Decision { is_met, is_by_end, look, words });
     }
 
     fn count<P: Presentation>(&mut self, expected: &Expectation, amount: Amount, run_ms: u64, here: &Cursor<P>) {
@@ -288,7 +311,7 @@ impl Case {
     pub(super) fn latest_finding<P: Presentation>(&mut self, expected: &Expectation, here: &Cursor<P>) -> String {
         match expected.claim {
             Claim::Count { .. } | Claim::Notes { .. } => format!("The count ends at {}.", self.evaluation.counted),
-            _ => self.look(expected, here, true).words,
+            _ => self.look(expected, here, true).observed.words,
         }
     }
 
@@ -300,12 +323,12 @@ impl Case {
                 // An invariant is looked at in every frame, and the text of a frame in which it holds is never shown.
                 let holds = here.standings().get(*place).is_some_and(|it| matches!(it.reported(), Finding::Holds));
                 if holds && !is_last && !expected.is_negated && matches!(expected.when, When::During(..)) {
-                    return Observation { is_true: true, frame, words: String::new() };
+                    return Observation::new(true, frame, String::new());
                 }
                 let (is_true, words) = property(*place, here);
                 // An unchecked property satisfies neither the claim nor its negation.
                 let is_true = is_true.unwrap_or(expected.is_negated);
-                Observation { is_true, frame, words }
+                Observation::new(is_true, frame, words)
             }
             Claim::Cell { column, who, relation, values } => {
                 let shows = |content: &Content| compares(*relation, content, values);
@@ -319,13 +342,13 @@ impl Case {
                 // Skip formatting the explanation unless it can be shown.
                 let is_read = is_last || is_decisive;
                 let words = if is_read { shown(*column, example, here.world()) } else { String::new() };
-                Observation { is_true, frame, words }
+                Observation::new(is_true, frame, words)
             }
             Claim::Answer { request, node, relation, values } => {
                 let (is_true, words) = self.heard.verdict(request, node, *relation, values);
                 // A request that was never made satisfies neither the claim nor its negation.
                 let is_true = is_true.unwrap_or(expected.is_negated);
-                Observation { is_true, frame, words }
+                Observation { is_true, frame, observed: Observed { words, count: 0, request: self.heard.clone() } }
             }
             // Counts are handled by `count`.
             Claim::Count { .. } | Claim::Notes { .. } => Observation::default(),
@@ -379,7 +402,8 @@ pub(super) fn count_in<P: Presentation>(claim: &Claim, step: &Step<P>, world: &W
 
 fn counted<P: Presentation>(expected: &Expectation, count: u64, is_true: bool, here: &Cursor<P>) -> Observation {
     let what = if matches!(expected.claim, Claim::Notes { .. }) { "noted" } else { "sent" };
-    Observation { is_true, frame: here.position().frame, words: format!("{count} {what}.") }
+    let observed = Observed { words: format!("{count} {what}."), count, ..Observed::default() };
+    Observation { is_true, frame: here.position().frame, observed }
 }
 
 pub(super) fn holds(amount: Amount, sent: u64) -> bool {

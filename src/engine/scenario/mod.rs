@@ -111,6 +111,7 @@ pub use evaluation::{showing, showing_as};
 pub use expectation::{Among, Amount, Claim, EXPECTATIONS_MAX, Expectation, Operator, When, Who};
 pub use grammar::read_with;
 pub use judge::Judge;
+pub(crate) use judge::Observed;
 #[doc(hidden)]
 pub use module_choice::unknown_protocol;
 pub use opening::opening;
@@ -123,7 +124,7 @@ pub(crate) use roles::only_holder;
 pub use run::{Measured, Played, measure, play, play_up_to};
 #[doc(hidden)]
 pub use run::{Remarks, measure_fully, without_impossible_actions};
-pub(crate) use run::{Run, measure_strictly};
+pub(crate) use run::{Run, measure_strictly, play_judged};
 pub use script_cursor::{Next, ScriptCursor};
 pub use stored::{DEEDS, RestoredScript, restore_script_with, settings_with};
 #[doc(hidden)]

@@ -28,13 +28,18 @@ pub struct Played<P: Presentation> {
 /// # Errors
 /// A planned action is impossible, its frame is never reached, or the history is full.
 pub fn play<P: Presentation>(scenario: &Scenario, seed: u64) -> Result<Played<P>, Diagnostic> {
+    play_judged(scenario, seed).map(|(played, _)| played)
+}
+
+/// The same, with the judge that has decided the outcome.
+pub(crate) fn play_judged<P: Presentation>(scenario: &Scenario, seed: u64) -> Result<(Played<P>, Judge), Diagnostic> {
     let mut run = Run::new(scenario, seed)?;
     while run.advance()? {}
     if let Some((_, error)) = run.unreached().next() {
         return Err(error);
     }
     let outcome = run.end().outcome();
-    Ok(Played { timeline: run.timeline, outcome, disturbances: run.disturbances })
+    Ok((Played { timeline: run.timeline, outcome, disturbances: run.disturbances }, run.judge))
 }
 
 /// The scenario without the planned actions that are impossible in its run, and why each of them is. It is for a script

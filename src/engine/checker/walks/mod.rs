@@ -310,8 +310,7 @@ fn starts(setup: &Setup<'_>, config: &SearchConfig) -> Option<Vec<Start>> {
     let mut points = setup.starts.clone();
     let first = Rc::clone(&points[0].1);
     if query.is_start_free() {
-        let is_fresh = |state: &StartState| !state.script.contains("\nat ");
-        let given = is_fresh(&points[0].0).then(|| first.timeline.world().roster().len());
+        let given = first.has_no_actions().then(|| first.timeline.world().roster().len());
         let sizes = Cluster::sizes(info).chain(Cluster::small_sizes(info));
         let clusters = sizes.filter(|size| Some(*size) != given).map(Cluster::of_size);
         let fresh = clusters.filter_map(|cluster| cluster.start(&first)).map(|point| (point.generated(), point));

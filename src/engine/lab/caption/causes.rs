@@ -71,7 +71,7 @@ pub(super) fn trace(timeline: &mut Timeline<Erased>, interval: &Found, lead: &Cl
     });
     let Some(&first) = start.first() else { return Past::default() };
     let mut chain =
-        Chain { found, interval, told: vec![around(&found.items, first, &start)], repair: None, untold: None };
+        Chain { found, interval, told: vec![around(&found.items, first, &start)], repair: None, omitted: None };
     chain.follow();
     chain.into_past(origin.is_some())
 }
@@ -105,7 +105,7 @@ struct Chain<'a> {
     /// The item of a repair without which a message of the chain would not have arrived.
     repair: Option<usize>,
     /// The next cause, if it precedes the previous table. The picture still shows its messages that have arrived since.
-    untold: Option<Clause>,
+    omitted: Option<Clause>,
 }
 
 impl Chain<'_> {
@@ -117,7 +117,7 @@ impl Chain<'_> {
             let Some(cause) = cause_of(self.found, effects[0]) else { break };
             let item = &items[cause];
             if item.fact.frame <= self.interval.since {
-                self.untold = Some(with_peers(self.found, cause, &effects, 0));
+                self.omitted = Some(with_peers(self.found, cause, &effects, 0));
                 return;
             }
             if items.iter().chain(&self.interval.items).any(|later| item.highlight.is_some() && may_undo(later, item)) {
@@ -212,7 +212,7 @@ impl Chain<'_> {
     fn messages(&self) -> Vec<Envelope<Value>> {
         let mut messages = Vec::new();
         for (place, Clause { event, .. }) in self.told.iter().enumerate() {
-            let cause = self.told.get(place + 1).or(self.untold.as_ref()).map_or(&[][..], |cause| &cause.event.facts);
+            let cause = self.told.get(place + 1).or(self.omitted.as_ref()).map_or(&[][..], |cause| &cause.event.facts);
             let mut inputs = Vec::new();
             let steps = self.found.steps.iter().rev().map(|it| &it.step);
             for step in steps.take_while(|step| step.frame > self.interval.since as u64) {
