@@ -66,6 +66,14 @@ pub struct WalkProgress {
     pub requests: Vec<usize>,
     /// The ids of the liveness properties.
     pub liveness: Vec<&'static str>,
+    /// Whether the first of the asks is a proof's. No other has to succeed while nodes are down.
+    pub has_proof: bool,
+    /// What the proof expects after its request to each of its nodes; empty unless that is about a column.
+    pub effects: Vec<WalkEffect>,
+    /// The indices of the nodes that may stay down, and how many of them at once.
+    pub crashable: Vec<usize>,
+    /// See `crashable`.
+    pub down_max: usize,
     /// The time in which the cluster should converge.
     pub convergence_ms: u64,
     /// The time that a message takes.
@@ -79,6 +87,36 @@ pub struct WalkAsk {
     pub request: usize,
     /// The indices of the nodes.
     pub nodes: Vec<usize>,
+}
+
+/// A claim about the cells of one column.
+#[derive(Clone, Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct WalkEffect {
+    /// The column's id.
+    pub column: &'static str,
+    /// The indices of the nodes. Only those that run count.
+    pub nodes: Vec<usize>,
+    /// For how many of them the comparison has to be true.
+    pub quantifier: Quantifier,
+    /// The word of the comparison in a script.
+    pub operator: &'static str,
+    /// With [`FRESH_VALUE`] for the number of the request.
+    pub values: Vec<String>,
+    /// Whether the whole claim has to be false.
+    pub is_negated: bool,
+}
+
+/// See [`WalkEffect::quantifier`].
+#[derive(Clone, Copy, Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Quantifier {
+    /// For all.
+    Every,
+    /// For at least one.
+    Some,
+    /// For none.
+    No,
 }
 
 /// A way in which a healed cluster can fail to make progress.
@@ -103,6 +141,8 @@ pub struct ProgressCheck {
     pub ask: usize,
     /// Whether the messages in flight are lost.
     pub loses_rest: bool,
+    /// Whether the nodes that are down at the end stay down.
+    pub keeps_down: bool,
     /// Draws the times of the timers.
     pub seed: u32,
 }

@@ -817,7 +817,7 @@
   }
 
   // Only the guests of inspector/, walks/ and rehearsal.rs have an extension.
-  const shared = { respond, stringify, Context, compound, deepFreeze, handlerOf, judge, linesOf, titled, view };
+  const shared = { respond, stringify, Context, cell, compound, deepFreeze, handlerOf, judge, linesOf, titled, view };
   const serve =
     globalThis.extendPrelude?.({ ...shared, sampleSettings, columns: () => columns, properties: () => properties }) ??
     respond;

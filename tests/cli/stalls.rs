@@ -28,6 +28,9 @@ fn the_walks_find_a_stall_and_blame_no_correct_protocol() {
         ("baton", "any Got ends the handover", "proof"),
         ("bank", "a late Lock locks for good", "proof"),
         ("bully", "a leader ignores other leaders", "one_leader"),
+        ("causal", "an early post blocks those behind it", "proof"),
+        ("bully", "no timeout after Alive", "one_leader"),
+        ("turns", "any Write stops the expiry", "proof"),
     ] {
         let output = call_in(
             &project("walked", &mutant(name, bug), None),
@@ -56,6 +59,16 @@ fn a_stall_shows_the_step_that_drops_the_work_and_holds_after_the_fix() {
     assert!(requests.count() <= 6, "{script}");
     fs::write(root.join("mine.js"), correct("baton")).unwrap();
     assert_ends(&call_in(&root, "test mine.js --threads 1 --time-limit 1ms"), 0, &["The run holds"]);
+}
+
+#[test]
+#[ignore = "slow: searches"]
+fn the_walks_leave_nodes_down_only_if_the_proof_allows_it() {
+    let code = mutant("turns", "any Write stops the expiry");
+    let walks = format!("{WALKS} --protocol turns --moves 100000");
+    assert_ends(&call_in(&project("down", &code, None), &walks), 0, &["crash"]);
+    let output = call_in(&project("down", &code.replace("'minority'", "'none'"), None), &walks);
+    assert_eq!((output.status.code(), errors(&output)), (Some(1), String::new()), "{}", out(&output));
 }
 
 #[test]

@@ -5,7 +5,6 @@ use std::cell::Cell;
 use consensus_lab_api::walker::Lack;
 
 use super::explorer::Found;
-use super::start_point::StartPoint;
 use super::walks::Suspect;
 use crate::timed::progress::{ProgressTest, WalkedRun};
 use crate::timed::runner::{Deadlines, Violation};
@@ -54,19 +53,20 @@ pub(super) fn confirmed(suspect: &Suspect, is_confirmed: &mut dyn FnMut(&WalkedR
 /// The counterexample for a suspect whose liveness property really stays false.
 pub(super) fn of_liveness(suspect: &Suspect) -> Option<Found> {
     let point = suspect.point();
-    let properties = suspect.liveness();
     let lines_of = |run: &WalkedRun| Vec::from_iter(run.lines.iter().map(|(line, _)| line.clone()));
-    let run = confirmed(suspect, &mut |run| run.seed == 1 && outage(point, &properties, &lines_of(run)).is_some())?;
-    let lines =
-        remove_lines(&lines_of(&run), SHRINK_TRIES_MAX, &mut |lines| outage(point, &properties, lines).is_some());
-    let (violation, lines) = outage(point, &properties, &lines)?;
+    let run = confirmed(suspect, &mut |run| run.seed == 1 && outage(suspect, &lines_of(run)).is_some())?;
+    let lines = remove_lines(&lines_of(&run), SHRINK_TRIES_MAX, &mut |lines| outage(suspect, lines).is_some());
+    let (violation, lines) = outage(suspect, &lines)?;
     Some(Found::new(point, point.generated(), lines, violation))
 }
 
 /// The violation of a property that stays false after these lines, and those of them that are possible.
-fn outage(point: &StartPoint, properties: &[&'static str], lines: &[Line]) -> Option<(Violation, Vec<Line>)> {
+fn outage(suspect: &Suspect, lines: &[Line]) -> Option<(Violation, Vec<Line>)> {
     let events = Cell::new(0);
-    let mut runner = point.runner(false, properties.to_vec(), &events);
+    let mut runner = suspect.point().runner(false, suspect.liveness(), &events);
+    if suspect.keeps_down() {
+        runner.deadlines = Deadlines::WithinTolerance;
+    }
     runner.limit_events(OUTAGE_EVENTS_MAX);
     let violation = runner.play(lines)?;
     runner.violation = None;

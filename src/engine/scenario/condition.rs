@@ -45,6 +45,10 @@ impl Condition {
         &self.0.claim
     }
 
+    pub(crate) fn is_negated(&self) -> bool {
+        self.0.is_negated
+    }
+
     /// A step's contribution to the counter; 0 leaves it unchanged.
     pub fn measure<P: Presentation>(&self, step: &Step<P>, world: &World<P>) -> u64 {
         let Claim::Answer { request, node, relation, values } = self.claim() else {

@@ -25,6 +25,13 @@ pub(super) const RELATIONS: [(&str, Operator); 6] = [
     ("<", Operator::Below),
 ];
 
+impl Operator {
+    /// Its word in a script.
+    pub(crate) fn word(self) -> &'static str {
+        RELATIONS.iter().find(|(_, operator)| *operator == self).expect("each has a word").0
+    }
+}
+
 /// One `expect` line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Expectation {

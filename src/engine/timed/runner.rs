@@ -3,6 +3,7 @@
 
 use std::cell::Cell;
 
+use super::workload::{crashable, down_max};
 use super::{Coverage, FaultPolicy, Line, Outcome, Reason};
 use crate::erased::Erased;
 use crate::info::PropertyKind;
@@ -30,6 +31,8 @@ pub struct Violation {
 pub enum Deadlines {
     Never,
     WhenHealed,
+    /// The same, but as many nodes may be down as the protocol promises to do without.
+    WithinTolerance,
     /// For a comparison with the fix. Properties see the stale state of a paused node, which only shows how far it got.
     UnlessPaused,
 }
@@ -207,8 +210,9 @@ impl<'a> Runner<'a> {
         match self.deadlines {
             Deadlines::Never => false,
             Deadlines::UnlessPaused => world.machines().all(|(_, machine)| machine.status() != Status::Paused),
-            Deadlines::WhenHealed => {
-                world.machines().all(|(_, machine)| machine.status() == Status::Running)
+            Deadlines::WhenHealed | Deadlines::WithinTolerance => {
+                let all_run = world.machines().all(|(_, machine)| machine.status() == Status::Running);
+                (all_run || (matches!(self.deadlines, Deadlines::WithinTolerance) && self.is_within_tolerance()))
                     && world.roster().len() >= self.policy.live_sizes.map_or(nodes_min, |(min, _)| min).into()
                     && world.chaos().is_none()
                     && network.cuts().next().is_none()
@@ -217,5 +221,15 @@ impl<'a> Runner<'a> {
                     && network.options.loss == 0
             }
         }
+    }
+
+    /// Whether each node that does not run is one of those that may stay down.
+    fn is_within_tolerance(&self) -> bool {
+        let Ok(info) = self.scenario.info() else { return false };
+        let machines = Vec::from_iter(self.world().machines().map(|(_, machine)| machine.status()));
+        let crashable = crashable(info, &machines);
+        let down = crashable.iter().filter(|status| ![Status::Running, Status::Paused].contains(status)).count();
+        let stopped = machines.iter().filter(|status| **status != Status::Running).count();
+        stopped == down && down <= down_max(info, crashable.len())
     }
 }

@@ -18,6 +18,16 @@ pub fn receivers<'a, N>(info: &ProtocolInfo, names: &'a [N], request: &str) -> V
     playing(info, names, |part| part.takes(request))
 }
 
+/// The nodes that may stay down. The promise of a protocol with parts is about the part without a count, such as its servers.
+pub fn crashable<'a, N>(info: &ProtocolInfo, names: &'a [N]) -> Vec<&'a N> {
+    playing(info, names, |part| part.count.is_none() && !part.excluded.contains(FaultKind::Crash))
+}
+
+/// How many of those the protocol has promised to do without, whatever has happened before.
+pub fn down_max(info: &ProtocolInfo, crashable: usize) -> usize {
+    info.tolerance.as_ref().filter(|it| !it.counts_restarted).map_or(0, |tolerance| tolerance.down.of(crashable))
+}
+
 /// The nodes to which a kind of fault can happen.
 pub fn victims<'a, N>(info: &ProtocolInfo, names: &'a [N], kind: FaultKind) -> Vec<&'a N> {
     playing(info, names, |part| !part.excluded.contains(kind))

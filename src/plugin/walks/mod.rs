@@ -31,6 +31,7 @@ const MODULES: &[&str] = &[
     include_str!("world.js"),
     include_str!("steps.js"),
     include_str!("schedule.js"),
+    include_str!("effects.js"),
     include_str!("progress.js"),
     include_str!("snapshot.js"),
     include_str!("corpus.js"),

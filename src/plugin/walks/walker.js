@@ -28,6 +28,8 @@ import { WalkEnd, World } from './world.js';
  * @property {(state: any) => any} view
  * @property {(entry: any) => Function} handlerOf
  * @property {() => Map<string, any>} properties
+ * @property {() => [string, any][]} columns
+ * @property {(id: string, column: any, state: any, disk: object, ctx: any) => import('./effects.js').Cell} cell
  * @property {(value: unknown) => void} deepFreeze
  * @property {Function} Context
  */
@@ -49,6 +51,9 @@ const LATE_PROGRESS_PERCENT = 15;
 /** The shares of those checks that are about the first kind of request, and that lose the messages in flight. */
 const FIRST_ASK_PERCENT = 50;
 const LOST_REST_PERCENT = 75;
+/** The shares of them in which nodes stay down, if any may, and of those in which the walk goes on without the nodes. */
+const DOWN_PERCENT = 35;
+const GOES_ON_PERCENT = 40;
 /** A cluster with more requests than this takes long to serve them all. */
 const CHECKED_REQUESTS_MAX = 10;
 const SEEDS = 1000;
@@ -172,14 +177,23 @@ class Walker {
       world.moves++;
       const percent = checks && checks.moves < EARLY_PROGRESS_MOVES ? EARLY_PROGRESS_PERCENT : LATE_PROGRESS_PERCENT;
       if (checks && 100 * checks.moves < percent * world.moves) {
-        const ask = rng.chance(FIRST_ASK_PERCENT) ? 0 : rng.below(Math.max(checks.progress.asks.length, 1));
+        const keepsDown = checks.progress.downMax > 0 && rng.chance(DOWN_PERCENT);
+        const ask =
+          keepsDown || rng.chance(FIRST_ASK_PERCENT) ? 0 : rng.below(Math.max(checks.progress.asks.length, 1));
         const check = {
           lacks,
           ask,
           losesRest: world.mayDrop && rng.chance(LOST_REST_PERCENT),
+          keepsDown,
           seed: 1 + rng.below(SEEDS),
         };
-        const play = () => rng.pick(STRATEGIES)(new Walk(world, undefined, rng));
+        const play = () => {
+          const walk = new Walk(world, undefined, rng);
+          rng.pick(STRATEGIES)(walk);
+          if (!keepsDown) return;
+          checks.leaveDown(rng);
+          if (rng.chance(GOES_ON_PERCENT)) rng.pick(STRATEGIES)(walk);
+        };
         outcome = this.attemptWith(checks, check, play);
         checks.moves += world.moves - began;
       } else {
@@ -271,6 +285,7 @@ class Walker {
     } finally {
       world.schedule = undefined;
       world.isPastWalk = false;
+      world.keptDown = 0;
     }
   }
 

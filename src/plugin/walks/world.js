@@ -94,6 +94,8 @@ export class World {
   /** The requests whose outcome is not known. */
   undecided = 0;
   lostDisks = 0;
+  /** The set of the nodes that do not restart in this walk. */
+  keptDown = 0;
   /** @type {import('./schedule.js').Schedule | undefined} */
   schedule;
   /** Whether time passes, for a progress check. Those steps are neither recorded nor checked. */
@@ -254,7 +256,7 @@ export class World {
 
   /** @param {Node} node */
   restart(node) {
-    if (node.state !== undefined || !node.faults.includes('restart')) return false;
+    if (node.state !== undefined || node.bit & this.keptDown || !node.faults.includes('restart')) return false;
     this.begin('restart', node, undefined);
     this.tried['restart'] = true;
     this.boot(node);
@@ -361,7 +363,7 @@ export class World {
     if (this.plugin.timing?.clock) for (const node of this.nodes) node.ctx.now = this.cluster.nowMs + ms;
   }
 
-  /** Whether these liveness properties hold, in a cluster without faults. @param {string[]} ids */
+  /** Whether these liveness properties hold, while all running nodes reach each other. @param {string[]} ids */
   areTrue(ids) {
     const { states, cluster } = this.propertyArguments();
     const { running } = cluster;
@@ -440,13 +442,19 @@ export class World {
   }
 
   /** @param {Node} node */
-  boot(node) {
+  readDisk(node) {
     /** @type {Record<string, unknown>} */
     const disk = {};
     for (const key of Object.keys(node.disk).sort()) {
       const value = node.disk[key];
       if (value !== undefined) disk[key] = Array.isArray(value) ? JSON.parse(value[0]) : value;
     }
+    return disk;
+  }
+
+  /** @param {Node} node */
+  boot(node) {
+    const disk = this.readDisk(node);
     node.timers = [];
     node.owed = 0;
     node.observed = '';

@@ -2,7 +2,9 @@
 
 use std::rc::Rc;
 
-use consensus_lab_api::walker::{FRESH_VALUE, Lack, ProgressCheck, WalkAsk, WalkCluster, WalkProgress, WalkStep};
+use consensus_lab_api::walker::{
+    FRESH_VALUE, Lack, ProgressCheck, Quantifier, WalkAsk, WalkCluster, WalkEffect, WalkProgress, WalkStep,
+};
 
 use super::super::explorer::{Cluster, timed_properties};
 use super::super::requests::FRESH;
@@ -12,13 +14,14 @@ use super::Start;
 use super::in_place::{Site, renumbered};
 use super::replay::Replay;
 use crate::check::shrink;
-use crate::info::PropertyKind;
+use crate::info::{PropertyKind, ProtocolInfo};
 use crate::network::SimRng;
+use crate::scenario::{Claim, Condition, Who};
 use crate::timed::RequestLine;
-use crate::timed::progress::{ClientRequests, WalkedRun};
+use crate::timed::progress::{ClientRequests, WalkedRun, has_proof};
 use crate::timed::settle::convergence_ms;
 use crate::timed::template::expand;
-use crate::timed::workload::{draw_nodes, receivers, request_values};
+use crate::timed::workload::{crashable, down_max, draw_nodes, receivers, request_values};
 use crate::world::Action;
 
 /// The most replays for shrinking a suspect. Each that still stalls runs to its deadline.
@@ -54,14 +57,45 @@ pub(super) fn declare(cluster: &mut WalkCluster, setup: &Setup<'_>, Start { poin
     let is_liveness = |id: &&str| info.properties.iter().any(|it| it.id == *id && it.kind != PropertyKind::Safety);
     let liveness = timed_properties(setup).into_iter().flatten().filter(is_liveness).collect();
     let world = point.timeline.world();
+    let effects = (0..names.len()).map(|node| effect_of(info, point, node)).collect::<Option<_>>().unwrap_or_default();
+    let indices = Vec::from_iter(0..names.len());
+    let crashable = Vec::from_iter(crashable(info, &indices).into_iter().copied());
     cluster.progress = Some(WalkProgress {
         asks,
         unblocks,
         requests,
         liveness,
+        has_proof: has_proof(info),
+        effects,
+        down_max: down_max(info, crashable.len()),
+        crashable,
         convergence_ms: convergence_ms(info, &info.workload, world),
         latency_ms: world.network().options.latency_ms.max(1),
     });
+}
+
+/// What the proof expects of the cells after its request to this node.
+fn effect_of(info: &ProtocolInfo, point: &StartPoint, node: usize) -> Option<WalkEffect> {
+    let names = point.names();
+    let others = Vec::from_iter(names.iter().filter(|name| **name != names[node]).cloned()).join(" ");
+    let mut values = request_values(FRESH_VALUE);
+    values.extend([("node", names[node].clone()), ("others", others)]);
+    let condition =
+        Condition::read(point.timeline.world(), &expand(info.proof.shows, &values, &mut SimRng::new(1))).ok()?;
+    let Claim::Cell { column, who, relation, values } = condition.claim() else { return None };
+    let is_meant = |index: &usize| !matches!(who, Who::Nodes(named) if !named.contains(&names[*index]));
+    Some(WalkEffect {
+        column: info.columns[*column].id,
+        nodes: (0..names.len()).filter(is_meant).collect(),
+        quantifier: match who {
+            Who::Nodes(_) | Who::Everyone(_) => Quantifier::Every,
+            Who::Some(_) => Quantifier::Some,
+            Who::Nobody(_) => Quantifier::No,
+        },
+        operator: relation.word(),
+        values: values.clone(),
+        is_negated: condition.is_negated(),
+    })
 }
 
 /// A walk after which the walker has seen no progress. Only the simulator can tell, because it has the real timers.
@@ -78,6 +112,10 @@ impl Suspect {
 
     pub fn lack(&self) -> Lack {
         self.check.lacks.first().copied().unwrap_or(Lack::Service)
+    }
+
+    pub fn keeps_down(&self) -> bool {
+        self.check.keeps_down
     }
 
     pub fn point(&self) -> &StartPoint {
@@ -104,6 +142,7 @@ impl Suspect {
             lines,
             ask: self.check.ask,
             is_open: self.lack() == Lack::Answer,
+            keeps_down: self.keeps_down(),
         })
     }
 

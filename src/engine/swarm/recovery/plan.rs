@@ -5,10 +5,9 @@ use crate::network::SimRng;
 use crate::registry::Registry;
 use crate::scenario::{Diagnostic, read_with};
 use crate::swarm::Swarm;
-use crate::system_model::{FaultKind, Part};
 use crate::timed::sizes::{UNDECLARED_NODES_MAX, USUAL_NODES_MAX, draw_size};
 use crate::timed::template::{chance, expand, pick};
-use crate::timed::workload::{node_names, playing, size_values};
+use crate::timed::workload::{crashable, node_names, size_values};
 use crate::timed::{FaultPolicy, Header};
 
 const NODES_MIN: u8 = 3;
@@ -102,9 +101,7 @@ impl Plan {
             moves.push(Move { act, seed: rng.between(0, u32::MAX.into()) });
         }
 
-        // The promise of a protocol with parts is about the part without a count, such as its servers.
-        let may_crash = |part: &Part| part.count.is_none() && !part.excluded.contains(FaultKind::Crash);
-        let crashable: Vec<String> = playing(info, &names, may_crash).into_iter().cloned().collect();
+        let crashable: Vec<String> = crashable(info, &names).into_iter().cloned().collect();
         let down_max = if policy.allows_word("crash") { tolerance.down.of(crashable.len()) } else { 0 };
         // A cluster with spare nodes has more ways to disagree, so some runs leave fewer down.
         let down = if chance(rng, 75) { down_max } else { rng.between(0, down_max as u64) as usize };

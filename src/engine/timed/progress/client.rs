@@ -12,6 +12,7 @@ use crate::timed::generators::faults::Faults;
 use crate::timed::schedule::first_word;
 use crate::timed::template::{expand, pick};
 use crate::timed::workload::{receivers, request_values};
+use crate::world::Status;
 
 /// The client waits this long for an answer before it turns to the next node.
 const ANSWER_MS_MAX: u64 = 1_000;
@@ -22,6 +23,8 @@ const FIRST_WAIT_MS: u64 = 250;
 const WAIT_FACTOR: u64 = 4;
 /// It gives up after this many convergence timeouts without a success, which is as long as a run of `swarm` waits.
 const TIMEOUTS_MAX: u64 = 3;
+/// The same while nodes stay down, as in the recovery test.
+const DOWN_TIMEOUTS_MAX: u64 = 10;
 /// After this many rounds without a success it asks the nodes that have served it again, as a barrier needs.
 const ALL_AGAIN_ROUND: u32 = 3;
 /// A bound for a cluster that keeps serving old requests, and never the new ones.
@@ -109,6 +112,11 @@ impl<'a> Client<'a> {
         } else if phase != Phase::Retry {
             self.is_symmetric = self.is_served_everywhere();
         }
+        if self.plan.keeps_down() {
+            let running = targets_without(self.info, self.plan, &self.plan.ask.request, &self.down_nodes());
+            self.targets = running.into_iter().map(|node| (node, Vec::new())).collect();
+        }
+        let timeouts_max = if self.plan.keeps_down() { DOWN_TIMEOUTS_MAX } else { TIMEOUTS_MAX };
         self.phase = phase;
         self.first_call = self.calls.all.len();
         self.targets.iter_mut().for_each(|(_, tries)| tries.clear());
@@ -131,7 +139,7 @@ impl<'a> Client<'a> {
                 idle_rounds = 0;
                 idle_since_ms = self.calls.now_ms;
             }
-            let is_late = self.calls.now_ms - idle_since_ms >= TIMEOUTS_MAX * self.convergence_ms;
+            let is_late = self.calls.now_ms - idle_since_ms >= timeouts_max * self.convergence_ms;
             let gives_up = is_brief || (is_late && idle_rounds > ALL_AGAIN_ROUND);
             if gives_up || self.lack().is_none() || self.calls.runner.is_stopped() {
                 break;
@@ -143,6 +151,12 @@ impl<'a> Client<'a> {
     /// Whether each node has served it in this phase, and would do so again.
     pub fn is_served_everywhere(&self) -> bool {
         !self.is_one_shot() && self.targets.iter().all(|(_, tries)| self.has_success(tries))
+    }
+
+    pub fn down_nodes(&self) -> Vec<String> {
+        let world = self.calls.runner.world();
+        let down = world.machines().filter(|(_, machine)| machine.status() != Status::Running);
+        down.map(|(node, _)| world.roster().name(node).to_owned()).collect()
     }
 
     pub fn is_passive(&self) -> bool {
@@ -180,6 +194,13 @@ impl<'a> Client<'a> {
         let may_refuse = self.is_one_shot() && self.phase != Phase::First;
         if self.plan.ask.request.is_empty() || (may_refuse && !self.plan.ask.shows.is_empty()) {
             return effect;
+        }
+        if self.plan.keeps_down() {
+            // A request that is only for a node that is down cannot even be sent.
+            let is_asked = self.targets.iter().any(|(_, tries)| !tries.is_empty());
+            let is_served = may_refuse || self.targets.iter().any(|(_, tries)| self.has_success(tries));
+            let lack = if self.plan.ask.shows.is_empty() { (!is_served).then_some(Lack::Success) } else { effect };
+            return lack.filter(|_| is_asked);
         }
         let unserved = Vec::from_iter(self.targets.iter().map(|it| &it.1).filter(|tries| !self.has_success(tries)));
         if let Some(call) = unserved.iter().find_map(|tries| self.owed(tries)) {
@@ -242,7 +263,9 @@ impl<'a> Client<'a> {
 
     pub fn fill(&mut self, template: &str, node: &str, number: u64) -> String {
         let names = &self.plan.names;
-        let others = Vec::from_iter(names.iter().map(String::as_str).filter(|name| *name != node));
+        let down = if self.plan.keeps_down() { self.down_nodes() } else { Vec::new() };
+        let others =
+            Vec::from_iter(names.iter().filter(|name| *name != node && !down.contains(name)).map(String::as_str));
         let other = pick(&mut self.rng, &others).unwrap_or(&node);
         let mut values = request_values(number);
         values.extend([("node", node.to_owned()), ("other", (*other).to_owned())]);
@@ -305,6 +328,11 @@ impl<'a> Client<'a> {
 
 /// The values of `{node}` with which a request reaches each node that takes it.
 pub fn targets_of<'a>(info: &ProtocolInfo, plan: &'a Plan, request: &str) -> Vec<&'a str> {
+    targets_without(info, plan, request, &[])
+}
+
+fn targets_without<'a>(info: &ProtocolInfo, plan: &'a Plan, request: &str, down: &[String]) -> Vec<&'a str> {
     let count = if request.ends_with('}') { usize::MAX } else { 1 };
-    receivers(info, &plan.names, request).into_iter().map(String::as_str).take(count).collect()
+    let running = receivers(info, &plan.names, request).into_iter().filter(|node| !down.contains(node));
+    running.map(String::as_str).take(count).collect()
 }

@@ -179,6 +179,7 @@ impl ProgressTest {
                 phase: Phase::Healed,
                 is_passive: false,
                 is_symmetric: false,
+                keeps_down: plan.keeps_down(),
                 only: None,
             });
             proof.ask = self.asks[0].clone();

@@ -100,6 +100,8 @@ pub struct Resumed {
     pub is_passive: bool,
     /// Whether each node is known to serve the request.
     pub is_symmetric: bool,
+    /// Whether the healing restarts no node. It is then enough that one node serves the request, as in the recovery test.
+    pub keeps_down: bool,
     /// The only node that the client asks, if it does not ask all.
     pub only: Option<String>,
 }
@@ -213,6 +215,10 @@ impl Plan {
     pub fn header(&self, module: &Module) -> Header {
         let plain = Header::new(self.title.clone(), module, &self.names, self.seed);
         Header { params: self.params.clone(), network: self.network.clone(), ..plain }
+    }
+
+    pub fn keeps_down(&self) -> bool {
+        self.resumed.as_ref().is_some_and(|resumed| resumed.keeps_down)
     }
 
     pub fn resuming(&self, resumed: Resumed) -> Self {

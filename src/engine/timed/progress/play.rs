@@ -18,6 +18,7 @@ use crate::timed::settle::{READY_MS, convergence_ms};
 use crate::timed::template::{chance, pick};
 use crate::timed::workload::receivers;
 use crate::timed::{Coverage, RequestLine, Runner, Schedule, fault_kinds::HEAL, runner::Deadlines};
+use crate::view::list_of;
 
 /// The time for a cluster to form before it is asked.
 const FORMING_MS: u64 = 3_000;
@@ -25,6 +26,8 @@ const FORMING_MS: u64 = 3_000;
 const EVENTS_MAX: u64 = 50_000;
 /// A fault lasts up to one of these times: a few messages, a short timer, or a long one.
 const FAULT_MS_MAX: [u64; 3] = [50, 600, 3_000];
+/// The healing of a run whose crashed nodes stay down.
+const HEAL_LINKS: &str = "merge";
 
 pub enum Ending {
     Served,
@@ -115,7 +118,8 @@ fn with_run<T>(
     let invariants = invariants.filter(|id| !info.workload.excluded_properties.contains(id)).collect();
     let events = 0.into();
     let origin = (&scenario, &plan.policy, start.here().clone());
-    let mut runner = Runner::new(origin, invariants, Deadlines::WhenHealed, &events);
+    let deadlines = if plan.keeps_down() { Deadlines::WithinTolerance } else { Deadlines::WhenHealed };
+    let mut runner = Runner::new(origin, invariants, deadlines, &events);
     runner.limit_events(EVENTS_MAX);
     runner.coverage = Some(Coverage::default());
     let calls = Calls { runner, now_ms: 1, all: Vec::new() };
@@ -218,7 +222,7 @@ impl Run<'_> {
         self.healed_ms = self.client.calls.now_ms;
         self.healed_at = Some(self.client.calls.runner.lines.len());
         let Client { calls, rng, info, plan, .. } = &mut self.client;
-        let mut lines = Faults::default().lines(HEAL, &calls.runner, rng);
+        let mut lines = Faults::default().lines(if plan.keeps_down() { HEAL_LINKS } else { HEAL }, &calls.runner, rng);
         let network = calls.runner.world().network();
         lines.retain(|line| line != "merge" || network.cuts().next().is_some());
         lines.extend((network.options.loss > 0).then(|| "network loss=0%".to_owned()));
@@ -251,7 +255,10 @@ impl Run<'_> {
         };
         let (expected, what) = self.last_try(lack, is_promised)?;
         let has_faults = phase == Phase::Healed;
+        let down = self.client.down_nodes();
+        let while_down = format!("while {} {} down", list_of(&down), if down.len() == 1 { "stays" } else { "stay" });
         let when = match phase {
+            _ if !down.is_empty() => &while_down,
             Phase::Healed if self.has_faults() => "after all faults are healed",
             Phase::Lossy if !self.has_faults() && !self.client.is_passive() => return Ok(None),
             Phase::Lossy if self.has_faults() => "for a request whose messages were lost or late",
@@ -321,7 +328,9 @@ impl Run<'_> {
             }
         };
         unblock(client);
-        let nodes = receivers(info, &plan.names, &plan.ask.request);
+        let down = client.down_nodes();
+        let mut nodes = receivers(info, &plan.names, &plan.ask.request);
+        nodes.retain(|node| !down.contains(node));
         let number = client.calls.runner.fresh_value;
         let words = RequestLine::read(&client.fill(&plan.ask.request, &plan.names[0], number)).words;
         let mut call = None;
@@ -341,7 +350,7 @@ impl Run<'_> {
             }
             Lack::Effect => {
                 let served = client.calls.all.iter().rfind(|it| it.is_done() && it.verb() == plan.ask.verb());
-                let node = served.map_or(&plan.names[0], |it| &it.node).clone();
+                let node = served.map(|it| &it.node).or(nodes.first().copied()).unwrap_or(&plan.names[0]).clone();
                 client.ask(&node)?;
             }
         }
@@ -374,7 +383,9 @@ impl Run<'_> {
                     after a timeout.".to_owned();
         }
         let mut sentences = Vec::new();
-        if phase == Phase::Healed && self.has_faults() {
+        if !self.client.down_nodes().is_empty() {
+            sentences.push("Wait for no particular node, or take over its work after a timeout. Only if the protocol needs more nodes, change proof.down.".to_owned());
+        } else if phase == Phase::Healed && self.has_faults() {
             sentences.push(
                 "Send lost messages again, and resume unfinished work in init. Only if the protocol assumes that a \
                  fault never happens, list it in workload.excludedFaults."

@@ -88,6 +88,7 @@ impl Shrinker<'_> {
             is_passive: false,
             is_symmetric: *is_symmetric
                 || (*phase != Phase::First && habit(self.like, &self.plan).is_ok_and(|it| it.is_symmetric)),
+            keeps_down: false,
             only: None,
         };
         let passive = Resumed { phase: *phase, is_passive: true, ..lasting.clone() };

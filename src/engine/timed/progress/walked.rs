@@ -41,6 +41,8 @@ pub struct WalkedRun {
     pub ask: usize,
     /// Whether that is a request of the walk, and not a new one.
     pub is_open: bool,
+    /// Whether the nodes that are down after the lines stay down.
+    pub keeps_down: bool,
 }
 
 impl ProgressTest {
@@ -76,7 +78,7 @@ impl ProgressTest {
         if is_warning { None } else { self.record(ending) }
     }
 
-    fn plan_after(&mut self, WalkedRun { nodes, seed, lines, ask, is_open }: &WalkedRun) -> Option<Plan> {
+    fn plan_after(&mut self, WalkedRun { nodes, seed, lines, ask, is_open, keeps_down }: &WalkedRun) -> Option<Plan> {
         let plan = Plan::plain(self.info(), self.like.module, self.asks.get(*ask)?, *nodes);
         if !self.habits.contains_key(&(*ask, *nodes)) {
             let habit = self.sampling(|| habit(&self.like, &plan)).ok()?;
@@ -88,7 +90,8 @@ impl ProgressTest {
             healed_ms: 0,
             phase: if *is_open { Phase::Lossy } else { Phase::Healed },
             is_passive: *is_open,
-            is_symmetric: habit.is_symmetric,
+            is_symmetric: habit.is_symmetric && !keeps_down,
+            keeps_down: *keeps_down,
             only: None,
         };
         (habit.is_answered_alone || !is_open).then(|| Plan { seed: *seed, ..plan.resuming(resumed) })
