@@ -238,6 +238,22 @@ eachBrowser('the longest captions fit on a laptop without scrolling', async ({ o
   assert.equal(afterFault, 0, 'a fault, its reason and the advice');
 });
 
+// Only some runs have a split vote, whose heading and text each take one more line.
+eachBrowser('a caption that is longer than usual takes its room from the pictures', async ({ open }) => {
+  const page = await open(PAGE, LAPTOP);
+  await untilHealth(page, 'working');
+  await drawn(page);
+  const pictureHeight = () => ask(page, ({ shadowRoot }) => shadowRoot.querySelector('.moment-picture').offsetHeight);
+  const before = await pictureHeight();
+  await ask(page, ({ shadowRoot }) => {
+    const { style } = shadowRoot.querySelector('.strip-track .moment:not([aria-busy]) > .caption');
+    style.minHeight = '10.5em';
+    shadowRoot.querySelector('.strip-track .moment:not([aria-busy]) > .caption p').append(' …');
+  });
+  await poll(pictureHeight).satisfies((height) => assert.ok(height < before, `${height} px, as before`));
+  await poll(() => page.evaluate(() => document.documentElement.scrollHeight - innerHeight)).equal(0);
+});
+
 eachBrowser('a tab and one action show each other system fail and recover', async ({ open }) => {
   const page = await open(PAGE, LAPTOP);
   await untilHead(page);

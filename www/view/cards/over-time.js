@@ -51,7 +51,7 @@ import { cueScrolling, updateCue } from '../parts/scroll-cue.js';
  * `beside` is the number of tables that fit beside a pinned live card, or else 0.
  * @typedef {ReturnType<typeof build> & {data: OverTimeData, send: Send, pitch: number, inset: number, width: number,
  *   revealed: string, rows: string[], fitted: string, rowsMax: number, hasAllRows: boolean, drawn: string,
- *   redraws: number, labWidth: number, windowHeight: number, nextPart?: number, beside: number, isAtEnd: boolean,
+ *   lent: number, redraws: number, labWidth: number, windowHeight: number, nextPart?: number, beside: number, isAtEnd: boolean,
  *   reported: string, clientWidth?: number}} Strip
  */
 
@@ -63,6 +63,8 @@ const TREE_ROWS_MIN = 3;
 /** How often the cards are redrawn for a new width within one frame. */
 const REDRAWS_MAX = 8;
 
+/** The most height that the pictures give up for the captions: two lines. */
+const LENT_PX_MAX = 42;
 /** No scrollbar is wider. */
 const SCROLLBAR_PX = 20;
 /** Between two cards, as in over-time.css. */
@@ -116,7 +118,7 @@ export function cardsInView({ left, width, pitch }, total) {
 export function renderOverTime(host, data, send) {
   let strip = strips.get(host);
   if (!strip) {
-    const fitting = { rows: [], fitted: '', rowsMax: ROWS_MAX, hasAllRows: false, drawn: '', redraws: 0 };
+    const fitting = { rows: [], fitted: '', rowsMax: ROWS_MAX, hasAllRows: false, drawn: '', lent: 0, redraws: 0 };
     const geometry = { pitch: 0, inset: 0, width: 0, labWidth: 0, windowHeight: 0, beside: 0, isAtEnd: true };
     const made = { ...build(host), ...fitting, ...geometry, data, send, revealed: '', reported: '' };
     made.scroller.addEventListener('scroll', () => onScroll(made), { passive: true });
@@ -253,6 +255,7 @@ function draw(strip) {
     Object.assign(strip, { rowsMax: ROWS_MAX, windowHeight: innerHeight });
     for (const card of strip.track.children) rowHeights.delete(card);
     strip.track.classList.remove('is-short');
+    setLent(strip, 0);
     setTall(strip, false);
   }
   if (fitted !== strip.fitted) {
@@ -450,13 +453,35 @@ function fit(strip) {
   const rowHeight = heights.at(-1) || 1;
   const explained = host.closest('[data-explained]');
   if (isEmbedded(strip)) saveHeight(strip, rowHeight);
-  else if (explained && !strip.hasAllRows && !strip.data.drawLiveCard) {
+  else if (!explained) lendToCaptions(strip);
+  else if (!strip.hasAllRows && !strip.data.drawLiveCard) {
     // The bar covers what the lab has grown by, as far as that is below the first screen.
-    const { height, bottom } = explained.getBoundingClientRect();
-    const growth = height - Number.parseFloat(getComputedStyle(explained).minHeight);
-    const covered = Math.min(growth, bottom + scrollY - innerHeight);
+    const covered = Math.min(growthOf(explained), explained.getBoundingClientRect().bottom + scrollY - innerHeight);
     if (covered > 1) foldRows(strip, covered / rowHeight, ROWS_MIN);
   }
+}
+
+/** By how many pixels the lab is higher than its frame. @param {Element} lab */
+function growthOf(lab) {
+  return lab.getBoundingClientRect().height - Number.parseFloat(getComputedStyle(lab).minHeight);
+}
+
+/**
+ * Makes the pictures lower, if that is enough to keep an unusually long caption on the screen. They stay so when its
+ * card is out of view, or all cards would jump.
+ * @param {Strip} strip
+ */
+function lendToCaptions(strip) {
+  const lab = strip.host.closest('.lab');
+  const growth = lab ? growthOf(lab) : 0;
+  const needed = strip.lent + Math.ceil(growth);
+  if (growth > 0.5 && needed <= LENT_PX_MAX) setLent(strip, needed);
+}
+
+/** @param {Strip} strip @param {number} pixels */
+function setLent(strip, pixels) {
+  if (pixels !== strip.lent) strip.host.style.setProperty('--lent', `${pixels}px`);
+  strip.lent = pixels;
 }
 
 /**
