@@ -276,7 +276,11 @@ eachBrowser('animating a message matches a full redraw, and its label covers no 
     const before = placesIn(moved);
     moveMessages(moved, 70);
     renderCluster(drawn, dataAt(70), () => {});
-    return { before, moved: placesIn(moved), drawn: placesIn(drawn) };
+    const result = { before, moved: placesIn(moved), drawn: placesIn(drawn) };
+    // Without the element's styles they grow in every frame, and push the next picture beyond Firefox's coordinates.
+    moved.remove();
+    drawn.remove();
+    return result;
   });
   assert.equal(places.moved.length, 2);
   assert.deepEqual(places.moved, places.drawn);
