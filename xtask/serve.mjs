@@ -1,10 +1,10 @@
 // The package's file server, set up for the checkout: it serves www/, pkg/ and tests/.
 
-import { resolveRequest, serveFiles } from '../pkg/bin/file-server.js';
+import { resolveRequest, serveFiles } from '../src/npm/file-server.js';
 import { ROOT } from './shell.mjs';
 
-/** @typedef {import('../pkg/bin/file-server.js').Interceptor} Interceptor */
-/** @typedef {import('../pkg/bin/file-server.js').Reply} Reply */
+/** @typedef {import('../src/npm/file-server.js').Interceptor} Interceptor */
+/** @typedef {import('../src/npm/file-server.js').Reply} Reply */
 
 const CHECKOUT = { home: '/www/', folders: ['www', 'pkg', 'tests'] };
 
@@ -16,7 +16,7 @@ export function resolve(root, url) {
   return resolveRequest({ root, ...CHECKOUT }, url);
 }
 
-/** @param {{root?: string} & import('../pkg/bin/file-server.js').ServerOptions} [options] */
+/** @param {{root?: string} & import('../src/npm/file-server.js').ServerOptions} [options] */
 export function serve({ root = ROOT, ...options } = {}) {
   return serveFiles({ root, ...CHECKOUT }, options);
 }

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { constants, setPriority } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { UsageError } from '../pkg/bin/usage-error.js';
+import { UsageError } from '../src/npm/usage-error.js';
 
 /** The repository's root, which is the default working directory of subprocesses. */
 export const ROOT = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');

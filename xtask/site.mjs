@@ -99,11 +99,7 @@ export function writeSite(folder, pkg = PKG) {
   }
   // First, so that an interrupted run can be repeated.
   write(RECORD, `${names.join('\n')}\n`);
-  for (const name of copied) {
-    const file = path.join(pkg, name);
-    // embed.css is a source file, so it has the checkout's line ends.
-    write(name, name.endsWith('.css') ? readText(file) : readFileSync(file));
-  }
+  for (const name of copied) write(name, readFileSync(path.join(pkg, name)));
   for (const [name, text] of Object.entries(ADDED)) write(name, text);
   return names;
 }

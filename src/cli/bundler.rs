@@ -1,4 +1,4 @@
-//! Turns a plug-in in TypeScript, or one with imports, into one JavaScript module. `pkg/bin/bundle.js` does the work.
+//! Turns a plug-in in TypeScript, or one with imports, into one JavaScript module. `src/npm/bundle.js` does the work.
 
 use std::env;
 use std::path::Path;

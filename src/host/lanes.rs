@@ -1,5 +1,5 @@
 //! Runs parts of a command on other cores. A lane is a thread; under WASI, which has none, it is another instance of the
-//! program that `pkg/bin/lanes.js` starts with the same arguments. So lanes share nothing, and only send texts.
+//! program that `src/npm/lanes.js` starts with the same arguments. So lanes share nothing, and only send texts.
 
 use std::num::NonZeroUsize;
 

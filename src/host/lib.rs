@@ -1,5 +1,5 @@
 //! What the commands share: option values, errors, and what they need from the system, which is other cores, other
-//! programs, signals and the terminal. Each works in the native program and in the WASI build, whose host is `pkg/bin`.
+//! programs, signals and the terminal. Each works in the native program and in the WASI build, whose host is `src/npm`.
 //!
 //! This crate is a part of the command line, and has no stable API of its own.
 #![cfg(not(all(test, target_arch = "wasm32")))] // `wasm-pack test` runs only tests/bindings.

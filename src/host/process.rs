@@ -1,4 +1,4 @@
-//! Runs other programs. WASI cannot, so there `pkg/bin/processes.js` does.
+//! Runs other programs. WASI cannot, so there `src/npm/processes.js` does.
 
 use serde::Serialize;
 

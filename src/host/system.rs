@@ -1,5 +1,5 @@
 //! What differs between the native program and the WASI build that the npm package runs: Ctrl-C, the working
-//! directory, paths, the terminal's size and the text of file errors. `pkg/bin/wasi.js` is the host of the WASI build.
+//! directory, paths, the terminal's size and the text of file errors. `src/npm/wasi.js` is the host of the WASI build.
 
 use std::fs;
 use std::io::{self, ErrorKind, IsTerminal};

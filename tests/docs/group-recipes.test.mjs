@@ -28,7 +28,7 @@ test('the recipes for groups compile in strict TypeScript', (t) => {
   t.after(() => rmSync(folder, { recursive: true }));
   for (const [index, code] of [...recipes, MORE].entries()) writeFileSync(path.join(folder, `${index}.mts`), code);
   const paths = {
-    'consensus-lab/group': [path.join(ROOT, 'pkg/group.d.ts')],
+    'consensus-lab/group': [path.join(ROOT, 'www/runtime/types/group.d.ts')],
     peerjs: [path.join(ROOT, 'node_modules/peerjs/dist/types.d.ts')],
     react: [path.join(ROOT, 'node_modules/@types/react/index.d.ts')],
   };

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { transformSync } from 'esbuild';
-import { withInlineMap } from '../../pkg/bin/bundle.js';
+import { withInlineMap } from '../../src/npm/bundle.js';
 import { customGlueFor } from '../../www/engine/lab.js';
 import { inBundle, withoutMap } from '../../www/page/plugin/bundle.js';
 import { qualified, savedTestOf } from '../../www/page/plugin/results.js';

@@ -40,9 +40,9 @@ const packageWith = (files) =>
     ...files,
   });
 
-test('the site has only what the manifest ships for the browser, with LF line ends', () => {
+test('the site has only what the manifest ships for the browser', () => {
   const leftOut = ['bin/serve.js', 'wasm/core.d.ts', 'element.js.br', 'handbook/deep/a.html.gz', 'lib/codemirror.js'];
-  const pkg = packageWith({ ...Object.fromEntries(leftOut.map((name) => [name, ''])), 'embed.css': 'a {\r\n}\r\n' });
+  const pkg = packageWith({ ...Object.fromEntries(leftOut.map((name) => [name, ''])), 'embed.css': 'a {\n}\n' });
   const folder = path.join(scratch, 'new', 'site');
   const names = ['.nojekyll', 'embed.css', 'handbook/index.html', 'index.html', 'page/index.html'];
   assert.deepEqual(writeSite(folder, pkg), names);

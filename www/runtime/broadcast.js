@@ -7,7 +7,7 @@ const RELEASE_MS = 2000;
 
 /**
  * @param {string} channel
- * @returns {import('../../pkg/runtime.js').Transport}
+ * @returns {import('./types/runtime.js').Transport}
  */
 export function broadcastTransport(channel) {
   checkText('channel', channel);

@@ -2,7 +2,7 @@
 
 import { checkNumber, checkObject, checkTexts, checkWhole, invalid } from './checks.js';
 
-/** @import { Bus, BusConditions } from '../../pkg/runtime.js' */
+/** @import { Bus, BusConditions } from './types/runtime.js' */
 /** @typedef {readonly (readonly [string, string])[]} Links */
 /** @typedef {{packet: string, dueMs: number}} Flight */
 

@@ -59,7 +59,7 @@ export function checkMethods(what, value, methods) {
   if (missing) throw invalid(what, `an object with the method ${missing}`, value);
 }
 
-/** Checks a request's options, and adds the defaults. @param {import('../../pkg/runtime.js').RequestOptions} options */
+/** Checks a request's options, and adds the defaults. @param {import('./types/runtime.js').RequestOptions} options */
 export function requestOptionsOf(options) {
   checkObject('options', options, ['timeoutMs', 'waitForLeader']);
   const { waitForLeader = false } = options;

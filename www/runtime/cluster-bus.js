@@ -2,7 +2,7 @@
 
 import { LocalBus } from './bus.js';
 
-/** @import { Bus, BusConditions, Cluster, Problem } from '../../pkg/runtime.js' */
+/** @import { Bus, BusConditions, Cluster, Problem } from './types/runtime.js' */
 /** @import { Links } from './bus.js' */
 
 /** A program's arrays may be proxies, which cannot be posted. @param {readonly (readonly string[])[]} lists */

@@ -15,7 +15,7 @@ import { startWorker } from './start-worker.js';
 import { stepFile } from './step-files.js';
 import { lendStore } from './stores.js';
 
-/** @import { Answer, Cluster, ClusterOptions, RequestOptions, Store } from '../../pkg/runtime.js' */
+/** @import { Answer, Cluster, ClusterOptions, RequestOptions, Store } from './types/runtime.js' */
 /** @import { Entrance, TimerVerb } from './worker-handle.js' */
 /**
  * A script can give `starts`, the first few members. It then starts the others with `spawn`, in their order.

@@ -3,7 +3,7 @@
  * tells a protocol who is there, and repeats nothing.
  */
 
-/** @import { Connection, NodeEvent } from '../../pkg/step.js' */
+/** @import { Connection, NodeEvent } from './types/step.js' */
 /** @import { Header, Traffic } from './packet.js' */
 
 /** This node's end. `boot` is the peer's, and null until it has accepted. @typedef {{peer: string, connection: Connection, boot: string | null}} End */

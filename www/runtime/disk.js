@@ -22,7 +22,7 @@ function newGeneration(name) {
 }
 
 /**
- * @param {import('../../pkg/runtime.js').Store} store
+ * @param {import('./types/runtime.js').Store} store
  * @param {Owner} owner
  * @param {number} firstAttempt - the number of the first dial, if the store is empty
  * @param {() => boolean} mayBeLost - whether an empty store starts a new generation of the disk

@@ -20,7 +20,7 @@ export class Forwards {
     this.#traits = traits;
   }
 
-  /** @param {import('../../pkg/step.js').Effect[]} effects @param {Call} [call] - the request that their step has handled */
+  /** @param {import('./types/step.js').Effect[]} effects @param {Call} [call] - the request that their step has handled */
   watch(effects, call) {
     const { forwardTimer, reads } = this.#traits;
     for (const effect of effects) {

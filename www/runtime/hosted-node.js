@@ -21,7 +21,7 @@ let heldWrite = null;
 let program;
 /** @type {import('./protocol.js').LoadedProtocol} */
 let protocol;
-/** @type {import('../../pkg/runtime.js').RunningNode} */
+/** @type {import('./types/runtime.js').RunningNode} */
 let node;
 /** @type {import('./node.js').Controls} */
 let controls;

@@ -16,7 +16,7 @@ import { startWorker } from './start-worker.js';
 import { indexedDbStore, memoryStore } from './stores.js';
 import { watchedStore } from './watched-store.js';
 
-/** @import { BusConditions, Endpoint, Problem, RequestOptions, Settings, Step, Store } from '../../pkg/runtime.js' */
+/** @import { BusConditions, Endpoint, Problem, RequestOptions, Settings, Step, Store } from './types/runtime.js' */
 /** @import { Placement } from './stores.js' */
 /** @import { Entrance, HostedStore, Shared, TimerVerb } from './worker-handle.js' */
 

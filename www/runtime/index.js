@@ -1,4 +1,4 @@
-/** The entry point `consensus-lab/runtime`. `pkg/runtime.d.ts` documents it. */
+/** The entry point `consensus-lab/runtime`. `types/runtime.d.ts` documents it. */
 
 import { checkObject, checkTexts, invalid } from './checks.js';
 import { openCluster } from './cluster.js';
@@ -11,7 +11,7 @@ export { joinGroup } from './group/join.js';
 export { indexedDbStore, memoryStore } from './stores.js';
 export { loadProtocol };
 
-/** @import { RunOptions } from '../../pkg/runtime.js' */
+/** @import { RunOptions } from './types/runtime.js' */
 
 const RUN_OPTIONS = ['protocol', 'members', 'rules', 'params', 'onStep', 'onProblem'];
 
@@ -28,13 +28,13 @@ function checkLeft(left, names) {
   if (names.every((name) => left.includes(name))) throw new Error('All nodes have left, so none can start.');
 }
 
-/** @type {typeof import('../../pkg/runtime.js').runNode} */
+/** @type {typeof import('./types/runtime.js').runNode} */
 export async function runNode(options) {
   checkObject('options', options, [...RUN_OPTIONS, 'name', 'transport', 'store', 'joinMs', 'contact']);
   return openNode(await protocolOf(options), options);
 }
 
-/** @type {typeof import('../../pkg/runtime.js').startCluster} */
+/** @type {typeof import('./types/runtime.js').startCluster} */
 export async function startCluster(options) {
   checkObject('options', options, [...RUN_OPTIONS, 'added', 'left', 'bus', 'store', 'record']);
   const { program, version, start } = await protocolOf(options);

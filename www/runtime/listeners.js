@@ -2,7 +2,7 @@
 
 import { invalid } from './checks.js';
 
-/** @import { Problem, RunOptions } from '../../pkg/runtime.js' */
+/** @import { Problem, RunOptions } from './types/runtime.js' */
 
 /** @param {Pick<RunOptions, 'onStep' | 'onProblem'>} options */
 export function listenersOf({ onStep, onProblem = warn }) {

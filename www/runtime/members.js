@@ -5,7 +5,7 @@
 
 import { WorkerHandle } from './worker-handle.js';
 
-/** @import { Settings } from '../../pkg/runtime.js' */
+/** @import { Settings } from './types/runtime.js' */
 /** @import { Entrance, HostedStore, Shared, TimerVerb } from './worker-handle.js' */
 /** @typedef {{store: HostedStore, handle: WorkerHandle, configured?: readonly string[]}} Member */
 

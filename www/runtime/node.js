@@ -22,8 +22,8 @@ import { Timers } from './timers.js';
 import { hasVerb, valuesOf } from './traits.js';
 import { watchedStore } from './watched-store.js';
 
-/** @import { Endpoint, NodeOptions, Problem, RequestOptions, RunningNode } from '../../pkg/runtime.js' */
-/** @import { Answer, Effect, NodeEvent } from '../../pkg/step.js' */
+/** @import { Endpoint, NodeOptions, Problem, RequestOptions, RunningNode } from './types/runtime.js' */
+/** @import { Answer, Effect, NodeEvent } from './types/step.js' */
 /** @import { Greeting, Header, Traffic } from './packet.js' */
 /** @import { LoadedProtocol, StepError, WasmNode } from './protocol.js' */
 /** @import { Cause, Report } from './recorder.js' */
@@ -241,7 +241,7 @@ class Runner {
     this.#inbox.resume();
   }
 
-  /** @param {import('../../pkg/step.js').Settings} settings @param {readonly string[]} added */
+  /** @param {import('./types/step.js').Settings} settings @param {readonly string[]} added */
   reconfigure(settings, added) {
     const change = (/** @type {WasmNode} */ node) => node.reconfigure({ ...settings, name: this.#name }, { added });
     const { node, output } = this.#outbox.take(change);

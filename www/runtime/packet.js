@@ -1,6 +1,6 @@
 /** The packets that nodes exchange, as JSON. Each names its sender's cluster, so that no stranger is ever misread. */
 
-/** @import { Connection } from '../../pkg/step.js' */
+/** @import { Connection } from './types/step.js' */
 
 /**
  * `members` are separated by spaces. `boot` is drawn at each start, and tells two nodes with one name apart.

@@ -8,7 +8,7 @@ import { checkNumber, checkObject, checkText, checkTexts, checkWhole, invalid, m
 import { plainRequest } from './request-text.js';
 import { readOutput } from './step-output.js';
 
-/** @import { Cells, Effect, NodeEvent, StartOptions, StepNode } from '../../pkg/step.js' */
+/** @import { Cells, Effect, NodeEvent, StartOptions, StepNode } from './types/step.js' */
 /** @typedef {InstanceType<ReturnType<typeof createGlue>['Step']>} Binding */
 
 /**
@@ -18,7 +18,7 @@ import { readOutput } from './step-output.js';
  */
 /** @import { Output } from './step-output.js' */
 /** @import { Obstacle, Traits } from './traits.js' */
-/** `output` is that of a plug-in's failed step. @typedef {import('../../pkg/step.js').StepError & {output?: Output}} StepError */
+/** `output` is that of a plug-in's failed step. @typedef {import('./types/step.js').StepError & {output?: Output}} StepError */
 /** `src/wasm/step/wire.rs` explains these. @typedef {{hasChecksums: boolean, hasNotes: boolean, isInPlace: boolean, hasLongRequests?: boolean}} Mode */
 /** @typedef {Awaited<ReturnType<typeof instantiate>>} LoadedProtocol */
 /**
@@ -128,7 +128,7 @@ function fieldsOf(event) {
   }
 }
 
-/** @param {import('../../pkg/step.js').Connection} connection */
+/** @param {import('./types/step.js').Connection} connection */
 function connectionOf(connection) {
   checkObject('connection', connection);
   return {

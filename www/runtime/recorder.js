@@ -8,7 +8,7 @@
 /**
  * One step of a node. `event` is null for its start.
  * @typedef {object} Report
- * @property {import('../../pkg/step.js').NodeEvent | null} event
+ * @property {import('./types/step.js').NodeEvent | null} event
  * @property {string} [messageId]
  * @property {number} timerIndex
  * @property {boolean} [isForced] - the timer has fired before its time

@@ -11,7 +11,7 @@
 
 import { DELAY_MS_MAX } from './checks.js';
 
-/** @import { Answer } from '../../pkg/step.js' */
+/** @import { Answer } from './types/step.js' */
 /** @import { Output } from './step-output.js' */
 
 /**

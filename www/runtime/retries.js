@@ -7,7 +7,7 @@
 
 import { REQUESTS_MAX } from './requests.js';
 
-/** @import { Answer, RequestOptions } from '../../pkg/runtime.js' */
+/** @import { Answer, RequestOptions } from './types/runtime.js' */
 /** @import { Obstacle } from './traits.js' */
 /** A request through all its attempts. @typedef {{serial: number, awaited: Obstacle[], endMs: number}} Ticket */
 

@@ -1,6 +1,6 @@
 /** Reads what `src/wasm/step/output.rs` writes: entries of a type and its fields, each on a line of its own. */
 
-/** @import { Answer, Connection, Effect } from '../../pkg/step.js' */
+/** @import { Answer, Connection, Effect } from './types/step.js' */
 
 /**
  * @typedef {object} Output

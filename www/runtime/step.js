@@ -20,7 +20,7 @@ function compiled(key, read = () => readWasm(stepFile(key))) {
 }
 
 /**
- * @param {import('../../pkg/step.js').ProtocolSource} source
+ * @param {import('./types/step.js').ProtocolSource} source
  * @param {{sockets?: boolean}} [options]
  */
 export async function loadProtocol(source, options = {}) {

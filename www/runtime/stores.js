@@ -2,7 +2,7 @@
 
 import { checkText } from './checks.js';
 
-/** @import { Store } from '../../pkg/runtime.js' */
+/** @import { Store } from './types/runtime.js' */
 
 /**
  * Where a cluster's hub finds a store. `page` is the program's own object, for which a node has to wait.

@@ -2,7 +2,7 @@
 
 import { DELAY_MS_MAX } from './checks.js';
 
-/** @import { NodeEvent } from '../../pkg/step.js' */
+/** @import { NodeEvent } from './types/step.js' */
 
 export class Timers {
   /** `dueMs` is infinite once the node has been told. @type {Map<string, {dueMs: number, fire: () => NodeEvent}>} */

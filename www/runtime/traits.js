@@ -15,7 +15,7 @@
  * @property {{role: string, timer: string, advice: string} | null} recovery
  */
 
-/** @param {import('../../pkg/step.js').Cells} cells @param {string} column */
+/** @param {import('./types/step.js').Cells} cells @param {string} column */
 export const valuesOf = (cells, column) => cells[column]?.values ?? [];
 
 /** @param {string} request @param {string[]} verbs */

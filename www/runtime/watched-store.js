@@ -2,7 +2,7 @@
 
 import { watchdog } from './clock.js';
 
-/** @import { Problem, Store } from '../../pkg/runtime.js' */
+/** @import { Problem, Store } from './types/runtime.js' */
 
 const CALL_MS_MAX = 30_000;
 

@@ -10,7 +10,7 @@ import { checkTexts, messageOf } from './checks.js';
 import { SILENCE_MS_MAX, TICK_MS } from './clock.js';
 import { REQUESTS_MAX, TOO_MANY, refuse } from './requests.js';
 
-/** @import { Answer, Cells, Endpoint, Problem, RequestOptions, Settings, Step, Store } from '../../pkg/runtime.js' */
+/** @import { Answer, Cells, Endpoint, Problem, RequestOptions, Settings, Step, Store } from './types/runtime.js' */
 /** @import { Cause, Recorder, Report } from './recorder.js' */
 
 /**

@@ -12,7 +12,7 @@ import { RUNTIME, sizeOf } from '../build/files.mjs';
 import { inBlankPage } from './runtime.mjs';
 
 /** @typedef {import('./index.mjs').Row} Row */
-/** @import { Group, Transport } from '../../pkg/runtime.js' */
+/** @import { Group, Transport } from '../../www/runtime/types/runtime.js' */
 
 const CHANGES = 1000;
 const WAIT_MS_MAX = 60_000;
@@ -30,7 +30,7 @@ export async function until(isDone) {
 
 /** @template T @param {string} names @param {(member: Group, all: Group[], sent: {chars: number}) => Promise<T>} work */
 async function inGroup(names, work) {
-  /** @type {typeof import('../../pkg/runtime.js')} */
+  /** @type {typeof import('../../www/runtime/types/runtime.js')} */
   const { createBus, joinGroup } = await import(pathToFileURL(path.join(RUNTIME, 'index.js')).href);
   const bus = createBus();
   const sent = { chars: 0 };

@@ -88,11 +88,11 @@ async function writeRows(quick) {
 
 /** Runs in the page. @param {typeof SETTINGS} settings @param {number} burstWrites @param {number} pairCount */
 async function measureWrites({ entry }, burstWrites, pairCount) {
-  /** @type {typeof import('../../pkg/runtime.js')} */
+  /** @type {typeof import('../../www/runtime/types/runtime.js')} */
   const { startCluster, indexedDbStore } = await import(entry);
   /** @param {number} ms @returns {Promise<void>} */
   const sleep = (ms) => new Promise((wake) => setTimeout(wake, ms));
-  /** @param {(name: string) => import('../../pkg/runtime.js').Store} store */
+  /** @param {(name: string) => import('../../www/runtime/types/runtime.js').Store} store */
   async function start(store) {
     // The handbook's.
     const params = { heartbeat: '100ms', no_leader: '500ms', spread: '500ms' };
@@ -136,7 +136,7 @@ async function measureWrites({ entry }, burstWrites, pairCount) {
 async function messagePairs({ entry, params }, count) {
   const READS = 500;
   const PASSAGES = 6;
-  /** @type {typeof import('../../pkg/runtime.js')} */
+  /** @type {typeof import('../../www/runtime/types/runtime.js')} */
   const { startCluster } = await import(entry);
   const cluster = await startCluster({ protocol: 'raft', members: ['a', 'b'], params });
   while ((await cluster.request('a', 'write x=1')).status !== 'done')
@@ -195,7 +195,7 @@ export function soakRows(quick) {
 
 /** Runs in the page: one client at each node. @param {typeof SETTINGS} settings */
 async function startRequests({ entry, params }) {
-  /** @type {typeof import('../../pkg/runtime.js')} */
+  /** @type {typeof import('../../www/runtime/types/runtime.js')} */
   const { startCluster } = await import(entry);
   const cluster = await startCluster({ protocol: 'raft', members: ['a', 'b', 'c'], params });
   const progress = { done: 0 };

@@ -9,7 +9,7 @@
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { compressFile, isCompressible } from '../../pkg/bin/compress.js';
+import { compressFile, isCompressible } from '../../src/npm/compress.js';
 import { MODULES, PKG, filesUnder, isUpToDate } from '../build/files.mjs';
 import { launch } from '../test/browsers.mjs';
 import { serve } from '../serve.mjs';

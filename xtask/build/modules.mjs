@@ -13,6 +13,7 @@ import { MODULES, PKG, RUNTIME, modifiedMs, newest } from './files.mjs';
 import { factoryOf, plainTypes, stubOf } from './glue.mjs';
 import { listHomes } from './homes.mjs';
 import { listRuleResults } from './rule-results.mjs';
+import { writeCopies } from './copies.mjs';
 import { writeManifest } from './manifest.mjs';
 import { TRACE, writeModuleList } from './module-list.mjs';
 import { PLUGIN, PLUGIN_TOOLS, completePluginModule } from './plugins.mjs';
@@ -161,6 +162,7 @@ export async function buildWasm(choice) {
 /** Starts to build the chosen modules that are stale. @param {Choice} [choice] */
 export async function startModules({ keys, mode = 'release' } = {}) {
   writeManifest();
+  writeCopies();
   listScenarios();
   listHomes();
   listRuleResults();

@@ -1,4 +1,4 @@
-// Compiles the npm package's command line for WASI. Its scripts in pkg/bin are source files.
+// Compiles the npm package's command line for WASI. The scripts that run it are in src/npm.
 
 import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

@@ -1,7 +1,6 @@
 // Generates reference pages from the package's type declarations, so that the handbook says what an editor shows.
 
-import path from 'node:path';
-import { PKG, readText } from '../build/files.mjs';
+import { sourceOf } from '../build/copies.mjs';
 import { Stop } from '../shell.mjs';
 import { GENERATED } from './markdown.mjs';
 
@@ -74,7 +73,7 @@ export async function typePages() {
   const pages = new Map();
   for (const [module, [title, guide]] of Object.entries(MODULES)) {
     const about = `These are the types of \`consensus-lab/${module}\`. ${guide} shows them in use.`;
-    const sections = await typeSections(readText(path.join(PKG, `${module}.d.ts`)));
+    const sections = await typeSections(sourceOf(`${module}.d.ts`));
     pages.set(`docs/reference/${module}-api.md`, `${[`# ${title}`, GENERATED, about, ...sections].join('\n\n')}\n`);
   }
   return pages;

@@ -34,7 +34,7 @@ export function writeGroupPeer(folder) {
 /**
  * @param {import('./releases.mjs').Release} release
  * @param {string} scratch - has to exist until a peer has joined
- * @returns {Promise<typeof import('../../pkg/group.js')>}
+ * @returns {Promise<typeof import('../../www/runtime/types/group.js')>}
  */
 export function loadGroupPeer(release, scratch) {
   writeFileSync(path.join(scratch, 'package.json'), '{"type": "module"}\n');

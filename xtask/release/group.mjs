@@ -26,7 +26,7 @@ async function recordPeers() {
   return { id: ID, members: options.members, stores: dump(), entries: b.entries() };
 }
 
-/** Runs in a page. @param {string} id @returns {Promise<import('../../pkg/runtime.js').Group>} */
+/** Runs in a page. @param {string} id @returns {Promise<import('../../www/runtime/types/runtime.js').Group>} */
 export async function joinInTab(id) {
   const { indexedDbStore, joinGroup } = await import(`${location.origin}/pkg/runtime/index.js`);
   return joinGroup(id, { store: (/** @type {string} */ name) => indexedDbStore(`${id}-${name}`) });

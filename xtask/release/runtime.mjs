@@ -7,7 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { ROOT } from '../shell.mjs';
 import { keysOf } from './json-keys.mjs';
 
-/** @import { Cells, Effect, NodeEvent, Protocol, StepNode } from '../../pkg/step.js' */
+/** @import { Cells, Effect, NodeEvent, Protocol, StepNode } from '../../www/runtime/types/step.js' */
 
 /** With fewer than four nodes, it-chain makes no block. */
 const MEMBERS = ['a', 'b', 'c', 'd'];
@@ -18,12 +18,12 @@ const SETTLE_MS = 4000;
 /** A module that is built, or that belongs to the tests. @param {string} file */
 export const load = (file) => import(pathToFileURL(path.join(ROOT, file)).href);
 
-/** @returns {Promise<typeof import('../../pkg/runtime.js')>} */
+/** @returns {Promise<typeof import('../../www/runtime/types/runtime.js')>} */
 export const runtime = () => load('pkg/runtime/index.js');
 
 /** @param {string} key - like `raft` or `raft-sockets` */
 export async function protocolOf(key) {
-  const name = /** @type {import('../../pkg/step.js').ProtocolName} */ (key.replace(/-sockets$/, ''));
+  const name = /** @type {import('../../www/runtime/types/step.js').ProtocolName} */ (key.replace(/-sockets$/, ''));
   return (await runtime()).loadProtocol(name, { sockets: name !== key });
 }
 
@@ -84,7 +84,7 @@ export async function restartFromStore(protocol, members, name, entries) {
 async function runCluster(protocol, request) {
   const { memoryStore, startCluster } = await runtime();
   const { insist, sleep } = await load('tests/support/real-time.mjs');
-  /** @type {Map<string, import('../../pkg/runtime.js').Store>} */
+  /** @type {Map<string, import('../../www/runtime/types/runtime.js').Store>} */
   const opened = new Map();
   const store = (/** @type {string} */ name) => {
     const created = memoryStore();

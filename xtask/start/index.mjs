@@ -1,6 +1,6 @@
 // `npm start`: serves the lab page as soon as it can run, then builds the rest of the package.
 
-import { portOf } from '../../pkg/bin/file-server.js';
+import { portOf } from '../../src/npm/file-server.js';
 import { moduleKeys } from '../build/cargo.mjs';
 import { buildFonts } from '../build/fonts.mjs';
 import { buildPackage } from '../build/index.mjs';

@@ -3,6 +3,7 @@
 import { copyFileSync, existsSync, mkdirSync, renameSync } from 'node:fs';
 import path from 'node:path';
 import { PROGRAM_VARIABLE, buildTools, commandLine, targetFolder, workspace } from '../build/cargo.mjs';
+import { writeCopies } from '../build/copies.mjs';
 import { buildElement } from '../build/element.mjs';
 import { buildExample } from '../build/example.mjs';
 import { buildBundles, buildWasm } from '../build/index.mjs';
@@ -107,8 +108,9 @@ export async function handbook() {
  * @returns {Promise<(need: string) => Promise<unknown>>} waits for a need
  */
 export async function prepare(needs, { mode, givenTarball }) {
-  // Tests read it too, also those that need no build.
+  // Tests read these too, also those that need no build.
   writeManifest();
+  writeCopies();
   const modules = buildOrder(await workspace());
   const wanted = withBases(needs, modules);
   const forGlue = Object.entries(GLUES).flatMap(([need, keys]) => (wanted.has(need) ? keys : []));

@@ -1,4 +1,4 @@
-//! The [`Runtime`] of the WASI build: Node's WebAssembly, through the imports of `pkg/bin/plugin-imports.js`.
+//! The [`Runtime`] of the WASI build: Node's WebAssembly, through the imports of `src/npm/plugin-imports.js`.
 
 use std::sync::Arc;
 

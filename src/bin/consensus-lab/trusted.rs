@@ -1,4 +1,4 @@
-//! The engine of `--trust` in the WASI build: Node.js itself, through the imports of `pkg/bin/trusted.js`.
+//! The engine of `--trust` in the WASI build: Node.js itself, through the imports of `src/npm/trusted.js`.
 
 #[allow(unsafe_code, reason = "declares the imports, which touch only the bytes that a call names")]
 #[link(wasm_import_module = "consensus_lab_trusted")]

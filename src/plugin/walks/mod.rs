@@ -65,7 +65,7 @@ const COMPARED_BYTES_MAX: usize = 1 << 20;
 const NO_PROGRESS_CHECKS: &str =
     "a fast random walk has exceeded its limits while time passed, so only the simulator's runs check progress";
 
-/// Sends a line of JSON to the process of `pkg/bin/trusted.js`, and returns its answer or the reason why there is none.
+/// Sends a line of JSON to the process of `src/npm/trusted.js`, and returns its answer or the reason why there is none.
 pub type TrustedEngine = fn(&str) -> Result<String, String>;
 
 /// The type of [`walker`]. A module that never names that function leaves all of this out of its download.

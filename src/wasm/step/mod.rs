@@ -1,5 +1,5 @@
 //! Bindings for one node's step function, without the simulator. `www/runtime/protocol.js` is the other side, and
-//! `pkg/step.d.ts` describes what it makes of them.
+//! `www/runtime/types/step.d.ts` describes what it makes of them.
 //!
 //! Values cross as text. Messages and disk records stay JSON text, because their 64-bit digests do not fit a
 //! JavaScript number.

@@ -1,7 +1,7 @@
 // Servers for the pages of users' projects. Each is stopped when its test ends.
 
 import assert from 'node:assert/strict';
-import { serveFiles } from '../../../pkg/bin/file-server.js';
+import { serveFiles } from '../../../src/npm/file-server.js';
 import { eventually } from '../../support/real-time.mjs';
 import { start } from './projects.mjs';
 

@@ -7,7 +7,7 @@ import { createServer } from 'node:net';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { test } from 'node:test';
-import { serveFiles } from '../../../pkg/bin/file-server.js';
+import { serveFiles } from '../../../src/npm/file-server.js';
 import { HANG_MS, eachBrowser } from '../../support/browser/harness.mjs';
 import { poll } from '../../support/poll.mjs';
 import { REAL_TIME } from '../../support/readme.mjs';

@@ -244,7 +244,7 @@ webkitTest('popovers are as tall as their content', async (page) => {
 const OPTIONAL_CSS = ['-webkit-text-size-adjust', 'forced-color-adjust', 'overflow-anchor', 'size'];
 
 webkitTest('WebKit accepts every declaration of the style sheets', async (page) => {
-  const files = [...filesUnder(path.join(ROOT, 'www')), path.join(ROOT, 'pkg', 'embed.css')];
+  const files = filesUnder(path.join(ROOT, 'www'));
   const sheets = files.filter((file) => file.endsWith('.css')).map((file) => readFileSync(file, 'utf8'));
   const css = sheets.join('').replace(/\/\*.*?\*\/|@font-face\s*\{.*?\}|!important/gs, '');
   const declarations = [...css.matchAll(/(?<=[{;]\s*)([a-z-]+):\s[^;{}]+(?=[;}])/g)]

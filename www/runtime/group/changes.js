@@ -7,7 +7,7 @@
 import { checkSize, jsonOf, parseValue } from './json.js';
 import { STALE } from './replica.js';
 
-/** @import { Answer } from '../../../pkg/step.js' */
+/** @import { Answer } from '../types/step.js' */
 /** @import { Peer } from './peer.js' */
 
 /** @typedef {{resolve: (value?: any) => void, reject: (error: unknown) => void}} Caller */

@@ -5,7 +5,7 @@ import { PLACES } from './program.js';
 /** A lock keeps the name unique, so packets to that name are dropped. @param {string} id */
 export function pairChannels(id) {
   return {
-    /** @param {string} name @param {(packet: string) => void} receive @returns {import('../../../pkg/runtime.js').Endpoint} */
+    /** @param {string} name @param {(packet: string) => void} receive @returns {import('../types/runtime.js').Endpoint} */
     open(name, receive) {
       /** @type {Map<string, BroadcastChannel>} */
       const channels = new Map();

@@ -14,7 +14,7 @@ export class Conflicts {
   #seen = new Set();
   #report;
 
-  /** @param {(problem: Omit<import('../../../pkg/runtime.js').Problem, 'name'>) => void} report */
+  /** @param {(problem: Omit<import('../types/runtime.js').Problem, 'name'>) => void} report */
   constructor(report) {
     this.#report = report;
   }

@@ -9,7 +9,7 @@ import { PLACES } from './program.js';
 import { CONNECT_MS, Remote } from './remote.js';
 import { Signalling } from './signalling.js';
 
-/** @import { GroupOptions } from '../../../pkg/runtime.js' */
+/** @import { GroupOptions } from '../types/runtime.js' */
 /** @import { Links } from './links.js' */
 /** @import { Context } from './peer.js' */
 
@@ -83,7 +83,7 @@ export class Device {
     this.#peer = { boot, links };
   }
 
-  /** @type {import('../../../pkg/runtime.js').Transport['open']} */
+  /** @type {import('../types/runtime.js').Transport['open']} */
   open(_, onPacket) {
     const { boot, links } = /** @type {{boot: string, links: Links}} */ (this.#peer);
     const { pulse } = this.#context;

@@ -1,4 +1,4 @@
-/** `joinGroup`, which `pkg/runtime.d.ts` documents. */
+/** `joinGroup`, which `www/runtime/types/runtime.d.ts` documents. */
 
 import { checkObject, checkText, invalid } from '../checks.js';
 import { listenersOf, shielded } from '../listeners.js';
@@ -12,7 +12,7 @@ import { PULSE_MS, Pulse } from './pulse.js';
 import { seatingOf } from './seats.js';
 import { Visits } from './visits.js';
 
-/** @import { Group, GroupOptions, Problem } from '../../../pkg/runtime.js' */
+/** @import { Group, GroupOptions, Problem } from '../types/runtime.js' */
 
 /** A wireless link can stall for seconds without notice. */
 const TIMEOUT_MS = { tab: 1500, own: 1500, device: 4000 };
@@ -57,7 +57,7 @@ function viewOf(mirror) {
   };
 }
 
-/** @type {typeof import('../../../pkg/runtime.js').joinGroup} */
+/** @type {typeof import('../types/runtime.js').joinGroup} */
 export async function joinGroup(id, options = {}) {
   checkText('name of the group', id);
   checkObject('options', options, OPTIONS);

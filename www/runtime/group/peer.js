@@ -12,7 +12,7 @@ import { Reach } from './reach.js';
 import { Replica } from './replica.js';
 import { Wire } from './wire.js';
 
-/** @import { Group, Problem, Transport } from '../../../pkg/runtime.js' */
+/** @import { Group, Problem, Transport } from '../types/runtime.js' */
 /** @import { Greeting, Ordered, Packet } from './wire.js' */
 
 /**

@@ -115,7 +115,7 @@ export class Reach {
     return !this.hasPeer() && !this.mayBeAlone();
   }
 
-  /** @returns {import('../../../pkg/runtime.js').Group['status']} */
+  /** @returns {import('../types/runtime.js').Group['status']} */
   status() {
     if (this.isCutOff()) return 'offline';
     return this.#device.server.isUp ? 'online' : 'no-server';

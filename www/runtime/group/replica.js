@@ -14,7 +14,7 @@ import { PULSE_MS } from './pulse.js';
 import { changeOf } from './records.js';
 import { UndoLog } from './undo-log.js';
 
-/** @import { Answer, Effect, NodeEvent } from '../../../pkg/step.js' */
+/** @import { Answer, Effect, NodeEvent } from '../types/step.js' */
 /** @import { Header, Traffic } from '../packet.js' */
 
 /** One key, with null if it was deleted, or all keys. Values are JSON text. @typedef {{one: [string, string | null]} | {all: [string, string][]}} Update */

@@ -8,7 +8,7 @@ import { PLACES } from './program.js';
 import { PULSE_MS } from './pulse.js';
 import { ownStorage, siteStorage } from './storage.js';
 
-/** @import { GroupOptions } from '../../../pkg/runtime.js' */
+/** @import { GroupOptions } from '../types/runtime.js' */
 /** @import { Context, Seat } from './peer.js' */
 
 /**

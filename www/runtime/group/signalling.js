@@ -5,7 +5,7 @@
 
 import { messageOf } from '../checks.js';
 
-/** @import { GroupOptions } from '../../../pkg/runtime.js' */
+/** @import { GroupOptions } from '../types/runtime.js' */
 /** @import { Channel, Emitter } from './channel-end.js' */
 
 /**

@@ -11,7 +11,7 @@ import { watchedStore } from '../watched-store.js';
 import { inTurn, tryPlace } from './places.js';
 import { PLACES } from './program.js';
 
-/** @import { Store } from '../../../pkg/runtime.js' */
+/** @import { Store } from '../types/runtime.js' */
 /** @import { Context } from './peer.js' */
 /** @typedef {((name: string) => Store) | undefined} StoreOf */
 

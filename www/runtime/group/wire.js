@@ -7,7 +7,7 @@ import { mismatch } from '../admission.js';
 import { messageOf } from '../checks.js';
 import { FIELDS, checkPacket, packetWriter, parsePacket } from '../packet.js';
 
-/** @import { Endpoint, Problem } from '../../../pkg/runtime.js' */
+/** @import { Endpoint, Problem } from '../types/runtime.js' */
 /** @import { Header, Traffic } from '../packet.js' */
 
 /**
