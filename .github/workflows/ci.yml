@@ -75,6 +75,7 @@ jobs:
       - uses: ./.github/actions/tools
         with:
           cache: dist
+      - run: npm run build
       - run: npm pack ./pkg
       # These parts need the compiler's files too.
       - run: npm test -- modules checkout

@@ -1,4 +1,4 @@
-// The published manifest is derived from the root's, and a build puts it back after wasm-pack has replaced it.
+// The published manifest is derived from the root's, and pkg/ holds only what a build writes.
 
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -6,7 +6,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { manifestOf, writeManifest } from '../../xtask/build/manifest.mjs';
 import { inScratch } from '../../xtask/release/scratch.mjs';
-import { must } from '../../xtask/shell.mjs';
+import { ROOT, must } from '../../xtask/shell.mjs';
 
 const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 const root = JSON.parse(read('package.json'));
@@ -20,7 +20,6 @@ function inPkg(value) {
 }
 
 test('both manifests describe the same package, in the crate’s version', () => {
-  assert.equal(read('pkg/package.json'), manifestOf(root));
   for (const field of ['name', 'version', 'description', 'license', 'type', 'sideEffects']) {
     assert.equal(root[field], published[field], field);
   }
@@ -35,18 +34,33 @@ test('the root’s entry points and files are those of pkg/', () => {
   assert.deepEqual(root.files, [...inPkg(published.files), '/pkg/README.md', '/element.js', '/LICENSE-*']);
 });
 
-test('after wasm-pack, the package has its own files again, and none of wasm-pack’s', () =>
-  inScratch(async (folder) => {
+/** The names of the files that `npm pack` takes in a folder. */
+async function packedIn(cwd) {
+  const args = ['pack', '--dry-run', '--json', '--ignore-scripts'];
+  const { output } = await must('Packing', 'npm', args, { cwd, mode: 'quiet' });
+  const [{ files }] = JSON.parse(output);
+  return files.map((file) => file.path).sort();
+}
+
+test('after wasm-pack and a build, npm packs the lab without wasm-pack’s files, in pkg/ and in the root', () =>
+  inScratch(async (checkout) => {
+    const folder = path.join(checkout, 'pkg');
     const own = ['element.js', 'types/shapes.d.ts'];
     const module = ['consensus_lab.js', 'consensus_lab.d.ts', 'consensus_lab_bg.wasm', 'consensus_lab_bg.wasm.d.ts'];
-    mkdirSync(path.join(folder, 'types'));
+    mkdirSync(path.join(folder, 'types'), { recursive: true });
     for (const name of [...own, ...module, 'package.json', 'README.md', '.gitignore']) {
       writeFileSync(path.join(folder, name), '*');
     }
     writeManifest(folder);
-    const args = ['pack', '--dry-run', '--json', '--ignore-scripts'];
-    const { output } = await must('Packing', 'npm', args, { cwd: folder, mode: 'quiet' });
-    const packed = JSON.parse(output)[0].files.map((file) => file.path);
-    assert.deepEqual(packed.sort(), ['README.md', ...own, 'package.json'].sort());
+    assert.deepEqual(await packedIn(folder), ['README.md', ...own, 'package.json'].sort());
     assert.equal(readFileSync(path.join(folder, 'README.md'), 'utf8'), read('xtask/build/package-readme.md'));
+
+    writeFileSync(path.join(checkout, 'package.json'), JSON.stringify({ ...root, scripts: {} }));
+    assert.deepEqual(await packedIn(checkout), ['package.json', ...inPkg(['README.md', ...own])].sort());
   }));
+
+test('git tracks no output in pkg/, and its ignore file is the one that wasm-pack writes', async () => {
+  const { output } = await must('Listing', 'git', ['ls-files', 'pkg'], { cwd: ROOT, mode: 'quiet' });
+  assert.equal(output, 'pkg/.gitignore\n');
+  assert.equal(read('pkg/.gitignore'), '*');
+});

@@ -1,7 +1,6 @@
-// Writes the npm package's manifest and README. `wasm-pack build` replaces both with its own, so neither has its source
-// in pkg/. Like a lock file, the manifest is committed too: `npm pack ./pkg` reads it before anything is built.
+// Writes the npm package's manifest and README. `wasm-pack build` writes those of its own package to the same folder,
+// so `npm pack ./pkg` packs whichever was built last.
 
-import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { ROOT } from '../shell.mjs';
 import { PKG, readText, writeIfChanged } from './files.mjs';
@@ -30,6 +29,7 @@ export function manifestOf(root) {
     sideEffects: root['sideEffects'],
     // Without a leading slash, `*.js` would match in every folder.
     files: patterns.filter((one) => /^!?pkg\//.test(one)).map((one) => one.replace('pkg/*', '/*').replace('pkg/', '')),
+    // A test or an edit may have left pkg/ incomplete or stale.
     scripts: { prepack: 'node ../xtask/main.mjs prepack' },
   };
   return `${JSON.stringify(manifest, null, 2)}\n`;
@@ -40,6 +40,6 @@ export function writeManifest(folder = PKG) {
   const root = JSON.parse(readText(path.join(ROOT, 'package.json')));
   writeIfChanged(path.join(folder, 'package.json'), manifestOf(root));
   writeIfChanged(path.join(folder, 'README.md'), readText(path.join(ROOT, 'xtask', 'build', 'package-readme.md')));
-  // wasm-pack's ignores everything, and npm would obey it.
-  rmSync(path.join(folder, '.gitignore'), { force: true });
+  // pkg/.gitignore ignores everything. When npm packs in the root, it obeys that file unless this one exists.
+  writeIfChanged(path.join(folder, '.npmignore'), '');
 }

@@ -4,16 +4,18 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { targetFolder } from '../build/cargo.mjs';
 import { PKG, filesUnder } from '../build/files.mjs';
+import { writeManifest } from '../build/manifest.mjs';
 import { inScratch } from '../release/scratch.mjs';
 import { Stop, announced, must } from '../shell.mjs';
 
 /** Names the tarball for the tests, once the test runner has it. */
 export const TARBALL_VARIABLE = 'CONSENSUS_LAB_TESTED_TARBALL';
 
-/** Packs as the README says, which builds what is stale. @returns {Promise<string>} the tarball's path */
+/** Runs `npm pack ./pkg`, which builds what is stale. @returns {Promise<string>} the tarball's path */
 export async function pack() {
   const folder = path.join(await targetFolder(), 'tested');
   mkdirSync(folder, { recursive: true });
+  writeManifest();
   const args = ['pack', './pkg', '--silent', '--pack-destination', folder];
   const { output } = await announced('Packing', () => must('Packing', 'npm', args, { mode: 'quiet' }));
   return path.join(folder, output.trim());

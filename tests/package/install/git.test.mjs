@@ -1,7 +1,7 @@
 // `npm install git+URL`, which compiles every module from scratch.
 
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
 import { testInstalledPackage } from './installed.mjs';
@@ -24,7 +24,7 @@ test('npm ci and npm install in a clone build nothing, so they need no Rust', as
   await succeed(['git', 'clone', await repositoryUrl(), '.'], { cwd });
   for (const command of ['ci', 'install']) await succeed(['npm', command], { cwd, env: withoutRust() });
   assert.equal(existsSync(path.join(cwd, 'node_modules', 'esbuild')), true);
-  assert.equal(existsSync(path.join(cwd, 'pkg', 'scenarios.json')), false);
+  assert.deepEqual(readdirSync(path.join(cwd, 'pkg')), ['.gitignore']);
 });
 
 describe('an install from git', () => {

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
+import { manifestOf } from '../../../xtask/build/manifest.mjs';
 import { ROOT } from '../../../xtask/shell.mjs';
 import { testedTarball } from '../../../xtask/test/tarball.mjs';
 import { README } from '../../support/readme.mjs';
@@ -19,7 +20,7 @@ const IS_WINDOWS = process.platform === 'win32';
 const SCRATCH = realpathSync(mkdtempSync(path.join(tmpdir(), 'consensus-lab-install-')));
 process.on('exit', () => rmSync(SCRATCH, { recursive: true, force: true }));
 
-export const MANIFEST = JSON.parse(readFileSync(path.join(ROOT, 'pkg', 'package.json'), 'utf8'));
+export const MANIFEST = JSON.parse(manifestOf(JSON.parse(readFileSync(path.join(ROOT, 'package.json'), 'utf8'))));
 
 /** A user's shell: without what `npm run` and the test runner add, and without a shared target folder. */
 const USER_ENV = Object.fromEntries(

@@ -1,14 +1,15 @@
 // `wasm-pack build --target web` in a clone, which compiles one module with every protocol.
 
 import assert from 'node:assert/strict';
-import { existsSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { test } from 'node:test';
 import { NO_WASM_PACK, ensureOnPath, withOwnBindgen } from '../../../xtask/test/wasm-pack.mjs';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 import { poll } from '../../support/poll.mjs';
 import { INSTALL } from '../../support/readme.mjs';
 import { PAGE_HEAD, withSite } from './pages.mjs';
-import { createFolder, lazy, repositoryUrl, succeed } from './projects.mjs';
+import { createFolder, installTarball, lazy, repositoryUrl, succeed } from './projects.mjs';
 
 /** It compiles for minutes. */
 const BUILD_MS = 3_600_000;
@@ -19,18 +20,30 @@ const built = lazy(async () => {
   await succeed(['git', 'clone', await repositoryUrl(), '.'], { cwd });
   const command = INSTALL.command('wasm-pack build');
   await withOwnBindgen((env) => succeed(command, { cwd, env: { ...process.env, ...env } }));
-  // Any build or test will do, and this one compiles nothing.
-  await succeed(['npm', 'test', '--', 'tests/page/node/library.test.mjs'], { cwd });
   return cwd;
 });
 
+test('npm pack ./pkg then makes a tarball whose module can be imported', { timeout: BUILD_MS }, async () => {
+  const cwd = await built();
+  const name = await succeed(['npm', 'pack', './pkg', '--silent'], { cwd });
+  const project = await installTarball(path.join(cwd, name.trim()));
+  const program = `import { readFileSync } from 'node:fs';
+    import { Core, initSync } from 'consensus-lab';
+    initSync({ module: readFileSync('node_modules/consensus-lab/consensus_lab_bg.wasm') });
+    console.log(new Core('protocol raft\\nnodes a b c\\n', '1', false).setup().module);`;
+  writeFileSync(path.join(project, 'main.mjs'), program);
+  assert.equal(await succeed(['node', 'main.mjs'], { cwd: project }), 'raft\n');
+});
+
 eachBrowser(
-  'a page uses the module of wasm-pack, and the next build leaves the checkout as it was',
+  'a page uses the module of wasm-pack, which leaves the checkout as it was, and so does the next build',
   async ({ open }) => {
     const cwd = await built();
-    const changed = await succeed(['git', 'status', '--porcelain', '--untracked-files=no'], { cwd });
-    assert.equal(changed, '');
-    assert.equal(existsSync(path.join(cwd, 'pkg', '.gitignore')), false);
+    const changed = () => succeed(['git', 'status', '--porcelain'], { cwd });
+    assert.equal(await changed(), '');
+    // Any build or test will do, and this one compiles nothing.
+    await succeed(['npm', 'test', '--', 'tests/page/node/library.test.mjs'], { cwd });
+    assert.equal(await changed(), '');
 
     const program = INSTALL.blocks('js').find((code) => code.includes('consensus_lab.js'));
     const shown = program.replace(/console\.log\((.*)\);/, 'document.title = $1;');

@@ -20,7 +20,9 @@ const HANG_MS = 600_000;
 
 const [tarball, ...others] = process.argv.slice(2);
 if (!tarball || others.length > 0 || !existsSync(tarball)) {
-  console.error('Usage: node tests/package/tarball/smoke.mjs TARBALL\n`npm pack ./pkg` makes the tarball.');
+  console.error(
+    'Usage: node tests/package/tarball/smoke.mjs TARBALL\nAfter `npm run build`, `npm pack ./pkg` makes the tarball.',
+  );
   process.exit(2);
 }
 
