@@ -86,7 +86,7 @@ pub fn settings_of(script: &str) -> Result<String, Diagnostic> {
 
 /// [`restore_script_with`] the built-in protocols.
 pub fn restore_script(script: &str, settings: Option<&str>) -> Result<RestoredScript, Diagnostic> {
-    restore_script_with(registry(), script, settings)
+    restore_script_with(registry(), script, settings, None)
 }
 
 /// One run of a sweep over a built-in module: the network fails, recovers, and then all nodes must agree.

@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use consensus_lab_api::module::{Module, Transport};
 use consensus_lab_api::registry::Registry;
 use consensus_lab_api::view::Setup;
-use consensus_lab_engine::lab::stored::{self, RestoredScript};
 use consensus_lab_engine::lab::{self, Lab, itf};
 use consensus_lab_engine::scenario::{self, CheckLines, Diagnostic, Scenario};
 
@@ -101,10 +100,6 @@ impl Context {
 
     pub fn open(&self, script: &str, seed: Option<&str>) -> Result<Box<dyn Lab>, Diagnostic> {
         lab::open_with(&self.registry, script, seed, false)
-    }
-
-    pub fn restore_script(&self, script: &str, settings: Option<&str>) -> Result<RestoredScript, Diagnostic> {
-        stored::restore_script_with(&self.registry, script, settings)
     }
 
     /// Exports a script's run. `seed` overrides the script's own.

@@ -46,9 +46,6 @@ pub struct Counterexamples {
     /// Try up to this many seeds of the random search, until a counterexample is as short as in the existing table
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..))]
     seeds: u64,
-    /// Accepted because `find` takes it; has no effect.
-    #[arg(long = "json", hide = true)]
-    _is_json: bool,
     #[command(flatten)]
     options: SearchOptions,
 }

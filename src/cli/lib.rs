@@ -91,13 +91,10 @@ enum Command {
     Find(find::Find),
     Swarm(swarm::Swarm),
     Rules(rules::Rules),
-    #[command(alias = "sift")]
     Lint(lint::Lint),
-    #[command(alias = "judge")]
     Linearizability(linearizability::Linearizability),
     Trace(trace::Trace),
     Check(find::Check),
-    #[command(alias = "harms")]
     Counterexamples(counterexamples::Counterexamples),
     Render(render::Render),
     Mdbook(render::Book),

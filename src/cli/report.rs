@@ -20,8 +20,8 @@ use consensus_lab_api::view::Outcome;
 use consensus_lab_engine::lab::{Explanation, swarm};
 use consensus_lab_engine::lab::{check_stories, table_warnings, written_tables};
 use consensus_lab_engine::scenario::{
-    Claim, Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play, saved_failure,
-    unmatched_values, without_impossible_actions,
+    Claim, Diagnostic, Fix, Measured, Remarks, Scenario, Verdict, Violated, measure_fully, play, restore_failure,
+    saved_failure, unmatched_values, without_impossible_actions,
 };
 
 /// The version of the JSON format. Adding a field keeps it; changing or removing one increments it.
@@ -73,10 +73,13 @@ impl Played {
     }
 }
 
-/// Plays one file: a script or a saved run.
+/// Plays one file: a script, a saved run or an ITF export.
 pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
     match saved_run::parse(text).map(|saved| saved?.replay(cx)) {
-        None => as_script(text).map_or_else(|error| Report::refused(path, error), |it| play_script(cx, run, path, &it)),
+        None => match saved_run::exported_script(cx, text).map_or_else(|| as_script(text), Ok) {
+            Ok(script) => play_script(cx, run, path, &script),
+            Err(error) => Report::refused(path, error),
+        },
         Some(Ok(Replayed { script, summary, warnings })) => {
             let warning = |message| Diagnostic { is_warning: true, ..Diagnostic::plain(message) };
             let others = warnings.into_iter().map(warning).collect();
@@ -128,7 +131,10 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         }
         let ids: Vec<&str> = scenario.info()?.columns.iter().map(|column| column.id).collect();
         run.layout.named(&ids)?;
-        let start_frame = explanation::start_frame(text, &scenario, seed);
+        // With a plug-in, the file may be a failure that `test` has saved.
+        let is_plugin = cx.plugin_file(scenario.module.protocol).is_some();
+        let marked = if is_plugin { restore_failure(text) } else { text.to_owned() };
+        let start_frame = explanation::start_frame(&marked, &scenario, seed);
         let explanation = needs_explanation(run, &measured, &remarks)
             .then(|| explanation::of_scenario(&scenario, seed, start_frame))
             .flatten();

@@ -16,7 +16,7 @@ use super::{CallError, Context, Plugins, Status, args, report, trace};
 
 /// Play scenarios and check that each ends as it declares
 ///
-/// A run that was saved from the page is verified, and its shown branch is played.
+/// A run that was saved from the page is verified, and its shown branch is played. Of a file from --itf, the script is played.
 #[derive(clap::Args)]
 pub struct Run {
     /// Scenario files, or folders of .txt files; - is the standard input

@@ -5,7 +5,7 @@ use consensus_lab_api::view::count_of;
 use serde::{Deserialize, Serialize};
 
 use consensus_lab_api::node::write_duration_ms;
-use consensus_lab_engine::lab::stored::{DEEDS, view_fingerprints};
+use consensus_lab_engine::lab::stored::{DEEDS, restore_script_with, restore_words, view_fingerprints};
 use consensus_lab_engine::lab::{Diagnostic, Job, Lab, Limits, Progress, VERSION};
 use consensus_lab_engine::scenario::is_table_line;
 use consensus_lab_trace::is_trace;
@@ -121,6 +121,30 @@ pub fn parse(text: &str) -> Option<Result<SavedRun, Diagnostic>> {
     Some(parse_rest(rest).map_err(|why| Diagnostic::plain(format!("This saved run cannot be opened: {why}."))))
 }
 
+/// The script in `#meta.lab` of an ITF export, with its seed; `None` if the text is something else.
+pub fn exported_script(cx: &Context, text: &str) -> Option<String> {
+    #[derive(Deserialize)]
+    struct Export {
+        #[serde(rename = "#meta")]
+        meta: Meta,
+    }
+    #[derive(Deserialize)]
+    struct Meta {
+        lab: ExportedRun,
+    }
+    #[derive(Deserialize)]
+    struct ExportedRun {
+        script: String,
+        seed: String,
+    }
+    let ExportedRun { script, seed } = serde_json::from_str::<Export>(text).ok()?.meta.lab;
+    let seed: u64 = seed.parse().ok()?;
+    // The export's seed has overridden that of the script.
+    let lines = script.lines().filter(|line| line.split_whitespace().next() != Some("seed"));
+    let script: String = lines.flat_map(|line| [line, "\n"]).collect();
+    Some(restore_words(&cx.registry, &format!("{script}seed {seed}\n")))
+}
+
 fn parse_rest(rest: &str) -> Result<SavedRun, String> {
     let (header, body) = rest.split_once('\n').unwrap_or((rest, ""));
     let body = body.trim_end();
@@ -168,7 +192,8 @@ impl SavedRun {
                 name.escape_debug()
             )));
         }
-        let restored = cx.restore_script(&self.script, self.settings.as_deref())?;
+        let restored =
+            restore_script_with(&cx.registry, &self.script, self.settings.as_deref(), self.seed.parse().ok())?;
         let mut warnings = restored.warnings;
         let mut differs = false;
         let mut lab = cx.open(&restored.script, Some(&self.seed))?;
@@ -224,7 +249,7 @@ impl SavedRun {
             return Err(Diagnostic::plain(format!("The run does not reach frame {frame} as it did.")));
         }
         if let Action::Act { line, time_ms, .. } = action {
-            lab.enqueue(line, *time_ms)?;
+            lab.enqueue(&lab.restore_action(line), *time_ms)?;
             return run(lab, Limits { until_ms: 0, events_max: 0 });
         }
         lab.complete(Job::Strike { frame }).map(drop)

@@ -38,7 +38,7 @@ pub struct SearchOptions {
     reach: Vec<String>,
     /// A request that clients may send, without its target node; several are sent in this order [default: the start
     /// state's requests, in any order]
-    #[arg(long, alias = "ask", value_name = "REQUEST")]
+    #[arg(long, value_name = "REQUEST")]
     request: Vec<String>,
 
     /// How many timers may fire. Time stands still in this search, so no other timer fires
@@ -61,7 +61,7 @@ pub struct SearchOptions {
     links: Option<u8>,
 
     /// Maximum number of steps in a schedule
-    #[arg(long, alias = "lines", value_name = "N", help_heading = LIMITS)]
+    #[arg(long, value_name = "N", help_heading = LIMITS)]
     steps: Option<u32>,
     /// Maximum number of states to explore
     #[arg(long, value_name = "N", help_heading = LIMITS)]

@@ -41,7 +41,7 @@ pub struct Swarm {
     #[arg(long, value_parser = args::transport())]
     transport: Option<Transport>,
     /// The fault profile
-    #[arg(long = "faults", alias = "profile", value_name = "PROFILE", value_parser = profile())]
+    #[arg(long = "faults", value_name = "PROFILE", value_parser = profile())]
     #[arg(default_value = Profile::MIXED.name)]
     profile: Faults,
     /// Switch rules in every run, such as "-vote_once +lease_read"

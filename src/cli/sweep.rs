@@ -31,7 +31,7 @@ pub struct Sweep {
     #[arg(long, value_parser = args::transport())]
     transport: Option<Transport>,
     /// Only this fault profile
-    #[arg(long, alias = "weather", value_name = "PROFILE", value_parser = fault_profile())]
+    #[arg(long, value_name = "PROFILE", value_parser = fault_profile())]
     faults: Option<Faults>,
     /// Use the seeds from 0 to N - 1
     #[arg(long, value_name = "N", default_value_t = 200, value_parser = clap::value_parser!(u64).range(1..))]

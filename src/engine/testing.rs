@@ -45,5 +45,5 @@ pub fn settings_of(script: &str) -> Result<String, Diagnostic> {
 }
 
 pub fn restore_script(script: &str, settings: Option<&str>) -> Result<RestoredScript, Diagnostic> {
-    restore_script_with(&registry(), script, settings)
+    restore_script_with(&registry(), script, settings, None)
 }

@@ -42,12 +42,17 @@ macro_rules! export_core {
         /// Prepares the script of a link or a saved run for this version: `{script, warnings}`. Format 1 has no
         /// `settings`.
         #[wasm_bindgen(js_name = restoreScript, wasm_bindgen = $crate::support::wasm_bindgen)]
-        pub fn restore_script(script: &str, settings: Option<String>) -> Result<JsValue, JsValue> {
+        pub fn restore_script(
+            script: &str,
+            settings: Option<String>,
+            seed: Option<String>,
+        ) -> Result<JsValue, JsValue> {
             if const { !$reads_scripts } {
                 return Err(only_traces());
             }
+            let seed = seed.and_then(|seed| seed.parse().ok());
             shown(
-                &lab::stored::restore_script_with($registry, &composed(script), settings.as_deref())
+                &lab::stored::restore_script_with($registry, &composed(script), settings.as_deref(), seed)
                     .map_err(|error| script_error($registry, script, &error))?,
             )
         }
@@ -483,6 +488,12 @@ macro_rules! export_core {
                 let frames: Vec<usize> = frames.iter().map(|frame| *frame as usize).collect();
                 lab::stored::view_fingerprints(self.lab.as_mut(), position(branch), &columns, &frames)
                     .map_err(|error| diagnostic(&error))
+            }
+
+            /// An action of a saved run in the current words, if it comes after the shown frame.
+            #[wasm_bindgen(js_name = restoreAction)]
+            pub fn restore_action(&self, line: &str) -> String {
+                self.lab.restore_action(line)
             }
 
             /// A script that replays the current branch.

@@ -1,7 +1,6 @@
 //! Runs the command line as a subprocess and checks its output and exit status.
 #![cfg(not(target_arch = "wasm32"))]
 
-mod aliases;
 mod authoring;
 mod explanations;
 mod figures;
@@ -348,7 +347,7 @@ fn counterexamples_measures_a_rule_without_one_and_keeps_other_rows() {
     let scenario = include_str!("../scenarios/raft/r-batching.txt");
     let table = include_str!("../../docs/counterexamples/raft.md");
     let rows = include_str!("../../docs/counterexamples/raft.json");
-    let folder = folder("harms", &[("slow.txt", scenario), ("raft.md", table), ("raft.json", rows)]);
+    let folder = folder("counterexamples", &[("slow.txt", scenario), ("raft.md", table), ("raft.json", rows)]);
     let path = folder.to_string_lossy();
     let limits = ["--states", "0", "--moves", "0", "--events", "0"];
     let output = call(
@@ -462,6 +461,15 @@ fn a_run_is_replayed_from_its_itf_metadata() {
     let field = |name: &str| json["#meta"]["lab"][name].as_str().expect("the metadata has this field");
     assert_eq!((field("version"), field("seed")), (env!("CARGO_PKG_VERSION"), "7"));
     assert_eq!(written(field("script"), field("seed")), text);
+}
+
+#[test]
+fn an_itf_export_is_played_with_its_seed_and_in_the_current_words() {
+    let script = "protocol itchain\nnodes A\nseed 3\nrun 1s\nexpect flaws A is nothing\n";
+    let export = serde_json::json!({ "#meta": { "lab": { "script": script, "seed": "7" } }, "vars": [], "states": [] });
+    let output = call_with(&["run", "--json", "-"], &export.to_string());
+    assert!(output.status.success() && out(&output).contains(r#""seed":"7""#), "{}", out(&output));
+    assert!(out(&call_with(&["run", "-"], script)).contains("Did you mean “errors”?"));
 }
 
 /// The output of `render` for a script.

@@ -99,7 +99,8 @@ test('the search finds a liveness failure, which holds after its fix', async () 
   const fixed = GOSSIP.replaceAll('s.knows = true;', "if (!s.knows) ctx.setTimer('again', 500); $&");
   assert.match(verdictOf(await edited(lab, fixed)), /now holds.* the timer “again” at . is due in 500 ms, not off/);
   const split = 'at 1s partition a | b\nat 1s tell at a\nat 9s heal a - b\nrun 15s\nexpect property agree';
-  const slow = await played(GOSSIP, `title agree breaks\nprotocol gossip\nnodes a b\nspacing 0s\n${split}`);
+  const head = '# origin: search property=agree\ntitle agree breaks';
+  const slow = await played(GOSSIP, `${head}\nprotocol gossip\nnodes a b\nspacing 0s\n${split}`);
   assert.match(verdictOf(await edited(slow, fixed)), /now recovers/);
 });
 

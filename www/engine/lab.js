@@ -171,7 +171,9 @@ async function openWith(script, options) {
   const { settings } = options;
   const isStored = settings !== undefined && settings !== '' && !isTrace(text);
   /** @type {{script: string, warnings: string[]}} */
-  const restored = isStored ? guarded(() => loaded.glue.restoreScript(text, settings)) : { script: text, warnings: [] };
+  const restored = isStored
+    ? guarded(() => loaded.glue.restoreScript(text, settings, options.seed))
+    : { script: text, warnings: [] };
   // A custom core may panic or hang, and a stranger's plug-in may be slow on purpose, so their hosts always take a step
   // first. Other protocols run ahead of their workers, and need no hosts without them.
   const isTrusted = !own && !plugin?.source.from;
@@ -343,6 +345,7 @@ function queries(core) {
     opening: () => core.opening(),
     script: () => core.script(),
     tolerates: (word) => !('tolerates' in core) || core.tolerates(word),
+    restoreAction: (line) => guarded(() => core.restoreAction(line)),
     viewFingerprints: (branch, columns, frames) => [
       ...guarded(() => core.viewFingerprints(branch, columns, Uint32Array.from(frames))),
     ],

@@ -163,6 +163,7 @@
  *   saved run to record
  * @property {(branch: number, columns: string[], frames: number[]) => number[]} [viewFingerprints] - a hash of the
  *   given columns at each of the frames; stable across versions
+ * @property {(line: string) => string} restoreAction - an action of a saved run in the current words
  * @property {string[]} [warnings] - the parts of an opened link or saved run that could not be restored
  * @property {Follower} [follower] - for the element's own use; a trace, a custom core and a wasm plug-in have none
  * @property {() => Promise<void>} rest - terminates the workers; each is respawned on its node's next step

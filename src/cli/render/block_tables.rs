@@ -16,7 +16,7 @@ pub fn first_foreign_line(body: &str) -> Option<u32> {
     keywords.enumerate().find(|(index, (_, word))| is_foreign(*index, *word)).map(|(_, (number, _))| number)
 }
 
-/// Whether a body has tables and nothing else. Any other is ignored, as all were in earlier releases.
+/// Whether a body has tables and nothing else. Any other is ignored.
 pub fn has_only_tables(body: &str) -> bool {
     body.lines().any(|line| keyword(line).is_some()) && first_foreign_line(body).is_none()
 }

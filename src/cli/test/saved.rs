@@ -8,7 +8,7 @@ use consensus_lab_api::view::count_of;
 use consensus_lab_engine::lab::Explanation;
 use consensus_lab_engine::scenario::saved_failure::{self, Replay};
 use consensus_lab_engine::scenario::syntax::parse_script;
-use consensus_lab_engine::scenario::{Diagnostic, TEXT_BYTES_MAX};
+use consensus_lab_engine::scenario::{Diagnostic, TEXT_BYTES_MAX, restore_failure};
 use consensus_lab_engine::session::Verdict;
 
 use super::report::{Failure, Report, Saved};
@@ -112,7 +112,7 @@ fn judge(Replay { scenario, measured, remarks, skipped, .. }: &Replay) -> (Verdi
 
 fn explain(script: &str, Replay { scenario, .. }: &Replay) -> Option<Explanation> {
     let seed = scenario.seed.unwrap_or(SEED);
-    explanation::of_scenario(scenario, seed, explanation::start_frame(script, scenario, seed))
+    explanation::of_scenario(scenario, seed, explanation::start_frame(&restore_failure(script), scenario, seed))
 }
 
 /// Saves and explains a new failure. A folder that cannot be written gives only a warning.

@@ -355,6 +355,11 @@ pub trait Lab {
         stored::BareTable { frame, time_ms: time_ms as u64, rows }
     }
 
+    /// An action of a saved run in the current words, if it comes after the shown frame.
+    fn restore_action(&self, line: &str) -> String {
+        line.to_owned()
+    }
+
     /// What a [view fingerprint](stored::view_fingerprints) covers in place of the text of a cell with these values.
     #[doc(hidden)]
     fn stored_text(&self, _column: usize, _values: &[String]) -> Option<String> {

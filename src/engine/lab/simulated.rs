@@ -343,6 +343,10 @@ impl Lab for SimulatedLab {
         BareTable { frame: timeline.position().frame, time_ms: world.now_ms(), rows }
     }
 
+    fn restore_action(&self, line: &str) -> String {
+        crate::scenario::restore_action(self.session.timeline.world(), line)
+    }
+
     fn stored_text(&self, column: usize, values: &[String]) -> Option<String> {
         self.info.loaded.as_ref()?.stored_text(column, values)
     }

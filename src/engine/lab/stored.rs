@@ -10,7 +10,7 @@ use siphasher::sip::SipHasher13;
 use super::{Diagnostic, Lab};
 use crate::view::Row;
 
-pub use crate::scenario::{DEEDS, RestoredScript, restore_script_with, settings_with};
+pub use crate::scenario::{DEEDS, RestoredScript, restore_failure, restore_script_with, restore_words, settings_with};
 
 /// Terminates each hashed text. This byte never occurs in UTF-8.
 const TERMINATOR: u8 = 0xff;

@@ -1,10 +1,10 @@
 //! Converts between script lines and actions, resolving names against the current state of a world.
 
-use super::aliases::is_old_timer_word;
 use super::diagnostic::{Diagnostic, choices, quoted};
 use super::lexer::{Line, Word};
 use super::parsed_action::{COUNTER, EnvelopeVerb, Known, ParsedAction, TimerVerb};
 use super::roles::{Choice, bind};
+use super::stored::current_timer;
 use super::vocabulary::{NETWORK_KINDS, Vocabulary};
 use crate::collections::sort_by_key;
 use crate::erased::Erased;
@@ -354,9 +354,7 @@ fn find_timer<P: Presentation>(
     let roster = world.roster();
     let timers = world.machine(node).into_iter().flat_map(|machine| machine.timers().map(|(timer, _)| timer));
     let timers: Vec<(P::Timer, String)> = timers.map(|timer| (timer.clone(), P::timer_word(&timer, roster))).collect();
-    let key = P::info(world.rules()).key;
-    let is_meant = |name: &str| name == word.text || is_old_timer_word(key, word.text, name);
-    if let Some((timer, _)) = timers.iter().find(|(_, name)| is_meant(name)) {
+    if let Some((timer, _)) = timers.iter().find(|(_, name)| name == word.text) {
         return Ok(timer.clone());
     }
     let names = || timers.iter().map(|(_, name)| name.as_str());
@@ -366,7 +364,9 @@ fn find_timer<P: Presentation>(
     } else {
         format!("No timer {timer} of {name} is running: expected {}.", choices(names()))
     };
-    Err(line.wrong(word, message, names()))
+    let error = line.wrong(word, message, names());
+    let renamed = current_timer(P::info(world.rules()).key, word.text, &names().collect::<Vec<_>>());
+    Err(Diagnostic { nearest: renamed.map(str::to_owned).or(error.nearest), ..error })
 }
 
 /// Formats links in script syntax: `b` for all links of a node, `b - c` for both directions, `b -> c` for one.

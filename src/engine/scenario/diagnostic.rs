@@ -149,7 +149,7 @@ pub(super) fn retyped(word: &str) -> Option<String> {
             '\u{2010}'..='\u{2015}' | '−' | '↔' => plain.push('-'),
             '→' | '⟶' | '➔' => plain.push_str("->"),
             '‘' | '’' => plain.push('\''),
-            '“' | '”' | '\u{ad}' | '\u{200b}' | '\u{2060}' | '\u{feff}' => {}
+            '“' | '”' | '\u{ad}' | '\u{200b}' | '\u{2060}' | super::lexer::BOM => {}
             other => plain.push(other),
         }
     }

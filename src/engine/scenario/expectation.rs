@@ -1,10 +1,10 @@
 //! Parses and validates `expect` lines into [`Expectation`]s.
 
-use super::aliases::renamed_column;
 use super::completion::List;
 use super::diagnostic::{Diagnostic, choices, quoted};
 use super::lexer::{Reader, Word, after_else};
 use super::parsed_action::{Known, RESERVED, time_ms};
+use super::stored::current_column;
 
 /// The maximum number of expectations in a script.
 pub const EXPECTATIONS_MAX: usize = 200;
@@ -256,14 +256,12 @@ impl Known<'_> {
         let id = words.word("a column, property or count")?;
         let columns = || self.vocabulary.columns.iter().copied();
         words.line.seek(id, List::Columns);
-        let renamed = renamed_column(self.vocabulary.protocol, id.text);
-        if let Some(current) = renamed {
-            words.line.warn(id, format!("The column {} has been renamed.", quoted(id.text)), Some(current.to_owned()));
-        }
-        let Some(column) = columns().position(|column| column == renamed.unwrap_or(id.text)) else {
+        let Some(column) = columns().position(|column| column == id.text) else {
             let message = format!("There is no column {}: expected {}.", quoted(id.text), choices(columns()));
             let right = columns().chain(BEFORE_COLUMNS);
-            return Err(words.line.wrong(id, message, right));
+            let error = words.line.wrong(id, message, right);
+            let renamed = current_column(self.vocabulary.protocol, id.text);
+            return Err(Diagnostic { nearest: renamed.map(str::to_owned).or(error.nearest), ..error });
         };
         let who = self.who(words)?;
         let (relation, values) = compared(words)?;

@@ -2,7 +2,7 @@
 
 use super::diagnostic::{Diagnostic, Errors, quoted};
 use super::expectation::{BROKEN_MARK, EXPECTATIONS_MAX, Expectation};
-use super::lexer::{Line, Reader, Word, after_else};
+use super::lexer::{Line, Reader, Word, after_else, without_bom};
 use super::module_choice::{absent, select_module};
 use super::parsed_action::{Known, ParsedAction, is_verb, nearest_verb, network_setting, settings, time_ms};
 use super::plan::{At, Fix, PlannedAction, Scenario, Verdict};
@@ -102,7 +102,7 @@ impl<'a> Draft<'a> {
         let (heads, plan, expects, sentences) = (SortedMap::new(), Vec::new(), Vec::new(), Vec::new());
         let mut draft =
             Self { heads, plan, expects, tables: Vec::new(), sentences, recorded: Vec::new(), last_line: 1 };
-        for (number, text) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
+        for (number, text) in (1..).zip(text.lines()) {
             if is_recorded(&text) {
                 draft.recorded.push((number, text));
                 continue;
@@ -115,7 +115,7 @@ impl<'a> Draft<'a> {
             if let Some(mut line) = Line::cut(Some(number), text) {
                 // In an author's text, “#” starts no comment.
                 if matches!(line.words[0].text, "table" | "text") {
-                    line.text = text.trim();
+                    line.text = without_bom(text).trim();
                 }
                 draft.add(line, errors);
             }
@@ -746,8 +746,7 @@ mod tests {
                 assert!(!BEFORE_COLUMNS.contains(column), "{}: {column}", card.module.key);
             }
             for form in vocabulary.requests {
-                let is_reserved = is_verb(form.verb) && !super::super::parsed_action::UNRESERVED.contains(&form.verb);
-                assert!(!is_reserved && form.verb != "at", "{}: {}", card.module.key, form.verb);
+                assert!(!is_verb(form.verb) && form.verb != "at", "{}: {}", card.module.key, form.verb);
             }
             for kind in vocabulary.kinds {
                 let is_one_word = !kind.contains(char::is_whitespace);

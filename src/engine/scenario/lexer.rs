@@ -10,6 +10,9 @@ pub(super) const QUOTES: [char; 13] = ['"', '“', '”', '„', '«', '»', '\'
 /// How many of them, from the first, are double ones.
 const DOUBLE_QUOTES_LEN: usize = 6;
 
+/// Invisible. A caller that decodes a file itself may have left one at the start of the script.
+pub(super) const BOM: char = '\u{feff}';
+
 /// A word of a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Word<'a> {
@@ -51,7 +54,7 @@ impl<'a> Word<'a> {
 impl<'a> Line<'a> {
     /// Splits a line into words; `None` if there are none. A `#` at the start of a word begins a comment.
     pub fn cut(number: Option<u32>, text: &'a str) -> Option<Self> {
-        let text = without_comment(text);
+        let text = without_comment(without_bom(text));
         let mut words = Vec::new();
         let mut start: Option<(usize, u32)> = None;
         let mut column = 0;
@@ -193,6 +196,10 @@ pub(super) fn after_else(word: &str) -> Option<&str> {
     let rest = rest.trim_start_matches([':', ',']);
     let is_quotation = rest.strip_prefix(QUOTES).is_some_and(|inner| inner != "s");
     (keyword.eq_ignore_ascii_case("else") && (rest.is_empty() || is_quotation)).then_some(rest)
+}
+
+pub(super) fn without_bom(line: &str) -> &str {
+    line.trim_start_matches(BOM)
 }
 
 /// Strips the comment, which begins with a `#` at the start of a word.

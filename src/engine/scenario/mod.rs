@@ -46,7 +46,6 @@
 //! the live nodes, including paused ones unless `awake` follows. `everyone` requires at least one node.
 
 mod act;
-mod aliases;
 mod broken_story;
 mod check_lines;
 #[cfg(any(test, not(clippy)))]
@@ -126,7 +125,8 @@ pub use run::{Measured, Played, measure, play, play_up_to};
 pub use run::{Remarks, measure_fully, without_impossible_actions};
 pub(crate) use run::{Run, measure_strictly, play_judged};
 pub use script_cursor::{Next, ScriptCursor};
-pub use stored::{DEEDS, RestoredScript, restore_script_with, settings_with};
+pub(crate) use stored::restore_action;
+pub use stored::{DEEDS, RestoredScript, restore_failure, restore_script_with, restore_words, settings_with};
 #[doc(hidden)]
 pub use tables::is_table_line;
 pub(crate) use tables::{MARKS, PlannedTable, TableTime};

@@ -9,7 +9,7 @@ use super::act::read_line;
 use super::diagnostic::{Diagnostic, quoted};
 use super::parsed_action::TIME_MS_MAX;
 use super::plan::{At, PlannedAction, Scenario};
-use super::stored::rules_after_recording;
+use super::stored::{restore_action, rules_after_recording};
 use super::vocabulary::Vocabulary;
 use crate::model::Presentation;
 use crate::network::Cause;
@@ -203,7 +203,7 @@ fn resolve<P: Presentation>(world: &World<P>, line: &str, is_request: bool) -> O
         let request = P::read_request(world.rules(), request, members).ok()?;
         return Some(Action::Request { node: members.find(name)?, request });
     }
-    let mut action = read_line(world, line).ok()?;
+    let mut action = read_line(world, &restore_action(world, line)).ok()?;
     if let Action::Spawn { name, cluster, .. } = &mut action {
         recording.cast().find(name).filter(|node| node.index() == world.roster().len())?;
         *cluster = recording.members.ids().collect();

@@ -1,6 +1,5 @@
 //! Follows one request through a run and compares its latest answer with an `expect answer` line.
 
-use super::aliases::old_answer;
 use super::diagnostic::shown_text;
 use super::evaluation::compares;
 use super::expectation::Operator;
@@ -72,13 +71,10 @@ impl RequestStatus {
         };
         let (kind, text) = (answer.kind(), answer.to_string());
         let is_empty = kind == AnswerKind::Done && (text.is_empty() || text == Answer::EMPTY);
-        let has_words = |text: &str| {
+        let reads = |text: &str| {
             let words = text.split_whitespace().map(str::to_owned).collect();
             compares(relation, &Content::text(text.to_owned(), words), values)
         };
-        // Words that only the old text lacks are there all the same.
-        let old_text = |text: &str| old_answer(text).filter(|_| relation != Operator::Lacks);
-        let reads = |text: &str| has_words(text) || old_text(text).is_some_and(|old| has_words(&old));
         let is_true = match (word, kind) {
             ("refused", _) => kind != AnswerKind::Done,
             ("done", AnswerKind::Done) | ("failed", AnswerKind::Failed) | ("unknown", AnswerKind::Unknown) => true,
@@ -132,15 +128,6 @@ mod tests {
             let heard = RequestStatus::Answered(answer);
             assert!(is(&heard, "failed") && !is(&heard, "unknown"));
         }
-    }
-
-    #[test]
-    fn a_reworded_answer_matches_its_old_text_too() {
-        let heard = RequestStatus::Answered(Answer::failed("too many reads are pending"));
-        assert!(
-            is(&heard, "refused: too many reads are pending") && is(&heard, "refused: too many reads wait already")
-        );
-        assert!(!is(&heard, "refused: it is no member"));
     }
 
     #[test]

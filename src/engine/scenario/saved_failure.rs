@@ -8,6 +8,7 @@ use super::expectation::BROKEN_MARK;
 use super::plan::Scenario;
 use super::provenance::{is_found, is_mark, mark};
 use super::run::{Measured, Remarks, measure_fully, play_up_to, without_impossible_actions};
+use super::stored::restore_failure;
 use super::syntax::{lines_of, parse_action};
 use crate::erased::Erased;
 use crate::system_model::FaultKind;
@@ -47,7 +48,7 @@ pub struct Replay {
 pub fn replay(script: &str, scenario: Scenario, seed: u64) -> Result<Replay, Diagnostic> {
     let error = match measure_fully(&scenario, seed) {
         Ok((measured, remarks)) => return Ok(Replay { scenario, measured, remarks, skipped: Vec::new() }),
-        Err(error) if is_found(script) => error,
+        Err(error) if is_found(&restore_failure(script)) => error,
         Err(error) => return Err(error),
     };
     let (rest, impossible) = without_impossible_actions(&scenario, seed)?;

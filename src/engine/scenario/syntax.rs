@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::diagnostic::{Diagnostic, quoted};
 use super::grammar;
 use super::lexer::{Line, Word};
-use super::parsed_action::{UNRESERVED, is_verb};
+use super::parsed_action::is_verb;
 use super::plan::At;
 use super::provenance::{self, CountedSteps, Finding, TitleClause};
 use super::recording;
@@ -124,7 +124,7 @@ pub fn parse_action(line: &str) -> ScriptAction {
 /// The name of the protocol that an error points at, if the registry lacks it. A long one is shortened, as in messages.
 pub fn unknown_protocol_at(registry: &Registry, script: &str, error: &Diagnostic) -> Option<String> {
     let index = usize::try_from(error.line?.checked_sub(1)?).ok()?;
-    let line = Line::cut(error.line, script.trim_start_matches('\u{feff}').lines().nth(index)?)?;
+    let line = Line::cut(error.line, script.lines().nth(index)?)?;
     let [keyword, name] = line.words[..] else { return None };
     let is_at_name = keyword.text == "protocol" && error.column == Some(name.column);
     if !is_at_name || registry.keys().any(|key| key == name.text) {
@@ -155,7 +155,7 @@ pub(super) fn lines_of(script: &str) -> Vec<ScriptLine> {
 
 fn line_of(number: u32, text: &str) -> ScriptLine {
     let mut parsed = ScriptLine { number, text: text.to_owned(), ..ScriptLine::default() };
-    let Some(line) = Line::cut(Some(number), text.trim_start_matches('\u{feff}')) else { return parsed };
+    let Some(line) = Line::cut(Some(number), text) else { return parsed };
     parsed.keyword = line.words[0].text.to_owned();
     parsed.args = line.words[1..].iter().map(|word| word.text.to_owned()).collect();
     match line.words[0].text {
@@ -183,7 +183,9 @@ fn action_of(words: &[Word<'_>]) -> ScriptAction {
         _ if target.is_empty() => "",
         "every" if read_duration_ms(word(1)).is_some() => word(2),
         "cancel" if word(1) == "every" => "",
-        verb if is_verb(verb) && !UNRESERVED.contains(&verb) => "",
+        // No other common action with one of these verbs has a target.
+        verb @ ("every" | "cancel" | "isolate") => verb,
+        verb if is_verb(verb) => "",
         verb => verb,
     };
     let settings = words.iter().filter_map(|word| word.split_once('='));

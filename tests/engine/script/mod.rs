@@ -1,7 +1,6 @@
 //! The scenario language against real protocols: diagnostics, round trips of lines and scripts, and the evaluation of
 //! expectations.
 
-mod aliases;
 mod config_warnings;
 mod diagnostics;
 mod expectations;
@@ -12,6 +11,7 @@ mod redundant_lines;
 mod roles;
 mod round_trips;
 mod tables;
+mod tolerated;
 mod typing;
 mod workloads;
 mod writer;

@@ -98,7 +98,7 @@ test('the origin of a script is read from its mark, whatever its title and comme
   assert.deepEqual([steps, title[0].property, commentLines], [{ count: 2, line: 7 }, null, 2]);
   assert.deepEqual(parseScript(`# In the original run:\n${marked}at 1s restart b`).steps, { count: 0, line: 8 });
   assert.equal(parseScript(`title Loss: nothing breaks\n${body}`).finding, null);
-  assert.ok(parseScript(`title safe breaks\n${body}`).finding, 'an earlier release wrote no mark');
+  assert.equal(parseScript(`title safe breaks\n${body}`).finding, null);
 });
 
 test('an error has a kind', async () => {

@@ -153,7 +153,8 @@ async function redo(lab, action, { forks, struck }, signal) {
   if (before.frame !== action.frame || before.frames !== action.frames)
     throw new Error(`The run does not reach step ${action.frame} as it did.`);
   if (action.do === 'act') {
-    const { branch } = await lab.act(action.line, action.timeMs === null ? {} : { timeMs: action.timeMs });
+    const line = lab.restoreAction(action.line);
+    const { branch } = await lab.act(line, action.timeMs === null ? {} : { timeMs: action.timeMs });
     if (branch !== action.branch) forks.set(branch, before.timeMs);
     return;
   }

@@ -62,9 +62,6 @@ pub(super) const VERBS: [(&str, &str); 33] = [
     ("cancel", "Stops requests that are sent periodically"),
 ];
 
-/// Verbs that were not reserved in the first releases. A protocol's own request of the same name takes precedence.
-pub(super) const UNRESERVED: [&str; 3] = ["isolate", "every", "cancel"];
-
 /// The placeholder for a request's 1-based sequence number in a workload.
 pub(super) const COUNTER: &str = "{n}";
 
@@ -147,7 +144,7 @@ impl<'k> Known<'k> {
     /// Parses an action, which must extend to the end of the line.
     pub fn parse_action<'a, P: Model>(self, words: &mut Reader<'_, 'a>) -> Result<ParsedAction<'a, P>, Diagnostic> {
         let verb = words.peek().ok_or_else(|| Diagnostic::plain("Expected an action."))?;
-        if !is_verb(verb.text) || (UNRESERVED.contains(&verb.text) && self.is_request(verb.text)) {
+        if !is_verb(verb.text) {
             return self.request(words, false);
         }
         let mut as_request = words.clone();

@@ -3,7 +3,12 @@
 //! A script names only the settings that differ from the defaults, and defaults change. So a link or a saved run also
 //! records [all settings](settings_with), and [`restore_script_with`] writes those that this build would choose
 //! differently into the script. The result is an ordinary script: it can be shown, edited and shared again.
+//!
+//! The parser knows only the current language. Whatever else stored data may say is translated here: `old_words` has the
+//! renamed words, and `origin` marks the scripts that a search wrote.
 
+mod old_words;
+mod origin;
 mod settings;
 #[cfg(test)]
 mod tests;
@@ -14,11 +19,13 @@ use super::MISTAKES_MAX;
 use super::diagnostic::{Diagnostic, quoted};
 use super::expectation::BROKEN_MARK;
 use super::grammar::read_with;
-use super::lexer::without_comment;
+use super::lexer::{without_bom, without_comment};
 use super::plan::Scenario;
 use super::vocabulary::Vocabulary;
 use crate::module::Module;
 use crate::registry::Registry;
+pub use old_words::restore_action;
+pub(super) use old_words::{current_column, current_timer};
 use settings::{Settings, rule_word};
 
 /// Stands for the settings of a saved run of format 1 whose actions are called `deeds`. Only the first release wrote
@@ -41,6 +48,9 @@ const RECORDED_RULES: [(u32, &str, &str); 8] = [
     (2, "itchain", "agreed_members"),
 ];
 
+/// The most actions on a per-peer timer that are translated in one script. Each costs a run.
+const PER_PEER_ACTIONS_MAX: usize = 50;
+
 /// A stored script, prepared for this build.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
@@ -60,7 +70,8 @@ pub fn settings_with(registry: &Registry, script: &str) -> Result<String, Diagno
 }
 
 /// Prepares the script of a link or a saved run. `settings` is what [`settings_with`] returned when it was stored, or
-/// `None` for format 1, which implies the defaults of release 0.1.0. See also [`DEEDS`].
+/// `None` for format 1, which implies the defaults of release 0.1.0. See also [`DEEDS`]. `seed` is that of a
+/// saved run.
 ///
 /// A rule that the settings do not list is newer than they are, and is switched off. An `expect` or `verdict` line
 /// that this build rejects is commented out with a warning, since it has no effect on the run.
@@ -71,8 +82,9 @@ pub fn restore_script_with(
     registry: &Registry,
     script: &str,
     settings: Option<&str>,
+    seed: Option<u64>,
 ) -> Result<RestoredScript, Diagnostic> {
-    let mut restored = RestoredScript { script: script.to_owned(), warnings: Vec::new() };
+    let mut restored = RestoredScript { script: translate_lines(script), warnings: Vec::new() };
     let scenario = restored.read_leniently(registry)?;
     let current = Settings::of(&scenario)?;
     let mut recorded = match settings {
@@ -93,7 +105,43 @@ pub fn restore_script_with(
     }
     restored.pin(&current, &recorded);
     restored.read_leniently(registry)?;
+    restored.script = with_origin(name_peers(registry, restored.script, seed));
     Ok(restored)
+}
+
+/// Prepares a script that was stored without its settings, as that of an ITF export is.
+pub fn restore_words(registry: &Registry, script: &str) -> String {
+    with_origin(name_peers(registry, translate_lines(script), None))
+}
+
+/// Prepares the saved failure of a plug-in. Its lines keep their numbers, since messages refer to the user's file.
+pub fn restore_failure(script: &str) -> String {
+    match origin::missing_mark(script) {
+        Some(mark) => format!("{}\n{mark}", script.trim_end()),
+        None => script.to_owned(),
+    }
+}
+
+fn translate_lines(script: &str) -> String {
+    let protocol = protocol_of(script);
+    let lines: Vec<String> = script.split('\n').map(|line| old_words::translate_line(protocol, line)).collect();
+    lines.join("\n")
+}
+
+fn name_peers(registry: &Registry, mut script: String, seed: Option<u64>) -> String {
+    for _ in 0..PER_PEER_ACTIONS_MAX {
+        let Some(translated) = old_words::with_next_peer_named(registry, &script, seed) else { break };
+        script = translated;
+    }
+    script
+}
+
+/// The mark goes into the leading comment, which the script of a branch keeps.
+fn with_origin(script: String) -> String {
+    match origin::missing_mark(&script) {
+        Some(mark) => mark + &script,
+        None => script,
+    }
 }
 
 /// The positions of the built-in rules that are newer than an earlier format of recordings. The script of a recording
@@ -196,9 +244,14 @@ impl RestoredScript {
     }
 }
 
+fn protocol_of(script: &str) -> &str {
+    let line = script.lines().find(|line| head_of(line) == "protocol");
+    line.and_then(|line| line.split_whitespace().nth(1)).unwrap_or_default()
+}
+
 /// The first word of a line.
 fn head_of(line: &str) -> &str {
-    line.trim_start_matches('\u{feff}').split_whitespace().next().unwrap_or_default()
+    without_bom(line).split_whitespace().next().unwrap_or_default()
 }
 
 fn lookup<'a, T>(pairs: &'a [(String, T)], id: &str) -> Option<&'a T> {

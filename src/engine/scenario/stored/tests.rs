@@ -106,3 +106,79 @@ fn what_would_change_the_run_is_an_error() {
         assert_eq!(line_of(RAFT, Some(malformed)), Err(None), "{malformed}");
     }
 }
+
+/// The stored form of a script, which must be played as `current` is.
+#[track_caller]
+fn assert_translated(old: &str, current: &str) {
+    assert_eq!(restored(old, &recorded(current, &[])), RestoredScript { script: current.into(), warnings: Vec::new() });
+}
+
+#[test]
+fn a_renamed_column_is_translated_and_only_suggested_in_a_plain_script() {
+    for transport in ["direct", "sockets"] {
+        let start = format!("protocol itchain\ntransport {transport}\nnodes flaws\nrun 2s\n");
+        for claim in
+            ["expect  @ flaws is nothing # why", "expect broken from 1s until 2s not @ flaws is x\nverdict broken"]
+        {
+            let old = start.clone() + &claim.replace('@', "flaws");
+            assert_translated(&old, &(start.clone() + &claim.replace('@', "errors")));
+            assert_eq!(read(&old).expect_err("the column is unknown").nearest.as_deref(), Some("errors"));
+        }
+    }
+}
+
+#[test]
+fn a_reworded_answer_and_a_renamed_timer_are_translated() {
+    let script = |answer: &str, timer: &str| {
+        format!(
+            "{RAFT}at 1s force {timer} at a\nrun 2s\nexpect answer read x at a is refused: {answer}\n\
+             expect answer read x at a lacks it is no member\ntable T\nwhen force {timer} at a\n"
+        )
+    };
+    assert_translated(
+        &script("too many reads wait already", "answer:0"),
+        &script("too many reads are pending", "answer:pending"),
+    );
+}
+
+const REDIALLING: &str = "protocol itchain\nnodes A\nat 1s crash A\nat 2s spawn B through A\nat 4s restart A\nrun 5s\n";
+
+#[test]
+fn a_per_peer_timer_gets_the_peer_that_the_run_shows() {
+    let script = |timer: &str| format!("{REDIALLING}at 4.5s force {timer} at B\ntable T\nwhen force {timer} at B\n");
+    let settings = recorded(REDIALLING, &[]);
+    let restored = restore_script_with(&crate::testing::registry(), &script("redial"), Some(&settings), Some(42));
+    assert_eq!(restored.map(|restored| restored.script), Ok(script("redial:A")));
+
+    let plain = read(&script("redial")).expect("only a run knows the timers");
+    let error = crate::scenario::measure(&plain, 42).expect_err("the timer is unknown");
+    assert_eq!(error.nearest.as_deref(), Some("redial:A"));
+}
+
+#[test]
+fn an_action_of_a_saved_run_is_translated_at_its_frame() {
+    let mut lab = crate::testing::open(REDIALLING, Some("42"), false).expect("the script is valid");
+    lab.run(crate::lab::Limits { until_ms: 4_500, events_max: 1_000 }).expect("it runs");
+    assert_eq!(lab.restore_action("force redial at B"), "force redial:A at B");
+    assert_eq!(lab.restore_action("crash B"), "crash B");
+}
+
+#[test]
+fn a_counterexample_without_a_mark_gets_one() {
+    let body = format!("{RAFT}run 1s\nat 1s crash a\nexpect property election_safety\n");
+    for (start, mark) in [
+        (
+            "# It is violated after 1 step. The script reaches it with 2 actions.\ntitle election_safety breaks\n",
+            "# origin: search property=election_safety steps=1 start=2\n",
+        ),
+        ("title Without vote_once: x breaks\n", "# origin: search property=x steps=unknown\n"),
+        ("title One leader, violated by 2 faults\n", "# origin: search\n"),
+        ("# Expected “property election_safety”: no.\n", "# origin: search\n"),
+        ("title Loss: nothing breaks\n", ""),
+        ("# origin: search\ntitle election_safety breaks\n", ""),
+    ] {
+        let script = format!("{start}{body}");
+        assert_translated(&script, &format!("{mark}{script}"));
+        assert_eq!(restore_failure(&script), format!("{script}{mark}"));
+    }
+}

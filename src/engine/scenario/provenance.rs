@@ -2,22 +2,21 @@
 //! edited.
 //!
 //! A search states that in one comment, such as `# origin: search property=agreement steps=6 start=2`. It belongs to the
-//! leading comment, which a link keeps. For the scripts of earlier releases, `migration` recovers the same facts.
-
-mod migration;
+//! leading comment, which a link keeps.
 
 use serde::Serialize;
 
+use super::lexer::without_bom;
 use super::syntax::{ScriptLine, lines_of};
 
 /// The comment that the link of a changed branch has above its description.
 pub(super) const ORIGINAL: &str = "In the original run:";
 
 /// How the comment with an [`Origin`] begins.
-const MARK: &str = "origin: search";
+pub(super) const MARK: &str = "origin: search";
 
 /// What a search says about a script that it wrote.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(super) struct Origin<'a> {
     /// Whether a search wrote it at all.
     pub is_found: bool,
@@ -25,13 +24,13 @@ pub(super) struct Origin<'a> {
     /// How many steps the checker counted, and how many actions before them lead to the start state.
     steps: Option<usize>,
     start: Option<usize>,
-    /// Whether it has such steps. The oldest links do not say how many.
+    /// Whether it has such steps. A restored link may not say how many.
     has_steps: bool,
 }
 
 impl<'a> Origin<'a> {
     pub fn of(lines: &'a [ScriptLine]) -> Self {
-        let Some(mark) = lines.iter().find(|line| is_mark(&line.text)) else { return migration::origin(lines) };
+        let Some(mark) = lines.iter().find(|line| is_mark(&line.text)) else { return Self::default() };
         let steps = number_after(&mark.text, " steps=");
         let start = number_after(&mark.text, " start=");
         Self {
@@ -39,7 +38,7 @@ impl<'a> Origin<'a> {
             property: word_after(&mark.text, " property="),
             steps,
             start,
-            has_steps: steps.is_some(),
+            has_steps: word_after(&mark.text, " steps=").is_some(),
         }
     }
 }
@@ -61,8 +60,8 @@ pub(crate) fn is_mark(line: &str) -> bool {
         .is_some_and(|comment| comment.strip_prefix(MARK).is_some_and(|it| it.is_empty() || it.starts_with(' ')))
 }
 
-fn comment_of(line: &str) -> Option<&str> {
-    line.trim_start_matches('\u{feff}').trim().strip_prefix('#').map(str::trim)
+pub(super) fn comment_of(line: &str) -> Option<&str> {
+    without_bom(line).trim().strip_prefix('#').map(str::trim)
 }
 
 /// The script of a changed branch may have gained such actions.
@@ -134,9 +133,7 @@ pub(super) fn finding(description: &str) -> Finding {
 
 /// Whether a search wrote the script, so that each of its lines was once possible.
 pub fn is_found(script: &str) -> bool {
-    let lines = lines_of(script);
-    let origin = Origin::of(&lines);
-    origin.is_found || origin.steps.is_some() || migration::is_from_swarm(&lines)
+    script.lines().any(is_mark)
 }
 
 /// The steps of a counterexample; `None` unless the script is the checker's, and time stands still in it.
@@ -167,6 +164,6 @@ fn word_after<'a>(text: &'a str, before: &str) -> Option<&'a str> {
     text.trim().split_once(before)?.1.split(' ').next()
 }
 
-fn number_after(text: &str, before: &str) -> Option<usize> {
+pub(super) fn number_after(text: &str, before: &str) -> Option<usize> {
     word_after(text, before)?.parse().ok()
 }

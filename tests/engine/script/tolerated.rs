@@ -1,6 +1,6 @@
-//! Script text that an earlier release accepted: it keeps its meaning and gets at most a warning.
+//! Loose script text that is played all the same, and gets at most a warning.
 
-use consensus_lab::scenario::{complete, diagnose, measure, read};
+use consensus_lab::scenario::{diagnose, measure, read};
 
 /// Asserts that the script ends as it declares, and returns the verdict's message.
 #[track_caller]
@@ -20,23 +20,6 @@ fn warnings(script: &str) -> Vec<String> {
 /// Without `settle_crossed_dials` and `redial`, c does not become the host. Either rule fixes that.
 const NO_HOST: &str = "protocol watercraft\nnodes b c d\nspacing 0ms\nat 4s leave b\nrun 15s\n\
                        rules -settle_crossed_dials -redial -found_alone\nexpect host c d is c\n";
-
-#[test]
-fn flaws_is_the_errors_column_of_itchain() {
-    for transport in ["direct", "sockets"] {
-        let script = format!("protocol itchain\ntransport {transport}\nnodes A\nrun 1s\nexpect flaws A is nothing");
-        let claim = |script: &str| read(script).expect("the script parses").expectations[0].claim.clone();
-        assert_eq!(claim(&script), claim(&script.replace("flaws", "errors")));
-        assert_eq!(
-            warnings(&script),
-            ["Line 5, column 8: The column “flaws” has been renamed. Did you mean “errors”?"]
-        );
-    }
-    assert!(read("protocol pocket\nnodes a\nrun 1s\nexpect flaws a is nothing").is_err());
-    let offers = complete("protocol itchain\nnodes A\nrun 1s\nexpect ", 4, 8);
-    let is_offered = |word: &str| offers.iter().any(|offer| offer.word == word);
-    assert!(is_offered("errors") && !is_offered("flaws"));
-}
 
 #[test]
 fn a_bare_verdict_broken_is_met_by_any_failing_expectation() {
@@ -60,15 +43,6 @@ fn a_fix_may_list_a_rule_twice() {
 fn an_unneeded_rule_in_the_fix_of_an_unmarked_script_is_only_reported() {
     let words = passes(&format!("{NO_HOST}verdict broken, fixed by settle_crossed_dials redial"));
     assert!(words.ends_with("(settle_crossed_dials is not needed: the run holds with redial on alone)"), "{words}");
-}
-
-#[test]
-fn redial_names_the_first_of_itchains_redial_timers() {
-    let script = "protocol itchain\nnodes A\nat 1s crash A\nat 2s spawn B through A\nat 4s restart A\n\
-                  at 4.5s force redial at B\nrun 5s\nexpect connected B has A";
-    passes(script);
-    let unforced = read(&script.replace("at 4.5s force redial at B\n", "")).expect("the script parses");
-    assert!(!measure(&unforced, 42).expect("the script runs").is_as_declared);
 }
 
 #[test]
