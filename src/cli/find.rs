@@ -101,13 +101,13 @@ fn find(cx: &Context, find: &Find, plugins: &dyn Plugins, out: &mut dyn Write) -
     // A process runs one command, and freeing each of the search's values would only delay its exit.
     std::mem::forget(session);
     conclusion.details.extend(stopped.map(Stop::describe));
-    let words = to_line(&conclusion);
+    let message = to_line(&conclusion);
     let found = known.found.as_ref();
     let warning = conclusion.warning.as_ref().map(|stall| Warning::new(cx, stall));
     plugins.prefer_next_failure();
     let explained = found.and_then(|found| explanation::of_script(cx, &found.script));
     if find.is_json {
-        let lines = found.map(|found| found.lines.iter().map(|line| line.words.as_str()).collect());
+        let steps = found.map(|found| found.lines.iter().map(|line| line.words.as_str()).collect());
         let line = FindLine {
             version: JSON_VERSION,
             kind: "find",
@@ -115,19 +115,18 @@ fn find(cx: &Context, find: &Find, plugins: &dyn Plugins, out: &mut dyn Write) -
             off: &config.off,
             on: &config.on,
             ending: known.ending,
-            words: &words,
+            message: &message,
             scope: &known.scope,
             proved: known.proved_lines,
             states: known.states,
             generated: known.generated,
             runs: known.runs,
             moves: known.moves,
-            opening: known.opening,
             others: known.others,
             other: known.other.as_ref().map(|other| other.script.as_str()),
             met: known.met,
             property: found.and_then(|found| found.property),
-            lines,
+            steps,
             script: found.map(|found| found.script.as_str()),
             explanation: explained.as_ref(),
             warning,
@@ -211,9 +210,9 @@ fn check_all(cx: &Context, check: &Check, out: &mut dyn Write) -> Result<Status,
         done = done.max(conclusion.verdict.into());
         tally.count(&outcome);
         if check.is_json {
-            let words = to_line(&conclusion);
+            let message = to_line(&conclusion);
             let basis = Basis::new(&conclusion, &report, stopped);
-            let line = CheckLine { version: JSON_VERSION, kind: "check", file, passed: is_passed, words, basis };
+            let line = CheckLine { version: JSON_VERSION, kind: "check", file, passed: is_passed, message, basis };
             writeln!(out, "{}", to_json(&line))?;
         } else {
             writeln!(out, "{}  {file}: {}", label(&outcome), conclusion.summary)?;
@@ -304,7 +303,7 @@ struct CheckLine<'r> {
     kind: &'static str,
     file: String,
     passed: bool,
-    words: String,
+    message: String,
     #[serde(flatten)]
     basis: Basis<'r>,
 }
@@ -318,7 +317,7 @@ struct FindLine<'f> {
     off: &'f [String],
     on: &'f [String],
     ending: Ending,
-    words: &'f str,
+    message: &'f str,
     scope: &'f str,
     /// No counterexample has this many steps or fewer.
     proved: u32,
@@ -328,13 +327,12 @@ struct FindLine<'f> {
     runs: u64,
     /// How many moves were made at random.
     moves: u64,
-    opening: &'static str,
     /// How many schedules fail with the rule on too. `other` is the script of the first.
     others: u64,
     other: Option<&'f str>,
     met: Coverage,
     property: Option<&'static str>,
-    lines: Option<Vec<&'f str>>,
+    steps: Option<Vec<&'f str>>,
     script: Option<&'f str>,
     explanation: Option<&'f Explanation>,
     #[serde(skip_serializing_if = "Option::is_none")]

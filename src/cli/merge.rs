@@ -4,6 +4,8 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use serde_json::Value;
+
 use super::files::read_file;
 use super::output_file::OutputOption;
 use super::report::JSON_VERSION;
@@ -44,14 +46,16 @@ impl ShardOutput {
             return Err(truncated());
         }
         let last = lines.pop().ok_or_else(truncated)?;
-        let total: Total = serde_json::from_str(last).map_err(|_| truncated())?;
-        if total.kind != "total" {
+        let last: Value = serde_json::from_str(last).map_err(|_| truncated())?;
+        if last["kind"] != "total" {
             return Err(truncated());
         }
-        if total.version != JSON_VERSION {
-            let words = format!("{name} has JSON version {}: expected version {JSON_VERSION}.", total.version);
-            return Err(CallError::Usage(words));
+        if last["version"] != JSON_VERSION {
+            return Err(CallError::Usage(format!(
+                "{name} comes from another version of this program: merge it with that one, or run the sweep again."
+            )));
         }
+        let total: Total = serde_json::from_value(last).map_err(|_| truncated())?;
         let runs: Vec<Line> = lines.iter().filter_map(|line| serde_json::from_str(line).ok()).collect();
         let passed = runs.iter().filter(|run| run.passed).count() as u64;
         let tally = &total.totals.tally;
@@ -80,8 +84,7 @@ impl Merge {
         // All runs of a seed are in the same shard, so a stable sort restores the original order.
         runs.sort_by_key(|run| run.seed.parse::<u64>().unwrap_or(u64::MAX));
         let mut counts = Counts::new(true);
-        for run in &mut runs {
-            run.migrate();
+        for run in &runs {
             counts.add(run);
             run.write(self.is_json, out)?;
         }
@@ -100,7 +103,7 @@ fn check(parts: &[ShardOutput]) -> Result<(), CallError> {
         let (number, of) = part.shard()?;
         let reason = if part.total.program != first.total.program {
             format!("{one} and {other} come from different builds of this program: all shards must use the same build.")
-        } else if (&part.total.asked, of) != (&first.total.asked, count) {
+        } else if (&part.total.description, of) != (&first.total.description, count) {
             format!("{one} and {other} are shards of different sweeps.")
         } else if let Some((_, twice)) = numbers.iter().find(|(known, _)| *known == number) {
             format!("Shard {number}/{count} is given twice: {} and {other}.", shown(&twice.path))
@@ -112,8 +115,8 @@ fn check(parts: &[ShardOutput]) -> Result<(), CallError> {
     }
     let missing = (1..=count).filter(|number| numbers.iter().all(|(known, _)| known != number));
     let missing: Vec<String> = missing.take(MISSING_MAX).map(|number| format!("{number}/{count}")).collect();
-    let words = || CallError::Usage(format!("The sweep is incomplete. Missing: {}.", missing.join(", ")));
-    if missing.is_empty() { Ok(()) } else { Err(words()) }
+    let incomplete = || CallError::Usage(format!("The sweep is incomplete. Missing: {}.", missing.join(", ")));
+    if missing.is_empty() { Ok(()) } else { Err(incomplete()) }
 }
 
 /// The maximum number of missing shards that the error lists.

@@ -25,7 +25,7 @@ use consensus_lab_engine::scenario::{
 };
 
 /// The version of the JSON format. Adding a field keeps it; changing or removing one increments it.
-pub const JSON_VERSION: u32 = 1;
+pub const JSON_VERSION: u32 = 2;
 
 /// The result of playing one file.
 pub struct Report {
@@ -66,8 +66,11 @@ impl Played {
             Some(mended) if holds(mended) => ("With the fix, the run", &remarks.violated_with_fix),
             _ => return Vec::new(),
         };
-        let warning = |Violated { property, frame, words, .. }: &Violated| {
-            format!("{run} violates {property} at frame {frame}, which the script does not check: {}.", one_line(words))
+        let warning = |Violated { property, frame, message, .. }: &Violated| {
+            format!(
+                "{run} violates {property} at frame {frame}, which the script does not check: {}.",
+                one_line(message)
+            )
         };
         violated.iter().filter(is_unasserted).map(warning).collect()
     }
@@ -145,7 +148,7 @@ fn play_script(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
         Ok(_) => Status::Failed,
         Err(_) => Status::Invalid,
     };
-    // The author's words describe the run as it is written, and no other.
+    // The author's tables describe the run as it is written, and no other.
     let is_story = run.has_tables && has_own_tables && (run.rules.is_some() || skipped.is_empty());
     let story = is_story.then(|| text.to_owned());
     let mut others = cx.diagnose(text, run.transport);
@@ -182,11 +185,11 @@ fn prepare(cx: &Context, run: &Run, text: &str) -> Result<(Scenario, u64, String
         scenario.switch_story(&rules.replace(',', " "))?;
         scenario.verdict = None;
     }
-    let (seed, words) = match (run.seed, scenario.seed) {
+    let (seed, seed_label) = match (run.seed, scenario.seed) {
         (None, Some(seed)) => (seed, String::new()),
         (seed, _) => (seed.unwrap_or(SEED), format!(", seed {}", seed.unwrap_or(SEED))),
     };
-    Ok((scenario, seed, words))
+    Ok((scenario, seed, seed_label))
 }
 
 /// The JSON line of one scenario.
@@ -198,7 +201,7 @@ struct Line<'r> {
     file: &'r str,
     passed: bool,
     outcome: &'static str,
-    words: String,
+    message: String,
     /// The first error in the script. If it is present, the fields of `run` are absent.
     #[serde(skip_serializing_if = "Option::is_none")]
     error: Option<&'r Diagnostic>,
@@ -225,10 +228,10 @@ struct RunOf<'r> {
     fixed_without: &'r [String],
     warnings: Vec<String>,
     frames: usize,
-    disturbances: usize,
-    given: &'r Outcome,
+    interventions: usize,
+    assertions: Assertions<'r>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    mended: Option<&'r Outcome>,
+    assertions_with_fix: Option<Assertions<'r>>,
     violated: &'r [Violated],
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     violated_with_fix: &'r [Violated],
@@ -236,6 +239,42 @@ struct RunOf<'r> {
     skipped_with_fix: &'r [Diagnostic],
     #[serde(skip_serializing_if = "Option::is_none")]
     explanation: Option<&'r Explanation>,
+}
+
+/// How a run has met its `expect` lines.
+#[derive(Serialize)]
+struct Assertions<'r> {
+    status: &'static str,
+    message: &'r str,
+    frame: Option<usize>,
+    expectations: Vec<Assertion<'r>>,
+}
+
+#[derive(Serialize)]
+struct Assertion<'r> {
+    line: u32,
+    text: &'r str,
+    status: &'static str,
+    message: &'r str,
+    frame: Option<usize>,
+}
+
+impl<'r> Assertions<'r> {
+    fn of(outcome: &'r Outcome) -> Self {
+        let expectations = outcome.expectations.iter().map(|expected| Assertion {
+            line: expected.line,
+            text: &expected.text,
+            status: expected.standing,
+            message: &expected.words,
+            frame: expected.frame,
+        });
+        Self {
+            status: outcome.standing,
+            message: &outcome.words,
+            frame: outcome.frame,
+            expectations: expectations.collect(),
+        }
+    }
 }
 
 #[derive(Serialize)]
@@ -297,7 +336,7 @@ impl Report {
 
     /// The report as human-readable text.
     pub fn line(&self) -> String {
-        let standing = label(&self.result());
+        let label = label(&self.result());
         let details = match &self.outcome {
             Ok(Played { measured, seed_label, .. }) => {
                 format!(" ({}{seed_label})", count_of(measured.frames as u64, "frame"))
@@ -306,7 +345,7 @@ impl Report {
         };
         let warnings = self.outcome.as_ref().map(|played| played.scenario.config_warnings()).unwrap_or_default();
         let warnings = [self.unasserted_violations(), warnings].concat();
-        let warnings: String = warnings.iter().map(|words| format!("warning: {words}\n")).collect();
+        let warnings: String = warnings.iter().map(|warning| format!("warning: {warning}\n")).collect();
         let other = |diagnostic: &Diagnostic| {
             let sign = if diagnostic.is_warning { "warning: " } else { "" };
             format!("{sign}{diagnostic}\n")
@@ -315,11 +354,11 @@ impl Report {
         let saved = self.saved.as_ref().map(Summary::line).unwrap_or_default();
         let explained = self.outcome.as_ref().ok().and_then(|played| played.explanation.as_ref());
         let explained = explained.map(|it| explanation::text(it, "        ")).unwrap_or_default();
-        let words = match &self.outcome {
-            Ok(played) => explanation::with_step(&self.words(), played.measured.given.frame, played.start_frame),
-            Err(_) => self.words(),
+        let message = match &self.outcome {
+            Ok(played) => explanation::with_step(&self.message(), played.measured.given.frame, played.start_frame),
+            Err(_) => self.message(),
         };
-        format!("{standing}  {}: {words}{details}\n{explained}{saved}{others}{warnings}", self.file)
+        format!("{label}  {}: {message}{details}\n{explained}{saved}{others}{warnings}", self.file)
     }
 
     /// The report as JSON, without a trailing newline.
@@ -335,9 +374,9 @@ impl Report {
                 fixed_without: fix_of(scenario).map_or(&[], |fix| &fix.without),
                 warnings: scenario.config_warnings(),
                 frames: measured.frames,
-                disturbances: measured.disturbances,
-                given: &measured.given,
-                mended: measured.mended.as_ref(),
+                interventions: measured.disturbances,
+                assertions: Assertions::of(&measured.given),
+                assertions_with_fix: measured.mended.as_ref().map(Assertions::of),
                 violated: &remarks.violated,
                 violated_with_fix: &remarks.violated_with_fix,
                 skipped_with_fix: &remarks.skipped_with_fix,
@@ -349,7 +388,7 @@ impl Report {
             file: &self.file,
             passed: self.done == Status::Passed,
             outcome: self.result().word(),
-            words: self.words(),
+            message: self.message(),
             error: self.outcome.as_ref().err(),
             others: &self.others,
             saved: self.saved.as_ref(),
@@ -361,7 +400,7 @@ impl Report {
         self.outcome.as_ref().map(Played::unasserted_violations).unwrap_or_default()
     }
 
-    fn words(&self) -> String {
+    fn message(&self) -> String {
         match &self.outcome {
             Ok(played) => played.measured.words.clone(),
             Err(diagnostic) => diagnostic.to_string(),
@@ -404,7 +443,7 @@ pub fn junit(reports: &[Report]) -> String {
             Status::Failed => TestCaseStatus::non_success(NonSuccessKind::Failure),
             Status::Invalid => TestCaseStatus::non_success(NonSuccessKind::Error),
         };
-        status.set_message(valid(&report.words()));
+        status.set_message(valid(&report.message()));
         let mut case = TestCase::new(valid(&report.file), status);
         case.set_classname(report.outcome.as_ref().map_or("script", |played| played.scenario.module.protocol));
         if !report.others.is_empty() || !report.unasserted_violations().is_empty() {

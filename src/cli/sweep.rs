@@ -5,7 +5,6 @@ use std::ops::RangeInclusive;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value, json};
 
 use super::output_file::OutputOption;
 use super::report::{JSON_VERSION, to_json};
@@ -83,11 +82,11 @@ impl Sweep {
     }
 
     /// Describes the whole sweep, regardless of the shard. `merge` compares these descriptions.
-    fn words(&self) -> String {
+    fn description(&self) -> String {
         let filters = [
             self.protocol.clone(),
             self.transport.map(|transport| transport.word().to_owned()),
-            self.faults.map(|weather| weather.word().to_owned()),
+            self.faults.map(|profile| profile.word().to_owned()),
             Some(format!("seeds {} to {}", self.seeds().start(), self.seeds().end())),
         ];
         filters.into_iter().flatten().collect::<Vec<_>>().join(", ")
@@ -123,10 +122,10 @@ impl Sweep {
             for &module in &modules {
                 for profile in profiles.clone() {
                     let line = match profile {
-                        Faults::Network(weather) => {
-                            let mut judged = Trial { module, weather, seed }.judge_with(&cx.registry);
+                        Faults::Network(fault) => {
+                            let mut judged = Trial { module, weather: fault, seed }.judge_with(&cx.registry);
                             // A seed has one run of the progress test, which counts with its first profile.
-                            if weather == NetworkFault::ALL[0] {
+                            if fault == NetworkFault::ALL[0] {
                                 judged = counts.session.batch.complete(module, seed, judged);
                             }
                             Line::new(module, profile, seed, judged)
@@ -146,7 +145,7 @@ impl Sweep {
             version: JSON_VERSION,
             kind: "total".to_owned(),
             program: if self.is_json { program() } else { String::new() },
-            asked: self.words(),
+            description: self.description(),
             shard: shard.to_string(),
             ..Total::default()
         };
@@ -167,13 +166,12 @@ pub struct Line {
     kind: String,
     protocol: String,
     transport: String,
-    weather: String,
+    faults: String,
     /// A string, because a seed may exceed JavaScript's safe integer range.
     pub seed: String,
     pub passed: bool,
-    words: String,
+    message: String,
     frames: u64,
-    #[serde(default)]
     outcome: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     evidence: Option<Evidence>,
@@ -181,29 +179,13 @@ pub struct Line {
     reason: Option<Reason>,
     #[serde(skip_serializing_if = "Option::is_none")]
     remedy: Option<String>,
-    #[serde(default)]
     goals: Sample,
     /// The variant of the workload, counted from 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     variant: Option<usize>,
-    /// The keys by which earlier releases gave the reason.
-    #[serde(flatten)]
-    flags: Map<String, Value>,
     /// The script of a run that has not passed.
     #[serde(skip_serializing_if = "Option::is_none")]
     script: Option<String>,
-}
-
-/// Each reason that had a key, with its value.
-fn released_flags() -> [(Reason, &'static str, Value); 6] {
-    [
-        (Reason::Excused, "excused", true.into()),
-        (Reason::NothingChecked, "nothingChecked", true.into()),
-        (Reason::Unanswered, "vacuous", "unanswered".into()),
-        (Reason::NoProgress, "noRequestSucceeded", true.into()),
-        (Reason::Unanswered, "noRequestSucceeded", true.into()),
-        (Reason::Undisturbed, "vacuous", "undisturbed".into()),
-    ]
 }
 
 impl Line {
@@ -213,21 +195,20 @@ impl Line {
         seed: u64,
         Judged { script, outcome, events, sample, .. }: Judged,
     ) -> Self {
-        let (words, evidence) = match &outcome {
+        let (message, evidence) = match &outcome {
             Outcome::Held(evidence) => ("✅ holds".to_owned(), Some(*evidence)),
             Outcome::Violated(violation) => (violation.to_string(), None),
             Outcome::Undecided(reason) => (format!("undecided: {}", reason.clause()), None),
         };
-        let flags = released_flags().into_iter().filter(|(reason, ..)| outcome.reason() == Some(*reason));
         Self {
             version: JSON_VERSION,
             kind: "trial".to_owned(),
             protocol: module.protocol.to_owned(),
             transport: module.transport.word().to_owned(),
-            weather: profile.word().to_owned(),
+            faults: profile.word().to_owned(),
             seed: seed.to_string(),
             passed: evidence.is_some(),
-            words,
+            message,
             frames: events,
             outcome: outcome.word().to_owned(),
             evidence,
@@ -235,19 +216,7 @@ impl Line {
             remedy: outcome.reason().map(|reason| reason.remedy().to_owned()),
             goals: sample,
             variant: None,
-            flags: flags.map(|(_, key, value)| (key.to_owned(), value)).collect(),
             script: evidence.is_none().then_some(script),
-        }
-    }
-
-    /// Gives the line of an earlier release the keys that it lacks. Its evidence is its number of frames.
-    pub fn migrate(&mut self) {
-        if self.outcome.is_empty() {
-            let flag = released_flags().into_iter().find(|(_, key, value)| self.flags.get(*key) == Some(value));
-            self.reason = flag.map(|(reason, ..)| reason).filter(|_| self.passed);
-            self.passed &= self.reason.is_none();
-            self.evidence = serde_json::from_value(json!({ "frames": self.frames })).ok().filter(|_| self.passed);
-            self.outcome = self.outcome().word().to_owned();
         }
     }
 
@@ -260,7 +229,7 @@ impl Line {
         if is_json {
             writeln!(out, "{}", to_json(self))?;
         } else if self.outcome().violation().is_some() {
-            writeln!(out, "# {}\n{}", self.words, self.script.as_deref().unwrap_or_default())?;
+            writeln!(out, "# {}\n{}", self.message, self.script.as_deref().unwrap_or_default())?;
         }
         Ok(out.flush()?)
     }
@@ -269,12 +238,11 @@ impl Line {
 /// A tally for each protocol over a transport and each fault profile, in the order of their first runs.
 pub struct Counts {
     session: Session<Sampled>,
-    vacuous: u64,
 }
 
 impl Counts {
     pub fn new(is_whole: bool) -> Self {
-        Self { session: Session::sampled(is_whole), vacuous: 0 }
+        Self { session: Session::sampled(is_whole) }
     }
 
     pub fn add(&mut self, line: &Line) {
@@ -282,8 +250,7 @@ impl Counts {
             Some(Transport::Direct) => line.protocol.clone(),
             _ => format!("{} over {}", line.protocol, line.transport),
         };
-        self.session.batch.count(&module, &line.weather, line.variant.unwrap_or(0), &line.outcome(), &line.goals);
-        self.vacuous += u64::from(line.flags.contains_key("vacuous"));
+        self.session.batch.count(&module, &line.faults, line.variant.unwrap_or(0), &line.outcome(), &line.goals);
     }
 
     /// Prints the totals, as text or as the last JSON line. A whole sweep fails if it has not tested some protocol.
@@ -293,7 +260,7 @@ impl Counts {
             writeln!(out, "{module:<24} {profile:<9} {}", tally.describe())?;
         }
         let status = self.session.conclusion().verdict.into();
-        let last = if is_json { to_json(&Total { totals, vacuous: self.vacuous, ..total }) } else { totals.text("") };
+        let last = if is_json { to_json(&Total { totals, ..total }) } else { totals.text("") };
         writeln!(out, "{last}")?;
         Ok(status)
     }
@@ -306,13 +273,10 @@ pub struct Total {
     pub kind: String,
     /// Identifies the build, because different builds may produce different runs from the same seed.
     pub program: String,
-    pub asked: String,
+    pub description: String,
     pub shard: String,
     #[serde(flatten)]
     pub totals: Totals,
-    /// How many runs had no answered request.
-    #[serde(default)]
-    vacuous: u64,
 }
 
 /// The program's version and a hash of its executable.

@@ -54,7 +54,7 @@ pub struct Finding {
     #[serde(flatten)]
     pub signature: Signature,
     pub title: &'static str,
-    words: String,
+    message: String,
     /// How many runs of this search have failed in this way.
     pub runs: u64,
     at_fault: Culprit,
@@ -93,7 +93,7 @@ impl Finding {
         Self {
             signature: record.signature(stage.sources),
             title: violation.title,
-            words: violation.text.clone(),
+            message: violation.text.clone(),
             runs,
             at_fault,
             blame,
@@ -124,7 +124,7 @@ impl Finding {
         }
         match &self.explanation {
             Some(explanation) => writeln!(out, "{}", (environment.explanation_text)(explanation))?,
-            None => writeln!(out, "{}\n", self.words)?,
+            None => writeln!(out, "{}\n", self.message)?,
         }
         if self.signature.property == LINEARIZABLE {
             writeln!(out, "The clerks' last answers:")?;

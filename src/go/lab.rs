@@ -158,7 +158,7 @@ impl<'a> Lab<'a> {
     fn retry_saved(&self, stage: Stage<'_>, groups: &mut Groups, report: &mut Report) -> Option<Failure> {
         for number in saved::numbers(&stage.built.work) {
             let mut retried = saved::retry(stage, number);
-            print_error(&retried.words);
+            print_error(&retried.message);
             let failure = retried.failure.take();
             report.saved.push(retried);
             match failure {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
 
 use consensus_lab_api::view::count_of;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 
 use crate::finding::Finding;
 use crate::lab::Assignment;
@@ -37,7 +37,6 @@ pub struct Report {
     pub real_ms: Times,
     pub saved: Vec<Retried>,
     pub warnings: Vec<String>,
-    #[serde(flatten, serialize_with = "with_first")]
     pub failures: Vec<Finding>,
     #[serde(skip)]
     keeps_going: bool,
@@ -56,15 +55,6 @@ pub struct Times {
     pub build: u64,
     pub search: u64,
     pub shrink: u64,
-}
-
-fn with_first<S: Serializer>(failures: &[Finding], serializer: S) -> Result<S::Ok, S::Error> {
-    #[derive(Serialize)]
-    struct Failures<'a> {
-        failure: Option<&'a Finding>,
-        failures: &'a [Finding],
-    }
-    Failures { failure: failures.first(), failures }.serialize(serializer)
 }
 
 impl Report {

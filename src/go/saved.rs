@@ -35,7 +35,7 @@ struct Facts {
     is_harsh: bool,
     is_liveness: bool,
     leaders: Vec<usize>,
-    /// The check and the line, in words.
+    /// The check and the line, as text.
     failed: Option<String>,
     signature: Option<Signature>,
     /// Any change of the adapter or of Go can move the runtime's random numbers, and with them the course of a run.
@@ -154,7 +154,7 @@ pub struct Retried {
     /// The package that it belongs to. Each has its own numbers.
     pub package: String,
     pub status: Outcome,
-    pub words: String,
+    pub message: String,
     /// The check and the line at which it failed when it was saved.
     pub failed: String,
     #[serde(skip)]
@@ -173,13 +173,13 @@ pub fn retry(stage: Stage<'_>, number: u32) -> Retried {
     let failed = played.as_ref().ok().and_then(|(facts, ..)| facts.failed.clone());
     let signature = played.as_ref().ok().and_then(|(facts, ..)| facts.signature.clone());
     let is_gone = played.as_ref().is_ok_and(|(_, script, record)| !has_failed_again(script, record));
-    let retried = |status, words: &str, failure| Retried {
+    let retried = |status, message: &str, failure| Retried {
         signature,
         is_gone,
         number,
         package: stage.built.package.clone(),
         status,
-        words: format!("Saved failure {number} {words}"),
+        message: format!("Saved failure {number} {message}"),
         failed: failed.unwrap_or_else(|| format!("Saved failure {number}")),
         failure,
     };
@@ -217,8 +217,8 @@ pub fn retry(stage: Stage<'_>, number: u32) -> Retried {
         None if !record.leaders.starts_with(leaders) => "no longer applies: other servers are elected now",
         None if record.is_unsettled => "now ends before the servers have recovered",
         None => {
-            let words = "passes now, with the same faults and leaders. Timing may have moved, so that is no proof.";
-            return retried(Outcome::Passes, words, None);
+            let message = "passes now, with the same faults and leaders. Timing may have moved, so that is no proof.";
+            return retried(Outcome::Passes, message, None);
         }
     };
     retried(Outcome::Differs, &format!("{differs}, so it says nothing about your fix."), None)

@@ -148,11 +148,11 @@ fn json_output_has_one_object_per_scenario_and_a_final_total() {
     let lines: Vec<serde_json::Value> =
         out(&output).lines().map(|line| serde_json::from_str(line).expect("a JSON object")).collect();
     let [good, broken, wrong, total] = lines.as_slice() else { panic!("{lines:?}") };
-    assert!(lines.iter().all(|line| line["version"] == 1), "{lines:?}");
+    assert!(lines.iter().all(|line| line["version"] == 2), "{lines:?}");
     assert_eq!((&good["passed"], &good["protocol"], &good["seed"]), (&true.into(), &"watercraft".into(), &"1".into()));
     assert_eq!(broken["passed"], false);
     assert_eq!(
-        (&broken["given"]["standing"], &broken["given"]["expectations"][0]["line"]),
+        (&broken["assertions"]["status"], &broken["assertions"]["expectations"][0]["line"]),
         (&"broken".into(), &6.into())
     );
     assert_eq!((&wrong["error"]["line"], &wrong["error"]["nearest"]), (&3.into(), &"nodes".into()));
@@ -609,7 +609,8 @@ fn the_shards_of_a_sweep_merge_into_one_report() {
     let (one, two, other) = (part("1/2"), part("2/2"), print(&["--seeds", "2", "--shard", "2/2"]));
     let cut_off = &two[..two.len() / 2];
     let newer = two.replace("\"program\":\"", "\"program\":\"x");
-    let texts = [("1", &*one), ("2", &two), ("other", &other), ("cut", cut_off), ("newer", &newer)];
+    let older = two.replace("\"version\":2", "\"version\":1");
+    let texts = [("1", &*one), ("2", &two), ("other", &other), ("cut", cut_off), ("newer", &newer), ("older", &older)];
     let folder = folder("merge", &texts);
     let merge = |names: &[&str]| {
         let paths: Vec<String> = names.iter().map(|name| folder.join(name).to_string_lossy().into_owned()).collect();
@@ -623,6 +624,7 @@ fn the_shards_of_a_sweep_merge_into_one_report() {
         (&["1", "1"], "Shard 1/2 is given twice"),
         (&["1", "cut"], "cut is truncated: it has no total line. Run this shard again."),
         (&["1", "newer"], "come from different builds of this program"),
+        (&["1", "older"], "older comes from another version of this program"),
         (&["1", "other"], "are shards of different sweeps"),
         (&[], "required arguments were not provided"),
     ] {

@@ -91,7 +91,7 @@ fn a_run_plays_with_its_recorded_settings() {
 fn a_vr_run_from_before_durable_view_plays_with_that_rule_on() {
     let script = include_str!("../scenarios/vr/r-durable-view.txt").replace("rules      -durable_view\n", "");
     let script = script.replace("broken, fixed by durable_view", "holds");
-    let standing = |rule: &str| {
+    let status_with = |rule: &str| {
         let text = changed("raft-fig-8", |run| {
             run["script"] = json!(script);
             run["settings"] = json!(format!("rules +latest_log +leave_old_view +recover_first +keep_log{rule}"));
@@ -100,10 +100,10 @@ fn a_vr_run_from_before_durable_view_plays_with_that_rule_on() {
             run["branches"] = json!([{ "frames": 30 }]);
             run["frame"] = json!(0);
         });
-        report(&text).1["given"]["standing"].take()
+        report(&text).1["assertions"]["status"].take()
     };
-    assert_eq!(standing(""), "holds");
-    assert_eq!(standing(" -durable_view"), "broken");
+    assert_eq!(status_with(""), "holds");
+    assert_eq!(status_with(" -durable_view"), "broken");
 }
 
 #[test]

@@ -191,7 +191,7 @@ fn each_strategy_violates_what_is_not_declared() {
 fn an_ordered_link_can_lose_a_message_but_not_reorder_or_repeat_one() {
     let code = spy(&json!({ "links": "ordered" }));
     let found = find("ordered", &code, "--events 0 --off careful --property no_gap --requests 1");
-    assert_eq!(found["lines"], json!(["send 1 at a", "drop Numbered a -> b", "deliver Numbered a -> b"]));
+    assert_eq!(found["steps"], json!(["send 1 at a", "drop Numbered a -> b", "deliver Numbered a -> b"]));
 
     let code = code.replace("name: 'spy'", "name: 'toy'");
     let play = |line| {
@@ -253,7 +253,7 @@ fn a_timer_with_a_key_runs_beside_the_others() {
         "for (const [key, ms] of [['x', 100], ['y', 200], ['z', 300]]) ctx.setTimer(`lease:${key}`, ms); ctx.cancelTimer('lease:z')",
     );
     assert_passes(&run("keyed", &code, "nodes a\nrun 1s\nexpect fired a is x y"));
-    assert_eq!(find("keyed", &code, QUICK)["lines"], json!(["force lease:y at a"]));
+    assert_eq!(find("keyed", &code, QUICK)["steps"], json!(["force lease:y at a"]));
     for (init, message) in [
         ("ctx.setTimer('lease_b', 1)", "write 'lease:' + key"),
         ("ctx.setTimer('lease:a b', 1)", "has an invalid key"),
@@ -357,7 +357,7 @@ fn a_proof_names_its_cluster_and_the_faults_that_it_leaves_out() {
         "requests: { go(ctx, s) { s.gone = true; } }, workload: { nodes: [4, 5], excludedFaults: ['pause'] },";
     let invariant = "invariants: { fine: () => true },";
     let proved = find("headline", &plugin(&format!("{counter}{invariant}")), QUICK);
-    let words = proved["words"].as_str().unwrap();
+    let words = proved["message"].as_str().unwrap();
     assert!(words.starts_with("No invariant is violated within the bounds, on a cluster of 4 nodes."), "{words}");
     assert!(words.contains("lost disks") && words.contains("Excluded by the protocol: pauses."), "{words}");
     let untried = proved["untried"].as_array().unwrap();
@@ -372,6 +372,6 @@ fn a_proof_names_its_cluster_and_the_faults_that_it_leaves_out() {
         (format!("{counter}{invariant}{timer}"), "--requests 2 --events 0", "none of the protocol's timers can fire"),
     ] {
         let result = find("headline", &plugin(&fields), bounds);
-        assert!(result["ending"] == "nothing to see" && result["words"].as_str().unwrap().contains(why), "{result}");
+        assert!(result["ending"] == "nothing to see" && result["message"].as_str().unwrap().contains(why), "{result}");
     }
 }

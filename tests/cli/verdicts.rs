@@ -39,7 +39,7 @@ fn a_sentence_in_any_quotes_is_no_value() {
         "else \"It got through",
     ] {
         let json = json_of(&format!("{WRITE}expect store nobody is x=1 {ending}"));
-        assert_eq!(json["given"]["standing"], "broken", "{ending}: {json}");
+        assert_eq!(json["assertions"]["status"], "broken", "{ending}: {json}");
         assert_eq!(json["explanation"]["headline"], "It got through", "{ending}");
     }
 }

@@ -53,14 +53,14 @@ const LINES = {
   'an endless loop under the lock': HANDLER,
 };
 
-for (const [name, property, words, ...edits] of BUGS) {
+for (const [name, property, phrase, ...edits] of BUGS) {
   test(`${name} violates ${property}`, () => {
     const part = property === 'nothing_lost' ? ['--part', '3C'] : [];
     const { status, stderr, failure } = check(student(...edits), ...SEARCH, ...part);
     assert.equal(status, 1, stderr);
     keepForAudit(name, failure);
-    assert.equal(failure.property, property, failure.words);
-    assert.ok(failure.words.includes(words), failure.words);
+    assert.equal(failure.property, property, failure.message);
+    assert.ok(failure.message.includes(phrase), failure.message);
     assert.equal(lineOf(failure), LINES[name], JSON.stringify(failure.trace));
     // Only a goroutine that blocks with the lock has demonstrably broken a rule here.
     assert.equal(failure.isEstablished, property === 'no_deadlock');
@@ -151,7 +151,7 @@ test('a failure is saved, tried first, and honest about a fix', () => {
   assert.equal(after().status, 'passes');
   assert.equal(after(['me == 0', 'me == 1'], ['me != 0', 'me != 1'], ['peer := 1', 'peer := 0']).status, 'differs');
   writeFileSync(failure.scriptFile, 'nonsense');
-  assert.match(after().words, /was not tried/);
+  assert.match(after().message, /was not tried/);
 });
 
 test('a saved failure is kept as it is when another check or a limit ends its run', () => {
@@ -162,7 +162,7 @@ test('a saved failure is kept as it is when another check or a limit ends its ru
   assert.equal(stopped.status, 2);
   assert.match(stopped.stderr, /Saved failure 1 was not played to its end/);
   const other = check(write(files(inHandler('panic("new")')), folder));
-  assert.equal(other.saved[0].words, 'Saved failure 1 now fails another check.');
+  assert.equal(other.saved[0].message, 'Saved failure 1 now fails another check.');
   assert.match(other.failure.script, /property no_panic\n$/);
   assert.ok(readFileSync(failure.moduleFile).equals(module));
 });
@@ -171,7 +171,7 @@ test('a lack of progress that begins later does not pass', () => {
   const folder = student(['rf.me == 0', 'false']);
   const { scriptFile, script } = check(folder).failure;
   writeFileSync(scriptFile, script.replace(/^run .*/m, 'run 10s'));
-  assert.match(check(folder).saved[0].words, /ends before the servers have recovered/);
+  assert.match(check(folder).saved[0].message, /ends before the servers have recovered/);
 });
 
 // This comes last, as the tests above find the failures.

@@ -44,7 +44,7 @@ test('a send within Make blocks, unless the year’s tester reads the channel be
   const { failure } = check(student(sends));
   assert.equal(failure.property, 'no_deadlock');
   assert.ok(
-    failure.words.includes(`Make does not return. Of its goroutines, one sends on a channel at ${placeOf(sends[0])}`),
+    failure.message.includes(`Make does not return. Of its goroutines, one sends on a channel at ${placeOf(sends[0])}`),
   );
   const tester = `package raft
 import "testing"
@@ -83,7 +83,7 @@ test('a lost call fails at once, and a held reply arrives after a cut', () => {
   assert.match(notes('slow_replies=100', 'at 150ms cut s0\nrun 3s\n'), /logs “true false”/);
 });
 
-for (const [name, words, ...edits] of [
+for (const [name, phrase, ...edits] of [
   ['a wrong service name', 'no service for Rfat.Copy: expected Raft.Copy', ['"Raft.Copy"', '"Rfat.Copy"']],
   [
     'a command that gob does not know',
@@ -95,7 +95,7 @@ for (const [name, words, ...edits] of [
   test(`${name} ends the server, as in labrpc`, () => {
     const { failure } = check(student(...edits));
     assert.equal(failure.property, 'no_panic');
-    assert.ok(failure.words.includes(`${placeOf(CALL)} in copyTo`) && failure.words.includes(words), failure.words);
+    assert.ok(failure.message.includes(`${placeOf(CALL)} in copyTo`) && failure.message.includes(phrase), failure.message);
   });
 }
 

@@ -157,7 +157,7 @@ test('the module is built again only after a change', () => {
   const { mtimeMs } = statSync(module);
   failureWith('one');
   assert.equal(statSync(module).mtimeMs, mtimeMs);
-  assert.match(failureWith('two').words, /: two/);
+  assert.match(failureWith('two').message, /: two/);
 });
 
 test('no Go, and an old one', () => {

@@ -66,14 +66,14 @@ for (const name of BROWSER_NAMES) {
     await poll(() =>
       element.evaluate((one) => one.shadowRoot.querySelector('.explanation .diagnosis').textContent),
     ).satisfies((shown) => {
-      for (const words of [failure.traceHeading, ...failure.trace.map(({ text }) => text)])
-        assert.ok(shown.includes(words), words);
+      for (const phrase of [failure.traceHeading, ...failure.trace.map(({ text }) => text)])
+        assert.ok(shown.includes(phrase), phrase);
     });
     await poll(() => textOf(page, '.source-step')).match(/^Shows at /);
 
     const story = await element.evaluate((one) => one.lab.story(1, one.frame));
     const { frame } = story.find((line) => JSON.stringify(line).includes('got 1 entries'));
-    for (const [tab, words] of [
+    for (const [tab, phrase] of [
       ['state', 'currentTerm'],
       ['state', placeOf('rf.log = args.Entries')],
       ['state', 'got 1 entries'],
@@ -82,7 +82,7 @@ for (const name of BROWSER_NAMES) {
       await view(page, tab);
       await element.evaluate((one, at) => one.seek(at), frame);
       await poll(() => element.evaluate((one) => one.shadowRoot.textContent)).satisfies((text) =>
-        assert.ok(text.includes(words), words),
+        assert.ok(text.includes(phrase), phrase),
       );
     }
 

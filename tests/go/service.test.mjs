@@ -88,7 +88,7 @@ for (const [name, property, atFault, place, edits] of [
     const { status, stderr, failure } = check(write(serviceFiles(edits)), ...SEARCH);
     assert.equal(status, 1, stderr);
     keepForAudit(name, failure);
-    assert.deepEqual([failure.property, failure.atFault], [property, atFault], failure.words);
+    assert.deepEqual([failure.property, failure.atFault], [property, atFault], failure.message);
     assert.equal(failure.explanation.frame, failure.frame);
     if (place) assert.equal(lineOf(failure), place, JSON.stringify(failure.trace));
   });
@@ -163,7 +163,7 @@ test('a log that is not compacted fails once maxraftstate is set', () => {
   );
   assert.equal(failure.property, 'compacted');
   assert.match(
-    failure.words,
+    failure.message,
     /more than 8000 bytes, although maxraftstate is 1000; the lab has seen no call of Snapshot/,
   );
 });
@@ -235,7 +235,7 @@ func Check(t *testing.T) { absent.Check() }`,
 test('with versions, a Put that may have taken effect has to return ErrMaybe', () => {
   const { failure } = check(versioned('ErrVersion'), ...SEARCH);
   keepForAudit('ErrVersion', failure);
-  assert.match(failure.words, /answers “put x=\w+ version \d+” with “ErrVersion”/);
+  assert.match(failure.message, /answers “put x=\w+ version \d+” with “ErrVersion”/);
   assert.equal(`${failure.code[0].file}:${failure.code[0].line}`, 'client.go:13');
   const fixed = check(versioned('ErrMaybe'), '--part', 'kv', '--runs', '12');
   assert.deepEqual([fixed.status, fixed.undecidedRuns], [0, 0], fixed.stderr);

@@ -70,9 +70,10 @@ export function lab(args, options) {
   return spawnSync(PROGRAM, [...args, ...limit], { encoding: 'utf8', env: ENV, ...options });
 }
 
-/** The report of `go --json`, with the exit status and the standard error. */
+/** The report of `go --json`, with the exit status, the standard error and the first of its failures. */
 export function check(folder, ...args) {
   const { status, stdout, stderr } = lab(['go', '--json', '--threads', '1', '--runs', '1', ...args], { cwd: folder });
   assert.ok(stdout, stderr);
-  return { status, stderr, ...JSON.parse(stdout) };
+  const report = JSON.parse(stdout);
+  return { status, stderr, ...report, failure: report.failures?.[0] ?? null };
 }

@@ -38,7 +38,7 @@ async function tested(program, code, limit) {
   const report = JSON.parse(json);
   if (report.error) throw new Stop(`The plug-in does more than stall: ${report.error.message}`);
   const parts = [...times.matchAll(/(\d+)m([\d.]+)s/g)].map(([, min, s]) => 60 * Number(min) + Number(s));
-  return { ...report, cpuSeconds: parts.reduce((sum, part) => sum + part) };
+  return { ...report, warning: report.warnings.at(-1), cpuSeconds: parts.reduce((sum, part) => sum + part) };
 }
 
 /** The CPU time of the search that shows a mutant, or Infinity. @param {Command} program @param {Mutant} mutant */

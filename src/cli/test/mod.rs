@@ -105,11 +105,11 @@ impl Test {
 
         let mut written = Ok(());
         let conclusion = search::run(self, cx, module.protocol, &mut |stall| {
-            let warning = report.warning.insert(Warning::new(cx, stall));
-            report.warnings.push(warning.clone());
+            let warning = Warning::new(cx, stall);
             if !self.is_json {
                 written = writeln!(out, "{}", warning.text(&report.file)).and_then(|()| out.flush());
             }
+            report.warnings.push(warning);
         });
         written?;
         let conclusion = conclusion.map_err(|error| CallError::Usage(format!("{}: {error}", report.file)))?;

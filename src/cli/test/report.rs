@@ -19,7 +19,7 @@ use crate::{Context, Status, explanation};
 pub struct Saved {
     pub file: String,
     pub outcome: Verdict,
-    pub words: String,
+    pub message: String,
     pub skipped: Vec<Diagnostic>,
 }
 
@@ -46,13 +46,11 @@ pub struct Report {
     passed: bool,
     outcome: Verdict,
     /// Empty if an error is all there is to say.
-    words: String,
+    message: String,
     pub saved: Vec<Saved>,
     /// What the search has covered, or what the failure assumes of timers.
     pub details: Vec<String>,
     pub failure: Option<Failure>,
-    /// The last of `warnings`.
-    pub warning: Option<Warning>,
     /// As text, each is printed when it is found.
     pub warnings: Vec<Warning>,
     pub error: Option<Error>,
@@ -66,9 +64,9 @@ impl Report {
         Self { version: JSON_VERSION, kind: "test", file, ..Self::default() }
     }
 
-    pub fn conclude(&mut self, outcome: Verdict, words: String) {
+    pub fn conclude(&mut self, outcome: Verdict, message: String) {
         self.outcome = outcome;
-        self.words = words;
+        self.message = message;
     }
 
     pub fn set_failure(&mut self, cx: &Context, failure: Failure) {
@@ -108,8 +106,8 @@ impl Report {
                 None => format!("The run could not be saved. This is its script:\n{script}"),
             });
         }
-        if !self.words.is_empty() {
-            paragraphs.push(result_line(self.outcome, &self.file, &self.words));
+        if !self.message.is_empty() {
+            paragraphs.push(result_line(self.outcome, &self.file, &self.message));
         }
         paragraphs.retain(|text: &String| !text.is_empty());
         write!(out, "{}", paragraphs.join("\n"))
@@ -119,15 +117,15 @@ impl Report {
 impl Saved {
     fn text(&self) -> String {
         let skipped: String = self.skipped.iter().map(|why| fitted(&format!("        {why}\n"))).collect();
-        result_line(self.outcome, &self.file, &self.words) + &skipped
+        result_line(self.outcome, &self.file, &self.message) + &skipped
     }
 }
 
-fn result_line(outcome: Verdict, file: &str, words: &str) -> String {
+fn result_line(outcome: Verdict, file: &str, message: &str) -> String {
     let label = match outcome {
         Verdict::Held => "passed",
         Verdict::Violated => "FAILED",
         Verdict::Undecided => "UNDECIDED",
     };
-    fitted(&format!("{label}  {}: {}\n", one_line(file), one_line(words)))
+    fitted(&format!("{label}  {}: {}\n", one_line(file), one_line(message)))
 }

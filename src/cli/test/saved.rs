@@ -36,22 +36,22 @@ pub fn replay_all(cx: &Context, protocol: &str, folder: &Path, report: &mut Repo
         });
         let saved = match played {
             Ok((replay, script)) => {
-                let (outcome, mut words) = judge(&replay);
+                let (outcome, mut message) = judge(&replay);
                 if outcome != Verdict::Held
                     && let Some(why) =
                         saved_failure::excluded_fault(&replay.scenario, replay.scenario.seed.unwrap_or(SEED))
                 {
-                    words += &format!(" {why} If the exclusion is meant, delete this file.");
+                    message += &format!(" {why} If the exclusion is meant, delete this file.");
                 }
                 if outcome == Verdict::Violated && report.failure.is_none() {
                     let explanation = explain(&script, &replay);
                     report.set_failure(cx, Failure { file: Some(file.clone()), script, explanation });
                 }
-                Saved { file, outcome, words, skipped: replay.skipped }
+                Saved { file, outcome, message, skipped: replay.skipped }
             }
             Err(error) => {
                 unplayable += 1;
-                Saved { file, outcome: Verdict::Undecided, words: error.to_string(), skipped: Vec::new() }
+                Saved { file, outcome: Verdict::Undecided, message: error.to_string(), skipped: Vec::new() }
             }
         };
         report.saved.push(saved);

@@ -28,7 +28,7 @@ pub struct Violated {
     /// The frame of the violation.
     pub frame: usize,
     /// What is wrong there, without a full stop.
-    pub words: String,
+    pub message: String,
 }
 
 /// The violations in the order of their frames. Nothing is replayed for a run that has none.
@@ -53,7 +53,7 @@ pub(super) fn violations(timeline: &Timeline<Erased>) -> Vec<Violated> {
                     title: property.title,
                     is_safety: property.kind == PropertyKind::Safety,
                     frame: key.frame,
-                    words: Erased::explain(why, subject, here.world().roster()).trim_end_matches('.').to_owned(),
+                    message: Erased::explain(why, subject, here.world().roster()).trim_end_matches('.').to_owned(),
                 });
             }
         }
@@ -93,8 +93,8 @@ pub(super) fn unmet(scenario: &Scenario, timeline: &Timeline<Erased>, outcome: &
                 _ => false,
             };
             match violations(timeline).into_iter().find(|it| it.index == index && is_covered(it.frame)) {
-                Some(Violated { frame, words, .. }) if !line.is_negated => {
-                    unmet = Unmet { words: words + ".", frame, time_ms: time_of(frame), ..unmet };
+                Some(Violated { frame, message, .. }) if !line.is_negated => {
+                    unmet = Unmet { words: message + ".", frame, time_ms: time_of(frame), ..unmet };
                 }
                 _ => unmet.is_unchecked = true,
             }
