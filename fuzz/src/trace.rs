@@ -47,7 +47,7 @@ pub fn bytes(bytes: &[u8]) {
 }
 
 fn check(text: &str) {
-    if !consensus_lab::trace::is_trace(text) {
+    if !consensus_lab::trace::FileKind::of(text).opens_as_trace() {
         return;
     }
     let Ok(mut lab) = open(text, None, true) else { return };

@@ -1,19 +1,17 @@
 //! The input layer: finds the files that a command is given, and reads them as text.
 //!
-//! A file is read whole or refused with the cause. `www/engine/text-file.js` does the same for the page.
+//! A file is read whole or refused with the cause.
 
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use consensus_lab_engine::scenario::Diagnostic;
-use consensus_lab_history::INVALID_BYTE;
-use consensus_lab_trace::is_trace;
+use consensus_lab_trace::FileKind;
 use unicode_normalization::UnicodeNormalization;
 use walkdir::{DirEntry, WalkDir};
 
 use super::CallError;
-use super::file_kind::FileKind;
 use super::system::{cannot_read, reason, shown};
 
 /// The path that stands for the standard input.
@@ -76,8 +74,32 @@ pub fn read_script(path: &Path) -> Result<String, Diagnostic> {
 /// A text in NFC, unless it is meant for another command.
 pub fn as_script(text: &str) -> Result<String, Diagnostic> {
     match FileKind::of(text) {
-        None | Some(FileKind::Script) => Ok(composed(text)),
-        Some(other) => Err(Diagnostic::plain(other.advice())),
+        FileKind::Script | FileKind::Unknown => Ok(composed(text)),
+        kind => Err(Diagnostic::plain(advice(kind, text))),
+    }
+}
+
+/// What a file that was given to the wrong command is, and the command that takes it.
+pub fn advice(kind: FileKind, text: &str) -> &'static str {
+    match kind {
+        FileKind::Script => "This is a scenario: play it with “consensus-lab run FILE”.",
+        FileKind::SavedRun => "This is a saved run: play it with “consensus-lab run FILE”.",
+        FileKind::History => "This is a client history: check it with “consensus-lab linearizability FILE”.",
+        FileKind::Trace if consensus_lab_trace::read(text).is_ok() => {
+            "This is a trace: print it with “consensus-lab trace FILE”."
+        }
+        // Any JSON starts like a trace.
+        FileKind::Trace => {
+            "This is not a scenario. If it is meant as a trace, “consensus-lab trace FILE” says what is wrong with it."
+        }
+        FileKind::Plugin => "This is a plug-in: load it with “--plugin FILE”, and name its protocol in a scenario.",
+        FileKind::Document => {
+            "This is a Markdown document: render its scripts with “consensus-lab render --blocks FILE”."
+        }
+        FileKind::Unknown => {
+            "This is not a trace: it is not JSON or a Jepsen history, and no line has a state of TLC \
+             (“State 1: <Initial predicate>”) or an event of etcd's raft."
+        }
     }
 }
 
@@ -89,20 +111,6 @@ pub fn composed(text: &str) -> String {
 /// Reads a text whose lines all end in LF afterwards.
 pub fn read_text(path: &Path) -> Result<String, Diagnostic> {
     read_document(path).map(without_crlf)
-}
-
-/// As [`read_text`], for a history or a trace. Logs mix encodings, so bytes that are not UTF-8 are marked, and the
-/// readers refuse them only in the lines that they use.
-pub fn read_log(path: &Path) -> Result<String, Diagnostic> {
-    let bytes = read_bytes(path)?;
-    let text = decode(&bytes).or_else(|error| {
-        let mut marked = String::new();
-        for chunk in bytes.utf8_chunks() {
-            marked.extend(chunk.valid().chars().chain(chunk.invalid().first().map(|_| INVALID_BYTE)));
-        }
-        if is_trace(&marked) { Ok(marked) } else { Err(error) }
-    })?;
-    Ok(without_crlf(without_lone_cr(text)))
 }
 
 fn without_crlf(text: String) -> String {
@@ -138,36 +146,14 @@ pub fn without_lone_cr(text: String) -> String {
     text.split("\r\n").map(|part| part.replace('\r', "\n")).collect::<Vec<_>>().join("\r\n")
 }
 
-/// Decodes UTF-16 with a byte order mark, and otherwise UTF-8. The mark is dropped.
+/// Decodes UTF-8, or the encoding that a byte order mark names. The mark is dropped.
 fn decode(bytes: &[u8]) -> Result<String, Diagnostic> {
-    let refuse = |message: &str| Err(Diagnostic::plain(message));
-    match bytes {
-        [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => refuse("The file is UTF-32: save it as UTF-8."),
-        [0xff, 0xfe, rest @ ..] => decode_utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => decode_utf16(rest, u16::from_be_bytes),
-        [0x1f, 0x8b, ..] | [b'P', b'K', 3, 4, ..] => refuse("The file is compressed: unpack it first."),
-        [0, b'a', b's', b'm', ..] => refuse(FileKind::Plugin.advice()),
-        [0, ..] | [_, 0, ..] => refuse("The file is binary, or UTF-16 without a byte order mark: save it as UTF-8."),
-        _ => {
-            let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
-            str::from_utf8(bytes).map(str::to_owned).map_err(|error| {
-                let (valid, rest) = bytes.split_at(error.valid_up_to());
-                let message = format!("The byte 0x{:02X} is not valid UTF-8: save the file as UTF-8.", rest[0]);
-                error_after(&String::from_utf8_lossy(valid), message)
-            })
-        }
+    let (text, encoding, has_errors) = encoding_rs::UTF_8.decode(bytes);
+    if has_errors {
+        let valid = text.split(char::REPLACEMENT_CHARACTER).next().unwrap_or_default();
+        return Err(error_after(valid, format!("This is not valid {}: save the file as UTF-8 text.", encoding.name())));
     }
-}
-
-fn decode_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, Diagnostic> {
-    let invalid = |text: &str| error_after(text, "The text is not valid UTF-16: save the file as UTF-8.".to_owned());
-    let (units, odd) = bytes.as_chunks();
-    let mut text = String::new();
-    for decoded in char::decode_utf16(units.iter().copied().map(unit)) {
-        let decoded = decoded.map_err(|_| invalid(&text))?;
-        text.push(decoded);
-    }
-    if odd.is_empty() { Ok(text) } else { Err(invalid(&text)) }
+    Ok(text.into_owned())
 }
 
 /// An error at the character that follows `text`.

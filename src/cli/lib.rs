@@ -9,7 +9,6 @@ mod bundler;
 mod context;
 mod counterexamples;
 mod explanation;
-mod file_kind;
 mod files;
 mod find;
 mod go;
@@ -155,7 +154,7 @@ impl Command {
             Self::Rules(command) => command.execute(cx, out),
             Self::Lint(command) => command.execute(cx, out),
             Self::Linearizability(command) => command.execute(out),
-            Self::Trace(command) => command.execute(cx, out),
+            Self::Trace(command) => command.execute(out),
             Self::Find(command) => command.execute(cx, plugins, out),
             Self::Check(command) => command.execute(cx, out),
             Self::Counterexamples(command) => command.execute(cx, out),

@@ -3,11 +3,10 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use consensus_lab_history::{EntryKind, History, Judgement, Linearization, is_history};
-use consensus_lab_trace::fenced_history;
+use consensus_lab_history::{EntryKind, History, Judgement, Linearization};
+use consensus_lab_trace::{FileKind, fenced_history};
 
-use super::file_kind::FileKind;
-use super::files::{find_by_extension, read_log};
+use super::files::{advice, find_by_extension, read_text};
 use super::output::fitted;
 use super::system::shown;
 use super::{CallError, Status};
@@ -63,12 +62,14 @@ impl Linearizability {
     }
 
     fn read(&self, path: &Path) -> Result<History, String> {
-        let text = read_log(path).map_err(|error| error.to_string())?;
+        let text = read_text(path).map_err(|error| error.to_string())?;
         let text = fenced_history(&text).unwrap_or(text);
-        let is_other = |kind: &FileKind| !matches!(kind, FileKind::History | FileKind::UnreadableTrace);
-        let advice = || FileKind::of(&text).filter(is_other).map(FileKind::advice);
-        let mut history =
-            History::read(&text).map_err(|error| advice().map_or_else(|| error.to_string(), str::to_owned))?;
+        let mut history = History::read(&text).map_err(|error| match FileKind::of(&text) {
+            FileKind::History | FileKind::Unknown => error.to_string(),
+            // It may be a damaged history in JSON.
+            FileKind::Trace if consensus_lab_trace::read(&text).is_err() => error.to_string(),
+            kind => advice(kind, &text).to_owned(),
+        })?;
         if let Some(value) = &self.initial {
             history.set_initial(value).map_err(|why| format!("Invalid value for --initial: {why}."))?;
         }
@@ -100,7 +101,7 @@ fn find_histories(path: &Path) -> Result<Vec<PathBuf>, CallError> {
 fn is_other_json(file: &Path) -> bool {
     let extension = file.extension().unwrap_or_default();
     JSON_EXTENSIONS.iter().any(|json| extension.eq_ignore_ascii_case(json))
-        && read_log(file).is_ok_and(|text| !is_history(&text) && !text.contains("\"invoke\""))
+        && read_text(file).is_ok_and(|text| FileKind::of(&text) != FileKind::History && !text.contains("\"invoke\""))
 }
 
 /// A line for each operation, in the order in which they take effect.

@@ -8,12 +8,10 @@ use consensus_lab_api::node::write_duration_ms;
 use consensus_lab_engine::lab::stored::{DEEDS, restore_script_with, restore_words, view_fingerprints};
 use consensus_lab_engine::lab::{Diagnostic, Job, Lab, Limits, Progress, VERSION};
 use consensus_lab_engine::scenario::is_table_line;
-use consensus_lab_trace::is_trace;
+use consensus_lab_trace::{FileKind, SAVED_RUN_MAGIC};
 
 use super::Context;
 
-/// The first words of a saved run. The format number, the length of the body and its CRC-32 follow.
-const MAGIC: &str = "consensus-lab run ";
 /// The maximum number of frames over all branches, as on the page.
 const FRAMES_MAX: usize = 100_000;
 
@@ -117,7 +115,7 @@ impl Summary {
 
 /// Parses a saved run; `None` if the text is something else.
 pub fn parse(text: &str) -> Option<Result<SavedRun, Diagnostic>> {
-    let rest = text.trim_start_matches('\u{feff}').strip_prefix(MAGIC)?;
+    let rest = text.strip_prefix(SAVED_RUN_MAGIC)?;
     Some(parse_rest(rest).map_err(|why| Diagnostic::plain(format!("This saved run cannot be opened: {why}."))))
 }
 
@@ -145,6 +143,7 @@ pub fn exported_script(cx: &Context, text: &str) -> Option<String> {
     Some(restore_words(&cx.registry, &format!("{script}seed {seed}\n")))
 }
 
+/// The first line goes on with the format number, the length of the body and its CRC-32.
 fn parse_rest(rest: &str) -> Result<SavedRun, String> {
     let (header, body) = rest.split_once('\n').unwrap_or((rest, ""));
     let body = body.trim_end();
@@ -180,7 +179,7 @@ fn parse_rest(rest: &str) -> Result<SavedRun, String> {
 impl SavedRun {
     /// Replays the run as far as this version can, and verifies it.
     pub fn replay(&self, cx: &Context) -> Result<Replayed, Diagnostic> {
-        if is_trace(&self.script) {
+        if FileKind::of(&self.script).opens_as_trace() {
             return Err(Diagnostic::plain(
                 "This saved run holds an imported trace: open it with “consensus-lab trace”.",
             ));

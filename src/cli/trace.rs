@@ -6,11 +6,10 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use consensus_lab_api::view::{Cell, Row, count_of};
-use consensus_lab_engine::lab::Lab;
-use consensus_lab_trace::{BYTES_MAX, STATES_MAX, UNTITLED, first_state_number, is_trace};
+use consensus_lab_engine::lab::{Diagnostic, Lab, open_trace};
+use consensus_lab_trace::{BYTES_MAX, FileKind, STATES_MAX, UNTITLED, first_state_number};
 
-use super::file_kind::FileKind;
-use super::files::{as_script, read_log, read_text, refused};
+use super::files::{advice, as_script, read_text, refused};
 use super::output::{fitted, write_styled};
 use super::system::{cannot_write, portable, shown};
 use super::table_layout::{Candidate, Layout};
@@ -67,19 +66,16 @@ pub fn write_itf(
 }
 
 impl Trace {
-    pub fn execute(&self, cx: &Context, out: &mut dyn Write) -> Result<Status, CallError> {
+    pub fn execute(&self, out: &mut dyn Write) -> Result<Status, CallError> {
         let mut done = Status::Passed;
         for path in &self.paths {
             // The page saves an imported trace like any other run.
             let text =
-                read_log(path).and_then(|text| saved_run::parse(&text).map_or(Ok(text), |saved| Ok(saved?.script)));
-            let opened = match text {
-                Ok(text) if is_trace(&text) => {
-                    cx.open(&text, None).map(|lab| (lab, first_state_number(&text))).map_err(|error| error.to_string())
-                }
-                Ok(text) => Err(FileKind::of(&text).map_or(NONE, FileKind::advice).to_owned()),
-                Err(error) => Err(error.to_string()),
-            };
+                read_text(path).and_then(|text| saved_run::parse(&text).map_or(Ok(text), |saved| Ok(saved?.script)));
+            let opened = text.and_then(|text| match FileKind::of(&text) {
+                kind if kind.opens_as_trace() => Ok((open_trace(&text)?, first_state_number(&text))),
+                kind => Err(Diagnostic::plain(advice(kind, &text))),
+            });
             match opened {
                 Ok((mut lab, first)) => done = done.max(print(lab.as_mut(), first, path, self, out)?),
                 Err(why) => {
@@ -91,10 +87,6 @@ impl Trace {
         Ok(done)
     }
 }
-
-/// The error for any other file.
-const NONE: &str = "This is not a trace: it is not JSON or a Jepsen history, and no line has a state of TLC \
-                    (“State 1: <Initial predicate>”) or an event of etcd's raft.";
 
 /// Prints the table of each state in which something changes, and then the verdicts. States count from `first`.
 fn print(

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::error::{FormError, HISTORY_BYTES_MAX, INVALID_BYTE, shown};
+use super::error::{FormError, HISTORY_BYTES_MAX, shown};
 use super::jepsen::{Entry, EntryKind, NEMESIS, NIL, STAMP_FIELDS, Stamp, Value, entries};
 
 /// A client history that was read from a file.
@@ -103,10 +103,6 @@ impl History {
         let mut pending: BTreeMap<&str, usize> = BTreeMap::new();
         for (position, entry) in entries.iter().enumerate() {
             let Entry { line, ref process, kind, .. } = *entry;
-            let used = [&**process, &entry.function, entry.key.as_deref().unwrap_or_default(), &entry.value.text];
-            if used.iter().any(|text| text.contains(INVALID_BYTE)) {
-                return Err(FormError::invalid(line, "the operation is not valid UTF-8: save the file as UTF-8"));
-            }
             let number = process.parse::<u64>().ok();
             let misplaced = |error: fn(usize, u64) -> FormError| match number {
                 Some(number) => error(line, number),

@@ -15,7 +15,7 @@ const CUT_OFF: &str = "the text ends in the middle of this form";
 /// Skips whitespace, commas and comments.
 pub fn skip_blanks(mut text: &str) -> &str {
     loop {
-        text = text.trim_start_matches(|c: char| c.is_whitespace() || c == ',' || c == '\u{feff}');
+        text = text.trim_start_matches(|c: char| c.is_whitespace() || c == ',');
         if !text.starts_with(';') {
             return text;
         }

@@ -2,10 +2,6 @@
 
 /// Maximum size of a history, in bytes.
 pub const HISTORY_BYTES_MAX: usize = 256 << 20;
-/// What the input layer puts in place of bytes that are not UTF-8, in a log whose other lines may be in any encoding. A
-/// reader refuses it wherever it matters. It is a noncharacter, so no text has it by itself.
-#[doc(hidden)]
-pub const INVALID_BYTE: char = '\u{ffff}';
 /// Maximum number of input characters that an error message quotes.
 const SHOWN_CHARS_MAX: usize = 200;
 
@@ -59,8 +55,7 @@ impl FormError {
 
 /// Prepares input for quoting in a message: truncates it and replaces control characters.
 pub(crate) fn shown(text: &str) -> String {
-    let mut chars =
-        text.chars().map(|c| if c.is_control() || c == INVALID_BYTE { char::REPLACEMENT_CHARACTER } else { c });
+    let mut chars = text.chars().map(|c| if c.is_control() { char::REPLACEMENT_CHARACTER } else { c });
     let mut shown: String = chars.by_ref().take(SHOWN_CHARS_MAX).collect();
     shown.extend(chars.next().map(|_| '…'));
     shown

@@ -110,16 +110,14 @@ pub struct Entry {
     pub error: String,
 }
 
-/// Whether a text is meant as a history, and not as a script or a trace. `www/engine/cores.js` has the same test for
-/// texts that are not JSON.
-pub fn is_history(text: &str) -> bool {
+/// Whether a text has the operations of a history. Those in the comments of a script do not count.
+pub fn has_operations(text: &str) -> bool {
     if let Some(object) = json::first_object(text) {
         return json::starts_with_entry(object);
     }
-    let is_blank = |c: char| c.is_whitespace() || c == '\u{feff}';
-    let starts_word = |at: usize| text[..at].chars().next_back().is_none_or(|c| is_blank(c) || c == '{');
+    let starts_word = |at: usize| text[..at].chars().next_back().is_none_or(|c| c.is_whitespace() || c == '{');
     let has = |keyword| text.match_indices(keyword).any(|(at, _)| starts_word(at));
-    let is_script = || lines(text).any(|line| line.split(is_blank).find(|word| !word.is_empty()) == Some("protocol"));
+    let is_script = || lines(text).any(|line| line.split_whitespace().next() == Some("protocol"));
     [":invoke", NEMESIS, ":process"].into_iter().any(has) && !is_script()
 }
 
@@ -224,7 +222,7 @@ pub fn has_value(process: &str, kind: EntryKind) -> bool {
 
 fn columns(text: &str) -> Result<Vec<Entry>, FormError> {
     let mut entries = Vec::new();
-    for (line, text) in (1..).zip(lines(text.trim_start_matches('\u{feff}'))) {
+    for (line, text) in (1..).zip(lines(text)) {
         if !entries.is_empty() && text.contains("jepsen.core") && text.contains("Running test") {
             return Err(FormError::invalid(line, "a second test starts here: judge one test at a time"));
         }

@@ -36,7 +36,7 @@ fn even_null<'t, D: Deserializer<'t>>(field: D) -> Result<Option<&'t RawValue>, 
 
 /// The text from its first object on, if it starts like JSON that has objects.
 pub fn first_object(text: &str) -> Option<&str> {
-    let object = text.trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}' || c == '[');
+    let object = text.trim_start_matches(|c: char| c.is_whitespace() || c == '[');
     object.strip_prefix('{')?.trim_start().starts_with('"').then_some(object)
 }
 
@@ -50,7 +50,6 @@ pub fn starts_with_entry(text: &str) -> bool {
 }
 
 pub fn entries(text: &str) -> Result<Vec<Entry>, FormError> {
-    let text = text.trim_start_matches('\u{feff}');
     let objects: Result<Vec<&RawValue>, _> = if text.trim_start().starts_with('[') {
         serde_json::from_str(text)
     } else {

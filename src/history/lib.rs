@@ -33,10 +33,8 @@ mod verdict;
 
 pub use calls::{Call, Event, History};
 pub use checker::{Checker, Limits, Pending, Transition};
-#[doc(hidden)]
-pub use error::INVALID_BYTE;
 pub use error::{FormError, HISTORY_BYTES_MAX};
-pub use jepsen::{EntryKind, is_history};
+pub use jepsen::{EntryKind, has_operations};
 pub use model::{CasRegister, Invocation, Model, Response, TextInvocation, TextResponse, TextStore};
 #[doc(hidden)]
 pub use model::{TextInvocation as TextAsked, TextResponse as TextAnswered};

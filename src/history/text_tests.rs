@@ -37,13 +37,13 @@ fn every_layout_gives_the_same_verdict_with_every_line_ending() {
     let odd = r#"{:process $p :type $t :f $f :value $v :x ["}\b\u00e9\"" \} 1.5 ##Inf #object[a.B 0x1f "c"]]} ; }"#;
     for (before, layout, after) in [
         ("", map, ""),
-        ("\u{feff}[", map, "]"),
+        ("[", map, "]"),
         ("(", map, ")"),
         ("#_{:process 9 :type :ok :f :read} ", map, "\nDone."),
         ("", "#jepsen.history.Op{:process $p, :type $t, :f $f, :value $v}", ""),
         ("[", "#jepsen.history.Op {:process $p, :type $t, :f $f, :value $v}", "]"),
         ("", odd, ""),
-        ("\u{feff}", "$p\t$t\t$f\t$v", ""),
+        ("", "$p\t$t\t$f\t$v", ""),
         ("", "$p\t$t\t$f\t$v\tsome \"error", ""),
         ("", "\u{1b}[1;32m$p\t$t\t$f\t$v\u{1b}[0m", ""),
         ("", "INFO  jepsen.util - $p   $t $f   $v", ""),
@@ -52,7 +52,7 @@ fn every_layout_gives_the_same_verdict_with_every_line_ending() {
     ] {
         for ending in ["\n", "\r\n", "\r"] {
             let text = |last| format!("{before}{}{after}", formatted(layout, last).join(ending));
-            assert!(is_history(&text("2")), "{layout}");
+            assert!(has_operations(&text("2")), "{layout}");
             assert_eq!(judge_text(&text("2")), Ok((Linearizable, 3)), "{layout}");
             assert_eq!(judge_text(&text("1")), Ok((Broken(7), 3)), "{layout}");
         }
@@ -63,7 +63,7 @@ fn every_layout_gives_the_same_verdict_with_every_line_ending() {
 
 #[test]
 fn scripts_and_other_json_are_not_histories() {
-    assert!(!is_history("# like :invoke\n protocol raft") && !is_history("[{\"a\": \" :invoke\"}]"));
+    assert!(!has_operations("# like :invoke\n protocol raft") && !has_operations("[{\"a\": \" :invoke\"}]"));
 }
 
 #[test]

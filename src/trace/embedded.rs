@@ -1,6 +1,6 @@
 //! Finds a trace inside other text: in a Markdown fence, after comments, or behind the prefixes of a CI log.
 //!
-//! What surrounds it is blanked, so that errors keep their lines and columns. `isTrace` in the page has the same rules.
+//! What surrounds it is blanked, so that errors keep their lines and columns.
 
 use super::{log_lines, starts_like_json, tlc_text, toolbox};
 
@@ -12,7 +12,6 @@ pub fn extract(text: &str) -> Option<String> {
     if tlc_text::has_states(text) || log_lines::has_event(text) {
         return None;
     }
-    let text = text.trim_start_matches('\u{feff}');
     // A timestamp in brackets starts like JSON.
     let unprefixed = without_log_prefixes(text);
     if unprefixed.is_some() || starts_like_value(text) {

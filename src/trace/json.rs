@@ -80,7 +80,7 @@ pub struct Reader<'t> {
 
 impl<'t> Reader<'t> {
     pub fn new(text: &'t str) -> Self {
-        Self::starting_at(text, text.len() - text.strip_prefix('\u{feff}').unwrap_or(text).len())
+        Self::starting_at(text, 0)
     }
 
     /// A reader at a position that another reader of the same text has returned.
@@ -360,7 +360,7 @@ mod tests {
 
     #[test]
     fn values_keep_their_positions_key_order_and_digits() {
-        let text = "\u{feff} {\"z\" : [ [ ] , {} ,1e999], \"a\":\n-123456789012345678901234567890 }";
+        let text = " {\"z\" : [ [ ] , {} ,1e999], \"a\":\n-123456789012345678901234567890 }";
         let at = |part| text.find(part).expect("it is in the text");
         let json = |part, value| Json { at: at(part), value };
         let items = [("[ ]", Value::List(vec![])), ("{}", Value::Record(vec![])), ("1e", Value::Number("1e999"))];

@@ -3,6 +3,7 @@
 //! Each becomes one table of states, or an error with its position. Nothing in a trace is executed, every size has a
 //! bound, and reading takes time in proportion to the text.
 //!
+//! - `file_kind`: what a text is meant as
 //! - `json`: JSON values with their positions
 //! - `document`, `itf`, `tlc`: the outer structure of JSON traces
 //! - `tlc_text`, `toolbox`, `tla`: what TLC prints and the Toolbox exports, and their values
@@ -16,13 +17,14 @@
 #![deny(missing_docs)]
 
 use consensus_lab_api::collections;
-use consensus_lab_history::{INVALID_BYTE, is_history};
+use consensus_lab_history::has_operations;
 
 mod document;
 mod embedded;
 mod etcd;
 mod event;
 mod expression;
+mod file_kind;
 mod history;
 mod invariants;
 mod itf;
@@ -39,6 +41,7 @@ mod toolbox;
 
 use thiserror::Error;
 
+pub use file_kind::{FileKind, SAVED_RUN_MAGIC};
 pub use json::parse_number;
 pub use table::{CellValue, CheckedProperty, Trace, TraceColumn, TraceEnvelope, TraceState, Violation};
 #[doc(hidden)]
@@ -61,7 +64,8 @@ pub const UNTITLED: &str = "A trace";
 
 const NOT_A_TRACE: &str = "This is not a trace. Expected ITF (with “vars” and “states”), a counterexample of \
                            TLC as text or from -dumpTrace json, or a log of etcd's raft with one JSON “event” per line.";
-const NOT_UTF_8: &str = "This is not valid UTF-8: save the file as UTF-8.";
+const NOT_SUPPORTED: &str = "This is neither a scenario nor a trace. A scenario has a line like “protocol raft”. A trace is \
+                             ITF, a counterexample of TLC, a log of etcd's raft, or a Jepsen history.";
 
 /// An error in a trace, with its position.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
@@ -86,32 +90,20 @@ impl TraceError {
     }
 }
 
-/// Whether a text is meant as a trace rather than as a script: it starts like JSON or a TLA+ sequence, also after
-/// comments or in a Markdown fence, has a state of a model checker or an event of etcd's raft, or is a client history.
-pub fn is_trace(text: &str) -> bool {
-    let is_log = || log_lines::has_event(text) || tlc_text::has_states(text);
-    starts_like_json(text)
-        || toolbox::is_export(text)
-        || is_log()
-        || is_history(text)
-        || embedded::extract(text).is_some()
-        || other_outputs::recognise(text).is_some()
-}
-
 /// The history in a document's first fenced block of JSON or after its comments, with the document's line numbers.
 #[doc(hidden)]
 pub fn fenced_history(text: &str) -> Option<String> {
-    if is_history(text) { None } else { embedded::extract(text).filter(|block| is_history(block)) }
+    if has_operations(text) { None } else { embedded::extract(text).filter(|block| has_operations(block)) }
 }
 
 fn starts_like_json(text: &str) -> bool {
-    text.trim_start_matches(['\u{feff}', ' ', '\t', '\n', '\r']).starts_with(['{', '['])
+    text.trim_start_matches([' ', '\t', '\n', '\r']).starts_with(['{', '['])
 }
 
 /// The number that a trace's own tool gives to its first state: TLC counts from 1.
 #[doc(hidden)]
 pub fn first_state_number(text: &str) -> usize {
-    if is_history(text) {
+    if has_operations(text) {
         return 0;
     }
     let embedded = embedded::extract(text);
@@ -145,11 +137,15 @@ pub fn read(text: &str) -> Result<Trace, TraceError> {
     if text.len() > BYTES_MAX {
         return Err(TraceError::at(text, 0, format!("The trace has more than {} MB.", BYTES_MAX >> 20)));
     }
-    read_supported(text).map_err(|error| other_outputs::recognise(text).unwrap_or(error))
+    read_supported(text).map_err(|error| match FileKind::of(text) {
+        FileKind::History | FileKind::Trace => other_outputs::recognise(text).unwrap_or(error),
+        FileKind::Unknown => TraceError::at(text, 0, NOT_SUPPORTED),
+        _ => TraceError::at(text, 0, NOT_A_TRACE),
+    })
 }
 
 fn read_supported(text: &str) -> Result<Trace, TraceError> {
-    if is_history(text) {
+    if has_operations(text) {
         return history::read(text);
     }
     let embedded = embedded::extract(text);
@@ -157,7 +153,7 @@ fn read_supported(text: &str) -> Result<Trace, TraceError> {
     if let Some(document) = tla_document(text) {
         return states::read(text, &document?);
     }
-    if embedded.is_some() && is_history(text) {
+    if embedded.is_some() && has_operations(text) {
         return history::read(text);
     }
     let is_log = || log_lines::has_event(text) || log_lines::is_reformatted(text);
@@ -167,10 +163,7 @@ fn read_supported(text: &str) -> Result<Trace, TraceError> {
         Some(document) if !is_log() => document?,
         _ => return etcd::read(text),
     };
-    match text.find(INVALID_BYTE) {
-        Some(at) => Err(TraceError::at(text, at, NOT_UTF_8)),
-        None => states::read(text, &document),
-    }
+    states::read(text, &document)
 }
 
 #[cfg(test)]

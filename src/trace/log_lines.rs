@@ -3,8 +3,8 @@
 //! As in etcd's `tla/validate.sh`, text before a line's first brace is ignored, and so are lines without an event.
 //! Whatever is skipped is reported in a notice.
 
+use super::TraceError;
 use super::json::{Json, Reader};
-use super::{INVALID_BYTE, NOT_UTF_8, TraceError};
 
 /// After this many braces that start no valid JSON, the rest of a line is skipped.
 const ATTEMPTS_MAX: usize = 16;
@@ -61,9 +61,6 @@ fn records(text: &str) -> impl Iterator<Item = Result<Json<'_>, TraceError>> {
 }
 
 fn read_reformatted(text: &str, each: EachEvent<'_>) -> Result<Vec<String>, TraceError> {
-    if let Some(at) = text.find(INVALID_BYTE) {
-        return Err(TraceError::at(text, at, NOT_UTF_8));
-    }
     let (mut foreign, mut counted, mut line) = (Skipped::default(), 0, 1);
     for record in records(text) {
         let record = record?;
@@ -92,8 +89,7 @@ fn read_line(line: &str, number: u32, each: EachEvent<'_>) -> Result<(bool, bool
         at = prefix.len() + reader.peek().0;
         if let Some(event) = event_of(&record) {
             has_event = true;
-            let invalid = rest[..at - prefix.len()].find(INVALID_BYTE).map(|at| TraceError::at(rest, at, NOT_UTF_8));
-            invalid.map_or_else(|| each(rest, event, number), Err).map_err(|error| TraceError {
+            each(rest, event, number).map_err(|error| TraceError {
                 line: number,
                 column: error.column.saturating_add(prefix.chars().count() as u32),
                 ..error

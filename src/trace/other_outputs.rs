@@ -1,5 +1,4 @@
 //! Recognises what Quint, Apalache and TLC write besides traces, so that the error can name the file to open instead.
-//! `isTrace` in the page has the same rules.
 
 use super::TraceError;
 
@@ -16,7 +15,7 @@ const TLC_MODULE: &str = "This is the module that TLC generates to explore a tra
 pub fn recognise(text: &str) -> Option<TraceError> {
     let mut at = 0;
     for line in text.split_inclusive('\n') {
-        if let Some(advice) = advice(line.trim_start_matches([' ', '\t', '\u{feff}'])) {
+        if let Some(advice) = advice(line.trim_start_matches([' ', '\t'])) {
             return Some(TraceError::at(text, at, advice));
         }
         at += line.len();

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use super::expression::Expression;
 use super::json::{DEPTH_MAX, NAME_CHARS_MAX, VALUES_MAX};
-use super::{COLUMNS_MAX, INVALID_BYTE, NOT_UTF_8, TraceError, layout};
+use super::{COLUMNS_MAX, TraceError, layout};
 
 const FIELDS_MAX: usize = 1_000;
 
@@ -39,7 +39,7 @@ pub fn read_records(
     text: &str,
     mut each: impl FnMut(usize, Fields<'_>) -> Result<(), TraceError>,
 ) -> Result<(), TraceError> {
-    let mut parser = Parser { text, at: text.len() - text.trim_start_matches('\u{feff}').len(), values: 0 };
+    let mut parser = Parser { text, at: 0, values: 0 };
     parser.expect("<<")?;
     parser.list((",", ">>"), |this| {
         this.values = 0;
@@ -203,7 +203,6 @@ impl<'t> Parser<'t> {
                     'f' => '\u{c}',
                     other => other,
                 })),
-                INVALID_BYTE => return Err(self.error(NOT_UTF_8)),
                 '\n' => break,
                 other => content.push(other),
             }

@@ -72,7 +72,7 @@ impl Heading {
 }
 
 fn trimmed(line: &str) -> &str {
-    line.trim_matches([' ', '\t', '\r', '\n', '\u{feff}'])
+    line.trim_matches([' ', '\t', '\r', '\n'])
 }
 
 /// The line at a byte offset, with its line break.

@@ -14,7 +14,7 @@ use super::{STATES_MAX, TraceError};
 pub const ACTION: &str = "_TEAction";
 
 pub fn is_export(text: &str) -> bool {
-    text.trim_start_matches('\u{feff}').trim_start().starts_with("<<")
+    text.trim_start().starts_with("<<")
 }
 
 pub fn read(text: &str) -> Result<Document, TraceError> {

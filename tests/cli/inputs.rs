@@ -90,7 +90,7 @@ fn a_typo_in_a_script_is_an_error_or_a_warning_with_a_suggestion() {
     run("times", 2, &["mean “5s”?", "mean “6s”?", "mean “7.5s”?", "mean “1min”?"]);
     run("utf16", 0, &["passed"]);
     run("cr", 0, &["passed"]);
-    run("windows-1252", 2, &["Line 2, column 9: The byte 0xEB is not valid UTF-8"]);
+    run("windows-1252", 2, &["Line 2, column 9: This is not valid UTF-8"]);
 }
 
 #[test]
@@ -140,7 +140,10 @@ fn a_bad_file_does_not_stop_a_folder() {
     assert_eq!((report.matches("<testcase ").count(), report.matches("<error ").count()), (3, 2), "{report}");
     for (command, total) in [("lint", "in 3 files\n"), ("check", "3 failed\n"), ("linearizability", "3 not judged\n")] {
         let printed = out(&call(&[command, &path]));
-        assert!(printed.contains("1.txt: The file is binary, or UTF-16") && printed.ends_with(total), "{printed}");
+        assert!(
+            printed.contains("2.txt: Line 2, column 9: This is not valid UTF-8") && printed.ends_with(total),
+            "{printed}"
+        );
     }
 }
 

@@ -31,14 +31,9 @@ fn a_history_whose_reads_list_the_writes_is_not_judged() {
 }
 
 #[test]
-fn a_stray_byte_is_refused_only_in_a_line_that_is_used() {
-    let log = |other: &[u8], value: &[u8]| {
-        let line = |kind: &str| [format!("INFO  jepsen.util - 0\t:{kind}\t:write\t").as_bytes(), value, b"\n"].concat();
-        [b"INFO  setup - ", other, b"\n", &line("invoke"), &line("ok")].concat()
-    };
-    assert_eq!(on_file(&["linearizability"], "skipped.log", log(b"caf\xe9", b"4")).0, Some(0));
-    let (status, text) = on_file(&["linearizability"], "used.log", log(b"cafe", b"\"caf\xe9\""));
-    assert!(status == Some(2) && text.contains("UTF-8"), "{text}");
+fn a_stray_byte_is_refused_with_its_position() {
+    let (status, text) = on_file(&["linearizability"], "latin.log", [HISTORY.as_bytes(), b"; caf\xe9\n"].concat());
+    assert!(status == Some(2) && text.contains("Line 3, column 6: This is not valid UTF-8"), "{text}");
 }
 
 #[test]
@@ -82,9 +77,9 @@ fn a_closed_pipe_is_no_failure() {
         let mut command = Command::new(env!("CARGO_BIN_EXE_consensus-lab"));
         let mut child = command.args(args).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("it starts");
         drop(child.stdout.take());
-        let mut complaints = String::new();
-        child.stderr.take().expect("it is piped").read_to_string(&mut complaints).expect("it is text");
-        assert_eq!(child.wait().expect("it exits").code(), Some(0), "{args:?}: {complaints}");
+        let mut stderr = String::new();
+        child.stderr.take().expect("it is piped").read_to_string(&mut stderr).expect("it is text");
+        assert_eq!(child.wait().expect("it exits").code(), Some(0), "{args:?}: {stderr}");
     }
 }
 

@@ -35,7 +35,7 @@ pub struct Story {
 
 impl Story {
     pub fn new(script: &str, body: &str) -> Self {
-        let lines = script.trim_start_matches('\u{feff}').lines();
+        let lines = script.lines();
         let kept: Vec<&str> =
             lines.map(|line| if keyword(line).is_some_and(is_table_line) { "" } else { line }).collect();
         let head = format!("{}\n\n", kept.join("\n").trim_end());

@@ -33,7 +33,7 @@ pub fn script(cx: &Context, text: &str, rules: &str, seed: u64) -> Result<String
     }
     let (mut has_rules, mut has_verdict) = (false, false);
     let mut out = String::new();
-    for (number, line) in (1..).zip(text.trim_start_matches('\u{feff}').lines()) {
+    for (number, line) in (1..).zip(text.lines()) {
         let mut words = line.split_whitespace();
         out += &match (words.next(), words.next()) {
             (Some("at"), _) if impossible.iter().any(|why| why.line == Some(number)) => format!("# skipped: {line}"),

@@ -503,7 +503,11 @@ pub fn open_with(
     seed: Option<&str>,
     is_remote: bool,
 ) -> Result<Box<dyn Lab>, Diagnostic> {
-    if crate::trace::is_trace(script) { open_trace(script) } else { open_script(registry, script, seed, is_remote) }
+    if crate::trace::FileKind::of(script).opens_as_trace() {
+        open_trace(script)
+    } else {
+        open_script(registry, script, seed, is_remote)
+    }
 }
 
 /// As [`open_with`], for a trace only. It links no simulator.

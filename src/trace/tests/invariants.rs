@@ -109,10 +109,10 @@ fn a_prefix_may_look_like_json_and_a_comment_is_not_an_event() {
     let first = ETCD.lines().next().expect("there is a line");
     for prefix in ["[12:00:00] ", "etcd[7]: ", "{node 1} ", "starting\n"] {
         let text = format!("{prefix}{first}");
-        assert!(is_trace(&text));
+        assert!(crate::FileKind::of(&text).opens_as_trace());
         assert_eq!(read(&text).map(|trace| trace.moments.len()), Ok(2), "{prefix}");
     }
-    assert!(!is_trace(&format!("protocol raft\n# {first}\n")));
+    assert!(!crate::FileKind::of(&format!("protocol raft\n# {first}\n")).opens_as_trace());
 }
 
 #[test]

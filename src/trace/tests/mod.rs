@@ -192,11 +192,11 @@ fn other_outputs_of_model_checkers_name_the_file_to_open() {
         ("---- MODULE counterexample ----\nEXTENDS Door\nState0 ==\n  n = 0\n====\n", 3, "violation1.itf.json"),
         ("State 1: state invariant 0 violated.\nCheck the trace in: out/violation1.tla\n", 2, "violation1.itf.json"),
     ] {
-        assert!(crate::is_trace(text), "{text}");
+        assert!(crate::FileKind::of(text).opens_as_trace(), "{text}");
         let error = read(text).expect_err("it is not ITF");
         assert!(error.line == line && error.message.contains(file), "{error}");
     }
-    assert!(!crate::is_trace("protocol raft\n# [State 0]\ntitle State0 == 1\n"));
+    assert!(!crate::FileKind::of("protocol raft\n# [State 0]\ntitle State0 == 1\n").opens_as_trace());
 }
 
 #[test]
