@@ -115,7 +115,7 @@ const COMMANDS = {
     load: () => import('./docs/reference.mjs'),
   },
   release: {
-    about: 'Record this version’s public interfaces in tests/released/VERSION',
+    about: 'Record what users store with this version in tests/stored/VERSION',
     operands: 'VERSION',
     load: () => import('./release/fixtures.mjs'),
   },

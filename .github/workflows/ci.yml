@@ -107,7 +107,7 @@ jobs:
           - name: browsers
             parts: e2e webkit
           - name: package
-            parts: types handbook node compat go package
+            parts: types handbook node upgrades go package
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:

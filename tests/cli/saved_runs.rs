@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
 
-const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
+const STORED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stored");
 
 /// Calls the program with a text as its standard input; returns the exit status and the output.
 fn call(args: &[&str], input: &str) -> (Option<i32>, String) {
@@ -32,7 +32,7 @@ fn report(text: &str) -> (Option<i32>, Value) {
 }
 
 fn read(path: impl AsRef<Path>) -> String {
-    fs::read_to_string(Path::new(RELEASED).join(path)).expect("the fixture exists")
+    fs::read_to_string(Path::new(STORED).join(path)).expect("the fixture exists")
 }
 
 /// A modified saved run in format 2, with a matching header.
@@ -48,7 +48,7 @@ fn changed(name: &str, change: impl FnOnce(&mut Value)) -> String {
 #[ignore = "slow: plays many runs"]
 fn the_saved_runs_of_every_release_play_as_they_were_saved() {
     let list = |folder: PathBuf| fs::read_dir(folder).into_iter().flatten().map(|entry| entry.expect("listed").path());
-    let files = list(RELEASED.into()).flat_map(|release| list(release.join("records")));
+    let files = list(STORED.into()).flat_map(|release| list(release.join("records")));
     let files: Vec<PathBuf> = files.filter(|file| file.extension().is_some_and(|ending| ending == "txt")).collect();
     assert!(files.len() > 20);
     for file in files {

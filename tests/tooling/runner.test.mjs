@@ -8,7 +8,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { workspace } from '../../xtask/build/cargo.mjs';
 import { buildOrder } from '../../xtask/build/modules.mjs';
-import { inScratch } from '../../xtask/release/scratch.mjs';
+import { inScratch } from '../../xtask/scratch.mjs';
 import { ROOT, must } from '../../xtask/shell.mjs';
 import { headerOf, testFilesIn } from '../../xtask/test/files.mjs';
 import { withBases } from '../../xtask/test/needs.mjs';

@@ -1,6 +1,6 @@
 // Generates the reference of the command line from the help that clap prints, so that the two cannot disagree.
 
-import { Cli } from '../release/cli.mjs';
+import { Cli } from '../cli.mjs';
 import { ROOT } from '../shell.mjs';
 import { GENERATED, code, plain, table } from './markdown.mjs';
 

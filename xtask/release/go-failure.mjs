@@ -5,12 +5,11 @@ import path from 'node:path';
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 import { commandLine } from '../build/cargo.mjs';
 import { filesUnder } from '../build/files.mjs';
+import { jsonLines } from '../cli.mjs';
+import { inScratch } from '../scratch.mjs';
 import { ROOT, Stop, run } from '../shell.mjs';
 import { NO_GO, ensureGo } from '../test/go.mjs';
-import { keysOf } from './json-keys.mjs';
 import { releases } from './releases.mjs';
-import { jsonLines } from './rustc.mjs';
-import { inScratch } from './scratch.mjs';
 
 const TOY = path.join(ROOT, 'tests', 'data', 'go-toy');
 /** The bug of docs/handbook/go.md. */
@@ -73,7 +72,7 @@ export async function writeGoFailure(folder) {
       else write(path.join(folder, 'go', name), bytes);
     }
     const { property, frame, words } = report.failure;
-    const recorded = { repository, moduleOf, property, frame, words, keys: { go: keysOf([report]) } };
+    const recorded = { repository, moduleOf, property, frame, words };
     write(path.join(folder, 'go.json'), `${JSON.stringify(recorded, null, 1)}\n`);
   });
 }

@@ -1,24 +1,20 @@
-// The folders of tests/released, one per release, and the files in them.
+// The folders of tests/stored, one per release, and the files in them.
 
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { ROOT } from '../shell.mjs';
 
-export const RELEASED = path.join(ROOT, 'tests', 'released');
+export const STORED = path.join(ROOT, 'tests', 'stored');
 
-/**
- * What a release promised and a later one broke on purpose: reasons, each with the ids that it explains. This is the
- * only file of a release that is edited by hand.
- * @typedef {Partial<Record<'files' | 'scripts' | 'vocabulary' | 'element' | 'core' | 'cli' | 'rust' | 'runtime'
- *   | 'tables', Record<string, string[]>>>} Exceptions
- */
+/** The files that a release could not write yet, by release. @type {Record<string, string[]>} */
+const ABSENT = JSON.parse(readFileSync(path.join(STORED, 'absent.json'), 'utf8'));
 
-/** The fixtures of one release. */
+/** What users have stored with one release. */
 export class Release {
   /** @param {string} name */
   constructor(name) {
     this.name = name;
-    this.folder = path.join(RELEASED, name);
+    this.folder = path.join(STORED, name);
   }
 
   /** @param {string} file */
@@ -31,44 +27,17 @@ export class Release {
     return JSON.parse(this.text(file));
   }
 
-  /** @param {string} file */
-  lines(file) {
-    return this.text(file).split('\n').filter(Boolean);
-  }
-
-  /** The ids that no longer hold, sorted. @param {keyof Exceptions} area */
-  exceptions(area) {
-    /** @type {Exceptions} */
-    const all = existsSync(path.join(this.folder, 'exceptions.json')) ? this.json('exceptions.json') : {};
-    return Object.values(all[area] ?? {})
-      .flat()
-      .sort();
-  }
-
   /**
    * Whether it is meant to have a file. A file that is merely missing fails the test that reads it.
    * @param {string} file
    */
   has(file) {
-    return !this.exceptions('files').includes(file);
+    return !ABSENT[this.name]?.includes(file);
   }
 }
 
 export function releases() {
-  return readdirSync(RELEASED, { withFileTypes: true })
+  return readdirSync(STORED, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map((entry) => new Release(entry.name));
-}
-
-/**
- * The releases of this version and of later ones, for a file that earlier ones lack. The version decides, so a file
- * that is merely missing fails the test that reads it.
- * @param {string} version
- */
-export function releasesSince(version) {
-  const found = releases().filter(
-    (release) => release.json('element.json').version.localeCompare(version, 'en', { numeric: true }) >= 0,
-  );
-  if (found.length === 0) throw new Error(`tests/released has no release of version ${version} or later.`);
-  return found;
 }

@@ -1,13 +1,15 @@
-// Records what programs of `consensus-lab/step` and `consensus-lab/runtime` rely on: a typed program that uses all of
-// both, and each protocol's values, `save` records, stores and recording.
+// Records what real-time nodes store: each protocol's `save` records, stores and recording.
 
-import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT } from '../shell.mjs';
-import { keysOf } from './json-keys.mjs';
 
+<<<<<<< HEAD
 /** @import { Cells, Effect, NodeEvent, Protocol, StepNode } from '../../www/runtime/types/step.js' */
+=======
+/** @import { Cells, Protocol } from '../../pkg/step.js' */
+>>>>>>> ccb0bf9d (Keep only what users store, as tests/stored)
 
 /** With fewer than four nodes, it-chain makes no block. */
 const MEMBERS = ['a', 'b', 'c', 'd'];
@@ -33,23 +35,13 @@ function valuesOf(cells) {
 }
 
 /**
- * Drives the step through one request, in virtual time.
+ * Drives the step through one request, in virtual time, and returns node b's records.
  * @param {Protocol} protocol @param {string[]} members @param {string} request
  */
-export async function stepThrough(protocol, members, request) {
+async function stepThrough(protocol, members, request) {
   const { StepNetwork } = await load('tests/support/step-network.mjs');
-  /** @type {Record<string, Effect[]>} */
-  const byType = {};
-  const collect = (/** @type {StepNode} */ node, /** @type {NodeEvent} */ event) => {
-    const copy = node.copy();
-    for (const effect of copy.step(event)) byType[effect.type] = [...(byType[effect.type] ?? []), effect];
-    copy.free();
-  };
-  const { nodes, disks, replies } = new StepNetwork(protocol, members, collect).serve(request);
+  const { nodes, disks } = new StepNetwork(protocol, members).serve(request);
   return {
-    keys: Object.fromEntries(Object.entries(byType).map(([type, effects]) => [type, keysOf(effects)])),
-    answers: replies.map((/** @type {{status: string, text: string}} */ { status, text }) => ({ status, text })),
-    values: valuesOf(nodes.b.cells()),
     saved: /** @type {string[]} */ (disks.b),
     compacted: /** @type {string[]} */ (nodes.b.disk()),
   };
@@ -115,7 +107,6 @@ export async function writeRuntime(folder) {
   const { REQUESTS } = await load('tests/support/step-network.mjs');
   const target = path.join(folder, 'runtime');
   mkdirSync(target);
-  copyFileSync(path.join(ROOT, 'tests', 'support', 'runtime-program.mjs'), path.join(target, 'program.mjs'));
   /** @type {Record<string, string>} */
   const recordings = {};
   for (const key of [...Object.keys(REQUESTS), ...OVER_SOCKETS.map((name) => `${name}-sockets`)]) {

@@ -117,6 +117,14 @@ export function shownBy(lab) {
   };
 }
 
+/** The result of each expectation, and the frame of each written table. @param {any} lab */
+export function checkedBy(lab) {
+  return {
+    expectations: lab.status().outcome.expectations.map((/** @type {any} */ { standing }) => standing),
+    tables: lab.writtenTables().map((/** @type {any} */ { frame }) => frame),
+  };
+}
+
 /** @param {any} lab @param {string} step */
 function take(lab, step) {
   const [verb, number] = step.split(' ');
@@ -147,7 +155,7 @@ export async function writeStoredRuns(folder, recordings) {
     const view = { unit: 'key', tab: 'state', isFree: lab.setup.endMs === null };
     const linkView = { ...view, hasActions: lab.actions().length > 0 };
     const fragment = await captureLink(lab, linkView);
-    const shows = shownBy(lab);
+    const shows = { ...shownBy(lab), ...checkedBy(lab) };
     links.push(JSON.stringify({ name, made, fragment, shows }));
     const comparison = COMPARISONS[name];
     if (comparison) {

@@ -3,10 +3,9 @@
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { commandLine } from '../build/cargo.mjs';
+import { Cli } from '../cli.mjs';
+import { inScratch } from '../scratch.mjs';
 import { ROOT, Stop } from '../shell.mjs';
-import { Cli } from './cli.mjs';
-import { keysOf } from './json-keys.mjs';
-import { inScratch } from './scratch.mjs';
 
 const FAILURES = 'mine.failures';
 
@@ -24,15 +23,14 @@ export async function runTest(code, failures, timeLimit = '1ms') {
     const args = ['test', 'mine.js', '--json', '--threads', '1', '--time-limit', timeLimit];
     const { status, stdout } = new Cli(program, folder).call(args);
     const report = JSON.parse(stdout);
-    const { version, passed, outcome } = report;
+    const { passed, outcome } = report;
     const replays = report.saved.map((/** @type {{outcome: string, skipped: {line: number}[]}} */ one) => ({
       outcome: one.outcome,
       skipped: one.skipped.map(({ line }) => line),
     }));
     const files = readdirSync(saved).map((name) => [name, readFileSync(path.join(saved, name), 'utf8')]);
     return {
-      result: { status, version, passed, outcome, replays },
-      keys: { test: keysOf([report]) },
+      result: { status, passed, outcome, replays },
       failures: Object.fromEntries(files),
     };
   });
@@ -47,8 +45,8 @@ export async function writeTestCommand(folder) {
   if (Object.keys(failures).length === 0) throw new Stop('The command test did not find the planted bug.');
   const plugins = [];
   for (const [name, code] of Object.entries({ buggy, fixed, renamed })) {
-    const { result, keys } = await runTest(code, failures);
-    plugins.push({ name, code, result, keys });
+    const { result } = await runTest(code, failures);
+    plugins.push({ name, code, result });
   }
   writeFileSync(path.join(folder, 'test.json'), `${JSON.stringify({ failures, plugins }, null, 1)}\n`);
 }

@@ -26,5 +26,3 @@ mod fuzz_trace;
 mod tests_go_poller;
 #[path = "../../tests/data/wasi/waiter.rs"]
 mod tests_go_waiter;
-#[path = "../../xtask/release/vocabulary.rs"]
-mod xtask_release_vocabulary;

@@ -5,7 +5,7 @@ import { ensureRust } from '../setup.mjs';
 import { Stop, collected, heading, say, seconds } from '../shell.mjs';
 import { isPath, testFilesIn } from './files.mjs';
 import { prepare } from './needs.mjs';
-import { PARTS, PART_ALIASES, partsAt, publicDataPart, quickParts } from './parts.mjs';
+import { PARTS, partsAt, publicDataPart, quickParts } from './parts.mjs';
 import { resumable, savedResult, startProgress } from './progress.mjs';
 import { runQueue } from './queue.mjs';
 import { slowest, summary } from './results.mjs';
@@ -92,12 +92,11 @@ function needsOf({ needs, shortNeeds }) {
 }
 
 /**
- * @param {string[]} given - the names of parts
+ * @param {string[]} names - the names of parts
  * @param {Tier} [tier]  both if undefined
  * @returns {Record<string, Part>}
  */
-export function chosenParts(given, tier) {
-  const names = given.map((name) => PART_ALIASES[name] ?? name);
+export function chosenParts(names, tier) {
   const unknown = names.find((name) => !Object.hasOwn(PARTS, name));
   if (unknown) throw new Stop(`Unknown part "${unknown}": expected one of ${Object.keys(PARTS).join(', ')}.`);
   const chosen = Object.entries(PARTS).filter(([name, { tiers }]) => {

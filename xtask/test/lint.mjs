@@ -2,9 +2,9 @@
 
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
+import { TEST_FEATURES } from '../build/cargo.mjs';
 import { filesUnder } from '../build/files.mjs';
 import { moduleWarnings } from '../build/modules.mjs';
-import { DOC_ARGUMENTS } from '../release/rustdoc.mjs';
 import { WASM_TARGET, ensureComponent } from '../setup.mjs';
 import { ROOT, print, run, say } from '../shell.mjs';
 import { countExit, sum } from './results.mjs';
@@ -68,7 +68,9 @@ export async function clippy() {
 
 /** @returns {Promise<Count>} */
 export async function rustdoc() {
-  return countExit(await run('cargo', DOC_ARGUMENTS, { env: { RUSTDOCFLAGS: '-D warnings' } }));
+  // One call for all crates, so that their dependencies are checked once.
+  const args = ['doc', '--no-deps', ...TEST_FEATURES, '--lib', '--package', 'consensus-lab*'];
+  return countExit(await run('cargo', args, { env: { RUSTDOCFLAGS: '-D warnings' } }));
 }
 
 /**

@@ -4,7 +4,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { inScratch } from '../release/scratch.mjs';
+import { inScratch } from '../scratch.mjs';
 import { inParallel, print, run } from '../shell.mjs';
 import { progressEnvOf, resumable } from './progress.mjs';
 import { countTap, sum } from './results.mjs';

@@ -4,7 +4,6 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { detectionTests } from '../bench/detection.mjs';
 import { ROOT, run } from '../shell.mjs';
-import { apiGrowth } from './api-growth.mjs';
 import { audit } from './audit.mjs';
 import { headerOf, testFilesAt, testFilesIn } from './files.mjs';
 import { fuzz } from './fuzz.mjs';
@@ -134,11 +133,11 @@ export const PARTS = {
     run: wasmtimeTests,
   },
   clippy: { title: 'Clippy', tiers: ['long'], needs: ['target'], lock: 'cargo', run: clippy },
-  compat: {
-    title: 'Compatibility with earlier releases',
+  upgrades: {
+    title: 'What earlier releases have stored',
     tiers: ['long'],
     needs: ['program', 'bundle'],
-    folders: ['tests/compat'],
+    folders: ['tests/upgrades'],
     lock: 'cargo',
     run: nodeTests,
   },
@@ -165,7 +164,6 @@ export const PARTS = {
     needs: ['program'],
     run: () => run(process.execPath, [path.join(ROOT, 'xtask', 'test', 'sweep-jobs.mjs')]).then(countExit),
   },
-  api: { title: 'The Rust API has grown only on purpose', tiers: [], needs: [], run: apiGrowth },
   install: {
     title: 'Building from git, with npm, cargo and wasm-pack',
     tiers: [],
@@ -198,9 +196,6 @@ export const PARTS = {
     run: (files) => nodeTests(files, { isFull: true }),
   },
 };
-
-/** Former names of parts. @type {Record<string, string>} */
-export const PART_ALIASES = { unit: 'node', 'wasm-pack': 'wasm' };
 
 /** The files whose header puts them in the running tier. @param {string[]} files */
 function ofTier(files) {

@@ -11,7 +11,7 @@ export const JOBS = {
   browsers: ['e2e', 'access'],
   runs: ['rust', 'node', 'go', 'swarm', 'detection', 'fuzz'],
   integrations: ['hosts', 'libraries', 'sweep'],
-  source: ['install', 'api', 'audit'],
+  source: ['install', 'audit'],
 };
 
 /** Every test can take a seed below this. */

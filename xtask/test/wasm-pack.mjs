@@ -4,7 +4,7 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { toolProgram } from '../build/cargo.mjs';
 import { readText } from '../build/files.mjs';
-import { inScratch } from '../release/scratch.mjs';
+import { inScratch } from '../scratch.mjs';
 import { ROOT, Stop, run } from '../shell.mjs';
 import { CHROMIUM_FLAGS, ensureWithApt, findBrowser, findOnPath } from './browsers.mjs';
 import { ensureProgram } from './conda.mjs';

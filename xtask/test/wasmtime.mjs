@@ -1,6 +1,6 @@
 // Builds the program with Wasmtime, as `cargo install` does but without optimising it, and tests it.
 
-import { jsonLines } from '../release/rustc.mjs';
+import { jsonLines } from '../cli.mjs';
 import { must } from '../shell.mjs';
 import { nodeTests } from './node-tests.mjs';
 

@@ -85,7 +85,7 @@ const CALLS = {
   'run with megabytes of output': [0, ['run', '--tables', '--notes', path.join(SCENARIOS, 'raft')]],
   'run of the standard input': [0, ['run', '-'], SCRIPT],
   'run of a script that is too long': [2, ['run', '-'], '# comment\n'.repeat(500_000)],
-  'run of saved runs': [0, ['run', ...filesIn('released/9bbb73bc/records', /raft-.*\.txt$/)]],
+  'run of saved runs': [0, ['run', ...filesIn('stored/9bbb73bc/records', /raft-.*\.txt$/)]],
   'run of a failing scenario': [1, ['run', 'wrong.txt']],
   'run of a script with an error': [2, ['run', 'typo.txt']],
   'run of relative paths': [0, ['run', '../above.txt', './src/../crash.txt', 'link/../deep/é.txt', 'Zoé’s runs/']],

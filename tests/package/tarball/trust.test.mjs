@@ -5,8 +5,6 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
 import { buildSync } from 'esbuild';
-import { releasesSince } from '../../../xtask/release/releases.mjs';
-import { promisedResult } from '../../../xtask/release/trust.mjs';
 import { ROOT } from '../../../xtask/shell.mjs';
 import { toy } from '../../support/plugins.mjs';
 import { call, publishedProject, writeFiles } from '../install/projects.mjs';
@@ -80,18 +78,31 @@ describe('--trust', () => {
     });
   }
 
-  for (const release of releasesSince('0.2.2')) {
-    for (const [index, sample] of release.json('trust.json').entries()) {
-      test(`${sample.name} ends as in ${release.name}`, async () => {
-        const project = await publishedProject();
-        // In a shared folder, `test` would replay the failure that another sample has saved.
-        const cwd = path.join(project, `trusted-${release.name}-${index}`);
-        writeFiles(cwd, { 'mine.js': sample.code });
-        const launcher = path.join(project, 'node_modules', 'consensus-lab', 'bin', 'consensus-lab.js');
-        const ended = await call([process.execPath, launcher, ...sample.args], { cwd });
-        assert.deepEqual(promisedResult(sample, ended), sample.result);
-        assert.doesNotMatch(ended.stderr, /Only the npm program has --trust/);
-      });
-    }
+  const calm = (poke) => `export default {
+    name: 'toy',
+    init: () => ({ n: 0 }),
+    requests: { poke(ctx, s) { ${poke} } },
+    invariants: { calm: (states) => states.every((s) => s.n < 2) },
+  };`;
+  const starter = readFileSync(path.join(ROOT, 'src', 'plugin', 'starter.js'), 'utf8');
+  const finding = ['find', '--plugin=mine.js', '--protocol=toy', ...ONLY_WALKS, '--moves=1000'];
+  const testing = ['test', 'mine.js', '--time-limit=1ms'];
+  for (const [name, args, code, expected] of [
+    ['find with a bug', finding, calm('s.n += 1;'), [0, 'violated']],
+    ['find without a bug', finding, calm('s.n = 1 - s.n;'), [1, 'undecided']],
+    ['test with a bug', testing, calm('s.n += 2;'), [1, 'violated']],
+    ['test without a bug', testing, starter, [0, 'held']],
+    ['test with a syntax error', testing, calm('s.n +='), [2, 'undecided']],
+  ]) {
+    test(`${name} has its status and outcome`, async () => {
+      const project = await publishedProject();
+      // In a shared folder, `test` would replay the failure that another case has saved.
+      const cwd = path.join(project, `trusted ${name}`);
+      writeFiles(cwd, { 'mine.js': code });
+      const launcher = path.join(project, 'node_modules', 'consensus-lab', 'bin', 'consensus-lab.js');
+      const ended = await call([process.execPath, launcher, ...args, '--trust', '--json', '--threads=1'], { cwd });
+      assert.deepEqual([ended.status, JSON.parse(ended.stdout).outcome], expected);
+      assert.doesNotMatch(ended.stderr, /Only the npm program has --trust/);
+    });
   }
 });

@@ -206,7 +206,7 @@ eachBrowser('a served recording opens at its failure', async ({ open }) => {
 });
 
 eachBrowser('a served saved run opens with its branches', async ({ open }) => {
-  const page = await open('/pkg/page/?src=/tests/released/605524bd/records/raft-branches.txt');
+  const page = await open('/pkg/page/?src=/tests/stored/605524bd/records/raft-branches.txt');
   const outcome = await page.waitForFunction(() => {
     const { hidden, textContent } = document.querySelector('#diagnostic');
     return hidden ? document.querySelector('consensus-lab:not([hidden])').status?.branches.length > 1 : textContent;

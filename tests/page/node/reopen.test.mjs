@@ -17,7 +17,7 @@ import { openWanted } from '../../../www/run/open.js';
 import { readRecord } from '../../../www/run/saved/record.js';
 import { rulesOff } from '../../../www/text/enabled-rules.js';
 import { openLab } from '../../support/core.mjs';
-import { assertShows, releases, shownBy } from '../../support/stored-runs.mjs';
+import { assertShows, checkedBy, releases, shownBy } from '../../support/stored-runs.mjs';
 
 const alive = () => new AbortController().signal;
 const VIEW = { unit: 'key', tab: 'state', isFree: true, hasActions: false };
@@ -55,6 +55,8 @@ for (const { release, links, records } of releases) {
       const { lab, notices, comparison } = await (text ? openRecord(readRecord(text).record) : open({ fragment }));
       assertShows(shownBy(lab), fixture);
       assert.deepEqual(notices, fixture.notices, fixture.name);
+      const { expectations, tables } = fixture.shows;
+      if (expectations) assert.deepEqual(checkedBy(lab), { expectations, tables }, fixture.name);
       if (fixture.comparison) assert.deepEqual(comparison, { ...fixture.comparison, run: comparison.run });
       lab.dispose();
     }
