@@ -18,7 +18,7 @@ const SCRIPT: &str = "
 
 fn main() -> Result<(), Diagnostic> {
     let measured = measure(&read(SCRIPT)?, 1)?;
-    assert!(measured.is_as_declared, "{}", measured.words);
-    println!("{}", measured.words);
+    assert!(measured.is_as_declared, "{}", measured.message);
+    println!("{}", measured.message);
     Ok(())
 }

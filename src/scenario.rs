@@ -96,7 +96,7 @@ pub fn restore_script(script: &str, settings: Option<&str>) -> Result<RestoredSc
 ///
 /// let trial = Trial { module: &consensus_lab::protocol::MODULES[0], weather: NetworkFault::LinkCut, seed: 7 };
 /// let measured = trial.measure()?;
-/// assert!(measured.is_as_declared, "{}\n{:?}", measured.words, trial.script());
+/// assert!(measured.is_as_declared, "{}\n{:?}", measured.message, trial.script());
 /// # Ok::<(), consensus_lab::scenario::Diagnostic>(())
 /// ```
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -60,7 +60,7 @@ pub fn redirect(
     done
 }
 
-/// Finds the usual mistakes before a long search. It changes nothing, because under WASI every lane gets here.
+/// Finds the usual errors before a long search. It changes nothing, because under WASI every lane gets here.
 fn check_writable(file: &Path) -> io::Result<()> {
     match fs::metadata(file) {
         Ok(found) if found.is_dir() => Err(io::Error::other("it is a folder")),

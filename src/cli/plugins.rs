@@ -46,7 +46,7 @@ pub trait Plugins {
         false
     }
 
-    /// The likely mistakes that the plug-ins have shown so far.
+    /// The likely errors that the plug-ins have shown so far.
     #[doc(hidden)]
     fn warnings(&self) -> Vec<String> {
         Vec::new()

@@ -61,7 +61,7 @@ impl Played {
             !scenario.expectations.iter().any(|line| line.is_negated && line.claim == Claim::Property(violated.index))
         };
         let holds = |outcome: &Outcome| outcome.standing != "broken";
-        let (run, violated) = match &measured.mended {
+        let (run, violated) = match &measured.with_fix {
             None if holds(&measured.given) => ("The run", &remarks.violated),
             Some(mended) if holds(mended) => ("With the fix, the run", &remarks.violated_with_fix),
             _ => return Vec::new(),
@@ -91,11 +91,11 @@ pub fn play_file(cx: &Context, run: &Run, path: &Path, text: &str) -> Report {
                 // A user who crashes nodes by hand does not claim that the scenario's expectations still hold.
                 if scenario.verdict.is_none() && run.rules.is_none() && !measured.is_as_declared {
                     report.done = Status::Passed;
-                    measured.words = measured.given.words.clone();
+                    measured.message = measured.given.words.clone();
                 }
                 if summary.differs {
                     report.done = Status::Failed;
-                    measured.words = "the replay differs from the saved run".to_owned();
+                    measured.message = "the replay differs from the saved run".to_owned();
                 }
             }
             Report { saved: Some(summary), ..report }
@@ -319,7 +319,7 @@ impl Report {
     pub fn blame_plugin(&mut self) {
         if let Ok(Played { measured, .. }) = &mut self.outcome {
             self.done = Status::Invalid;
-            measured.words = "the plug-in failed".to_owned();
+            measured.message = "the plug-in failed".to_owned();
         }
     }
 
@@ -374,9 +374,9 @@ impl Report {
                 fixed_without: fix_of(scenario).map_or(&[], |fix| &fix.without),
                 warnings: scenario.config_warnings(),
                 frames: measured.frames,
-                interventions: measured.disturbances,
+                interventions: measured.interventions,
                 assertions: Assertions::of(&measured.given),
-                assertions_with_fix: measured.mended.as_ref().map(Assertions::of),
+                assertions_with_fix: measured.with_fix.as_ref().map(Assertions::of),
                 violated: &remarks.violated,
                 violated_with_fix: &remarks.violated_with_fix,
                 skipped_with_fix: &remarks.skipped_with_fix,
@@ -402,7 +402,7 @@ impl Report {
 
     fn message(&self) -> String {
         match &self.outcome {
-            Ok(played) => played.measured.words.clone(),
+            Ok(played) => played.measured.message.clone(),
             Err(diagnostic) => diagnostic.to_string(),
         }
     }
@@ -473,11 +473,11 @@ mod tests {
                 let given = Outcome { standing, words: String::new(), frame: None, expectations: Vec::new() };
                 let measured = Measured {
                     is_as_declared: true,
-                    words: String::new(),
+                    message: String::new(),
                     given,
-                    mended: None,
+                    with_fix: None,
                     frames: 1,
-                    disturbances: 0,
+                    interventions: 0,
                 };
                 let run = Command::parse_from(args).run;
                 assert_eq!(

@@ -107,7 +107,7 @@ mod tests {
 
     #[test]
     fn the_shard_comes_from_the_option_or_the_scheduler() {
-        let ok = |words: &str| Ok(words.to_owned());
+        let ok = |text: &str| Ok(text.to_owned());
         assert_eq!(read(None, &[]), ok("1/1"));
         assert_eq!(read(Some("2/8"), &[("PARALLEL_SEQ", "3")]), ok("2/8"));
         assert_eq!(read(Some("8"), &[("PARALLEL_SEQ", "3")]), ok("3/8"));

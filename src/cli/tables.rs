@@ -23,7 +23,7 @@ const NOTES_MAX: usize = 20_000;
 /// A column that a headline is about comes after the protocol's fourth; see [`rank`].
 const HEADLINE_RANK: u32 = 45;
 
-/// The tables that a script writes, with the columns and the words of their cards.
+/// The tables that a script writes, with the columns and the text of their cards.
 pub fn written(lab: &mut dyn Lab, end_ms: u64, start_frame: usize, layout: &Layout) -> Result<String, Diagnostic> {
     while lab.run(Limits { until_ms: end_ms, events_max: usize::MAX })? == Progress::Behind {}
     let (tables, columns) = (lab.written_tables()?, lab.setup().columns);

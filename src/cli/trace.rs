@@ -145,13 +145,13 @@ fn print(
     }
     let _ = lab.seek(usize::MAX, None);
     let mut verdict = String::new();
-    let standings = lab.frame(None).properties;
-    for (property, standing) in setup.properties.iter().zip(&standings) {
-        let sign = if standing.standing == "broken" { "✗" } else { "✓" };
-        let _ = writeln!(verdict, "{}", format!("{sign} {}  {}", property.title, standing.words).trim_end());
+    let statuses = lab.frame(None).properties;
+    for (property, status) in setup.properties.iter().zip(&statuses) {
+        let sign = if status.standing == "broken" { "✗" } else { "✓" };
+        let _ = writeln!(verdict, "{}", format!("{sign} {}  {}", property.title, status.words).trim_end());
     }
     write!(out, "{}", fitted(&verdict))?;
-    let is_broken = standings.iter().any(|standing| standing.standing == "broken");
+    let is_broken = statuses.iter().any(|status| status.standing == "broken");
     Ok(if is_broken { Status::Failed } else { Status::Passed })
 }
 

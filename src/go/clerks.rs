@@ -25,7 +25,7 @@ pub enum Verb {
 struct Clerk {
     /// The index of the key of its open request; that of the first for a fill.
     open: Option<usize>,
-    /// Whether its last Put has not told it the key's version.
+    /// Whether its last Put has not returned the key's version.
     is_behind: bool,
 }
 
@@ -106,12 +106,12 @@ impl Clerks {
         let name = KEYS[key];
         let value = format!("{}{}", char::from(b'a' + clerk as u8), self.asked);
         let is_unusual = verb == Verb::Any && percent >= 92;
-        let words = match self.has_versions {
+        let request = match self.has_versions {
             true => format!("put {name}={value} version {}", self.versions[key].saturating_sub(is_unusual.into())),
             false if is_unusual => format!("put {name}={value}"),
             false => format!("append {name}+={value}"),
         };
-        Some(self.open(clerk, key, &words))
+        Some(self.open(clerk, key, &request))
     }
 
     pub fn read(&mut self, clerk: usize, key: usize) -> String {
@@ -124,8 +124,8 @@ impl Clerks {
         is_idle.then(|| self.open(clerk, 0, &format!("fill {count}")))
     }
 
-    fn open(&mut self, clerk: usize, key: usize, words: &str) -> String {
+    fn open(&mut self, clerk: usize, key: usize, request: &str) -> String {
         self.all[clerk].open = Some(key);
-        format!("{words} at {}", clerk_name(clerk))
+        format!("{request} at {}", clerk_name(clerk))
     }
 }

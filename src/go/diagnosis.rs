@@ -1,4 +1,4 @@
-//! A trace in words. The report begins with it, and a saved failure has it for the page.
+//! A trace as text. The report begins with it, and a saved failure has it for the page.
 
 use serde::Serialize;
 

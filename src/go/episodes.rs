@@ -175,7 +175,7 @@ impl Planner {
         items[self.rng.between(0, items.len() as u64 - 1) as usize]
     }
 
-    pub fn chance(&mut self, percent: u32) -> bool {
+    pub fn draws_percent(&mut self, percent: u32) -> bool {
         self.rng.happens(percent * 10_000)
     }
 
@@ -184,7 +184,7 @@ impl Planner {
     }
 
     fn maybe(&mut self, percent: u32, step: Move) {
-        if self.chance(percent) {
+        if self.draws_percent(percent) {
             self.moves.push(step);
         }
     }
@@ -206,7 +206,7 @@ impl Planner {
 
     /// Crashes a node if the solution can bear that, or else disconnects it.
     pub fn remove(&mut self, crash_percent: u32, node: Target) {
-        let crashes = self.scope.has_crashes && self.chance(crash_percent);
+        let crashes = self.scope.has_crashes && self.draws_percent(crash_percent);
         self.moves.push(if crashes { Crash(node) } else { Isolate(node) });
     }
 
@@ -219,7 +219,7 @@ impl Planner {
     /// A leader takes commands in a minority, while the others elect the next.
     fn depose(&mut self) {
         self.moves.push(AwaitLeader);
-        if self.chance(50) {
+        if self.draws_percent(50) {
             self.submit(80, Leader);
             self.maybe(60, Heal);
             self.wait(100, 400);
@@ -246,7 +246,7 @@ impl Planner {
         let follower = Other(self.pick());
         let count = self.rng.between(1, self.burst_max + self.snapshot_every);
         self.moves.push(AwaitLeader);
-        if self.chance(60) {
+        if self.draws_percent(60) {
             self.remove(40, follower);
             self.moves.push(Submit { at: Leader, count });
         } else {
@@ -262,7 +262,7 @@ impl Planner {
     }
 
     fn disturb_election(&mut self) {
-        if self.chance(50) {
+        if self.draws_percent(50) {
             self.remove(50, Leader);
         } else {
             let node = self.target();
@@ -323,8 +323,8 @@ impl Planner {
         let methods = Methods::Raft(self.pick());
         self.has_long_delays |= what == delay;
         let target = self.target();
-        let node = if self.chance(60) { Some(target) } else { None };
-        let is_once = what == Treatment::Drop || self.chance(35);
+        let node = if self.draws_percent(60) { Some(target) } else { None };
+        let is_once = what == Treatment::Drop || self.draws_percent(35);
         self.maybe(70, AwaitLeader);
         self.moves.push(Move::Trap { what, methods, is_reply, node, is_once });
         for _ in 0..self.rng.between(1, 3) {
@@ -363,7 +363,7 @@ impl Planner {
         for offset in 0..self.rng.between(1, self.nodes as u64 - 1) as usize {
             self.remove(100, Other(first + offset));
         }
-        if self.chance(70) {
+        if self.draws_percent(70) {
             self.remove(70, Leader);
         }
         self.moves.push(Restart);

@@ -68,7 +68,7 @@ pub enum Move {
         at: Target,
         count: u64,
     },
-    /// Connects a node to so many others only, and the rest to each other.
+    /// Connects a node to only this many others, and the rest to each other.
     Split {
         node: Target,
         companions: usize,
@@ -191,10 +191,10 @@ impl Plan {
         self.network = p.one_of(&[Network::Reliable, Network::Reliable, Network::Reordering, Network::Unreliable]);
         self.stalls = p.one_of(&[0, 0, 0, 5, 20, 50]);
         self.call_timeout_ms = p.one_of(&[0, 7_000, 100, 1_000]);
-        if self.network == Network::Reliable && self.call_timeout_ms == 100 && p.chance(50) {
+        if self.network == Network::Reliable && self.call_timeout_ms == 100 && p.draws_percent(50) {
             self.call_timeout_ms = QUICK_TIMEOUT_MS;
         }
-        if self.network == Network::Unreliable && p.chance(30) {
+        if self.network == Network::Unreliable && p.draws_percent(30) {
             self.network = Network::Slow;
         }
         Self { nodes: p.nodes, snapshot_every: p.snapshot_every, moves: p.finish(), ..self }
@@ -215,7 +215,7 @@ impl Plan {
         self.clerks = 3;
         self.keys = 1;
         self.call_timeout_ms = COURSE_SERVICE_TIMEOUT_MS;
-        p.moves = self.opening();
+        p.moves = self.first_moves();
         if number == 0 {
             return Self { moves: p.finish(), ..self };
         }
@@ -232,13 +232,13 @@ impl Plan {
         }
         let mut chosen = vec![p.one_of(&service_episodes::EPISODES)];
         for _ in 0..p.rng.between(0, 2) {
-            let all = if p.chance(50) { &episodes::EPISODES[..] } else { &service_episodes::EPISODES };
+            let all = if p.draws_percent(50) { &episodes::EPISODES[..] } else { &service_episodes::EPISODES };
             chosen.push(p.one_of(all));
         }
         for _ in 0..p.rng.between(1, (2 + number / 8).min(5)) {
             p.one_of(&chosen)(&mut p);
         }
-        if p.chance(30) {
+        if p.draws_percent(30) {
             p.change_leader();
         }
         crash_all_at_times(&mut p);
@@ -258,7 +258,7 @@ impl Plan {
     }
 
     /// Moves after which there is a leader, and all clerks know it.
-    pub fn opening(&self) -> Vec<Move> {
+    pub fn first_moves(&self) -> Vec<Move> {
         let requests = (self.clerks > 0).then_some(Move::Submit { at: Target::Leader, count: self.clerks as u64 });
         [Move::AwaitLeader].into_iter().chain(requests).collect()
     }
@@ -268,7 +268,7 @@ impl Plan {
         let rng = SimRng::new(fingerprint_of(&(self.seed, self.moves.len() as u64, attempt)));
         let mut p = Planner { moves: self.moves, ..Planner::new(rng, scope, self.nodes) };
         // The other half covers what the aimed ending has not thought of.
-        match episodes::aimed_at(rule).filter(|_| p.chance(50)) {
+        match episodes::aimed_at(rule).filter(|_| p.draws_percent(50)) {
             Some(ending) => ending(&mut p),
             None => p.press(attempt + self.seed),
         }
@@ -279,7 +279,7 @@ impl Plan {
 
 /// Damage to a disk shows only after a restart.
 fn crash_all_at_times(p: &mut Planner) {
-    if p.scope.has_crashes && p.chance(35) {
+    if p.scope.has_crashes && p.draws_percent(35) {
         p.moves.extend((1..p.nodes).map(Target::Other).chain([Target::Leader]).map(Move::Crash));
     }
 }

@@ -15,7 +15,7 @@ use crate::trace::Trace;
 use consensus_lab_host::system::{cannot_read, cannot_write, shown, write_with_folders};
 use consensus_lab_host::to_json;
 
-/// Version 1 has no sources, `failed` or `signature`. Up to version 2,
+/// The format of `failure.json`. Version 1 has no sources, `failed` or `signature`. Up to version 2,
 /// the line in those two may be that of a hint, and up to version 3 there is no `adapter`.
 const VERSION: u32 = 4;
 /// The most seeds that are tried for a failure of another adapter, and the most frames in all.

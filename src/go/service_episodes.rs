@@ -35,12 +35,12 @@ impl Planner {
     /// The clerk has to send a request again that has taken effect.
     fn lose_answer(&mut self) {
         let methods = Methods::Service(self.pick());
-        let is_once = self.chance(50);
+        let is_once = self.draws_percent(50);
         self.settle();
         self.moves.push(Move::Trap { what: Treatment::Drop, methods, is_reply: true, node: Some(Leader), is_once });
         self.moves.extend([Ask { clerk: 0, verb: Verb::Update }, Await("Answers")]);
         self.submit(60, Leader);
-        if self.chance(40) {
+        if self.draws_percent(40) {
             self.strike();
         }
         self.wait(100, 200);
@@ -58,7 +58,7 @@ impl Planner {
         }
         self.remove(30, Leader);
         self.moves.push(AwaitLeader);
-        if self.chance(60) {
+        if self.draws_percent(60) {
             self.moves.extend([
                 Tie { clerk: 1, node: Some(Leader) },
                 Ask { clerk: 1, verb: Verb::Any },
@@ -71,7 +71,7 @@ impl Planner {
     /// A clerk comes back with an old request when the servers know of it only from a snapshot, or from their logs.
     fn strand_clerk(&mut self) {
         self.settle();
-        if self.chance(50) {
+        if self.draws_percent(50) {
             let follower = Other(self.pick());
             self.remove(50, follower);
         }
@@ -81,7 +81,7 @@ impl Planner {
         }
         self.submit(70, Leader);
         self.wait(100, 300);
-        if self.scope.has_crashes && self.chance(70) {
+        if self.scope.has_crashes && self.draws_percent(70) {
             self.moves.extend((1..self.nodes).map(Other).chain([Leader]).map(Crash));
             self.moves.push(Restart);
         } else {
@@ -103,7 +103,7 @@ impl Planner {
         let verb = self.verb();
         self.split_clerks();
         self.moves.extend([Ask { clerk: 1, verb: Verb::Any }, Await("Returns")]);
-        if self.chance(50) {
+        if self.draws_percent(50) {
             self.moves.extend([Ask { clerk: 1, verb: Verb::Any }, Await("Returns")]);
         }
         self.moves.extend([Ask { clerk: 0, verb }, Await("Starts"), Heal]);

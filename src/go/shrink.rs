@@ -137,7 +137,7 @@ impl Shrinker<'_> {
     fn try_endings(&mut self) {
         let moves = self.best.plan.moves.clone();
         for len in ENDING_LENS.into_iter().filter(|len| 2 * len <= moves.len()) {
-            let ending = [&self.best.plan.opening()[..], &moves[moves.len() - len..]].concat();
+            let ending = [&self.best.plan.first_moves()[..], &moves[moves.len() - len..]].concat();
             if (0..ENDING_SEEDS).any(|_| self.try_plan(1, |plan| plan.moves.clone_from(&ending))) {
                 return;
             }

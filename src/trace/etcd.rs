@@ -88,8 +88,8 @@ impl Log {
         let Message { kind, term, from, to, entries, log_term, index, commit, is_refusal } = message;
         let key = format!("{kind} {term} {from} {to} {entries} {log_term} {index} {commit} {is_refusal}");
         if event.is_send() {
-            let words = message.words();
-            let envelope = TraceEnvelope { kind: kind.clone(), words, from: *from, to: *to, sent: now, arrived: None };
+            let label = message.label();
+            let envelope = TraceEnvelope { kind: kind.clone(), label, from: *from, to: *to, sent: now, arrived: None };
             self.in_flight.get_or_insert_with(key, VecDeque::new).push_back(table.envelopes.len());
             table.envelopes.push(envelope);
         } else if event.is_receive() {

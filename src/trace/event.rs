@@ -126,13 +126,13 @@ impl Message {
     }
 
     /// A readable summary of its fields, other than its kind.
-    pub fn words(&self) -> String {
+    pub fn label(&self) -> String {
         let Message { term, entries, log_term, index, commit, is_refusal, .. } = self;
-        let mut words = format!("term {term}");
+        let mut label = format!("term {term}");
         let mut add = |is_set: bool, more: String| {
             if is_set {
-                words.push_str(", ");
-                words.push_str(&more);
+                label.push_str(", ");
+                label.push_str(&more);
             }
         };
         add(*entries > 0, format!("{entries} entries"));
@@ -140,7 +140,7 @@ impl Message {
         add(*log_term > 0, format!("log term {log_term}"));
         add(*commit > 0, format!("commit {commit}"));
         add(*is_refusal, "rejected".to_owned());
-        words
+        label
     }
 }
 

@@ -71,7 +71,7 @@ impl<'t> Expression<'t> {
             ("#tup", Value::List(items)) => Expression::Tuple(Self::all(reader, items)?),
             ("#set", Value::List(items)) => Self::set(Self::all(reader, items)?),
             ("#map", Value::List(pairs)) => Self::map(reader, pairs)?,
-            ("#unserializable", Value::Text(words)) => Expression::Opaque(words),
+            ("#unserializable", Value::Text(text)) => Expression::Opaque(text),
             ("#bigint", _) => return error("#bigint must be a whole number in quotes.".to_owned()),
             ("#unserializable", _) => return error("#unserializable must be a string.".to_owned()),
             (known, _) if MARKS.contains(&known) => return error(format!("{known} must be an array.")),

@@ -120,7 +120,7 @@ fn client_call(call: &Call) -> ClientCall {
 
 fn judge(history: &History, trace: &mut Trace) {
     let found = history.linearize();
-    let breach = match found.judgement {
+    let violation = match found.judgement {
         Judgement::Linearizable => {
             trace.notices.extend(history.vacuity_warning().map(str::to_owned));
             None
@@ -133,15 +133,15 @@ fn judge(history: &History, trace: &mut Trace) {
         Judgement::Broken(event) => {
             let (line, moment) = (history.events[event].line, event + 1);
             trace.calls.iter_mut().for_each(|call| call.fits = call.answered_frame != Some(moment));
-            let words = format!("Not linearizable: no order explains the answer of line {line}.");
+            let message = format!("Not linearizable: no order explains the answer of line {line}.");
             let state = &mut trace.moments[moment];
             state.mark = "failure";
-            Some(Violation { moment, words, cells: state.row.map(|row| (row, 1)).into_iter().collect() })
+            Some(Violation { moment, message, cells: state.row.map(|row| (row, 1)).into_iter().collect() })
         }
     };
     for (place, index) in (1..).zip(found.order) {
         trace.calls[index].place = Some(place);
     }
     let help = "Every operation appears to take effect at one instant between its invocation and its completion.";
-    trace.laws.push(CheckedProperty { id: "linearizable", title: "Linearizability", help, breach });
+    trace.properties.push(CheckedProperty { id: "linearizable", title: "Linearizability", help, violation });
 }

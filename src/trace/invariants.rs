@@ -79,8 +79,8 @@ impl Checker {
         let EtcdEvent { line, node, term, commit, length, .. } = *event;
         if commit > length {
             let me = &trace.rows[row];
-            let words = format!("At line {line}, {me} has commit index {commit} but only {length} entries.");
-            self.report(Invariant::CommitInLog, state, words, &[(node, COMMIT), (node, LENGTH)]);
+            let message = format!("At line {line}, {me} has commit index {commit} but only {length} entries.");
+            self.report(Invariant::CommitInLog, state, message, &[(node, COMMIT), (node, LENGTH)]);
         }
         if event.is_loading {
             return;
@@ -105,8 +105,13 @@ impl Checker {
             let first = *self.leaders.get_or_insert_with(term, || sighting);
             if first.node != node {
                 let (one, other, since) = (&trace.rows[usize::from(first.node)], &trace.rows[row], first.line);
-                let words = format!("Two leaders in term {term}: {one} at line {since}, and {other} at line {line}.");
-                self.report(Invariant::ElectionSafety, state, words, &[(first.node, ROLE), (node, ROLE), (node, TERM)]);
+                let message = format!("Two leaders in term {term}: {one} at line {since}, and {other} at line {line}.");
+                self.report(
+                    Invariant::ElectionSafety,
+                    state,
+                    message,
+                    &[(first.node, ROLE), (node, ROLE), (node, TERM)],
+                );
             }
         }
         if let Some(message) = &event.message {
@@ -122,16 +127,16 @@ impl Checker {
         let EtcdEvent { line, node, term, .. } = *event;
         let (me, state) = (&trace.rows[usize::from(node)], trace.moments.len() - 1);
         if before.term > term {
-            let words = format!("{me} went from term {} back to term {term} at line {line}.", before.term);
-            self.report(Invariant::TermsGrow, state, words, &[(node, TERM)]);
+            let message = format!("{me} went from term {} back to term {term} at line {line}.", before.term);
+            self.report(Invariant::TermsGrow, state, message, &[(node, TERM)]);
         }
         // A granted vote is logged as sent before the node's state shows it.
         let grant = event.message.as_ref().filter(|sent| event.is_send() && sent.is_grant() && sent.term == term);
         let vote = grant.map_or(&event.vote, |grant| &trace.rows[usize::from(grant.to)]);
         if before.term == term && !before.vote.is_empty() && before.vote != *vote {
             let (first, second) = (&before.vote, candidate(vote));
-            let words = format!("In term {term}, {me} voted for {first}, and for {second} at line {line}.");
-            self.report(Invariant::OneVote, state, words, &[(node, VOTE)]);
+            let message = format!("In term {term}, {me} voted for {first}, and for {second} at line {line}.");
+            self.report(Invariant::OneVote, state, message, &[(node, VOTE)]);
         }
     }
 
@@ -143,18 +148,18 @@ impl Checker {
         let (ready, (durable, proof)) = (known.ready.take(), known.durable_term);
         let vote = known.durable_votes.get(&term).map(|(row, proof)| (&trace.rows[*row as usize], *proof));
         if term < durable {
-            let words = format!(
+            let message = format!(
                 "{me} went from term {durable} back to term {term} in the restart at line {line}. Its response in term \
                  {durable} was received at line {proof}."
             );
-            self.report(Invariant::TermsGrow, state, words, &[(node, TERM)]);
+            self.report(Invariant::TermsGrow, state, message, &[(node, TERM)]);
         } else if let Some((first, proof)) = vote.filter(|(first, _)| **first != event.vote) {
-            let words = format!(
+            let message = format!(
                 "In term {term}, {me} voted for {first} (received at line {proof}), but restarted with a vote for {} \
                  at line {line}.",
                 candidate(&event.vote)
             );
-            self.report(Invariant::OneVote, state, words, &[(node, VOTE)]);
+            self.report(Invariant::OneVote, state, message, &[(node, VOTE)]);
         } else if let Some(ready) = ready.filter(|_| self.lost_ready.is_none())
             && (ready.term > term || ready.term == term && !ready.vote.is_empty() && ready.vote != event.vote)
         {
@@ -182,10 +187,10 @@ impl Checker {
             let (first, since) = *sender.durable_votes.get_or_insert_with(term, || (to.into(), line));
             if first != u64::from(to) {
                 let [voter, first, second] = [from.into(), first as usize, to.into()].map(|row| &trace.rows[row]);
-                let words = format!(
+                let message = format!(
                     "In term {term}, {voter} voted for {first} (received at line {since}) and for {second} (line {line})."
                 );
-                self.report(Invariant::OneVote, trace.moments.len() - 1, words, &[(from, VOTE)]);
+                self.report(Invariant::OneVote, trace.moments.len() - 1, message, &[(from, VOTE)]);
             }
         }
     }
@@ -203,11 +208,11 @@ impl Checker {
         let (first, since) = *self.entries.get_or_insert_with(index, || (log_term, line));
         if first != log_term {
             let sender = &trace.rows[usize::from(from)];
-            let words = format!(
+            let message = format!(
                 "The committed entry {index} has term {first} at line {since}, but term {log_term} in the log of \
                  {sender} at line {line}."
             );
-            self.report(Invariant::StateMachineSafety, trace.moments.len() - 1, words, &[(from, COMMIT)]);
+            self.report(Invariant::StateMachineSafety, trace.moments.len() - 1, message, &[(from, COMMIT)]);
         }
     }
 
@@ -227,7 +232,7 @@ impl Checker {
             (leader.index < commit.index).then_some((leader.state.max(commit.state), *leader, *commit))
         });
         let Some((state, leader, commit)) = violations.min_by_key(|(state, ..)| *state) else { return };
-        let words = format!(
+        let message = format!(
             "{} leads term {} with {} entries at line {}, but {} has committed {} in term {} at line {}.",
             rows[usize::from(leader.node)],
             leader.term,
@@ -238,23 +243,23 @@ impl Checker {
             commit.term,
             commit.line
         );
-        self.report(Invariant::LeaderCompleteness, state, words, &[(leader.node, LENGTH), (commit.node, COMMIT)]);
+        self.report(Invariant::LeaderCompleteness, state, message, &[(leader.node, LENGTH), (commit.node, COMMIT)]);
     }
 
     /// Keeps the first violation of each invariant. `cells` are rows and columns.
-    fn report(&mut self, invariant: Invariant, moment: usize, words: String, cells: &[(u16, u16)]) {
-        self.violations[invariant as usize].get_or_insert_with(|| Violation { moment, words, cells: cells.to_vec() });
+    fn report(&mut self, invariant: Invariant, moment: usize, message: String, cells: &[(u16, u16)]) {
+        self.violations[invariant as usize].get_or_insert_with(|| Violation { moment, message, cells: cells.to_vec() });
     }
 
     /// Adds the verdicts to the trace, and marks the states with violations.
     pub fn finish(mut self, trace: &mut Trace) {
         self.check_leader_completeness(&trace.rows);
         trace.notices.extend(self.lost_ready);
-        for ((id, title, help), breach) in INVARIANTS.into_iter().zip(self.violations) {
-            if let Some(breach) = &breach {
-                trace.moments[breach.moment].mark = "failure";
+        for ((id, title, help), violation) in INVARIANTS.into_iter().zip(self.violations) {
+            if let Some(violation) = &violation {
+                trace.moments[violation.moment].mark = "failure";
             }
-            trace.laws.push(CheckedProperty { id, title, help, breach });
+            trace.properties.push(CheckedProperty { id, title, help, violation });
         }
     }
 }

@@ -352,10 +352,10 @@ mod tests {
         assert_eq!(text(r#""\ud83d!""#), Ok("\u{fffd}!".to_owned()));
         assert_eq!(text(r#""\\ud83d\ude00\ud83d\ude00\n""#), Ok("\\ud83d\u{fffd}😀\n".to_owned()));
         assert!(
-            text(r#""\x""#).is_err_and(|words| words.starts_with("Line 1, column 2: Invalid JSON: invalid escape"))
+            text(r#""\x""#).is_err_and(|message| message.starts_with("Line 1, column 2: Invalid JSON: invalid escape"))
         );
-        assert!(text("\"a\nb\"").is_err_and(|words| words.starts_with("Line 1, column 3: ")));
-        assert!(text("\"é\\u12é4\"").is_err_and(|words| words.contains("invalid escape")));
+        assert!(text("\"a\nb\"").is_err_and(|message| message.starts_with("Line 1, column 3: ")));
+        assert!(text("\"é\\u12é4\"").is_err_and(|message| message.contains("invalid escape")));
     }
 
     #[test]
@@ -390,10 +390,10 @@ mod tests {
     #[test]
     fn exceeding_a_limit_is_an_error() {
         let deep = "[".repeat(100_000);
-        assert!(read(&deep).is_err_and(|words| words.contains("more than 128 deep")));
+        assert!(read(&deep).is_err_and(|message| message.contains("more than 128 deep")));
         let name = format!("{{\"{}\": 1}}", "x".repeat(NAME_CHARS_MAX + 1));
-        assert!(read(&name).is_err_and(|words| words.contains("more than 200 characters")));
+        assert!(read(&name).is_err_and(|message| message.contains("more than 200 characters")));
         let many = format!("[{}1]", "1,".repeat(VALUES_MAX));
-        assert!(read(&many).is_err_and(|words| words.contains("more than 1000000 values")));
+        assert!(read(&many).is_err_and(|message| message.contains("more than 1000000 values")));
     }
 }

@@ -244,7 +244,7 @@ fn add_verdict(trace: &mut Trace, document: &Document) {
     if document.others > 0 {
         trace.notices.push(format!("The file has {} traces. Only the first was read.", document.others + 1));
     }
-    let (title, words) = match document.status {
+    let (title, message) = match document.status {
         Status::Ok => return,
         Status::Unknown => {
             let notice = "This file does not say whether it is a counterexample: it has no known “status”. Apalache and \
@@ -255,15 +255,15 @@ fn add_verdict(trace: &mut Trace, document: &Document) {
         Status::Violation => ("Invariant", "The tool reports a violation in this state."),
         Status::Failed => ("Test", "The tool reports that the run fails here."),
     };
-    let (title, words) = document.cause.as_ref().map_or((title, words), |(title, words)| (title, words));
+    let (title, message) = document.cause.as_ref().map_or((title, message), |(title, message)| (title, message));
     let moment = trace.moments.len() - 1;
     trace.moments[moment].mark = "failure";
-    let breach = Some(Violation { moment, words: words.to_owned(), cells: Vec::new() });
-    trace.laws.push(CheckedProperty {
+    let violation = Some(Violation { moment, message: message.to_owned(), cells: Vec::new() });
+    trace.properties.push(CheckedProperty {
         id: "invariant",
         title,
         help: "What the tool that recorded the trace checked.",
-        breach,
+        violation,
     });
 }
 

@@ -22,7 +22,7 @@ pub struct Trace {
     /// Messages, in the order in which they were sent.
     pub envelopes: Vec<TraceEnvelope>,
     /// The properties that were checked.
-    pub laws: Vec<CheckedProperty>,
+    pub properties: Vec<CheckedProperty>,
     /// The operations of a client history. Other traces have none.
     pub calls: Vec<ClientCall>,
     /// For each cell in row-major order, its values and the states at which they begin.
@@ -79,7 +79,7 @@ pub struct TraceEnvelope {
     /// Its kind.
     pub kind: String,
     /// A description of its contents.
-    pub words: String,
+    pub label: String,
     /// The row of its sender.
     pub from: u16,
     /// The row of its receiver.
@@ -100,7 +100,7 @@ pub struct CheckedProperty {
     /// A one-sentence description.
     pub help: &'static str,
     /// The first violation, if any.
-    pub breach: Option<Violation>,
+    pub violation: Option<Violation>,
 }
 
 /// A violation of a property.
@@ -109,7 +109,7 @@ pub struct Violation {
     /// The index of the state.
     pub moment: usize,
     /// A description of the evidence.
-    pub words: String,
+    pub message: String,
     /// The cells that show the violation, as pairs of row and column.
     pub cells: Vec<(u16, u16)>,
 }

@@ -105,7 +105,7 @@ fn each_scenario_fails_as_its_row_says() {
             assert!(done >= *lines, "{}: found {done} steps, fewer than the listed {lines}", file.display());
             let measured = measure(&scenario, scenario.seed.unwrap_or(1))
                 .unwrap_or_else(|diagnostic| panic!("{}: {diagnostic}", file.display()));
-            assert!(measured.is_as_declared, "{}: {}", file.display(), measured.words);
+            assert!(measured.is_as_declared, "{}: {}", file.display(), measured.message);
         }
     }
 }

@@ -156,7 +156,7 @@ fn one_intervention_shows_what_a_rule_is_for() {
     let found = disturber.finds().found.as_ref().expect("there is a counterexample");
     assert_eq!(found.lines.len(), 1, "{found:?}");
     let played = read(&found.script).and_then(|scenario| measure(&scenario, 1)).expect("the script can be played");
-    assert_eq!(played.words, "❌ broken, as declared; ✅ with take_over on", "{}", found.script);
+    assert_eq!(played.message, "❌ broken, as declared; ✅ with take_over on", "{}", found.script);
 }
 
 /// Faults are also injected into an idle cluster, so that the claim about all single faults is not vacuous.

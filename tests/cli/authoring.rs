@@ -18,7 +18,7 @@ fn console_output_appears_with_its_step() {
 }
 
 #[test]
-fn silent_mistakes_get_a_warning() {
+fn silent_errors_get_a_warning() {
     for (body, warning) in [
         ("return { ...s, n: 1 }", "the handler of Ping returns a new state"),
         ("if (ctx.rules.nope) s.n++", "line 5: rules.nope is undefined (declared: yes)"),

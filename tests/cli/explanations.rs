@@ -208,12 +208,12 @@ fn render_shows_the_set_up_the_mistake_and_the_failure_unless_the_author_names_t
         let figure: Value = serde_json::from_str(&render(&["--as", "json", "--at", at])).expect("it is JSON");
         Vec::from_iter(figure["moments"].as_array().into_iter().flatten().map(|it| it["caption"]["headline"].clone()))
     };
-    let told = [
+    let expected = [
         "Michel starts an election for term 1",
         "Aïcha does not save its “Voted for” (Michel)",
         "Michel and Jean-Pierre both led in term 1",
     ];
-    assert_eq!(headlines("opening"), told);
+    assert_eq!(headlines("opening"), expected);
     assert_eq!(headlines("4,7").len(), 2);
     assert_eq!(render(&["--as", "markdown"]).matches("| Voted for").count(), 3);
     let html = render(&[]);

@@ -13,7 +13,7 @@ fn tables_say_when_the_health_changes() {
 }
 
 #[test]
-fn a_plug_in_may_assess_its_cluster_and_a_mistake_in_that_changes_no_verdict() {
+fn a_plug_in_may_assess_its_cluster_and_an_error_in_that_changes_no_verdict() {
     for (body, wanted) in [
         (
             "return { status: running.length < 2 ? 'unavailable' : 'working', headline: 'Pair', why: 'It takes two.' }",

@@ -174,9 +174,9 @@ fn a_sweep_reports_a_request_that_it_cannot_read_with_its_script() {
 #[test]
 fn a_sweep_cuts_links_during_a_request() {
     let module = MODULES.iter().find(|module| module.key == "raft").unwrap();
-    for weather in [NetworkFault::LinkCut, NetworkFault::AllCut] {
+    for fault in [NetworkFault::LinkCut, NetworkFault::AllCut] {
         for seed in 0..5 {
-            let script = Trial { module, weather, seed }.script().unwrap();
+            let script = Trial { module, weather: fault, seed }.script().unwrap();
             let mut lines = script.lines().skip_while(|line| !line.contains("write k1=1"));
             let node = lines.next().unwrap().rsplit(' ').next().unwrap();
             let cut_at = lines.next().unwrap().split(' ').nth(1).unwrap();

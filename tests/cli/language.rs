@@ -59,7 +59,7 @@ fn a_value_unlike_any_that_the_run_shows_gets_a_warning() {
     let raft = "protocol raft; nodes a b c; at 10s write x=1 to a; at 12s read x at a; run 20s";
     let commit = "protocol 2pc; nodes a b c; at 3s commit at a; run 5s";
     let register = "protocol watercraft; nodes a b; at 3s set k dark red at a; run 5s";
-    for (script, mistaken, meant) in [
+    for (script, wrong, meant) in [
         (
             raft,
             &[
@@ -81,8 +81,8 @@ fn a_value_unlike_any_that_the_run_shows_gets_a_warning() {
         (register, &["register nobody has k"], &["at 2s register nobody is k=dark red"]),
     ] {
         let warnings = |claims: &[&str]| holds(&format!("{script}; expect {}", claims.join("; expect ")));
-        let found = warnings(mistaken);
-        assert_eq!(found.matches("warning").count(), mistaken.len(), "{found}");
+        let found = warnings(wrong);
+        assert_eq!(found.matches("warning").count(), wrong.len(), "{found}");
         assert!(!warnings(meant).contains("warning"), "{}", warnings(meant));
     }
 }

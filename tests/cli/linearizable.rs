@@ -115,7 +115,7 @@ const ATOMIC: &str = "
 
 #[test]
 #[ignore = "slow: plays many runs"]
-fn no_order_of_answers_to_equal_requests_raises_a_false_alarm() {
+fn no_order_of_answers_to_equal_requests_raises_a_false_violation() {
     let steps = ["read", "write 1", "cas 1 2", "apply 0", "apply 1", "end 0 unknown", "end 0 sure", "end 1 sure"];
     let actions = steps.map(|step| format!("'{step}'")).join(", ");
     let start = format!("starts: {{ one: {{ script: 'nodes a\\nrun 0s', requests: [{actions}] }} }}, requests: {{");

@@ -143,7 +143,7 @@ fn swarm_searches_a_built_in_protocol_too() {
 
 #[test]
 #[ignore = "slow: searches"]
-fn a_result_without_an_alarm_names_its_limits() {
+fn a_result_without_a_violation_names_its_limits() {
     for (code, protocol) in [(RAFT, "myraft"), (ABD, "abd"), (LEASE, "lease")] {
         let found = command("correct", code, &format!("find --protocol {protocol} {SHORT}"));
         assert_eq!(found.status.code(), Some(1), "{}", out(&found));

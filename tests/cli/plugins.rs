@@ -339,7 +339,7 @@ fn the_audit_accepts_a_module_that_sets_up_its_memory_on_first_use() {
 }
 
 #[test]
-fn a_module_that_calls_an_import_is_told_which() {
+fn a_module_that_calls_an_import_gets_its_name() {
     // One section per line. Of the two imports, `lab_call` calls the second.
     let module = b"\0asm\x01\0\0\0\
         \x01\x0c\x02\x60\x01\x7f\x01\x7f\x60\x02\x7f\x7f\x01\x7f\

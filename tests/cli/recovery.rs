@@ -171,7 +171,7 @@ fn rapid_restarts_leave_time_to_answer_requests() {
 }
 
 #[test]
-fn vr_settles_on_a_slow_network() {
+fn vr_converges_on_a_slow_network() {
     assert_holds(
         "protocol vr; nodes a b c; network latency=1600ms; every 10s write x at primary; run 2min; \
          expect commit everyone > 0; expect view everyone < 10",

@@ -144,7 +144,7 @@ fn when_the_replays_run_out_no_step_is_dropped_and_the_text_says_so() {
 }
 
 #[test]
-fn a_failure_that_a_rule_prevents_has_steps_and_the_code_of_its_mistake() {
+fn a_failure_that_a_rule_prevents_has_steps_and_the_code_of_its_turning_point() {
     let code = LOCK
         .replace("init(ctx)", "rules: { exclusive: 'Grant the lock only if it is free' }, init(ctx)")
         .replace("if (s.holder === null)", "if (s.holder === null || !ctx.rules.exclusive)");

@@ -317,7 +317,7 @@ fn a_clock_runs_at_its_rate_and_no_timer_fires_before_it_shows_the_time() {
 }
 
 #[test]
-fn a_column_that_reads_the_clock_is_told_that_it_has_none() {
+fn a_column_that_reads_the_clock_gets_an_error() {
     let code = plugin("timing: { clock: true }, columns: { left: (s, ctx) => 2000 - ctx.now }");
     let warnings = errors(&run("clock-column", &code, "nodes a\nrun 1s\nexpect left a is 1000"));
     assert!(warnings.contains("a column has no clock") && !warnings.contains("declare"), "{warnings}");

@@ -6,7 +6,7 @@ use consensus_lab::scenario::{measure, read};
 fn assert_ends(lines: &str, should_hold: bool) {
     let script = format!("protocol pocket; spacing 0s; {lines}").replace("; ", "\n");
     let measured = measure(&read(&script).expect("it reads"), 1).expect("it runs");
-    assert_eq!(measured.is_as_declared, should_hold, "{}\n{script}", measured.words);
+    assert_eq!(measured.is_as_declared, should_hold, "{}\n{script}", measured.message);
 }
 
 /// The expectations hold, and fail without the rule.

@@ -32,7 +32,7 @@ fn every_script_in_the_docs_ends_as_it_declares() {
                     failures.push(format!("{place}: the script has no verdict, so nothing shows that it is right"))
                 }
                 Ok((true, measured)) if measured.is_as_declared => {}
-                Ok((true, measured)) => failures.push(format!("{place}: {}", measured.words)),
+                Ok((true, measured)) => failures.push(format!("{place}: {}", measured.message)),
                 Err(diagnostic) => failures.push(format!("{place}: {diagnostic}")),
             }
         }

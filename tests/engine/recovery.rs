@@ -7,7 +7,7 @@ use consensus_lab::scenario::{measure, play, read};
 #[track_caller]
 fn assert_holds(script: &str) {
     let measured = measure(&read(script).expect("it reads"), 1).expect("the script runs");
-    assert!(measured.is_as_declared, "{}\n{script}", measured.words);
+    assert!(measured.is_as_declared, "{}\n{script}", measured.message);
 }
 
 #[test]

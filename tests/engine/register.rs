@@ -9,7 +9,7 @@ const PROMISES: &str = "expect from 0s property no_undone_change\nexpect from 0s
 fn check(lines: &str) -> Result<(), String> {
     let script = format!("protocol watercraft\n{}\n{PROMISES}", lines.replace("; ", "\n"));
     let measured = measure(&read(&script).expect("it reads"), 1).expect("it runs");
-    if measured.is_as_declared { Ok(()) } else { Err(format!("{}\n{script}", measured.words)) }
+    if measured.is_as_declared { Ok(()) } else { Err(format!("{}\n{script}", measured.message)) }
 }
 
 #[track_caller]

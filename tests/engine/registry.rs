@@ -130,7 +130,7 @@ fn a_protocol_with_only_a_key_has_a_scenario_language() {
         expect state a is Counted(3)\nexpect count MESSAGE b -> a is 2\nexpect count note Note at b is 2\nverdict holds";
     let registry = protocol::registry().clone().with::<Gossip>();
     let measured = measure(&read_with(&registry, script, None).unwrap(), 1).unwrap();
-    assert!(measured.is_as_declared, "{}", measured.words);
+    assert!(measured.is_as_declared, "{}", measured.message);
     let unknown = read(script).unwrap_err().message;
     assert_eq!(unknown, "There is no protocol “gossip”: expected watercraft, raft, itchain or pocket.");
 }

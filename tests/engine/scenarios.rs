@@ -20,8 +20,8 @@ fn every_scenario_ends_as_it_declares() {
     let scripts = scripts();
     let failure = |(name, script): &(String, String)| match measured(script) {
         // An unneeded rule in a fix does not fail every script, but ours must not have one.
-        Ok(measured) if measured.is_as_declared && !measured.words.contains("is not needed") => None,
-        Ok(measured) => Some(format!("{name}: {}", measured.words)),
+        Ok(measured) if measured.is_as_declared && !measured.message.contains("is not needed") => None,
+        Ok(measured) => Some(format!("{name}: {}", measured.message)),
         Err(diagnostic) => Some(format!("{name}: {diagnostic}")),
     };
     let failures: Vec<String> = in_parallel(&scripts, failure).into_iter().flatten().collect();

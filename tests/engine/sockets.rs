@@ -40,7 +40,7 @@ fn too_many_incomplete_broadcasts_are_undecided() {
         "{PAIR}; at 100ms cut a - b; at 1s every 1ms broadcast news at a for 1030ms; run 3s; expect property all_hear"
     );
     let measured = measure(&read(&lines.replace("; ", "\n")).expect("it reads"), 1).expect("it runs");
-    assert!(!measured.is_as_declared && measured.words.contains("1024 broadcasts"), "{}", measured.words);
+    assert!(!measured.is_as_declared && measured.message.contains("1024 broadcasts"), "{}", measured.message);
 }
 
 #[test]

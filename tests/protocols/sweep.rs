@@ -10,7 +10,7 @@ fn every_protocol_converges_after_network_faults() {
         for (turn, weather) in NetworkFault::ALL.into_iter().enumerate() {
             let trial = Trial { module, weather, seed: (place * NetworkFault::ALL.len() + turn) as u64 };
             let measured = trial.measure().expect("the script runs");
-            assert!(measured.is_as_declared, "{}\n{}", measured.words, trial.script().unwrap_or_default());
+            assert!(measured.is_as_declared, "{}\n{}", measured.message, trial.script().unwrap_or_default());
         }
     }
 }

@@ -10,9 +10,9 @@ use crate::output::one_line;
 const GAP_LINES_MAX: u32 = 4;
 const CODE_CHARS_MAX: usize = 140;
 
-/// The code of the mistake, of the step that drops the work, or else of the failing step, under a heading; empty if it is not known.
+/// The code of the turning point, of the step that drops the work, or else of the failing step, under a heading; empty if it is not known.
 pub fn of_decisive_step(explanation: &Explanation) -> Vec<String> {
-    let decisive = mistake(explanation).or_else(|| dropping(explanation)).or_else(|| last_handler(explanation));
+    let decisive = turning_point(explanation).or_else(|| dropping(explanation)).or_else(|| last_handler(explanation));
     let Some((step, which)) = decisive else { return Vec::new() };
     let mut traced = Vec::from_iter(&step.source);
     traced.sort_by_key(|it| (it.file != step.source[0].file, &it.file, it.line));
@@ -23,7 +23,7 @@ pub fn of_decisive_step(explanation: &Explanation) -> Vec<String> {
     lines
 }
 
-fn mistake(explanation: &Explanation) -> Option<(&FailureStep, String)> {
+fn turning_point(explanation: &Explanation) -> Option<(&FailureStep, String)> {
     let mut remarks = explanation.statements.lines.iter().flat_map(|line| &line.remarks);
     let frame = remarks.find_map(|remark| match remark {
         Remark::Instead { frame, .. } => Some(*frame),

@@ -7,7 +7,7 @@ use consensus_lab_engine::lab::failure_step::{FailureStep, Field, InputKind, Ste
 
 use super::abridged::{changed_parts, shortened};
 
-/// A step in words.
+/// A step as text.
 pub struct Row {
     /// Its number as on the page, and its time unless time stands still.
     pub place: String,

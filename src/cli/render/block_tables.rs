@@ -1,5 +1,5 @@
 //! The tables in the body of a block that names its script with `src`. They replace the script's own, so that one run
-//! can be told in several figures.
+//! can be shown in several figures.
 
 use consensus_lab_engine::scenario::{Diagnostic, is_table_line};
 

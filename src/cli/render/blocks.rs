@@ -192,7 +192,7 @@ fn figure_of<'w>(
     prose: &str,
     mut defaults: FigureOptions,
 ) -> Result<String, FigureError> {
-    let invalid = |words: String| FigureError::Invalid(Diagnostic::plain(words));
+    let invalid = |message: String| FigureError::Invalid(Diagnostic::plain(message));
     for option in options {
         let option = if option == "real-time" { "real-time=true" } else { option };
         let Some((name, value)) = option.split_once('=') else {
@@ -212,7 +212,7 @@ fn figure_of<'w>(
     // Line numbers in these errors refer to the script's file, not to the document.
     let in_file = |error| match error {
         FigureError::Invalid(diagnostic) => invalid(format!("{name}: {diagnostic}")),
-        FigureError::Mismatch(words) => FigureError::Mismatch(format!("{name}: {words}")),
+        FigureError::Mismatch(message) => FigureError::Mismatch(format!("{name}: {message}")),
     };
     let script = read_text(&path).map_err(|error| invalid(format!("{name}: {error}")))?;
     if let Some(line) = first_foreign_line(body) {
@@ -370,7 +370,7 @@ mod tests {
     fn errors_are_reported_with_their_line() {
         let text = format!("One\n~~~consensus-lab\n{}~~~\n", SCRIPT.replace("is b", "is c"));
         let errors = rendered(&text).expect_err("c is not the host");
-        assert!(matches!(&errors[..], [(2, FigureError::Mismatch(words))] if words.contains("declared to hold")));
+        assert!(matches!(&errors[..], [(2, FigureError::Mismatch(message))] if message.contains("declared to hold")));
         let errors = rendered("```consensus-lab when=4s\n```").expect_err("there is no such option");
         assert!(matches!(&errors[..], [(1, FigureError::Invalid(why))] if why.message.contains("no option “when”")));
     }

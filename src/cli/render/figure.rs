@@ -130,8 +130,8 @@ impl Capture {
     /// The tables of the latest failure up to `frame`, or else of the main one.
     fn of_failure(lab: &mut dyn Lab, frame: usize, start: Option<usize>) -> Result<Vec<Self>, FigureError> {
         let Some(explanation) = lab.explainer(frame).and_then(|mut explainer| explainer.advance(usize::MAX)) else {
-            let words = "Nothing fails in this run, so the view “over-time” needs its moments, such as 3,7,9.";
-            return Err(FigureError::Mismatch(words.to_owned()));
+            let message = "Nothing fails in this run, so the view “over-time” needs its moments, such as 3,7,9.";
+            return Err(FigureError::Mismatch(message.to_owned()));
         };
         let mut captures = Vec::new();
         for (index, table) in explanation.tables.iter().enumerate() {
@@ -199,7 +199,7 @@ impl Figure {
         }
         // Few text fonts have the emoji that the terminal output uses.
         let mut verdict =
-            with_step(&measured.words, measured.given.frame, start_frame).replace('✅', "✓").replace('❌', "✗");
+            with_step(&measured.message, measured.given.frame, start_frame).replace('✅', "✓").replace('❌', "✗");
         if let Some(violated) = remarks.violated.iter().find(|it| it.is_safety && measured.given.standing != "broken") {
             verdict += &format!(", but “{}” is violated at frame {}", violated.title, violated.frame);
         }
@@ -258,10 +258,10 @@ impl Figure {
 fn mismatch_in_file(measured: &Measured, offset: usize) -> String {
     let moved = measured.given.expectations.iter().find_map(|expected| {
         let cited = |offset: usize| format!("line {}, “{}”", offset + expected.line as usize, expected.text);
-        let (before, after) = measured.words.split_once(&cited(0))?;
+        let (before, after) = measured.message.split_once(&cited(0))?;
         Some(format!("{before}{}{after}", cited(offset)))
     });
-    moved.unwrap_or_else(|| measured.words.clone())
+    moved.unwrap_or_else(|| measured.message.clone())
 }
 
 /// The sentence that a document may claim about a run that ended as declared.
@@ -280,7 +280,7 @@ fn claim_of(scenario: &Scenario, measured: &Measured) -> Option<String> {
 /// Resolves a moment to a frame number.
 fn frame_of(lab: &mut dyn Lab, moment: &Moment, end_ms: u64) -> Result<usize, FigureError> {
     let status = lab.status();
-    let mismatch = |words: String| Err(FigureError::Mismatch(words));
+    let mismatch = |message: String| Err(FigureError::Mismatch(message));
     match *moment {
         Moment::Opening => Ok(lab.opening().min(status.frames)),
         Moment::End => Ok(status.frames),

@@ -186,12 +186,12 @@ fn draw(
     prose: &str,
 ) -> Result<String, FigureError> {
     if options.form == Format::Markdown && matches!(options.view(), View::Picture | View::SpaceTime) {
-        let words = format!("Markdown has tables only: the view “{}” needs svg or html.", options.view().word());
-        return Err(Diagnostic::plain(words).into());
+        let message = format!("Markdown has tables only: the view “{}” needs svg or html.", options.view().word());
+        return Err(Diagnostic::plain(message).into());
     }
     if options.is_real_time && (options.form != Format::Html || options.moments().len() > 1) {
-        let words = "A real-time figure needs html and at most one moment: its steps differ from run to run.";
-        return Err(Diagnostic::plain(words).into());
+        let message = "A real-time figure needs html and at most one moment: its steps differ from run to run.";
+        return Err(Diagnostic::plain(message).into());
     }
     let script = &composed(&script.replace("\r\n", "\n"));
     let switched =
@@ -291,8 +291,8 @@ fn warn(cx: &Context, name: &str, offset: usize, script: &str, seed: u64) {
 fn report_errors(name: &str, errors: &[(usize, FigureError)]) -> Status {
     let mut done = Status::Failed;
     for (line, error) in errors {
-        let (words, at) = match error {
-            FigureError::Mismatch(words) => (words.clone(), *line),
+        let (message, at) = match error {
+            FigureError::Mismatch(message) => (message.clone(), *line),
             FigureError::Invalid(diagnostic) => {
                 done = Status::Invalid;
                 // In a document, report the document's line number rather than the script's.
@@ -303,7 +303,7 @@ fn report_errors(name: &str, errors: &[(usize, FigureError)]) -> Status {
             }
         };
         let place = if at > 0 { format!("{name}:{at}") } else { name.to_owned() };
-        crate::output::print_error(&format!("{place}: {words}"));
+        crate::output::print_error(&format!("{place}: {message}"));
     }
     done
 }

@@ -4,7 +4,7 @@ use super::words::{beginning, envelope_words};
 use crate::model::Presentation;
 use crate::network::{Cause, Envelope, NodeFilter, Payload, Trap, write_percent};
 use crate::node::{Event, NodeId, ParamInfo, ParamSet, Roster, write_duration_ms};
-use crate::scenario::{envelope_kind, treatment_words};
+use crate::scenario::{envelope_kind, write_treatment};
 use crate::system_model::FaultKind;
 use crate::view::{Phrase, Tense, ToArg, Voice, count_of, list_of, say};
 use crate::world::{Action, CLOCK_NOMINAL, CrashCause, Step, World};
@@ -319,7 +319,7 @@ fn partition(groups: &[Vec<NodeId>], roster: &Roster) -> Phrase {
 }
 
 fn trap_phrase<M>(trap: &Trap<M>, roster: &Roster) -> Phrase {
-    let (verb, delay) = treatment_words(trap.what);
+    let (verb, delay) = write_treatment(trap.what);
     let template = match trap.nth {
         None => "the network ^start to $2 every $0$1$3",
         Some(1) => "the network ^be set to $2 the next $0$1$3",

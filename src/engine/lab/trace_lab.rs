@@ -126,7 +126,7 @@ impl TraceLab {
     }
 
     fn is_failed(&self, at: usize, cell: (usize, usize)) -> bool {
-        let breaches = self.trace.laws.iter().filter_map(|law| law.breach.as_ref());
+        let breaches = self.trace.properties.iter().filter_map(|law| law.violation.as_ref());
         let here = breaches.filter(|breach| breach.moment == at);
         here.flat_map(|breach| &breach.cells).any(|(row, column)| (usize::from(*row), usize::from(*column)) == cell)
     }
@@ -249,7 +249,7 @@ impl Lab for TraceLab {
             relations: Vec::new(),
             sheets: Vec::new(),
             requests: Vec::new(),
-            properties: self.trace.laws.iter().map(law).collect(),
+            properties: self.trace.properties.iter().map(law).collect(),
             kinds: self.kinds.clone(),
         }
     }
@@ -286,11 +286,11 @@ impl Lab for TraceLab {
         let since = since.unwrap_or(at.saturating_sub(1)).min(at);
         let rows: Vec<Row> = (0..self.trace.rows.len()).map(|row| self.row(row, at, since)).collect();
         let standing = |law: &Law| {
-            let breach = law.breach.as_ref().filter(|breach| breach.moment <= at);
+            let breach = law.violation.as_ref().filter(|breach| breach.moment <= at);
             PropertyStanding {
                 id: law.id,
                 standing: if breach.is_some() { "broken" } else { "holds" },
-                words: breach.map(|breach| breach.words.clone()).unwrap_or_default(),
+                words: breach.map(|breach| breach.message.clone()).unwrap_or_default(),
                 frame: breach.map(|breach| breach.moment),
             }
         };
@@ -310,7 +310,7 @@ impl Lab for TraceLab {
             mark,
             changed: rows.iter().flat_map(|row| &row.cells).filter(|cell| cell.is_changed).count(),
             rows,
-            properties: self.trace.laws.iter().map(standing).collect(),
+            properties: self.trace.properties.iter().map(standing).collect(),
             rules: Vec::new(),
             params: Vec::new(),
             network: Vec::new(),
@@ -345,7 +345,7 @@ impl Lab for TraceLab {
                 id: id as f64,
                 kind: envelope.kind.clone(),
                 label: envelope.kind.clone(),
-                words: envelope.words.clone(),
+                words: envelope.label.clone(),
                 from: self.name(envelope.from),
                 to: self.name(envelope.to),
                 sent_frame: envelope.sent,
@@ -364,8 +364,9 @@ impl Lab for TraceLab {
     fn marks(&self, from: usize) -> Vec<Mark> {
         let mark = |frame: &usize| {
             let moment = &self.trace.moments[*frame];
-            let breach = self.trace.laws.iter().filter_map(|law| law.breach.as_ref()).find(|one| one.moment == *frame);
-            let words = breach.map_or(&moment.sentence, |breach| &breach.words).clone();
+            let breach =
+                self.trace.properties.iter().filter_map(|law| law.violation.as_ref()).find(|one| one.moment == *frame);
+            let words = breach.map_or(&moment.sentence, |breach| &breach.message).clone();
             // Every key frame needs a mark, because the page navigates by them.
             let kind = if moment.mark.is_empty() { "news" } else { moment.mark };
             Mark { frame: *frame, time_ms: time_ms(*frame), kind, words, script_line: None }
@@ -411,7 +412,12 @@ impl Lab for TraceLab {
     fn opening(&self) -> usize {
         if !self.trace.calls.is_empty() {
             // A history opens at its violation, or else at its end.
-            return self.trace.laws.iter().find_map(|law| law.breach.as_ref()).map_or(self.last(), |it| it.moment);
+            return self
+                .trace
+                .properties
+                .iter()
+                .find_map(|law| law.violation.as_ref())
+                .map_or(self.last(), |it| it.moment);
         }
         // Before the first line of a log the table is empty.
         usize::from(self.trace.changed(0).is_empty()).min(self.last())

@@ -66,7 +66,7 @@ pub(super) struct Found {
 
 /// As [`written_tables`].
 pub(super) fn told_tables(scenario: &Scenario, seed: u64) -> Result<Vec<Found>, Diagnostic> {
-    let without = scenario.told_without();
+    let without = scenario.story_without();
     let (mut shared, mut own) = (Vec::new(), Vec::new());
     for table in &scenario.tables {
         if table.without == without {

@@ -165,7 +165,7 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
     let roster = &**world.roster();
     let name = |node: &NodeId| roster.name(*node).to_owned();
     let envelope = |verb: &str, id: EnvelopeId, by: &str| match world.network().envelope(id) {
-        Some(envelope) => format!("{verb} {}", envelope_words(world, envelope, by)),
+        Some(envelope) => format!("{verb} {}", write_envelope_with_delay(world, envelope, by)),
         None => format!("{verb} ?"),
     };
     let word = action.fault_kind().map_or("", FaultKind::word);
@@ -177,7 +177,7 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
             format!("{word} {} at {}", P::timer_word(timer, roster), name(node))
         }
         Action::Request { node, request } => format!("{} at {}", P::write_request(request, roster), name(node)),
-        Action::Crash { node, cause } => format!("crash {}{}", name(node), cause_words(*cause)),
+        Action::Crash { node, cause } => format!("crash {}{}", name(node), write_cause(*cause)),
         Action::CrashAfter { node, envelopes: 1 } => format!("crash {} after 1 message", name(node)),
         Action::CrashAfter { node, envelopes } => format!("crash {} after {envelopes} messages", name(node)),
         Action::Start { node, contact, is_truncated } => {
@@ -195,12 +195,12 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
             }
         }
         Action::Clock { node, speed } => format!("clock {} {}", name(node), write_percent(*speed)),
-        Action::Trap { trap } => trap_words(trap, roster),
-        Action::Untrap { kind, link } => format!("pass every {} {}", kind.word, any_link_words(*link, roster)),
+        Action::Trap { trap } => write_trap(trap, roster),
+        Action::Untrap { kind, link } => format!("pass every {} {}", kind.word, write_any_link(*link, roster)),
         Action::Link { links, settings } => {
             let settings = settings.iter().map(|(id, value)| format!("{id}={value}")).collect::<Vec<_>>().join(" ");
             let settings = if settings.is_empty() { "default" } else { settings.as_str() };
-            format!("link {} {settings}", links_words(links, roster))
+            format!("link {} {settings}", write_links(links, roster))
         }
         Action::ParamAt { node, setting: Some((id, value)) } => format!("param {id}={value} at {}", name(node)),
         Action::ParamAt { node, setting: None } => format!("param default at {}", name(node)),
@@ -223,13 +223,13 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
         Action::Befall => "befall".to_owned(),
         Action::Spawn { name: new, contact: Some(contact), .. } => format!("spawn {new} through {}", name(contact)),
         Action::Spawn { name: new, contact: None, .. } => format!("spawn {new}"),
-        Action::Cut { links } | Action::Heal { links } => format!("{word} {}", links_words(links, roster)),
+        Action::Cut { links } | Action::Heal { links } => format!("{word} {}", write_links(links, roster)),
         Action::Partition { groups } => {
             let group = |nodes: &Vec<NodeId>| nodes.iter().map(name).collect::<Vec<_>>().join(" ");
             format!("partition {}", groups.iter().map(group).collect::<Vec<_>>().join(" | "))
         }
         Action::Switch { rule, on } => {
-            let id = P::info(world.rules()).rules.get(*rule).map_or("?", |card| card.id);
+            let id = P::info(world.rules()).rules.get(*rule).map_or("?", |info| info.id);
             format!("rule {id} {}", if *on { "on" } else { "off" })
         }
         Action::Param { id, value } => format!("param {id}={value}"),
@@ -251,7 +251,7 @@ pub fn write_action<P: Presentation>(world: &World<P>, action: &Action<P>) -> St
 }
 
 /// The suffix of a `crash` line that describes the data loss.
-fn cause_words(cause: CrashCause) -> String {
+fn write_cause(cause: CrashCause) -> String {
     let counted =
         |count: u32, one: &str, many: &str| format!(" losing {count} {}", if count == 1 { one } else { many });
     match cause {
@@ -263,9 +263,9 @@ fn cause_words(cause: CrashCause) -> String {
 }
 
 /// Formats a trap as the script line that sets it.
-pub fn trap_words<M>(trap: &Trap<M>, roster: &Roster) -> String {
-    let (verb, by) = treatment_words(trap.what);
-    let link = any_link_words((trap.from, trap.to), roster);
+pub fn write_trap<M>(trap: &Trap<M>, roster: &Roster) -> String {
+    let (verb, by) = write_treatment(trap.what);
+    let link = write_any_link((trap.from, trap.to), roster);
     match trap.nth {
         None => format!("{verb} every {} {link}{by}", trap.kind.word),
         Some(1) => format!("{verb} next {} {link}{by}", trap.kind.word),
@@ -274,7 +274,7 @@ pub fn trap_words<M>(trap: &Trap<M>, roster: &Roster) -> String {
 }
 
 /// The verb of a trap, and what follows its link: " by 2s".
-pub(crate) fn treatment_words(what: Treatment) -> (&'static str, String) {
+pub(crate) fn write_treatment(what: Treatment) -> (&'static str, String) {
     let by = match what {
         Treatment::Delay { by_ms } => format!(" by {}", write_duration_ms(by_ms)),
         _ => String::new(),
@@ -282,17 +282,17 @@ pub(crate) fn treatment_words(what: Treatment) -> (&'static str, String) {
     (what.fault_kind().word(), by)
 }
 
-fn any_link_words((from, to): (NodeFilter, NodeFilter), roster: &Roster) -> String {
+fn write_any_link((from, to): (NodeFilter, NodeFilter), roster: &Roster) -> String {
     let end = |who: NodeFilter| who.map_or("any", |node| roster.name(node));
     format!("{} -> {}", end(from), end(to))
 }
 
 /// Identifies an in-flight message in script syntax: its kind, its link and, unless it is the first match, `nth N`.
 pub fn write_envelope<P: Presentation>(world: &World<P>, envelope: &Envelope<P::Message>) -> String {
-    envelope_words(world, envelope, "")
+    write_envelope_with_delay(world, envelope, "")
 }
 
-fn envelope_words<P: Presentation>(world: &World<P>, envelope: &Envelope<P::Message>, by: &str) -> String {
+fn write_envelope_with_delay<P: Presentation>(world: &World<P>, envelope: &Envelope<P::Message>, by: &str) -> String {
     let kind = envelope_kind::<P>(envelope);
     let like = envelopes_like(world, kind, (envelope.from, envelope.to));
     let nth = match like.iter().position(|other| *other == envelope.id) {
@@ -370,7 +370,7 @@ fn find_timer<P: Presentation>(
 }
 
 /// Formats links in script syntax: `b` for all links of a node, `b - c` for both directions, `b -> c` for one.
-fn links_words(links: &[(NodeId, NodeId)], roster: &Roster) -> String {
+fn write_links(links: &[(NodeId, NodeId)], roster: &Roster) -> String {
     if let Some((one, _)) = links.first() {
         let mut all = roster.ids().filter(|other| other != one).flat_map(|other| [(*one, other), (other, *one)]);
         if links.len() > 2 && links.iter().all(|link| all.next() == Some(*link)) && all.next().is_none() {

@@ -9,19 +9,22 @@ use super::switches::is_on;
 
 impl Scenario {
     fn starts_with_rule(&self, rule: usize) -> bool {
-        self.info().ok().and_then(|info| info.rules.get(rule)).is_some_and(|card| is_on(card, rule, &self.switches))
+        self.info()
+            .ok()
+            .and_then(|info| info.rules.get(rule))
+            .is_some_and(|rule_info| is_on(rule_info, rule, &self.switches))
     }
 
     /// The rules of the `without` line that applies: of those whose rules are all off, the first with the most.
     /// Empty if none applies.
-    pub(crate) fn told_without(&self) -> &[usize] {
-        let mut told: &[usize] = &[];
+    pub(crate) fn story_without(&self) -> &[usize] {
+        let mut chosen: &[usize] = &[];
         for table in &self.tables {
-            if table.without.len() > told.len() && !table.without.iter().any(|rule| self.starts_with_rule(*rule)) {
-                told = &table.without;
+            if table.without.len() > chosen.len() && !table.without.iter().any(|rule| self.starts_with_rule(*rule)) {
+                chosen = &table.without;
             }
         }
-        told
+        chosen
     }
 
     /// The same script, with its tables, and with these rules switched.
@@ -33,7 +36,7 @@ impl Scenario {
 
     /// The script for each run that its tables describe: the working one, and then one for each `without` line.
     pub(crate) fn stories(&self) -> Vec<Self> {
-        let working = self.with_rules(self.told_without(), true);
+        let working = self.with_rules(self.story_without(), true);
         let mut lines: Vec<&[usize]> = self.tables.iter().map(|table| &table.without[..]).collect();
         lines.dedup();
         lines.into_iter().map(|rules| working.with_rules(rules, false)).collect()
@@ -45,14 +48,14 @@ impl Scenario {
     /// # Errors
     /// A rule is unknown. The scenario is then left unchanged.
     #[doc(hidden)]
-    pub fn switch_story(&mut self, words: &str) -> Result<Vec<&'static str>, Diagnostic> {
+    pub fn switch_story(&mut self, text: &str) -> Result<Vec<&'static str>, Diagnostic> {
         let given = self.clone();
-        self.switch_rules(words)?;
+        self.switch_rules(text)?;
         let rules = given.info()?.rules;
         let changed: Vec<usize> =
             (0..rules.len()).filter(|rule| self.starts_with_rule(*rule) != given.starts_with_rule(*rule)).collect();
         self.tables.clone_from(&given.tables);
-        if !changed.is_empty() && self.told_without() == changed {
+        if !changed.is_empty() && self.story_without() == changed {
             return Ok(changed.iter().map(|rule| rules[*rule].id).collect());
         }
         self.tables.clear();

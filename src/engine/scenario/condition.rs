@@ -27,9 +27,9 @@ impl Condition {
     ///
     /// # Errors
     /// The text is not a valid expectation, or has a time clause.
-    pub fn read<P: Presentation>(world: &World<P>, words: &str) -> Result<Self, Diagnostic> {
+    pub fn read<P: Presentation>(world: &World<P>, text: &str) -> Result<Self, Diagnostic> {
         let nothing = || Diagnostic::plain("The condition is empty: expected one like: role a is leader");
-        let line = Line::cut(None, words).ok_or_else(nothing)?;
+        let line = Line::cut(None, text).ok_or_else(nothing)?;
         let info = P::info(world.rules());
         let vocabulary = Vocabulary::of(&info);
         let expected = Known { vocabulary: &vocabulary, roster: world.roster() }.expectation(&mut line.reader())?;

@@ -107,8 +107,8 @@ impl Scenario {
         let (vocabulary, cast) = (Vocabulary::of(self.info().ok()?), self.cast(&Roster::default()));
         let is_role = |word: &str| vocabulary.may_be_role(word) && !word.contains('=') && cast.find(word).is_none();
         let has_role = |line: &str| line.split(' ').skip(1).filter(|word| *word != "through").any(is_role);
-        let settings = || self.timed.iter().map(|planned| &*planned.words).filter(|line| is_setting(line));
-        if settings().any(has_role) || self.framed.iter().any(|planned| is_setting(&planned.words)) {
+        let settings = || self.timed.iter().map(|planned| &*planned.text).filter(|line| is_setting(line));
+        if settings().any(has_role) || self.framed.iter().any(|planned| is_setting(&planned.text)) {
             let (timeline, _) = play_up_to::<Erased>(self, self.seed.unwrap_or(1), usize::MAX).ok()?;
             return Some(timeline.world().clone());
         }

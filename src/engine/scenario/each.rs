@@ -30,13 +30,13 @@ impl EachNode {
     ///
     /// # Errors
     /// The text is invalid, or cannot be evaluated per node.
-    pub fn read<P: Exhibit>(roster: &Roster, words: &str) -> Result<Self, Diagnostic> {
-        Self::read_for(&ProtocolInfo::of::<P>(), roster, words)
+    pub fn read<P: Exhibit>(roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
+        Self::read_for(&ProtocolInfo::of::<P>(), roster, text)
     }
 
-    pub(crate) fn read_for(info: &ProtocolInfo, roster: &Roster, words: &str) -> Result<Self, Diagnostic> {
-        let words = spaced(words);
-        let mut line = Line::cut(None, &words).ok_or_else(|| Diagnostic::plain(EXPECTED))?;
+    pub(crate) fn read_for(info: &ProtocolInfo, roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
+        let text = spaced(text);
+        let mut line = Line::cut(None, &text).ok_or_else(|| Diagnostic::plain(EXPECTED))?;
         let after_column = 1 + usize::from(line.words[0].text == "not");
         let is_relation = |word: &Word<'_>| RELATIONS.iter().any(|(relation, _)| *relation == word.text);
         if let Some(relation) = line.words.get(after_column).copied().filter(is_relation) {
@@ -64,6 +64,6 @@ impl EachNode {
 }
 
 /// Puts spaces around comparison operators, so that `term>3` parses like `term > 3`.
-pub fn spaced(words: &str) -> String {
-    words.replace('>', " > ").replace("- > ", "->").replace('<', " < ")
+pub fn spaced(text: &str) -> String {
+    text.replace('>', " > ").replace("- > ", "->").replace('<', " < ")
 }

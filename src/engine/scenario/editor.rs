@@ -2,7 +2,7 @@
 //!
 //! Both are produced by the parser itself, so the editor cannot disagree with it.
 
-use super::MISTAKES_MAX;
+use super::DIAGNOSTICS_MAX;
 use super::completion::{CARET, Completion, List};
 use super::diagnostic::{Diagnostic, Errors};
 use super::grammar::{Draft, HEADS, OTHERS};
@@ -25,7 +25,7 @@ const OFFERS_MAX: usize = 100;
 
 /// All errors and warnings for a script, in line order. `over` overrides the script's transport.
 pub fn diagnose_with(registry: &Registry, text: &str, over: Option<Transport>) -> Vec<Diagnostic> {
-    let mut errors = Errors::up_to(MISTAKES_MAX);
+    let mut errors = Errors::up_to(DIAGNOSTICS_MAX);
     if let Some(draft) = Draft::cut(text, &mut errors) {
         let scenario = draft.read(registry, over, &|module| registry.info(module).map(Vocabulary::of), &mut errors);
         let lints = scenario.map(|scenario| lint(text, &draft, &scenario)).unwrap_or_default();
@@ -118,7 +118,7 @@ fn offer_list(offers: &mut Vec<Completion>, list: List, scenario: &Scenario, bef
         List::Ladders => vocabulary.presets.iter().for_each(|preset| offer(offers, preset.id, preset.title, preset.id)),
         List::NetworkOptions => offer_settings(offers, &Options::default().cards()),
         List::Params => offer_settings(offers, &vocabulary.params),
-        List::Rules => vocabulary.rules.iter().for_each(|card| offer(offers, card.id, card.title, card.id)),
+        List::Rules => vocabulary.rules.iter().for_each(|info| offer(offers, info.id, info.title, info.id)),
         List::Switches => {
             let known = Known { vocabulary: &vocabulary, roster: &Roster::default() };
             let switched = Line::cut(None, before).and_then(|line| {
@@ -127,20 +127,20 @@ fn offer_list(offers: &mut Vec<Completion>, list: List, scenario: &Scenario, bef
                 read_switches(known, &mut words).ok()
             });
             // Offer each rule with the sign that toggles it.
-            for (place, card) in (0..).zip(vocabulary.rules) {
-                let sign = if is_on(card, place, switched.as_deref().unwrap_or_default()) { '-' } else { '+' };
-                offer(offers, card.id, card.title, &format!("{sign}{}", card.id));
+            for (place, info) in (0..).zip(vocabulary.rules) {
+                let sign = if is_on(info, place, switched.as_deref().unwrap_or_default()) { '-' } else { '+' };
+                offer(offers, info.id, info.title, &format!("{sign}{}", info.id));
             }
         }
     }
 }
 
 /// Adds each setting with its default value, or once per choice if it is an enumeration.
-fn offer_settings(offers: &mut Vec<Completion>, cards: &[ParamInfo]) {
-    for card in cards {
-        let own = [card.value.as_str()];
-        let values = if card.choices.is_empty() { &own[..] } else { card.choices };
-        values.iter().for_each(|value| offer(offers, card.id, card.help, &format!("{}={value}", card.id)));
+fn offer_settings(offers: &mut Vec<Completion>, params: &[ParamInfo]) {
+    for info in params {
+        let own = [info.value.as_str()];
+        let values = if info.choices.is_empty() { &own[..] } else { info.choices };
+        values.iter().for_each(|value| offer(offers, info.id, info.help, &format!("{}={value}", info.id)));
     }
 }
 

@@ -395,7 +395,7 @@ impl<'a> Draft<'a> {
                 Some(founder) => format!("spawn {name} through {founder}"),
                 None => format!("spawn {name}"),
             };
-            PlannedAction { at: At::Time(k.saturating_mul(spacing_ms)), line, words: words.into() }
+            PlannedAction { at: At::Time(k.saturating_mul(spacing_ms)), line, text: words.into() }
         };
         let starting = (0..).zip(networks.iter().flat_map(founder_and_first)).filter(|(_, (_, first))| !first.waits);
         starting.map(spawn).collect()
@@ -511,8 +511,8 @@ fn read_fix(
                 let id = text.trim_end_matches(',');
                 let rule = known.rule(line, word.part(0, id))?;
                 let (state, sign) = if on { ("on", '-') } else { ("off", '+') };
-                let card = &known.vocabulary.rules[rule];
-                if switches.is_some_and(|switches| is_on(card, rule, switches) == on) {
+                let info = &known.vocabulary.rules[rule];
+                if switches.is_some_and(|switches| is_on(info, rule, switches) == on) {
                     let message = format!(
                         "{} is {state} already, so it cannot be the fix: write {sign}{id} in “rules”.",
                         quoted(id)
@@ -552,7 +552,7 @@ fn planned(known: Known<'_>, line: &Line<'_>, started_ms: u64) -> Result<Planned
     let mut words = line.reader();
     let at = if line.words[0].text == "every" { At::Time(started_ms) } else { at(&mut words)? };
     let said: Vec<&str> = words.rest().iter().map(|word| word.text).collect();
-    let planned = PlannedAction { at, line: line.number.unwrap_or_default(), words: said.join(" ").into() };
+    let planned = PlannedAction { at, line: line.number.unwrap_or_default(), text: said.join(" ").into() };
     words.clone().word("an action, like: crash NODE")?;
     if let ParsedAction::Spawn { name, contact: Some(contact) } = known.parse_action::<Erased>(&mut words)?
         && known.roster.find(name.text) == Some(contact)
@@ -633,13 +633,13 @@ mod tests {
     use crate::node::{RuleInfo, RulePreset};
     use crate::testing::{read, registry};
 
-    const RULES: &[RuleInfo] = &[card("lead", true), card("vote", true), card("log", false)];
+    const RULES: &[RuleInfo] = &[rule("lead", true), rule("vote", true), rule("log", false)];
     const PRESETS: &[RulePreset] = &[
         RulePreset { id: "A1", title: "One leads", rules: &["lead"] },
         RulePreset { id: "A2", title: "It has a log", rules: &["lead", "log"] },
     ];
 
-    const fn card(id: &'static str, default: bool) -> RuleInfo {
+    const fn rule(id: &'static str, default: bool) -> RuleInfo {
         RuleInfo { id, title: "", source: "", breaks_without: "", default }
     }
 
@@ -677,7 +677,7 @@ mod tests {
     fn a_node_in_parentheses_starts_only_when_spawned() {
         let script = |lines: &str| {
             read(&format!("protocol watercraft\nnodes b (c) d | (m) n\n{lines}")).map(|read| {
-                let plan = read.timed.iter().map(|planned| format!("{} {}", planned.time_ms(), planned.words));
+                let plan = read.timed.iter().map(|planned| format!("{} {}", planned.time_ms(), planned.text));
                 (read.networks.concat().join(" "), plan.collect::<Vec<_>>().join(", "))
             })
         };

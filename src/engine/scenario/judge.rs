@@ -46,7 +46,7 @@ struct Decision {
     is_by_end: bool,
     look: Observation,
     /// Why it is decided so, as a sentence.
-    words: String,
+    message: String,
 }
 
 /// The value of a claim at one frame, with its explanation.
@@ -61,7 +61,7 @@ struct Observation {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Observed {
     /// As a sentence.
-    pub words: String,
+    pub message: String,
     /// The number of messages or notes, if it counts any.
     pub count: u64,
     /// The status of the request, if it is about an answer.
@@ -69,8 +69,8 @@ pub(crate) struct Observed {
 }
 
 impl Observation {
-    fn new(is_true: bool, frame: usize, words: String) -> Self {
-        Self { is_true, frame, observed: Observed { words, ..Observed::default() } }
+    fn new(is_true: bool, frame: usize, message: String) -> Self {
+        Self { is_true, frame, observed: Observed { message, ..Observed::default() } }
     }
 }
 
@@ -133,7 +133,7 @@ impl Judge {
         let decided = self.cases.iter().filter(|case| case.decision.is_some()).count();
         let broken = self.cases.iter().filter_map(|case| case.decision.as_ref()).filter(|decision| !decision.is_met);
         let first = broken.min_by_key(|decision| decision.look.frame);
-        let (standing, words) = match first {
+        let (standing, message) = match first {
             Some(decision) => ("broken", format!("❌ broken at frame {}", decision.look.frame)),
             None if self.cases.is_empty() => ("open", String::new()),
             None if decided == self.cases.len() => ("holds", "✅ holds".to_owned()),
@@ -145,13 +145,13 @@ impl Judge {
                 line: expectation.line,
                 text: expectation.text.clone(),
                 standing: decision.map_or("open", |decision| if decision.is_met { "holds" } else { "broken" }),
-                words: decision.map(|decision| decision.words.clone()).unwrap_or_default(),
+                words: decision.map(|decision| decision.message.clone()).unwrap_or_default(),
                 frame: decision.map(|decision| decision.look.frame),
             }
         };
         Outcome {
             standing,
-            words,
+            words: message,
             frame: first.map(|decision| decision.look.frame),
             expectations: self.expectations.iter().zip(&self.cases).map(expected).collect(),
         }
@@ -252,16 +252,16 @@ impl Case {
 
     fn decide(&mut self, expected: &Expectation, is_by_end: bool, is_met: bool) {
         let mut look = self.latest.clone().unwrap_or_default();
-        let found = &mut look.observed.words;
+        let found = &mut look.observed.message;
         if found.is_empty() {
             "Nothing had happened yet.".clone_into(found);
         }
-        let words = match (expected.when, is_met) {
+        let message = match (expected.when, is_met) {
             (When::By(by_ms), false) => format!("Not met by {}: in the end {found}", write_duration_ms(by_ms)),
             (When::During(..), true) => "True at every frame.".to_owned(),
             _ => found.clone(),
         };
-        self.decision = Some(Decision { is_met, is_by_end, look, words });
+        self.decision = Some(Decision { is_met, is_by_end, look, message });
     }
 
     fn count<P: Presentation>(&mut self, expected: &Expectation, amount: Amount, run_ms: u64, here: &Cursor<P>) {
@@ -311,7 +311,7 @@ impl Case {
     pub(super) fn latest_finding<P: Presentation>(&mut self, expected: &Expectation, here: &Cursor<P>) -> String {
         match expected.claim {
             Claim::Count { .. } | Claim::Notes { .. } => format!("The count ends at {}.", self.evaluation.counted),
-            _ => self.look(expected, here, true).observed.words,
+            _ => self.look(expected, here, true).observed.message,
         }
     }
 
@@ -325,10 +325,10 @@ impl Case {
                 if holds && !is_last && !expected.is_negated && matches!(expected.when, When::During(..)) {
                     return Observation::new(true, frame, String::new());
                 }
-                let (is_true, words) = property(*place, here);
+                let (is_true, message) = property(*place, here);
                 // An unchecked property satisfies neither the claim nor its negation.
                 let is_true = is_true.unwrap_or(expected.is_negated);
-                Observation::new(is_true, frame, words)
+                Observation::new(is_true, frame, message)
             }
             Claim::Cell { column, who, relation, values } => {
                 let shows = |content: &Content| compares(*relation, content, values);
@@ -341,14 +341,14 @@ impl Case {
                 };
                 // Skip formatting the explanation unless it can be shown.
                 let is_read = is_last || is_decisive;
-                let words = if is_read { shown(*column, example, here.world()) } else { String::new() };
-                Observation::new(is_true, frame, words)
+                let message = if is_read { shown(*column, example, here.world()) } else { String::new() };
+                Observation::new(is_true, frame, message)
             }
             Claim::Answer { request, node, relation, values } => {
-                let (is_true, words) = self.heard.verdict(request, node, *relation, values);
+                let (is_true, message) = self.heard.verdict(request, node, *relation, values);
                 // A request that was never made satisfies neither the claim nor its negation.
                 let is_true = is_true.unwrap_or(expected.is_negated);
-                Observation { is_true, frame, observed: Observed { words, count: 0, request: self.heard.clone() } }
+                Observation { is_true, frame, observed: Observed { message, count: 0, request: self.heard.clone() } }
             }
             // Counts are handled by `count`.
             Claim::Count { .. } | Claim::Notes { .. } => Observation::default(),
@@ -402,7 +402,7 @@ pub(super) fn count_in<P: Presentation>(claim: &Claim, step: &Step<P>, world: &W
 
 fn counted<P: Presentation>(expected: &Expectation, count: u64, is_true: bool, here: &Cursor<P>) -> Observation {
     let what = if matches!(expected.claim, Claim::Notes { .. }) { "noted" } else { "sent" };
-    let observed = Observed { words: format!("{count} {what}."), count, ..Observed::default() };
+    let observed = Observed { message: format!("{count} {what}."), count, ..Observed::default() };
     Observation { is_true, frame: here.position().frame, observed }
 }
 

@@ -63,7 +63,7 @@ impl Watch {
 
 /// The keys and values of a script's requests, and the names of its nodes.
 pub(super) fn script_words<'s>(scenario: &'s Scenario, roster: &'s Roster) -> Vec<&'s str> {
-    let actions = scenario.timed.iter().chain(&scenario.framed).flat_map(|planned| parts(&planned.words));
+    let actions = scenario.timed.iter().chain(&scenario.framed).flat_map(|planned| parts(&planned.text));
     actions.chain(roster.ids().flat_map(|node| parts(roster.name(node)))).collect()
 }
 
@@ -92,7 +92,7 @@ fn malformed_pair(
 ) -> Option<Diagnostic> {
     let Claim::Cell { column, .. } = expected.claim else { return None };
     let id = info.columns.get(column).map(|column| column.id).filter(|id| (info.column_domain)(id) == Domain::Pairs)?;
-    let is_requested = |text: &str| scenario.timed.iter().chain(&scenario.framed).any(|it| it.words.contains(text));
+    let is_requested = |text: &str| scenario.timed.iter().chain(&scenario.framed).any(|it| it.text.contains(text));
     // A value may have several words, if a request has them in that order.
     let mut value = String::new();
     let word =

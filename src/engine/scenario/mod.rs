@@ -58,7 +58,7 @@ mod each;
 mod editor;
 mod evaluation;
 mod expectation;
-mod expectation_words;
+mod expectation_text;
 mod grammar;
 mod judge;
 mod lexer;
@@ -95,8 +95,8 @@ mod write_script;
 
 pub use crate::timed::generators::sweep::{NetworkFault, Trial};
 pub(crate) use act::check_line;
-pub(crate) use act::treatment_words;
-pub use act::{envelope_kind, read_line, trap_words, write_action, write_envelope};
+pub(crate) use act::write_treatment;
+pub use act::{envelope_kind, read_line, write_action, write_envelope, write_trap};
 pub use check_lines::{CheckLines, Shortest, read_asked_with};
 pub use completion::Completion;
 pub use condition::Condition;
@@ -148,4 +148,4 @@ pub const LINES_MAX: u32 = 4_096;
 /// The maximum size of a standalone line, in bytes.
 pub const LINE_BYTES_MAX: usize = 4 << 10;
 /// The maximum number of diagnostics reported for one script.
-pub const MISTAKES_MAX: usize = 50;
+pub const DIAGNOSTICS_MAX: usize = 50;

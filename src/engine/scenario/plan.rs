@@ -113,7 +113,7 @@ impl Fix {
     }
 
     /// Formats the fix for messages: `a on, b off`.
-    pub(super) fn standing(&self) -> String {
+    pub(super) fn describe(&self) -> String {
         let word = |(id, on): (&str, bool)| format!("{id} {}", if on { "on" } else { "off" });
         self.switches().map(word).collect::<Vec<_>>().join(", ")
     }
@@ -145,7 +145,7 @@ pub struct PlannedAction {
     /// Its line in the script.
     pub line: u32,
     /// The action line.
-    pub words: Arc<str>,
+    pub text: Arc<str>,
 }
 
 /// When a planned action runs.
@@ -214,7 +214,7 @@ impl Scenario {
 
     /// The script line that planned the action at `frame`; `None` for an interactive action.
     pub fn line_of(&self, done: &timeline::Line, frame: usize) -> Option<u32> {
-        let is_it = |planned: &&PlannedAction| planned.frame() == frame && planned.words == done.words;
+        let is_it = |planned: &&PlannedAction| planned.frame() == frame && planned.text == done.words;
         let planned = match done.planned {
             Some(place) => self.timed.get(place),
             None => self.framed.iter().find(is_it),
@@ -222,10 +222,10 @@ impl Scenario {
         planned.map(|planned| planned.line)
     }
 
-    /// The words of its actions, including those of its recording.
+    /// The lines of its actions, including those of its recording.
     pub(crate) fn action_lines(&self) -> Vec<Arc<str>> {
         let mut lines: Vec<_> =
-            self.timed.iter().chain(&self.framed).map(|planned| Arc::clone(&planned.words)).collect();
+            self.timed.iter().chain(&self.framed).map(|planned| Arc::clone(&planned.text)).collect();
         for record in self.recording.iter().flat_map(|recording| recording.records()) {
             if let RecordedInput::Line { words, .. } = &record.input {
                 lines.push(Arc::clone(words));
@@ -319,7 +319,7 @@ impl Scenario {
     pub fn cast(&self, roster: &Roster) -> Roster {
         let mut cast = roster.clone();
         let planned = self.timed.iter().chain(&self.framed);
-        let spawned = planned.filter_map(|planned| planned.words.strip_prefix("spawn ")?.split(' ').next());
+        let spawned = planned.filter_map(|planned| planned.text.strip_prefix("spawn ")?.split(' ').next());
         let networks = self.networks.iter().flatten().map(String::as_str);
         let recorded = self.recording.as_ref().map(|recording| recording.cast().clone()).unwrap_or_default();
         let names: Vec<&str> = networks.chain(recorded.ids().map(|node| recorded.name(node))).chain(spawned).collect();

@@ -1,6 +1,6 @@
 //! Says what is probably wrong with a term of a query, and what to write in its place.
 //!
-//! Every protocol's wasm module has this, so it is limited to mistakes that would put a table at a wrong step. Advice
+//! Every protocol's wasm module has this, so it is limited to errors that would put a table at a wrong step. Advice
 //! with `is_warning` is certain. Any other is only a guess, for a query that has failed already.
 
 use super::diagnostic::{Diagnostic, choices, nearest_word, quoted, shown_text};

@@ -188,7 +188,7 @@ impl Scenario {
             };
             let no_time = || Diagnostic::at_line(planned.line, "A real-time cluster needs a time in place of “frame”.");
             let due_ms = due_ms.ok_or_else(no_time)? as f64;
-            let item = Item { due_ms, line: planned.words.to_string(), is_start: planned.line == self.nodes_line };
+            let item = Item { due_ms, line: planned.text.to_string(), is_start: planned.line == self.nodes_line };
             agenda.insert(agenda.partition_point(|other| other.due_ms <= due_ms), item);
         }
         Ok(agenda)
@@ -203,7 +203,7 @@ impl Scenario {
     /// The number of the line that starts a node.
     fn spawn_line(&self, name: &String) -> Option<u32> {
         let mut planned = self.timed.iter().chain(&self.framed);
-        Some(planned.find(|it| self.start_of(&it.words).is_some_and(|start| start.name == *name))?.line)
+        Some(planned.find(|it| self.start_of(&it.text).is_some_and(|start| start.name == *name))?.line)
     }
 
     /// Whether the `nodes` line has this name in parentheses.

@@ -63,7 +63,7 @@ impl Scenario {
         if let Some(early) = self.timed.first().filter(|planned| planned.time_ms() < self.recorded_ms) {
             return Err(Diagnostic::at_line(early.line, "An action cannot come before the end of the recording."));
         }
-        self.timed.insert(0, PlannedAction { at: At::Time(0), line: self.nodes_line, words: FOLLOW_LINE.into() });
+        self.timed.insert(0, PlannedAction { at: At::Time(0), line: self.nodes_line, text: FOLLOW_LINE.into() });
         self.recording = Some(Arc::new(recording));
         Ok(())
     }

@@ -20,7 +20,7 @@ pub struct Played<P: Presentation> {
     /// The results of the expectations.
     pub outcome: Outcome,
     /// The number of external actions, such as faults, joins and rule changes.
-    pub disturbances: usize,
+    pub interventions: usize,
 }
 
 /// Plays a scenario to its end.
@@ -39,7 +39,7 @@ pub(crate) fn play_judged<P: Presentation>(scenario: &Scenario, seed: u64) -> Re
         return Err(error);
     }
     let outcome = run.end().outcome();
-    Ok((Played { timeline: run.timeline, outcome, disturbances: run.disturbances }, run.judge))
+    Ok((Played { timeline: run.timeline, outcome, interventions: run.interventions }, run.judge))
 }
 
 /// The scenario without the planned actions that are impossible in its run, and why each of them is. It is for a script
@@ -91,14 +91,14 @@ pub(crate) struct Run<'s, P: Presentation> {
     timeline: Timeline<P>,
     judge: Judge,
     plan: ScriptCursor,
-    disturbances: usize,
+    interventions: usize,
 }
 
 impl<'s, P: Presentation> Run<'s, P> {
     /// Creates a run at frame 0.
     pub fn new(scenario: &'s Scenario, seed: u64) -> Result<Self, Diagnostic> {
         let timeline = Timeline::new(scenario.beginning::<P>(seed)?);
-        Ok(Self { scenario, timeline, judge: Judge::new(scenario), plan: ScriptCursor::default(), disturbances: 0 })
+        Ok(Self { scenario, timeline, judge: Judge::new(scenario), plan: ScriptCursor::default(), interventions: 0 })
     }
 
     /// What comes next; `None` if the run is over.
@@ -132,7 +132,7 @@ impl<'s, P: Presentation> Run<'s, P> {
         };
         pushed.map_err(|error| Diagnostic::plain(error.to_string()))?;
         let here = self.timeline.here();
-        self.disturbances += usize::from(here.step().is_some_and(Step::is_from_outside));
+        self.interventions += usize::from(here.step().is_some_and(Step::is_from_outside));
         self.judge.see(here);
         Ok(true)
     }
@@ -202,15 +202,15 @@ pub struct Measured {
     /// Whether the outcome is the declared one. A script without a verdict claims that it holds.
     pub is_as_declared: bool,
     /// A human-readable summary.
-    pub words: String,
+    pub message: String,
     /// The outcome of the script as written.
     pub given: Outcome,
     /// The outcome with the fix applied, if the run is broken and the verdict names a fix.
-    pub mended: Option<Outcome>,
+    pub with_fix: Option<Outcome>,
     /// The last frame of the run as written.
     pub frames: usize,
     /// The number of external actions in that run.
-    pub disturbances: usize,
+    pub interventions: usize,
 }
 
 /// Plays a scenario to its end and compares the outcome with its verdict. If the verdict names a fix, the run has to
@@ -250,22 +250,22 @@ pub struct Remarks {
 /// As [`play`].
 #[doc(hidden)]
 pub fn measure_fully(scenario: &Scenario, seed: u64) -> Result<(Measured, Remarks), Diagnostic> {
-    let Played { timeline, outcome: given, disturbances } = play::<Erased>(scenario, seed)?;
+    let Played { timeline, outcome: given, interventions } = play::<Erased>(scenario, seed)?;
     let frames = timeline.position().frame;
     let mut remarks = Remarks { violated: violations(&timeline), ..Remarks::default() };
     let unmet = unmet(scenario, &timeline, &given);
     remarks.is_undecided = !unmet.is_empty() && unmet.iter().all(|it| it.is_unchecked);
     drop(timeline);
     let fix = scenario.fix().filter(|_| given.standing == "broken");
-    let mut mended = None;
+    let mut with_fix = None;
     if let Some(fix) = fix {
         let (played, skipped) = played_with(scenario, fix, seed)?;
         remarks.violated_with_fix = violations(&played.timeline);
         remarks.skipped_with_fix = skipped;
-        mended = Some(played.outcome);
+        with_fix = Some(played.outcome);
     }
     let broken = |why: String| (false, why);
-    let (is_as_declared, words) = match (&scenario.verdict, fix.zip(mended.as_ref())) {
+    let (is_as_declared, message) = match (&scenario.verdict, fix.zip(with_fix.as_ref())) {
         (None | Some(Verdict::Holds), _) if remarks.is_undecided => {
             broken(format!("undecided: {} Remove that cause, or expect it at another time.", why(&given)))
         }
@@ -275,18 +275,18 @@ pub fn measure_fully(scenario: &Scenario, seed: u64) -> Result<(Measured, Remark
         (Some(Verdict::Broken(_)), fixed) => match (mark_mismatch(scenario, &given), fixed) {
             (Some(why), _) => broken(why),
             (None, None) => (true, "❌ broken, as declared".to_owned()),
-            (None, Some((fix, mended))) if mended.standing == "broken" => {
-                broken(format!("broken with {}, too: {}", fix.standing(), why(mended)))
+            (None, Some((fix, with_fix))) if with_fix.standing == "broken" => {
+                broken(format!("broken with {}, too: {}", fix.describe(), why(with_fix)))
             }
             (None, Some((fix, _))) => {
                 let skipped = skipped_words(&remarks.skipped_with_fix);
-                let words = format!("❌ broken, as declared; ✅ with {}{skipped}", fix.standing());
+                let message = format!("❌ broken, as declared; ✅ with {}{skipped}", fix.describe());
                 // Released scripts without marks and `without` were never required to name a minimal fix.
                 let must_be_minimal = !scenario.marked_lines().is_empty() || !fix.without.is_empty();
                 match redundant_rule(scenario, fix, seed)? {
                     Some(why) if must_be_minimal => broken(why),
-                    Some(why) => (true, format!("{words} ({why})")),
-                    None => (true, words),
+                    Some(why) => (true, format!("{message} ({why})")),
+                    None => (true, message),
                 }
             }
         },
@@ -295,13 +295,13 @@ pub fn measure_fully(scenario: &Scenario, seed: u64) -> Result<(Measured, Remark
         (None, _) if given.expectations.is_empty() => (true, "ran to completion".to_owned()),
         (None, _) => (true, "✅ holds (without a verdict)".to_owned()),
     };
-    Ok((Measured { is_as_declared, words, given, mended, frames, disturbances }, remarks))
+    Ok((Measured { is_as_declared, message, given, with_fix, frames, interventions }, remarks))
 }
 
 /// Plays the scenario with a fix applied, and says why each action that the fix makes impossible was skipped.
 fn played_with(scenario: &Scenario, fix: &Fix, seed: u64) -> Result<(Played<Erased>, Vec<Diagnostic>), Diagnostic> {
     let with = |diagnostic: Diagnostic| Diagnostic {
-        message: format!("With {}: {}", fix.standing(), diagnostic.message),
+        message: format!("With {}: {}", fix.describe(), diagnostic.message),
         ..diagnostic
     };
     let fixed = scenario.with_fix(fix);
@@ -328,12 +328,12 @@ fn mark_mismatch(scenario: &Scenario, given: &Outcome) -> Option<String> {
     let is_other = |expected: &&Expected| (expected.standing == "broken") != marked.contains(&expected.line);
     let first = given.expectations.iter().find(is_other).filter(|_| !marked.is_empty())?;
     let place = format!("line {}, “{}”", first.line, first.text);
-    let words = &first.words;
+    let message = &first.words;
     Some(match first.standing {
         "broken" => {
-            format!("{place}, fails but is not marked: {words} Write “expect {BROKEN_MARK}” if that is intended.")
+            format!("{place}, fails but is not marked: {message} Write “expect {BROKEN_MARK}” if that is intended.")
         }
-        _ => format!("{place}, is marked as broken, but it is met: {words}"),
+        _ => format!("{place}, is marked as broken, but it is met: {message}"),
     })
 }
 
@@ -343,7 +343,7 @@ fn redundant_rule(scenario: &Scenario, fix: &Fix, seed: u64) -> Result<Option<St
     for (place, (id, _)) in fix.switches().enumerate().filter(|_| fix.len() > 1) {
         let fewer = fix.but(place);
         if played_with(scenario, &fewer, seed)?.0.outcome.standing != "broken" {
-            let message = format!("{id} is not needed: the run holds with {} alone", fewer.standing());
+            let message = format!("{id} is not needed: the run holds with {} alone", fewer.describe());
             return Ok(Some(message));
         }
     }
@@ -368,7 +368,7 @@ mod tests {
         let script = format!("protocol watercraft\nnodes b c d\nspacing 0ms\nat 4s leave b\nrun 15s\n{lines}");
         let scenario = read(&script).expect("the script is valid");
         let measured = measure(&scenario, 42).expect("the scenario runs");
-        format!("{} {}", measured.is_as_declared, measured.words)
+        format!("{} {}", measured.is_as_declared, measured.message)
     }
 
     const BROKEN: &str = "rules -settle_crossed_dials -redial -found_alone\nexpect broken host c d is c\n";
@@ -390,8 +390,8 @@ mod tests {
 
     #[test]
     fn a_wrong_verdict_names_the_first_failure() {
-        let words = measured("expect at 14s host c d is b\nexpect at 3s host c d is c\nverdict holds");
-        assert!(words.starts_with("false declared to hold, but broken: line 7, “at 3s host c d is c”"), "{words}");
+        let message = measured("expect at 14s host c d is b\nexpect at 3s host c d is c\nverdict holds");
+        assert!(message.starts_with("false declared to hold, but broken: line 7, “at 3s host c d is c”"), "{message}");
     }
 
     #[test]

@@ -97,7 +97,7 @@ pub fn excluded_fault(scenario: &Scenario, seed: u64) -> Option<Diagnostic> {
 /// The parser knows the names of messages and requests, but not those of timers. Renaming one fixes nothing.
 fn unknown_timer(scenario: &Scenario, line: u32) -> Option<Diagnostic> {
     let planned = scenario.timed.iter().chain(&scenario.framed).find(|planned| planned.line == line)?;
-    let action = parse_action(&planned.words);
+    let action = parse_action(&planned.text);
     let plugin = scenario.info().ok()?.loaded.as_ref()?;
     (action.verb == "force" && plugin.lacks_timer(&action.subject))
         .then(|| Diagnostic::at_line(line, format!("The protocol has no timer {}.", quoted(&action.subject))))

@@ -85,7 +85,7 @@ impl ScriptCursor {
             _ => (now_ms, None),
         };
         let action = read_planned(scenario, timeline, planned)?;
-        Ok(Next::PlannedAction { at_ms, action, line: Line { words: planned.words.clone(), planned: number } })
+        Ok(Next::PlannedAction { at_ms, action, line: Line { words: planned.text.clone(), planned: number } })
     }
 
     /// The next action of the recording that the world follows, or an error at the frame where the two differ.
@@ -184,8 +184,8 @@ fn read_planned<P: Presentation>(
 ) -> Result<Action<P>, Diagnostic> {
     let world = timeline.world();
     let here = |diagnostic: Diagnostic| Diagnostic { line: Some(planned.line), column: None, ..diagnostic };
-    let action = scenario.read_line(world, &planned.words).map_err(here)?;
-    let refused = |why| Diagnostic::at_line(planned.line, format!("{}: {why}", planned.words));
+    let action = scenario.read_line(world, &planned.text).map_err(here)?;
+    let refused = |why| Diagnostic::at_line(planned.line, format!("{}: {why}", planned.text));
     world.check(&action).map_err(refused)?;
     Ok(action)
 }

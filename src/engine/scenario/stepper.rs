@@ -32,7 +32,7 @@ impl Stepper {
     /// Takes the next event or line of the script, if that is due before this time. An impossible line is skipped.
     pub fn advance_before(&mut self, end_ms: u64) -> bool {
         while let Some(planned) = self.scenario.timed.get(self.planned_done).filter(|it| it.time_ms() < end_ms) {
-            let (at_ms, line) = (planned.time_ms(), planned.words.clone());
+            let (at_ms, line) = (planned.time_ms(), planned.text.clone());
             if self.cursor.advance_before(at_ms) {
                 return true;
             }

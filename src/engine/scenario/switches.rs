@@ -24,10 +24,10 @@ pub(super) fn read_switches(known: Known<'_>, words: &mut Reader<'_, '_>) -> Res
         match (word.text, word.text.strip_prefix('+'), word.text.strip_prefix('-')) {
             ("none", ..) => all(own, &|_| false),
             ("all", ..) => all(own, &|_| true),
-            ("default", ..) => all(known.vocabulary.rules, &|card| card.default),
+            ("default", ..) => all(known.vocabulary.rules, &|info| info.default),
             ("ladder", ..) => {
                 let preset = known.preset(words)?;
-                all(own, &|card| preset.rules.contains(&card.id));
+                all(own, &|info| preset.rules.contains(&info.id));
             }
             (_, Some(id), _) | (_, _, Some(id)) => {
                 let (place, on) = (known.rule(line, word.part(1, id))?, word.text.starts_with('+'));
@@ -54,6 +54,6 @@ pub(super) fn read_switches(known: Known<'_>, words: &mut Reader<'_, '_>) -> Res
 }
 
 /// Whether a rule is on after these switches are applied.
-pub(super) fn is_on(card: &RuleInfo, place: usize, switches: &[(usize, bool)]) -> bool {
-    switches.iter().rev().find(|(other, _)| *other == place).map_or(card.default, |(_, on)| *on)
+pub(super) fn is_on(info: &RuleInfo, place: usize, switches: &[(usize, bool)]) -> bool {
+    switches.iter().rev().find(|(other, _)| *other == place).map_or(info.default, |(_, on)| *on)
 }

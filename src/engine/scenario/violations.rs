@@ -66,7 +66,7 @@ pub(crate) struct Unmet {
     pub expected: String,
     /// The index of the property that it is about, if any.
     pub property: Option<usize>,
-    pub words: String,
+    pub message: String,
     pub frame: usize,
     pub time_ms: u64,
     /// Whether that is only because its property could not be checked.
@@ -79,10 +79,16 @@ pub(super) fn unmet(scenario: &Scenario, timeline: &Timeline<Erased>, outcome: &
     let mut all = Vec::new();
     for (line, result) in scenario.expectations.iter().zip(&outcome.expectations) {
         let Some(frame) = result.frame.filter(|_| result.standing == "broken") else { continue };
-        let words = result.words.clone();
+        let message = result.words.clone();
         let property = if let Claim::Property(index) = line.claim { Some(index) } else { None };
-        let mut unmet =
-            Unmet { expected: line.text.clone(), property, words, frame, time_ms: time_of(frame), is_unchecked: false };
+        let mut unmet = Unmet {
+            expected: line.text.clone(),
+            property,
+            message,
+            frame,
+            time_ms: time_of(frame),
+            is_unchecked: false,
+        };
         if let Some(index) = property
             && let Ok(here) = timeline.cursor(Position { frame, ..timeline.position() })
             && matches!(here.standings()[index].finding, Finding::Unchecked { .. })
@@ -94,7 +100,7 @@ pub(super) fn unmet(scenario: &Scenario, timeline: &Timeline<Erased>, outcome: &
             };
             match violations(timeline).into_iter().find(|it| it.index == index && is_covered(it.frame)) {
                 Some(Violated { frame, message, .. }) if !line.is_negated => {
-                    unmet = Unmet { words: message + ".", frame, time_ms: time_of(frame), ..unmet };
+                    unmet = Unmet { message: message + ".", frame, time_ms: time_of(frame), ..unmet };
                 }
                 _ => unmet.is_unchecked = true,
             }

@@ -94,7 +94,7 @@ impl Vocabulary {
 
     /// The ids of its rules.
     pub fn rule_ids(&self) -> impl Iterator<Item = &'static str> {
-        self.rules.iter().map(|card| card.id)
+        self.rules.iter().map(|info| info.id)
     }
 
     /// The rules that `none`, `all` and the presets affect.

@@ -25,13 +25,13 @@ impl Watch {
     ///
     /// # Errors
     /// The text is not a valid expectation, or has a time clause.
-    pub fn read<P: Exhibit>(roster: &Roster, words: &str) -> Result<Self, Diagnostic> {
-        Self::read_for(&ProtocolInfo::of::<P>(), roster, words)
+    pub fn read<P: Exhibit>(roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
+        Self::read_for(&ProtocolInfo::of::<P>(), roster, text)
     }
 
-    pub(crate) fn read_for(info: &ProtocolInfo, roster: &Roster, words: &str) -> Result<Self, Diagnostic> {
+    pub(crate) fn read_for(info: &ProtocolInfo, roster: &Roster, text: &str) -> Result<Self, Diagnostic> {
         let nothing = || Diagnostic::plain("The condition is empty: expected one like: role some is leader");
-        let line = Line::cut(None, words).ok_or_else(nothing)?;
+        let line = Line::cut(None, text).ok_or_else(nothing)?;
         let vocabulary = Vocabulary::of(info);
         let expected = Known { vocabulary: &vocabulary, roster }.expectation(&mut line.reader())?;
         if expected.when != When::End {

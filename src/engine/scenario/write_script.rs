@@ -162,9 +162,9 @@ fn transcript<P: Presentation>(scenario: &Scenario, timeline: &Timeline<P>, plan
     let mut names = Names::of(scenario, timeline);
     let mut framed = Vec::new();
     let mut frame = last;
-    for planned in plan.left(scenario, timeline).filter(|planned| names.allow_planned(&planned.words)) {
+    for planned in plan.left(scenario, timeline).filter(|planned| names.allow_planned(&planned.text)) {
         if let At::Frame(_) = planned.at {
-            framed.push((planned.at, planned.words.to_string()));
+            framed.push((planned.at, planned.text.to_string()));
             continue;
         }
         frame += 1;
@@ -173,7 +173,7 @@ fn transcript<P: Presentation>(scenario: &Scenario, timeline: &Timeline<P>, plan
         }
         let at_ms = planned.time_ms().max(before_ms);
         let place = scenario.timed.iter().position(|other| std::ptr::eq(other, planned));
-        carry(frame, at_ms, before_ms, event_ms, &Line { words: planned.words.clone(), planned: place });
+        carry(frame, at_ms, before_ms, event_ms, &Line { words: planned.text.clone(), planned: place });
         before_ms = at_ms;
     }
     let (starting, placed) = placed(scenario, &executed);
@@ -270,7 +270,7 @@ impl Names {
 
 /// Whether the original script schedules this line at `frame`.
 fn is_framed(scenario: &Scenario, frame: usize, line: &Line) -> bool {
-    scenario.framed.iter().any(|planned| planned.frame() == frame && planned.words == line.words)
+    scenario.framed.iter().any(|planned| planned.frame() == frame && planned.text == line.words)
 }
 
 fn settings(settings: &[(String, String)]) -> String {
@@ -278,17 +278,17 @@ fn settings(settings: &[(String, String)]) -> String {
 }
 
 /// The initial rules, relative to the defaults or to `none`, whichever is shorter.
-fn rules(cards: &[RuleInfo], own_len: usize, switches: &[(usize, bool)]) -> Option<String> {
+fn rules(infos: &[RuleInfo], own_len: usize, switches: &[(usize, bool)]) -> Option<String> {
     let mut words = Vec::new();
     let mut words_from_none = vec!["none".to_owned()];
-    for (place, card) in cards.iter().enumerate() {
-        let is_on = is_on(card, place, switches);
-        let word = || format!("{}{}", if is_on { "+" } else { "-" }, card.id);
-        if is_on != card.default {
+    for (place, info) in infos.iter().enumerate() {
+        let is_on = is_on(info, place, switches);
+        let word = || format!("{}{}", if is_on { "+" } else { "-" }, info.id);
+        if is_on != info.default {
             words.push(word());
         }
         // `none` leaves the transport's rules at their defaults.
-        if is_on != (place >= own_len && card.default) {
+        if is_on != (place >= own_len && info.default) {
             words_from_none.push(word());
         }
     }
@@ -300,18 +300,18 @@ fn rules(cards: &[RuleInfo], own_len: usize, switches: &[(usize, bool)]) -> Opti
 mod tests {
     use super::*;
 
-    const CARDS: &[RuleInfo] =
-        &[card("a", true), card("b", true), card("c", true), card("d", false), card("under", true), card("odd", false)];
+    const RULES: &[RuleInfo] =
+        &[info("a", true), info("b", true), info("c", true), info("d", false), info("under", true), info("odd", false)];
 
-    const fn card(id: &'static str, default: bool) -> RuleInfo {
+    const fn info(id: &'static str, default: bool) -> RuleInfo {
         RuleInfo { id, title: "", source: "", breaks_without: "", default }
     }
 
     /// The `rules` line when exactly these rules are on.
     fn written(on: &[&str]) -> Option<String> {
-        let switches: Vec<_> = (0..).zip(CARDS.iter().map(|card| on.contains(&card.id))).collect();
+        let switches: Vec<_> = (0..).zip(RULES.iter().map(|info| on.contains(&info.id))).collect();
         // Four rules are the protocol's own, and two belong to the transport.
-        rules(CARDS, 4, &switches)
+        rules(RULES, 4, &switches)
     }
 
     #[test]

@@ -107,7 +107,7 @@ pub fn judge(script: &str, scenario: &Scenario, coverage: &mut Coverage, may_ski
             let expected = first.expected.clone();
             let properties = &scenario.info()?.properties;
             property = first.property.map(|index| properties[index].id.to_owned());
-            break Outcome::Violated(Violation { expected, message: first.words.clone(), time_ms: first.time_ms });
+            break Outcome::Violated(Violation { expected, message: first.message.clone(), time_ms: first.time_ms });
         }
         match advanced {
             Ok(true) => {}

@@ -56,7 +56,7 @@ fn a_quint_test_ends_as_its_status_says() {
     let verdicts = |status: &str, states: &str| {
         let text = format!(r##"{{"#meta": {{"status": "{status}"}}, "vars": ["x", "y"], "states": [{states}]}}"##);
         let trace = read(&text).map_err(|error| error.message)?;
-        Ok(trace.laws.iter().filter_map(|law| Some(law.breach.as_ref()?.moment)).collect::<Vec<_>>())
+        Ok(trace.properties.iter().filter_map(|property| Some(property.violation.as_ref()?.moment)).collect::<Vec<_>>())
     };
     assert_eq!(verdicts("failed", r#"{"x": 1, "y": 1}, {}"#), Ok(vec![1]));
     assert_eq!(verdicts("failed", r#"{"x": 1, "y": 1}, {"x": 2}"#), Ok(vec![1]));

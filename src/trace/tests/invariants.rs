@@ -124,6 +124,6 @@ fn a_log_that_was_reformatted_has_the_same_states() {
     {
         let trace = read(&text).expect("it is still a log");
         assert_eq!((trace.moments.len(), &trace.envelopes), (original.moments.len(), &original.envelopes));
-        assert_eq!(trace.laws, original.laws);
+        assert_eq!(trace.properties, original.properties);
     }
 }

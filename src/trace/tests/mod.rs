@@ -12,9 +12,9 @@ const ETCD: &str = include_str!("../../../tests/data/traces/raft-election.ndjson
 /// The cells of a row at a state, with their headings.
 fn row(trace: &Trace, moment: usize, name: &str) -> String {
     let row = trace.rows.iter().position(|row| row == name).expect("the row exists");
-    let cell = |(column, card): (usize, &TraceColumn)| {
+    let cell = |(column, info): (usize, &TraceColumn)| {
         let shown = trace.cell(moment, row, column).filter(|shown| !shown.text.is_empty())?;
-        Some(format!("{}={}", card.title, shown.text))
+        Some(format!("{}={}", info.title, shown.text))
     };
     trace.columns.iter().enumerate().filter_map(cell).collect::<Vec<_>>().join(" | ")
 }
@@ -131,7 +131,7 @@ fn more_variables_than_there_are_columns_are_refused_at_once() {
     let states: Vec<String> = (0..50_000).map(|number| format!("{{\"v{number}\": 1}}")).collect();
     let error = itf("", &states.join(",\n")).expect_err("there are too many");
     assert_eq!(error, format!("Line {}, column 1: The trace has more than {COLUMNS_MAX} variables.", COLUMNS_MAX + 2));
-    assert!(itf(&vec!["\"x\""; 201].join(","), "").is_err_and(|words| words.contains("more than 200 variables")));
+    assert!(itf(&vec!["\"x\""; 201].join(","), "").is_err_and(|message| message.contains("more than 200 variables")));
 }
 
 #[test]
@@ -142,7 +142,7 @@ fn the_log_of_etcd_is_a_run_of_its_nodes() {
     let leads = trace.moments.iter().position(|moment| moment.mark == "leader").expect("a leader is elected");
     assert_eq!(trace.moments[leads].sentence, "Node 3 leads term 2.");
     assert!(row(&trace, leads, "3").starts_with("Role=♛ leader | Term=2 | Voted for=3 | Commit=3"));
-    assert!(trace.laws.iter().all(|law| law.breach.is_none()), "{:?}", trace.laws);
+    assert!(trace.properties.iter().all(|property| property.violation.is_none()), "{:?}", trace.properties);
     assert!(trace.envelopes.iter().filter(|envelope| envelope.arrived.is_some()).count() > 10);
 }
 
@@ -161,8 +161,11 @@ fn forged(line: impl Fn(&str) -> bool, from: &str, to: &str) -> Trace {
 
 /// The id and message of each violated property.
 fn broken(trace: &Trace) -> Vec<(&'static str, String)> {
-    let breaches = trace.laws.iter().filter_map(|law| Some((law.id, law.breach.as_ref()?.words.clone())));
-    breaches.collect()
+    let violations = trace
+        .properties
+        .iter()
+        .filter_map(|property| Some((property.id, property.violation.as_ref()?.message.clone())));
+    violations.collect()
 }
 
 #[test]
@@ -174,7 +177,7 @@ fn raft_invariants_are_checked_on_an_imported_log() {
     let vote = broken(&forged(is_follower, r#""vote":"3""#, r#""vote":"2""#));
     assert!(vote.iter().any(|(id, _)| *id == "one_vote"), "{vote:?}");
     let back = broken(&forged(is_follower, r#""state":{"term":2"#, r#""state":{"term":9"#));
-    assert!(back.iter().any(|(id, words)| *id == "terms_grow" && words.contains("from term 9 back to term 2")));
+    assert!(back.iter().any(|(id, message)| *id == "terms_grow" && message.contains("from term 9 back to term 2")));
     let leads = |line: &str| line.contains("BecomeLeader");
     let poor = broken(&forged(leads, r#""log":3"#, r#""log":2"#));
     assert_eq!(poor.iter().map(|(id, _)| *id).collect::<Vec<_>>(), ["leader_completeness", "commit_in_log"]);
@@ -229,5 +232,5 @@ proptest! {
 fn a_counterexample_fails_at_its_last_state_and_loop_may_be_null() {
     let text = r##"{"#meta": {"status": "violation"}, "vars": ["x"], "states": [{"x": 1}, {"x": 2}], "loop": null}"##;
     let trace = read(text).expect("it is ITF");
-    assert_eq!(trace.laws[0].breach.as_ref().map(|breach| breach.moment), Some(1));
+    assert_eq!(trace.properties[0].violation.as_ref().map(|violation| violation.moment), Some(1));
 }

@@ -380,7 +380,7 @@ fn a_run_that_continues_past_its_end_is_undecided_again() {
 }
 
 /// The final status of each expectation of a script.
-fn standings(script: &str) -> Vec<&'static str> {
+fn statuses(script: &str) -> Vec<&'static str> {
     let scenario = read(script).expect("it reads");
     let outcome = play::<Erased>(&scenario, 42).expect("the script runs").outcome;
     outcome.expectations.iter().map(|expected| expected.standing).collect()
@@ -393,14 +393,14 @@ fn the_last_millisecond_of_a_time_counts() {
         expect from 3s until 5s role b is host\n\
         expect from 3.99s until 4s count WC_PING b -> c is 1\n\
         expect from 3.99s until 3.999s count WC_PING b -> c is 0\n";
-    assert_eq!(standings(script), ["holds", "broken", "holds", "holds"]);
+    assert_eq!(statuses(script), ["holds", "broken", "holds", "holds"]);
 }
 
 #[test]
 fn a_duplicated_message_counts_as_sent_once() {
     let script = "protocol watercraft\nnodes b c d\nat 4s force tick at b\nat 4.001s duplicate WC_PING b -> c\nrun 8s\n\
         expect from 3.99s until 4.01s count WC_PING b -> c is 1\n";
-    assert_eq!(standings(script), ["holds"]);
+    assert_eq!(statuses(script), ["holds"]);
 }
 
 #[test]
@@ -408,7 +408,7 @@ fn an_unchecked_property_meets_no_expectation() {
     // The host has no direct link to c.
     let script = "protocol watercraft\nnodes b c d e\nrules -redial\nat 3s cut b - c\nrun 60s\n\
         expect property one_host\nexpect not property one_host\nexpect at 2.9s property one_host\n";
-    assert_eq!(standings(script), ["broken", "broken", "holds"]);
+    assert_eq!(statuses(script), ["broken", "broken", "holds"]);
 }
 
 /// The status of the property `progress` at these times.

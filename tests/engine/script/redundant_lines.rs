@@ -1,14 +1,14 @@
 //! The lint for lines that do not affect the outcome, and the comments that exempt setup lines.
 
-use consensus_lab::scenario::sift;
+use consensus_lab::scenario::redundant_lines;
 use expect_test::{Expect, expect};
 
 /// Lints a three-node scenario whose host leaves.
 fn check(lines: &str, expect: Expect) {
     let script = format!("protocol watercraft\nnodes b c d\nspacing 0ms\nat 4s leave b\n{lines}");
-    let found = match sift(&script, 42) {
+    let found = match redundant_lines(&script, 42) {
         Ok(diagnostics) => diagnostics.iter().map(|diagnostic| format!("{diagnostic}\n")).collect(),
-        Err(diagnostic) => format!("not sifted: {diagnostic}\n"),
+        Err(diagnostic) => format!("not linted: {diagnostic}\n"),
     };
     expect.assert_eq(&found);
 }

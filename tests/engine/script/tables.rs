@@ -192,7 +192,7 @@ fn a_broken_story_keeps_the_tables_that_come_earlier_and_show_the_same() {
 }
 
 #[test]
-fn the_broken_story_with_the_most_rules_off_is_told() {
+fn the_broken_story_with_the_most_rules_off_is_chosen() {
     let lines = "without vote_once\ntable One\nwhen at 0s\nwithout no_op vote_once\ntable Two\nwhen at 0s\n";
     assert!(headlines("-vote_once", lines).ends_with("One"));
     assert!(headlines("-vote_once -no_op", lines).ends_with("Two"));

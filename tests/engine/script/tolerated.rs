@@ -6,8 +6,8 @@ use consensus_lab::scenario::{diagnose, measure, read};
 #[track_caller]
 fn passes(script: &str) -> String {
     let measured = measure(&read(script).expect("the script parses"), 42).expect("the script runs");
-    assert!(measured.is_as_declared, "{}", measured.words);
-    measured.words
+    assert!(measured.is_as_declared, "{}", measured.message);
+    measured.message
 }
 
 #[track_caller]

@@ -39,7 +39,7 @@ pub fn number() -> impl Strategy<Value = u64> {
 
 /// Every parameter of a rule set, each with the first of these values that it accepts.
 fn settings(
-    cards: Vec<ParamInfo>,
+    params: Vec<ParamInfo>,
     accepts: impl Fn(&str, &str) -> bool,
     number: u64,
     picks: &[Index; 4],
@@ -55,7 +55,7 @@ fn settings(
         let taken = values.into_iter().find(|value| accepts(card.id, value));
         (card.id.to_owned(), taken.unwrap_or(card.value))
     };
-    cards.into_iter().map(setting).collect()
+    params.into_iter().map(setting).collect()
 }
 
 /// A fault profile with arbitrary settings.

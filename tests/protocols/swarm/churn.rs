@@ -50,7 +50,7 @@ fn every_protocol_serves_and_its_scripts_replay() {
             }
             assert_eq!(outcome.word(), "held", "{outcome:?}\n{script}");
             let replayed = measure(&read(&script).expect(&script), seed).expect(&script);
-            assert!(replayed.is_as_declared && script.contains(" is done"), "{}\n{script}", replayed.words);
+            assert!(replayed.is_as_declared && script.contains(" is done"), "{}\n{script}", replayed.message);
             served.push(script);
         }
         let some = |has: fn(&str) -> bool| served.iter().any(|script| has(script));

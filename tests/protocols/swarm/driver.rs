@@ -68,7 +68,7 @@ fn runs_that_once_failed_hold() {
     for path in fs::read_dir(folder).expect("the folder exists").map(|entry| entry.expect("it is readable").path()) {
         let script = fs::read_to_string(&path).expect("it is text");
         let measured = measure(&read(&script).expect("it is valid"), swarm_seed(&script)).expect("the script runs");
-        assert!(measured.is_as_declared, "{}: {}", path.display(), measured.words);
+        assert!(measured.is_as_declared, "{}: {}", path.display(), measured.message);
     }
 }
 

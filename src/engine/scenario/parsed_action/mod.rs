@@ -223,7 +223,7 @@ impl<'k> Known<'k> {
 
     /// The error for a rule id used in place of an action.
     fn rule_as_action(self, words: &Reader<'_, '_>, id: Word<'_>) -> Diagnostic {
-        let is_on = self.vocabulary.rules.iter().any(|card| card.id == id.text && card.default);
+        let is_on = self.vocabulary.rules.iter().any(|info| info.id == id.text && info.default);
         let to = if is_on { "off" } else { "on" };
         let line = format!("rule {} {to}", id.text);
         let message = format!("{} is a rule, not an action.", quoted(id.text));

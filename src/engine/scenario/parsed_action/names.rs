@@ -71,7 +71,7 @@ impl Known<'_> {
     pub fn rule(self, line: &Line<'_>, id: Word<'_>) -> Result<usize, Diagnostic> {
         let rules = self.vocabulary.rules;
         line.seek(id, List::Rules);
-        rules.iter().position(|card| card.id == id.text).ok_or_else(|| {
+        rules.iter().position(|info| info.id == id.text).ok_or_else(|| {
             let ids = || self.vocabulary.rule_ids();
             line.wrong(id, format!("There is no rule {}: expected {}.", quoted(id.text), choices(ids())), ids())
         })

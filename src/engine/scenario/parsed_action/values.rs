@@ -112,20 +112,20 @@ fn respelled_time(text: &str) -> Option<String> {
 /// Parses `id=value` and validates it with `attempt`.
 pub(super) fn setting(
     words: &mut Reader<'_, '_>,
-    cards: &[ParamInfo],
+    params: &[ParamInfo],
     attempt: impl Fn(&str, &str) -> Result<(), ParamError>,
     what: &str,
 ) -> Result<(String, String), Diagnostic> {
     let line = words.line;
     let word = words.word(&format!("a {what}, like id=value"))?;
-    let ids = || cards.iter().map(|card| card.id);
+    let ids = || params.iter().map(|info| info.id);
     let Some((id, value)) = word.text.split_once('=') else {
         let message = format!("Expected id=value, found {}. The id can be {}.", quoted(word.text), choices(ids()));
         return Err(line.wrong(word, message, ids()));
     };
     match attempt(id, value) {
         Ok(()) => {
-            if cards.iter().any(|card| card.id == id && card.unit == "ms") {
+            if params.iter().any(|info| info.id == id && info.unit == "ms") {
                 line.warn_if_unitless(word.part(id.chars().count() + 1, value));
             }
             Ok((id.to_owned(), value.to_owned()))
@@ -135,7 +135,7 @@ pub(super) fn setting(
             Err(line.wrong(word.part(0, id), message, ids()))
         }
         Err(error) => {
-            let choices = cards.iter().find(|card| card.id == id).map_or(&[][..], |card| card.choices);
+            let choices = params.iter().find(|info| info.id == id).map_or(&[][..], |info| info.choices);
             let value = word.part(id.chars().count() + 1, value);
             let error = line.wrong(value, error.to_string(), choices.iter().copied());
             let time = respelled_time(value.text).filter(|time| attempt(id, time).is_ok());

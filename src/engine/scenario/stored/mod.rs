@@ -15,7 +15,7 @@ mod tests;
 
 use serde::Serialize;
 
-use super::MISTAKES_MAX;
+use super::DIAGNOSTICS_MAX;
 use super::diagnostic::{Diagnostic, quoted};
 use super::expectation::BROKEN_MARK;
 use super::grammar::read_with;
@@ -28,14 +28,14 @@ pub use old_words::restore_action;
 pub(super) use old_words::{current_column, current_timer};
 use settings::{Settings, rule_word};
 
-/// Stands for the settings of a saved run of format 1 whose actions are called `deeds`. Only the first release wrote
-/// those, so they are played without the rules that came after it.
+/// Stands for the settings of a saved run of format 1 whose actions are called `deeds`. They are played without
+/// the rules that the section `deeds` of the defaults lists.
 pub const DEEDS: &str = "deeds";
 
-/// Rules that name what a released protocol always did, so a run that does not list one had it on.
+/// Rules that name what a protocol did without a switch, so a run that does not list one had it on.
 const FORMERLY_FIXED_RULES: [(&str, &str); 1] = [("vr", "durable_view")];
 
-/// The rules that came after release 0.1.0, each with the first format of recordings that had it. Those that only the
+/// The rules that the defaults of format 1 lack, each with the first format of recordings that had it. Those that only the
 /// latest format has are not listed.
 const RECORDED_RULES: [(u32, &str, &str); 8] = [
     (1, "raft", "reuse_read_id"),
@@ -70,7 +70,7 @@ pub fn settings_with(registry: &Registry, script: &str) -> Result<String, Diagno
 }
 
 /// Prepares the script of a link or a saved run. `settings` is what [`settings_with`] returned when it was stored, or
-/// `None` for format 1, which implies the defaults of release 0.1.0. See also [`DEEDS`]. `seed` is that of a
+/// `None` for format 1, which implies fixed defaults. See also [`DEEDS`]. `seed` is that of a
 /// saved run.
 ///
 /// A rule that the settings do not list is newer than they are, and is switched off. An `expect` or `verdict` line
@@ -158,7 +158,7 @@ pub(super) fn rules_after_recording(format: u32, module: &Module, vocabulary: &V
     (first..vocabulary.rules.len()).filter(|&rule| !is_recorded(vocabulary.rules[rule].id)).collect()
 }
 
-/// The defaults of release 0.1.0, overridden by what the script itself sets.
+/// The defaults of format 1, overridden by what the script itself sets.
 fn format_1_settings(scenario: &Scenario, current: &Settings) -> Settings {
     let mut settings = Settings::format_1(&[scenario.module.protocol, scenario.module.transport.word()]);
     for (id, is_on) in scenario.switches.iter().filter_map(|(index, _)| current.rules.get(*index)) {
@@ -173,7 +173,7 @@ fn format_1_settings(scenario: &Scenario, current: &Settings) -> Settings {
 
 impl RestoredScript {
     fn read_leniently(&mut self, registry: &Registry) -> Result<Scenario, Diagnostic> {
-        for _ in 0..MISTAKES_MAX {
+        for _ in 0..DIAGNOSTICS_MAX {
             let error = match read_with(registry, &self.script, None) {
                 Ok(scenario) => return Ok(scenario),
                 Err(error) => error,

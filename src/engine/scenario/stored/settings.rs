@@ -9,7 +9,7 @@ use crate::scenario::diagnostic::Diagnostic;
 use crate::scenario::plan::Scenario;
 
 /// Sections of settings, each headed by the protocols and transports to which it applies. The section `deeds`
-/// lists the rules that the first release lacked. (`answer_with_list` is not among them: it was then part of
+/// lists the rules that a saved run with `deeds` lacks. (`answer_with_list` is not among them: there it is part of
 /// `answer_pings`.)
 const FORMAT_1_DEFAULTS: &str = include_str!("format-1-defaults.txt");
 
@@ -28,7 +28,7 @@ impl Settings {
         let start = scenario.beginning::<Erased>(0)?;
         let rules = scenario.info()?.rules.iter().enumerate();
         Ok(Self {
-            rules: rules.map(|(index, card)| (card.id.to_owned(), Erased::is_on(&start.rules, index))).collect(),
+            rules: rules.map(|(index, info)| (info.id.to_owned(), Erased::is_on(&start.rules, index))).collect(),
             params: values(Erased::param_cards(&start.params)),
             network: values(start.network.cards()),
             spacing: Some(write_duration_ms(scenario.spacing_ms)),
@@ -93,6 +93,6 @@ pub(super) fn rule_word(id: &str, is_on: bool) -> String {
     format!("{}{id}", if is_on { '+' } else { '-' })
 }
 
-fn values(cards: Vec<ParamInfo>) -> Vec<(String, String)> {
-    cards.into_iter().map(|card| (card.id.to_owned(), card.value)).collect()
+fn values(params: Vec<ParamInfo>) -> Vec<(String, String)> {
+    params.into_iter().map(|info| (info.id.to_owned(), info.value)).collect()
 }

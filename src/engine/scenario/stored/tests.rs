@@ -60,7 +60,7 @@ fn settings_of_a_newer_version_are_named_in_a_warning() {
 }
 
 #[test]
-fn format_1_gets_the_defaults_of_its_release_and_no_later_rule() {
+fn format_1_gets_its_own_defaults_and_no_later_rule() {
     let scenario = read(&format!("{RAFT}rules all -vote_once\nparams batch=2")).expect("the script is valid");
     let mut current = Settings::of(&scenario).expect("Raft is in this build");
     let last = current.rules.len() - 1;
@@ -81,7 +81,7 @@ fn format_1_over_sockets_has_the_defaults_of_both_layers() {
 }
 
 #[test]
-fn a_saved_run_of_the_first_release_plays_without_the_rules_of_the_second() {
+fn a_saved_run_with_deeds_plays_without_the_later_rules() {
     let script = format!("{RAFT}rules ladder B16\n");
     assert_eq!(restored(&script, DEEDS).script, format!("{RAFT}rules ladder B16 -follow_any_leader\n"));
     assert_eq!(restore_script(&script, None).map(|restored| restored.script), Ok(script));
@@ -102,7 +102,7 @@ fn what_would_change_the_run_is_an_error() {
     let line_of = |script: &str, settings: Option<&str>| restore_script(script, settings).map_err(|error| error.line);
     assert_eq!(line_of(&format!("{RAFT}at 1s dance a"), None), Err(Some(3)));
     assert_eq!(line_of(RAFT, Some(&recorded(RAFT, &[("heartbeat=3s", "heartbeat=never")]))), Err(Some(3)));
-    for malformed in ["rules vote_once", "params heartbeat", "weather fine"] {
+    for malformed in ["rules vote_once", "params heartbeat", "colour blue"] {
         assert_eq!(line_of(RAFT, Some(malformed)), Err(None), "{malformed}");
     }
 }

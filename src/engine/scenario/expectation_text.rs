@@ -120,7 +120,7 @@ impl Expectation {
 
     /// What is so in the world in which it fails, and what should be, without a full stop.
     pub(crate) fn shortfall<P: Presentation>(&self, observed: &Observed, world: &World<P>) -> String {
-        let found = observed.words.trim_end_matches('.');
+        let found = observed.message.trim_end_matches('.');
         match &self.claim {
             Claim::Cell { column, who, relation, values } => {
                 let offenders = offending_cells(self, world);
