@@ -6,13 +6,8 @@ use std::path::Path;
 use consensus_lab_host::process::{self, Program};
 
 /// The module with an inline source map, or why there is none. `None` unless the npm package has started this program.
-/// Its imports have to be within the project and its packages.
-pub fn bundle(file: &Path) -> Option<Result<String, String>> {
-    bundle_with(file, false)
-}
-
-/// The same, but if the user trusts the file, it may import any other.
-pub fn bundle_with(file: &Path, is_trusted: bool) -> Option<Result<String, String>> {
+/// Its imports have to be within the project and its packages, unless the user trusts it.
+pub fn bundle(file: &Path, is_trusted: bool) -> Option<Result<String, String>> {
     let node = env::var("CONSENSUS_LAB_NODE").ok()?;
     let launcher = env::var("CONSENSUS_LAB_LAUNCHER").ok()?;
     let file = file.to_string_lossy();

@@ -47,7 +47,7 @@ use consensus_lab_engine::lab::VERSION;
 use consensus_lab_host::{lanes, output, system};
 
 #[doc(hidden)]
-pub use bundler::{bundle, bundle_with};
+pub use bundler::bundle;
 use consensus_lab_host::CallError;
 use consensus_lab_host::args::DEFAULT_SEED as SEED;
 use context::Context;

@@ -47,7 +47,7 @@ impl Go {
             && !report.is_interrupted
             && page::is_wanted()
         {
-            page::open(&finding.module_file, &finding.script_file);
+            page::open(&finding.module_file, &finding.script_file, false);
         }
         Ok(report.verdict())
     }

@@ -153,7 +153,7 @@ impl Finding {
         writeln!(
             out,
             "The run is saved, and is tried first the next time. To see it as tables over time:\n  {}",
-            page::command(&self.module_file, &self.script_file)
+            page::command(&self.module_file, &self.script_file, false)
         )
     }
 }

@@ -251,7 +251,7 @@ fn limit_error(failure: &Failure, folder: &Path, warnings: &[String]) -> String 
     format!(
         "{warnings}The lab cannot go on with this code: {}{advice}\nThis is no verdict on your code. To see the run up to there:\n  {}",
         text.trim_start_matches("The plug-in failed: "),
-        page::command(&module, &script)
+        page::command(&module, &script, false)
     )
 }
 

@@ -15,13 +15,8 @@ fn npx() -> &'static str {
     if is_windows() { "npx.cmd" } else { "npx" }
 }
 
-/// The command as a user would type it.
-pub fn command(module: &str, script: &str) -> String {
-    command_with(module, script, false)
-}
-
-/// The same for a module that the user may have trusted, so that it can import any file.
-pub fn command_with(module: &str, script: &str, is_trusted: bool) -> String {
+/// The command as a user would type it. A module that the user trusts can import any file.
+pub fn command(module: &str, script: &str, is_trusted: bool) -> String {
     let trust = if is_trusted { " --trust" } else { "" };
     let [module, script] = [module, script].map(|path| quoted(path, is_windows()));
     format!("{} {} serve --open --plugin {module} {script}{trust}", npx(), ARGUMENTS_OF_NPX.join(" "))
@@ -51,12 +46,7 @@ pub fn is_wanted() -> bool {
 }
 
 /// Returns when the user stops the server.
-pub fn open(module: &str, script: &str) {
-    open_with(module, script, false);
-}
-
-/// The same, with the option of [`command_with`].
-pub fn open_with(module: &str, script: &str, is_trusted: bool) {
+pub fn open(module: &str, script: &str, is_trusted: bool) {
     // The npm package names its own launcher.
     let own = env::var("CONSENSUS_LAB_NODE").ok().zip(env::var("CONSENSUS_LAB_LAUNCHER").ok());
     let (name, mut args) = match &own {

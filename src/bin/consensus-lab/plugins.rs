@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::{env, fs};
 
 use consensus_lab::Registry;
-use consensus_lab::cli::{Plugins, bundle_with};
+use consensus_lab::cli::{Plugins, bundle};
 #[cfg(not(any(target_os = "wasi", all(feature = "jit", any(target_arch = "x86_64", target_arch = "aarch64")))))]
 use consensus_lab::plugin::Interpreter as Engine;
 use consensus_lab::plugin::limits::MODULE_BYTES_MAX;
@@ -88,7 +88,7 @@ impl Files {
         // TypeScript that loads may still be misread: to JavaScript, `f<T>(x)` is two comparisons.
         let is_typed = path.extension().is_some_and(|it| ["ts", "mts", "cts"].iter().any(|typed| it == *typed));
         let needs_bundling = is_typed || plain.as_ref().is_err_and(|failure| failure.has_imports);
-        match needs_bundling.then(|| bundle_with(path, self.is_trusted.load(Ordering::Relaxed))).flatten() {
+        match needs_bundling.then(|| bundle(path, self.is_trusted.load(Ordering::Relaxed))).flatten() {
             Some(Ok(bundled)) => {
                 let (code, _map) = bundled.trim_end().rsplit_once('\n').unwrap_or_default();
                 self.bundles.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned(), code.to_owned());

@@ -68,7 +68,7 @@ impl Test {
             && !self.is_json
             && page::is_wanted()
         {
-            page::open_with(&report.file, script, report.is_trusted);
+            page::open(&report.file, script, report.is_trusted);
         }
         Ok(report.status())
     }

@@ -101,7 +101,7 @@ impl Report {
             paragraphs.push(match file {
                 Some(file) => format!(
                     "The run is saved as {file}. To see it in the lab page:\n  {}\n",
-                    page::command_with(&self.file, file, self.is_trusted)
+                    page::command(&self.file, file, self.is_trusted)
                 ),
                 None => format!("The run could not be saved. This is its script:\n{script}"),
             });

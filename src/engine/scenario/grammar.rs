@@ -391,11 +391,11 @@ impl<'a> Draft<'a> {
         };
         let spawn = |(k, (founder, First { name, .. })): (u64, (Option<&str>, First<'_>))| {
             let name = name.text;
-            let words = match founder.filter(|founder| *founder != name) {
+            let text = match founder.filter(|founder| *founder != name) {
                 Some(founder) => format!("spawn {name} through {founder}"),
                 None => format!("spawn {name}"),
             };
-            PlannedAction { at: At::Time(k.saturating_mul(spacing_ms)), line, text: words.into() }
+            PlannedAction { at: At::Time(k.saturating_mul(spacing_ms)), line, text: text.into() }
         };
         let starting = (0..).zip(networks.iter().flat_map(founder_and_first)).filter(|(_, (_, first))| !first.waits);
         starting.map(spawn).collect()
