@@ -5,13 +5,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
 import { manifestOf, writeManifest } from '../../xtask/build/manifest.mjs';
-<<<<<<< HEAD
-import { inScratch } from '../../xtask/release/scratch.mjs';
-import { ROOT, must } from '../../xtask/shell.mjs';
-=======
 import { inScratch } from '../../xtask/scratch.mjs';
-import { must } from '../../xtask/shell.mjs';
->>>>>>> ccb0bf9d (Keep only what users store, as tests/stored)
+import { ROOT, must } from '../../xtask/shell.mjs';
 
 const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 const root = JSON.parse(read('package.json'));

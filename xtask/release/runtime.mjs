@@ -5,11 +5,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ROOT } from '../shell.mjs';
 
-<<<<<<< HEAD
-/** @import { Cells, Effect, NodeEvent, Protocol, StepNode } from '../../www/runtime/types/step.js' */
-=======
-/** @import { Cells, Protocol } from '../../pkg/step.js' */
->>>>>>> ccb0bf9d (Keep only what users store, as tests/stored)
+/** @import { Cells, Protocol } from '../../www/runtime/types/step.js' */
 
 /** With fewer than four nodes, it-chain makes no block. */
 const MEMBERS = ['a', 'b', 'c', 'd'];

@@ -4,12 +4,8 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { targetFolder } from '../build/cargo.mjs';
 import { PKG, filesUnder } from '../build/files.mjs';
-<<<<<<< HEAD
 import { writeManifest } from '../build/manifest.mjs';
-import { inScratch } from '../release/scratch.mjs';
-=======
 import { inScratch } from '../scratch.mjs';
->>>>>>> ccb0bf9d (Keep only what users store, as tests/stored)
 import { Stop, announced, must } from '../shell.mjs';
 
 /** Names the tarball for the tests, once the test runner has it. */
