@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { cards } from '../../www/engine/cores.js';
-import { withRulesOff } from '../../www/engine/fallbacks.js';
+import { withRulesOff } from '../../www/engine/script-text.js';
 import { emptyCatalog, groupsOf, storiesIn } from '../../www/page/library/catalog.js';
 import { filterGroups } from '../../www/page/library/picker.js';
 import { brokenScript } from '../../www/page/library/broken-script.js';

@@ -2,7 +2,7 @@
  * Draws the visible parts of the layout from a scene. Nothing here changes the lab.
  */
 
-import { withoutFrameNumber } from '../engine/fallbacks.js';
+import { withoutFrameNumber } from '../engine/script-text.js';
 import { drawBar } from './playback/bar.js';
 import { VIEWS, arrange } from './layout.js';
 import { loadedDetails, loadedExplanation, loadedPanes, loadedTools } from './load-parts.js';

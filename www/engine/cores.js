@@ -5,7 +5,7 @@
 
 import { plugins, protocols, traces, version } from '../../pkg/wasm/protocols.js';
 import { fetchFile } from './files.js';
-import { argumentOf, firstNodesOf, isTrace, whatRuns, withTransport } from './fallbacks.js';
+import { argumentOf, firstNodesOf, isTrace, whatRuns, withTransport } from './script-text.js';
 import { EngineError, LOAD_TIMEOUT_MS, withTimeout } from './engine-error.js';
 
 export { version };

@@ -2,7 +2,7 @@
  * Wraps a core in a proxy that detects crashes.
  */
 
-import { isPanic } from './fallbacks.js';
+import { isPanic } from './script-text.js';
 import { BrokenCoreError } from './engine-error.js';
 
 /**

@@ -3,7 +3,7 @@
  * when the editor or the export menu is opened.
  */
 
-import { isAtProtocol } from './fallbacks.js';
+import { isAtProtocol } from './script-text.js';
 import { plugins } from '../../pkg/wasm/protocols.js';
 import load, * as core from '../../pkg/editor/core.js';
 

@@ -34,7 +34,7 @@ import { explaining } from './explaining.js';
 import { RULE_RESULTS, SCENARIOS, TOURS, fetchFile } from './files.js';
 import { captionOf, labelledMarks, tablesOf } from './narration.js';
 import { pluginFor } from './plugins.js';
-import { hasRecording, isTrace, nodesOf, oldCoreStartFrame } from './fallbacks.js';
+import { hasRecording, isTrace, nodesOf, oldCoreStartFrame } from './script-text.js';
 import { linesWithout, parserOf, textOf } from './script.js';
 import { LOAD_TIMEOUT_MS, withTimeout } from './engine-error.js';
 import { withCrashGuard } from './crash-guard.js';

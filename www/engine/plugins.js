@@ -8,7 +8,7 @@ import { cards } from './cores.js';
 import { EngineError, withTimeout } from './engine-error.js';
 import { LabError } from './error.js';
 import { pluginFiles } from './plugin-files.js';
-import { isTrace, whatRuns } from './fallbacks.js';
+import { isTrace, whatRuns } from './script-text.js';
 
 /** @typedef {import('./messages.js').Plugin} Plugin */
 /**

@@ -2,7 +2,7 @@
  * Scripts as data. The core parses them; these functions look up and select the lines that it returns.
  */
 
-import { OLD_CORE_PARSER, TABLE_KEYWORDS } from './fallbacks.js';
+import { OLD_CORE_PARSER, TABLE_KEYWORDS } from './script-text.js';
 
 /** @typedef {import('./shapes.js').ParsedScript} ParsedScript */
 /** @typedef {import('./messages.js').Parser} Parser */

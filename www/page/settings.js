@@ -3,7 +3,7 @@
 import { byId } from './by-id.js';
 import { OWN } from './runs/runs.js';
 import { showsTrace } from '../element/scene.js';
-import { withTransport } from '../engine/fallbacks.js';
+import { withTransport } from '../engine/script-text.js';
 import { lineOf, linesWithout, textOf } from '../engine/script.js';
 
 /** @typedef {import('../engine/messages.js').Lab} Lab */

@@ -2,7 +2,7 @@
  * Opens the run that an element's attributes, a link or a saved run describe, and seeks to the requested frame.
  */
 
-import { asBrokenStory, hasStoryWithout, lacksRuleSet, withoutTables } from '../engine/fallbacks.js';
+import { asBrokenStory, hasStoryWithout, lacksRuleSet, withoutTables } from '../engine/script-text.js';
 import { FRAMES_MAX, runTo, withJournal } from './saved/journal.js';
 import { toMoment } from './time/moment.js';
 import { loadScenario } from '../engine/catalogue.js';

@@ -3,7 +3,7 @@
  * rules that are off from the defaults, and not from the set that the sender's script started with.
  */
 
-import { withLine } from '../engine/fallbacks.js';
+import { withLine } from '../engine/script-text.js';
 
 /**
  * The lab's script with a `rules` line that starts from the nearest rule set, and has the same effect.

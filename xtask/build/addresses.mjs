@@ -9,7 +9,7 @@ import { CHECKER } from './modules.mjs';
 import { PREVIEWS } from './previews.mjs';
 import { LIST } from './scenarios.mjs';
 import { ROOT, Stop } from '../shell.mjs';
-import { whatRuns } from '../../www/engine/fallbacks.js';
+import { whatRuns } from '../../www/engine/script-text.js';
 
 const PLUGIN_FILES = path.join(WWW, 'engine', 'plugin-files.js');
 /** The entry point for every protocol that has no core of its own. */

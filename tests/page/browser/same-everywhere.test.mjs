@@ -10,7 +10,7 @@ import { targetFolder } from '../../../xtask/build/index.mjs';
 import { ROOT } from '../../../xtask/shell.mjs';
 import { BROWSER_NAMES } from '../../../xtask/test/browsers.mjs';
 import { sampled } from '../../../xtask/test/tier.mjs';
-import { whatRuns } from '../../../www/engine/fallbacks.js';
+import { whatRuns } from '../../../www/engine/script-text.js';
 import { eachBrowser } from '../../support/browser/harness.mjs';
 
 /** @typedef {{name: string, script: string, line: string}} Run */

@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { toItf } from '../../support/checker.mjs';
-import { isTrace } from '../../../www/engine/fallbacks.js';
+import { isTrace } from '../../../www/engine/script-text.js';
 import { csvOf, jsonLinesOf, mermaidOf, shiVizOf } from '../../../www/page/share/export-run.js';
 import { openLab } from '../../support/core.mjs';
 import { readCsv } from '../../support/csv.mjs';

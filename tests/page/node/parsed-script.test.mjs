@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadCore } from '../../../www/engine/cores.js';
-import { OLD_CORE_PARSER, oldCoreStartFrame } from '../../../www/engine/fallbacks.js';
+import { OLD_CORE_PARSER, oldCoreStartFrame } from '../../../www/engine/script-text.js';
 import { textOf } from '../../../www/engine/script.js';
 import { allRuleResults } from '../../../xtask/build/rule-results.mjs';
 import { allScenarios } from '../../../xtask/build/scenarios.mjs';

@@ -4,7 +4,7 @@
  */
 
 import { hasStaticFigure } from './static-figure.js';
-import { isUntitledTrace } from '../../engine/fallbacks.js';
+import { isUntitledTrace } from '../../engine/script-text.js';
 import { loadDiagrams, loadPanes, loadTools, loadView } from '../load-parts.js';
 import { columnsAt } from '../table/columns.js';
 import { showOutline, showPreview, wantsPreview } from './preview.js';

@@ -3,7 +3,7 @@
  * the same inputs under that step's rules.
  */
 
-import { isBranchOfStep } from '../../engine/fallbacks.js';
+import { isBranchOfStep } from '../../engine/script-text.js';
 import { ladderLines } from '../../run/guides/tour.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */

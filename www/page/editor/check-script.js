@@ -1,7 +1,7 @@
 /** Tries a script in a temporary lab, so that an invalid one does not replace the shown run. */
 
 import { pageCore } from '../runs/core-query.js';
-import { asBrokenStory, brokenStoriesOf } from '../../engine/fallbacks.js';
+import { asBrokenStory, brokenStoriesOf } from '../../engine/script-text.js';
 import { diagnosticOf, loadEngine, messageOf } from '../../run/open.js';
 
 /**

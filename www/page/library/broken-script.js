@@ -1,7 +1,7 @@
 /** Makes the script that “Break it” opens. */
 
 import { FORMER_STORIES } from '../runs/routes.js';
-import { withComment, withLine, withRulesOff } from '../../engine/fallbacks.js';
+import { withComment, withLine, withRulesOff } from '../../engine/script-text.js';
 import { list } from '../../text/format.js';
 
 /** @typedef {import('./catalog.js').Scenario} Scenario */

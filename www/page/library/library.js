@@ -2,7 +2,7 @@
  * The picker's entries for tours, missions and scenarios, and the ranked search over them.
  */
 
-import { argumentOf, descriptionOf, fixOf, isDeclaredBroken, tableTextOf } from '../../engine/fallbacks.js';
+import { argumentOf, descriptionOf, fixOf, isDeclaredBroken, tableTextOf } from '../../engine/script-text.js';
 import { lessonNumber } from '../../text/lessons.js';
 import { starWords } from '../../text/missions.js';
 

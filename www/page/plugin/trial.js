@@ -4,7 +4,7 @@
  */
 
 import { explainedOn } from '../../element/failure/failures.js';
-import { whatRuns, withLine } from '../../engine/fallbacks.js';
+import { whatRuns, withLine } from '../../engine/script-text.js';
 import { actionsIn } from '../../engine/script.js';
 import { replay, withJournal } from '../../run/saved/journal.js';
 import { loadEngine } from '../../run/open.js';

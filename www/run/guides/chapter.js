@@ -2,7 +2,7 @@
  * A chapter of a tour, independent of the DOM: builds its script and runs its actions.
  */
 
-import { isDeclaredBroken, withFix, withLine, withoutLines, withoutTables } from '../../engine/fallbacks.js';
+import { isDeclaredBroken, withFix, withLine, withoutLines, withoutTables } from '../../engine/script-text.js';
 import { holdsNow, stopTimeMs, toMoment, seekUntil } from '../time/moment.js';
 import { replayWith } from '../saved/replay.js';
 import { turnOf } from './tour.js';

@@ -2,7 +2,7 @@
  * Mission logic, independent of the DOM: builds a mission's script and tracks the user's progress towards its goal.
  */
 
-import { propertyOfGoal } from '../../engine/fallbacks.js';
+import { propertyOfGoal } from '../../engine/script-text.js';
 import { actionsIn, linesWithout, textOf } from '../../engine/script.js';
 import { eachAction } from '../time/marks.js';
 

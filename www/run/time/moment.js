@@ -3,7 +3,7 @@
  * The core parses the moment.
  */
 
-import { negated } from '../../engine/fallbacks.js';
+import { negated } from '../../engine/script-text.js';
 import { runTo } from '../saved/journal.js';
 import { eachAction } from './marks.js';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { whatRuns, withTransport } from '../../../www/engine/fallbacks.js';
+import { whatRuns, withTransport } from '../../../www/engine/script-text.js';
 
 test('the protocol and transport lines are parsed', () => {
   assert.deepEqual(whatRuns('title transport x\nprotocol raft\ntransport sockets # bytes\n'), {
