@@ -11,7 +11,6 @@ import { Stop, command } from './shell.mjs';
  * @property {string} about
  * @property {string} [operands]  the positional arguments, as the help shows them
  * @property {Record<string, string>} [options]  `name` or `name VALUE`, and its description
- * @property {string[]} [formerOptions]  are accepted, but not shown
  * @property {() => Promise<{main: (args: Arguments) => unknown, help?: string}>} load  a number that `main` returns is
  *   the exit status
  */
@@ -31,13 +30,11 @@ const COMMANDS = {
   build: {
     about: 'Build the npm package in pkg/',
     options: { page: 'only what a browser loads, without the command line and the handbook' },
-    formerOptions: ['profile NAME'],
     load: () => import('./build/index.mjs'),
   },
   site: {
     about: 'Write the lab page and the handbook as a static site',
     operands: 'FOLDER',
-    formerOptions: ['profile NAME'],
     load: () => import('./site.mjs'),
   },
   libraries: {
@@ -148,7 +145,7 @@ function usage(name, { about, operands, options = {} }) {
 function parse(name, chosen, args) {
   /** @type {Record<string, {type: 'string' | 'boolean', short?: string}>} */
   const options = { help: { type: 'boolean', short: 'h' } };
-  const accepted = [...Object.keys(chosen.options ?? {}), ...(chosen.formerOptions ?? [])];
+  const accepted = Object.keys(chosen.options ?? {});
   for (const [option = '', value] of accepted.map((one) => one.split(' '))) {
     options[option] = { type: value ? 'string' : 'boolean' };
   }

@@ -81,6 +81,17 @@ pub fn object<const N: usize>(fields: [(&str, JsValue); N]) -> Result<JsValue, J
     Ok(object.into())
 }
 
+/// An object with one more field.
+pub fn with_field(object: JsValue, name: &str, value: JsValue) -> Result<JsValue, JsValue> {
+    Reflect::set(&object, &name.into(), &value)?;
+    Ok(object)
+}
+
+/// The first object, with the fields of the second too.
+pub fn merged(object: JsValue, other: JsValue) -> JsValue {
+    Object::assign(object.unchecked_ref::<Object>(), other.unchecked_ref::<Object>()).into()
+}
+
 /// Lists a registry for a page, which has no list of the protocols of a module that it loads by URL.
 pub fn protocols_of(registry: &crate::Registry) -> Result<js_sys::Array, JsValue> {
     let entries = registry.cards().into_iter().map(|card| {

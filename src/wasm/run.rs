@@ -71,10 +71,10 @@ macro_rules! export_core {
             shown(&if const { $reads_scripts } { scenario::syntax::parse_action(line) } else { Default::default() })
         }
 
-        /// Parses a moment as `{kind, value}`, or returns `null`. A number without a unit means seconds.
+        /// Parses a moment as `{kind, value}`, or returns `null`.
         #[wasm_bindgen(js_name = parseMoment, wasm_bindgen = $crate::support::wasm_bindgen)]
         pub fn parse_moment(text: &str) -> Result<JsValue, JsValue> {
-            shown(&lab::Moment::parse(text, lab::BareNumber::Seconds))
+            shown(&lab::Moment::parse(text))
         }
 
         /// The word of `words` that `word` is probably a misspelling of.
@@ -109,8 +109,9 @@ macro_rules! export_core {
                 Ok(Core { lab, slice: Slice::default(), taken: 0, explainer: None, steps })
             }
 
+            /// What is fixed for the run, with the protocol's `appearance`.
             pub fn setup(&self) -> Result<JsValue, JsValue> {
-                shown(&self.lab.setup())
+                with_field(shown(&self.lab.setup())?, "appearance", shown(&self.lab.appearance())?)
             }
 
             /// The roles that an action can name in place of a node.
@@ -128,9 +129,14 @@ macro_rules! export_core {
                 shown(&self.lab.status())
             }
 
-            /// The current frame, diffed against frame `since`.
-            pub fn frame(&mut self, since: Option<f64>) -> Result<JsValue, JsValue> {
-                shown(&self.lab.frame(since.map(position)))
+            /// The current frame, diffed against frame `since`. With `has_drawings`, its field `drawings` has each
+            /// row's typed cells and timeout, which take time to compute.
+            pub fn frame(&mut self, since: Option<f64>, has_drawings: Option<bool>) -> Result<JsValue, JsValue> {
+                let frame = self.lab.frame(since.map(position));
+                if has_drawings != Some(true) {
+                    return shown(&frame);
+                }
+                with_field(shown(&frame)?, "drawings", shown(&self.lab.drawings(frame.since))?)
             }
 
             /// Sets the computed columns, one condition per line. Each row of a frame then ends with a cell for each.
@@ -164,24 +170,13 @@ macro_rules! export_core {
                 shown(&self.lab.story(position(from), position(count)))
             }
 
+            /// The last `count` messages up to the current frame, each with its shape and term.
             pub fn messages(&mut self, count: f64) -> Result<JsValue, JsValue> {
-                shown(&self.lab.messages(position(count)))
-            }
-
-            /// `[message, style]` for each of `messages`.
-            #[wasm_bindgen(js_name = styledMessages)]
-            pub fn styled_messages(&mut self, count: f64) -> Result<JsValue, JsValue> {
-                shown(&self.lab.styled_messages(position(count)))
-            }
-
-            /// How the protocol is drawn.
-            pub fn appearance(&self) -> Result<JsValue, JsValue> {
-                shown(&self.lab.appearance())
-            }
-
-            /// The typed cells and timeouts of the current frame, diffed against frame `since`.
-            pub fn drawings(&mut self, since: f64) -> Result<JsValue, JsValue> {
-                shown(&self.lab.drawings(position(since)))
+                let messages = Array::new();
+                for (message, style) in &self.lab.styled_messages(position(count)) {
+                    messages.push(&merged(shown(message)?, shown(style)?));
+                }
+                Ok(messages.into())
             }
 
             /// The protocol's diagrams of the current frame.
@@ -193,13 +188,13 @@ macro_rules! export_core {
                 shown(&self.lab.choices(position(count)))
             }
 
+            /// The marks of the current branch from index `from` on, each with its label.
             pub fn marks(&self, from: f64) -> Result<JsValue, JsValue> {
-                shown(&self.lab.marks(position(from)))
-            }
-
-            #[wasm_bindgen(js_name = markLabels)]
-            pub fn mark_labels(&self, from: f64) -> Result<JsValue, JsValue> {
-                shown(&self.lab.mark_labels(position(from)))
+                let marks = Array::new();
+                for (mark, label) in self.lab.marks(position(from)).iter().zip(&self.lab.mark_labels(position(from))) {
+                    marks.push(&merged(shown(mark)?, shown(label)?));
+                }
+                Ok(marks.into())
             }
 
             /// What happened after frame `since` up to `frame`.
@@ -308,11 +303,6 @@ macro_rules! export_core {
                 self.lab.enqueue(&composed(line), at_ms.map(whole)).map_err(|error| action_error(&error))
             }
 
-            /// @deprecated Use `enqueue`.
-            pub fn wish(&mut self, line: &str, at_ms: Option<f64>) -> Result<(), JsValue> {
-                self.enqueue(line, at_ms)
-            }
-
             /// Applies the pending actions, then continues the run from the last frame of the branch. Returns why it
             /// stopped: `"events"` or `"time"` for the limit that was reached, `"quiet"` if no events remain,
             /// `"waiting"` for the replies to `commands`, `"behind"` if a new branch's expectations must be evaluated
@@ -396,11 +386,6 @@ macro_rules! export_core {
             /// Takes the pending worker commands: `{kind: 'post', node, ticket, bytes}` or `{kind: 'stop', node}`.
             pub fn commands(&mut self) -> Result<js_sys::Array, JsValue> {
                 self.lab.take_commands().into_iter().map(command).collect()
-            }
-
-            /// @deprecated Use `commands`.
-            pub fn orders(&mut self) -> Result<js_sys::Array, JsValue> {
-                self.commands()
             }
 
             /// Delivers a worker's reply to a posted batch.

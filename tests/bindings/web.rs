@@ -74,7 +74,7 @@ fn a_frame_has_the_shape_that_the_page_expects() {
     let status = core.status().expect("the value can be serialized");
     assert!(number(&status, "frames") > 20.0);
     core.seek(number(&status, "frames"), None).expect("the branch exists");
-    let frame = core.frame(None).expect("the value can be serialized");
+    let frame = core.frame(None, None).expect("the value can be serialized");
     assert_eq!(get(&frame, "rows.length").as_f64(), Some(3.0));
     assert_eq!(word(&frame, "rows.0.status"), "crashed");
     assert_eq!(word(&frame, "rows.1.name"), "c");
@@ -97,7 +97,7 @@ fn remote_nodes_give_the_same_run() {
         here.seek(frame.into(), None).expect("the branch exists");
         there.seek(frame.into(), None).expect("the branch exists");
         let shown = |core: &mut Core| {
-            let frame = core.frame(None).expect("the value can be serialized");
+            let frame = core.frame(None, None).expect("the value can be serialized");
             js_sys::JSON::stringify(&frame).ok().and_then(|text| text.as_string())
         };
         assert_eq!(shown(&mut here), shown(&mut there), "frame {frame}");

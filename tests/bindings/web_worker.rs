@@ -46,7 +46,7 @@ fn going_back_shows_what_was_shown_before() {
         .chain([last, (last / 2.0).floor(), 1.0, 0.0])
         .map(|frame| {
             core.seek(frame, None).expect("the frame exists");
-            text(&core.frame(None).expect("a frame"), "fingerprint")
+            text(&core.frame(None, None).expect("a frame"), "fingerprint")
         })
         .collect();
     let back: Vec<&String> = prints[4..].iter().rev().collect();
@@ -61,7 +61,7 @@ fn invalid_numbers_do_not_crash_the_core() {
         core.seek(odd, None).expect("clamped to the branch");
         core.over_time(odd, odd).expect("rows can be shown");
         core.messages(odd).expect("messages can be shown");
-        core.frame(Some(odd)).expect("a frame can be shown");
+        core.frame(Some(odd), None).expect("a frame can be shown");
         core.neighbour(odd, "key");
         core.frame_at(odd, "all");
     }

@@ -156,7 +156,7 @@ function drawStory(scene, violation) {
       hasEvents: shown.controls !== 'none',
     });
   // A guide may be about to ask whether the cluster still works, and a violation matters more.
-  const health = shown.isGuided || violation ? null : scene.lab.health?.(frame.frame);
+  const health = shown.isGuided || violation ? null : scene.lab.health(frame.frame);
   renderHealthBadge(layout.health, health?.isStarting ? null : health);
   renderHealthReason(hosts.health, needsHelp(health) ? health : null, names);
   // Where the explanation is beside the table, it says the same.

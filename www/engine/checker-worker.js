@@ -51,8 +51,7 @@ async function search({ kind, asked: { limitMs, ...asked }, lane, ...source }) {
   const helper = lane ? new glue.Checker('hunt', asked) : null;
   if (lane) helper?.setLane(lane);
   const checker = helper ?? (kind === 'test' ? new glue.TestSession(asked, limitMs) : new glue.Checker(kind, asked));
-  // A custom core of an earlier release has no lanes.
-  const hasLanes = !lane && checker.hasLanes?.();
+  const hasLanes = !lane && checker.hasLanes();
   if (hasLanes) post({ type: 'wants-lanes' });
   const report = () =>
     post(helper ? { type: 'lane', report: helper.laneReport() } : { type: 'known', known: checker.known() });

@@ -24,12 +24,6 @@
 const EXPORTS = ['initSync', 'Core', 'NodeHost', 'Checker', 'toItf', 'diagnose', 'complete', 'protocols'];
 const NO_MODULE = 'It is not a Consensus Lab module: expected the .js file that wasm-bindgen writes for export_wasm!.';
 
-/** The oldest version whose modules have all that the element needs. */
-const VERSION_MIN = '0.2.1';
-
-/** @param {string} one @param {string} other - versions */
-const isOlder = (one, other) => one.localeCompare(other, 'en', { numeric: true }) < 0;
-
 /** Browsers cache an import by its URL, a failed one too. A new fragment gives a new instance. */
 let imports = 0;
 
@@ -51,11 +45,15 @@ export async function importCore(url, version, compile) {
 
   imports += 1;
   const glue = await import(new URL(`#${imports}`, url).href);
-  if (typeof glue.default !== 'function' || typeof glue.version !== 'function') throw new Error(NO_MODULE);
+  if (typeof glue.default !== 'function' || typeof glue.Core !== 'function') throw new Error(NO_MODULE);
   const module = await compile(wasmBeside(url));
   await glue.default({ module_or_path: module });
-  if (isOlder(glue.version(), VERSION_MIN) || isOlder(version, glue.version())) {
-    throw new Error(`It was built with version ${glue.version()} of the lab, and this is version ${version}.`);
+  const built = glue.version?.();
+  if (built !== version) {
+    const origin = built ? `version ${built}` : 'an unknown version';
+    throw new Error(
+      `It was built with ${origin} of the lab, and this is version ${version}. Rebuild it with consensus-lab ${version}.`,
+    );
   }
   if (EXPORTS.some((name) => typeof glue[name] !== 'function')) throw new Error(NO_MODULE);
   return { url, glue, module, cards: cardsOf(glue) };

@@ -1,6 +1,6 @@
 /**
- * Explanations of failures from a core. A trace has none, and neither has a custom core that was built before they
- * existed. The built-in cores have only the headline, and another module is loaded for the chain.
+ * Explanations of failures from a core; a trace has none. The built-in cores have only the headline, and another
+ * module is loaded for the chain.
  */
 
 import { checkerFiles } from './checker-files.js';
@@ -23,15 +23,11 @@ export function explaining(core, loadTools = loadBuiltIn) {
   /** The core computes one chain at a time. @type {Promise<unknown>} */
   let queue = Promise.resolve();
   return {
-    mainFailure: () =>
-      core.mainFailure
-        ? core.mainFailure()
-        : core.marks(0).find((/** @type {{kind: string}} */ { kind }) => kind === 'failure')?.frame,
-    failure: (frame) => core.explain?.(frame, false) ?? null,
-    requirements: () => core.requirements?.() ?? [],
+    mainFailure: () => core.mainFailure(),
+    failure: (frame) => core.explain(frame, false),
+    requirements: () => core.requirements(),
     rowsAt: (frames) => byReplay(core, frames.at(-1), loadTools, frames),
     async explain(frame) {
-      if (!core.explain) return null;
       if (!core.explains()) return byReplay(core, core.explain(frame, false)?.frame, loadTools);
       const { branch } = core.status();
       const work = async () => (core.status().branch === branch && core.explain(frame, true) ? inSlices(core) : null);

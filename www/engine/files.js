@@ -15,7 +15,7 @@ export const SCENARIOS = new URL('../../pkg/scenarios.json', import.meta.url);
 export const TOURS = new URL('../../pkg/tours.json', import.meta.url);
 
 /** The counterexample for each rule. */
-export const RULE_RESULTS = new URL('../../pkg/harms.json', import.meta.url);
+export const RULE_RESULTS = new URL('../../pkg/rule-results.json', import.meta.url);
 
 /**
  * Prefetched responses by URL; null once consumed.

@@ -3,7 +3,7 @@
  * types in messages.js. It is protocol-independent.
  */
 
-import { drawnFrame, styledMessages, styledSetup } from './appearance.js';
+import { drawnFrame, styledSetup } from './appearance.js';
 import { inPage, inWorkers, reserveWorkers } from './bus.js';
 import {
   cards,
@@ -32,9 +32,8 @@ import {
 import { LabError, guarded } from './error.js';
 import { explaining } from './explaining.js';
 import { RULE_RESULTS, SCENARIOS, TOURS, fetchFile } from './files.js';
-import { captionOf, labelledMarks, tablesOf } from './narration.js';
 import { pluginFor } from './plugins.js';
-import { hasRecording, isTrace, nodesOf, oldCoreStartFrame } from './script-text.js';
+import { hasRecording, isTrace, nodesOf } from './script-text.js';
 import { linesWithout, parserOf, textOf } from './script.js';
 import { LOAD_TIMEOUT_MS, withTimeout } from './engine-error.js';
 import { withCrashGuard } from './crash-guard.js';
@@ -182,10 +181,9 @@ async function openWith(script, options) {
   const core = await (async () => guarded(() => withCrashGuard(create, onBreak)))().catch(async (error) => {
     throw error instanceof LabError ? new LabError(await withShipped(error.detail)) : error;
   });
-  if (isTrusted) core.runAhead?.();
+  if (isTrusted) core.runAhead();
   const protocols = custom ? cardsWith(custom) : cards;
-  // A trace has no roles, and neither has a module that was built with an earlier version.
-  const roles = 'roles' in core ? core.roles() : [];
+  const roles = core.roles();
   const parser = parserOf(loaded.glue);
   const setup = /** @type {import('./messages.js').Setup} */ ({ ...styledSetup(core, parser), protocols, roles });
   if (own) setup.core = own.url;
@@ -212,13 +210,9 @@ async function openWith(script, options) {
     ...(plugin && { pluginFailure: plugin.glue.pluginFailure, pluginWarnings: plugin.glue.pluginWarnings }),
     settingsOf: (script) => (isTrace(script) ? '' : guarded(() => loaded.glue.settingsOf(script))),
     ...parser,
-    startFrame() {
-      const { steps } = setup.parsed;
-      return steps ? (core.startFrame?.() ?? oldCoreStartFrame(steps, labelledMarks(core, 0))) : 0;
-    },
+    startFrame: () => core.startFrame(),
     parseMoment: (text) => loaded.glue.parseMoment(text),
-    // A custom core of an earlier release has no shrinker.
-    shrinker: async () => loaded.glue.nextTrial ?? (await loadCore('')).glue.nextTrial,
+    nextTrial: loaded.glue.nextTrial,
     ...queries(core),
     ...explaining(core, plugin?.tools),
     ...actions(drive, endMs),
@@ -302,8 +296,8 @@ async function createBus(
 /**
  * The read-only methods of a lab.
  * @param {import('./drive.js').Core} core
- * @returns {Omit<Lab, 'setup' | 'engine' | 'rest' | 'dispose' | 'compute' | 'parseMoment' | 'shrinker' |
- *   'parseScript' | 'parseAction' | 'startFrame' |
+ * @returns {Omit<Lab, 'setup' | 'engine' | 'rest' | 'dispose' | 'compute' | 'parseMoment' | 'nextTrial' |
+ *   'parseScript' | 'parseAction' | 'startFrame' | 'settingsOf' | 'warnings' |
  *   keyof ReturnType<typeof explaining> | keyof ReturnType<typeof actions>>}
  */
 function queries(core) {
@@ -325,26 +319,25 @@ function queries(core) {
     status: () => core.status(),
     frame: ({ since, frame, isTextOnly = false } = {}) =>
       at(frame, () => (isTextOnly ? core.frame(since) : drawnFrame(core, since))),
-    caption: ({ since, frame = core.neighbour(0, 'all') } = {}) =>
-      captionOf(core, since ?? Math.max(0, frame - 1), frame),
-    card: (request) => core.card?.(request) ?? null,
-    tables: () => tablesOf(core),
-    writtenTables: () => guarded(() => core.writtenTables?.() ?? []),
-    health: (frame) => core.health?.(frame) ?? null,
-    requests: ({ since, frame }) => core.requests?.(since, frame) ?? null,
+    caption: ({ since, frame = core.neighbour(0, 'all') } = {}) => core.caption(since ?? Math.max(0, frame - 1), frame),
+    card: (request) => core.card(request),
+    tables: () => [...core.tables()],
+    writtenTables: () => guarded(() => core.writtenTables()),
+    health: (frame) => core.health(frame),
+    requests: ({ since, frame }) => core.requests(since, frame),
     grid: (relation, by = {}) => guarded(() => core.grid(relation, by.frame, by.since)),
     sheet: (sheet, by = {}) => guarded(() => core.sheet(sheet, by.node, by.frame, by.since)),
     overTime: (from, count) => core.overTime(from, count),
     story: (from, count) => core.story(from, count),
-    messages: (count, { frame } = {}) => at(frame, () => styledMessages(core, count)),
-    diagrams: ({ frame } = {}) => at(frame, () => core.diagrams?.() ?? []),
+    messages: (count, { frame } = {}) => at(frame, () => core.messages(count)),
+    diagrams: ({ frame } = {}) => at(frame, () => core.diagrams()),
     choices: (count) => core.choices(count),
-    marks: (from) => labelledMarks(core, from),
+    marks: (from) => core.marks(from),
     neighbour: (by, unit) => core.neighbour(by, unit),
     frameAt: (timeMs, unit) => core.frameAt(timeMs, unit),
     opening: () => core.opening(),
     script: () => core.script(),
-    tolerates: (word) => !('tolerates' in core) || core.tolerates(word),
+    tolerates: (word) => core.tolerates(word),
     restoreAction: (line) => guarded(() => core.restoreAction(line)),
     viewFingerprints: (branch, columns, frames) => [
       ...guarded(() => core.viewFingerprints(branch, columns, Uint32Array.from(frames))),

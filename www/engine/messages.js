@@ -19,7 +19,7 @@
 /** @typedef {import('./shapes.js').ListedNode} ListedNode */
 /** @typedef {import('./shapes.js').ListedRow} ListedRow */
 /** @typedef {Partial<import('./shapes.js').HuntAsked>} HuntAsked */
-/** `sides` follow from `cuts` where they are missing. @typedef {Omit<import('./shapes.js').CardPlan, 'sides'> & {sides?: number[][]}} CardPlan */
+/** @typedef {import('./shapes.js').CardPlan} CardPlan */
 /**
  * The table that a card is wanted for. `CardRequest` in src/engine/lab/card describes the fields.
  * @typedef {{since: number, frame: number, headline: string | undefined, text: string | undefined,
@@ -34,7 +34,7 @@
 /** @typedef {import('./shapes.js').HuntFound} HuntFound */
 /**
  * @typedef {import('./shapes.js').HuntKnown & {summary: string, report: HuntReport,
- *   conclusion?: import('./shapes.js').SearchConclusion}} HuntKnown
+ *   conclusion: import('./shapes.js').SearchConclusion}} HuntKnown
  */
 /** @typedef {import('./shapes.js').HuntReport} HuntReport */
 /** @typedef {import('./shapes.js').Listing} Listing */
@@ -54,8 +54,7 @@
 /** @typedef {import('./shapes.js').Content['tone']} Tone */
 
 /**
- * For an unknown protocol, `found` is its name and `expected` has those of the module. A core of an earlier release
- * gives no `kind`.
+ * For an unknown protocol, `found` is its name and `expected` has those of the module.
  * @typedef {import('./shapes.js').Diagnostic & {kind?: 'unknown-protocol' | 'script' | 'action' | 'input',
  *   found?: string, expected?: string[]}} Diagnostic
  */
@@ -97,10 +96,10 @@
  *   or another one of the branch; `since` defaults to the previous frame; `isTextOnly` omits drawings and `isTimeout`
  * @property {(options?: {since?: number, frame?: number}) => Caption} caption - describes what happened after
  *   `since`, up to `frame`; the defaults are those of `frame()`
- * @property {() => import('./shapes.js').WrittenTable[]} [writtenTables] - the script's own; throws if one never comes
- * @property {(request: CardRequest) => CardPlan | null} [card] - what the card of a table shows; null from an older core
- * @property {(frame: number) => Health | null} [health] - how the cluster is; null if its protocol does not say
- * @property {(span: {since: number, frame: number}) => import('./shapes.js').ShownRequests | null} [requests] - what
+ * @property {() => import('./shapes.js').WrittenTable[]} writtenTables - the script's own; throws if one never comes
+ * @property {(request: CardRequest) => CardPlan} card - what the card of a table shows
+ * @property {(frame: number) => Health | null} health - how the cluster is; null if its protocol does not say
+ * @property {(span: {since: number, frame: number}) => import('./shapes.js').ShownRequests | null} requests - what
  *   has become of the clients' requests at `frame`, compared with `since`; null if the branch has none
  * @property {() => number[]} tables - the frames of the branch that Over time shows as tables; only ever appended to
  * @property {() => number | undefined} mainFailure - the frame of the failure that the branch is about
@@ -132,8 +131,8 @@
  * @property {(line: string) => ScriptAction} parseAction
  * @property {() => number} startFrame - the last frame of a counterexample's start state: Infinity until the branch has
  *   left it, and 0 for any other run
- * @property {(text: string) => NamedMoment | null} parseMoment - a number without a unit means seconds
- * @property {() => Promise<(count: number, results: Uint8Array) => Uint32Array | undefined>} shrinker - the engine's
+ * @property {(text: string) => NamedMoment | null} parseMoment - null for anything else, such as a number without a unit
+ * @property {(count: number, results: Uint8Array) => Uint32Array | undefined} nextTrial - the engine's
  *   delta debugging: the indices to try next, given whether each trial so far still failed
  * @property {() => number} opening - the default opening frame: the first in which all the script's nodes are up and
  *   there is a leader, or else that of the last node start; it may not be recorded yet
@@ -159,12 +158,12 @@
  *   identical natively, in the page and in workers, in every browser
  * @property {(word: string) => boolean} tolerates - whether the protocol allows for this word of a `chaos` line
  * @property {() => string} script - a script that reproduces the current branch
- * @property {(script: string) => string} [settingsOf] - the initial rules and parameters of a script, for a link or
+ * @property {(script: string) => string} settingsOf - the initial rules and parameters of a script, for a link or
  *   saved run to record
- * @property {(branch: number, columns: string[], frames: number[]) => number[]} [viewFingerprints] - a hash of the
+ * @property {(branch: number, columns: string[], frames: number[]) => number[]} viewFingerprints - a hash of the
  *   given columns at each of the frames; stable across versions
  * @property {(line: string) => string} restoreAction - an action of a saved run in the current words
- * @property {string[]} [warnings] - the parts of an opened link or saved run that could not be restored
+ * @property {string[]} warnings - the parts of an opened link or saved run that could not be restored
  * @property {Follower} [follower] - for the element's own use; a trace, a custom core and a wasm plug-in have none
  * @property {() => Promise<void>} rest - terminates the workers; each is respawned on its node's next step
  * @property {() => void} dispose - terminates all workers and timers

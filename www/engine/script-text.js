@@ -1,10 +1,7 @@
 /**
- * Takes scripts and our own sentences apart where there is no core to ask: none is loaded yet, a stored or released
- * value is only text, or a custom core was built before cores had a parser. Nothing is validated here. The rest of the
- * page uses the core's data (script.js).
+ * Reads and edits a script as text, where there is no core to ask: none is loaded yet, or a value is stored or given
+ * only as text. Nothing is validated here. The rest of the page uses the core's data (script.js).
  */
-
-/** @typedef {import('./shapes.js').ScriptLine} ScriptLine */
 
 // Before a core is loaded: listing a script, choosing its module, and preparing it to be opened.
 
@@ -175,7 +172,7 @@ export const propertyOfGoal = (goal) => /^broken (\S+)$/.exec(goal)?.[1] ?? null
 /** Whether a link names every rule separately, as those of version 0.1.0 do. @param {string} script */
 export const lacksRuleSet = (script) => /^rules +(none|[+-])/m.test(script);
 
-// Values that every release gives or takes only as text.
+// Values that a core gives or takes only as text.
 
 /** @param {import('./shapes.js').Reason} reason */
 export const withoutFrameNumber = ({ text, frame }) => ({ text: text.replace(` (frame ${frame})`, ''), frame });
@@ -186,100 +183,5 @@ export const isUntitledTrace = ({ module, title }) => module === 'trace' && titl
 /** @param {string} condition */
 export const negated = (condition) => (condition.startsWith('not ') ? condition.slice(4) : `not ${condition}`);
 
-// Custom cores of earlier releases. Their language no longer changes, so new syntax is not added here.
-
 /** A panic has a location and a message; running out of memory has neither. @param {Error} error */
 export const isPanic = ({ message }) => message.includes('panicked at');
-
-/** @type {Record<string, number>} */
-const UNITS_MS = { '': 1, ms: 1, s: 1000, min: 60_000, h: 3_600_000 };
-/** The verbs that may name a target, and are no requests. */
-const NO_REQUEST = /^(cut|heal|link|drop|duplicate|deliver|delay|pass|force|hold|release|param|disk|cancel every) /;
-const ORIGINAL = 'In the original run:';
-
-function durationMs(word = '') {
-  const [, number, unit = ''] = /^([\d.]+)([a-z]*)$/.exec(word) ?? [];
-  const ms = Math.round(Number(number) * Number(UNITS_MS[unit]));
-  return Number.isNaN(ms) ? null : ms;
-}
-
-/** @param {string[]} words @returns {import('./shapes.js').ScriptAction} */
-function actionOf(words) {
-  const [verb = '', subject = '', third = ''] = words;
-  const text = words.join(' ');
-  const target = words.findLast((_, at) => /^(at|to|->)$/.test(words[at - 1] ?? '')) ?? '';
-  const sent = verb === 'every' && durationMs(subject) !== null ? third : verb;
-  const pairs = (/** @type {RegExp} */ pattern) =>
-    [...text.matchAll(pattern)].map(([, key, value]) => /** @type {[string, string]} */ ([key, value]));
-  return {
-    text,
-    verb,
-    subject,
-    target,
-    request: target === '' || NO_REQUEST.test(text) ? '' : sent,
-    settings: pairs(/(?:^| )([^ =]*)=(\S*)/g),
-    switches: verb === 'rule' ? pairs(/ (?!on |off )(\S+)(?=.*? (on|off)(?: |$))/g) : [],
-  };
-}
-
-/** @param {string} text @param {number} index @returns {ScriptLine} */
-function parseLine(text, index) {
-  const [keyword = '', ...args] = wordsOf(text);
-  const timeMs = ['at', 'run', '>'].includes(keyword) ? durationMs(args[0]) : null;
-  const frame = keyword === 'at' && args[0] === 'frame' ? Number(args[1]) : null;
-  /** @type {ScriptLine} */
-  const line = { number: index + 1, text, keyword, args, timeMs, frame, action: null };
-  if (keyword === 'at') line.action = actionOf(args.slice(frame === null ? 1 : 2));
-  if (keyword === 'every') line.action = actionOf([keyword, ...args]);
-  return line;
-}
-
-/** @param {ScriptLine[]} lines @param {string} description */
-function countedSteps(lines, description) {
-  const steps = / is violated after (\d+) step/.exec(description)?.[1];
-  if (!steps && !/^title +Without .* breaks$/.test(lines[0]?.text ?? '')) return null;
-  const isExact = steps && !description.startsWith(ORIGINAL);
-  const endMs = lines.find(({ keyword }) => keyword === 'run')?.timeMs;
-  const actions = lines.filter(
-    ({ keyword, action }) => keyword === 'at' && (isExact || !/^(rule|spawn)$/.test(action?.verb ?? '')),
-  );
-  const before = isExact ? actions.length - Number(steps) : Number(/reaches it with (\d+)/.exec(description)?.[1] ?? 0);
-  const first = steps ? actions[before] : actions.find(({ timeMs }) => timeMs === endMs);
-  return first && first.timeMs === endMs ? { count: isExact ? Number(steps) : 0, line: first.number } : null;
-}
-
-/** @param {string} script @returns {import('./shapes.js').ParsedScript} */
-function parseScript(script) {
-  const lines = script.split('\n').map(parseLine);
-  const description = descriptionOf(script);
-  const written = (argumentOf(script, 'title') ?? '').replace(/^Untitled: /, '');
-  const title = written.split(': ').map((text, at, { length }) => ({
-    text,
-    without: (at === 0 && length > 1 && /^Without (.*)/.exec(text)?.[1]?.split(', ')) || [],
-    property: (at === length - 1 && /^(\w+) breaks$/.exec(text)?.[1]) || null,
-  }));
-  const isFinding = title.at(-1)?.property || /, violated by \d+ fault/.test(written);
-  const [summary = '', ...bounds] = description.split(/(?<=\.) /);
-  const changed = /\n# Changed by hand from frame (\d+) [^\n]*\n?$/.exec(script);
-  return {
-    lines,
-    nodes: nodesOf(script),
-    ruleSet: /^ladder (\S+)/.exec(argumentOf(script, 'rules') ?? '')?.[1] ?? null,
-    commentLines: commentOf(script).length,
-    description,
-    describesOriginal: description.startsWith(ORIGINAL),
-    title,
-    finding: isFinding ? { summary, bounds: bounds.join(' ') } : null,
-    steps: countedSteps(lines, description),
-    changedFrom: changed && Number(changed[1]),
-  };
-}
-
-/** Gives the same results as a core's parser, for valid scripts. @type {import('./messages.js').Parser} */
-export const OLD_CORE_PARSER = { parseScript, parseAction: (line) => actionOf(wordsOf(line)) };
-
-/** What a core's `startFrame` returns. @param {{line: number}} steps @param {import('./messages.js').Mark[]} marks */
-export function oldCoreStartFrame({ line }, marks) {
-  const first = marks.flatMap((mark) => [...mark.earlier, mark]).find((mark) => (mark.scriptLine ?? 0) >= line);
-  return (first?.frame ?? Infinity) - 1;
-}

@@ -2,7 +2,7 @@
  * Scripts as data. The core parses them; these functions look up and select the lines that it returns.
  */
 
-import { OLD_CORE_PARSER, TABLE_KEYWORDS } from './script-text.js';
+import { TABLE_KEYWORDS } from './script-text.js';
 
 /** @typedef {import('./shapes.js').ParsedScript} ParsedScript */
 /** @typedef {import('./messages.js').Parser} Parser */
@@ -12,11 +12,10 @@ const CACHED_MAX = 4096;
 
 /**
  * A module's parser. It needs no run, and its results must not be changed.
- * @param {object} glue
+ * @param {Parser} glue
  * @returns {Parser}
  */
-export function parserOf(glue) {
-  const { parseScript, parseAction } = 'parseScript' in glue ? /** @type {Parser} */ (glue) : OLD_CORE_PARSER;
+export function parserOf({ parseScript, parseAction }) {
   /** @type {Map<string, import('./shapes.js').ScriptAction>} */
   const cached = new Map();
   return {

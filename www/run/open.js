@@ -185,7 +185,7 @@ async function openPlain(engine, wanted, signal) {
   const notices = [];
   const text = await wantedScript(engine, wanted, signal, notices);
   const isFromCatalogue = wanted.text === null && !wanted.src && wanted.scenario;
-  // A custom core may play a built-in scenario differently, or be older than its tables.
+  // A custom core may play a built-in scenario differently.
   const script = isFromCatalogue && wanted.core ? withoutTables(text) : text;
   const seed = wanted.seed ?? (isFromCatalogue ? CATALOGUE_SEED : null);
   const over = wanted.transport ? { transport: wanted.transport } : {};
@@ -223,7 +223,11 @@ async function place(lab, { frame, startAt, watcher }, signal) {
     return true;
   }
   if (startAt !== '' && lab.parseMoment(startAt) === null) {
-    throw new Error(`Invalid start-at “${startAt}”: expected first-failure, end, or a time such as 4s.`);
+    const advice =
+      Number(startAt) >= 0
+        ? `write start-at="${startAt}s" for seconds, or frame="${startAt}" for a frame`
+        : 'expected first-failure, end, or a time such as 4s';
+    throw new Error(`Invalid start-at “${startAt}”: ${advice}.`);
   }
   await toMoment(lab, startAt || 'opening', signal);
   return startAt !== '';

@@ -26,7 +26,7 @@ export async function reopenLink(lab, link, signal, watcher) {
   if (seen.isEnded && !isStopped && !isDecided(lab.status().outcome)) await lab.finish();
   if (seen.branch !== '') lab.rename(0, seen.branch);
   const status = lab.seek(frame);
-  const notices = [...(lab.warnings ?? [])];
+  const notices = [...lab.warnings];
   if (!isStopped && columns === null) {
     // A different length suggests that behaviour changed, but a branch's script may also just reach its verdict later.
     if (status.frames !== seen.frames) notices.push('An earlier version of the lab made this link.');
@@ -52,7 +52,7 @@ export async function reopenLink(lab, link, signal, watcher) {
 export async function reopenRecord(lab, record, signal) {
   const { columns, frame, fingerprint, isFree, tab = '', unit = null } = record;
   const { failure, ...traces } = await replay(lab, record, signal);
-  const notices = [...(lab.warnings ?? [])];
+  const notices = [...lab.warnings];
   const { branches } = lab.status();
   for (const [branch, { frames, trail = null }] of record.branches.slice(0, branches.length).entries()) {
     if (traces.removed.has(branch)) continue;

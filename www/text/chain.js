@@ -7,20 +7,11 @@ import { clock } from './format.js';
 /** @typedef {import('../engine/shapes.js').Explanation} Explanation */
 /** @typedef {Explanation['chain'][number]} ChainEvent */
 
-/** The last of the steps that a line stands for. An older core gives only the first. @param {ChainEvent} event */
-export const lastFrameOf = (event) => event.lastFrame ?? event.frame;
-
-/** An older core has only the whole chain. @param {Explanation} explanation */
-export const shortChainOf = ({ shortChain, chain }) => shortChain ?? chain;
-
 /**
- * Whether steps take the place of the chain, as they do unless a rule prevents the failure. An older core has none.
+ * Whether steps take the place of the chain, as they do unless a rule prevents the failure.
  * @param {Explanation | null | undefined} explanation
  */
-export const hasSteps = (explanation) => Boolean(explanation?.steps?.length) && !explanation?.rules?.length;
-
-/** @param {ChainEvent} event */
-const lastTimeOf = (event) => event.lastTimeMs ?? event.timeMs;
+export const hasSteps = (explanation) => Boolean(explanation?.steps.length) && !explanation?.rules.length;
 
 /**
  * When a line happens: its time or span of time, or its steps in a run where time stands still.
@@ -29,8 +20,8 @@ const lastTimeOf = (event) => event.lastTimeMs ?? event.timeMs;
  * @param {number} [start] - the last frame of a counterexample's start state, after which steps are counted
  */
 export function placeOf({ chain }, event, start = 0) {
-  if (start === 0 && chain.some((one) => lastTimeOf(one) > 0)) return spanOf(event.timeMs, lastTimeOf(event));
-  const [first, last] = [event.frame - start, lastFrameOf(event) - start];
+  if (start === 0 && chain.some((one) => one.lastTimeMs > 0)) return spanOf(event.timeMs, event.lastTimeMs);
+  const [first, last] = [event.frame - start, event.lastFrame - start];
   if (last <= 0) return 'before';
   if (first <= 0) return `up to step ${last}`;
   return first === last ? `step ${first}` : `steps ${first}–${last}`;

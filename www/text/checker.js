@@ -42,14 +42,13 @@ export function endingWords({ ending, found, summary, report, conclusion }, titl
   if (found) {
     const noun = id ? 'counterexample' : 'run';
     const kind = ending === 'shortest' ? `Shortest ${noun}` : `Found a ${noun}`;
-    // The start state may have faults of its own. A custom core of an earlier release names no settings.
+    // The start state may have faults of its own.
     const length = found.lines.length === 0 ? 'no further steps' : lengths(found.lines.length);
-    const needs = alsoNeeded([...(report.otherRules ?? []), ...(report.settings ?? [])]);
+    const needs = alsoNeeded([...report.otherRules, ...report.settings]);
     return { sign: id ? '✕' : '✓', title: `${kind}: ${length}${needs}`, words };
   }
   const size = report.bounds?.nodes ? `, with ${count(report.bounds.nodes, 'node')}` : '';
-  // A custom core of an earlier release has no conclusion.
-  const holds = (conclusion?.verdict ?? 'held') === 'held';
+  const holds = conclusion.verdict === 'held';
   if (ending === 'none') return { sign: holds ? '✓' : '…', title: `None within these bounds${size}`, words };
   if (ending === 'nothing to see') return { sign: '…', title: 'None found, but nothing is proved', words };
   return { sign: '…', title: 'None found', words };

@@ -3,7 +3,7 @@
  * the notes, and printing gives one slide per page.
  */
 
-import { hasSteps, placeOf, shortChainOf } from './chain.js';
+import { hasSteps, placeOf } from './chain.js';
 import { stepRows, withFailure } from './step-text.js';
 import { escaped } from './tables.js';
 
@@ -115,7 +115,7 @@ ${pages.join('\n')}
 
 /** @param {import('../engine/shapes.js').Explanation} explanation @param {number} start */
 function chainSlide(explanation, start) {
-  const lines = shortChainOf(explanation).map((event) => {
+  const lines = explanation.shortChain.map((event) => {
     const instead = event.instead === '' ? '' : ` <em>${escaped(event.instead)}</em>`;
     return `<li><time>${placeOf(explanation, event, start)}</time> <span>${escaped(event.text)}${instead}</span></li>`;
   });

@@ -51,7 +51,7 @@ export async function buildElement() {
   await buildRuntime();
   const keys = await moduleKeys();
   await buildPreviews(new Map([...keys, PLUGIN].map((key) => [key, moduleOf(key)])));
-  const others = ['CHANGELOG.md', 'pkg/harms.json', 'pkg/tours.json'].map((name) => path.join(ROOT, name));
+  const others = ['CHANGELOG.md', 'pkg/rule-results.json', 'pkg/tours.json'].map((name) => path.join(ROOT, name));
   const outputs = [path.join(PKG, 'element.js'), path.join(PKG, 'worker.js'), CHANGELOG];
   const traceGlue = path.join(folderOf(TRACE), 'glue.js');
   if (isUpToDate(outputs, [...bundleInputs(), PREVIEWS, SCENARIOS, LIST, traceGlue, ...others])) return;

@@ -40,7 +40,7 @@ export async function buildPackage() {
 
 /** @param {import('../main.mjs').Arguments} args */
 export async function main({ values }) {
-  if (values['page'] || values['profile'] === 'page') return buildWasm().then(buildBundles);
+  if (values['page']) return buildWasm().then(buildBundles);
   await buildPackage();
   say('The package is in pkg/.');
 }

@@ -195,7 +195,7 @@ export async function startModules({ keys, mode = 'release' } = {}) {
   return { queue, writeList };
 }
 
-/** Deletes leftovers of wasm-pack or older builds, which would be packed too. @param {Workspace} workspace */
+/** Deletes what belongs to no module of this workspace, which would be packed too. @param {Workspace} workspace */
 function removeStrays({ modules }) {
   const own = [TRACE, ...modules, 'protocols.js', 'protocols.d.ts', 'glue.js', 'glue.d.ts', 'core.d.ts'];
   for (const name of existsSync(MODULES) ? readdirSync(MODULES) : []) {

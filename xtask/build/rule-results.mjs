@@ -1,4 +1,4 @@
-// Collects the results that `consensus-lab counterexamples` writes in pkg/harms.json, from which the page shows what
+// Collects the results that `consensus-lab counterexamples` writes in pkg/rule-results.json, from which the page shows what
 // fails without each rule.
 
 import { existsSync, readdirSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { ROOT } from '../shell.mjs';
 import { readText, writeList } from './files.mjs';
 
 const TABLES = path.join(ROOT, 'docs', 'counterexamples');
-const LIST = path.join(ROOT, 'pkg', 'harms.json');
+const LIST = path.join(ROOT, 'pkg', 'rule-results.json');
 
 /**
  * @typedef {{file: string, property: string, steps: number, ending: string, result: string, needs?: string[]}
@@ -45,5 +45,5 @@ export function allRuleResults() {
   return Object.fromEntries(tables.map((file) => [path.basename(file, '.json'), resultsIn(file)]));
 }
 
-/** Writes pkg/harms.json if it has changed. */
+/** Writes pkg/rule-results.json if it has changed. */
 export const listRuleResults = () => writeList(LIST, allRuleResults());

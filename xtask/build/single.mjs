@@ -42,7 +42,7 @@ function filesInside() {
         const files = [
           [`${ALL}.wasm`, readFileSync(moduleOf(ALL))],
           ['list.json', read('scenarios.json')],
-          ...['harms.json', 'tours.json'].map((name) => [name, read(name)]),
+          ...['rule-results.json', 'tours.json'].map((name) => [name, read(name)]),
         ].map(([name, bytes]) => [name, gzipSync(/** @type {Buffer} */ (bytes), { level: 9 }).toString('base64')]);
         const given = `const FILES = ${JSON.stringify(Object.fromEntries(files))};\n`;
         const worker = `const WORKER_CODE = ${JSON.stringify(read('worker.js').toString())};\n`;
@@ -73,7 +73,7 @@ export const SCRIPT = globalThis.document?.currentScript?.src || globalThis.loca
 export const WORKER_TYPE = 'classic';
 export const SCENARIOS = new URL('inside:list.json');
 export const TOURS = new URL('inside:tours.json');
-export const RULE_RESULTS = new URL('inside:harms.json');
+export const RULE_RESULTS = new URL('inside:rule-results.json');
 export async function prefetch() {}
 export async function fetchFile(url, options) {
   const [, name, type] = /^inside:(.+\\.(\\w+))$/.exec(String(url)) ?? [];

@@ -7,7 +7,7 @@
 /** @type {Property[]} */
 export const PROPERTIES = [
   { name: 'ready', type: 'Promise<Lab>', words: 'The lab, once it is open.' },
-  { name: 'lab', type: 'Lab | null', words: 'The open lab.' },
+  { name: 'lab', type: 'Lab | null', words: 'The open lab. Its members are internal, and may change in any release.' },
   { name: 'status', type: 'Status | null', words: 'The current frame, time, branches and outcome.' },
   { name: 'branch', type: 'number', words: 'The shown branch.' },
   { name: 'outcome', type: 'Outcome | null', words: 'The outcome of the shown branch so far.' },

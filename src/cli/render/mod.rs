@@ -17,7 +17,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
-use consensus_lab_engine::lab::{BareNumber, Moment};
+use consensus_lab_engine::lab::Moment;
 use consensus_lab_engine::scenario::Diagnostic;
 
 use super::files::{as_script, composed, read_document, read_text, refused};
@@ -101,8 +101,10 @@ fn moments(list: &str) -> Result<Vec<Moment>, String> {
         return Err(format!("Choose at most {MOMENTS_MAX} frames."));
     }
     let expected = "expected a frame, a time like 4s, opening, first-failure or end";
-    let parse =
-        |text| Moment::parse(text, BareNumber::Frame).ok_or_else(|| format!("Invalid moment “{text}”: {expected}."));
+    let parse = |text: &str| match text.parse() {
+        Ok(frame) => Ok(Moment::Frame(frame)),
+        Err(_) => Moment::parse(text).ok_or_else(|| format!("Invalid moment “{text}”: {expected}.")),
+    };
     list.split(',').map(str::trim).map(parse).collect()
 }
 

@@ -72,7 +72,7 @@ pub use caption::statement as caption_statement;
 pub use health::{Health, Remedy};
 pub use job::{Difference, Found, Job};
 pub use key_frames::MarkLabel;
-pub use moment::{BareNumber, Moment};
+pub use moment::Moment;
 pub use query::{HITS_MAX, Hit};
 pub use remote_calls::WorkerCommand;
 #[doc(hidden)]

@@ -23,45 +23,33 @@ pub enum Moment {
     When(String),
 }
 
-/// The meaning of a number without a unit. Released interfaces differ in this, so the caller chooses.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum BareNumber {
-    /// A frame, as in `render --at 37`.
-    Frame,
-    /// Seconds, as in the element's `start-at="37"`.
-    Seconds,
-}
-
 impl Moment {
-    /// Parses a moment. Times are written as in scripts, and are rounded to whole milliseconds.
+    /// Parses a moment. Times are written as in scripts, but need their unit, and are rounded to whole milliseconds.
     ///
     /// ```
     /// # use consensus_lab_engine as consensus_lab;
-    /// use consensus_lab::lab::{BareNumber, Moment};
-    /// assert_eq!(Moment::parse("37", BareNumber::Frame), Some(Moment::Frame(37)));
-    /// assert_eq!(Moment::parse("37", BareNumber::Seconds), Some(Moment::Time(37_000)));
+    /// use consensus_lab::lab::Moment;
+    /// assert_eq!(Moment::parse("frame 37"), Some(Moment::Frame(37)));
+    /// assert_eq!(Moment::parse("37s"), Some(Moment::Time(37_000)));
+    /// assert_eq!(Moment::parse("37"), None);
     /// ```
-    pub fn parse(text: &str, bare: BareNumber) -> Option<Self> {
+    pub fn parse(text: &str) -> Option<Self> {
         match (text, text.split_once(' ')) {
             ("opening", _) => Some(Self::Opening),
             ("first-failure" | "failure", _) => Some(Self::FirstFailure),
             ("end", _) => Some(Self::End),
             (_, Some(("frame", number))) => number.parse().ok().map(Self::Frame),
             (_, Some(("when", query))) if !query.trim().is_empty() => Some(Self::When(query.to_owned())),
-            _ => match (text.parse(), bare) {
-                (Ok(frame), BareNumber::Frame) => Some(Self::Frame(frame)),
-                (_, BareNumber::Frame) => time_ms(text, "ms").map(Self::Time),
-                (_, BareNumber::Seconds) => time_ms(text, "s").map(Self::Time),
-            },
+            _ => time_ms(text).map(Self::Time),
         }
     }
 }
 
 /// Unlike a script, a moment may have more digits than whole milliseconds need: pages compute them with floats.
-fn time_ms(text: &str, default_unit: &str) -> Option<u64> {
+fn time_ms(text: &str) -> Option<u64> {
     let number = text.trim_end_matches(|sign: char| sign.is_ascii_lowercase());
-    let unit = if number == text { default_unit } else { &text[number.len()..] };
-    if !number.chars().all(|sign| sign.is_ascii_digit() || sign == '.') {
+    let unit = &text[number.len()..];
+    if unit.is_empty() || !number.chars().all(|sign| sign.is_ascii_digit() || sign == '.') {
         return None;
     }
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
@@ -77,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_bare_number_depends_on_the_caller() {
+    fn each_kind_of_moment_is_parsed() {
         for (text, moment) in [
             ("opening", Moment::Opening),
             ("first-failure", Moment::FirstFailure),
@@ -93,18 +81,20 @@ mod tests {
             ("0.9996s", Moment::Time(1_000)),
             ("when term > 1", Moment::When("term > 1".to_owned())),
         ] {
-            for bare in [BareNumber::Frame, BareNumber::Seconds] {
-                assert_eq!(Moment::parse(text, bare), Some(moment.clone()), "{text}");
-            }
+            assert_eq!(Moment::parse(text), Some(moment), "{text}");
         }
-        assert_eq!(Moment::parse("37", BareNumber::Frame), Some(Moment::Frame(37)));
-        assert_eq!(Moment::parse("3.7", BareNumber::Seconds), Some(Moment::Time(3_700)));
+    }
+
+    #[test]
+    fn a_number_needs_a_unit() {
+        assert_eq!(Moment::parse("37"), None);
+        assert_eq!(Moment::parse("3.7"), None);
     }
 
     #[test]
     fn other_text_is_rejected() {
         for text in ["", "soon", "s", ".", "-1s", "4y", "4 s", "1.2.3s", "1m.5s", "1m.5in", "frame x", "when ", "é"] {
-            assert_eq!(Moment::parse(text, BareNumber::Seconds), None, "{text}");
+            assert_eq!(Moment::parse(text), None, "{text}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The screens of the tours: each chapter where it opens, and after its button. This follows `www/run/guides/tour.js`, and
 //! `xtask/build/tours.mjs` describes the files.
 
-use consensus_lab::lab::{BareNumber, Found, Job, Lab, Limits, Moment, Unit};
+use consensus_lab::lab::{Found, Job, Lab, Limits, Moment, Unit};
 
 use super::{files_in, name_of, root, text_of};
 use crate::report::{Check, Report};
@@ -144,7 +144,7 @@ impl Reader<'_> {
             "seek" => self.go_to(rest),
             "play" => {
                 let until = rest.trim_start_matches("until ");
-                match Moment::parse(until, BareNumber::Seconds) {
+                match Moment::parse(until) {
                     Some(Moment::Time(_) | Moment::End) => self.go_to(until),
                     _ => self.wait_for(until),
                 }
@@ -186,7 +186,7 @@ impl Reader<'_> {
     }
 
     fn go_to(&mut self, moment: &str) {
-        self.frame = match Moment::parse(moment, BareNumber::Seconds) {
+        self.frame = match Moment::parse(moment) {
             Some(Moment::Time(at_ms)) => {
                 run_until(self.lab, at_ms);
                 self.lab.frame_at(at_ms, Unit::All)

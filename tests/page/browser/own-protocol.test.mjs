@@ -180,16 +180,19 @@ eachBrowser('the lab page does not follow a redirect to a core on another origin
   }
 });
 
-eachBrowser('a core of an earlier compatible version loads, and one of a later version does not', async (scene) => {
+eachBrowser('a core of another version, or without one, is refused with both versions', async (scene) => {
   const glue = readFileSync(new URL(`../../..${CORE}`, import.meta.url), 'utf8');
-  const errorOf = async (version) => {
-    const changed = glue.replace('export function version() {', `$& return "${version}";`);
-    return embed(await openBlank(scene, { [CORE]: changed }), { core: CORE });
-  };
-  const ofEarlier = await errorOf('0.2.1');
-  assert.equal(ofEarlier, '');
-  const ofLater = await errorOf('0.10.0');
-  assert.match(ofLater, /built with version 0\.10\.0/);
+  const { version } = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'));
+  for (const [replacement, origin] of [
+    ['$& return "0.2.1";', 'version 0.2.1'],
+    ['$& return "0.10.0";', 'version 0.10.0'],
+    ['function unexported() {', 'an unknown version'],
+  ]) {
+    const changed = glue.replace('export function version() {', replacement);
+    const message = await embed(await openBlank(scene, { [CORE]: changed }), { core: CORE });
+    const refusal = `It was built with ${origin} of the lab, and this is version ${version}.`;
+    assert.ok(message.includes(`${refusal} Rebuild it with consensus-lab ${version}.`), message);
+  }
 });
 
 eachBrowser(

@@ -1,10 +1,9 @@
-// What a core decides about a card reaches the page, and an older core gets a plain substitute.
+// What a core decides about a card reaches the page.
 //
 // Needs: raft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { oldCoreCard } from '../../../www/engine/old-core-card.js';
 import { sidesAt } from '../../../www/view/parts/sides.js';
 import { openRaft } from '../../support/core.mjs';
 
@@ -30,21 +29,19 @@ async function played() {
   return lab;
 }
 
-test('a written card has its author’s words and messages, also from an older core', async () => {
+test('a written card has its author’s words and messages', async () => {
   const lab = await played();
   const written = lab.writtenTables();
   const storyFrames = written.map(({ frame }) => frame);
   const requests = written.map((table) => ({ ...ORDINARY, ...table, storyFrames, messageIds: table.messages }));
-  for (const cardOf of [lab.card, (request) => oldCoreCard(lab, request, lab.frame(request))]) {
-    const [split, { caption, requests: line }] = requests.map(cardOf);
-    assert.deepEqual(split.badge, { kind: 'fault', text: 'Fault: partition' });
-    assert.deepEqual([caption.headline, caption.text], ['B cannot commit', 'It needs three copies.']);
-    assert.deepEqual(
-      caption.messages.map(([{ from, to }]) => from + to),
-      ['ba'],
-    );
-    assert.equal(line.listed[0].state, 'waiting');
-  }
+  const [split, { caption, requests: line }] = requests.map(lab.card);
+  assert.deepEqual(split.badge, { kind: 'fault', text: 'Fault: partition' });
+  assert.deepEqual([caption.headline, caption.text], ['B cannot commit', 'It needs three copies.']);
+  assert.deepEqual(
+    caption.messages.map(([{ from, to }]) => from + to),
+    ['ba'],
+  );
+  assert.equal(line.listed[0].state, 'waiting');
   lab.dispose();
 });
 

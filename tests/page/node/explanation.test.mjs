@@ -54,10 +54,10 @@ test('a merged line gives its span, and leads to the table of its last step', ()
     [2, 5, 9].map((start) => place(merged, start)),
     ['steps 2–7', 'up to step 4', 'before'],
   );
-  assert.equal(place({ frame: 4, timeMs: 300 }), '0.30 s', 'a line of an older core');
+  assert.equal(place({ frame: 4, lastFrame: 4, timeMs: 300, lastTimeMs: 300 }), '0.30 s');
   assert.deepEqual(targetOf(merged, [{ frame: 5 }, { frame: 9 }]), { frame: 9, table: 2 });
   assert.deepEqual(targetOf(merged, [{ frame: 12 }]), { frame: 9, table: 0 });
-  assert.deepEqual(targetOf({ frame: 4 }, [{ frame: 4 }]), { frame: 4, table: 1 });
+  assert.deepEqual(targetOf({ frame: 4, lastFrame: 4 }, [{ frame: 4 }]), { frame: 4, table: 1 });
 });
 
 test('only a rule that the explanation names is said to prevent the failure', async () => {

@@ -41,7 +41,7 @@ test('without cancelling, the linked moment is reached', async () => {
   assert.deepEqual([lab.status().frame, notices], [30, []]);
 });
 
-test('start-at takes every kind of moment, and a number without a unit is in seconds', async () => {
+test('start-at takes every kind of moment, and refuses a number without a unit', async () => {
   const text = `${RAFT}nodes b c d\nat 3s crash b\nrun 5s\n`;
   const nothing = { scenario: null, src: null, seed: null, transport: null, engine: null, past: null, frame: null };
   const frameAt = async (/** @type {string} */ startAt) => {
@@ -49,8 +49,9 @@ test('start-at takes every kind of moment, and a number without a unit is in sec
     return (await openWanted(wanted, new AbortController().signal)).lab.status().frame;
   };
   const atThree = await frameAt('3s');
-  assert.deepEqual([await frameAt('3'), await frameAt('3000ms'), await frameAt('frame 7')], [atThree, atThree, 7]);
+  assert.deepEqual([await frameAt('3000ms'), await frameAt('frame 7')], [atThree, 7]);
   assert.equal(await frameAt('when role some is leader'), await frameAt('opening'));
   assert.ok((await frameAt('opening')) < atThree && atThree < (await frameAt('end')));
   await assert.rejects(frameAt('3y'), /Invalid start-at “3y”/);
+  await assert.rejects(frameAt('3'), /write start-at="3s" for seconds, or frame="3" for a frame/);
 });

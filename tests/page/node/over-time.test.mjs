@@ -32,7 +32,7 @@ test('the last frame is a table only if it shows a change', () => {
   assert.deepEqual(tablesToEnd(lab, { frames: 8 }), [3, 8]);
 });
 
-test('tables are only appended, even if an older core changes its choice', () => {
+test('tables are only appended, even if the new choice has earlier ones', () => {
   const tables = appended(appended([], [3, 8]), [2, 5, 9]);
   assert.equal(tables.map(({ since, frame }) => `${since}-${frame}`).join(), '0-3,3-8,8-9');
 });

@@ -1,14 +1,12 @@
-// What a core returns about scripts, actions and errors, and that a core of an earlier release gets the same.
+// What a core returns about scripts, actions and errors.
 //
 // Needs: raft, watercraft
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadCore } from '../../../www/engine/cores.js';
-import { OLD_CORE_PARSER, oldCoreStartFrame } from '../../../www/engine/script-text.js';
 import { textOf } from '../../../www/engine/script.js';
 import { allRuleResults } from '../../../xtask/build/rule-results.mjs';
-import { allScenarios } from '../../../xtask/build/scenarios.mjs';
 import { RAFT, openLab, openRaft } from '../../support/core.mjs';
 
 const { parseScript, parseAction } = (await loadCore(RAFT)).glue;
@@ -53,7 +51,6 @@ test('an action has its parts', () => {
     '': { verb: '' },
   })) {
     assert.deepEqual(parseAction(line), { ...parseAction(line), ...parts }, line);
-    assert.deepEqual(OLD_CORE_PARSER.parseAction(line), parseAction(line), line);
   }
 });
 
@@ -68,16 +65,6 @@ test('a recording is one item, and an unfinished script loses no text', () => {
     assert.equal(textOf(parseScript(script.slice(0, end)).lines), script.slice(0, end));
 });
 
-test('the parser for old cores agrees with the core on every scenario and counterexample', () => {
-  const all = Object.values(results).flatMap((rules) => Object.values(rules).flatMap(({ script }) => script ?? []));
-  // Old cores write no mark.
-  const found = all.map((script) => script.replace(/^# origin: .*\n/m, ''));
-  const changed = found.map((script) => `# In the original run:\n${script}# Changed by hand from frame 9 on.\n`);
-  const bare = found.map((script) => script.replace(/^#.*\n/gm, ''));
-  for (const script of [UNTIDY, ...allScenarios().map(({ text }) => text), ...found, ...changed, ...bare])
-    assert.deepEqual(OLD_CORE_PARSER.parseScript(script), parseScript(script));
-});
-
 test('a counterexample’s steps follow its start frame, also after an editor has reformatted it', async () => {
   const { script, lines } = results.raft.own_term_commit;
   for (const text of [script, `\ufeff${script.replaceAll('\n', '\r\n  ')}`]) {
@@ -85,7 +72,6 @@ test('a counterexample’s steps follow its start frame, also after an editor ha
     assert.equal(lab.startFrame(), Infinity);
     const { frames } = await lab.finish();
     assert.equal(lab.startFrame(), frames - lines);
-    assert.equal(oldCoreStartFrame(lab.setup.parsed.steps, lab.marks(0)), frames - lines);
     lab.dispose();
   }
 });

@@ -6,8 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { freshColumns, noteUsedColumns, shownColumns } from '../../../www/element/table/columns.js';
-import { drawnFrame, styledMessages, styledSetup } from '../../../www/engine/appearance.js';
-import { parserOf } from '../../../www/engine/script.js';
+import { drawnFrame, styledSetup } from '../../../www/engine/appearance.js';
 import { placeTree } from '../../../www/view/picture/tree.js';
 import { chipLabels } from '../../../www/view/parts/chip.js';
 import { createSurvey, observe, planColumns } from '../../../www/view/parts/column-plan.js';
@@ -164,17 +163,17 @@ test('a tree has its parents above the middle of their children', () => {
   assert.deepEqual(places, ['a 1.25 0', 'b 0.5 1', 'd 0 2', 'e 1 2', 'c 2 1']);
 });
 
-test('a core of an earlier release gets default kinds, shapes and timeouts', () => {
+test('a protocol that declares no appearance gets default kinds and timeouts', () => {
   const core = /** @type {any} */ ({
     setup: () => ({
       script: 'nodes a b',
       columns: ['role', 'log', 'currentTerm'].map((id) => ({ id })),
       relations: [{ id: 'connection' }],
+      appearance: { columns: [], linkRelation: null },
     }),
-    frame: () => ({ since: 0, rows: [{ cells: [], timers: [{ word: 'tick' }, { word: 'tock' }] }] }),
-    messages: () => [{ kind: 'PING' }],
+    frame: () => ({ drawings: [], rows: [{ cells: [], timers: [{ word: 'tick' }, { word: 'tock' }] }] }),
   });
-  const setup = styledSetup(core, parserOf({}));
+  const setup = styledSetup(core, { parseScript: () => ({ nodes: [] }) });
   assert.deepEqual(
     [setup.columns.map(({ kind }) => kind), setup.linkRelation],
     [['role', 'text', 'term'], 'connection'],
@@ -183,7 +182,6 @@ test('a core of an earlier release gets default kinds, shapes and timeouts', () 
     drawnFrame(core, 0).rows[0]?.timers.map(({ isTimeout }) => isTimeout),
     [true, false],
   );
-  assert.deepEqual(styledMessages(core, 1), [{ kind: 'PING', shape: 'request', term: null }]);
 });
 
 async function longLogs() {

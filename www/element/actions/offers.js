@@ -22,7 +22,7 @@ import { renderOffers } from '../../view/offers.js';
 function offersAt(moment, number) {
   const { lab, shown } = moment;
   const { frame } = moment.model;
-  const remedy = shown.series?.hasLiveCard ? lab.health?.(frame.frame)?.remedy : null;
+  const remedy = shown.series?.hasLiveCard ? lab.health(frame.frame)?.remedy : null;
   if (shown.declared) return offersOf(shown.declared, frame, number, remedy);
   const faults = offersOf({ actions: usualFaults(lab.setup) }, frame, number, remedy);
   const request = usualRequest(lab.setup, situationOf(moment));

@@ -7,7 +7,6 @@ import { namedFor } from '../table/columns.js';
 import { withViolations } from '../failure/failures.js';
 import { clockOf, isCounted } from '../scene.js';
 import { violationAt } from '../failure/violation.js';
-import { oldCoreCard } from '../../engine/old-core-card.js';
 import { stepOf } from '../../run/play/step-number.js';
 import { grouped } from '../../text/format.js';
 import { cardColumns, indicesOf } from '../../view/parts/card-columns.js';
@@ -40,7 +39,7 @@ export function describeCard(scene, { tables, told, explanation }, index) {
   };
   const frameSince = (/** @type {number} */ since) => withViolations(lab, lab.frame({ frame: table.frame, since }));
   const frame = frameSince(table.since);
-  const plan = lab.card?.(request) ?? oldCoreCard(lab, request, frame);
+  const plan = lab.card(request);
   const step = stepOf(table.frame, model.start);
   const stepLabel = step > 0 ? `Step ${grouped(step)}` : 'Start';
   const columns = namedFor(setup, shown, written);

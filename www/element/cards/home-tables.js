@@ -28,7 +28,7 @@ export const isAction = ({ kind }) => kind === 'fault' || kind === 'repair' || k
  * @param {Lab} lab @param {HomeCards} cards @param {Span} span
  */
 export function isNews(lab, cards, span) {
-  if ((lab.health?.(span.frame)?.sinceFrame ?? 0) > span.since) return true;
+  if ((lab.health(span.frame)?.sinceFrame ?? 0) > span.since) return true;
   const columns = lab.setup.columns.flatMap(({ id }, index) => (Object.hasOwn(cards.tables, id) ? index : []));
   const [before, after] = [span.since, span.frame].map((frame) => {
     const { rows, cuts } = lab.frame({ frame, since: frame });

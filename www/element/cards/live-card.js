@@ -74,7 +74,7 @@ function present(scene) {
       isCompact: true,
     },
     table: asCard({ ...common, ...wishes, isPlaying: true }),
-    requests: lab.requests?.({ since: last, frame: last }),
-    health: lab.health?.(last),
+    requests: lab.requests({ since: last, frame: last }),
+    health: lab.health(last),
   };
 }

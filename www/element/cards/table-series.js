@@ -15,7 +15,7 @@ import { stepOf } from '../../run/play/step-number.js';
 import { stopsOf } from '../../run/play/stops.js';
 import { appended, tablesToEnd } from '../../run/time/tables.js';
 import { firstActionOf } from '../../run/time/written-tables.js';
-import { hasSteps, lastFrameOf } from '../../text/chain.js';
+import { hasSteps } from '../../text/chain.js';
 
 /** @typedef {import('../scene.js').Scene} Scene */
 /** @typedef {import('../../engine/shapes.js').Explanation} Explanation */
@@ -92,7 +92,6 @@ export function chooseTables(scene) {
     if (seen.isTold) return { ...plain, ...bySteps(explanation, model.start) };
     return { ...plain, tables: withAdded(scene, seen, seen.usual, null), canTell: true, hasSteps: true };
   }
-  // An older core chooses no tables.
   const own = explanation?.tables ?? [];
   const chosen = replayed ? inReplay(scene, own) : own.map((table, index) => labelled(table, index, own));
   seen.isTold ??= chosen.length > 0;
@@ -225,13 +224,13 @@ function labelled(table, index, all) {
 
 /** The line of the chain that has led to the shown frame. @param {Scene} scene @param {Explanation} explanation */
 function followedLine({ shown, model }, { frame, chain }) {
-  return shown.followed?.frame === frame ? chain.find((line) => lastFrameOf(line) === model.status.frame) : undefined;
+  return shown.followed?.frame === frame ? chain.find((line) => line.lastFrame === model.status.frame) : undefined;
 }
 
 /** A table that marks only what one line changes. @param {Explanation['chain'][number]} line @returns {Table} */
 function closeUp(line) {
   const { text, instead, lastTimeMs = line.timeMs } = line;
-  return { frame: lastFrameOf(line), since: Math.max(0, line.frame - 1), timeMs: lastTimeMs, text, instead };
+  return { frame: line.lastFrame, since: Math.max(0, line.frame - 1), timeMs: lastTimeMs, text, instead };
 }
 
 /** The explained failure of the branch that the shown one was made from. @param {Scene} scene */
@@ -275,8 +274,8 @@ export function scopeOf(scene, explanation) {
   const { columns } = explanation;
   const line = followedLine(scene, explanation);
   // The failure's own table has its marked cells already.
-  if (!line || lastFrameOf(line) === explanation.frame) return columns;
-  const [own] = scene.lab.caption(closeUp(line)).columns ?? [];
+  if (!line || line.lastFrame === explanation.frame) return columns;
+  const [own] = scene.lab.caption(closeUp(line)).columns;
   if (!own || columns.slice(0, REQUIRED_COLUMNS).includes(own)) return columns;
   return [...new Set([...columns.slice(0, 1), own, ...columns])];
 }

@@ -9,7 +9,7 @@ import { violationAt } from './violation.js';
 import { isEmbeddedStory } from '../scene.js';
 import { isAssertionAt, mainFailureOf } from '../../run/time/marks.js';
 import { stopsOf } from '../../run/play/stops.js';
-import { hasSteps, lastFrameOf, placeOf, shortChainOf } from '../../text/chain.js';
+import { hasSteps, placeOf } from '../../text/chain.js';
 import { once, show } from '../../view/dom.js';
 import { renderExplanation } from '../../view/failure/explanation.js';
 
@@ -92,7 +92,7 @@ export function drawExplanation(scene, at) {
       remedy: explanation === undefined ? null : remedyAt(scene, frame, explanation?.rules ?? []),
       offersSteps,
       lines: explanation && !offersSteps ? explanation.chain.map(lineOf) : [],
-      shortLines: explanation ? shortChainOf(explanation).map(lineOf) : [],
+      shortLines: explanation ? explanation.shortChain.map(lineOf) : [],
       names: frame.rows.map(({ name }) => name),
       isClosable: shown.controls !== 'full' && (shown.isGuided || !isOverTime),
       hasTabs: shown.controls === 'full',
@@ -109,7 +109,7 @@ export function drawExplanation(scene, at) {
  * @param {readonly {frame: number}[]} tables
  */
 export function targetOf(event, tables) {
-  const frame = lastFrameOf(event);
+  const frame = event.lastFrame;
   return { frame, table: tables.findIndex((table) => table.frame === frame) + 1 };
 }
 

@@ -25,7 +25,7 @@ function make(tag, ...children) {
  * @param {HTMLElement} host
  */
 export function wantsPreview(host) {
-  const isTable = ['', 'table', 'state'].includes(host.getAttribute('view') ?? '');
+  const isTable = ['', 'table'].includes(host.getAttribute('view') ?? '');
   const isFree = host.shadowRoot?.firstElementChild?.matches('slot, .outline') ?? false;
   return isTable && isFree && !host.querySelector('table, svg, img, video, :focus');
 }

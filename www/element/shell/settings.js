@@ -19,10 +19,8 @@ const LOOK_PARTS = {
 /** @type {Record<string, import('../../view/dom.js').Tab>} */
 const VIEWS = {
   table: 'state',
-  state: 'state',
   'over-time': 'over-time',
   relations: 'relations',
-  'who-knows-whom': 'relations',
   inside: 'inside',
   messages: 'messages',
   picture: 'picture',

@@ -3,7 +3,7 @@
  */
 
 import { openLab } from '../../engine/lab.js';
-import { hasSteps, lastFrameOf, placeOf, shortChainOf } from '../../text/chain.js';
+import { hasSteps, placeOf } from '../../text/chain.js';
 import { h } from '../../view/dom.js';
 
 /**
@@ -20,10 +20,9 @@ export function renderChainOf(script, core, show) {
     const explain = async () => {
       await lab.finish();
       const frame = lab.mainFailure() ?? 0;
-      const summary = lab.failure(frame);
-      // Without rules the replays are not needed here, unless an older core has only a chain.
-      const isRuleless = lab.setup.rules.length === 0 && summary?.steps !== undefined;
-      return { explanation: isRuleless ? summary : await lab.explain(frame), start: lab.startFrame() };
+      // Without rules the replays are not needed here.
+      const explanation = lab.setup.rules.length === 0 ? lab.failure(frame) : await lab.explain(frame);
+      return { explanation, start: lab.startFrame() };
     };
     const { explanation, start } = await explain().finally(lab.dispose);
     if (!explanation) return;
@@ -31,9 +30,9 @@ export function renderChainOf(script, core, show) {
       section.append(h('h3', { text: explanation.headline }));
       return;
     }
-    const lines = shortChainOf(explanation).map((event) => {
+    const lines = explanation.shortChain.map((event) => {
       const go = h('button', { type: 'button', class: 'checker-link', text: placeOf(explanation, event, start) });
-      go.addEventListener('click', () => show(lastFrameOf(event)));
+      go.addEventListener('click', () => show(event.lastFrame));
       const instead = event.instead !== '' && h('div', { text: event.instead });
       return h('li', { class: event.instead === '' ? '' : 'is-turn' }, go, h('div', {}, event.text, instead));
     });

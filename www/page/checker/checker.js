@@ -14,7 +14,6 @@ import {
   describeAlternative,
   describeAlternatives,
 } from '../../text/checker.js';
-import { withStepCount } from '../../text/counted-script.js';
 import { h, setText, show } from '../../view/dom.js';
 import { createSearchResult } from '../../view/failure/search-result.js';
 import { renderChainOf } from './checker-chain.js';
@@ -163,8 +162,7 @@ function createResult(host, search) {
     view.show({ kind: KINDS[sign], title, text: words, details: [effortWords(known)], warning: known.report.warning });
     show(purpose, !known.found && cards.length > 0);
     if (known.found && known.found.script !== drawn) {
-      const script = withStepCount(known.found, titleOf(known.found.property), search.parser);
-      schedule.replaceChildren(...renderSchedule({ ...known.found, script }, search, () => latest));
+      schedule.replaceChildren(...renderSchedule(known.found, search, () => latest));
     }
     [drawn, other] = [known.found?.script ?? '', known.other?.script ?? ''];
     show(others, other !== '');

@@ -15,7 +15,7 @@ export async function errorIn(text) {
     for (const script of [text, ...brokenStoriesOf(text).map((ids) => asBrokenStory(text, ids))]) {
       const lab = await openLab(script, { engine: 'in-page', core: pageCore() });
       try {
-        lab.writtenTables?.();
+        lab.writtenTables();
       } finally {
         lab.dispose();
       }

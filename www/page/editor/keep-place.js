@@ -32,7 +32,7 @@ export function returnTo(element, place) {
 /** @param {ConsensusLab['lab']} lab */
 function tablesOf(lab) {
   try {
-    return lab?.writtenTables?.() ?? [];
+    return lab?.writtenTables() ?? [];
   } catch {
     // A link opens even if the moment of a table never comes.
     return [];

@@ -30,7 +30,7 @@ const LINKS = 4;
 function openAtOwnTables(element, keywords) {
   const own = keywords.slice(keywords.indexOf('without')).filter((keyword) => keyword === 'table');
   const seek = () => {
-    const first = element.lab?.writtenTables?.().at(-own.length);
+    const first = element.lab?.writtenTables().at(-own.length);
     if (first) void element.seek(first.frame).catch(() => {});
   };
   element.addEventListener('lab-ready', seek, { once: true });

@@ -10,7 +10,6 @@ import { recordStops } from '../../run/play/stops.js';
 import { appended, tablesToEnd } from '../../run/time/tables.js';
 import { inOrder } from '../../view/parts/column-plan.js';
 import { failingNode } from '../../view/parts/failing.js';
-import { sidesAt } from '../../view/parts/sides.js';
 import { connectionsOf, throughHubs } from '../../view/picture/ground.js';
 
 /** @typedef {import('../../element.js').ConsensusLab} ConsensusLab */
@@ -112,7 +111,7 @@ function tableCard(scene, series, index) {
     badge: plan.badge,
     rows: marked.rows,
     failingNode: failingNode(frame),
-    sides: plan.sides ?? sidesAt(frame),
+    sides: plan.sides,
     cuts: plan.cuts,
     standing: frame.standing,
     network: frame.network,

@@ -51,7 +51,7 @@ export function createStoryField({ lab, series, save }, untilPreviewed) {
       note = story.note;
     }
     const script = field.value;
-    const tables = await withLab(lab, script, (own) => own.writtenTables?.() ?? []);
+    const tables = await withLab(lab, script, (own) => own.writtenTables() ?? []);
     if (tables.length === 0) throw new Error('A story needs a table, such as “table The end” and “when at end”.');
     setText(remarks, [note, ...warningsOf(tables)].join(' ').trim());
     return script;

@@ -48,7 +48,7 @@ export async function withLab({ setup }, script, use) {
  * @param {Lab} lab
  * @param {Series | undefined} series - the tables on the screen, if it shows any
  * @returns {Promise<{script: string, note: string}>} `note` says which tables are left out, if any are
- * @throws {Error} before the first step, and with a core that is too old to select a step
+ * @throws {Error} before the first step, and if no `when` line selects a table's step
  */
 export async function writeStory(lab, series) {
   const status = lab.status();
@@ -59,7 +59,7 @@ export async function writeStory(lab, series) {
   const described = (/** @type {string} */ script) => withDescription(script, lab.setup.parsed, isChanged);
   if (lineOf(parsed, 'table')) {
     const script = described(textOf(parsed.lines));
-    const isValid = await withLab(lab, script, (own) => Boolean(own.writtenTables?.())).catch(() => false);
+    const isValid = await withLab(lab, script, (own) => Boolean(own.writtenTables())).catch(() => false);
     if (isValid) return { script, note: '' };
   }
 
@@ -154,8 +154,8 @@ async function settleWhens(lab, drafts, scriptOf) {
   for (const [index, { frame, whens }] of drafts.entries()) {
     const selects = () =>
       withLab(lab, scriptOf(drafts.slice(0, index + 1)), (own) => {
-        const table = own.writtenTables?.()[index];
-        return table?.frame === frame && !table.warnings?.length;
+        const table = own.writtenTables()[index];
+        return table?.frame === frame && table.warnings.length === 0;
       }).catch((error) => {
         if (diagnosticOf(error)) return false;
         throw error;

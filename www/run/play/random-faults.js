@@ -252,7 +252,7 @@ export async function findSeed(open, { record, start }, { seeds = SEEDS, ...prof
 /**
  * A failing run as script lines: the setup and scheduled actions, and one line per injected fault.
  * @typedef {{head: string[], faults: string[], property: string, endMs: number, timeOf: (line: string) => number,
- *   shrinker: Lab['shrinker'], isLasting: boolean}} FaultPlan
+ *   nextTrial: Lab['nextTrial'], isLasting: boolean}} FaultPlan
  */
 
 /**
@@ -281,7 +281,7 @@ export function extractFaults(lab, { from, failure }) {
   const times = new Map(planned.map(({ text, timeMs }) => [text, timeMs]));
   const timeOf = (/** @type {string} */ line) => times.get(line) ?? 0;
   const endMs = lasting?.endMs ?? failure.timeMs + 1;
-  return { head, faults, property, endMs, timeOf, shrinker: lab.shrinker, isLasting: Boolean(lasting) };
+  return { head, faults, property, endMs, timeOf, nextTrial: lab.nextTrial, isLasting: Boolean(lasting) };
 }
 
 /** Builds the script, omitting lines scheduled after its end. @param {FaultPlan} plan @param {string} title */
@@ -316,7 +316,9 @@ export async function shrinkFaults(open, plan, signal, onProgress) {
   };
   if (!(await stillFails(plan.faults))) return null;
   let { faults } = plan;
-  const [nextTrial, results] = [await plan.shrinker(), /** @type {number[]} */ ([])];
+  const { nextTrial } = plan;
+  /** @type {number[]} */
+  const results = [];
   while (!signal.aborted) {
     const kept = nextTrial(plan.faults.length, Uint8Array.from(results));
     if (!kept) break;

@@ -64,7 +64,7 @@ export function branchScript(lab) {
 /** Throws if the script exceeds the limits for scripts. @param {JournalledLab} lab @param {string} script */
 function settingsOf(lab, script) {
   try {
-    return lab.settingsOf?.(script) ?? '';
+    return lab.settingsOf(script);
   } catch (error) {
     const why = /** @type {Error} */ (error).message;
     throw new Error(`This run does not fit into a link. ${why} Download it and share the file.`);

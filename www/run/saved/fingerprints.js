@@ -38,9 +38,8 @@ export function createFingerprints(lab) {
   /** A recorded frame never changes. By branch, then frame. @type {Map<number, Map<number, number>>} */
   const cache = new Map();
 
-  /** @param {number} branch @param {number[]} frames @returns {number[]} empty if the engine has no fingerprints */
+  /** @param {number} branch @param {number[]} frames @returns {number[]} */
   function compute(branch, frames) {
-    if (!lab.viewFingerprints) return [];
     const known = cache.get(branch) ?? new Map();
     cache.set(branch, known);
     const missing = frames.filter((frame) => !known.has(frame));
@@ -136,7 +135,7 @@ export async function firstDifference(lab, branch, { columns, frames, trail, sho
     .filter(({ frame, fingerprint }) => fingerprint && frame <= reached)
     .sort((one, other) => one.frame - other.frame);
   for (const batch of batches(comparable, trail?.step ?? 1)) {
-    if (!columns || !lab.viewFingerprints) break;
+    if (!columns) break;
     const numbers = batch.map(({ frame }) => frame);
     const found = lab.viewFingerprints(branch, columns, numbers);
     for (const [index, { frame, fingerprint = '' }] of batch.entries()) {

@@ -42,7 +42,7 @@ export function withJournal(lab) {
   const actions = [];
   // An imported trace has no `setup.script`.
   const text = (lab.setup.script || lab.script()) + (lab.follower?.recording ?? '');
-  const settings = lab.settingsOf?.(text) ?? '';
+  const settings = lab.settingsOf(text);
   let seen = lab.status();
   /** @param {import('../../engine/messages.js').Status} status */
   const see = (status) => {

@@ -29,7 +29,7 @@ export function createOutages(lab) {
         index -= 1;
         continue;
       }
-      const health = lab.health?.(frame);
+      const health = lab.health(frame);
       looks += 1;
       const from = Math.min(frame, health?.sinceFrame ?? 0);
       if (before && from <= before.last) before.last = frame;

@@ -15,7 +15,7 @@ import { unscripted } from './marks.js';
 export function readWritten({ lab, isLinked, notices }, isForAuthor) {
   if (lab.realTime) return [];
   try {
-    const tables = lab.writtenTables?.() ?? [];
+    const tables = lab.writtenTables();
     for (const text of warningsOf(tables)) {
       console.warn(`consensus-lab: ${text}`);
       if (isForAuthor) notices.push(text);
@@ -31,10 +31,10 @@ export function readWritten({ lab, isLinked, notices }, isForAuthor) {
   }
 }
 
-/** The warnings about tables, each with its line. An older core has none. @param {WrittenTable[]} tables */
+/** The warnings about tables, each with its line. @param {WrittenTable[]} tables */
 export function warningsOf(tables) {
   return tables
-    .flatMap(({ warnings }) => warnings ?? [])
+    .flatMap(({ warnings }) => warnings)
     .map(({ line, message, nearest }) => `Line ${line}: ${message}${nearest ? ` Did you mean “${nearest}”?` : ''}`);
 }
 

@@ -5,13 +5,6 @@ import { prose } from '../parts/prose.js';
 
 /** @typedef {import('../../engine/messages.js').Health} Health */
 
-const STATUSES = { working: 'Working', recovering: 'Recovering', unavailable: 'Unavailable', split: 'Split' };
-
-/** The core of an earlier release has no label. @param {Health} health */
-export function statusOf({ label, status, isStarting }) {
-  return label ?? (isStarting ? 'Starting' : STATUSES[status]);
-}
-
 /** Whether the cluster stays as it is until it is repaired. @param {Health | null | undefined} health */
 export function needsHelp(health) {
   return health?.status === 'unavailable' || health?.status === 'split';
@@ -21,7 +14,7 @@ export function needsHelp(health) {
 export function renderHealthBadge(host, health) {
   show(host, Boolean(health));
   if (!health) return;
-  setText(host, statusOf(health));
+  setText(host, health.label);
   setAttribute(host, 'data-health', health.status);
   setAttribute(host, 'title', `${health.headline}. ${health.text}`);
 }

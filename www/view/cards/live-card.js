@@ -5,7 +5,6 @@
 
 import { moveMessages, renderCluster } from '../picture/cluster.js';
 import { h, once, setAttribute, setText } from '../dom.js';
-import { statusOf } from './health.js';
 import { prose } from '../parts/prose.js';
 import { renderTable } from '../table/parts-table.js';
 import { renderRequestLine } from './request-line.js';
@@ -143,5 +142,5 @@ function drawHead({ title, time, status, clock, data: { health } }, nowMs) {
   setText(time, seconds(nowMs));
   const isTimed = health && health.status !== 'working' && !health.isStarting;
   const duration = isTimed ? ` for ${seconds(nowMs - health.sinceMs)}` : '';
-  setText(status, health ? statusOf(health) + duration : '');
+  setText(status, health ? health.label + duration : '');
 }
