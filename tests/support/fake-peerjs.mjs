@@ -14,9 +14,10 @@ class Channel extends EventEmitter {
   /** The other end, once there is one. */
   remote;
 
-  constructor(peer) {
+  constructor(peer, metadata) {
     super();
     this.peer = peer;
+    this.metadata = metadata;
   }
 
   send(packet) {
@@ -64,7 +65,7 @@ export function fakePeerjs(isReachable = () => true) {
       setTimeout(() => {
         const other = clients.get(id);
         if (!other) return this.emit('error', errorOf('peer-unavailable', `Could not connect to peer ${id}`));
-        const far = new Channel(this.id);
+        const far = new Channel(this.id, options.metadata);
         other.#channels.push(far);
         other.emit('connection', far);
         if (!isReachable(this.id, id)) return;

@@ -25,18 +25,18 @@ const GREETING_MS = 1000;
 /** With more strangers than this, one can be reported again. */
 const STRANGERS_MAX = 256;
 
-/** The checksum of a plug-in's code. @param {Header} header */
-const codeOf = ({ version }) => version.split('+')[1];
+/** The lab's version, without the checksum of a plug-in's code. @param {Header} header */
+const releaseOf = ({ version }) => version.split('+')[0];
 
 /** @param {Header} own @param {Header} other @returns {string} why they cannot work together, or '' */
 export function mismatch(own, other) {
   const { from } = other;
-  // Each protocol has its own format.
   if (other.protocol !== own.protocol) return `${from} runs ${other.protocol}, but ${own.from} runs ${own.protocol}.`;
-  if (other.format !== own.format)
-    return `${from} has version ${other.version} with packet format ${other.format}, but ${own.from} has format ${own.format}.`;
-  if (other.version !== own.version && codeOf(other) !== codeOf(own))
-    return `${from} and ${own.from} have different code for ${own.protocol}.`;
+  if (other.format !== own.format || releaseOf(other) !== releaseOf(own)) {
+    const [theirs, ours] = [other, own].map((one) => `version ${releaseOf(one)} (packet format ${one.format})`);
+    return `${from} has ${theirs}, but ${own.from} has ${ours}. All peers need the same version of consensus-lab.`;
+  }
+  if (other.version !== own.version) return `${from} and ${own.from} have different code for ${own.protocol}.`;
   if (other.members !== own.members)
     return `${from} has the members “${other.members}”, but ${own.from} has “${own.members}”.`;
   return '';

@@ -13,7 +13,7 @@ import { Forwards } from './forwards.js';
 import { Inbox } from './inbox.js';
 import { listenersOf } from './listeners.js';
 import { Outbox } from './outbox.js';
-import { PACKET_FORMAT, hasMalformedBody, packMessage, packetWriter, readPacket, unpackMessage } from './packet.js';
+import { PACKET_FORMAT, hasMalformedBody, packetWriter, readPacket } from './packet.js';
 import { lostStoreMessage } from './peer-checks.js';
 import { plainRequest } from './request-text.js';
 import { Requests, refuse } from './requests.js';
@@ -159,7 +159,7 @@ class Runner {
     this.#listeners = listenersOf(options);
     const { version } = protocol;
     this.#header = {
-      format: this.#traits.packetFormat ?? PACKET_FORMAT,
+      format: PACKET_FORMAT,
       protocol: protocol.name,
       version,
       members: members.join(' '),
@@ -377,7 +377,7 @@ class Runner {
       for (const event of this.#connections.receive(packet)) this.#step(event);
       return;
     }
-    const event = this.#connections.receiveMessage({ ...packet, message: unpackMessage(packet) });
+    const event = this.#connections.receiveMessage(packet);
     if (!event) return this.#hosting.onLoss?.(packet.id, 'closed');
     this.#step(event, { packet });
   }
@@ -518,7 +518,7 @@ class Runner {
         const { to, message, connection } = effect;
         const id = `${this.#boot}.${chosen}`;
         if (connection && !this.#connections.isOpen(to, connection)) return this.#hosting.onLoss?.(id, 'closed');
-        return this.#post(to, { type: 'message', id, ...packMessage(message), connection });
+        return this.#post(to, { type: 'message', id, message, connection });
       }
       case 'connect': {
         const timeoutMs = DIAL_TIMEOUT_MS + (this.#hosting.roundTripMs ?? 0);

@@ -11,21 +11,20 @@
 
 /**
  * `about` is the boot of the node that is answered. `gone` says that the sender has stopped.
- * `expectsStore` says that the receiver had saved state in an earlier start. `traced` is a plug-in's message with the
- * ids of its requests.
+ * `expectsStore` says that the receiver had saved state in an earlier start.
  * @typedef {{type: 'hello', isRunning?: boolean, settings?: string}
  *   | {type: 'welcome', about: string, isRunning: boolean, settings?: string, expectsStore?: boolean}
  *   | {type: 'refuse', about: string, reason: string}} Greeting
- * @typedef {{type: 'message', id: string, message: string, traced?: string, connection?: Connection}
+ * @typedef {{type: 'message', id: string, message: string, connection?: Connection}
  *   | {type: 'dial' | 'accept' | 'close', connection: Connection} | {type: 'gone'}} Traffic
  * @typedef {Header & (Greeting | Traffic)} Packet
  */
 
 /**
- * Nodes work together if they have the same. It covers the JSON of the built-in protocols' messages too. An optional
- * field needs no new number. Every format keeps the header, `hello` and `refuse`, so that a refusal is understood.
+ * Nodes work together if they have the same format and version. Every format keeps the header, `hello` and `refuse`, so
+ * that a refusal is understood.
  */
-export const PACKET_FORMAT = 1;
+export const PACKET_FORMAT = 3;
 
 export const CHARS_MAX = 16 << 20;
 const HEADER = ['protocol', 'version', 'members', 'from', 'boot'];
@@ -66,7 +65,6 @@ export function parsePacket(text) {
 
 /** @param {any} packet @param {string} me @param {typeof FIELDS} types @returns {Packet} */
 export function checkPacket(packet, me, types) {
-  packet.format ??= 1;
   if (!Number.isInteger(packet.format)) throw new Error('It has no valid format.');
   const { type, from, connection } = packet;
   const fields = types.get(type);
@@ -81,27 +79,6 @@ export function checkPacket(packet, me, types) {
       throw new Error('It has no valid connection.');
   }
   return packet;
-}
-
-/**
- * The fields of a packet for a step's message. `src/plugin/request_ids.rs` puts a plug-in's ids into the message, but
- * earlier versions expect them beside it.
- * @param {string} message
- */
-export function packMessage(message) {
-  if (!message.includes(',"marked_body":')) return { message };
-  const { marked_body: body, ...plain } = JSON.parse(message);
-  return { message: JSON.stringify(plain), traced: JSON.stringify({ ...plain, body }) };
-}
-
-/** The inverse of `packMessage`. Malformed ids are left out. @param {{message: string, traced?: string}} packet */
-export function unpackMessage({ message, traced }) {
-  if (!traced) return message;
-  try {
-    return JSON.stringify({ ...JSON.parse(message), marked_body: String(JSON.parse(traced).body) });
-  } catch {
-    return message;
-  }
 }
 
 /** A plug-in's message has its body as JSON text, which is only read in the plug-in's step. @param {string} message */

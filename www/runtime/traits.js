@@ -8,7 +8,6 @@
  * @property {string[]} textVerbs
  * @property {{verb: string, charsMax: number} | null} textLimit
  * @property {{column: string, verb: string} | null} peers
- * @property {number | null} packetFormat
  * @property {string | null} forwardTimer
  * @property {boolean} mayLoseStore
  * @property {boolean} numbersRequests

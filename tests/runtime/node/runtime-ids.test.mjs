@@ -156,16 +156,16 @@ test('a plug-in that sends the request over sockets answers equal ones that are 
   assert.deepEqual(await texts(answers), ['x=1', 'x=2', 'x=3']);
 });
 
-test('a plug-in’s ids travel beside its messages, where earlier versions expect them', async (t) => {
+test('a plug-in’s ids travel in its messages, beside the bodies that its code reads', async (t) => {
   const pair = await startPair(t, counter('const key = request', 'const request = key'), /ClientResponse/);
   const packets = [];
   pair.onPacket = (packet) => packets.push(JSON.parse(packet));
   await insist(() => pair.b.request(ADD, PATIENT));
   const sent = packets.filter(({ type }) => type === 'message');
   assert.equal(sent.length, 2);
-  for (const { message, traced } of sent) {
-    assert.match(JSON.parse(JSON.parse(traced).body).key, /^write x\+=1 \ufdd0\d+\ufdd0$/);
-    assert.equal(traced.replace(/ \ufdd0\d+\ufdd0/, ''), message);
+  for (const { body, marked_body: marked } of sent.map(({ message }) => JSON.parse(message))) {
+    assert.match(JSON.parse(marked).key, /^write x\+=1 \ufdd0\d+\ufdd0$/);
+    assert.equal(marked.replace(/ \ufdd0\d+\ufdd0/, ''), body);
   }
 });
 

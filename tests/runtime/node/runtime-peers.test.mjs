@@ -48,13 +48,21 @@ for (const [name, sockets, column, params] of [
   });
 }
 
-test('the packet format decides who works together, and not the version', async (t) => {
-  const { bus, start } = network(t, { protocol: 'raft', params: QUICK_RAFT });
+test('a node of another version or packet format is refused, and both sides learn why', async (t) => {
+  const { bus, start, problems, kinds } = network(t, { protocol: 'raft', params: QUICK_RAFT });
   const a = await start('a');
-  await assert.rejects(start('b', { transport: rewriting(bus, { format: 2 }) }), /packet format 2, but a has format 1/);
-  const optional = ['format', 'settings', 'hasSaved', 'beganEmpty', 'expectsStore'];
-  const fields = { ...Object.fromEntries(optional.map((field) => [field, undefined])), version: '9.9.9' };
-  await start('b', { transport: rewriting(bus, fields) });
+  for (const [fields, reason] of [
+    [
+      { format: 1 },
+      /b has version \S+ \(packet format 1\), but a has version \S+ \(packet format 3\)\. All peers need/,
+    ],
+    [{ version: '9.9.9' }, /b has version 9\.9\.9 \(packet format 3\), but a has version \d/],
+  ]) {
+    await assert.rejects(start('b', { transport: rewriting(bus, fields) }), reason);
+    assert.match(problems.at(-1).message, reason);
+  }
+  assert.deepEqual(kinds(), ['a refused', 'a refused']);
+  await start('b');
   await insist(() => a.request('write x=1'));
 });
 

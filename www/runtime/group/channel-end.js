@@ -1,6 +1,6 @@
 /**
- * One end of a data channel. In channel format 1 it carries only packets. Format 2 adds deltas and notices, which begin
- * with `!`. The dialler offers it in the channel's metadata, and the other end accepts with the notice `boot`.
+ * One end of a data channel, which carries packets as deltas, and notices, which begin with `!`. The dialler names the
+ * channel format in the metadata, and the other end accepts with the notice `boot`. Any other channel is closed.
  */
 
 import { Deltas } from './deltas.js';
@@ -10,14 +10,14 @@ import { Deltas } from './deltas.js';
 /** `taken`: a connected peer has the receiver's name. `rival`: another device has registered the sender's id. @typedef {'taken' | 'rival'} Notice */
 
 const CHANNEL_FORMAT = 2;
+const ACCEPTED = '!boot ';
 
 /** @param {string} boot */
 export const metadataOf = (boot) => ({ format: CHANNEL_FORMAT, boot });
 
 export class ChannelEnd {
-  /** The other end's, in format 2. @type {string | undefined} */
+  /** The other end's, once the channel is ready. @type {string | undefined} */
   boot;
-  #isReady = false;
   #sent = new Deltas();
   #received = new Deltas();
   #channel;
@@ -28,7 +28,8 @@ export class ChannelEnd {
    * @param {object} owner
    * @param {string} owner.boot
    * @param {boolean} owner.isDialler
-   * @param {() => void} owner.onReady - it is open, and its format is known
+   * @param {() => void} owner.onReady - it is open, and both ends have the same format
+   * @param {() => void} owner.onMismatch - they do not
    * @param {(packet: string) => void} owner.onPacket
    * @param {(notice: string) => void} owner.onNotice
    * @param {() => void} owner.onClose
@@ -45,24 +46,27 @@ export class ChannelEnd {
 
   #accept() {
     const { format, boot } = Object(this.#channel.metadata);
-    if (format >= CHANNEL_FORMAT && typeof boot === 'string') {
-      this.boot = boot;
-      this.#channel.send(`!boot ${this.#owner.boot}`);
-    }
-    this.#becomeReady();
+    if (format !== CHANNEL_FORMAT || typeof boot !== 'string') return this.#refuse();
+    this.#channel.send(`${ACCEPTED}${this.#owner.boot}`);
+    this.#becomeReady(boot);
   }
 
-  #becomeReady() {
-    if (this.#isReady) return;
-    this.#isReady = true;
+  /** @param {string} boot */
+  #becomeReady(boot) {
+    this.boot = boot;
     this.#owner.onReady();
+  }
+
+  #refuse() {
+    this.#owner.onMismatch();
+    this.close();
   }
 
   /** @param {string} text */
   #receive(text) {
     if (typeof text !== 'string') return this.#owner.onPacket(text);
-    if (text.startsWith('!boot ')) this.boot ??= text.slice('!boot '.length);
-    if (this.#owner.isDialler) this.#becomeReady();
+    if (this.#owner.isDialler && this.boot === undefined)
+      return text.startsWith(ACCEPTED) ? this.#becomeReady(text.slice(ACCEPTED.length)) : this.#refuse();
     if (text.startsWith('!')) return this.#owner.onNotice(text.slice(1));
     let packet;
     try {
@@ -78,12 +82,12 @@ export class ChannelEnd {
   send(packet) {
     // PeerJS queues without limit once the browser's buffer is full.
     if (!this.#channel.open || this.#channel.bufferSize) return;
-    this.#channel.send(this.boot ? this.#sent.encode(packet) : packet);
+    this.#channel.send(this.#sent.encode(packet));
   }
 
   /** @param {Notice} notice */
   notify(notice) {
-    if (this.boot && this.#channel.open) this.#channel.send(`!${notice}`);
+    if (this.#channel.open) this.#channel.send(`!${notice}`);
   }
 
   close() {

@@ -95,6 +95,14 @@ export class Device {
       dial: (/** @type {string} */ name) => this.#dial(name, boot),
       hasServer: () => this.server.isUp && !this.#isClosed,
       onRefused: () => this.#giveUpName(),
+      onMismatch: (/** @type {string} */ name) => {
+        const reason = `${name} has another channel format. All peers need the same version of consensus-lab.`;
+        this.#context.onProblem({
+          name: this.name,
+          kind: 'refused',
+          message: `${this.name} refuses a peer: ${reason}`,
+        });
+      },
     };
     for (const name of PLACES) if (name !== this.name) this.#remotes.set(name, new Remote(name, owner));
     this.#listen(links);
@@ -134,7 +142,7 @@ export class Device {
     if (this.server.error?.type === 'unavailable-id') this.#giveUpName();
   }
 
-  /** A connected peer keeps its name, and has its peers refuse the rival. One of an earlier version never yields. @param {Links} links */
+  /** A connected peer keeps its name, and has its peers refuse the rival. @param {Links} links */
   #handleTaken(links) {
     const { nowMs } = this.#context.pulse;
     this.#takenMs = Math.min(this.#takenMs, nowMs);

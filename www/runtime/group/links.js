@@ -129,9 +129,8 @@ export class Links {
 
   /** @param {string} to @param {Greeting} body @param {string[]} path */
   #send(to, body, path) {
-    // Only a peer that repeats the time of a hello knows of relays.
-    const relayable = this.names().filter((name) => name !== to && this.#links.get(name)?.sentMs);
-    const routes = relayable
+    const routes = this.names()
+      .filter((name) => name !== to)
       .map((name) => this.pathTo(name))
       .filter(([first = '']) => this.#isDirect(this.#links.get(first)));
     const { heartbeatMs } = this.#owner;
@@ -180,13 +179,13 @@ export class Links {
   }
 
   /** @param {Packet & Greeting} packet */
-  handleWelcome({ from, boot, about, sentMs = 0, isRelayed, isRunning, routes = [], heartbeatMs = PULSE_MS }) {
+  handleWelcome({ from, boot, about, sentMs, isRelayed, isRunning, routes = [], heartbeatMs = PULSE_MS }) {
     const { pulse, members, onReplaced } = this.#owner;
     let link = this.#links.get(from);
     if (about !== this.#owner.boot || sentMs > performance.now() + 1) return;
     if (link?.boot !== boot) {
       // This is a late answer of the name's previous owner.
-      if (link && sentMs > 0 && sentMs <= link.sentMs) return;
+      if (link && sentMs <= link.sentMs) return;
       if (link) onReplaced(from, link.boot);
       const times = { roundTripMs: 0, sentMs, answeredMs: 0, directMs: -Infinity, busyMs: 0 };
       link = { boot, isRunning: false, routes: [], chars: 0, heartbeatMs, ...times };
@@ -197,7 +196,7 @@ export class Links {
     link.sentMs = Math.max(link.sentMs, sentMs);
     link.answeredMs = pulse.nowMs;
     if (!isRelayed) link.directMs = pulse.nowMs;
-    const measuredMs = sentMs > 0 ? Math.min(performance.now() - sentMs, TIMEOUT_MS_MAX / ROUND_TRIPS) : 0;
+    const measuredMs = Math.min(performance.now() - sentMs, TIMEOUT_MS_MAX / ROUND_TRIPS);
     link.roundTripMs = Math.max(measuredMs, DECAY * link.roundTripMs);
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { checkMethods, messageOf } from '../checks.js';
+import { PACKET_FORMAT } from '../packet.js';
 import { Copies } from './copies.js';
 import { BUSY_CHARS, Links } from './links.js';
 import { Presence } from './presence.js';
@@ -43,7 +44,6 @@ import { Wire } from './wire.js';
  * @property {(problem: Problem) => void} onProblem
  */
 
-const PACKET_FORMAT = 2;
 /** A peer that answers greetings is asked for its copy this often. */
 const ASKS_MAX = 20;
 /**
@@ -135,7 +135,7 @@ export class Peer {
       name,
       boot,
       links: this.#links,
-      send: (to, body) => this.#wire.isExtended(to) && this.#wire.send(to, body),
+      send: (to, body) => this.#wire.send(to, body),
       onChange: () => this.#showMembers(),
     });
   }
@@ -227,8 +227,7 @@ export class Peer {
     for (; ; await pulse.next()) {
       const expectsMore = await this.#seat.expectsMore(this.#links, pulse.nowMs - startMs, past);
       if (this.#end) throw this.#end;
-      // A peer without the extension sends its values when it introduces the node.
-      const lacking = this.#links.names().filter((name) => this.#wire.isExtended(name) && !this.#collected.has(name));
+      const lacking = this.#links.names().filter((name) => !this.#collected.has(name));
       if (lacking.length === 0 && !expectsMore && !this.#awaitsAnswer()) return;
       for (const name of lacking) {
         const { count = 0, dueMs = 0 } = asks.get(name) ?? {};
@@ -328,7 +327,7 @@ export class Peer {
 
   /** @param {string} to @param {Ordered} body */
   #sendInOrder(to, body) {
-    this.#wire.send(to, this.#wire.isExtended(to) ? this.#copies.shorten(body) : body);
+    this.#wire.send(to, this.#copies.shorten(body));
   }
 
   #onPulse() {

@@ -54,9 +54,8 @@ export class Reach {
 
   /** Whether a peer's packets may have been queued while this device slept or its network stalled. @param {string} name */
   isStale(name) {
-    const sentMs = this.#owner.links.get(name)?.sentMs;
-    // A peer of version 0.2.1 does not repeat the time.
-    return sentMs ? sentMs < this.#absentAtMs : false;
+    const link = this.#owner.links.get(name);
+    return link !== undefined && link.sentMs < this.#absentAtMs;
   }
 
   /** @param {string} name */

@@ -31,6 +31,7 @@ export class Remote {
   #dueMs = 0;
   /** Since it was last heard. */
   #dialCount = 0;
+  #isMismatchReported = false;
   #name;
   #owner;
 
@@ -44,6 +45,7 @@ export class Remote {
    * @param {() => boolean} owner.hasServer
    * @param {(packet: string) => void} owner.onPacket
    * @param {() => void} owner.onRefused - a connected peer has this device's name
+   * @param {(name: string) => void} owner.onMismatch - its channels have another format; called once
    */
   constructor(name, owner) {
     this.#name = name;
@@ -96,6 +98,10 @@ export class Remote {
         if (notice === 'taken') onRefused();
         if (notice === 'rival' && this.#opening.size === 0) this.#dial();
       },
+      onMismatch: () => {
+        if (!this.#isMismatchReported) this.#owner.onMismatch(this.#name);
+        this.#isMismatchReported = true;
+      },
       onClose: () => this.#handleClose(end),
     });
     this.#opening.set(end, pulse.nowMs + CONNECT_MS);
@@ -119,7 +125,7 @@ export class Remote {
     const { links } = this.#owner;
     const link = links.get(this.#name);
     const hasPath = this.#ends.length > 0 || links.pathTo(this.#name).length > 1;
-    return Boolean(boot && link && link.boot !== boot && hasPath);
+    return Boolean(link && link.boot !== boot && hasPath);
   }
 
   /** @param {ChannelEnd} end */

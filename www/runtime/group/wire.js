@@ -1,6 +1,6 @@
 /**
- * A group's packets. They extend those of ../packet.js, and a peer whose header lacks `extension` gets only those.
- * All that one turn sends to a peer travels in one bundle, directly or through other peers.
+ * A group's packets. They extend those of ../packet.js. All that one turn sends to a peer travels in one bundle,
+ * directly or through other peers.
  */
 
 import { mismatch } from '../admission.js';
@@ -14,7 +14,7 @@ import { FIELDS, checkPacket, packetWriter, parsePacket } from '../packet.js';
  * `sentMs` is the time of the hello, which its welcome repeats. `routes` are the sender's paths to other peers. `isBusy`
  * says that it is working through the receiver's data, and `presenceSeen` which presence of the receiver it has.
  * With `heartbeatMs`, the sender needs its host's ping only that often.
- * @typedef {{type: 'hello' | 'welcome', about?: string, isRunning?: boolean, sentMs?: number, routes?: string[][],
+ * @typedef {{type: 'hello' | 'welcome', about?: string, isRunning?: boolean, sentMs: number, routes?: string[][],
  *   isRelayed?: boolean, isBusy?: boolean, presenceSeen?: string, heartbeatMs?: number}} Greeting
  */
 /**
@@ -23,7 +23,7 @@ import { FIELDS, checkPacket, packetWriter, parsePacket } from '../packet.js';
  * @typedef {Greeting | Ordered | {type: 'refuse', about: string, reason: string} | {type: 'askCopy'}
  *   | {type: 'want', hashes: string[]} | {type: 'piece', text: string}
  *   | {type: 'presence', serial: number, json: string}} Body
- * @typedef {Header & {extension?: number} & Body} Packet
+ * @typedef {Header & Body} Packet
  * @typedef {(kind: Problem['kind'], message: string) => void} Report
  */
 
@@ -53,8 +53,6 @@ export class Wire {
   #owner;
   /** @type {(body: any) => string} */
   #write;
-  /** The peers that understand the extension. @type {Set<string>} */
-  #extended = new Set();
   /** @type {Set<string>} */
   #strangers = new Set();
   /** In the order of sending. @type {{path: string[], bodies: object[], chars: number}[]} */
@@ -65,21 +63,16 @@ export class Wire {
    * @param {{pathTo: (name: string) => string[], onPacket: (packet: Packet) => void, report: Report}} owner
    */
   constructor(header, owner) {
-    this.#header = { ...header, extension: 1 };
+    this.#header = header;
     this.#members = header.members.split(' ');
     this.#owner = owner;
     this.#write = packetWriter(this.#header);
   }
 
-  /** @param {string} name */
-  isExtended(name) {
-    return this.#extended.has(name);
-  }
-
   /** @param {string} to @param {Body} body @param {string[]} [path] - the peers on the way, and then `to` */
   send(to, body, path = this.#owner.pathTo(to)) {
     if (this.#bundles.length === 0) queueMicrotask(() => this.flush());
-    const chars = this.isExtended(to) && body.type === 'message' && !body.hashes ? body.message.length : BUNDLE_CHARS;
+    const chars = body.type === 'message' && !body.hashes ? body.message.length : BUNDLE_CHARS;
     const last = this.#bundles.findLast((bundle) => bundle.path.at(-1) === to);
     if (last && last.chars + chars < BUNDLE_CHARS) {
       last.bodies.push(body);
@@ -126,25 +119,23 @@ export class Wire {
       if (type === 'refuse') this.#owner.onPacket(reason ? { ...packet, from: '' } : packet);
       else if (reason) this.refuse(packet, reason);
       else if (type === 'relay') this.#transmit(packet.path, packet.packet);
-      else if (type !== 'bundle') {
-        if (packet.extension) this.#extended.add(from);
-        else this.#extended.delete(from);
-        this.#owner.onPacket(packet);
-      }
+      else if (type !== 'bundle') this.#owner.onPacket(packet);
     }
   }
 
   /** Throws if it is malformed. @param {any} packet */
   #check(packet) {
     checkPacket(packet, this.#header.from, GROUP_FIELDS);
-    const { type, routes = [], hashes = type === 'want' ? null : [], sentMs = 0, heartbeatMs = 0 } = packet;
+    // A peer that does not fit is refused, whatever its other fields are.
+    if (packet.type !== 'bundle' && mismatch(this.#header, packet)) return packet;
+    const { type, routes = [], hashes = type === 'want' ? null : [], sentMs, heartbeatMs = 0 } = packet;
     /** @param {any} path */
     const isPath = (path) =>
       isListOf(path, (name) => typeof name === 'string') && path.length > 0 && new Set(path).size === path.length;
     const isValid =
       isListOf(routes, isPath) &&
       isListOf(hashes, (hash) => typeof hash === 'string') &&
-      Number.isFinite(sentMs) &&
+      (!['hello', 'welcome'].includes(type) || Number.isFinite(sentMs)) &&
       Number.isFinite(heartbeatMs) &&
       (type !== 'bundle' || Array.isArray(packet.bodies)) &&
       (type !== 'relay' || (isPath(packet.path) && this.#members.includes(packet.path[0]))) &&

@@ -74,7 +74,7 @@ export interface Problem {
   /** The node that reports it; empty for the cluster. */
   name: string;
   /**
-   * `malformed` and `overflow` are dropped packets, and `refused` is a peer that does not belong to the cluster.
+   * `malformed` and `overflow` are dropped packets, and `refused` is a peer of another cluster or version.
    * `settings` is a peer with other rules or parameters, and `store` a store that was lost or does not answer, or a
    * node of VR that does not recover. `plugin` is a failed step of a plug-in. `discarded` is a group's confirmed value that
    * has lost a conflict in a merge. Later versions may add kinds.

@@ -1,0 +1,93 @@
+// Peers of one version share a group, and a peer of another is refused with the reason.
+//
+// Needs: step-watercraft
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { createBus, joinGroup } from '../../../pkg/runtime/index.js';
+import { fakePeerjs } from '../../support/fake-peerjs.mjs';
+import { eventually } from '../../support/real-time.mjs';
+
+/** Joins a peer, which leaves when the test ends. Its problems are added to the list. */
+async function join(context, options, problems = []) {
+  const group = await joinGroup('test', { timeoutMs: 4000, onProblem: (one) => problems.push(one), ...options });
+  context.after(group.leave);
+  return group;
+}
+
+const over = ({ Peer }) => ({ peerjs: { Peer, options: { host: 'localhost', port: 9000 } } });
+const refusals = (problems) => problems.filter(({ kind }) => kind === 'refused').map(({ message }) => message);
+
+/** A transport whose packets to others have other fields. */
+const rewriting = (bus, fields) => ({
+  open(name, receive) {
+    const { send, close } = bus.open(name, receive);
+    return { send: (to, text) => to !== name && send(to, JSON.stringify({ ...JSON.parse(text), ...fields })), close };
+  },
+});
+
+/** A PeerJS client with the id of the place b, beside the group's first device. */
+async function clientBeside({ Peer, clients }) {
+  const [id] = clients.keys();
+  const client = new Peer(id.replace(/a$/, 'b'));
+  await new Promise((resolve) => client.once('open', resolve));
+  return { client, id };
+}
+
+describe('a group', { concurrency: true }, () => {
+  for (const [fields, reason] of [
+    [
+      { format: 2, sentMs: undefined },
+      /b has version \S+ \(packet format 2\), but a has .*format 3\)\. All peers need/,
+    ],
+    [{ version: '9.9.9' }, /b has version 9\.9\.9 \(packet format 3\), but a has version \d/],
+  ]) {
+    it(`refuses a peer with ${JSON.stringify(fields)}, and then admits one of its own version`, async (context) => {
+      const [transport, members, problems] = [createBus(), ['a', 'b'], []];
+      const a = await join(context, { name: 'a', members, transport }, problems);
+      await a.set('x', 1);
+      await assert.rejects(join(context, { name: 'b', members, transport: rewriting(transport, fields) }), reason);
+      assert.match(refusals(problems)[0], reason);
+      const b = await join(context, { name: 'b', members, transport });
+      assert.equal(b.get('x'), 1);
+    });
+  }
+
+  it('shares values between devices, also through a relay', async (context) => {
+    const server = fakePeerjs((...ids) => ids.some((id) => id.endsWith('-b')));
+    const problems = [];
+    const a = await join(context, over(server), problems);
+    const text = 'é😀"\n'.repeat(2000);
+    await a.set('text', text);
+    const groups = [a, await join(context, over(server), problems), await join(context, over(server), problems)];
+    assert.ok(groups.every((group) => group.get('text') === text));
+    await Promise.all(groups.map((group) => group.update('count', (count = 0) => count + 1)));
+    await eventually(() => groups.every((group) => group.get('count') === 3));
+    assert.deepEqual(problems, []);
+  });
+
+  it('closes the channels that a device of another format dials, and reports it once', async (context) => {
+    const [server, problems] = [fakePeerjs(), []];
+    await join(context, over(server), problems);
+    const { client, id } = await clientBeside(server);
+    for (const metadata of [undefined, { format: 3, boot: 'x' }])
+      await new Promise((resolve) => client.connect(id, { metadata }).once('close', resolve));
+    assert.equal(refusals(problems).length, 1);
+    assert.match(refusals(problems)[0], /a refuses a peer: b has another channel format\. All peers need the same/);
+  });
+
+  it('closes a channel that it has dialled, if the other end does not accept its format', async (context) => {
+    const [server, problems] = [fakePeerjs(), []];
+    await join(context, over(server), problems);
+    const { client, id } = await clientBeside(server);
+    const closed = new Promise((resolve) =>
+      client.on('connection', (channel) => channel.on('open', () => channel.send('{}')).on('close', resolve)),
+    );
+    // A call tells the device that the id is in use, so it dials back.
+    client.connect(id, { metadata: { format: 2, boot: 'x' } }).on('data', function hangUp() {
+      this.close();
+    });
+    await closed;
+    assert.match(refusals(problems)[0], /b has another channel format/);
+  });
+});
